@@ -265,6 +265,12 @@ module.exports = {
       ],
     ),
 
+    ...only('check', 'clew/check has to load quickly, so it knows no runs.', '^src/check/', [
+      '^src/(check|history)/',
+      '^checkers/',
+      '^reports/run/(page|subject)\\.ts$',
+      core,
+    ]),
     ...only('core', 'The lowest layer imports no other.', core, [core], [systemApi]),
     ...only('history', 'Histories are at the bottom.', '^src/history/', ['^src/history/', core], [systemApi]),
     ...only('generator', 'Generators are pure values over histories.', '^src/workloads/generator/', [

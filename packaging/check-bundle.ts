@@ -1,51 +1,63 @@
 /**
- * Bundles `clew check --model` into one file. A small history takes less time to check than its 150 modules take to load.
+ * Bundles `clew check` and `clew/check`. A small history takes less time to check than its 150 modules take to load.
  *
- * The bundle is a second copy of those modules, and the copies must not meet: errors are recognised by their class, and
- * models by symbols. So the launcher (src/cli/clew.mjs) takes the bundle only for command lines that need no other module in
- * this thread. Worker threads load the ordinary modules, and exchange only plain data with it.
+ * A bundle is a second copy of those modules. The command line recognises errors by their class, so the launcher
+ * (src/cli/clew.mjs) takes a bundle only for command lines that need no other module in this thread. Worker threads load the
+ * ordinary modules, and exchange only plain data with it. Models do pass between `clew/check` and the modules: whatever
+ * identifies a model, a state or a model's error has to be a registered symbol or plain data.
  */
 
 import { readFile } from 'node:fs/promises';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 
-/** Within `dist`. */
-const bundle = 'src/cli/check-bundle.js';
-
-/** Modules that are loaded on demand, and only for command lines that the launcher keeps from the bundle. */
-const leftOut = [
+/** Modules that are loaded on demand, and only for command lines that the launcher keeps from the bundles. */
+const unbundled = [
   // --read, --config and a model's file load the user's code, which may import Clew.
   'src/cli/check/model-file.js',
   'src/runner/resolve/load-module.js',
   'src/runner/resolve/exports.js',
-  // --consistency, --checker and --report need so much code that the bundle would load more slowly.
-  'src/cli/check/of-consistency.js',
-  'checkers/spectrum/lattice.js',
+  // --checker and --report need so much code that a bundle would load more slowly.
   'src/workloads/index.js',
   'src/cli/check/of-data.js',
   'reports/run/page.js',
+];
+
+/** All paths are within `dist`. */
+interface Bundle {
+  readonly entry: string;
+  readonly file: string;
+  readonly leftOut: readonly string[];
+}
+
+const bundles: readonly Bundle[] = [
+  {
+    entry: 'src/cli/main.js',
+    file: 'src/cli/check-bundle.js',
+    leftOut: [...unbundled, 'src/cli/check/of-consistency.js', 'checkers/spectrum/lattice.js'],
+  },
+  { entry: 'src/cli/main.js', file: 'src/cli/consistency-bundle.js', leftOut: unbundled },
+  { entry: 'src/public/check.js', file: 'src/public/check.js', leftOut: ['src/check/page.js'] },
 ];
 
 /** What the dispatcher loads for `check`. The rest is for other commands. */
 const dispatched = /\/(?:check|help|ineffective-options|config-defaults|commander)\.js$/;
 
 /** Whether a module that `importer` loads on demand stays outside the bundle. */
-function isLeftOut(target: string, importer: string): boolean {
+function isLeftOut(target: string, importer: string, { leftOut }: Bundle): boolean {
   if (importer === 'src/cli/commands.js') return !dispatched.test(target);
   return importer === 'src/cli/catalogue.js' || leftOut.includes(target);
 }
 
-const fromBundle = (path: string): string => `./${posix.relative(posix.dirname(bundle), path)}`;
-
-function ownModules(dist: string): Plugin {
+function ownModules(dist: string, bundle: Bundle): Plugin {
+  const fromBundle = (path: string): string => `./${posix.relative(posix.dirname(bundle.file), path)}`;
   const within = (path: string): string => relative(dist, path).replaceAll(sep, '/');
   return {
     name: 'own-modules',
     setup({ onResolve, onLoad }) {
       onResolve({ filter: /^\./ }, ({ kind, path, importer }) => {
         const target = within(resolve(dirname(importer), path));
-        const isOutside = kind === 'dynamic-import' && isLeftOut(target, within(importer));
+        const isOutside = kind === 'dynamic-import' && isLeftOut(target, within(importer), bundle);
         return isOutside ? { path: fromBundle(target), external: true } : null;
       });
       // A module finds workers, libraries and the package's root from its own place.
@@ -85,10 +97,15 @@ const lazyBuiltIns: Plugin = {
 
 /** Call it when `dist` has the modules and the libraries. */
 export async function bundleCheck(dist: string): Promise<void> {
+  await Promise.all(bundles.map((bundle) => writeBundle(dist, bundle)));
+}
+
+async function writeBundle(dist: string, bundle: Bundle): Promise<void> {
   await build({
     absWorkingDir: dist,
-    entryPoints: [join(dist, 'src/cli/main.js')],
-    outfile: join(dist, bundle),
+    entryPoints: [join(dist, bundle.entry)],
+    outfile: join(dist, bundle.file),
+    allowOverwrite: true,
     bundle: true,
     format: 'esm',
     platform: 'node',
@@ -97,7 +114,9 @@ export async function bundleCheck(dist: string): Promise<void> {
     // Identifiers stay, because Commander names its errors after their class.
     minifyWhitespace: true,
     minifySyntax: true,
-    plugins: [ownModules(dist), lazyBuiltIns],
+    // Node prints the line at which an uncaught error was thrown.
+    lineLimit: 200,
+    plugins: [ownModules(dist, bundle), lazyBuiltIns],
     logLevel: 'error',
   });
 }

@@ -67,6 +67,8 @@ const standIns: (readonly [RegExp, string])[] = [
   [/store\/latest/, 'own/latest'],
   [/<queue>|"\$QUEUE"/, 'redis://127.0.0.1'],
   [/\*\.edn\.gz/, 'keys.edn'],
+  [/history\.json\b/, 'history.jsonl'],
+  [/(?<=--model )\.\/\w+\.ts/, './model.ts'],
 ];
 
 const wordsOf = (line: string): readonly string[] =>
@@ -91,6 +93,7 @@ function writeEdn(name: string, fields: string): void {
 beforeAll(async () => {
   mkdirSync(join(project, 'store'));
   copyFileSync(inCheckout('examples/histories/register.jsonl'), join(project, 'history.jsonl'));
+  writeFileSync(join(project, 'model.ts'), "import { models } from 'clew/check'; export default models.register;");
   writeEdn('history.edn', ':f :txn, :value [[:append 1 1]]');
   writeEdn('keys.edn', ':f :append, :value [1 1]');
   for (const folder of [project, join(project, 'backend')]) {

@@ -1,4 +1,4 @@
-/** The package's bundle of `clew check` behaves like the modules, which `CLEW_DEBUG=1` selects. */
+/** The package's bundles of `clew check` behave like the modules, which `CLEW_DEBUG=1` selects. */
 
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,7 +22,12 @@ async function check(where: 'package' | 'bare', line: string, env = {}) {
 
 beforeAll(async () => {
   await execa('tar', ['-xzf', tarball()], { cwd: folder });
-  for (const file of ['package.json', 'src/cli/clew.mjs', 'dist/src/cli/check-bundle.js'])
+  for (const file of [
+    'package.json',
+    'src/cli/clew.mjs',
+    'dist/src/cli/check-bundle.js',
+    'dist/src/cli/consistency-bundle.js',
+  ])
     cpSync(join(folder, 'package', file), join(folder, 'bare', file));
   cpSync(join(packageRoot, 'examples/histories/register.jsonl'), join(folder, 'h.jsonl'));
   writeFileSync(
@@ -39,6 +44,12 @@ beforeAll(async () => {
   const read = ['invoke', 'ok'].map((type) => ({ process: 60, type, f: 'read', value: 8_000_000_001 }));
   writeFileSync(join(folder, 'hard.jsonl'), [...adds, ...read].map((line) => `${JSON.stringify(line)}\n`).join(''));
   writeFileSync(join(folder, 'same.mjs'), 'export default (record) => record;');
+  writeFileSync(
+    join(folder, 'model.ts'),
+    `import { models, type Json, type Model } from 'clew/check';
+    export const { counter, register } = models;
+    export default { ...register, step: (state, operation) => register.step(state, operation) } satisfies Model<Json>;`,
+  );
 });
 
 it.each([
@@ -46,6 +57,9 @@ it.each([
   ['- --model cas-register', 1],
   ['h.jsonl --model fifo-queue', 2],
   ['missing.jsonl --model register', 254],
+  ['h.jsonl --consistency linearizable', 1],
+  ['h.jsonl --consistency=spectrum', 0],
+  ['h.jsonl --consistency casual', 254],
   ['--help', 0],
 ])('check %s needs no module beside the bundle', async (line, exitCode) => {
   const bundled = await check('bare', line);
@@ -55,7 +69,9 @@ it.each([
 
 it.each([
   ['a library', 'h.csv --model register', '✓ VALID'],
-  ['the other checkers', 'h.jsonl --consistency linearizable', '✗ INVALID'],
+  ['the other checkers', 'h.jsonl --checker set', 'use --model'],
+  ["the user's model", 'h.jsonl --model ./model.ts --report own.html', '✗ INVALID'],
+  ["the user's model in a worker", 'hard.jsonl --model=./model.ts#counter --time-budget 2', 'A higher --time-budget'],
   ["the user's module", 'h.jsonl --model cas-register --read=./same.mjs', '✗ INVALID'],
   ['a report', 'h.jsonl --model cas-register --report h.html', 'h.html'],
 ])('check finds %s', async (_what, line, expected) => {

@@ -26,7 +26,11 @@ export async function commitCheckout(folder: string): Promise<string> {
 /** Adds Clew from `source` to a new project. Clew must run there, and the project's scripts must stay on Node 20. */
 export async function expectNodeUnchanged(folder: string, { name, from, add }: Manager, source: string): Promise<void> {
   const project = await mkdtemp(join(folder, 'project-'));
-  const scripts = { 'which-node': 'node --version', raft: 'clew test raft --cluster sim --faults none --time-limit 3' };
+  const scripts = {
+    model: 'clew check h.jsonl --model ./model.ts',
+    'which-node': 'node --version',
+    raft: 'clew test raft --cluster sim --faults none --time-limit 3',
+  };
   // pnpm builds a package from git only if it is listed.
   const pnpm = { onlyBuiltDependencies: source.startsWith('git') ? [`clew@${source}`] : [] };
   await writeFile(join(project, 'package.json'), JSON.stringify({ name: 'old', private: true, scripts, pnpm }));
@@ -38,6 +42,13 @@ export async function expectNodeUnchanged(folder: string, { name, from, add }: M
   expect(await run(name, 'run', 'which-node')).toContain(`v${version}`);
   expect(await run(name, 'run', 'raft')).toContain('✓ VALID');
   expect(await run(name, 'run', 'which-node')).toContain(`v${version}`);
+  await writeFile(join(project, 'h.jsonl'), '{"client":0,"f":"next","output":1,"start":0,"end":1}\n');
+  await writeFile(
+    join(project, 'model.ts'),
+    `import { impossible, type Model } from 'clew/check';
+    export default { init: 1, step: (next, { output }) => (output === next ? next + 1 : impossible) } as Model<number>;`,
+  );
+  expect(await run(name, 'run', 'model')).toContain('✓ VALID');
   const installed = await readdir(join(project, 'node_modules'));
   expect(installed.filter((one) => !one.startsWith('.')).length).toBeLessThan(12);
 }

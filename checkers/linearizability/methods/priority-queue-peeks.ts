@@ -9,25 +9,31 @@ import { leastTree } from './containers/least.ts';
 
 /** What a run records for its peeks. */
 export interface RunLog {
-  /** By gap, at its end: the smallest rank inside, and how many operations the order has. */
+  /** Just before each moment: the smallest rank inside, and how many operations the order has. */
   readonly smallest: Int32Array;
   readonly placed: Int32Array;
   /** By value that was removed: the index of its removal in the order. */
   readonly removedAt: Map<number, number>;
 }
 
-export function orderWithPeeks(contents: Contents, ranks: Int32Array, order: Int32Array, log: RunLog): Int32Array {
+export function orderWithPeeks(
+  contents: Contents,
+  ranks: Int32Array,
+  order: Int32Array,
+  log: RunLog | null,
+): Int32Array {
+  if (log === null) return order;
   const { end, peeks, insertion } = contents;
   // Reversed and negated, since the tree finds the first element that is small enough.
   const tree = leastTree(log.smallest.map((rank) => -rank).reverse());
   const points = peeks.map(({ place, value, from, by }) => {
     const rank = ranks[value] as number;
-    const gap = end - 1 - tree.firstAtMost(end - by, end - from, -rank);
+    const moment = end - 1 - tree.firstAtMost(end - 1 - by, end - 1 - from, -rank);
     const removal = log.removedAt.get(value) ?? Infinity;
-    const index = log.placed[gap] as number;
-    return { place, value, rank, gap, index: Math.min(index, removal) };
+    const index = log.placed[moment] as number;
+    return { place, value, rank, moment, index: Math.min(index, removal) };
   });
-  points.sort((a, b) => a.index - b.index || a.gap - b.gap || b.rank - a.rank);
+  points.sort((a, b) => a.index - b.index || a.moment - b.moment || b.rank - a.rank);
   // A set keeps each insertion where it is added first.
   const result = new Set<number>();
   let next = 0;

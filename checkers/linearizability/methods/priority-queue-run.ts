@@ -44,28 +44,17 @@ const UNKNOWN = 6;
 
 export function runQueue(contents: Contents, valueRanks: Int32Array, supply: Supply): Run {
   const { size, end, insertion, removal, empty, unknown, peeks, keptUntil } = contents;
-  const ranks = new Int32Array(size + peeks.length);
-  ranks.set(valueRanks);
-  /** By moment: the peeks that begin or end there. */
-  const peeksAt = new Map<number, number[]>();
-  for (const [i, { value, from, by }] of peeks.entries()) {
-    ranks[size + i] = ranks[value] as number;
-    addTo(peeksAt, from, size + i);
-    addTo(peeksAt, by, size + i);
-  }
-  const log: RunLog | null =
-    peeks.length === 0 ? null : { smallest: new Int32Array(end), placed: new Int32Array(end), removedAt: new Map() };
+  const { ranks, peeksAt, log } = schedulePeeks(contents, valueRanks);
   const { what, who } = schedule(contents);
   const byRank = (a: number, b: number): number => (ranks[a] as number) - (ranks[b] as number);
   const [wanted, known, left] = [heap(byRank), heap(byRank), heap(byRank)];
   const gone = new Uint8Array(ranks.length);
   const isInside = new Uint8Array(size);
-  const waiting: number[] = [];
-  const found = new Uint8Array(empty.length);
+  /** The removals that have yet to find the queue empty. */
+  const waiting = new Set<number>();
   const order = new Int32Array(2 * size + empty.length);
   let placed = 0;
-  let available = 0;
-  let used = 0;
+  let [available, used] = [0, 0];
   let moment = 0;
 
   const place = (operation: number): void => {
@@ -104,12 +93,9 @@ export function runQueue(contents: Contents, valueRanks: Int32Array, supply: Sup
       }
       if (v === target) return;
     }
-    if (waiting.length === 0 || smallestKnown() >= 0 || !clear(Infinity, mayUse)) return;
-    for (const i of waiting) {
-      found[i] = 1;
-      place(empty[i] as number);
-    }
-    waiting.length = 0;
+    if (waiting.size === 0 || smallestKnown() >= 0 || !clear(Infinity, mayUse)) return;
+    for (const i of waiting) place(empty[i] as number);
+    waiting.clear();
   };
   /** Handles the peeks of this moment, and logs the gap before it. Returns a peek that completes too early. */
   const advancePeeks = (into: RunLog): Peek | null => {
@@ -120,10 +106,8 @@ export function runQueue(contents: Contents, valueRanks: Int32Array, supply: Sup
       if (gone[number] === 0 && supply === 'late') advance(true, number);
       if (gone[number] === 0) return peek;
     }
-    if (moment > 0) {
-      into.smallest[moment - 1] = Math.min(ranks[smallestKnown()] ?? size, ranks[left.top()] ?? size);
-      into.placed[moment - 1] = placed;
-    }
+    into.smallest[moment] = Math.min(ranks[smallestKnown()] ?? size, ranks[left.top()] ?? size);
+    into.placed[moment] = placed;
     for (const number of numbers) if (gone[number] === 0) wanted.add(number);
     if (numbers.length > 0) advance(supply !== 'late', -1);
     return null;
@@ -150,12 +134,12 @@ export function runQueue(contents: Contents, valueRanks: Int32Array, supply: Sup
         if (supply === 'late') advance(false, -1);
         break;
       case EMPTY:
-        waiting.push(it);
+        waiting.add(it);
         advance(supply !== 'late', -1);
         break;
       case EMPTY_DUE:
-        if (found[it] === 0 && supply === 'late') advance(true, -1);
-        if (found[it] === 0) return { kind: 'stuck', value: -1, empty: it };
+        if (waiting.has(it) && supply === 'late') advance(true, -1);
+        if (waiting.has(it)) return { kind: 'stuck', value: -1, empty: it };
         break;
       case UNKNOWN:
         available++;
@@ -164,8 +148,23 @@ export function runQueue(contents: Contents, valueRanks: Int32Array, supply: Sup
       default:
     }
   }
-  const updates = order.slice(0, placed);
-  return { kind: 'order', order: log === null ? updates : orderWithPeeks(contents, ranks, updates, log) };
+  return { kind: 'order', order: orderWithPeeks(contents, ranks, order.slice(0, placed), log) };
+}
+
+/** `ranks` has those of the values, and then those of the peeks. */
+function schedulePeeks({ size, end, peeks }: Contents, valueRanks: Int32Array) {
+  const ranks = new Int32Array(size + peeks.length);
+  ranks.set(valueRanks);
+  /** By moment: the peeks that begin or end there. */
+  const peeksAt = new Map<number, number[]>();
+  for (const [i, { value, from, by }] of peeks.entries()) {
+    ranks[size + i] = ranks[value] as number;
+    addTo(peeksAt, from, size + i);
+    addTo(peeksAt, by, size + i);
+  }
+  const log: RunLog | null =
+    peeks.length === 0 ? null : { smallest: new Int32Array(end), placed: new Int32Array(end), removedAt: new Map() };
+  return { ranks, peeksAt, log };
 }
 
 function schedule(contents: Contents): { what: Uint8Array; who: Int32Array } {

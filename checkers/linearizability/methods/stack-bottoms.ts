@@ -17,7 +17,7 @@
 
 import { countBelow } from '../../../src/core/arrays.ts';
 import { byMoment, peeksByValue, type Contents, type Peek } from './containers/contents.ts';
-import { leastTree } from './containers/least.ts';
+import { leastTree, type LeastTree } from './containers/least.ts';
 
 export interface Bottoms {
   /** A linearization, with pushes as `2 * v` and pops as `2 * v + 1`. */
@@ -55,8 +55,9 @@ export function takeApart(
   const { insertFrom, insertBy, removeBy } = contents;
   const count = values.length;
   const ordered = byMoment(values, insertBy, contents.end);
-  const { moments, inside: presence, pushesBefore, first, last, placeOf } = spotsOf(contents, ordered);
-  const inside = leastTree(presence);
+  const spots = spotsOf(contents, ordered);
+  const { moments, pushesBefore, first, last, placeOf } = spots;
+  const inside = leastTree(spots.inside);
 
   let width = 1;
   while (width < count) width *= 2;
@@ -98,13 +99,7 @@ export function takeApart(
     inside.add(first[index] as number, last[index] as number, -1);
   };
   const peeksOf = peeksByValue(contents.peeks);
-  const isCovered = ({ value, from, by }: Peek): boolean => {
-    const index = placeOf[insertBy[value] as number] as number;
-    const [start, stop] = [countBelow(moments, from + 1) - 1, countBelow(moments, by)];
-    if (start < 0 || inside.leastIn(start, stop) === 0) return false;
-    // Between these spots, the value itself is counted.
-    return inside.leastIn(Math.max(start, first[index] as number), Math.min(stop, last[index] as number)) > 1;
-  };
+  const isCovered = (peek: Peek): boolean => othersCover(peek, insertBy, spots, inside);
   const conflictIn = (from: number, until: number): Conflict => {
     const [start, stop] = [pushesBefore[from] as number, pushesBefore[until] as number];
     let lowest = -1;
@@ -123,17 +118,7 @@ export function takeApart(
   let done = 0;
   /** The work stack: `[from, until]` is a component, and `[-1 - v, gap]` is the pop of `v`. */
   const work: number[] = [];
-  const addComponents = (from: number, until: number): void => {
-    const pile = work.length;
-    for (let at = from; at < until;) {
-      const gap = inside.firstAtMost(at, until, 0);
-      const stop = gap < 0 ? until : gap;
-      if (stop > at) work.push(at, stop);
-      at = stop + 1;
-    }
-    reversePairs(work, pile);
-  };
-  addComponents(0, moments.length);
+  addComponents(work, inside, 0, moments.length);
   while (work.length > 0) {
     const until = work.pop() as number;
     const from = work.pop() as number;
@@ -158,9 +143,31 @@ export function takeApart(
       if (leftOut.length === 0) return { kind: 'conflict', ...component };
       for (const v of leftOut) leaveOut(placeOf[insertBy[v] as number] as number);
     }
-    addComponents(from, until);
+    addComponents(work, inside, from, until);
   }
   return { kind: 'order', order: { steps: steps.subarray(0, done), gaps: gaps.subarray(0, done) } };
+}
+
+/** Whether some other remaining value is certainly inside in each gap of the peek. */
+function othersCover({ value, from, by }: Peek, insertBy: Int32Array, spots: Spots, inside: LeastTree): boolean {
+  const { moments, first, last, placeOf } = spots;
+  const index = placeOf[insertBy[value] as number] as number;
+  const [start, stop] = [countBelow(moments, from + 1) - 1, countBelow(moments, by)];
+  if (start < 0 || inside.leastIn(start, stop) === 0) return false;
+  // Between these spots, the value itself is counted.
+  return inside.leastIn(Math.max(start, first[index] as number), Math.min(stop, last[index] as number)) > 1;
+}
+
+/** Pushes the components between two spots onto `work`, the earliest on top. */
+function addComponents(work: number[], inside: LeastTree, from: number, until: number): void {
+  const pile = work.length;
+  for (let at = from; at < until;) {
+    const gap = inside.firstAtMost(at, until, 0);
+    const stop = gap < 0 ? until : gap;
+    if (stop > at) work.push(at, stop);
+    at = stop + 1;
+  }
+  reversePairs(work, pile);
 }
 
 /** Reverses the order of the pairs from `start` on. */

@@ -1,14 +1,9 @@
 /** Writes the files of `--report` and `--failing`. */
 
-import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { historyPage, writeWithFolder } from '../../check/page.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
-import { omitUndefined } from '../../core/omit-undefined.ts';
-import { packageVersion } from '../../core/package.ts';
-import { historyOf, linesOf } from '../../history/history-of.ts';
 import { formatOperation } from '../../history/writer.ts';
 import type { Answered } from './question.ts';
-import { indexOf, withIndices } from './renumber.ts';
 
 export interface EvidenceFiles {
   /** The command line that repeats the check, for the report. */
@@ -30,31 +25,15 @@ export async function writeEvidence(answered: Answered, asked: EvidenceFiles): P
   return { report: asked.report, failing };
 }
 
-async function reportOf({ read, answer, readMs, checkMs }: Answered, command: string): Promise<string> {
-  const { renderHistoryReport } = await import('../../../reports/run/page.ts');
-  const { columns } = read;
-  const { checker, verdict, hasPositions } = answer;
-  const { valid, reason } = verdict;
-  const found = hasPositions ? withIndices(verdict, indexOf(columns)) : verdict;
-  return renderHistoryReport({
-    file: read.source,
-    format: read.form,
-    model: answer.asked ?? 'consistency',
-    history: historyOf(columns),
-    hasTimes: columns.invokedAt.some((time) => !Number.isNaN(time)),
-    lineOf: linesOf(read),
-    results: { valid, ...omitUndefined({ reason }), checkers: { [checker]: found } },
-    command,
-    clew: packageVersion(),
-    tookMs: { reading: readMs, checking: checkMs },
-    ...omitUndefined({ clients: read.clients }),
-  });
+function reportOf({ read, answer, readMs, checkMs }: Answered, command: string): Promise<string> {
+  const { checker, verdict, hasPositions, asked } = answer;
+  const tookMs = { reading: readMs, checking: checkMs };
+  return historyPage({ read, verdict, checker, hasPositions, model: asked ?? 'consistency', command, tookMs });
 }
 
 async function write(path: string, text: string): Promise<void> {
   try {
-    await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, text);
+    await writeWithFolder(path, text);
   } catch (thrown) {
     throw new UsageError(`cannot write ${path}: ${messageOf(thrown)}`, { cause: thrown });
   }

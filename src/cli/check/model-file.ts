@@ -3,13 +3,11 @@
 import { statSync } from 'node:fs';
 import { parse, resolve } from 'node:path';
 import type { Model } from '../../../checkers/models/model.ts';
+import { isModel, signatureProblem } from '../../check/model-shape.ts';
 import { UsageError } from '../../core/errors.ts';
-import { isObject } from '../../core/json.ts';
 import { importModule } from '../../runner/resolve/load-module.ts';
 
 const example = 'export default { init: 0, step(state, { f, input, output, outcome }) { … } }';
-
-const isModel = (value: unknown): boolean => isObject(value) && 'init' in value && typeof value['step'] === 'function';
 
 /** `argument` is a path, and may end with `#` and the name of an export. Throws a UsageError unless that is a model. */
 export async function loadModel(argument: string): Promise<Model<unknown>> {
@@ -21,9 +19,11 @@ export async function loadModel(argument: string): Promise<Model<unknown>> {
     const others = Object.keys(exports).join(', ') || 'nothing';
     throw new UsageError(`${path} does not export "${name}" (it exports ${others}): write ${example}`);
   }
-  if (!isModel(exports[name]))
+  const model = exports[name];
+  if (!isModel(model))
     throw new UsageError(`the export "${name}" of ${path} is not an object with "init" and "step": write ${example}`);
-  const model = exports[name] as Model<unknown>;
+  const problem = signatureProblem(model);
+  if (problem !== null) throw new UsageError(`${path}: ${problem}`);
   if (typeof model.name === 'string') return model;
   const label = { name: ['default', 'model'].includes(name) ? parse(path).name : name };
   // A copy would lose the methods of a class.

@@ -10,7 +10,7 @@ import { linesOf, wholeHistoryOf } from '../../history/history-of.ts';
 import type { Json } from '../../history/operation.ts';
 import type { ReadColumnsOptions } from '../../history/read-columns.ts';
 import type { Question } from './question.ts';
-import { withIndices } from './renumber.ts';
+import { withIndices } from '../../check/renumber.ts';
 import { isList, formatValue } from '../../core/json.ts';
 
 export interface DataOptions {

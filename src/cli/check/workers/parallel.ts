@@ -181,9 +181,12 @@ function reportOf(
   });
   worker.on('error', (thrown: unknown) => {
     const error = asModelError(thrown, choice);
-    if (error instanceof UsageError) return reject(error);
     const why = `a worker that checked the history died: ${messageOf(thrown)}`;
-    reject(new RunError(`${why}; a smaller --memory-budget or fewer --jobs may help`, { cause: thrown }));
+    reject(
+      error instanceof UsageError
+        ? error
+        : new RunError(`${why}; a smaller --memory-budget or fewer --jobs may help`, { cause: thrown }),
+    );
   });
   worker.on('exit', (code) => reject(new RunError(`a worker that checked the history ended early (${code})`)));
   return promise.finally(() => signal?.removeEventListener('abort', onAbort));

@@ -38,8 +38,9 @@ const nodesBytesMax = 200_000_000;
 const workerFile = modulePath(import.meta.url, './place-worker');
 
 /** Starting a worker takes longer than most checks of a history of this size. */
-const smallBytes = 100_000;
-const headStartMs = 150;
+const smallBytes = 1_000_000;
+/** About what starting a worker takes. Ctrl-C may have to wait this long. */
+const headStartMs = 500;
 
 /**
  * Runs `placeHistory` so that the signal can stop it, and rejects with the signal's reason. This thread tries a small history

@@ -95,7 +95,7 @@ function decide(name: Name, calls: readonly Call[], init: State = []): boolean |
   const answer = decision(model, part).quick();
   if (answer?.kind === 'valid') expect(replayWitness(model, part, answer.witness())).toBeNull();
   else if (answer?.core) expect(decision(model, subPart(part, answer.core)).quick()?.kind).toBe('invalid');
-  return answer && answer.kind === 'valid';
+  return answer === null ? null : answer.kind === 'valid';
 }
 
 const peeks = ['add', 'pop', 'peek'];

@@ -1,10 +1,10 @@
 /** Renumbers the operations in a verdict's findings, for another form of the same history such as that of a report. */
 
-import { renumberedLinearization, type Linearization } from '../../../checkers/explanation/linearization.ts';
-import { renumbered, type Finding } from '../../../checkers/finding.ts';
-import type { Verdict } from '../../../checkers/verdict.ts';
-import type { HistoryColumns } from '../../history/columns.ts';
-import { positionsOf } from '../../history/history-of.ts';
+import { renumberedLinearization, type Linearization } from '../../checkers/explanation/linearization.ts';
+import { renumbered, type Finding } from '../../checkers/finding.ts';
+import type { Verdict } from '../../checkers/verdict.ts';
+import type { HistoryColumns } from '../history/columns.ts';
+import { positionsOf } from '../history/history-of.ts';
 
 export const withIndices = <
   Found extends Verdict & { readonly findings: readonly Finding[]; readonly linearizations?: readonly Linearization[] },

@@ -1,0 +1,136 @@
+/** Checks that operations in memory are linearizable. */
+
+import { checkLinearizable, type CheckOptions } from '../../checkers/linearizability/linearizable.ts';
+import type { LinearizableVerdict } from '../../checkers/linearizability/verdict.ts';
+import { isBundled, originOf, type Model as JsonModel } from '../../checkers/models/model.ts';
+import { prepareModel } from '../../checkers/models/own-model.ts';
+import { requireObservation } from '../../checkers/observed.ts';
+import type { Json } from '../core/json.ts';
+import { timesInUnits } from '../history/by-time.ts';
+import { decodingModel, jsonEncoder, placeholderEncoder } from './encoding.ts';
+import { isModel, signatureProblem } from './model-shape.ts';
+import { historyOfRecords, recordsOfEvents, type HistoryEvent, type OperationRecord } from './records.ts';
+import type { Model } from './typed-model.ts';
+
+const unitNs = { ns: 1, us: 1e3, ms: 1e6, s: 1e9 } as const;
+
+export interface PageOptions {
+  readonly title?: string;
+  /** The unit of `start` and `end`. Default: `ns` for bigints, and `ms` for numbers. */
+  readonly timeUnit?: keyof typeof unitNs;
+}
+
+/** `valid` is true, false or `'unknown'`, so compare it with true. */
+export interface CheckResult extends LinearizableVerdict {
+  /** The index in the given operations or events of a position in this verdict, such as `failures[0].invocation`. */
+  readonly indexOf: (position: number) => number;
+  /** A self-contained HTML page. Unless the check had `linearization: true`, this repeats it to get the order. */
+  readonly page: (options?: PageOptions) => Promise<string>;
+  /** Writes that page, and creates its folder. */
+  readonly writePage: (path: string, options?: PageOptions) => Promise<void>;
+}
+
+/**
+ * Whether each operation can take effect between its start and its end, in an order that `model` allows. The verdict is
+ * `'unknown'` if a budget is used up, or if no operation has a result. Throws a TypeError for a malformed operation or an
+ * unsupported value, and whatever the model throws.
+ */
+export function checkOperations<State, Input = Json, Output = Json>(
+  operations: Iterable<OperationRecord<Input, Output>>,
+  model: Model<State, Input, Output>,
+  options?: CheckOptions,
+): CheckResult;
+export function checkOperations<State>(
+  operations: Iterable<OperationRecord>,
+  model: JsonModel<State>,
+  options?: CheckOptions,
+): CheckResult;
+export function checkOperations(
+  operations: Iterable<OperationRecord>,
+  model: unknown,
+  options: CheckOptions = {},
+): CheckResult {
+  requireModel(model);
+  return check('operations', [...operations], model, options);
+}
+
+/** Like `checkOperations`, for calls and returns without times. */
+export function checkEvents<State, Input = Json, Output = Json>(
+  events: Iterable<HistoryEvent<Input, Output>>,
+  model: Model<State, Input, Output>,
+  options?: CheckOptions,
+): CheckResult;
+export function checkEvents<State>(
+  events: Iterable<HistoryEvent>,
+  model: JsonModel<State>,
+  options?: CheckOptions,
+): CheckResult;
+export function checkEvents(events: Iterable<HistoryEvent>, model: unknown, options: CheckOptions = {}): CheckResult {
+  requireModel(model);
+  return check('events', recordsOfEvents(events), model, options);
+}
+
+function requireModel(model: unknown): asserts model is JsonModel<unknown> {
+  if (!isModel(model))
+    throw new TypeError(
+      'the second argument must be a model: an object with "init" and "step", such as models.register',
+    );
+  const problem = signatureProblem(model);
+  if (problem !== null) throw new TypeError(problem);
+}
+
+function check(
+  form: 'operations' | 'events',
+  records: readonly OperationRecord[],
+  model: JsonModel<unknown>,
+  options: CheckOptions,
+): CheckResult {
+  const began = performance.now();
+  const indexOfSource = (source: number): number => {
+    if (form === 'operations') return source >> 1;
+    const { start, end = start } = records[source >> 1] as OperationRecord;
+    return Number(source % 2 === 0 ? start : end);
+  };
+  const originals = new Map<Json, unknown>();
+  const encode = originOf(model) === undefined ? placeholderEncoder(originals) : jsonEncoder(model.name);
+  const { columns, sources, clients } = historyOfRecords(
+    records,
+    encode,
+    (source) => `${form}[${indexOfSource(source)}]`,
+  );
+  const isOwn = !isBundled(model);
+  const decide = (more: CheckOptions): LinearizableVerdict => {
+    const decoding = isOwn ? decodingModel(prepareModel(model), originals, clients) : model;
+    return requireObservation(checkLinearizable(columns, decoding, { ...options, ...more }), columns, isOwn);
+  };
+  const verdict = decide({});
+  const checking = performance.now() - began;
+  const indexOf = (position: number): number => indexOfSource(sources[position] as number);
+
+  const usualUnit = typeof records[0]?.start === 'bigint' ? 'ns' : 'ms';
+  const page = async ({ title = `Recorded ${form}`, timeUnit = usualUnit }: PageOptions = {}): Promise<string> => {
+    const { historyPage } = await import('./page.ts');
+    const isComplete = options.linearization === true || verdict.valid === 'unknown';
+    const detailed = isComplete ? verdict : decide({ linearization: true, evidence: true });
+    return historyPage({
+      read: {
+        columns: timesInUnits(columns, form === 'events' ? NaN : unitNs[timeUnit]),
+        source: title,
+        form: `${form} in memory; line 1 is ${form}[0]`,
+        lineOf: (position) => indexOf(position) + 1,
+      },
+      // The second check may have run out of time.
+      verdict: detailed.valid === verdict.valid ? detailed : verdict,
+      checker: 'linearizable',
+      model: verdict.model,
+      hasPositions: true,
+      command: `${form === 'events' ? 'checkEvents' : 'checkOperations'}(${form}, model)`,
+      tookMs: { checking },
+    });
+  };
+  const writePage = async (path: string, pageOptions?: PageOptions): Promise<void> => {
+    const { writeWithFolder } = await import('./page.ts');
+    await writeWithFolder(path, await page(pageOptions));
+  };
+  return { ...verdict, indexOf, page, writePage };
+}

@@ -1,0 +1,43 @@
+/** The page of a checked history, for `clew check --report` and for `clew/check`. */
+
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import type { Finding } from '../../checkers/finding.ts';
+import type { Verdict } from '../../checkers/verdict.ts';
+import type { CheckedHistory } from '../../reports/run/subject.ts';
+import { omitUndefined } from '../core/omit-undefined.ts';
+import { packageVersion } from '../core/package.ts';
+import { historyOf, linesOf } from '../history/history-of.ts';
+import type { ColumnsRead } from '../history/read-columns.ts';
+import { indexOf, withIndices } from './renumber.ts';
+
+export interface PageContent extends Pick<CheckedHistory, 'model' | 'command' | 'tookMs'> {
+  readonly read: Pick<ColumnsRead, 'columns' | 'source' | 'lineOf' | 'clients'> & { readonly form: string };
+  readonly verdict: Verdict & { readonly findings: readonly Finding[] };
+  readonly checker: string;
+  /** True if findings identify operations by position, rather than by index in the history that `historyOf` builds. */
+  readonly hasPositions: boolean;
+}
+
+export async function historyPage({ read, verdict, checker, hasPositions, ...rest }: PageContent): Promise<string> {
+  const { renderHistoryReport } = await import('../../reports/run/page.ts');
+  const { columns } = read;
+  const { valid, reason } = verdict;
+  const found = hasPositions ? withIndices(verdict, indexOf(columns)) : verdict;
+  return renderHistoryReport({
+    ...rest,
+    file: read.source,
+    format: read.form,
+    history: historyOf(columns),
+    hasTimes: columns.invokedAt.some((time) => !Number.isNaN(time)),
+    lineOf: linesOf(read),
+    results: { valid, ...omitUndefined({ reason }), checkers: { [checker]: found } },
+    clew: packageVersion(),
+    ...omitUndefined({ clients: read.clients }),
+  });
+}
+
+export async function writeWithFolder(path: string, text: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  await writeFile(path, text);
+}

@@ -1,0 +1,161 @@
+/** Histories in memory: a record for each operation, or a list of calls and returns. */
+
+import { omitUndefined } from '../core/omit-undefined.ts';
+import { inOrderOfTime } from '../history/by-time.ts';
+import { columnsBuilder } from '../history/columns-builder.ts';
+import type { HistoryColumns } from '../history/columns.ts';
+import { MISMATCH } from '../history/operation.ts';
+import type { Encode } from './encoding.ts';
+
+/** What is known when an operation begins. */
+export interface Call<Input = unknown> {
+  /** An integer from 0. A client's calls keep their order even if their times are equal. Models see it as `process`. */
+  readonly client?: number;
+  /** The name of the operation, which the bundled models need. Default: `call`. */
+  readonly f?: string;
+  /** For a model with `partition: byKey`. */
+  readonly key?: string;
+  /** Without this property, a model sees null. */
+  readonly input?: Input;
+}
+
+/** How an operation ended. */
+export interface CallResult<Output = unknown> {
+  /** Without this property, a model sees null. */
+  readonly output?: Output;
+  /** `fail`: it certainly had no effect. `info`: it may take effect at any time after its start, or never. Default: `ok`. */
+  readonly outcome?: 'ok' | 'fail' | 'info';
+  /** Why it failed or is unknown, for the page. */
+  readonly error?: string;
+}
+
+/** Times come from one clock, in any unit. Operations of different clients that touch are concurrent. */
+export interface OperationRecord<Input = unknown, Output = unknown> extends Call<Input>, CallResult<Output> {
+  readonly start: number | bigint;
+  /** Absent or `Infinity`: it never returned, so its outcome is `info`. */
+  readonly end?: number | bigint | undefined;
+}
+
+/** Events are listed in the order in which they happened. A call without a return has an unknown outcome. */
+export type HistoryEvent<Input = unknown, Output = unknown> =
+  | (Omit<Call, 'input'> & { readonly kind: 'call'; readonly id: number | string; readonly value?: Input })
+  | (Omit<CallResult, 'output'> & {
+      readonly kind: 'return';
+      readonly id: number | string;
+      readonly client?: number;
+      readonly value?: Output;
+    });
+
+/** Pairs the events, whose indices become the times. Throws a TypeError for an event that does not fit. */
+export function recordsOfEvents(events: Iterable<HistoryEvent>): readonly OperationRecord[] {
+  const records: OperationRecord[] = [];
+  const open = new Map<number | string, number>();
+  for (const [time, event] of [...events].entries()) {
+    const index = open.get(event.id);
+    const problem = (text: string): TypeError => new TypeError(`events[${time}] ${text}`);
+    if (!['call', 'return'].includes(event.kind)) throw problem("needs a kind: 'call' or 'return'");
+    if ('input' in event || 'output' in event) throw problem('must have its input or output in "value"');
+    if (event.kind === 'call') {
+      if (index !== undefined) throw problem(`has the id ${event.id} of a call that has not returned`);
+      const { client, f, key } = event;
+      open.set(event.id, records.length);
+      records.push({
+        ...omitUndefined({ client, f, key }),
+        ...('value' in event && { input: event.value }),
+        start: time,
+      });
+    } else {
+      if (index === undefined) throw problem(`returns, but no call with the id ${event.id} is open`);
+      const { outcome, error } = event;
+      open.delete(event.id);
+      records[index] = {
+        ...(records[index] as OperationRecord),
+        ...omitUndefined({ outcome, error }),
+        ...('value' in event && { output: event.value }),
+        end: time,
+      };
+    }
+  }
+  return records;
+}
+
+const clientMax = 1e9;
+
+const isTime = (time: unknown): boolean => typeof time === 'bigint' || Number.isFinite(time);
+
+/** Users of JavaScript have no compiler that would tell them. */
+function problemOf(record: OperationRecord): string | null {
+  const { client = 0, f = '', key = '', start, end = Infinity, outcome, output, error } = record;
+  if (!isTime(start)) return 'needs a start: a number or a bigint';
+  if (end !== Infinity && !isTime(end)) return 'has an end that is no number or bigint';
+  if (end < start) return 'ends before it starts: use a monotonic clock, such as performance.now()';
+  if (!Number.isInteger(client) || client < 0 || client > clientMax)
+    return `needs an integer from 0 to ${clientMax} as its client`;
+  if (typeof f !== 'string' || typeof key !== 'string') return 'needs strings as its f and key';
+  if (![undefined, 'ok', 'fail', 'info'].includes(outcome)) return "needs 'ok', 'fail' or 'info' as its outcome";
+  if ('value' in record) return 'has a value: call it input or output';
+  if (
+    end === Infinity &&
+    (outcome === 'ok' || error === MISMATCH || (outcome === undefined && (output ?? null) !== null))
+  )
+    return "has a result but no end: add its end, or outcome: 'info' if the result is unknown";
+  if (end !== Infinity && outcome === undefined && (error ?? null) !== null)
+    return "has an error: add outcome: 'info' if it may have taken effect, or 'fail' if it certainly has not";
+  return null;
+}
+
+export interface RecordedHistory {
+  /** Its times count from the first start, in the unit of the records. */
+  readonly columns: HistoryColumns;
+  /** By position: twice the index of its record, plus one for a completion. */
+  readonly sources: Int32Array;
+  /** A client with overlapping calls becomes several processes. This maps the added ones to the client. */
+  readonly clients: ReadonlyMap<number, number>;
+}
+
+/** Throws a TypeError for a malformed record. `nameOf` says where the user finds the start or the end of a record. */
+export function historyOfRecords(
+  records: readonly OperationRecord[],
+  encode: Encode,
+  nameOf: (source: number) => string,
+): RecordedHistory {
+  let origin = records[0]?.start ?? 0;
+  let anonymous = 0;
+  records.forEach((record, i) => {
+    const problem = problemOf(record);
+    if (problem !== null) throw new TypeError(`${nameOf(2 * i)} ${problem}`);
+    if (record.start < origin) origin = record.start;
+    anonymous = Math.max(anonymous, (record.client ?? -1) + 1);
+  });
+  // Nanoseconds since 1970 don't fit into a number, but their differences do.
+  const isExact = records.every(
+    ({ start, end = Infinity }) => typeof start === 'bigint' && (typeof end === 'bigint' || end === Infinity),
+  );
+  const sinceOrigin = (time: number | bigint): number =>
+    isExact ? Number(BigInt(time) - BigInt(origin)) : Number(time) - Number(origin);
+  const builder = columnsBuilder();
+  builder.reserve(records.length);
+  records.forEach((record, i) => {
+    const { client = anonymous, f = 'call', key, start, end = Infinity, error } = record;
+    const { outcome = end === Infinity ? 'info' : 'ok' } = record;
+    const input = 'input' in record ? encode(record.input, `the input of ${nameOf(2 * i)}`) : null;
+    const output =
+      outcome === 'ok' && 'output' in record ? encode(record.output, `the output of ${nameOf(2 * i + 1)}`) : null;
+    builder.invoke(client, builder.name(f), builder.key(key), builder.value(input), sinceOrigin(start));
+    // The end of an operation that is not `ok` orders nothing. Without one, the client would continue as another process.
+    builder.complete(
+      client,
+      outcome,
+      builder.value(output),
+      sinceOrigin(end === Infinity ? start : end),
+      typeof error === 'string' ? error : undefined,
+    );
+  });
+  const { columns, before: sources } = inOrderOfTime(builder.columns(), anonymous);
+  const clients = new Map<number, number>();
+  columns.process.forEach((process, row) => {
+    const { client = process } = records[(sources[columns.invoked[row] as number] as number) >> 1] as OperationRecord;
+    if (client !== process) clients.set(process, client);
+  });
+  return { columns: { ...columns, isFromElsewhere: true }, sources, clients };
+}

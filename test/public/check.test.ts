@@ -1,0 +1,256 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { runInNewContext } from 'node:vm';
+import { describe, expect, expectTypeOf, it } from 'vitest';
+import { packageRoot } from '../../src/core/package.ts';
+import {
+  byKey,
+  checkEvents,
+  checkOperations,
+  impossible,
+  models,
+  nondeterministic,
+  recorder,
+  type HistoryEvent,
+  type Model,
+  type OperationRecord,
+} from '../../src/public/check.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+
+const folder = temporaryFolder('check-entry');
+
+const cell: Model<unknown, unknown, unknown> = {
+  init: null,
+  partition: byKey,
+  step: (state, { f, input, output, outcome }) =>
+    f === 'write' ? input : outcome !== 'ok' || isDeepStrictEqual(state, output) ? state : impossible,
+};
+
+const write = { f: 'write', input: 1, start: 0, end: 1 };
+const read = { f: 'read', output: null, start: 2, end: 3 };
+const writeAndRead = (input: unknown, output: unknown): readonly OperationRecord[] => [
+  { ...write, input },
+  { ...read, output },
+];
+
+describe('checkOperations', () => {
+  const late = 1_800_000_000_000_000_000n;
+  const unanswered = { f: 'write', input: 1, start: 0 };
+  it.each<[string, boolean | 'unknown', readonly OperationRecord[]]>([
+    ['a stale read, listed first', false, [read, write]],
+    ['touching calls without clients', true, [write, { ...read, start: 1 }]],
+    [
+      'touching calls of two clients',
+      true,
+      [
+        { ...write, client: 0 },
+        { ...read, client: 1, start: 1 },
+      ],
+    ],
+    [
+      'touching calls of one client',
+      false,
+      [
+        { ...write, client: 0 },
+        { ...read, client: 0, start: 1 },
+      ],
+    ],
+    [
+      'times that numbers would round',
+      false,
+      [
+        { ...write, start: late, end: late + 1n },
+        { ...read, start: late + 2n, end: late + 3n },
+      ],
+    ],
+    [
+      'a late effect of a call without an end',
+      true,
+      [unanswered, read, { ...read, output: 1, start: 4, end: 5 }].map((one) => ({ ...one, client: 0 })),
+    ],
+    ['no effect of an unknown outcome', true, [{ ...write, outcome: 'info' }, read]],
+    [
+      'an effect of a failed call',
+      false,
+      [
+        { ...write, outcome: 'fail' },
+        { ...read, output: 1 },
+      ],
+    ],
+    [
+      'two keys',
+      true,
+      [
+        { ...write, key: 'a' },
+        { ...read, key: 'b' },
+      ],
+    ],
+    ['no result', 'unknown', [unanswered]],
+    ['no operation', 'unknown', []],
+  ])('the verdict on %s is %s', (_what, valid, operations) => {
+    expect(checkOperations(operations, cell).valid).toBe(valid);
+    expect(checkOperations(operations, models.register).valid).toBe(valid);
+  });
+
+  it.each<[object, string]>([
+    [{ start: new Date(0) }, 'needs a start'],
+    [{ end: 1 }, 'ends before it starts'],
+    [{ end: undefined, output: 1 }, 'has a result but no end'],
+    [{ client: 'a' }, 'needs an integer'],
+    [{ outcome: 'timeout' }, "needs 'ok', 'fail' or 'info'"],
+    [{ error: 'timeout' }, 'has an error'],
+    [{ value: 1 }, 'has a value'],
+  ])('refuses a record with %o', (fields, problem) => {
+    expect(() => checkOperations([write, { ...read, ...fields }], cell)).toThrow(`operations[1] ${problem}`);
+  });
+
+  it("refuses Porcupine's order of arguments, and its signature of step", () => {
+    expect(() => checkOperations(cell as never, [read] as never)).toThrow('the second argument must be a model');
+    const step = (state: unknown, _input: unknown, output?: unknown) => [output === state, state];
+    expect(() => checkOperations([read], { ...cell, step })).toThrow('step takes 3 arguments');
+  });
+
+  it('gives a model the client of overlapping calls', () => {
+    const operations = [0, 1, 2].map((start) => ({ client: 7, output: 7, start, end: 5 }));
+    const { valid } = checkOperations(operations, {
+      init: 0,
+      step(state, { process, output }) {
+        expectTypeOf(output).toEqualTypeOf<number | null>();
+        return process === output ? state : impossible;
+      },
+    });
+    expect(valid).toBe(true);
+  });
+
+  it('takes a nondeterministic model with several initial states', () => {
+    const lossy = nondeterministic<bigint, bigint, bigint>({
+      init: 0n,
+      step: (state, { f, input, output }) => (f === 'write' ? [state, input] : output === state ? [state] : []),
+    });
+    const verdicts = [0n, 1n, 2n, 3n].map(
+      (output) =>
+        checkOperations(
+          [
+            { ...write, input: 1n },
+            { ...read, output },
+          ],
+          { ...lossy, init: [0n, 2n] },
+        ).valid,
+    );
+    expect(verdicts).toEqual([true, true, true, false]);
+  });
+
+  it("draws the model's states, and locates a failure", async () => {
+    const model = { ...cell, describe: (state: unknown) => `holds ${String(state)}` };
+    expect(await checkOperations(writeAndRead(41n, 41n), model).page()).toContain('holds 41');
+    const result = checkOperations([read, write], model);
+    expect(result.failures.map(({ invocation }) => result.indexOf(invocation))).toEqual([0]);
+    await result.writePage(join(folder, 'new/page.html'), { title: 'My cell' });
+    expect(readFileSync(join(folder, 'new/page.html'), 'utf8')).toContain('My cell');
+  });
+});
+
+describe('values', () => {
+  const distinct = (): readonly unknown[] =>
+    [
+      [undefined, null, '<undefined>', 0, -0, NaN, Infinity, 1, 1n, '1n'],
+      [[1], [1n], [null], [undefined], [NaN], {}, { a: undefined }],
+      [new Map(), new Map([[1, 2]]), new Set(), new Set([[1, 2]]), new Date(0), new Date(1), new Date(0).toJSON()],
+      [Buffer.of(1), Buffer.of(2), Uint8Array.of(1), Int8Array.of(1), Uint8Array.of(1).buffer],
+    ].flat();
+
+  it('reach a model as they were, and different ones stay different', () => {
+    for (const [i, input] of distinct().entries()) {
+      expect(checkOperations([{ ...read, output: input }], { ...cell, init: distinct()[i] }).valid).toBe(true);
+      const pairs = distinct().flatMap((output, j) =>
+        writeAndRead(input, output).map((one) => ({ ...one, key: `${j}` })),
+      );
+      const { parts, failures } = checkOperations(pairs, cell, { evidence: i === 0 });
+      expect(parts).toMatchObject({ valid: 1, unknown: 0 });
+      expect(failures.map(({ key }) => key)).not.toContain(`${i}`);
+    }
+  });
+
+  it('may come from another realm', () => {
+    const foreign: unknown = runInNewContext('({ a: [new Map([[1, new Date(0)]])] })');
+    expect(checkOperations(writeAndRead(foreign, { a: [new Map([[1, new Date(0)]])] }), cell).valid).toBe(true);
+  });
+
+  it('are refused if a copy would lose something', () => {
+    const cycle: unknown[] = [];
+    cycle.push(cycle, cycle);
+    for (const value of [cycle, new URL('file:///a'), new Error('a'), { a: () => 1 }, Symbol('a'), /a/.exec('a')])
+      expect(() => checkOperations(writeAndRead(1, value), cell)).toThrow(
+        /^the output of operations\[1\] holds .*; record plain data/,
+      );
+  });
+
+  it('must be JSON for a bundled model, where undefined means absent', () => {
+    expect(checkOperations([{ ...read, output: undefined }], models.register).valid).toBe(true);
+    expect(checkOperations(writeAndRead(2n ** 60n, 2n ** 60n + 1n), models.register).valid).toBe(false);
+    for (const value of [new Map(), [undefined], [1n], NaN])
+      expect(() => checkOperations(writeAndRead(value, 1), models.register)).toThrow('takes only JSON');
+  });
+});
+
+describe('checkEvents', () => {
+  const [writes, written, reads, stale] = [
+    { kind: 'call', id: 0, f: 'write', value: 1 },
+    { kind: 'return', id: 0 },
+    { kind: 'call', id: 1, f: 'read' },
+    { kind: 'return', id: 1, value: null },
+  ] as const satisfies readonly HistoryEvent[];
+
+  it('takes the order of the events for real time', async () => {
+    expect(checkEvents([writes, reads, written, stale], cell).valid).toBe(true);
+    expect(checkEvents([writes, reads, { ...stale, value: 1 }], models.register).valid).toBe(true);
+    const result = checkEvents([writes, written, reads, stale], cell);
+    expect(result.failures.map(({ completion }) => result.indexOf(completion))).toEqual([3]);
+    expect(await result.page()).toContain('in line 4');
+  });
+
+  it('refuses events that do not pair up', () => {
+    expect(() => checkEvents([writes, stale], cell)).toThrow('events[1] returns, but no call with the id 1 is open');
+    expect(() => checkEvents([writes, writes], cell)).toThrow('events[1] has the id 0 of a call');
+  });
+});
+
+describe('a recorder', () => {
+  it('copies inputs before the call, and outputs right after it', async () => {
+    const { record, operations } = recorder();
+    const bytes = Buffer.of(1);
+    const returned = record({ input: bytes }, () => bytes.fill(2));
+    bytes.fill(3);
+    expect(await returned).toBe(bytes);
+    expect(operations()).toMatchObject([{ input: Buffer.of(1), output: Buffer.of(2), outcome: 'ok' }]);
+  });
+
+  it('takes an error for an unknown outcome, unless onError knows better', async () => {
+    const { record, operations } = recorder({
+      onError: (_thrown, { f }) => (f === 'refused' ? 'fail' : f === 'missing' ? { output: 404 } : undefined),
+    });
+    for (const f of ['timeout', 'refused', 'missing'])
+      await expect(record({ f }, () => Promise.reject(new Error(f)))).rejects.toThrow(f);
+    expect(operations()).toMatchObject([{ outcome: 'info' }, { outcome: 'fail' }, { outcome: 'ok', output: 404 }]);
+  });
+
+  it('includes a call that is still running', async () => {
+    const { record, operations } = recorder();
+    void record({ f: 'write', input: 1 }, () => new Promise(() => undefined));
+    await record({ f: 'read' }, () => 1);
+    expect(checkOperations(operations(), models.register).valid).toBe(true);
+  });
+
+  it('reports an unsupported value although the test ignores errors', async () => {
+    const { record, operations } = recorder();
+    await record({ f: 'get' }, () => new URL('file:///a')).catch(() => undefined);
+    expect(operations).toThrow('the output of get holds an instance of URL');
+  });
+});
+
+it('the guide quotes the example as it is', () => {
+  const [, quoted = 'no example'] =
+    /```ts\n(.*?)```/s.exec(readFileSync(`${packageRoot}docs/guides/porcupine.md`, 'utf8')) ?? [];
+  expect(readFileSync(`${packageRoot}examples/own-model.test.ts`, 'utf8')).toContain(quoted);
+});
