@@ -4,7 +4,7 @@ import { unknownName } from '../../src/core/errors.ts';
 import { outcomes, type HistoryColumns } from '../../src/history/columns.ts';
 import { inReading, type Reading } from '../../src/history/written.ts';
 import type { Valid, Verdict } from '../verdict.ts';
-import { isBundled, ModelError, originOf, type Model, type OwnModel } from './model.ts';
+import { isBundled, isModelError, originOf, type Model, type OwnModel } from './model.ts';
 import { prepareModel } from './own-model.ts';
 import { namesIgnoringFalse, readingClues } from './reading-clues.ts';
 
@@ -31,7 +31,7 @@ export function chooseReading(model: OwnModel<unknown>, given: HistoryColumns): 
     // If trying the model has changed its initial state, the check could no longer notice that.
     prepared.guard?.verify();
   } catch (thrown) {
-    if (thrown instanceof ModelError) return { kind: 'refusal', reason: thrown.message };
+    if (isModelError(thrown)) return { kind: 'refusal', reason: thrown.message };
     throw thrown;
   }
   return choice;
