@@ -54,8 +54,9 @@ function checkColumns<State>(
   if (divided.kind === 'objection') return objected(completed.name, divided);
   const report = checkParts(completed, divided.parts, all, deadline);
   const verdict = conclusion(completed.name, divided.operations, [report]);
-  const warning = given.concurrentTies === true && verdict.valid !== false ? coarseClockWarning(given) : null;
-  return warning === null ? verdict : { ...verdict, warning };
+  const ofClock = given.concurrentTies === true && verdict.valid !== false ? coarseClockWarning(given) : null;
+  const warning = [divided.warning ?? [], ofClock ?? []].flat().join('; ');
+  return warning === '' ? verdict : { ...verdict, warning };
 }
 
 export interface LinearizableOptions extends Omit<CheckOptions, 'timeBudgetMs'> {

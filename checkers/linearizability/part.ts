@@ -10,13 +10,14 @@ import {
   byKey,
   NOBODY,
   operationReader,
+  originOf,
   outcomeNames,
   type CompleteModel,
   type Model,
   type ModelOperation,
   type TimedOperation,
 } from '../models/model.ts';
-import { ignoreAdvice } from '../models/vocabulary.ts';
+import { ignoreAdvice, isMinorDoubt } from '../models/vocabulary.ts';
 import type { Verdict } from '../verdict.ts';
 import { knownOrder, predecessorsAmong } from './ties.ts';
 
@@ -85,6 +86,8 @@ export type Split =
       readonly table: PartTable;
       /** Client operations of the history that the model knows, those that are in no part included. */
       readonly operations: number;
+      /** The first result that the model left aside. */
+      readonly warning?: string;
     }
   /** An operation that the model does not know, or other data that Clew does not understand. */
   | {
@@ -111,11 +114,17 @@ export function splitIntoParts<State>(model: CompleteModel<State>, columns: Hist
   const view = operationReader(columns);
   const mayMeanMore = doubtful(model, columns);
   let operations = 0;
+  let warning: string | undefined;
   for (let row = 0; row < count; row++) {
     if (outcome[row] === outcomes.fail) continue;
     const operation = view(row);
-    const objection = model.objection(operation) ?? (mayMeanMore(row, operation) ? model.doubt(operation) : null);
+    const objection = model.objection(operation);
     if (objection !== null) return objectionTo(model, columns, row, objection);
+    const doubt = mayMeanMore(row, operation) ? model.doubt(operation) : null;
+    if (doubt !== null) {
+      if (!isMinorDoubt(columns, operation)) return objectionTo(model, columns, row, doubt);
+      warning ??= `operation ${columns.invoked[row] as number} was taken as a success, although ${doubt}`;
+    }
     if (columns.process[row] !== NOBODY) operations++;
     if (!model.matters(operation) || (outcome[row] === outcomes.info && model.observes(operation))) continue;
     const key = isByKey ? operation.key : (model.partition?.(operation) ?? null);
@@ -129,7 +138,13 @@ export function splitIntoParts<State>(model: CompleteModel<State>, columns: Hist
     sizes[part] = (sizes[part] as number) + 1;
   }
   const table = tableOf(partOf, keys, sizes);
-  return { kind: 'parts', parts: partsIn(columns, table), table, operations };
+  return {
+    kind: 'parts',
+    parts: partsIn(columns, table),
+    table,
+    operations,
+    ...(warning !== undefined && { warning }),
+  };
 }
 
 /** Points at the completion if the model has no objection to the invocation alone. */
@@ -158,7 +173,14 @@ export function objectionTo(
  */
 function doubtful<State>(
   model: CompleteModel<State>,
-  { f, input, output, outcome, isFromElsewhere = isBundled(model), ignoresUpdateResults = false }: HistoryColumns,
+  {
+    f,
+    input,
+    output,
+    outcome,
+    isFromElsewhere = originOf(model) !== undefined,
+    ignoresUpdateResults = false,
+  }: HistoryColumns,
 ): (row: number, operation: ModelOperation) => boolean {
   if (!isFromElsewhere) return () => false;
   /** By name. */

@@ -1,5 +1,6 @@
 /** Prepares a user's model, so that nothing but its own functions decides the verdict. */
 
+import type { Json } from '../../src/history/operation.ts';
 import { impossible, isBundled, originOf, type Model, type ModelOperation, type OwnModel } from './model.ts';
 import { stepUsing } from './nondeterministic.ts';
 import { StateComparer } from './state-comparer.ts';
@@ -50,13 +51,34 @@ function withoutInheritedShortcuts<State>(model: Model<State>): Model<State> {
   const result = { ...model };
   for (const name of shortcuts) if (model[name] === origin[name]) Reflect.deleteProperty(result, name);
   // The new `step` may know results that the bundled one does not.
-  if (model.doubt === origin.doubt) delete result.doubt;
+  if (model.doubt === origin.doubt) {
+    result.doubt = (operation) => {
+      const doubt = origin.doubt?.(operation) ?? null;
+      return doubt === null || checksResult(model, operation) ? null : doubt;
+    };
+  }
   // The bundled models that compare with `equal` have states that only their own `step` can build.
   if (model.equal !== origin.equal && model.hash === origin.hash) delete result.hash;
   if (model.describe === origin.describe && model.equal === undefined) delete result.describe;
   if (model.matters === origin.matters)
     result.matters = (operation) => operation.outcome !== 'fail' || origin.matters?.(operation) === true;
   return result;
+}
+
+/** Whether `step` tells the operation's result from a plain acknowledgement. One that only delegates does not. */
+function checksResult<State>(model: Model<State>, operation: ModelOperation): boolean {
+  const after = (output: Json): unknown => model.step(model.init, { ...operation, output });
+  try {
+    const actual = after(operation.output);
+    const contents = new StateComparer('properties');
+    return (
+      (actual === impossible && originOf(model)?.step(model.init, operation) !== impossible) ||
+      [true, null].some((output) => !contents.equal(actual, after(output)))
+    );
+  } catch {
+    // It expects a result of another shape.
+    return true;
+  }
 }
 
 /**

@@ -11,6 +11,7 @@ import {
   counterCalls,
   inspectionCalls,
   isAcknowledgement,
+  isMinorDoubt,
   kvCalls,
   lockCalls,
   priorityQueueCalls,
@@ -228,7 +229,7 @@ export function unclearUpdate(
     if (output[row] === input[row] || outcome[row] !== outcomes.ok || isRead[f[row] as number] === true) continue;
     const operation = operationAt(row);
     const doubt = (model.objection?.(operation) ?? null) === null ? (model.doubt?.(operation) ?? null) : null;
-    if (doubt !== null) return { row, doubt };
+    if (doubt !== null && !isMinorDoubt(columns, operation)) return { row, doubt };
   }
   return null;
 }

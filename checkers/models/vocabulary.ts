@@ -3,7 +3,9 @@
  * results.
  */
 
-import { equal, isList, formatValue } from '../../src/core/json.ts';
+import { equal, isList, formatValue, isFields } from '../../src/core/json.ts';
+import { numericOf } from '../../src/core/numeric.ts';
+import type { HistoryColumns } from '../../src/history/columns.ts';
 import type { Json } from '../../src/history/operation.ts';
 import type { ModelOperation } from './model.ts';
 
@@ -39,6 +41,20 @@ export const isAcknowledgement = (input: Json, output: Json): boolean =>
   output === true ||
   equal(input, output) ||
   (typeof output === 'string' && /^(?:ok|done|success)?$/i.test(output.trim()));
+
+/**
+ * Whether a doubt about this operation is only a warning. A list of operations may be the history of a run, which the
+ * user's own checker passes on, and whose client adds a version or a length to a successful update.
+ */
+export function isMinorDoubt({ isFromElsewhere }: HistoryColumns, { f, output }: ModelOperation): boolean {
+  const call = kvCalls.of(f);
+  if (isFromElsewhere !== undefined || call === 'cas' || f === 'request') return false;
+  if (call === 'get') return true;
+  if (!isFields(output)) return (numericOf(output) ?? 0) > 0;
+  return Object.entries(output).every(
+    ([name, value]) => value !== false && value !== 0 && !/err|status|code/i.test(name),
+  );
+}
 
 /** The advice that follows a doubt about the result of an update. */
 export const ignoreAdvice = 'If the results of updates are irrelevant, pass --ignore update-results.';

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { checkLinearizable, linearizable } from '../../checkers/linearizability/linearizable.ts';
 import { streaming } from '../../checkers/linearizability/streaming.ts';
 import { models } from '../../checkers/models/index.ts';
-import { withInit, type Model } from '../../checkers/models/model.ts';
+import { impossible, withInit, type Model } from '../../checkers/models/model.ts';
 import { checkSpectrum, consistency, promising } from '../../checkers/spectrum/spectrum.ts';
 import type { Valid } from '../../checkers/verdict.ts';
 import { ofConsistency } from '../../src/cli/check/of-consistency.ts';
@@ -109,7 +109,13 @@ test('the user can override what true and false are taken to mean', async () => 
 
 test('the client of a run may return more than its workload uses', () => {
   const operations = historyOf(withVersion);
-  expect(checkLinearizable(operations, models.register)).toMatchObject({ valid: 'unknown', objectedAt: 1 });
+  const lenient = checkLinearizable(operations, models.register);
+  expect([lenient.valid, lenient.warning]).toEqual([true, expect.stringContaining('{"version":8}')]);
+  for (const refusal of [false, 0, -1, 'busy', { ok: false }, { error: 'full' }])
+    expect(checkLinearizable(historyOf([['write', 3, refusal]]), models.register)).toMatchObject({
+      valid: 'unknown',
+      objectedAt: 1,
+    });
   expect(linearizable(models.register, { budgetMs: 10_000 }).check(operations).valid).toBe(true);
   expect(consistency('CC').check(operations).valid).toBe(true);
   const { valid, warning } = dataChecker('causal-reverse').check(operations);
@@ -118,11 +124,11 @@ test('the client of a run may return more than its workload uses', () => {
 });
 
 test("a user's model gets its results as they were written", () => {
-  const seen = new Set<Json>();
-  const step: Model<Json>['step'] = (state, { output }) => (seen.add(output), state);
-  const columns = { ...columnsOf(historyOf([['cas', [3, 4], false]])), isFromElsewhere: true };
-  const { valid } = checkLinearizable(columns, { ...models.register, step });
-  expect([valid, seen.has(false)]).toEqual([true, true]);
+  const checking: Model<Json>['step'] = (state, { output }) => (output === false ? state : impossible);
+  const delegating: Model<Json>['step'] = (state, operation) => models.register.step(state, operation);
+  const refused = historyOf([['cas', [null, 4], false]]);
+  const verdicts = [checking, delegating].map((step) => checkLinearizable(refused, { ...models.register, step }).valid);
+  expect(verdicts).toEqual([true, 'unknown']);
 });
 
 /** The result of a call on a set of the elements `held`, and its elements afterwards. */

@@ -1,5 +1,6 @@
 /** Runs a bundled model or a data checker on calls that follow each other. */
 
+import { columnsOf } from '../../src/history/columns-builder.ts';
 import { checkLinearizable } from '../../checkers/linearizability/linearizable.ts';
 import { models, type ModelName } from '../../checkers/models/index.ts';
 import type { Model } from '../../checkers/models/model.ts';
@@ -27,6 +28,10 @@ export const historyOf = (calls: readonly Call[]): History =>
 export function verdictOf(subject: Subject, calls: readonly Call[]): Verdict {
   const [option, name] = subject.split(' ');
   return option === '--model'
-    ? checkLinearizable(historyOf(calls), models[name as ModelName] as Model<unknown>, { evidence: false })
+    ? checkLinearizable(
+        { ...columnsOf(historyOf(calls)), isFromElsewhere: true },
+        models[name as ModelName] as Model<unknown>,
+        { evidence: false },
+      )
     : recordingChecker(name as DataKindName, {}).check(historyOf(calls));
 }

@@ -98,8 +98,7 @@ test('results that the model does not use make the verdict unknown, except those
   file('run/test.json', '{}');
   expect((await clew(['check', file('run/history.jsonl', text), '--model', 'register'])).code).toBe(1);
   const ofProgram = operations.map((one, index) => ({ index, time: index, ...one }));
-  expect(checkLinearizable(ofProgram, models.register).valid).toBe('unknown');
-  expect(checkLinearizable(ofProgram, models.register, { ignoresUpdateResults: true }).valid).toBe(false);
+  expect(checkLinearizable(ofProgram, models.register).valid).toBe(false);
 });
 
 test('a verdict on almost no successful operations has a warning', async () => {
