@@ -158,3 +158,10 @@ export function cycleOf({ arrows = [] }: Pick<Finding, 'arrows'>): readonly Find
   for (; next !== undefined && !cycle.has(next); next = leaving.get(next.to)) cycle.add(next);
   return next === arrows[0] && cycle.size === arrows.length ? [...cycle] : null;
 }
+
+/** What the states of a window are. It calls a state known only if that is proven. */
+export function windowHeading({ after, states, statesComplete }: FailureWindow): string {
+  if (after === null) return 'Initial state';
+  if (statesComplete) return states.length === 1 ? 'Known state' : `The ${states.length} possible states`;
+  return `${states.length === 1 ? 'A possible state' : 'Possible states'} (there may be others)`;
+}

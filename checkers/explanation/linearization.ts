@@ -66,10 +66,3 @@ export const renumberedWindow = (window: FailureWindow, at: Renumber): FailureWi
   order: renumberedLinearization(window.order, at),
   ...(window.lastAllowed && { lastAllowed: renumberedOperation(window.lastAllowed, at) }),
 });
-
-/** What the states of a window are. It calls a state known only if that is proven. */
-export function windowHeading({ after, states, statesComplete }: FailureWindow): string {
-  if (after === null) return 'Initial state';
-  if (statesComplete) return states.length === 1 ? 'Known state' : `The ${states.length} possible states`;
-  return `${states.length === 1 ? 'A possible state' : 'Possible states'} (there may be others)`;
-}

@@ -1,12 +1,12 @@
 /** Shows valid orders of operations with the model's states: those of whole keys, and the last steps before a failure. */
 
-import {
-  windowHeading,
-  type DescribedOperation,
-  type FailureWindow,
-  type Linearization,
-  type LinearizationStep,
+import type {
+  DescribedOperation,
+  FailureWindow,
+  Linearization,
+  LinearizationStep,
 } from '../../checkers/explanation/linearization.ts';
+import { windowHeading } from '../../checkers/finding.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
 import { count, number } from '../format/values.ts';
 import type { Section } from '../html/document.ts';

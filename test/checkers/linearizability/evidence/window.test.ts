@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { windowHeading, type FailureWindow } from '../../../../checkers/explanation/linearization.ts';
+import type { FailureWindow } from '../../../../checkers/explanation/linearization.ts';
 import { evidenceLines } from '../../../../checkers/explanation/lines.ts';
+import { windowHeading } from '../../../../checkers/finding.ts';
 import { checkLinearizable } from '../../../../checkers/linearizability/linearizable.ts';
 import { counter } from '../../../../checkers/models/counter.ts';
 import { impossible, type Model } from '../../../../checkers/models/model.ts';
