@@ -4,13 +4,13 @@
  * which reading passes: a translation drops details, and may hide a violation.
  */
 
-import { isDeepStrictEqual } from 'node:util';
 import { equal, isList } from '../../src/core/json.ts';
 import { outcomes, type HistoryColumns } from '../../src/history/columns.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { plainName } from '../../src/history/readers/field-reader.ts';
 import type { Reading } from '../../src/history/written.ts';
 import { describeCall, impossible, operationReader, type Model, type ModelOperation } from './model.ts';
+import { StateComparer } from './state-comparer.ts';
 
 /** For each reading that has a clue: a clause about the model. */
 export type Clues = Partial<Record<Reading, string>>;
@@ -36,7 +36,7 @@ export function readingClues(model: Model<unknown>, columns: Readonly<Record<Rea
   const samples = samplesOf(model, columns);
   const clues: Clues = {};
   for (const sample of samples.toReversed()) {
-    if (isDeepStrictEqual(sample.written, sample.translated)) continue;
+    if (isSame(sample.written, sample.translated)) continue;
     const clue =
       byName(model, sample, columns.written.names) ??
       byMicroOperations(model, sample) ??
@@ -61,9 +61,7 @@ export function namesIgnoringFalse(model: Model<unknown>, columns: HistoryColumn
 }
 
 const hasEffect = (model: Model<unknown>, { written, states }: Sample): boolean =>
-  responses(model, states, written).some(
-    (response, i) => response !== refused && !isDeepStrictEqual(response, states[i]),
-  );
+  responses(model, states, written).some((response, i) => response !== refused && !isSame(response, states[i]));
 
 function samplesOf(model: Model<unknown>, columns: Readonly<Record<Reading, HistoryColumns>>): readonly Sample[] {
   const walk = (reading: Reading) => {
@@ -124,16 +122,26 @@ function responses(model: Model<unknown>, states: readonly unknown[], operation:
 const isState = (response: unknown): boolean =>
   response !== impossible && response !== refused && response !== undefined;
 
+const comparer = new StateComparer('properties');
+const isSame = (a: unknown, b: unknown): boolean => comparer.equal(a, b);
+
 const isCompound = (value: Json): value is Extract<Json, object> => typeof value === 'object' && value !== null;
 
 /** Whether the model treats the operation differently after this change. */
-const notices = (
+function notices(
   model: Model<unknown>,
   states: readonly unknown[],
   operation: ModelOperation,
   change: Partial<ModelOperation>,
-): boolean =>
-  !isDeepStrictEqual(responses(model, states, operation), responses(model, states, { ...operation, ...change }));
+): boolean {
+  const changed = { ...operation, ...change };
+  return states.some((state) => {
+    const treatsAlike = (a: ModelOperation, b: ModelOperation): boolean =>
+      isSame(responses(model, [state], a), responses(model, [state], b));
+    // Two new states that can't be inspected always differ, which shows nothing.
+    return !treatsAlike(operation, changed) && (treatsAlike(operation, operation) || treatsAlike(changed, changed));
+  });
+}
 
 /** A model knows a name if it treats it differently from nonsense. */
 function byName(

@@ -1,6 +1,5 @@
 /** Chooses whether a model gets the operations of a history as they were written, or as the readers translated them. */
 
-import { unknownName } from '../../src/core/errors.ts';
 import { outcomes, type HistoryColumns } from '../../src/history/columns.ts';
 import { inReading, type Reading } from '../../src/history/written.ts';
 import type { Valid, Verdict } from '../verdict.ts';
@@ -23,7 +22,7 @@ export type ReadingChoice =
 const readings: readonly string[] = ['written', 'translated'] satisfies Reading[];
 const advice = "give the model reading: 'written' or reading: 'translated'";
 
-/** Throws a UsageError if the model's `reading` is misspelt. */
+/** Refuses a model whose `reading` is misspelt, or whose `step` turns out not to be pure. */
 export function chooseReading(model: OwnModel<unknown>, given: HistoryColumns): ReadingChoice {
   const prepared = prepareModel(model);
   const choice = choiceFor(prepared, given);
@@ -41,7 +40,7 @@ function choiceFor(model: Model<unknown>, given: HistoryColumns): ReadingChoice 
   // A model of an earlier release may have a helper of that name.
   const stated = typeof model.reading === 'string' ? model.reading : originOf(model) && 'translated';
   if (stated !== undefined) {
-    if (!readings.includes(stated)) throw unknownName('reading', stated, readings);
+    if (!readings.includes(stated)) return { kind: 'refusal', reason: `there is no reading "${stated}": ${advice}` };
     return {
       kind: 'reading',
       reading: stated,

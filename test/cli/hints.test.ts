@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ModelChoice } from '../../src/cli/check/model-choice.ts';
 import { ofModel } from '../../src/cli/check/of-model.ts';
-import { ask } from '../../src/cli/check/question.ts';
+import { ask } from '../../src/cli/check/ask.ts';
 import { readColumns } from '../../src/history/read-columns.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

@@ -6,7 +6,7 @@ import { expect } from 'vitest';
 import { dataKinds, type DataKindName } from '../../../src/workloads/index.ts';
 import type { DataVerdict } from '../../../checkers/data/data-checker.ts';
 import { ofData } from '../../../src/cli/check/of-data.ts';
-import { ask } from '../../../src/cli/check/question.ts';
+import { ask } from '../../../src/cli/check/ask.ts';
 import { corpusTest } from '../../corpus.ts';
 
 interface Entry {

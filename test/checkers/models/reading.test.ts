@@ -256,7 +256,7 @@ test('a model that shows no preference gets no verdict where the readings disagr
   expect(check({}).reason).toContain('invalid as it was written, but valid as');
   expect(check({ reading: 'written' }).valid).toBe(false);
   expect(check({ reading: 'translated' }).valid).toBe(true);
-  expect(() => check({ reading: 'raw' as 'written' })).toThrow('raw');
+  expect(check({ reading: 'raw' as 'written' }).reason).toContain('no reading "raw"');
 });
 
 test('a model that extends a bundled one gets the translation', () => {

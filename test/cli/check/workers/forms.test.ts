@@ -13,7 +13,8 @@ import { writeEvidence, type Written } from '../../../../src/cli/check/evidence-
 import { ofConsistency } from '../../../../src/cli/check/of-consistency.ts';
 import { ofData } from '../../../../src/cli/check/of-data.ts';
 import { ofModel } from '../../../../src/cli/check/of-model.ts';
-import { ask, type Question } from '../../../../src/cli/check/question.ts';
+import { ask } from '../../../../src/cli/check/ask.ts';
+import type { Question } from '../../../../src/cli/check/question.ts';
 import { answerText, resultJson } from '../../../../src/cli/check/text.ts';
 import { coloursOf } from '../../../../src/cli/colours.ts';
 import type { History } from '../../../../src/history/operation.ts';

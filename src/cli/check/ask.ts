@@ -1,0 +1,52 @@
+/** Reads one history, and puts a `Question` to it. */
+
+import { hardlyAnything } from './coverage.ts';
+import { asModelError } from './model-choice.ts';
+import { readWithin, type Budgets } from './read-within.ts';
+import type { ColumnsRead } from '../../history/read-columns.ts';
+import { unpacked } from '../../history/packed-transactions.ts';
+import { UsageError } from '../../core/errors.ts';
+import { InitialStateError } from '../../../checkers/models/model.ts';
+import type { Answered, Asker, Question } from './question.ts';
+
+const unlimited: Budgets = { timeBudgetMs: Infinity, memoryBudgetBytes: Infinity };
+
+/**
+ * Reads and checks one history. Throws a UsageError if the file can't be read, and OverBudget if reading exceeds a
+ * budget.
+ */
+export async function ask(path: string, question: Question, asker: Asker = {}): Promise<Answered> {
+  asker.onProgress?.({ phase: 'read' });
+  const began = performance.now();
+  const options = { ...question.read, written: 'module' in (question.model ?? {}) };
+  const { read: given, spentMs } = await readWithin(path, options, asker.budgets ?? unlimited, () => {
+    asker.signal?.throwIfAborted();
+    asker.onProgress?.({ phase: 'read' });
+  });
+  asker.signal?.throwIfAborted();
+  const readMs = performance.now() - began;
+  const { answer, read: raw } = await decide(question, given, { ...asker, spentMs });
+  const read = answer.verdict.valid === true ? raw : { ...raw, columns: unpacked(raw.columns) };
+  const checkMs = performance.now() - began - readMs;
+  const doubts = answer.verdict.valid === true ? [...read.doubts, ...hardlyAnything(read.columns)] : read.doubts;
+  // Every checker uses this wording when it meets an operation that it does not know.
+  const isStrange = answer.verdict.valid === 'unknown' && / knows .*, not "/.test(answer.verdict.reason ?? '');
+  const hints = isStrange
+    ? [...answer.hints, ...(await import('./fitting.ts')).fittingHint(read.columns, answer.asked)]
+    : answer.hints;
+  const alike = answer.verdict.valid === false ? (await import('./look-alikes.ts')).lookAlikes(read.columns) : [];
+  return { read: { ...read, doubts, notes: [...alike, ...hints, ...read.notes] }, answer, readMs, checkMs };
+}
+
+/** Turns an initial value that does not fit the model, and an error in a user's model, into a UsageError. */
+async function decide(question: Question, read: ColumnsRead, asker: Asker): Promise<Pick<Answered, 'read' | 'answer'>> {
+  try {
+    if (question.model === undefined || read.columns.written === undefined)
+      return { read, answer: await question.decide(read, asker) };
+    return await (await import('./own-reading.ts')).decideInReading(question, question.model, read, asker);
+  } catch (thrown) {
+    throw thrown instanceof InitialStateError
+      ? new UsageError(thrown.message, { cause: thrown })
+      : asModelError(thrown, question.model);
+  }
+}
