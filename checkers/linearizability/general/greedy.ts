@@ -99,9 +99,10 @@ export class GreedySearch<State> {
     if (earlier >= 0 && this.#isDone[earlier] === 0) return;
     this.#stepsLeft--;
     const before = this.#states[this.#depth % lookBack] as State;
-    const after = this.#model.step(before, operationAt(part, place));
+    const operation = operationAt(part, place);
+    const after = this.#model.step(before, operation);
     if (after === impossible || (after === before && returned === NEVER)) return;
-    if (after === before) this.#bound = -1;
+    if (this.#model.observes?.(operation) === true || after === before) this.#bound = -1;
     const doneHash = this.#doneHash ^ mixed(place, 1);
     if (this.#deadEnds.has(doneHash) && this.#deadEnds.has(this.#hashWith(doneHash, after))) return;
 
