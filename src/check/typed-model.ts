@@ -2,6 +2,7 @@
 
 import {
   byKey as jsonByKey,
+  withInit as jsonWithInit,
   type impossible,
   type ModelOperation as JsonOperation,
   type OwnModel,
@@ -27,6 +28,7 @@ interface TypedFields<State, Input, Output> {
   matters?(operation: ModelOperation<Input, Output>): boolean;
   observes?(operation: ModelOperation<Input, Output>): boolean;
   admits?(state: State, later: ModelOperation<Input, Output>): boolean;
+  from?(init: Json): Model<State, Input, Output> | string;
 }
 
 /** `init` and `step` are enough. docs/reference/own-models.md has the other fields, and the rules. */
@@ -46,6 +48,10 @@ export interface NondeterministicModel<State, Input = Json, Output = Json> exten
 export const nondeterministic = jsonNondeterministic as unknown as <State, Input = Json, Output = Json>(
   model: NondeterministicModel<State, Input, Output>,
 ) => Model<readonly State[], Input, Output>;
+
+/** `model` with another initial state, as its method `from` gives it. Throws a TypeError if `init` does not fit. */
+export const withInit = jsonWithInit as typeof jsonWithInit &
+  (<State, Input, Output>(model: Model<State, Input, Output>, init: Json) => Model<State, Input, Output>);
 
 /** The partition of models in which operations with different `key`s don't affect each other. */
 export const byKey = jsonByKey as (operation: Pick<JsonOperation, 'key'>) => string | null;

@@ -12,6 +12,8 @@ import {
   models,
   nondeterministic,
   recorder,
+  withInit,
+  checkLinearizable,
   type HistoryEvent,
   type Model,
   type OperationRecord,
@@ -109,6 +111,16 @@ describe('checkOperations', () => {
     expect(() => checkOperations(cell as never, [read] as never)).toThrow('the second argument must be a model');
     const step = (state: unknown, _input: unknown, output?: unknown) => [output === state, state];
     expect(() => checkOperations([read], { ...cell, step })).toThrow('step takes 3 arguments');
+  });
+
+  it('takes an unnamed model with another initial state', () => {
+    const constant: Model<number> = {
+      init: 0,
+      step: (state, { output }) => (output === state ? state : impossible),
+      from: (init) => ({ ...constant, init: Number(init) }),
+    };
+    expect(checkOperations([{ ...read, output: 7 }], withInit(constant, 7)).valid).toBe(true);
+    expect(checkLinearizable([], constant).model).toBe('model');
   });
 
   it('gives a model the client of overlapping calls', () => {
