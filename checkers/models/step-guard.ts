@@ -1,9 +1,11 @@
 /**
- * Notices a user's `step` that is not a pure function. The search keeps states, caches steps and backtracks, so such a
+ * Notices a user's `step` that is not a pure function, or that can't reject.
+ * The search keeps states, caches steps and backtracks, so such a
  * model would get an arbitrary verdict. Only some calls are inspected, since that costs more than most steps. The
  * search also looks for changed states at its end.
  */
 
+import { describeState } from './describe-state.ts';
 import { describeCall, impossible, ModelError, type Model, type ModelOperation, type StepGuard } from './model.ts';
 import { StateComparer } from './state-comparer.ts';
 
@@ -13,6 +15,40 @@ const interval = 61;
 
 export const copyAdvice =
   'return a changed copy, such as [...list, item], new Map(map).set(key, value) or a structuredClone of the state';
+
+/** Other checkers take false, nothing or `[false, state]` for a rejection. Here they are states, so everything would pass. */
+function looksLikeRejection(next: unknown, init: unknown, { input }: ModelOperation): boolean {
+  if ((next === input && input !== null) || next === init) return false;
+  if (next === false) return init !== true;
+  if (next === undefined || next === null) return init !== undefined && init !== null;
+  return (
+    Array.isArray(next) &&
+    next.length === 2 &&
+    next[0] === false &&
+    !(Array.isArray(init) && typeof init[0] === 'boolean')
+  );
+}
+
+/** Whether `step` rejects one of these operations with another result, or in another of these states. */
+function canReject<State>(
+  step: Model<State>['step'],
+  calls: readonly { readonly state: State; readonly operation: ModelOperation }[],
+): boolean {
+  const rejects = (state: State, operation: ModelOperation): boolean => {
+    try {
+      return step(state, operation) === impossible;
+    } catch {
+      // It need not expect this result.
+      return false;
+    }
+  };
+  const states = calls.slice(0, 16).map(({ state }) => state);
+  return calls.some(
+    ({ state, operation }) =>
+      rejects(state, { ...operation, output: operation.output === true ? false : 'another result' }) ||
+      states.some((other) => rejects(other, operation)),
+  );
+}
 
 export function guardStep<State>(
   model: Model<State>,
@@ -27,6 +63,9 @@ export function guardStep<State>(
   const initial = fingerprint(model.init);
   const samples: { readonly state: State; readonly operation: ModelOperation; readonly isPossible: boolean }[] = [];
   let calls = 0;
+  let hasRejected = false;
+  /** A result that may be meant as a rejection. */
+  let suspect: { readonly state: State; readonly operation: ModelOperation; readonly next: unknown } | null = null;
 
   const inspect = (state: State, operation: ModelOperation): State | typeof impossible => {
     const before = fingerprint(state);
@@ -38,12 +77,22 @@ export function guardStep<State>(
     return next;
   };
   return {
-    step: (state, operation) =>
-      ++calls <= firstCalls || calls % interval === 0 ? inspect(state, operation) : step(state, operation),
+    step(state, operation) {
+      const next = ++calls <= firstCalls || calls % interval === 0 ? inspect(state, operation) : step(state, operation);
+      if (next === impossible) hasRejected = true;
+      else if (!hasRejected && suspect === null && looksLikeRejection(next, model.init, operation))
+        suspect = { state, operation, next };
+      return next;
+    },
     guard: {
       comparer,
       verify() {
         if (!Object.is(fingerprint(model.init), initial)) throw refuse(`changed the initial state: ${copyAdvice}`);
+        if (suspect !== null && !(hasRejected ||= canReject(step, [suspect, ...samples]))) {
+          throw refuse(
+            `returned ${describeState(suspect.next)} for ${describeCall(suspect.operation)}, and rejected nothing: return the next state alone, or \`impossible\` to reject an operation`,
+          );
+        }
         // Changes to private fields, to the operation or to other variables show only in the results.
         for (const { state, operation, isPossible } of samples.splice(0).reverse()) {
           if ((step(state, operation) !== impossible) === isPossible) continue;

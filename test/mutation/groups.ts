@@ -70,12 +70,16 @@ export const groups: Readonly<Record<string, Group>> = {
     tests: tests('methods/elements', 'methods/applicability', 'methods/kv-appends-parts', 'methods/kv-appends'),
   },
   tables: {
-    mutate: [`${sources}/general/{heap,timeline,transitions,visited}.ts`],
+    mutate: [`${sources}/general/{heap,step-table,timeline,transitions,visited}.ts`],
     tests: tests('general/heap', 'general/timeline', 'general/transitions', 'general/visited'),
   },
   search: {
     mutate: [`${sources}/general/{candidates,explorer,frames,search,setting,settling}.ts`],
     tests: tests('general/few-configurations', 'general/search', 'general/budget'),
+  },
+  'own-models': {
+    mutate: [`${sources}/general/{greedy,prompt-effects,state-table,verification}.ts`],
+    tests: tests('own-models', 'random-models'),
   },
   refutation: {
     mutate: [`${sources}/general/{classes,pursuit,refutation,tries}.ts`],

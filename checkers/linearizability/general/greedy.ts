@@ -42,7 +42,7 @@ export class GreedySearch<State> {
   #candidate = 0;
   #bound = NEVER;
 
-  /** It gives up after `patience` steps without progress, plus one for each operation that it has linearized. */
+  /** It gives up after `patience` steps without progress, and a little later the more work would be lost. */
   constructor(model: Model<State>, part: Part, patience: number) {
     const { count, returned } = part;
     this.#model = model;
@@ -118,7 +118,7 @@ export class GreedySearch<State> {
     this.#bound = NEVER;
     if (this.#depth <= this.#deepest) return;
     this.#deepest = this.#depth;
-    this.#stepsLeft = this.#patience + this.#depth;
+    this.#stepsLeft = this.#patience + (this.#depth >> 2);
   }
 
   #backtrack(): void {

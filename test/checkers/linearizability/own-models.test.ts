@@ -159,6 +159,20 @@ describe('a step that is not a pure function is refused', () => {
   });
 });
 
+test.each([[false], [null], [undefined], [[false, 0]]])(
+  'a step that returns %j is refused unless it also uses impossible',
+  (result) => {
+    const lines = inTurn(call('read', null, 0), call('other', null, 1));
+    const mistaken: OwnModel<unknown> = { init: 0, step: (state, { output }) => (output === state ? state : result) };
+    expect(check(lines, mistaken).reason).toMatch(/rejected nothing.*`impossible`/);
+    const intended: OwnModel<unknown> = {
+      init: 0,
+      step: (state, { f, output }) => (f === 'other' ? result : output === state ? state : impossible),
+    };
+    expect(check(lines, intended).valid).toBe(true);
+  },
+);
+
 test('a step sees the real caller, also through a copy of the operation', () => {
   const step = (owner: number | null, { f, process }: ModelOperation) => {
     if (f === 'take') return owner === null ? process : impossible;

@@ -1,14 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { search } from '../../../checkers/linearizability/general/search.ts';
+import { checkLinearizable } from '../../../checkers/linearizability/linearizable.ts';
 import { operationAt, type Part } from '../../../checkers/linearizability/part.ts';
 import { complete, impossible, type Model, type ModelOperation } from '../../../checkers/models/model.ts';
 import { nondeterministic } from '../../../checkers/models/nondeterministic.ts';
 import { prepareModel } from '../../../checkers/models/own-model.ts';
+import { register } from '../../../checkers/models/register.ts';
 import { random, type Random } from '../../../src/core/random.ts';
 import { columnsOf } from '../../../src/history/columns-builder.ts';
 import { NEVER } from '../../../src/history/columns.ts';
 import { history, type Line } from '../build.ts';
+import { coarsened } from '../coarse-clock.ts';
+import { randomRegisterHistory } from '../random-history.ts';
 import { rounds } from '../rounds.ts';
 import { partsOf, tunings } from './general/trial.ts';
 
@@ -199,3 +203,19 @@ test.each(Object.entries(encodings))(
     expect(verdicts.size).toBe(2);
   },
 );
+
+test('on longer histories, a register with only init and step agrees with the bundled one', () => {
+  const verdicts = new Set<string>();
+  for (let seed = 0; seed < rounds(200); seed++) {
+    const rng = random(seed, 'longer');
+    const shape = { operations: 40, processes: 3 + rng.int(4), values: 3, unknown: rng.pick([0, 0.08]), lies: 0.06 };
+    const exact = randomRegisterHistory(rng, shape);
+    const columns = columnsOf(seed % 2 === 0 ? exact : coarsened(exact, 2 + rng.int(6)));
+    const expected = checkLinearizable(columns, register, { evidence: false }).valid === true ? 'valid' : 'invalid';
+    const model = complete<unknown>(prepareModel({ init: register.init, step: register.step }));
+    const answers = partsOf(model, columns).map((part) => search(model, part, rng.pick(tunings)).advance(() => false));
+    expect(answers, `seed ${seed}`).toEqual([expected]);
+    verdicts.add(expected);
+  }
+  expect(verdicts.size).toBe(2);
+});
