@@ -10,6 +10,7 @@ import type { Answer, Question } from './question.ts';
 import {
   campaign,
   dataCheckers,
+  installed,
   isolation,
   linearizability,
   ownModels,
@@ -26,6 +27,7 @@ export const questions: Readonly<Record<string, Question>> = {
   linearizability,
   'own-models': ownModels,
   'small-histories': smallHistories,
+  installed,
   'data-checkers': dataCheckers,
   transactions,
   campaign,

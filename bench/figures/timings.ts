@@ -25,6 +25,7 @@ const benchmarkQuestion = (args: string, trialArgs: readonly string[]): Question
 
 export const dataCheckers = benchmarkQuestion('data-checkers --operations 1000000', ['set', '--operations', '100']);
 export const transactions = benchmarkQuestion('registers --transactions 1000000', ['--transactions', '100']);
+export const installed = benchmarkQuestion('small --installed', ['--rounds', '1']);
 export const campaign = benchmarkQuestion('campaign --seeds 300 --rounds 1', ['--seeds', '2']);
 export const isolation = benchmarkQuestion('isolation --seconds 3', ['--only', 'postgres serializable']);
 
