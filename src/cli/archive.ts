@@ -1,4 +1,4 @@
-/** `clew archive <store>`: writes a store into one file without its secrets, for a CI job to upload. */
+/** `clew archive <store>`: writes a store into one file with its secrets masked, for a CI job to upload. */
 
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -29,6 +29,12 @@ export function archiveCommand(): Command {
 
 const summaryNotesMax = 20;
 
+function describeLimits({ system }: Flags): string {
+  const sources =
+    system === undefined ? ' and in .env files (--system adds a definition)' : ', in .env files and in the definition';
+  return `note: Clew knows the secrets in its environment${sources}. It finds others only by patterns, which can miss some, such as one without a label (docs/guides/ci.md#secrets).`;
+}
+
 async function archive(store: string, { output = 'store.tar.gz', artifact, ...flags }: Flags): Promise<void> {
   if (!/\.(?:tar\.gz|tgz)$/.test(output)) throw new UsageError('--output needs a name that ends with .tar.gz');
   const found = statSync(store, { throwIfNoEntry: false });
@@ -36,15 +42,18 @@ async function archive(store: string, { output = 'store.tar.gz', artifact, ...fl
   // A job that has failed before its first run still has its nights file to keep.
   if (found === undefined) say(`warning: there is no folder ${store}`);
   const { writeArchive } = await import('../runner/pack/archive.ts');
-  const { files, masked, leftOut } = await interruptible(
+  const { files, masked, leftOut, unmasked } = await interruptible(
     (signal) => writeArchive({ ...flags, store, output, signal }),
     say,
   );
   const notes = [
+    ...unmasked.map(
+      (name) => `did not mask the secret in ${name}: it is too short, or an ordinary word, number or path`,
+    ),
     ...leftOut.map(({ name, why }) => `left out ${name}: ${why}`),
     ...masked.map((name) => `masked a secret in ${name}`),
   ];
-  stdout.write(`${joinLines([...notes, `wrote ${output} with ${count(files, 'file')}`])}\n`);
+  stdout.write(`${joinLines([...notes, describeLimits(flags), `wrote ${output} with ${count(files, 'file')}`])}\n`);
   if (artifact === undefined) return;
 
   const [{ addToStepSummary }, { plainMarkdown }] = await Promise.all([
@@ -64,6 +73,7 @@ async function archive(store: string, { output = 'store.tar.gz', artifact, ...fl
       `<pre>${commands.map(escape).join('\n')}</pre>\n`,
       ...notes.slice(0, summaryNotesMax).map((note) => `- ${plainMarkdown(note)}`),
       ...(more > 0 ? [`- ${count(more, 'more file')} in the log of this job`] : []),
+      `- ${plainMarkdown(describeLimits(flags))}`,
     ].join('\n'),
   );
 }

@@ -9,16 +9,21 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { execa } from 'execa';
-import { expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
+import { escape } from '../../reports/html/html.ts';
 import { plainMarkdown } from '../../reports/text/github.ts';
 import { writeArchive } from '../../src/runner/pack/archive.ts';
+import { secretsOfEnvFile } from '../../src/runner/pack/known-secrets.ts';
 import { projectMasker } from '../../src/runner/pack/project-secrets.ts';
 import { SecretMasker } from '../../src/runner/pack/secret-masker.ts';
+import { dataFile } from '../../src/store/page-data.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const root = temporaryFolder('archive');
 const value = 'MadeUp'.padEnd(36, 'x7Yq2');
 const token = `ghp_${value}`;
+
+afterEach(() => void vi.unstubAllEnvs());
 
 async function maskerOf(source: string): Promise<SecretMasker> {
   const masker = new SecretMasker();
@@ -36,6 +41,24 @@ it.each([
   `Authorization: Bearer ${value}`,
   `postgres://me:${value}@db.invalid/shop`,
   `AWS_SECRET_ACCESS_KEY=${value}abcd`,
+  `password=Xk3&${value}`,
+  `{"password":"Xk3\\u0026${value}"}`,
+  `password: "Xk3vB9qLm* ${value}"`,
+  `secret=/${value}`,
+  `DB_PASS=${value}`,
+  `SECRET_KEY_BASE=${value}`,
+  `ENCRYPTION_KEY=${value}`,
+  `["server","--password","${value}"]`,
+  `password: Some(Secret("${value}"))`,
+  `{"password"=>"${value}"}`,
+  `{'password': b'${value}'}`,
+  `<password>${value}</password>`,
+  `{"name":"DB_PASSWORD","value":"${value}"}`,
+  `app:${value}@tcp(db.invalid:3306)/app`,
+  `Uid=app;Pwd=${value};`,
+  `CREATE USER app IDENTIFIED BY '${value}'`,
+  `{ name: 'auth', args: [ 'default', '${value}' ] }`,
+  `curl -u app:${value}`,
 ])('a secret that was seen in %j is masked without its label, and when it is shortened', async (source) => {
   const masker = await maskerOf(source);
   expect(masker.mask(source)).not.toMatch(/MadeUp|x7Y/);
@@ -57,6 +80,83 @@ it('a private key is masked in the lines of a log', async () => {
   expect((await maskerOf(log)).mask(log)).toBe(log.replace(lines[1] ?? '', '*'.repeat(64)));
 });
 
+it.each(['hunter2', 'correct horse battery', 'a"b\\c\'d<e>&f', 'pä$$/wörd🔑', 'no-digits\\', 'long words '.repeat(20)])(
+  'the value %j of a variable is masked in its usual encodings, and JSON stays valid',
+  async (secret) => {
+    vi.stubEnv('DB_PASS', secret);
+    const masker = await projectMasker();
+    const bytes = Buffer.from(secret);
+    const forms = [
+      secret,
+      bytes.toString('latin1'),
+      JSON.stringify(secret).slice(1, -1),
+      escape(secret),
+      encodeURIComponent(secret),
+      String(new URLSearchParams({ q: secret })).slice(2),
+      secret.replaceAll("'", "''"),
+      bytes.toString('hex').toUpperCase(),
+    ];
+    for (const form of forms) expect(JSON.parse(masker.mask(JSON.stringify(`(${form})`))), form).toMatch(/^\(\*+\)$/);
+    for (const user of ['a:', 'ab:', 'abc:'])
+      expect(masker.mask(Buffer.from(user + secret).toString('base64url'))).toMatch(/^.{3,6}\*+.?$/);
+  },
+);
+
+it('the secrets of a .env file are known, and its other settings are not', () => {
+  const lines = [
+    'export DB_PASS="two words" # local',
+    'SMTP_PASSWORD=before#after',
+    'DATABASE_URL=postgres://app:p%40ss-word@localhost/app',
+    `HOOK=https://hooks.invalid/${value}`,
+    'TLS_KEY=/etc/n1/tls.key',
+    'AUTH_METHOD=scram-sha-256',
+    'KEY_DISTRIBUTION=read-heavy',
+    'SEED=740001',
+    'API_TOKEN=${OTHER}',
+  ];
+  expect(new Set(secretsOfEnvFile(lines.join('\n')).map(([, secret]) => secret))).toEqual(
+    new Set(['two words', 'before', 'before#after', 'p%40ss-word', 'p@ss-word', value]),
+  );
+});
+
+it('a mask never ends or begins within an escape of JSON', () => {
+  const masker = new SecretMasker();
+  masker.addKnown('DB_PASS', 'n0t-real\\');
+  expect(JSON.parse(masker.mask(JSON.stringify('\n0t-real"')))).toMatch(/^\*+"$/);
+});
+
+it('ordinary passwords are named instead of masked, so archived runs stay as they are', async () => {
+  const passwords = { A_PASS: 'process', B_PASS: '000000', C_PASS: 'n1' };
+  for (const [name, password] of Object.entries(passwords)) vi.stubEnv(name, password);
+  const store = join(root, 'ordinary');
+  mkdirSync(store);
+  writeFileSync(join(store, 'history.jsonl'), '{"process":0,"node":"n1","time":1000000}');
+  const result = await writeArchive({ store, output: `${store}.tgz`, signal: new AbortController().signal });
+  expect(result.masked).toEqual([]);
+  expect(result.unmasked).toEqual(expect.arrayContaining(Object.keys(passwords)));
+});
+
+it.each([
+  ['flag', "run: () => ({ command: ['server', '--password', 'only-words'] })"],
+  ['env', "run: () => ({ command: ['server'], env: { DB_PASS: 'only-words' } })"],
+  ['files', "run: () => ({ command: ['server'] }), files: () => ({ 'a.conf': 'requirepass only-words' })"],
+  ['env_file', "compose: { file: 'listing.yml', nodes: ['web'] }"],
+])('a secret of the definition need not look random: %s', async (name, fields) => {
+  writeFileSync(join(root, 'listing.yml'), 'services: { web: { image: web, env_file: [variables] } }');
+  writeFileSync(join(root, 'variables'), 'DB_PASS=only-words');
+  expect((await projectMasker(writeDefinition(name, fields))).mask('only-words')).toBe('**********');
+});
+
+function writeDefinition(name: string, fields: string): string {
+  const module = join(root, `${name}.mjs`);
+  const common = "name: 'leaky', port: 7000, workloads: ['register'], client: () => ({})";
+  writeFileSync(
+    module,
+    `import { defineSystem } from 'clew/system';\nexport const system = defineSystem({ ${common}, ${fields} });`,
+  );
+  return module;
+}
+
 const running = (program: string): string => `run: ({ settings }) => (${program})`;
 
 it.each([
@@ -68,18 +168,14 @@ it.each([
   ],
   ['compose', "compose: { file: 'server.yml', nodes: ['web'] }"],
 ])("a secret in a server's configuration is masked without its label: %s", async (name, fields) => {
-  const module = join(root, `${name}.mjs`);
+  const module = writeDefinition(name, fields);
   writeFileSync(join(root, 'server.yml'), `services: { web: { image: web, environment: { TOKEN: ${value} } } }`);
-  const common = "name: 'leaky', port: 7000, workloads: ['register'], client: () => ({})";
-  writeFileSync(
-    module,
-    `import { defineSystem } from 'clew/system';\nexport const system = defineSystem({ ${common}, ${fields} });`,
-  );
   expect((await projectMasker(module)).mask(value)).toBe('*'.repeat(value.length));
 });
 
 it('fencing tokens, words and paths are no secrets', async () => {
-  const line = '{"token":123456789012345,"reason":"the token regressed","password":"/run/db1/password"}';
+  const line =
+    '{"token":123456789012345,"reason":"the token regressed: token=17,holder=n1","password":"/run/db1/password"}';
   expect((await maskerOf(line)).mask(line)).toBe(line);
 });
 
@@ -93,6 +189,7 @@ it('an archive masks text, leaves out what it cannot mask or scan, and follows n
     'n1/data/tls.key': 'made up',
     'n1/logs/old.log.gz': gzipSync(token),
     'n1/logs/old.zip': 'PK\u0003\u0004',
+    'site/steps.js': dataFile('steps', [token]),
     'run.clewpack': 'damaged',
   };
   const [store, nights, output] = [join(root, 'store'), join(root, 'mine.json'), join(root, 'store.tar.gz')];
@@ -104,7 +201,7 @@ it('an archive masks text, leaves out what it cannot mask or scan, and follows n
   symlinkSync(nights, join(store, 'link'));
   const { masked, leftOut } = await writeArchive({ store, nights, output, signal: new AbortController().signal });
   expect(masked).toEqual(['store/nights.json', 'store/n1/data/server.conf', 'store/trace.jsonl']);
-  expect(leftOut).toHaveLength(5);
+  expect(leftOut).toHaveLength(6);
   expect((await execa('tar', ['-tzf', output], { lines: true })).stdout.toSorted()).toEqual(
     [...masked, 'store/n1/data/snapshot-02:17:00', 'store/test.json'].toSorted(),
   );

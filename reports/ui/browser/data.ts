@@ -1,5 +1,5 @@
 /**
- * Loads the data files that `dataFile` packs (src/cli/ui/data-file.ts). They are scripts, because pages opened from
+ * Loads the data files that `dataFile` packs (src/store/page-data.ts). They are scripts, because pages opened from
  * disk can load nothing else.
  */
 

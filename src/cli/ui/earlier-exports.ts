@@ -4,7 +4,7 @@ import { cp, lstat, mkdir, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Entry } from '../../../reports/ui/entry.ts';
 import { fieldsOf, type Json } from '../../core/json.ts';
-import { dataIn } from './data-file.ts';
+import { dataIn } from '../../store/page-data.ts';
 import { entryFrom } from './entry.ts';
 import { exportedList } from './places.ts';
 

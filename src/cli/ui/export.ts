@@ -17,7 +17,7 @@ import { cannot, makeDirectories, runFile } from '../../store/layout.ts';
 import { diffOf } from './diff-page.ts';
 import { browserScript } from './browser-script.ts';
 import { campaignPage } from './campaign-page.ts';
-import { dataFile } from './data-file.ts';
+import { dataFile } from '../../store/page-data.ts';
 import { takeOver } from './earlier-exports.ts';
 import { exportedNights, readStoredNights } from './nights.ts';
 import { exportedList, placesIn } from './places.ts';

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { describeSubject, type Nights } from '../../store/nights.ts';
 import { forPages, nightsFrom, readNightsText } from '../../store/nights-file.ts';
-import { dataIn } from './data-file.ts';
+import { dataIn } from '../../store/page-data.ts';
 import type { Places } from './places.ts';
 
 /** The nights for the script of an export. */

@@ -23,7 +23,7 @@ import { hasPlainFile, runFile, readIfThere } from '../../store/layout.ts';
 import type { RunData } from '../../store/read.ts';
 import type { TraceRecord, ResultsRecord, TestRecord } from '../../store/run.ts';
 import { readTrace } from '../../store/trace.ts';
-import { dataFile } from './data-file.ts';
+import { dataFile } from '../../store/page-data.ts';
 import { processNames } from './process-names.ts';
 import type { Found } from './store-index.ts';
 import { turnsOf } from './turns.ts';

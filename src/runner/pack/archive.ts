@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
-import { rename, rm, stat } from 'node:fs/promises';
+import { readFile, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
@@ -12,6 +12,7 @@ import type { Chunks } from '../../cluster/images/store.ts';
 import { decompressed } from '../../cluster/images/streams.ts';
 import { messageOf } from '../../core/errors.ts';
 import { runFile, storeError } from '../../store/layout.ts';
+import { dataIn, isDataFile } from '../../store/page-data.ts';
 import { contentOf, readPack } from './format.ts';
 import { isPack } from './name.ts';
 import { filesBelow, projectMasker } from './project-secrets.ts';
@@ -80,7 +81,7 @@ export async function writeArchive(options: ArchiveOptions) {
     throw storeError('write', output, thrown);
   }
   const leftOut = Array.from(problems, ([{ name }, why]) => ({ name: masker.mask(name), why: masker.mask(why) }));
-  return { files: kept.length, masked, leftOut };
+  return { files: kept.length, masked, leftOut, unmasked: [...masker.unmasked] };
 }
 
 function membersOf({ store, output, nights }: ArchiveOptions): readonly Member[] {
@@ -115,6 +116,8 @@ async function whyLeftOut({ name, path }: Member, masker: SecretMasker): Promise
   const head = await buffer(createReadStream(path, { end: 8191 }));
   const magic = head.toString('hex', 0, 8);
   if (unreadableFormats.test(magic)) return "it is compressed in a format that Clew can't scan";
+  if (isDataFile(head.toString()) && masker.occursIn(JSON.stringify(dataIn(await readFile(path, 'utf8')))))
+    return "it has a secret, which can't be masked in the compressed data of a page";
   const isBinary = head.includes(0) || readableFormats.test(magic);
   if (isBinary && (await masker.occursInStream(await contentAt(path)))) return unmaskable;
   // These rules also know secrets that have no value to mask, such as a key store.

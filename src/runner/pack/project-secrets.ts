@@ -3,20 +3,40 @@
 import { accessSync, constants, createReadStream, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { ServerSystem } from '../../../systems/server.ts';
+import { parseYaml } from '../../cluster/servers/compose/yaml.ts';
 import { attempt } from '../../core/errors.ts';
+import { fieldsOf, type Json } from '../../core/json.ts';
 import { loadAnySystem } from '../resolve/extensions.ts';
+import { secretsAmong, secretsOfEnvFile, settingsOfCommand, settingsOfFile, variablesOf } from './known-secrets.ts';
 import { SecretMasker } from './secret-masker.ts';
 
 /** `reference` is the system, whose module is loaded. */
 export async function projectMasker(reference?: string): Promise<SecretMasker> {
   const masker = new SecretMasker();
   const loaded = reference === undefined ? null : await loadAnySystem(reference);
-  await masker.collect(JSON.stringify(process.env));
-  const texts = [
-    ...(loaded === null ? ['.'] : ['.', dirname(loaded.module)]).flatMap(envFilesIn).map(textOf),
-    ...(loaded?.system.systemKind === 'servers' ? await configurationTexts(loaded.system, dirname(loaded.module)) : []),
+  const folder = loaded === null ? '.' : dirname(loaded.module);
+  const definition = loaded?.system.systemKind === 'servers' ? await sourcesOf(loaded.system, folder) : null;
+  const { programs = [], files = [], envFiles = [] } = definition ?? {};
+  const envTexts = [...envFilesIn('.'), ...envFilesIn(folder), ...envFiles].map(textOf);
+  const environments = [process.env, ...programs.map(({ env = {} }) => env)];
+  const settings = [
+    ...environments.flatMap(variablesOf),
+    ...programs.flatMap(({ command }) => settingsOfCommand(command)),
+    ...files.flatMap(settingsOfFile),
   ];
-  await masker.collect([...new Set(texts)].join('\n'));
+  for (const [name, value] of [...secretsAmong(settings), ...envTexts.flatMap(secretsOfEnvFile)]) {
+    // A test's password is often the name of its project, by which a merge or a replay finds the definition.
+    if ([resolve('.'), loaded?.module, loaded?.system.name].some((text) => text?.includes(value) === true))
+      masker.unmasked.add(name);
+    else masker.addKnown(name, value);
+  }
+  const texts = new Set([
+    ...environments.map((env) => JSON.stringify(env)),
+    ...programs.map(({ command }) => command.join(' ')),
+    ...envTexts,
+    ...files,
+  ]);
+  await masker.collect(Buffer.from([...texts].join('\n')).toString('latin1'));
   return masker;
 }
 
@@ -29,10 +49,10 @@ const configBytesMax = 2 ** 20;
 const configName = /\.(?:conf|config|cfg|cnf|ini|env|json|properties|toml|ya?ml)$/;
 
 const textOf = (path: string): string =>
-  attempt(() => (statSync(path).size > configBytesMax ? '' : readFileSync(path, 'latin1')), '');
+  attempt(() => (statSync(path).size > configBytesMax ? '' : readFileSync(path, 'utf8')), '');
 
-/** A server may log a secret without the label that it has in these texts. `folder` has the definition. */
-async function configurationTexts(system: ServerSystem, folder: string): Promise<readonly string[]> {
+/** A server may log a secret without the label that it has in these places. `folder` has the definition. */
+async function sourcesOf(system: ServerSystem, folder: string) {
   const { configurationOf } = await import('../../sim/programs/scripts.ts');
   const { programs, files } = configurationOf(system);
   const named = programs.flatMap(({ command, env = {}, cwd = '' }) =>
@@ -41,12 +61,20 @@ async function configurationTexts(system: ServerSystem, folder: string): Promise
       .map((word) => resolve(folder, cwd, word.replace(/^-[^=]*=/, ''))),
   );
   const compose = system.compose === undefined ? [] : [resolve(folder, system.compose.file)];
-  const paths = [...named, ...compose, ...compose.flatMap((file) => envFilesIn(dirname(file)))];
-  return [
-    ...programs.flatMap(({ command, env = {} }) => [command.join(' '), JSON.stringify(env)]),
-    ...files,
-    ...Array.from(new Set(paths), textOf),
-  ];
+  return {
+    programs,
+    files: [...new Set(files), ...Array.from(new Set([...named, ...compose]), textOf)],
+    envFiles: [...new Set(named.filter((path) => path.endsWith('.env'))), ...compose.flatMap(envFilesOfCompose)],
+  };
+}
+
+function envFilesOfCompose(file: string): readonly string[] {
+  const { services } = fieldsOf(attempt(() => parseYaml(file, textOf(file)) as Json, null));
+  const listed = Object.values(fieldsOf(services))
+    .flatMap((service) => fieldsOf(service)['env_file'] ?? [])
+    .map((entry) => fieldsOf(entry)['path'] ?? entry)
+    .filter((path) => typeof path === 'string');
+  return [...envFilesIn(dirname(file)), ...listed.map((path) => resolve(dirname(file), path))];
 }
 
 /** The regular files below a folder, sorted. It does not follow links, which may lead anywhere. */

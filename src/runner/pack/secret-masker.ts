@@ -7,9 +7,11 @@ import { escape } from '../../../reports/html/html.ts';
 import { plainMarkdown } from '../../../reports/text/github.ts';
 import type { Chunks } from '../../cluster/images/store.ts';
 import { RunError } from '../../core/errors.ts';
+import { encodingsOf } from './secret-encodings.ts';
+import { guessSecrets, isPath, looksRandom, unescaped } from './secret-patterns.ts';
 import { vendorTokensIn, windowsOf } from './secrets.ts';
 
-/** Values are found by their substrings of this length, so no shorter one is masked. */
+/** Guessed values are found by their substrings of this length, so no shorter one is masked. */
 const gramLength = 8;
 /** A shorter part of a secret could be any other text. */
 const fragmentMin = 12;
@@ -18,32 +20,21 @@ const filterSize = 2 ** 24;
 /** Each character shifts the hash by three bits, so only the last eight count. */
 const nextHash = (hash: number, code: number): number => ((hash << 3) ^ code) & (filterSize - 1);
 
-/** `token = …`, `"apiKey": "…"`, `--password …`, `Bearer …`. A path or a variable is no value. */
-const labelled =
-  /(?:(?:passw(?:or)?d|secret|token|(?:api|secret|access)[_-]?key)["']?(?: {0,40}[:=] {0,9}| )|\b(?:bearer|basic) )["']?([\w+!@][\w+/=.~!@#$%^-]{7,2000})/gi;
-const certain = [
-  // With the text around it, since the password alone may be short, or a word such as "postgres".
-  /:\/(\/[\w.%-]{0,64}:[^\s@/\\'"`${}<>]{4,128}@)(?!localhost|127\.0\.0\.1)/g,
-  /\b((?:requirepass|masterauth) {1,40}[^\s\\"'$<{=]+)/g,
-  /\b(?:client-key-data|tls\.key)"?: {0,9}["']?([\w+/]{9,})/g,
-];
-/** In a log, each line of a key has a prefix of its own. */
-const privateKey = /-----BEGIN [A-Z ]{0,20}PRIVATE KEY[^]{0,16000}?(?:-----END|$)/g;
-const keyLine = /[A-Za-z\d+/]{20,}/g;
+/** Runs have such words and numbers of their own, as in `"system": "postgres"`. */
+const ordinaryValue = /^(?:.{0,5}|[A-Za-z][a-z]{0,11}|[\d.,-]+)$/;
+/** A known value is matched in parts of this length, which fit into the context of a stream also when they are escaped. */
+const partLength = 128;
+const contextLength = 2048;
 
-/** False for words, numbers and times. Masking those would damage the results of runs. */
-const looksRandom = (text: string): boolean =>
-  (/\d/.test(text) && /[a-z].*[a-z]/i.test(text) && !/^\d{4}-\d\d-\d\dT/.test(text)) ||
-  /(?:[a-z][A-Z][A-Za-z]{0,3}){3}/.test(text);
-
-/** Removes the escapes of JSON, HTML and terminals, which would hide where a token begins. */
-const unescaped = (text: string): string =>
-  text
-    .replaceAll(/(?:\u001b|\\{1,4}u001b)\[[\d;]{0,20}m/g, ' ')
-    .replaceAll(/\\{1,4}(?:[nrt]|u[\da-f]{4})/g, '\n')
-    .replaceAll(/\\{1,4}"|&quot;/g, '"');
+interface Span {
+  readonly start: number;
+  end: number;
+}
 
 export class SecretMasker {
+  /** The names of the known secrets that can't be masked. */
+  readonly unmasked = new Set<string>();
+  readonly #known = new Map<string, RegExp>();
   readonly #values = new Set<string>();
   /** The values that are masked only as a whole. */
   readonly #plainValues: string[] = [];
@@ -51,13 +42,24 @@ export class SecretMasker {
   /** By hash, whether `#grams` may have a substring. */
   readonly #filter = new Uint8Array(filterSize);
 
-  /** Throws a RunError if there are too many secrets to remember. */
+  /** Adds a value that is known to be a secret, so it need not look like one. */
+  addKnown(name: string, value: string): void {
+    const lines = value.split(/[\r\n]+/).filter((line) => !ordinaryValue.test(line) && !isPath(line));
+    if (lines.length === 0) this.unmasked.add(name);
+    for (const line of lines) {
+      this.#add(Buffer.from(line).toString('latin1'));
+      for (let at = 0; at < line.length; at += partLength) {
+        const part = line.slice(0, at + partLength).slice(-partLength);
+        if (!this.#known.has(part)) this.#known.set(part, encodingsOf(part));
+      }
+    }
+  }
+
+  /** Guesses the secrets in a text. Throws a RunError if there are too many secrets to remember. */
   async collect(source: string): Promise<void> {
     const text = unescaped(source);
     for (const { values } of await vendorTokensIn(text)) for (const value of values) this.#add(value);
-    for (const [, value = ''] of text.matchAll(labelled)) if (looksRandom(value)) this.#add(value);
-    for (const pattern of certain) for (const [, value = ''] of text.matchAll(pattern)) this.#add(value);
-    for (const [key] of text.matchAll(privateKey)) for (const [line] of key.matchAll(keyLine)) this.#add(line);
+    for (const value of guessSecrets(text)) this.#add(value);
   }
 
   async collectFrom(content: Chunks): Promise<void> {
@@ -74,9 +76,11 @@ export class SecretMasker {
     const binary = [bytes.toString('hex'), ...[0, 1, 2].map((skipped) => bytes.toString('base64', skipped))];
     // Masking a quote or a backslash would break a file in JSON.
     for (const form of new Set([value, ...encoded].flatMap((one) => one.split(/["\\]/)))) {
-      if (form.length >= gramLength && !isFragment(form)) this.#plainValues.push(form);
+      if (form.length >= gramLength && !isFragment(form) && !ordinaryValue.test(form)) this.#plainValues.push(form);
       this.#addGrams(form);
     }
+    // As Go writes JSON.
+    if (/^[^"\\]*&[^"\\]*$/.test(value)) this.#addGrams(value.replaceAll('&', '\\u0026'));
     for (const form of binary) this.#addGrams(form);
   }
 
@@ -91,8 +95,27 @@ export class SecretMasker {
 
   /** Replaces each character of a collected secret with `*`, so the length stays the same. */
   mask(text: string): string {
-    if (this.#grams.size === 0) return text;
-    const spans: { readonly start: number; end: number }[] = [];
+    if (this.#values.size === 0) return text;
+    const spans = this.#fragmentsIn(text);
+    for (const pattern of this.#known.values())
+      for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
+        spans.push({ start: match.index, end: pattern.lastIndex });
+        // Matches may overlap.
+        pattern.lastIndex = match.index + 1;
+      }
+    let masked = '';
+    for (const span of spans.sort((a, b) => a.start - b.start)) {
+      // Half of an escape would break a file in JSON.
+      const start = span.start - openEscapeAt(text, span.start);
+      const end = span.end - openEscapeAt(text, span.end);
+      masked += text.slice(masked.length, start);
+      masked += '*'.repeat(Math.max(0, end - masked.length));
+    }
+    return masked + text.slice(masked.length);
+  }
+
+  #fragmentsIn(text: string): Span[] {
+    const spans: Span[] = [];
     for (let end = 1, hash = 0; end <= text.length; end++) {
       hash = nextHash(hash, text.charCodeAt(end - 1));
       const start = end - gramLength;
@@ -101,18 +124,14 @@ export class SecretMasker {
       if (last !== undefined && start < last.end) last.end = end;
       else spans.push({ start, end });
     }
-    let masked = '';
-    for (const { start, end } of spans) {
+    return spans.filter(({ start, end }) => {
       const span = text.slice(start, end);
-      if (isFragment(span) || this.#plainValues.some((value) => span.includes(value)))
-        masked += text.slice(masked.length, start) + '*'.repeat(span.length);
-    }
-    return masked + text.slice(masked.length);
+      return isFragment(span) || this.#plainValues.some((value) => span.includes(value));
+    });
   }
 
   /** Masks a stream, also where a secret spans two chunks. */
   async *maskStream(content: Chunks): Chunks {
-    const contextLength = 256;
     let text = '';
     /** The beginning of `text` that was yielded already. */
     let done = 0;
@@ -136,5 +155,9 @@ export class SecretMasker {
     return occurs;
   }
 }
+
+/** How many characters before `at` belong to an escape of JSON that has not ended there. */
+const openEscapeAt = (text: string, at: number): number =>
+  /(?<!\\)(?:\\\\)*(\\(?:u[\da-f]{0,3})?)$/i.exec(text.slice(Math.max(0, at - 64), at))?.[1]?.length ?? 0;
 
 const isFragment = (text: string): boolean => text.length >= fragmentMin && looksRandom(text);

@@ -51,7 +51,7 @@ const passwordSetting =
   /^(?![ \t]{0,40}[#;]).{0,200}?(?:password|secret|token|(?:api|secret)[_-]?key)["']? {0,40}[:=] {0,9}["']?(?![a-z]{1,15}(?:[\s"',]|$))[\w+!@][^\s"']{6}/im;
 
 const environmentFile = /\/\.env(?:rc|\.(?!example$|sample$|template$)[^/]*)?$|\.env$/;
-const secretVariable = /pass|pw|secret|token|key|auth|cred|salt|seed|pin/i;
+export const secretVariable = /pass|pw|secret|token|key|auth|cred|salt|seed|pin/i;
 const plainValue = /^(?:[\d.]{1,15}|[a-z]{1,12}|(?:\w+:\/\/)?(?:localhost|127\.0\.0\.1)(?::\d+)?\/?)$/;
 
 /** Any value may be a secret, unless it is as plain as a port or a log level. */

@@ -3,7 +3,7 @@ import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Entry } from '../../../reports/ui/entry.ts';
-import { dataIn } from '../../../src/cli/ui/data-file.ts';
+import { dataIn } from '../../../src/store/page-data.ts';
 import { exportStore } from '../../../src/cli/ui/export.ts';
 import { addRun, storeOfReleases, temporaryFolders } from './stores.ts';
 

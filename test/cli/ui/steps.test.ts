@@ -9,7 +9,7 @@ import { keepRun } from '../../../src/runner/store/keep-run.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { dataIn } from '../../../src/cli/ui/data-file.ts';
+import { dataIn } from '../../../src/store/page-data.ts';
 import { packSteps } from '../../../src/cli/ui/steps.ts';
 import { leaderCompletenessPlan } from '../../browser/plan.ts';
 import { addRun, temporaryFolders } from './stores.ts';

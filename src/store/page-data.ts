@@ -1,12 +1,16 @@
 /** Wraps data for the pages in a script file, which even a page opened from disk can load. */
 
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { jsonText } from '../../core/json.ts';
+import { jsonText } from '../core/json.ts';
+
+const prefix = '(globalThis.clewData??={})';
+
+export const isDataFile = (beginning: string): boolean => beginning.startsWith(prefix);
 
 /** `name` is the file's path without `.js`, relative to the front page. */
 export function dataFile(name: string, value: unknown): string {
   const packed = gzipSync(jsonText(value)).toString('base64');
-  return `(globalThis.clewData??={})[${JSON.stringify(name)}]="${packed}"\n`;
+  return `${prefix}[${JSON.stringify(name)}]="${packed}"\n`;
 }
 
 /** An untrusted store may contain a file that decompresses to more than fits in memory. */

@@ -1,0 +1,69 @@
+/** Guesses the secrets in a text, such as a log, from their labels and their forms. */
+
+/** False for words, numbers and times. Masking those would damage the results of runs. */
+export const looksRandom = (text: string): boolean =>
+  (/\d/.test(text) && /[a-z].*[a-z]/i.test(text) && !/^\d{4}-\d\d-\d\dT/.test(text)) ||
+  /(?:[a-z][A-Z][A-Za-z]{0,3}){3}/.test(text);
+
+/** Base64 may begin with a slash too. */
+export const isPath = (text: string): boolean =>
+  /^(?:[.~]{0,2}\/|[A-Z]:\\)/.test(text) && !/^(?!\/Users\/)(?=(?:[^A-Z]*[A-Z]){4})[A-Za-z\d+/=]{16,}$/.test(text);
+
+/** Such as `$NAME`, `${NAME}`, `{{ name }}` or `<password>`. */
+export const isPlaceholder = (text: string): boolean => /^(?:\$[A-Z_][A-Z\d_]*$|\$[{(]|\{\{|<.*>$|\*+$)/.test(text);
+
+/** `key` alone is none, since most workloads have keys. */
+const labels = [
+  'pass(?:w(?:or)?d|phrase)|(?<![a-z])pass|[_;]pwd?|secret|token|credentials?',
+  '(?:api|secret|access|account|private|encryption|signing|master|license|app|auth|hmac|jwt)[_-]?key(?:_base)?',
+].join('|');
+const assigned = String.raw`(?:${labels})["']? {0,40}(?:=>|:=|[:=]) {0,9}(?:\w{1,20}\(){0,3}`;
+const flag = String.raw`--[\w-]{0,40}(?:${labels}|requirepass|masterauth)`;
+const quoted = String.raw`b?(?:"([^"\n]{8,2000})"|'([^'\n]{8,2000})')`;
+
+/** Each group is a secret if it looks random. */
+const labelled = [
+  // Only up to a separator, which may begin the next field.
+  String.raw`(?:${assigned}|(?:${labels})["']? |\b(?:bearer|basic) )["']?([\w+/!@][\w+/=.~!@#$%^-]{7,2000})`,
+  // The separator may also be a part of the secret, but not after a fencing token.
+  String.raw`(?:${assigned}|${flag} )(?!(?:\d+|null|true|false)[,;&)}\]])([^\s"'<\\[{][^\s"'<\\]{7,2000})(?<!\()(?![^\s"'<\\])`,
+  String.raw`(?:${assigned}\[?|(?:${labels}) |${flag}["'],?\s{0,40}|\bidentified (?:with \w+ )?by )${quoted}`,
+  String.raw`<[\w:.-]{0,40}(?:${labels})>(?:<!\[CDATA\[)?([^<\]\n]{8,2000})(?:\]\]>)?</`,
+  String.raw`(?:${labels})["'],? {0,9}["']?value["']?[:=] ?${quoted}`,
+  // Redis's AUTH, as clients and MONITOR print it. A user name may come first.
+  String.raw`["']auth["'](?:,\s{0,40}"?args"?: ?\[)?\s{0,40}(?:["'][\w-]{1,64}["'],?\s{0,40})?${quoted}`,
+  // Go's driver for MySQL, and curl.
+  String.raw`\w:([^\s"':]{8,128})@(?:tcp|unix)\(`,
+  String.raw` (?:-u|--user) ["']?[\w.@-]{1,64}:([^\s"']{8,128})`,
+].map((source) => new RegExp(source, 'gi'));
+
+const certain = [
+  // With the text around it, since the password alone may be short, or a word such as "postgres".
+  /:\/(\/[\w.%-]{0,64}:[^\s@/\\'"`${}<>]{4,128}@)(?!localhost|127\.0\.0\.1)/g,
+  /\b((?:requirepass|masterauth) {1,40}[^\s\\"'$<{=]+)/g,
+  /\b(?:client-key-data|tls\.key)"?: {0,9}["']?([\w+/]{9,})/g,
+];
+/** In a log, each line of a key has a prefix of its own. */
+const privateKey = /-----BEGIN [A-Z ]{0,20}PRIVATE KEY[^]{0,16000}?(?:-----END|$)/g;
+const keyLine = /[A-Za-z\d+/]{20,}/g;
+
+/** Removes the escapes of JSON, HTML and terminals, which would hide where a token begins. */
+export const unescaped = (text: string): string =>
+  text
+    .replaceAll(/(?:\u001b|\\{1,4}u001b)\[[\d;]{0,20}m/g, ' ')
+    .replaceAll(/\\{1,4}u0026/g, '&')
+    .replaceAll(/\\{1,4}(?:[nrt]|u[\da-f]{4})/g, '\n')
+    .replaceAll(/\\{1,4}"|&quot;/g, '"')
+    .replaceAll('&#39;', "'");
+
+/** `text` is unescaped. */
+export function* guessSecrets(text: string): Iterable<string> {
+  for (const pattern of labelled)
+    for (const [, ...groups] of text.matchAll(pattern)) {
+      const value = groups.join('');
+      // A report has tags between its words.
+      if (looksRandom(value) && !isPath(value) && !isPlaceholder(value) && !/<\/\w+>/.test(value)) yield value;
+    }
+  for (const pattern of certain) for (const [, value = ''] of text.matchAll(pattern)) yield value;
+  for (const [key] of text.matchAll(privateKey)) for (const [line] of key.matchAll(keyLine)) yield line;
+}
