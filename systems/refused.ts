@@ -17,3 +17,8 @@ export class Refused extends Error {
     Error.stackTraceLimit = stackTraceLimit;
   }
 }
+
+/** A definite failure after an unexpected error. As after any such error, Clew replaces the client. */
+export class Aborted extends Refused {
+  readonly replacesClient = true;
+}

@@ -3,7 +3,7 @@
 import { messageOf } from '../../src/core/errors.ts';
 import { DUPLICATE_ROWS } from '../../src/history/operation.ts';
 import type { Json } from '../protocol.ts';
-import { Refused } from '../refused.ts';
+import { Aborted, Refused } from '../refused.ts';
 import type { RowOperation, ServerClient } from '../server.ts';
 import type { SqlDialect } from './sql-dialects.ts';
 import { isMicroOperation, itemsSchema, onItems } from './sql-items.ts';
@@ -65,23 +65,33 @@ export async function sqlClient(
   };
 
   async function txn(operations: readonly RowOperation[]): Promise<Json> {
+    const begin = dialect.begin(isolation);
+    // Without a statement that begins the transaction, each write may commit by itself.
+    let mayHaveCommitted = begin.length === 0;
     try {
-      for (const sql of dialect.begin(isolation)) await session.execute(sql);
+      for (const sql of begin) await session.execute(sql);
       const results: Json[] = [];
       for (const one of operations) results.push(await (isMicroOperation(one) ? kv.apply(one) : onItems(session, one)));
       if (operations.some(isWrite) && variants.draw('aborts')) throw new Refused('rolled back on purpose');
+      mayHaveCommitted = true;
       await session.execute('commit');
       return results;
     } catch (thrown) {
       const error = classified(thrown);
-      // After any other error, Clew closes the connection.
-      if (!(error instanceof Refused)) throw error;
-      await session.execute('rollback').catch(async (failure: unknown) => {
-        if (error.message !== DUPLICATE_ROWS) throw failure;
-        // The violation must not get lost, and no later operation may commit this transaction.
+      const isBug = error instanceof TypeError || error instanceof ReferenceError;
+      // The outcome is unknown, and Clew closes the connection.
+      if (!(error instanceof Refused) && (mayHaveCommitted || isBug)) throw error;
+      try {
+        await session.execute('rollback');
+      } catch (failure) {
+        if (begin.length === 0 && messageOf(error) !== DUPLICATE_ROWS) throw failure;
+        // No later operation may commit this transaction.
         await session.close();
-      });
-      throw error;
+        // A checker looks for this very refusal.
+        if (messageOf(error) === DUPLICATE_ROWS) throw error;
+        throw new Aborted(messageOf(error), error instanceof Refused ? { cause: failure } : {});
+      }
+      throw error instanceof Refused ? error : new Aborted(messageOf(error));
     }
   }
 

@@ -18,7 +18,7 @@ export interface SqlDialect {
   upsert?(assignment: string): string;
   /** Whether an insert has failed because its key exists. */
   isDuplicateKey(error: unknown): boolean;
-  /** Whether the statement or commit definitely had no effect, as after a deadlock. Other errors leave the outcome unknown. */
+  /** Whether the statement or commit definitely had no effect, as after a deadlock. Before its commit, any error fails a transaction. */
   isDefiniteFailure(error: unknown): boolean;
 }
 
@@ -44,6 +44,6 @@ export const mysqlDialect: SqlDialect = {
   concat: (left, right) => `concat(${left}, ${right})`,
   upsert: (assignment) => `on duplicate key update ${assignment}`,
   isDuplicateKey: (error) => hasCode(error, 'errno', 1062),
-  // A deadlock, a lock wait timeout, or a row that has changed since the snapshot.
-  isDefiniteFailure: (error) => hasCode(error, 'errno', 1213, 1205, 1020),
+  // A deadlock, a lock wait timeout, a row that has changed since the snapshot, or TiDB's write conflict.
+  isDefiniteFailure: (error) => hasCode(error, 'errno', 1213, 1205, 1020, 9007),
 };

@@ -2,7 +2,7 @@
 
 import type { Json } from '../protocol.ts';
 import type { MicroOperation, RowOperation } from '../server.ts';
-import type { Session } from './sql-session.ts';
+import { parseInteger, type Session } from './sql-session.ts';
 
 export const itemsSchema = [
   'create table items (k varchar(40) primary key, v integer)',
@@ -16,7 +16,9 @@ export const isMicroOperation = (operation: RowOperation): operation is MicroOpe
 /** Returns the operation with its result. */
 export async function onItems(session: Session, operation: RowOperation): Promise<Json> {
   const select = async (where: string, ...parameters: readonly (string | number)[]) =>
-    Object.fromEntries(await session.select('items', where, ...parameters));
+    Object.fromEntries(
+      Array.from(await session.select('items', where, ...parameters), ([k, v]) => [k, parseInteger(v)]),
+    );
   switch (operation[0]) {
     case 'scan':
       return ['scan', operation[1], await select('k between ? and ?', ...operation[1])];

@@ -22,8 +22,8 @@ export interface SqlConnection {
 }
 
 interface Result {
-  readonly rows?: readonly { readonly k: string; readonly v: Json }[];
-  readonly rowCount?: number | null | undefined;
+  readonly rows?: readonly { readonly k: string; readonly v: Json | bigint }[];
+  readonly rowCount?: number | string | bigint | null | undefined;
 }
 
 function resultOf(response: unknown): Result {
@@ -34,13 +34,21 @@ function resultOf(response: unknown): Result {
     : { rowCount: (first as { readonly affectedRows?: number } | undefined)?.affectedRows };
 }
 
+/** Drivers return a 64-bit integer as a string or a bigint. A value that no number equals reaches the checkers as text. */
+export function parseInteger(value: Json | bigint): Json {
+  if (typeof value !== 'string' && typeof value !== 'bigint') return value;
+  const [text, number] = [String(value), Number(value)];
+  return Number.isSafeInteger(number) && String(number) === text ? number : text;
+}
+
 const responseMax = 96;
 
 /** Keeps the end of a long response, where a list has its latest elements. */
 const shortened = (text: string): string =>
   text.length <= responseMax ? text : `${text.slice(0, responseMax / 2)}…${text.slice(-responseMax / 2)}`;
 
-const literal = (value: Json = null): string => (typeof value === 'string' ? `'${value}'` : JSON.stringify(value));
+const literal = (value: Json | bigint = null): string =>
+  typeof value === 'string' ? `'${value}'` : JSON.stringify(parseInteger(value));
 
 function withParameters(sql: string, parameter: (index: number) => string): string {
   let index = 0;
@@ -63,8 +71,8 @@ export class Session {
 
   /** Executes an update or a delete, and returns whether it found a row. */
   async change(sql: string, ...parameters: Parameter[]): Promise<boolean> {
-    const describe = ({ rowCount }: Result): string => (rowCount === 1 ? '1 row' : `${rowCount} rows`);
-    const { rowCount } = await this.#query(sql, parameters, describe);
+    const describe = ({ rowCount }: Result): string => (Number(rowCount) === 1 ? '1 row' : `${rowCount} rows`);
+    const rowCount = parseInteger((await this.#query(sql, parameters, describe)).rowCount ?? null);
     if (typeof rowCount !== 'number') throw new TypeError(`"query" returned no "rowCount" for: ${sql}`);
     return rowCount > 0;
   }
@@ -77,7 +85,7 @@ export class Session {
     const { rows } = await this.#query(sql, parameters, describe);
     if (rows?.every(({ k }) => typeof k === 'string') !== true)
       throw new TypeError(`"query" returned no "rows" with the fields k and v for: ${sql}`);
-    const values = new Map(rows.map(({ k, v }) => [k, v]));
+    const values = new Map(rows.map(({ k, v }) => [k, typeof v === 'bigint' ? parseInteger(v) : v]));
     if (values.size < rows.length) throw new Refused(DUPLICATE_ROWS);
     return values;
   }

@@ -87,6 +87,8 @@ export type Invoked = {
   readonly isNothing?: boolean;
   readonly mistake?: string;
   readonly bug?: string;
+  /** The message of an `Aborted`. */
+  readonly aborted?: string;
   readonly statements?: readonly SqlStatement[];
 };
 
@@ -281,6 +283,8 @@ async function invoke(
   } catch (thrown) {
     const reason = reasonOf(thrown);
     if (isMistake(thrown)) return { ...nothing, mistake: reason };
+    if (thrown instanceof Error && 'replacesClient' in thrown)
+      return { ...nothing, aborted: reason, statements: client.takeStatements?.() ?? [] };
     if (!isBug(thrown) && !asksItself(reason)) throw thrown;
     return { ...nothing, bug: reason };
   }

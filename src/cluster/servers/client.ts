@@ -57,6 +57,12 @@ export function connectClient(
       try {
         const answer = (await driver.call(call, timeoutMs)) as Invoked;
         ({ statements } = answer);
+        if (answer.aborted !== undefined) {
+          const error = `${node}: ${answer.aborted}`;
+          answers.thrownErrors.add(error);
+          drop();
+          return { type: 'fail', error };
+        }
         answers.record(f, key, answer, value);
         const wrong = answer.mistake ?? answer.bug;
         if (wrong !== undefined) throw new Error(wrong);

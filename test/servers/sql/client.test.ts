@@ -23,7 +23,54 @@ it('a conflict at the commit is a definite failure', async () => {
   ]);
 });
 
-it('any other error leaves the outcome unknown, and is among the statements', async () => {
+const errorOf = (code: string | number): Error => Object.assign(new Error(String(code)), { code, errno: code });
+
+it.each([
+  [{ insert: errorOf('25006') }, postgresDialect],
+  [{ insert: errorOf('ECONNRESET'), rollback: errorOf('EPIPE') }, postgresDialect],
+  [{ commit: errorOf('40001'), rollback: errorOf('25P01') }, postgresDialect],
+  [{ begin: errorOf(1047) }, mysqlDialect],
+])('after %j a transaction has failed, and its client is replaced', async (responses, dialect) => {
+  const { client, sent } = await clientWith(responses, dialect);
+  await expect(client.txn([['w', 'k1', 5]])).rejects.toMatchObject({ isRefused: true, replacesClient: true });
+  expect(sent.at(-1)).toBe('rollback' in responses ? 'end' : 'rollback');
+});
+
+it.each([
+  [{ commit: errorOf('40003') }, postgresDialect],
+  [{ commit: errorOf('57014') }, postgresDialect],
+  [{ commit: errorOf(1180) }, mysqlDialect],
+  [{ insert: errorOf('ECONNRESET') }, { ...postgresDialect, begin: () => [] }],
+])('after %j a transaction may have committed', async (responses, dialect) => {
+  const { client } = await clientWith(responses, dialect);
+  await expect(client.txn([['w', 'k1', 5]])).rejects.not.toBeInstanceOf(Refused);
+});
+
+it.each([
+  [9007, true],
+  [2013, false],
+])('whether error %d fails a write outside a transaction is %s', async (code, isDefinite) => {
+  const { client } = await clientWith({ insert: errorOf(code) }, mysqlDialect);
+  const thrown = await Promise.resolve(client.write('k1', 5)).catch((error: unknown) => error);
+  expect(thrown instanceof Refused).toBe(isDefinite);
+});
+
+it.each([
+  ['90', 90],
+  [90n, 90],
+  ['', ''],
+  [9007199254740993n, '9007199254740993'],
+])('the integer %o is read as %o', async (v, expected) => {
+  const { client } = await clientWith({ select: { rows: [{ k: 'r1', v }] } });
+  expect(await client.txn([['scan', ['r0', 'r9'], null]])).toEqual([['scan', ['r0', 'r9'], { r1: expected }]]);
+});
+
+it.each(['0', '1', 0n, 1n])('a count of rows may be %o', async (rowCount) => {
+  const { client } = await clientWith({ update: { rowCount } });
+  expect(await client.cas('k1', 1, 2)).toBe(Number(rowCount) === 1);
+});
+
+it('any other error of the commit leaves the outcome unknown, and is among the statements', async () => {
   const { client } = await clientWith({ commit: new Error('reset') });
   await expect(client.txn([['w', 'k1', 5]])).rejects.not.toBeInstanceOf(Refused);
   expect(client.takeStatements().at(-1)).toMatchObject({ sql: 'commit', response: { text: 'error: reset' } });

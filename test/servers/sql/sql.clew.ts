@@ -1,4 +1,7 @@
-/** A SQL server as a user defines it: with a connection and a dialect. The setting `without` lists variants to leave out. */
+/**
+ * A SQL server as a user defines it: with a connection and a dialect. The setting `without` lists variants to leave out.
+ * With `breaksAfter`, each connection executes only that many statements.
+ */
 
 import {
   createSqlTables,
@@ -22,7 +25,10 @@ const dialect: SqlDialect = {
 
 async function connect(node: ServerNode): Promise<SqlConnection> {
   const { call, close } = await open(node);
-  return { query: (sql, parameters) => call(sql, ...parameters), end: close };
+  let left = Number(node.settings['breaksAfter'] ?? Infinity);
+  const query: SqlConnection['query'] = (sql, parameters) =>
+    sql !== 'commit' && left-- <= 0 ? Promise.reject(new Error('broken')) : call(sql, ...parameters);
+  return { query, end: close };
 }
 
 export const system = defineSystem({

@@ -39,6 +39,14 @@ it('a seed always gives the same statements', { tags: ['exhaustive'] }, async ()
   expect(second.outcome.hash).toBe(first.outcome.hash);
 });
 
+it('a connection that breaks before the commit fails its transaction, and is replaced', async () => {
+  const { outcome } = await run({ settings: { breaksAfter: 30 } });
+  const broken = outcome.history.filter((one) => JSON.stringify(one).includes('broken'));
+  expect(new Set(broken.map(({ type }) => type))).toEqual(new Set(['fail']));
+  expect(outcome.history.filter(({ type }) => type === 'ok').length).toBeGreaterThan(broken.length);
+  expect(outcome.verdicts['consistency']?.valid).toBe(true);
+});
+
 it('a misspelt variant is a bug in the definition', async () => {
   await expect(run({ settings: { without: ['savepoint'] } })).rejects.toThrow('savepoints');
 });
