@@ -1,8 +1,8 @@
 /** Checks out and builds an earlier commit in a temporary folder. Nothing is written into the user's repository. */
 
 import { constants, existsSync, realpathSync } from 'node:fs';
-import { cp } from 'node:fs/promises';
-import { basename, dirname, join, relative } from 'node:path';
+import { cp, writeFile } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { execa } from 'execa';
 import { shorten } from '../../../reports/format/values.ts';
 import { temporaryFolder } from '../../runner/pack/unpack.ts';
@@ -73,14 +73,48 @@ export async function buildCommit(
   return { root, cwd };
 }
 
+/** Returns the output. `objects` replaces the repository's folder of objects. */
+type Git = (
+  folder: string,
+  args: readonly string[],
+  options?: { readonly input?: string; readonly objects?: string },
+) => Promise<string>;
+
 /** A clone that shares its objects. `git worktree` would leave an entry in the repository if this process were killed. */
-async function checkOut(repository: string, hash: string, target: string, signal: AbortSignal): Promise<void> {
-  const run = execa({ env, stdin: 'ignore', cancelSignal: signal });
-  await run('git', ['clone', '--quiet', '--shared', '--no-checkout', '--', repository, target]);
-  await run('git', ['-C', target, 'checkout', '--quiet', '--detach', hash]);
-  for (const entry of await gitList('-C', repository, 'ls-tree', '-r', '-d', '-z', hash)) {
+export async function checkOut(repository: string, hash: string, target: string, signal: AbortSignal): Promise<void> {
+  const run: Git = async (folder, args, { input = '', objects } = {}) => {
+    const options = { env: { ...env, GIT_OBJECT_DIRECTORY: objects }, input, cancelSignal: signal };
+    return (await execa('git', ['-C', folder, ...args], options)).stdout;
+  };
+  const settings = await run(repository, ['config', '--list', '--name-only']);
+  if (/^(?:remote\..*\.promisor|extensions\.partialclone)$/m.test(settings))
+    await clonePartial(run, repository, hash, target);
+  else await run('.', ['clone', '--quiet', '--shared', '--no-checkout', '--', repository, target]);
+  await run(target, ['checkout', '--quiet', '--detach', hash]);
+  // Git may exit with 0 although it could not read a file.
+  const [missing = ''] = (await run(target, ['ls-files', '-z', '--deleted'])).split('\0');
+  if (missing !== '') throw new Error(`the repository lacks the earlier commit's ${missing}`);
+  for (const entry of (await run(target, ['ls-tree', '-r', '-d', '-z', hash])).split('\0')) {
     const [, commit, submodule = ''] = /^160000 commit (\w+)\t(.*)$/s.exec(entry) ?? [];
     if (commit !== undefined && existsSync(join(repository, submodule, '.git')))
       await checkOut(join(repository, submodule), commit, join(target, submodule), signal);
   }
+}
+
+/** Fetches the files of the commit that a partial clone lacks. `git clone` does not, and fails if that clone is also shallow. */
+async function clonePartial(run: Git, repository: string, hash: string, target: string): Promise<void> {
+  const pathOf = async (name: string) => resolve(repository, await run(repository, ['rev-parse', '--git-path', name]));
+  const format = await run(repository, ['rev-parse', '--show-object-format']);
+  await run('.', ['init', '--quiet', `--object-format=${format}`, '--', target]);
+  const objects = join(target, '.git/objects');
+  await writeFile(join(objects, 'info/alternates'), `${await pathOf('objects')}\n`);
+  const shallow = await pathOf('shallow');
+  if (existsSync(shallow)) await cp(shallow, join(target, '.git/shallow'));
+  // A build may call `git describe`.
+  const tags = await run(repository, ['for-each-ref', '--format=create %(refname) %(objectname)', 'refs/tags']);
+  if (tags !== '') await run(target, ['update-ref', '--stdin'], { input: `${tags}\n` });
+  // A diff fetches all files at once. It runs in the user's repository, which has the settings of the remote.
+  const emptyTree = await run(target, ['hash-object', '-t', 'tree', '--stdin']);
+  const noMaintenance = ['-c', 'maintenance.auto=false', '-c', 'gc.auto=0'];
+  await run(repository, [...noMaintenance, 'diff-tree', '-r', '--shortstat', emptyTree, hash], { objects });
 }
