@@ -74,4 +74,6 @@ export const system = defineSystem({
   claims: ['majority-progress'],
   // The longest that a failover may take, with its leases and timeouts.
   recoversWithinS: 10,
+  // Clew sets clocks off by up to two hours. If leases or expiry need closer clocks, state the limit.
+  // maxClockSkewMs: 500,
 });

@@ -75,7 +75,7 @@ export const system: System = {
   name: 'one-copy',
   description: 'registers kept by one node',
   workloads: ['register'],
-  survives: ['partition', 'packet', 'kill', 'pause', 'clock'],
+  survives: ['partition', 'packet', 'kill', 'pause', 'clock'], // if it needs close clocks, add maxClockSkewMs
   create: (env) => oneCopy(env),
   mutants: [
     {

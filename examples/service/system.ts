@@ -10,6 +10,7 @@ export const system = defineSystem({
   name: 'my-system',
   // One server: this service does not share its files with others.
   sizes: [1],
+  // maxClockSkewMs: 500, // limits the fault `clock`, which may expire sessions and keys early
   port: 8080,
   run: () => ({ command: ['node', `${import.meta.dirname}/service.ts`] }),
   each: 'show',

@@ -33,7 +33,14 @@ import { count, duration, number, sentence } from '../format/values.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { observationSections } from './observations.ts';
 import { unreachedSection } from './unreached.ts';
-import { describeSize, remainderText, suggestedEntry, byHeadline, describeVariants } from './failure-text.ts';
+import {
+  describeClassSkew,
+  describeSize,
+  remainderText,
+  suggestedEntry,
+  byHeadline,
+  describeVariants,
+} from './failure-text.ts';
 import { PageCharts } from '../charts/page-charts.ts';
 
 const seedsShown = 12;
@@ -182,6 +189,7 @@ function undecided(record: CampaignRecord, reportAt: (directory: string) => stri
 function failureCard(found: FailureClass, record: CampaignRecord, reportAt: (directory: string) => string): Html {
   const { failure, count: times, seeds, reason, smallest, problem, syncScope, follows, firstRun } = found;
   const entry = suggestedEntry(found);
+  const skew = describeClassSkew(found);
   const more = times > seedsShown ? ', …' : '';
   const again = commandToRepeat(seeds[0] ?? record.asked.firstSeed, record, 'CAMPAIGN-DIRECTORY');
   return html`<article class="failure-card">
@@ -202,6 +210,7 @@ function failureCard(found: FailureClass, record: CampaignRecord, reportAt: (dir
     ${follows !== undefined && html`<p class="note">It only occurred after another failure, and may follow from it: ${follows}</p>`}
     ${firstRun !== undefined && html`<p class="states"><a href="${reportAt(firstRun)}">The whole run of the first seed</a></p>`}
     ${(smallest ?? { syncScope }).syncScope !== undefined && html`<p class="note">${sentence(strictFileSystem)}</p>`}
+    ${skew !== null && html`<p class="note">${skew}</p>`}
     <p class="again">Seeds ${seeds.slice(0, seedsShown).join(', ')}${more}<code>${again}</code></p>
     ${entry === null ? html`<p class="note">${sentence(remainderText)}</p>` : html`<p class="again">To accept it as a known failure<code>${entry}</code></p>`}
   </article>`;

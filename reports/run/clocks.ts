@@ -1,7 +1,7 @@
 /** How far the recorded clock faults had set each node's clock off. Faults on the same node add up. */
 
 import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
-import { baseName, idleFate } from '../../src/history/nemesis-record.ts';
+import { baseName, idleFate, type ClockOffset } from '../../src/history/nemesis-record.ts';
 import { duration } from '../format/values.ts';
 
 /** The fields of a fault that say what it did to clocks. */
@@ -85,3 +85,31 @@ export function describeClock(changes: readonly ClockChange[], node: string, ns:
     return [`${node}’s clock was flipping between ${describeOffset(steady)} and ${describeOffset(total)}`, ...clauses];
   return Math.abs(total) < 1 ? clauses : [`${node}’s clock was ${describeOffset(total)}`, ...clauses];
 }
+
+/** Other checks may date a failure before its cause, such as a lost write by its acknowledgement. */
+const exactlyTimed = ['linearizable', 'crashes', 'invariants'];
+
+/**
+ * The largest offset of a wall clock that may have caused a failure of this check. A fault that had ended counts too, since
+ * an expired key does not come back. Undefined if all clocks were true.
+ */
+export function largestOffset(faults: readonly ClockFault[], check: string, failedNs: number): ClockOffset | undefined {
+  const untilNs = exactlyTimed.includes(check) ? failedNs : Infinity;
+  const changes = faults.flatMap(clockChanges).filter(({ fromNs }) => fromNs <= untilNs);
+  let largest: ClockOffset | undefined;
+  for (const [node, own] of Map.groupBy(changes, (change) => change.node)) {
+    const times = own.flatMap(({ fromNs, toNs }) => [fromNs, toNs - 1, toNs]).map((ns) => Math.min(ns, untilNs));
+    for (const ns of times) {
+      // One fault may begin just as another ends.
+      const active = own.filter(({ fromNs, toNs }) => fromNs <= ns && ns < toNs);
+      const offsetMs = Math.round(totalOffset(active, ns));
+      if (Math.abs(offsetMs) > Math.abs(largest?.offsetMs ?? 0))
+        largest = { node, offsetMs, atMs: Math.round(ns / 1e6) };
+    }
+  }
+  return largest;
+}
+
+export const describeSkew = ({ node, offsetMs, atMs }: ClockOffset, run = 'this run'): string =>
+  `Clocks were skewed in ${run}: ${node}’s was ${describeOffset(offsetMs)} at ${duration(atMs * 1e6)}. ` +
+  'If the system need not survive that, state its limit as maxClockSkewMs in its definition.';

@@ -19,6 +19,7 @@ import {
   type OutcomeCounts,
   answeringNode,
 } from './operations.ts';
+import { describeSkew, largestOffset } from './clocks.ts';
 import { diskFaultsIn, downForLong, silentForLong, stoodIn } from './remarks.ts';
 import { spectrumIn } from './spectrum.ts';
 import { standings } from '../protocols/members.ts';
@@ -308,6 +309,8 @@ export function summarise(run: Summarised): Summary {
   const doubt = checkers.find(({ name, answer: verdict }) => name === 'refusals' && verdict === 'unknown');
   const versions = nodeVersions(run.nodes, run.trace, endNs);
   const violationNs = answer === 'invalid' ? timeOfViolation(checkers[0]?.verdict, byIndex) : null;
+  const offset =
+    answer === 'invalid' ? largestOffset(faults, checkers[0]?.name ?? '', violationNs ?? Infinity) : undefined;
   const remarks = [
     ...acceptedIn(run.results).failures.map(({ failure, reason: why }) =>
       sentence(`the failure "${failure}" is accepted: ${why}`),
@@ -322,6 +325,7 @@ export function summarise(run: Summarised): Summary {
       faults,
     ),
     violationNs === null ? null : describeVersionsAt(versions, violationNs),
+    offset === undefined ? null : describeSkew(offset),
     silentForLong(run.results, endNs),
     downForLong(stories, faults, run.history, endNs),
     stoodIn(run.trace),

@@ -219,3 +219,10 @@ export function describeUnseen(fates: readonly FaultFate[]): string {
     })
     .join(', ');
 }
+
+/** How far faults had set a node's wall clock ahead at a moment of a run. Negative if it was behind. */
+export interface ClockOffset {
+  readonly node: string;
+  readonly offsetMs: number;
+  readonly atMs: number;
+}

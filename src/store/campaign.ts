@@ -1,5 +1,6 @@
 /** The stored files of a campaign: its options, and the aggregated results of its seeds. */
 
+import type { ClockOffset } from '../history/nemesis-record.ts';
 import { lstat, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Json } from '../../systems/protocol.ts';
@@ -171,6 +172,8 @@ export interface FailureClass extends FailureNames {
   readonly reason: string;
   /** Present if the first seed has a power cut on the stricter file system. */
   readonly syncScope?: 'file';
+  /** Of one of its runs under skewed clocks: its example, if that is one. */
+  readonly clockOffset?: ClockOffset & { readonly seed: number };
   /** Present if each of its runs had an earlier failure that is not accepted: the earliest class of its first run. */
   readonly follows?: string;
   /** One bug often has several such classes, so summaries show them under one headline. */

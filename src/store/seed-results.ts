@@ -17,6 +17,7 @@ import { writeAtomically } from './write.ts';
 import type { RunObservations } from './observations.ts';
 import type { EnteredFunctions } from './function-coverage.ts';
 import { placeInOpening } from './opening.ts';
+import type { ClockOffset } from '../history/nemesis-record.ts';
 import type { FailureNames } from '../core/subclass.ts';
 
 /** Something that a run reached: its hash, when it first did, and the index of the machine (-1 if there is none). */
@@ -30,6 +31,8 @@ export interface SeedFailure extends FailureNames {
   readonly atMs?: number;
   /** The last scenario, steps and kinds of fault before it. Present for a cluster of servers, and after scenarios. */
   readonly after?: readonly string[];
+  /** The largest skew that may have caused it. Absent if clocks were true. */
+  readonly clockOffset?: ClockOffset;
 }
 
 /** The result of one seed's run. It has no wall-clock times, so it is the same on every machine. */

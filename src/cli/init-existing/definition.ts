@@ -107,6 +107,7 @@ function definitionOf(candidate: Candidate, operations: ReturnType<typeof guessO
     'export const system = defineSystem({',
     `  name: ${text(nameOf(candidate))},`,
     '  sizes: [1],',
+    '  // maxClockSkewMs: 500, // limits the fault `clock`, which may expire sessions and keys early',
     ...marked(`port: ${service.port.value},`, service.port.todo),
     ...needsLines(candidate, needs, todo),
     ...commandLines(service),

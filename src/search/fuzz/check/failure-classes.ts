@@ -16,7 +16,7 @@ export interface FailedRun extends Pick<
   readonly earlier?: string;
 }
 
-interface Member extends FailedRun, FailureNames, Pick<SeedFailure, 'isWrongData'> {
+interface Member extends FailedRun, FailureNames, Pick<SeedFailure, 'isWrongData'>, Pick<FailureClass, 'clockOffset'> {
   readonly reason: string;
 }
 
@@ -83,6 +83,8 @@ export function failureClasses(accept: readonly Acceptance[]) {
     classOf({ failure, count }: ReturnType<typeof counts>[number]): Omit<FailureClass, 'smallest' | 'problem'> {
       const example = exampleOf(failure);
       const { seed, reason, syncScope, isWrongData, earlierName } = example;
+      const offsets = failed(failure).flatMap((run) => run.clockOffset ?? []);
+      const clockOffset = example.clockOffset ?? offsets.sort((a, b) => a.seed - b.seed)[0];
       const accepted = isAccepted(failure) ? acceptanceOf(accept, example)?.reason : undefined;
       const others = failed(failure).flatMap((run) => (run.seed === seed ? [] : run.seed));
       return {
@@ -90,7 +92,7 @@ export function failureClasses(accept: readonly Acceptance[]) {
         seeds: [seed, ...others.sort((a, b) => a - b)].slice(0, classSeedsMax),
         count,
         reason,
-        ...omitUndefined({ syncScope, isWrongData, earlierName, follows: follows(failure), accepted }),
+        ...omitUndefined({ syncScope, clockOffset, isWrongData, earlierName, follows: follows(failure), accepted }),
         ...(causesOf(failure).length > 0 && { isRemainder: true }),
       };
     },
@@ -106,7 +108,7 @@ export function failureClasses(accept: readonly Acceptance[]) {
       const { seed, operations, plan, syncScope, probes, traits } = result;
       const first = firstIn(result);
       for (const { failure } of first) leads.set(failure, leadsOf(failure) + 1);
-      for (const { failure, earlierName, isWrongData, reason } of result.failures) {
+      for (const { failure, earlierName, isWrongData, reason, clockOffset } of result.failures) {
         const earlier =
           first[0]?.atMs === undefined || first.some((one) => one.failure === failure) ? undefined : first[0].failure;
         const runs = classes.get(failure) ?? [];
@@ -117,6 +119,7 @@ export function failureClasses(accept: readonly Acceptance[]) {
           operations,
           reason,
           ...omitUndefined({ earlierName, isWrongData, plan, syncScope, probes, traits, earlier }),
+          ...(clockOffset && { clockOffset: { ...clockOffset, seed } }),
         });
       }
     },

@@ -1,11 +1,13 @@
 /** The failures of a run as a campaign records them: with their times, and with what preceded each. */
 
+import { largestOffset } from '../../../../reports/run/clocks.ts';
+import { faultIntervals } from '../../../../reports/run/fault-intervals.ts';
 import type { Definition } from '../../../../systems/definition.ts';
 import { faultStep } from '../../../history/nemesis-record.ts';
 import { abilitiesOfSystem, isServerCluster } from '../../../runner/resolve/abilities.ts';
 import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 import { timeOfFailure, withoutRepeats, namedFailure } from '../../../runner/check/failures.ts';
-import { plannedFaults, type RunPlan } from '../../../store/plan.ts';
+import { machinesOf, plannedFaults, type RunPlan } from '../../../store/plan.ts';
 import type { SeedFailure } from '../../../store/seed-results.ts';
 
 /** A run may have many steps or faults without any scenario. */
@@ -14,11 +16,15 @@ const actionsMax = 6;
 /** The run of a protocol ends at its first violation, and the trials of a service are independent, so only clusters need times. */
 export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome): readonly SeedFailure[] {
   const { failures, verdicts, history, lastedMs, played } = outcome;
+  if (failures.length === 0) return [];
+  const faults = faultIntervals(history, machinesOf(plan));
   const all = withoutRepeats(failures).map((one): SeedFailure => {
-    const plain = namedFailure(one);
     const verdict = verdicts[one.check];
-    if (abilitiesOfSystem(system).affordManyRuns || verdict === undefined) return plain;
+    if (verdict === undefined) return namedFailure(one);
     const atMs = Math.min(lastedMs, timeOfFailure(one, verdict, history));
+    const clockOffset = largestOffset(faults, one.check, atMs * 1e6);
+    const plain = { ...namedFailure(one), ...(clockOffset && { clockOffset }) };
+    if (abilitiesOfSystem(system).affordManyRuns) return plain;
     // Scenarios may have gone on long after a cluster got stuck.
     const lastSuccess =
       one.check === 'progress' ? history.findLast(({ type, time }) => type === 'ok' && time <= atMs * 1e6) : undefined;
