@@ -11,10 +11,17 @@ export interface ModelNotes {
   readonly advice?: string;
 }
 
-export function modelNotes({ guard, key, equal }: Model<unknown>): ModelNotes {
+export function modelNotes({ guard, key, equal, unordered, init }: Model<unknown>): ModelNotes {
+  if (typeof init === 'function')
+    return { assumption: "The model's init is a function, which was taken as the state itself and not called" };
   if (guard === undefined || key !== undefined || equal !== undefined) return {};
   const { comparer } = guard;
   return {
+    ...(comparer.strictness === 'structure' &&
+      unordered === undefined && {
+        advice:
+          'If the model does not depend on the order of properties, give it `unordered: true`, which shortens the search',
+      }),
     ...(comparer.hasAssumed && {
       assumption:
         'This assumes that the model depends neither on the order of properties nor on private fields; if it does, give it `unordered: false` or `key`',

@@ -99,6 +99,9 @@ export type Split =
 const noTimes =
   'the history has no invocation and completion times, which linearizability needs: use --consistency serializable';
 
+const objectAsPart =
+  "the model's partition returned an object or a list: it gets one operation, and returns the name of its part as a string";
+
 /** Splits a history by the model's partition. Parts come in the order of their first operations. */
 export function splitIntoParts<State>(model: CompleteModel<State>, columns: HistoryColumns): Split {
   const { count, outcome } = columns;
@@ -130,6 +133,8 @@ export function splitIntoParts<State>(model: CompleteModel<State>, columns: Hist
     const key = isByKey ? operation.key : (model.partition?.(operation) ?? null);
     let part = numbers.get(key);
     if (part === undefined) {
+      // Each new object would be a part of its own, and nearly every history would pass.
+      if (Object(key) === key) return { kind: 'objection', objection: objectAsPart };
       part = keys.push(key) - 1;
       sizes.push(0);
       numbers.set(key, part);

@@ -205,6 +205,7 @@ function laneFor(
   const operation = { f, key: key ?? null, input: value, output: null, outcome: 'info', process } as const;
   if (model.objection(operation) !== null) return null;
   const name = model.partition?.(operation) ?? null;
+  if (Object(name) === name) return null;
   let lane = lanes.get(name);
   if (lane === undefined) {
     lane = { key: name, rows: [], settled: 0, base: model, open: 0, returned: 0, checked: 0, tookMs: 0 };

@@ -63,6 +63,7 @@ export function guardStep<State>(
   const initial = fingerprint(model.init);
   const samples: { readonly state: State; readonly operation: ModelOperation; readonly isPossible: boolean }[] = [];
   let calls = 0;
+  let isSuspended = false;
   let hasRejected = false;
   /** A result that may be meant as a rejection. */
   let suspect: { readonly state: State; readonly operation: ModelOperation; readonly next: unknown } | null = null;
@@ -71,6 +72,8 @@ export function guardStep<State>(
     const before = fingerprint(state);
     const next = step(state, operation);
     if (next instanceof Promise) throw refuse('returns a promise: make it synchronous');
+    if (Object.prototype.toString.call(next) === '[object Generator]')
+      throw refuse('is a generator: return one state, or use `nondeterministic` and return a list');
     if (!Object.is(fingerprint(state), before))
       throw refuse(`changed the state that it was given, in ${describeCall(operation)}: ${copyAdvice}`);
     if (samples.length < firstCalls) samples.push({ state, operation, isPossible: next !== impossible });
@@ -78,6 +81,7 @@ export function guardStep<State>(
   };
   return {
     step(state, operation) {
+      if (isSuspended) return step(state, operation);
       const next = ++calls <= firstCalls || calls % interval === 0 ? inspect(state, operation) : step(state, operation);
       if (next === impossible) hasRejected = true;
       else if (!hasRejected && suspect === null && looksLikeRejection(next, model.init, operation))
@@ -86,6 +90,14 @@ export function guardStep<State>(
     },
     guard: {
       comparer,
+      suspend(action) {
+        isSuspended = true;
+        try {
+          return action();
+        } finally {
+          isSuspended = false;
+        }
+      },
       verify() {
         if (!Object.is(fingerprint(model.init), initial)) throw refuse(`changed the initial state: ${copyAdvice}`);
         if (suspect !== null && !(hasRejected ||= canReject(step, [suspect, ...samples]))) {

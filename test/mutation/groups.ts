@@ -44,6 +44,7 @@ export const groups: Readonly<Record<string, Group>> = {
       'methods/register',
     ),
   },
+  ties: { mutate: methods('register/ties'), tests: ['test/checkers/coarse-clock.test.ts'] },
   selection: {
     mutate: methods('register/selection', 'register/under-way'),
     tests: tests('methods/register-selection', 'evidence/prefix', 'evidence/shrink'),

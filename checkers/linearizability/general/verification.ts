@@ -3,13 +3,15 @@
  * It verifies its answer, and starts again with fewer assumptions where one was wrong:
  * - The model does not look at the calling process. `classes.ts` notices if it does.
  * - States with equal contents behave alike. A linearization is replayed, which compares no states. A violation is
- *   searched again with a stricter comparison, for a limited time: if that search gets further, it takes over.
+ *   searched again with a stricter comparison. That search takes over if the model shows signs of needing it
+ *   (`hidden-state.ts`), or if it gets further within a limited time.
  */
 
+import { mayUseHiddenState } from '../../models/hidden-state.ts';
 import { isModelError, ModelError, type CompleteModel } from '../../models/model.ts';
 import type { Strictness } from '../../models/state-comparer.ts';
 import { copyAdvice } from '../../models/step-guard.ts';
-import type { Part } from '../part.ts';
+import { operationAt, type Part } from '../part.ts';
 import { replayWitness } from '../replay-witness.ts';
 import { GreedySearch } from './greedy.ts';
 import { pursuit, type Pursuit } from './pursuit.ts';
@@ -21,6 +23,8 @@ const strictnesses: readonly Strictness[] = ['properties', 'structure', 'referen
 const patience = { structure: 1 << 15, reference: 1 << 10 };
 /** A model that depends on references shows that early, so later violations are not searched again for it. */
 const earlyMax = 200;
+/** How many operations before a violation are tried on a copy of the state. */
+const probedMax = 200;
 
 type Answer = 'found' | 'none';
 /** Yields whenever the search is stopped. */
@@ -115,12 +119,13 @@ class Verification<State> {
     );
   }
 
-  /** Null if the violation stands, and else a stricter attempt that has passed it. */
+  /** Null if the violation stands, and else a stricter attempt. */
   *#challenge(attempt: Attempt<State>): Task<Attempt<State> | null> {
     this.#requireIntactStates(attempt);
     const { way, strictness } = attempt;
     const reached = way.explained();
     let isAssumed = strictness === 'properties' && this.#comparer?.assumptions !== 0;
+    if (isAssumed && this.#mayUseHiddenState(attempt)) return this.#begin('structure');
     for (const stricter of ['structure', 'reference'] as const) {
       if (stricter === 'structure' ? !isAssumed : strictness === 'reference' || reached > earlyMax) continue;
       const other = yield* this.#searchPast(reached, stricter);
@@ -129,6 +134,15 @@ class Verification<State> {
     }
     if (isAssumed && this.#comparer !== undefined) this.#comparer.hasAssumed = true;
     return null;
+  }
+
+  #mayUseHiddenState({ way, strictness }: Attempt<State>): boolean {
+    const { state, place } = way.deadEnd();
+    const earlier = Array.from({ length: Math.min(place, probedMax) }, (_, i) =>
+      operationAt(this.#part, place - 1 - i),
+    );
+    const probe = (): boolean => mayUseHiddenState(this.#model, state, operationAt(this.#part, place), earlier);
+    return this.#comparing(strictness, () => this.#model.guard?.suspend(probe) ?? probe());
   }
 
   *#searchPast(reached: number, strictness: keyof typeof patience): Task<Attempt<State>> {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { checkLinearizable, linearizable } from '../../../checkers/linearizability/linearizable.ts';
 import type { Progress } from '../../../checkers/linearizability/turns.ts';
 import { counter } from '../../../checkers/models/counter.ts';
-import { impossible, type Model } from '../../../checkers/models/model.ts';
+import { bundled, impossible, type Model } from '../../../checkers/models/model.ts';
 import { register } from '../../../checkers/models/register.ts';
 import { columnsOf } from '../../../src/history/columns-builder.ts';
 import { random } from '../../../src/core/random.ts';
@@ -117,14 +117,14 @@ describe('a check', () => {
   });
 
   test('is not valid if a witness fails its replay', () => {
-    // A model that is not pure: it allows the read only the first time.
+    // A bundled model with a bug: it allows the read only the first time.
     let reads = 0;
     const fickle: Model<number> = {
       name: 'fickle',
       init: 0,
       step: (state) => (reads++ === 0 ? state : impossible),
     };
-    const verdict = checkLinearizable(history(...wrongRead('a')), fickle, { replayWitnesses: true });
+    const verdict = checkLinearizable(history(...wrongRead('a')), bundled(fickle), { replayWitnesses: true });
     expect(verdict).toMatchObject({ valid: 'unknown', witnesses: { confirmed: 0 } });
     expect(verdict.reason).toMatch(/^a linearization failed its replay, which is a bug in Clew: wing-gong-lowe/);
   });

@@ -87,6 +87,58 @@ describe('an id that is handed out twice', () => {
   });
 });
 
+describe('a valid history with too many orders to try is not called invalid', () => {
+  class Log {
+    readonly size;
+    readonly #ids;
+    constructor(ids: readonly Json[]) {
+      [this.#ids, this.size] = [ids, ids.length];
+    }
+    step({ f, output }: ModelOperation) {
+      return f === 'next' ? new Log([...this.#ids, output]) : this.#ids[0] === output ? this : impossible;
+    }
+  }
+  const ordered: OwnModel<object> = {
+    init: {},
+    step(ids, { f, output }) {
+      if (f === 'next') return { ...ids, [output as string]: true };
+      return Object.keys(ids)[0] === output ? ids : impossible;
+    },
+  };
+
+  test.each<[string, OwnModel<unknown>, RegExp]>([
+    ['the order of properties', ordered, /not decided.*`unordered: true`/],
+    [
+      'a private field',
+      { init: new Log([]), step: (log: Log, operation) => log.step(operation) },
+      /not decided.*`key`/,
+    ],
+  ])('if it depends on %s', (_name, model, reason) => {
+    expect(check(inTurn(concurrentIds(18), call('oldest', null, 'id1')), model, 4000).reason).toMatch(reason);
+  });
+});
+
+test('mistakes in porting a model pass no history', () => {
+  const lost = inTurn(call('write', 1, 1), call('read', null, null));
+  const { init, step } = register;
+  for (const model of [register, { init, step }])
+    expect(check(lost, { ...model, partition: () => ['table'] as never }).reason).toContain(
+      'partition returned an object',
+    );
+  expect(
+    check(lost, nondeterministic({ init, step: (state, operation) => [step(state, operation) as Json] })).valid,
+  ).toBe(false);
+  expect(
+    check<unknown>(lost, {
+      init,
+      *step() {
+        yield impossible;
+      },
+    }).reason,
+  ).toContain('is a generator');
+  expect(check<unknown>(inTurn(call('read', null, 0)), { init: () => 0, step }).reason).toContain('init is a function');
+});
+
 describe('a step that is not a pure function is refused', () => {
   const deliveries = inTurn(call('in', 1, 1), call('out', null, 1), call('out', null, 1, 1));
   const isPossible = (queue: Json[], { f, input, output }: ModelOperation) =>
