@@ -8,7 +8,16 @@ import { operationAbout } from '../format/truncate.ts';
 import type { Rules } from '../../src/store/run.ts';
 import { html, type Html } from '../html/html.ts';
 import { linkTo, rowId, type Rows } from './links.ts';
-import { fitsMax, isInTimeOrder, laneFrame, lanes, type LaneFault, type LaneLink, type LaneMoment } from './lanes.ts';
+import {
+  fitsMax,
+  isInTimeOrder,
+  laneFrame,
+  lanes,
+  tiesNote,
+  type LaneFault,
+  type LaneLink,
+  type LaneMoment,
+} from './lanes.ts';
 import { answeringNode, type Call } from './operations.ts';
 import { story } from './story.ts';
 import { moment, number, ofSeveralKeys, operation, outcome } from '../format/values.ts';
@@ -146,6 +155,7 @@ export function picture(
     ${laneFrame(drawn, 'Operations around the failure')}
     <figcaption>
       ${isInTimeOrder(links, hasTimes) ? 'Each bar is an operation, from invocation to completion.' : 'Each bar is an operation, placed by its dependencies and not by time.'}
+      ${isInTimeOrder(links, hasTimes) && tiesNote(shown)}
       ${shown.some((call) => answeringNode(call) !== null) && '‘at’ names the node that answered.'}
       ${isBlamed ? html`The <span class="key failed">red</span> operation ${failedNote}.` : 'No single result is wrong: the condition covers all calls, and these are the last ones.'}
       ${ofType('info').length > 0 && html`<span class="key info">Dashed</span>: its outcome is unknown, so it may have taken effect at any time since its invocation, or never.`}

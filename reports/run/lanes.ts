@@ -465,6 +465,12 @@ function draw(
   return { names, drawing, width: namesWidth + Math.ceil(places.width) };
 }
 
+/** For the caption. A timeline draws events one after another, even those whose order is unknown. */
+export const tiesNote = (shown: readonly Call[]): string =>
+  shown.some(({ invocation }) => invocation.concurrentTies === true)
+    ? 'Events of different clients with equal times are concurrent, in whatever order they are drawn.'
+    : '';
+
 /** Puts the names next to the timeline. A timeline wider than the page scrolls, and initially shows its end. */
 export function laneFrame({ names, drawing, width }: Lanes, label: string): Html {
   return html`<div class="${width <= fitsMax ? 'frame fits' : 'frame'}">

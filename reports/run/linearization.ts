@@ -14,7 +14,7 @@ import { html, type Html } from '../html/html.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { isLinearizable, linearizationsIn } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
-import { laneFrame, lanes } from './lanes.ts';
+import { laneFrame, lanes, tiesNote } from './lanes.ts';
 import type { Call } from './operations.ts';
 
 type Context = Pick<FailureContext, 'byIndex' | 'lineOf' | 'hasTimes'>;
@@ -140,7 +140,7 @@ function figure(order: Linearization, { byIndex, hasTimes }: Context): Html | nu
       ${points.some(({ call }) => call === blamed) && 'It has a point because other results need its effect.'}
       ${[...steps, ...pending].some(({ isOpen }) => isOpen) && html`<span class="key info">Dashed</span>: it has not returned${!valid && ' yet'}, so it may or may not have taken effect.`}
       ${pendingTotal > pending.length && `Not shown: ${count(pendingTotal - pending.length, 'earlier operation')} without a result.`}
-      Distances are not to scale. Point at a bar or a point for details.
+      ${tiesNote(shown)} Distances are not to scale. Point at a bar or a point for details.
     </figcaption>
   </figure>`;
 }
