@@ -105,7 +105,7 @@ test.each<[name: string, model: Model<never>, kind: string, lines: readonly Line
     [
       { makes: [1], changes: true },
       { touches: [2], changes: true },
-      { touches: [1], changes: true },
+      { shows: [1], changes: true },
       { shows: [1], changes: false },
       { touches: [3], changes: false },
       { shows: [1, { a: 1 }], changes: false },
