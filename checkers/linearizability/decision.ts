@@ -45,6 +45,8 @@ export interface Decision {
    * The answer of a near-linear method; null if none applies. `advance` calls this first, unless it was called before.
    */
   quick(): Answer | null;
+  /** Whether the methods have more to try before the general search. */
+  hasAttempts(): boolean;
   /** Runs until there is an answer or `stop` returns true. After `stopped` it may be called again. */
   advance(stop: () => boolean): DecisionAnswer;
   /** How many of the first completions are known to be linearizable. */
@@ -57,25 +59,28 @@ export interface Decision {
 export function decision(model: CompleteModel<unknown>, part: Part, choice: MethodChoice = 'best'): Decision {
   let begun: ReturnType<typeof search> | null = null;
   let isQuick = choice === 'best';
-  let attempts = isQuick && part.predecessor !== undefined ? attemptsWithTies(model, part) : null;
-  const quick = (): Answer | null => {
-    if (!isQuick) return null;
+  let attempts = isQuick ? (part.predecessor === undefined ? methodsAnswer : attemptsWithTies)(model, part) : null;
+  const attempt = (): Answer | null => {
     isQuick = false;
-    return part.predecessor === undefined ? quickAnswer(model, part) : quickAnswerWithTies(model, part);
+    const step = attempts?.next();
+    if (step?.done !== true) return null;
+    attempts = null;
+    return step.value;
   };
+  const quick = (): Answer | null => (isQuick ? attempt() : null);
+  const hasAttempts = (): boolean => attempts !== null;
   return {
     quick,
+    hasAttempts,
     explained: () => begun?.explained() ?? 0,
     bytes: () => begun?.bytes() ?? 0,
     advance(stop) {
       const answer = quick();
       if (answer !== null) return answer;
-      while (attempts !== null) {
+      while (hasAttempts()) {
         if (stop()) return { kind: 'stopped' };
-        const step = attempts.next();
-        if (step.done !== true) continue;
-        attempts = null;
-        if (step.value !== null) return step.value;
+        const found = attempt();
+        if (found !== null) return found;
       }
       const running = (begun ??= search(model, part));
       const kind = running.advance(stop);
@@ -86,11 +91,15 @@ export function decision(model: CompleteModel<unknown>, part: Part, choice: Meth
   };
 }
 
-/** Null when no near-linear method applies. */
-function quickAnswer(model: CompleteModel<unknown>, part: Part): Answer | null {
+/** Null when no near-linear method applies. It pauses only for the further attempts of a method. */
+function* methodsAnswer(model: CompleteModel<unknown>, part: Part): Generator<void, Answer | null> {
   if (model.family === undefined) return null;
   for (const method of methods[model.family]) {
-    const answer = method.decide(model, part);
+    let answer = method.decide(model, part);
+    if (answer.kind === 'inapplicable' && answer.attempts !== undefined) {
+      yield;
+      answer = yield* answer.attempts;
+    }
     if (answer.kind === 'valid') return { kind: 'valid', method: method.name, witness: () => answer.witness() };
     if (answer.kind === 'invalid') {
       return {
@@ -110,22 +119,25 @@ function quickAnswer(model: CompleteModel<unknown>, part: Part): Answer | null {
  * Most near-linear methods know only positions. Their violation counts if the positions claim no more than is known,
  * and their linearization counts if it respects all that is known.
  */
-function quickAnswerWithTies(model: CompleteModel<unknown>, part: Part): Answer | null {
+function* methodsAnswerWithTies(model: CompleteModel<unknown>, part: Part): Generator<void, Answer | null> {
   if (model.family === undefined) return null;
   const { predecessor: _ignored, ...relaxed } = part;
   const isLinearization = (answer: Answer | null): boolean =>
     answer?.kind === 'valid' && respectsOrder(part, answer.witness());
-  const answer = quickAnswer(model, part);
+  const answer = yield* methodsAnswer(model, part);
   if (answer?.kind === 'invalid' || isLinearization(answer)) return answer;
   const { invoked, completed } = callsOf(part);
-  const guessed = quickAnswer(model, { ...relaxed, invoked, returned: completed });
+  const guessed = yield* methodsAnswer(model, { ...relaxed, invoked, returned: completed });
   return isLinearization(guessed) ? guessed : null;
 }
 
-/** What is slower than `quickAnswerWithTies`, but much faster than the general search. It pauses between its steps. */
+/** The methods, and then what is slower, but much faster than the general search. It pauses between its steps. */
 function* attemptsWithTies(model: CompleteModel<unknown>, part: Part): Generator<void, Answer | null> {
+  const first = yield* methodsAnswerWithTies(model, part);
+  if (first !== null) return first;
+  yield;
   const { predecessor: _ignored, ...relaxed } = part;
-  const answer = quickAnswer(model, relaxed);
+  const answer = yield* methodsAnswer(model, relaxed);
   if (answer?.kind !== 'valid') return answer;
   // Positions can express the order of one client at a time.
   const calls = callsOf(part);
@@ -134,7 +146,7 @@ function* attemptsWithTies(model: CompleteModel<unknown>, part: Part): Generator
     yield;
     const { invoked, completed } = knownPositions(calls, ticks, clients);
     const places = invoked.map((_, place) => place).sort((a, b) => (invoked[a] as number) - (invoked[b] as number));
-    const found = quickAnswer(model, subPart({ ...relaxed, invoked, returned: completed }, places));
+    const found = yield* methodsAnswer(model, subPart({ ...relaxed, invoked, returned: completed }, places));
     if (found?.kind === 'invalid')
       return { ...found, core: found.core?.map((place) => places[place] as number).sort((a, b) => a - b) ?? null };
   }

@@ -32,4 +32,9 @@ export type MethodAnswer =
       readonly core?: readonly number[] | undefined;
     }
   /** The method can't decide, for example because a value was written twice. The general search has to. */
-  | { readonly kind: 'inapplicable'; readonly why: string };
+  | {
+      readonly kind: 'inapplicable';
+      readonly why: string;
+      /** Slower work that may still decide. It pauses between near-linear steps. */
+      readonly attempts?: Generator<void, MethodAnswer>;
+    };

@@ -73,6 +73,8 @@ export function decideInTurns(
   const answers = Array.from<PartAnswer | undefined>({ length: parts.length });
   /** Null before a part's first time slice, so that it holds no memory. */
   const waiting = new Map<number, Searching | null>();
+  /** The parts for which the methods have more to try than the first round had time for. */
+  const unfinished = new Set<number>();
   const kept = answerKeeper();
   let decided = 0;
   let operations = 0;
@@ -101,8 +103,7 @@ export function decideInTurns(
   const skipped = (): PartAnswer => ({ kind: 'skipped' });
   const begin = (index: number): Searching => {
     const part = parts.at(index) as Part;
-    // With predecessors, the methods have more to try than the first round had time for.
-    const methods = part.predecessor === undefined ? 'search' : options.methods;
+    const methods = unfinished.has(index) ? options.methods : 'search';
     const begun = { part, search: decision(modelOfKey(model, part.key), part, methods) };
     waiting.set(index, begun);
     return begun;
@@ -120,7 +121,9 @@ export function decideInTurns(
   // In the first round, a part that no near-linear method decides waits without having begun its search.
   for (let index = 0; index < parts.length && !isOver(); index++) {
     const part = parts.at(index) as Part;
-    const answer = decision(modelOfKey(model, part.key), part, options.methods).quick();
+    const first = decision(modelOfKey(model, part.key), part, options.methods);
+    const answer = first.quick();
+    if (first.hasAttempts()) unfinished.add(index);
     if (answer === null) waiting.set(index, null);
     else {
       answered(index, part, answer);

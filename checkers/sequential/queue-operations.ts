@@ -28,7 +28,13 @@ export interface QueueOperations {
   /** The completion of each, as a history position. It is only a hint for the search order. */
   readonly end: readonly number[];
   /** The insertion and removal of each element, in all queues. `removal` is -1 if it was never removed. */
-  readonly elements: readonly { readonly queue: number; readonly insertion: number; readonly removal: number }[];
+  readonly elements: readonly {
+    readonly queue: number;
+    readonly insertion: number;
+    readonly removal: number;
+    /** The operations that saw it at the head. Only for an element that was removed. */
+    readonly peeks?: readonly number[];
+  }[];
   /** Removals that found the queue empty. */
   readonly empties: readonly { readonly queue: number; readonly operation: number }[];
   readonly queues: number;

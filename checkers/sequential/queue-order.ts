@@ -8,6 +8,8 @@
  *    it in a valid order could also follow it. So the only choice is which insertion comes next.
  * 3. If that gets stuck at a removal whose element is behind another, the order of these two elements was still open.
  *    Try both orders, starting again from step 1.
+ *
+ * A peek waits for its element as a removal does, and precedes that removal.
  */
 
 import { addTo, countBelow } from '../../src/core/arrays.ts';
@@ -74,11 +76,15 @@ function firstEdges({ count, chains, elements, empties }: QueueOperations): Edge
       if (last >= 0) add(last, operation);
     });
   }
-  for (const { queue, insertion, removal } of elements) {
+  for (const { queue, insertion, removal, peeks = [] } of elements) {
     if (removal < 0) add(count + queue, insertion);
     else {
       add(insertion, removal);
       add(insertion, count + queue);
+      for (const peek of peeks) {
+        add(insertion, peek);
+        add(peek, removal);
+      }
     }
   }
   for (const { queue, operation } of empties) add(operation, count + queue);
@@ -96,9 +102,10 @@ interface Lane {
 interface Lanes {
   /** Insertions of elements that were removed. */
   readonly insertions: Lane;
+  /** Includes the peeks. */
   readonly removals: Lane;
   readonly empties: Lane;
-  /** The element that an operation inserts or removes, by operation. */
+  /** The element that an operation inserts, removes or sees, by operation. */
   readonly elementOf: Int32Array;
   /** The queue that a removal found empty. */
   readonly emptyOf: ReadonlyMap<number, number>;
@@ -127,13 +134,16 @@ function lanesOf({ count, chains, chain, place, elements, empties }: QueueOperat
   };
   const taken = elements.filter(({ removal }) => removal >= 0);
   const elementOf = new Int32Array(count).fill(-1);
-  for (const [i, { insertion, removal }] of elements.entries()) {
+  for (const [i, { insertion, removal, peeks = [] }] of elements.entries()) {
     elementOf[insertion] = i;
     if (removal >= 0) elementOf[removal] = i;
+    for (const peek of peeks) elementOf[peek] = i;
   }
   return {
     insertions: lane(taken.map(({ queue, insertion }) => [queue, insertion])),
-    removals: lane(taken.map(({ queue, removal }) => [queue, removal])),
+    removals: lane(
+      taken.flatMap(({ queue, removal, peeks = [] }) => [removal, ...peeks].map((one) => [queue, one] as const)),
+    ),
     empties: lane(empties.map(({ queue, operation }) => [queue, operation])),
     elementOf,
     emptyOf: new Map(empties.map(({ queue, operation }) => [operation, queue])),
@@ -243,16 +253,20 @@ function derivedEdges(
   const queue = element?.queue ?? emptyOf.get(operation);
   if (queue === undefined || element?.removal === -1) return edges;
   for (let its = 0; its < width; its++) {
-    const end = clocks[operation * width + its] as number;
+    // In its own chain, the operation itself would hide the one before it.
+    const end = (its === chain[operation] ? place[operation] : clocks[operation * width + its]) as number;
     if (end === 0) continue;
-    if (element?.removal === operation) {
+    if (element !== undefined && element.insertion !== operation) {
       const taken = removals.latest(queue, its, end);
       if (taken >= 0) add(elementAt(taken)?.insertion ?? taken, element.insertion, taken);
       const empty = empties.latest(queue, its, end);
       if (empty >= 0) add(empty, element.insertion, empty);
     } else {
       const sooner = insertions.latest(queue, its, end);
-      if (sooner >= 0) add(elementAt(sooner)?.removal ?? sooner, element?.removal ?? operation, sooner);
+      if (sooner < 0) continue;
+      const gone = elementAt(sooner)?.removal ?? sooner;
+      add(gone, element?.removal ?? operation, sooner);
+      for (const peek of element?.peeks ?? []) add(gone, peek, sooner);
     }
   }
   return edges;
@@ -391,11 +405,13 @@ function execute(
   const points = count + queues;
   const { start, targets, waits } = successorsOf(points, edges);
   const insertionOf = new Map(elements.map((element, i) => [element.insertion, i]));
-  const removalOf = new Map(elements.map((element, i) => [element.removal, i]));
+  const headOf = new Map(elements.map((element, i) => [element.removal, i]));
+  for (const [i, { peeks = [] }] of elements.entries()) for (const peek of peeks) headOf.set(peek, i);
   const emptyOf = new Map(empties.map(({ queue, operation }) => [operation, queue]));
   const held = Array.from({ length: queues }, (): Held => ({ elements: [], taken: 0, empties: [] }));
   const touched = new Set<Held>();
-  const isReady = new Uint8Array(elements.length);
+  /** By element: its removal, or peeks, that wait only for it to reach the head. */
+  const ready = new Map<number, number[]>();
   const removedAt = (element: number): number => end[elements[element]?.removal ?? -1] ?? Infinity;
   const insertable = heap((a, b) =>
     due[a] === due[b] ? removedAt(a) - removedAt(b) || a - b : (due[a] as number) - (due[b] as number),
@@ -405,13 +421,13 @@ function execute(
 
   /** Called when all predecessors of the point have been executed. */
   const arrive = (point: number): void => {
-    const [inserted, removed, queue] = [insertionOf.get(point), removalOf.get(point), emptyOf.get(point)];
+    const [inserted, head, queue] = [insertionOf.get(point), headOf.get(point), emptyOf.get(point)];
     if (inserted !== undefined) insertable.add(inserted);
-    else if (removed === undefined && queue === undefined) now.push(point);
+    else if (head === undefined && queue === undefined) now.push(point);
     else {
-      const its = held[queue ?? elements[removed ?? -1]?.queue ?? -1] as Held;
-      if (removed === undefined) its.empties.push(point);
-      else isReady[removed] = 1;
+      const its = held[queue ?? elements[head ?? -1]?.queue ?? -1] as Held;
+      if (head === undefined) its.empties.push(point);
+      else addTo(ready, head, point);
       touched.add(its);
     }
   };
@@ -431,10 +447,12 @@ function execute(
         touched.delete(queue);
         const head = queue.elements[queue.taken];
         if (head === undefined) now.push(...queue.empties.splice(0));
-        else if (isReady[head] === 1) {
-          queue.taken++;
+        else {
+          const point = ready.get(head)?.pop();
+          if (point === undefined) continue;
+          if (point === elements[head]?.removal) queue.taken++;
           touched.add(queue);
-          executePoint(elements[head]?.removal as number);
+          executePoint(point);
         }
       }
     }
@@ -447,21 +465,25 @@ function execute(
     executePoint(insertion);
     settle();
   }
-  return order.length === count ? { order } : { choice: choiceIn(held, isReady, elements) };
+  return order.length === count ? { order } : { choice: choiceIn(held, ready, elements) };
 }
 
 /**
  * Finds the deadlock: an operation waits for the oldest element of its queue to be removed, and that removal waits for
  * the operation.
  */
-function choiceIn(held: readonly Held[], isReady: Uint8Array, elements: QueueOperations['elements']): Choice {
+function choiceIn(
+  held: readonly Held[],
+  ready: ReadonlyMap<number, unknown>,
+  elements: QueueOperations['elements'],
+): Choice {
   const edge = (from: number, to: number): Edge => ({ from, to, because: null });
   for (const { elements: inserted, taken, empties } of held) {
     const head = elements[inserted[taken] ?? -1];
     if (head === undefined) continue;
     const [empty] = empties;
     if (empty !== undefined) return [[edge(head.removal, empty)], [edge(empty, head.insertion)]];
-    const other = elements[inserted.find((element, i) => i > taken && isReady[element] === 1) ?? -1];
+    const other = elements[inserted.find((element, i) => i > taken && ready.has(element)) ?? -1];
     if (other === undefined) continue;
     const inOrder = (a: typeof head, b: typeof head) => [edge(a.insertion, b.insertion), edge(a.removal, b.removal)];
     return [inOrder(other, head), inOrder(head, other)];

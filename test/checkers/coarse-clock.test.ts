@@ -73,21 +73,22 @@ it('a register with distinct values needs no search', () => {
   expect(verdicts.size).toBe(2);
 });
 
-it('the search for queues agrees with the general search', () => {
+it.each(['dequeue', 'peek'])('the search for queues agrees with the general search, with %s', (read) => {
   const effect: Effect = (state, f, input) => {
     const held = listOf(state);
     if (f === 'enqueue') return { state: [...held, input], output: input, failed: false };
-    return { state: held.slice(1), output: held[0] ?? null, failed: false };
+    return { state: f === 'peek' ? held : held.slice(1), output: held[0] ?? null, failed: false };
   };
   let decided = 0;
   for (let seed = 0; seed < rounds(300); seed++) {
     const draw = random(seed, 'queues');
     let last = 0;
-    const call = () => (draw.int(2) === 0 ? { f: 'enqueue', input: ++last } : { f: 'dequeue', input: null });
+    const call = () =>
+      draw.int(2) === 0 ? { f: 'enqueue', input: ++last } : { f: draw.pick(['dequeue', read]), input: null };
     const shape = { operations: 12, processes: 3, values: 9, unknown: draw.pick([0, 0.1]), lies: 0 };
     const exact = randomHistory(draw, shape, call, effect, () => null);
-    const dequeues = exact.filter(({ f, type }) => f === 'dequeue' && type === 'ok');
-    const [a, b] = dequeues.slice(draw.int(4));
+    const reads = exact.filter(({ f, type }) => f !== 'enqueue' && type === 'ok');
+    const [a, b] = reads.slice(draw.int(4));
     const swapped = exact.map((one) => ({ ...one, value: (one === a ? b : one === b ? a : one)?.value ?? null }));
     const history = coarsened(swapped, 4 + draw.int(14));
     const options = { now, evidence: false, replayWitnesses: true };
@@ -95,7 +96,7 @@ it('the search for queues agrees with the general search', () => {
     expect(valid, `seed ${seed}`).toBe(
       checkLinearizable(history, models['fifo-queue'], { ...options, methods: 'search' }).valid,
     );
-    if (method === 'fifo-queue-ties') decided++;
+    if (method === 'fifo-queue-ties' && reads.some(({ f }) => f === read)) decided++;
   }
   expect(decided).toBeGreaterThan(rounds(20));
 });

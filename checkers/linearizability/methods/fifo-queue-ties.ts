@@ -6,7 +6,7 @@
 
 import { countBelow } from '../../../src/core/arrays.ts';
 import { NEVER, outcomes } from '../../../src/history/columns.ts';
-import { queueCalls } from '../../models/vocabulary.ts';
+import { inspectionCalls, queueCalls } from '../../models/vocabulary.ts';
 import type { Chain, QueueOperations } from '../../sequential/queue-operations.ts';
 import { queueOrderSteps, type Edge } from '../../sequential/queue-order.ts';
 import { subPart, type Part } from '../part.ts';
@@ -30,28 +30,48 @@ export function* queueOrderWithTies(whole: Part, witness: Int32Array): Generator
   if (contents === null || order === null) return null;
   const { count, row, returned } = part;
   const operations = { ...contents, ...order, count, row: [...row], end: [...returned], queues: 1, lost: 0 };
-  const found = yield* queueOrderSteps(operations, order.edges);
+  const found = yield* queueOrderSteps(operations, order.edges.concat(edgesOfLastHead(contents, order)));
   if (found.valid === true) return Int32Array.from(found.order, (place) => places[place] as number);
   return whole.outcome.includes(outcomes.info) ? null : 'invalid';
 }
 
-/** Null if an operation is neither an enqueue nor a dequeue. */
-function contentsOf({ columns, f }: Part, witness: Int32Array): Pick<QueueOperations, 'elements' | 'empties'> | null {
-  const elements: { queue: number; insertion: number; removal: number }[] = [];
+type Contents = Pick<QueueOperations, 'elements' | 'empties'> & {
+  /** The peeks of the element that stays at the head in the end. */
+  readonly lastPeeks: readonly number[];
+};
+
+/** Null if an operation read a size other than 0. */
+function contentsOf({ columns, f }: Part, witness: Int32Array): Contents | null {
+  const elements: { queue: number; insertion: number; removal: number; peeks?: number[] }[] = [];
   const empties: { queue: number; operation: number }[] = [];
+  const peeks: number[] = [];
   let taken = 0;
   for (const place of witness) {
-    const call = queueCalls.of(columns.names[f[place] as number] as string);
+    const name = columns.names[f[place] as number] as string;
+    const call = inspectionCalls.of(name) ?? queueCalls.of(name);
     const head = elements[taken];
     if (call === 'enqueue') elements.push({ queue: 0, insertion: place, removal: -1 });
-    else if (call !== 'dequeue') return null;
     else if (head === undefined) empties.push({ queue: 0, operation: place });
-    else {
+    else if (call === 'peek') peeks.push(place);
+    else if (call === 'dequeue') {
       head.removal = place;
+      head.peeks = peeks.splice(0);
       taken++;
-    }
+    } else return null;
   }
-  return { elements, empties };
+  return { elements, empties, lastPeeks: peeks };
+}
+
+/** An element that is seen but never removed is the first of those that stay, and is seen after all removals. */
+function edgesOfLastHead({ elements, lastPeeks }: Contents, { chains }: KnownOrder): readonly Edge[] {
+  const [head, ...behind] = elements.filter(({ removal }) => removal < 0).map(({ insertion }) => insertion);
+  if (head === undefined || lastPeeks.length === 0) return [];
+  const removals = new Set(elements.map(({ removal }) => removal));
+  const lastRemovals = chains.flatMap(({ operations }) => operations.findLast((one) => removals.has(one)) ?? []);
+  return [
+    ...behind.map((to) => ({ from: head, to, because: null })),
+    ...[head, ...lastRemovals].flatMap((from) => lastPeeks.map((to) => ({ from, to, because: null }))),
+  ];
 }
 
 type KnownOrder = Pick<QueueOperations, 'chains' | 'chain' | 'place'> & { readonly edges: readonly Edge[] };

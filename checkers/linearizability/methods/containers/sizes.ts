@@ -23,22 +23,29 @@ export interface ContainerMethod {
   decide(contents: Contents, part: Part): MethodAnswer;
 }
 
-/** A method can't be interrupted, so these limit the cases, and the operations in all cases together. */
+/** These limit the cases, and the operations in all cases together, to leave time for the general search. */
 const casesMax = 300;
 const operationsMax = 2_000_000;
+/** The operations in the cases that are tried at once, without a look at the time budget. */
+const uninterruptedMax = 10_000;
 /** About how many cases it takes to place one read. */
 const casesPerRead = 6;
 
-const unclear: MethodAnswer = {
+const unclear: Extract<MethodAnswer, { kind: 'inapplicable' }> = {
   kind: 'inapplicable',
   why: 'it is unclear which updates the reads of its size counted',
 };
 
 export function decideContainer(part: Part, method: ContainerMethod): MethodAnswer {
-  return decideCase(part, method, { cases: Math.min(casesMax, operationsMax / part.count) });
+  const attempts = decideCase(part, method, { cases: Math.min(casesMax, operationsMax / part.count) });
+  for (let operations = part.count; ; operations += part.count) {
+    const step = attempts.next();
+    if (step.done === true) return step.value;
+    if (operations >= uninterruptedMax) return { ...unclear, attempts };
+  }
 }
 
-function decideCase(part: Part, method: ContainerMethod, budget: { cases: number }): MethodAnswer {
+function* decideCase(part: Part, method: ContainerMethod, budget: { cases: number }): Generator<void, MethodAnswer> {
   const reading = readContents(part, method.isInsertion, method.initial);
   if (reading.kind !== 'contents') return reading;
   const { sizeReads } = reading.contents;
@@ -64,8 +71,9 @@ function decideCase(part: Part, method: ContainerMethod, budget: { cases: number
   let isRefuted = true;
   for (const interval of cases) {
     if (--budget.cases < 0) return unclear;
+    yield;
     const { narrower, places } = withInterval(part, sizes, interval);
-    const found = decideCase(narrower, method, budget);
+    const found = yield* decideCase(narrower, method, budget);
     if (found.kind === 'valid')
       return { kind: 'valid', witness: () => found.witness().map((place) => places[place] as number) };
     isRefuted &&= found.kind === 'invalid';

@@ -1,10 +1,11 @@
 /** The methods for queues and stacks with `peek`, `size` and `is-empty`, against a search of all orders. */
 
 import { describe, expect, it } from 'vitest';
-import { decision } from '../../../../checkers/linearizability/decision.ts';
+import { decision, generalSearch, methods } from '../../../../checkers/linearizability/decision.ts';
 import { splitIntoParts, subPart, type Part } from '../../../../checkers/linearizability/part.ts';
 import { prepareCheck } from '../../../../checkers/linearizability/prepare.ts';
 import { replayWitness } from '../../../../checkers/linearizability/replay-witness.ts';
+import { decideInTurns } from '../../../../checkers/linearizability/turns.ts';
 import { models } from '../../../../checkers/models/index.ts';
 import { withInit, type Model } from '../../../../checkers/models/model.ts';
 import { random, type Random } from '../../../../src/core/random.ts';
@@ -81,8 +82,7 @@ function drawCalls(name: Name, rng: Random, { names, init, width, unknown, moved
   });
 }
 
-/** The verdict of the method alone, after its witness or its core is confirmed. Null if it gives none. */
-function decide(name: Name, calls: readonly Call[], init: State = []): boolean | null {
+function partOf(name: Name, calls: readonly Call[], init: State) {
   const events = calls.flatMap(({ f, input, output, start, end }, process) => [
     { type: 'invoke' as const, process, f, value: input, time: start },
     ...(end === Infinity ? [] : [{ type: 'ok' as const, process, f, value: output, time: end }]),
@@ -91,8 +91,15 @@ function decide(name: Name, calls: readonly Call[], init: State = []): boolean |
   const { model, columns } = prepareCheck(withInit(models[name] as Model<unknown>, init), columnsOf(history));
   const split = splitIntoParts(model, columns);
   if (split.kind === 'objection') throw new Error(split.objection);
-  const part = split.parts.at(0) as Part;
-  const answer = decision(model, part).quick();
+  return { model, parts: split.parts, part: split.parts.at(0) as Part };
+}
+
+/** The verdict of the method alone, after its witness or its core is confirmed. Null if it gives none. */
+function decide(name: Name, calls: readonly Call[], init: State = []): boolean | null {
+  const { model, part } = partOf(name, calls, init);
+  const running = decision(model, part);
+  const found = running.advance(() => !running.hasAttempts());
+  const answer = found.kind === 'stopped' || found.method === generalSearch ? null : found;
   if (answer?.kind === 'valid') expect(replayWitness(model, part, answer.witness())).toBeNull();
   else if (answer?.core) expect(decision(model, subPart(part, answer.core)).quick()?.kind).toBe('invalid');
   return answer === null ? null : answer.kind === 'valid';
@@ -121,6 +128,19 @@ describe.each(['fifo-queue', 'stack', 'priority-queue'] as const)('the method fo
     expect(verdicts.filter((verdict) => verdict !== null).length / verdicts.length).toBeGreaterThanOrEqual(
       decidedShare,
     );
+  });
+
+  it('can be stopped between the cases for sizes, and continues in the next time slice', () => {
+    const rng = random(1, name);
+    const names = Array.from({ length: 2000 }, (_, i) => (i % 500 === 499 ? 'size' : rng.pick(peeks)));
+    const calls = drawCalls(name, rng, { names, init: [], width: 10, unknown: 0, moved: 0 });
+    const { model, parts } = partOf(name, calls, []);
+    const within = (deadline: number) => {
+      let ms = 0;
+      return decideInTurns(model, parts, { deadline, bytesMax: Infinity, now: () => (ms += 10) })[0];
+    };
+    expect(within(70)).toEqual({ kind: 'unknown', why: 'time', explained: 0 });
+    expect(within(10_000)).toEqual({ kind: 'valid', method: methods[name][0]?.name });
   });
 
   it.each([
