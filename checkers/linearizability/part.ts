@@ -3,7 +3,7 @@
  * irrelevant operations: those that did not happen, and observers of unknown outcome.
  */
 
-import { ABSENT, NEVER, outcomes, type HistoryColumns } from '../../src/history/columns.ts';
+import { ABSENT, clientAt, NEVER, outcomes, type HistoryColumns } from '../../src/history/columns.ts';
 import { notUnderstood } from '../../src/history/readers/unread.ts';
 import {
   isBundled,
@@ -17,6 +17,7 @@ import {
   type ModelOperation,
   type TimedOperation,
 } from '../models/model.ts';
+import { echoWarning } from '../models/results.ts';
 import { ignoreAdvice, isMinorDoubt } from '../models/vocabulary.ts';
 import type { Verdict } from '../verdict.ts';
 import { knownOrder, predecessorsAmong } from './ties.ts';
@@ -142,6 +143,7 @@ export function splitIntoParts<State>(model: CompleteModel<State>, columns: Hist
     partOf[row] = part;
     sizes[part] = (sizes[part] as number) + 1;
   }
+  warning ??= echoWarning(model, columns);
   const table = tableOf(partOf, keys, sizes);
   return {
     kind: 'parts',
@@ -313,7 +315,7 @@ export function operationAt(part: Part, i: number): TimedOperation {
     input: columns.values[part.input[i] as number] as ModelOperation['input'],
     output: columns.values[part.output[i] as number] as ModelOperation['output'],
     outcome: outcomeNames[part.outcome[i] as number] as ModelOperation['outcome'],
-    process: columns.process[row] as number,
+    process: clientAt(columns, row),
     invoked: part.invoked[i] as number,
     completed: returned === NEVER ? Infinity : returned,
   };

@@ -3,7 +3,7 @@
  *
  * | operation | invocation | completion |
  * |---|---|---|
- * | `add` (`increment`, `inc`, `incr`) | an integer; null is 1 | `ok` |
+ * | `add` (`increment`, `inc`, `incr`, `incrby`) | an integer; null is 1 | `ok` |
  * | `subtract` (`decrement`, `dec`, `decr`) | an integer; null is 1 | `ok` |
  * | `read` (`get`) | null | `ok`: the value |
  * | `add-and-get` (`increment-and-get`) | an integer; null is 1 | `ok`: the value after it |

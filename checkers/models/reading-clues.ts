@@ -267,8 +267,17 @@ function byResults(model: Model<unknown>, samples: readonly Sample[]): Clues {
     allows(sample.statesIn[one], sample[one]) &&
     !allows(sample.statesIn[one], { ...sample[one], output: nonsense }) &&
     !allows(sample.statesIn[other], sample[other]);
-  const written = samples.find(explainedOnlyIn('written', 'translated'))?.written;
+  // The sampled states may lack the one in which a cas succeeds. The model then allows it with false.
+  const expectsBoolean = ({ written, translated, states }: Sample): boolean =>
+    written.output === true &&
+    isList(translated.output) &&
+    !allows(states, translated) &&
+    [true, false].some((output) => allows(states, { ...written, output }));
   const translated = samples.filter(isOnlyUnwrapped).find(explainedOnlyIn('translated', 'written'))?.translated;
+  const written = (
+    samples.find(explainedOnlyIn('written', 'translated')) ??
+    (translated === undefined ? samples.find(expectsBoolean) : undefined)
+  )?.written;
   return {
     ...(written !== undefined && { written: `it expects results as in ${describeCall(written)}` }),
     ...(translated !== undefined && { translated: `it expects results as in ${describeCall(translated)}` }),

@@ -216,6 +216,30 @@ export function completionInterpreter(model: Model<unknown>): (completion: Opera
   };
 }
 
+/** Reports results that were taken for a repetition of the argument, although they may be counts or sums. */
+export function echoWarning(model: Model<unknown>, columns: HistoryColumns): string | undefined {
+  const { echoingNames = [], names, input, output, values } = columns;
+  if (columns.ignoresUpdateResults === true) return undefined;
+  for (const f of echoingNames) {
+    const kind = resultKinds(model)?.(f);
+    const mayBeSum =
+      kind !== undefined &&
+      originOf(model)?.name === 'counter' &&
+      ['add', 'subtract'].includes(counterCalls.of(f) ?? '');
+    if (kind !== 'change' && !mayBeSum) continue;
+    const rows = successesOf(columns, names.indexOf(f)).filter((row) => output[row] !== ABSENT);
+    const isAmbiguous = (row: number): boolean =>
+      output[row] === input[row] &&
+      (mayBeSum ? output[row] === output[rows[0] as number] : isBit(values[output[row] as number]));
+    if (rows.length === 0 || !rows.every(isAmbiguous)) continue;
+    const advice = mayBeSum
+      ? 'if they are the new value, use add-and-get'
+      : 'if they count the changed elements, record true or false';
+    return `the results of ${f} were not checked, because each equals its argument: ${advice}`;
+  }
+  return undefined;
+}
+
 /** The first update whose result the model does not understand, for checks that use no model themselves. */
 export function unclearUpdate(
   model: Model<unknown>,

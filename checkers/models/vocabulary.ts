@@ -143,7 +143,7 @@ export const inspectionCalls = calls({
 });
 
 export const counterCalls = calls({
-  add: ['increment', 'inc', 'incr'],
+  add: ['increment', 'inc', 'incr', 'incrby'],
   subtract: ['decrement', 'dec', 'decr'],
   read: ['get'],
   'add-and-get': ['increment-and-get'],

@@ -9,7 +9,9 @@ import type { Json } from '../core/json.ts';
 import { timesInUnits } from '../history/by-time.ts';
 import { decodingModel, jsonEncoder, placeholderEncoder } from './encoding.ts';
 import { isModel, signatureProblem } from './model-shape.ts';
+import { validOptions } from './options.ts';
 import { historyOfRecords, recordsOfEvents, type HistoryEvent, type OperationRecord } from './records.ts';
+import { translatorFor } from './translation.ts';
 import type { Model } from './typed-model.ts';
 
 const unitNs = { ns: 1, us: 1e3, ms: 1e6, s: 1e9 } as const;
@@ -32,8 +34,8 @@ export interface CheckResult extends LinearizableVerdict {
 
 /**
  * Whether each operation can take effect between its start and its end, in an order that `model` allows. The verdict is
- * `'unknown'` if a budget is used up, or if no operation has a result. Throws a TypeError for a malformed operation or an
- * unsupported value, and whatever the model throws.
+ * `'unknown'` if a budget is used up, or if no operation has a result. Throws a TypeError for a malformed operation or
+ * option, or an unsupported value, and whatever the model throws.
  */
 export function checkOperations<State, Input = Json, Output = Json>(
   operations: Iterable<OperationRecord<Input, Output>>,
@@ -51,7 +53,7 @@ export function checkOperations(
   options: CheckOptions = {},
 ): CheckResult {
   requireModel(model);
-  return check('operations', [...operations], model, options);
+  return check('operations', [...operations], model, validOptions(options));
 }
 
 /** Like `checkOperations`, for calls and returns without times. */
@@ -67,7 +69,7 @@ export function checkEvents<State>(
 ): CheckResult;
 export function checkEvents(events: Iterable<HistoryEvent>, model: unknown, options: CheckOptions = {}): CheckResult {
   requireModel(model);
-  return check('events', recordsOfEvents(events), model, options);
+  return check('events', recordsOfEvents(events), model, validOptions(options));
 }
 
 function requireModel(model: unknown): asserts model is JsonModel<unknown> {
@@ -93,14 +95,15 @@ function check(
   };
   const originals = new Map<Json, unknown>();
   const encode = originOf(model) === undefined ? placeholderEncoder(originals) : jsonEncoder(model.name);
-  const { columns, sources, clients } = historyOfRecords(
+  const isOwn = !isBundled(model);
+  const { columns, sources } = historyOfRecords(
     records,
     encode,
     (source) => `${form}[${indexOfSource(source)}]`,
+    isOwn || model.reading === 'written' ? null : translatorFor(model),
   );
-  const isOwn = !isBundled(model);
   const decide = (more: CheckOptions): LinearizableVerdict => {
-    const decoding = isOwn ? decodingModel(prepareModel(model), originals, clients) : model;
+    const decoding = isOwn ? decodingModel(prepareModel(model), originals) : model;
     return requireObservation(checkLinearizable(columns, decoding, { ...options, ...more }), columns, isOwn);
   };
   const verdict = decide({});

@@ -35,20 +35,13 @@ export const jsonEncoder =
     );
   };
 
-/**
- * `prepared` (see `prepareModel`) for an encoded history: its functions get the original values. `clients` maps each
- * process that stands in for a client to that client.
- */
-export function decodingModel<State>(
-  prepared: Model<State>,
-  originals: ReadonlyMap<Json, unknown>,
-  clients: ReadonlyMap<number, number>,
-): Model<State> {
-  if (originals.size === 0 && clients.size === 0) return prepared;
+/** `prepared` (see `prepareModel`) for an encoded history: its functions get the original values. */
+export function decodingModel<State>(prepared: Model<State>, originals: ReadonlyMap<Json, unknown>): Model<State> {
+  if (originals.size === 0) return prepared;
   const original = (value: Json): Json => (originals.has(value) ? (originals.get(value) as Json) : value);
   const decode = (operation: ModelOperation): ModelOperation => {
     const { f, key, input, output, outcome } = operation;
-    if (clients.size === 0 && !originals.has(input) && !originals.has(output)) return operation;
+    if (!originals.has(input) && !originals.has(output)) return operation;
     return {
       f,
       key,
@@ -57,7 +50,7 @@ export function decodingModel<State>(
       outcome,
       // The search watches whether a model reads this.
       get process() {
-        return clients.get(operation.process) ?? operation.process;
+        return operation.process;
       },
     };
   };

@@ -5,7 +5,9 @@ import { inOrderOfTime } from '../history/by-time.ts';
 import { columnsBuilder } from '../history/columns-builder.ts';
 import type { HistoryColumns } from '../history/columns.ts';
 import { MISMATCH } from '../history/operation.ts';
+import { echoesNumber } from '../history/readers/calls.ts';
 import type { Encode } from './encoding.ts';
+import type { Translate } from './translation.ts';
 
 /** What is known when an operation begins. */
 export interface Call<Input = unknown> {
@@ -109,8 +111,6 @@ export interface RecordedHistory {
   readonly columns: HistoryColumns;
   /** By position: twice the index of its record, plus one for a completion. */
   readonly sources: Int32Array;
-  /** A client with overlapping calls becomes several processes. This maps the added ones to the client. */
-  readonly clients: ReadonlyMap<number, number>;
 }
 
 /** Throws a TypeError for a malformed record. `nameOf` says where the user finds the start or the end of a record. */
@@ -118,6 +118,7 @@ export function historyOfRecords(
   records: readonly OperationRecord[],
   encode: Encode,
   nameOf: (source: number) => string,
+  translate: Translate | null,
 ): RecordedHistory {
   let origin = records[0]?.start ?? 0;
   let anonymous = 0;
@@ -134,6 +135,7 @@ export function historyOfRecords(
   const sinceOrigin = (time: number | bigint): number =>
     isExact ? Number(BigInt(time) - BigInt(origin)) : Number(time) - Number(origin);
   const builder = columnsBuilder();
+  const echoingNames = new Set<string>();
   builder.reserve(records.length);
   records.forEach((record, i) => {
     const { client = anonymous, f = 'call', key, start, end = Infinity, error } = record;
@@ -141,21 +143,19 @@ export function historyOfRecords(
     const input = 'input' in record ? encode(record.input, `the input of ${nameOf(2 * i)}`) : null;
     const output =
       outcome === 'ok' && 'output' in record ? encode(record.output, `the output of ${nameOf(2 * i + 1)}`) : null;
-    builder.invoke(client, builder.name(f), builder.key(key), builder.value(input), sinceOrigin(start));
+    const written = { f, input, output, outcome, error };
+    const call = translate?.(written, key, record.output !== undefined) ?? written;
+    if (record.output !== undefined && echoesNumber(call)) echoingNames.add(call.f);
+    builder.invoke(client, builder.name(call.f), builder.key(key), builder.value(call.input), sinceOrigin(start));
     // The end of an operation that is not `ok` orders nothing. Without one, the client would continue as another process.
     builder.complete(
       client,
-      outcome,
-      builder.value(output),
+      call.outcome,
+      builder.value(call.output),
       sinceOrigin(end === Infinity ? start : end),
-      typeof error === 'string' ? error : undefined,
+      typeof call.error === 'string' ? call.error : undefined,
     );
   });
   const { columns, before: sources } = inOrderOfTime(builder.columns(), anonymous);
-  const clients = new Map<number, number>();
-  columns.process.forEach((process, row) => {
-    const { client = process } = records[(sources[columns.invoked[row] as number] as number) >> 1] as OperationRecord;
-    if (client !== process) clients.set(process, client);
-  });
-  return { columns: { ...columns, isFromElsewhere: true }, sources, clients };
+  return { columns: { ...columns, isFromElsewhere: true, echoingNames }, sources };
 }

@@ -55,7 +55,7 @@ export function inOrderOfTime(given: HistoryColumns, anonymous?: number): Ordere
   const rows = Int32Array.from({ length: count }, (_, row) => row).sort(
     (a, b) => (invokedAt[a] as number) - (invokedAt[b] as number) || lasts(a) - lasts(b) || a - b,
   );
-  const { process, hasOverlaps } = separated(columns, rows, anonymous);
+  const { process, clients, hasOverlaps } = separated(columns, rows, anonymous);
   /** The nemesis operations that have a time. */
   const nemesis = (run?.nemesis ?? []).filter(({ time }) => !Number.isNaN(time));
   /**
@@ -102,7 +102,12 @@ export function inOrderOfTime(given: HistoryColumns, anonymous?: number): Ordere
     }
   }
   const ends = completedAt.map((time, row) => (hasEnd(row) ? time : NaN));
-  const moved = arranged({ ...columns, process, completedAt: ends }, order, newInvoked, newCompleted);
+  const moved = arranged(
+    { ...columns, process, completedAt: ends, ...(clients.size > 0 && { clients }) },
+    order,
+    newInvoked,
+    newCompleted,
+  );
   const isGuessed = beginTogether(moved) || (rank.some((one) => one > 1) && ordersTies(moved));
   const sorted = isGuessed ? { ...moved, concurrentTies: true } : moved;
   if (run === undefined) return { columns: sorted, before, hasOverlaps };
@@ -148,7 +153,7 @@ function separated(
   columns: HistoryColumns,
   rows: Int32Array,
   anonymous: number | undefined,
-): { process: Int32Array; hasOverlaps: boolean } {
+): { process: Int32Array; clients: ReadonlyMap<number, number>; hasOverlaps: boolean } {
   const { invokedAt } = columns;
   const process = Int32Array.from(columns.process);
   const shuffled = clientsOutOfOrder(columns, rows.keys());
@@ -162,6 +167,7 @@ function separated(
   };
   let fresh = process.reduce((most, client) => Math.max(most, client), 0) + 1;
   let hasOverlaps = false;
+  const clients = new Map<number, number>();
   const acting = new Map<number, Actors>();
   for (const row of rows) {
     const named = process[row] as number;
@@ -178,9 +184,10 @@ function separated(
     actors.busy = free;
     actors.time = time;
     process[row] = actor.client;
+    if (actor.client !== named && named !== anonymous) clients.set(actor.client, named);
     if (endOf(columns, row) === Infinity) all.splice(free, 1);
   }
-  return { process, hasOverlaps };
+  return { process, clients, hasOverlaps };
 }
 
 /** The rows of `columns` in this order, at these positions. */

@@ -16,10 +16,11 @@ export function explainInKnownOrder(
 ): Explanation | null {
   if (part.predecessor === undefined || model.explain === undefined) return model.explain?.(failed, others) ?? null;
   const calls = callsOf(part);
-  const { invoked, completed } = knownPositions(calls, [...guessedTicks(calls)], new Set([failed.process]));
   const inHistory = historyPositions(part);
   // The expiry of a lease may have the position of an earlier place.
   const places = new Map(Array.from(calls.invoked, (position, place) => [position, place] as const).reverse());
+  const process = calls.process[places.get(inHistory(failed.invoked)) as number] as number;
+  const { invoked, completed } = knownPositions(calls, [...guessedTicks(calls)], new Set([process]));
   const originals = new Map<number, TimedOperation>();
   const move = (operation: TimedOperation): TimedOperation => {
     const place = places.get(inHistory(operation.invoked)) as number;

@@ -3,7 +3,7 @@
  * state, so one model step serves the whole class.
  */
 
-import { outcomes } from '../../../src/history/columns.ts';
+import { clientAt, outcomes } from '../../../src/history/columns.ts';
 import { isBundled, type CompleteModel, type ModelOperation } from '../../models/model.ts';
 import { operationAt, type Part } from '../part.ts';
 import { mixed } from './tries.ts';
@@ -50,7 +50,7 @@ export function classesOf<State>(model: CompleteModel<State>, part: Part): Class
     const given = input[i] as number;
     const gave = output[i] as number;
     const became = outcome[i] as number;
-    const caller = isByProcess ? (columns.process[row[i] as number] as number) : 0;
+    const caller = isByProcess ? clientAt(columns, row[i] as number) : 0;
     let slot = mixed(does ^ Math.imul(caller, 0x9e3779b1), key, given, gave, became) & mask;
     let found = -1;
     for (let known = slots[slot] as number; known !== 0; known = slots[slot] as number) {
@@ -61,7 +61,7 @@ export function classesOf<State>(model: CompleteModel<State>, part: Part): Class
         f[other] === does &&
         outcome[other] === became &&
         columns.key[row[other] as number] === key &&
-        (!isByProcess || columns.process[row[other] as number] === caller)
+        (!isByProcess || clientAt(columns, row[other] as number) === caller)
       ) {
         found = known - 1;
         isShared[found] = 1;
@@ -146,7 +146,7 @@ export function operationsOf({ count, operation }: Classes): readonly ModelOpera
  */
 export function pendingOf<State>(
   model: CompleteModel<State>,
-  { outcome, count }: Part,
+  { outcome, count, row, columns }: Part,
   classes: Classes,
   areAllNeeded: boolean,
 ): Int32Array {
@@ -159,5 +159,9 @@ export function pendingOf<State>(
   const operations = operationsOf(classes);
   const all = Array.from(classOf, (its) => operations[its] as ModelOperation);
   const isNeeded = model.neededAmong(all);
-  return Int32Array.from(pending.filter((i) => isNeeded(all[i] as ModelOperation)));
+  // The model assumes that a client's calls take effect in the order of their invocations.
+  const overlapping = new Set(model.distinguishesProcesses === true ? columns.clients?.values() : []);
+  return Int32Array.from(
+    pending.filter((i) => overlapping.has(clientAt(columns, row[i] as number)) || isNeeded(all[i] as ModelOperation)),
+  );
 }

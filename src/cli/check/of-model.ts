@@ -44,7 +44,10 @@ export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOpti
       asked: verdict.model,
       isPromise: true,
       operations: verdict.operations,
-      hints: await modelHints(read.columns, model, verdict, said),
+      hints: [
+        ...(found.warning === undefined ? [] : [`warning: ${found.warning}.`]),
+        ...(await modelHints(read.columns, model, verdict, said)),
+      ],
       decidedBy: verdict.method,
       lines: () => ({ ...linesOf(verdict), proof: proof() }),
       // The orders are for the page: `--report` does not change what `--json` prints.

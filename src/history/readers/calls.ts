@@ -10,7 +10,7 @@ import { keyText } from '../statements.ts';
 import { endOf, isBoolean, isDone, isMismatch, type CallEnd } from './call-end.ts';
 import { FAIL, INFO, OK } from './history-builder.ts';
 import { ForeignRecord, SyntaxProblem } from './problem.ts';
-import { isEmpty, plainName, type FieldReader } from './field-reader.ts';
+import { isEmpty, plainName, FieldReader } from './field-reader.ts';
 import type { Success } from './unread.ts';
 import { callNames, inputNames, keyNames, outcomeNamed, outputNames, valueNames } from './canonical-names.ts';
 
@@ -138,6 +138,24 @@ export function callOf(
   const all = end.success === undefined ? call : { ...call, success: end.success };
   return keyed === undefined || isOfAll(call) ? all : { ...all, key: keyed };
 }
+
+/**
+ * Translates a call whose argument and result are plain values, even if they are objects. Null if it needs no
+ * translation, or if that would lose one of them.
+ */
+export function plainCall(name: string, key: string, input: Json, output: Json | undefined): Call | null {
+  const f = nameOfCall(name) ?? name;
+  const reading = readNames.includes(f) ? undefined : readings[plainName(f)];
+  if (reading === undefined && !sums.includes(f))
+    return f === name ? null : { f, input, output: output ?? null, type: OK };
+  const fields = Object.entries<Json>({ input, ...(output !== undefined && { output }) });
+  const record = new FieldReader(fields.map(([field, value]) => [field, { value, at: 0 }] as const));
+  const call = (reading ?? otherCall(f))({ record, request: record, response: null }, { type: OK }, key, f);
+  return record.left().next().done === true ? call : null;
+}
+
+export const echoesNumber = ({ input, output }: Pick<Call, 'input' | 'output'>): boolean =>
+  typeof output === 'number' && output === input;
 
 /** A row that scans a range of keys in a transaction. Null for other records. */
 export function scanOf(record: FieldReader, isOpen: boolean): Call | null {

@@ -68,6 +68,8 @@ export interface HistoryBuilder {
   readonly written: WrittenOperations | null;
   /** Notes on what a reader took a field to mean. */
   readonly assumptions: Set<string>;
+  /** As in `HistoryColumns`. */
+  readonly echoingNames: Set<string>;
   /** The initial value, if the history states one. */
   init: Json | undefined;
   /** The number of the value of an operation, or `TAKEN`. */
@@ -153,7 +155,7 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
   const statements = joinsStatements ? new Statements(ignores, placeOf) : null;
   const problems = sequenceProblems(builder, names, placeOf);
   const place = (): string => (order.line === 0 ? placeOf(order.positions) : `on line ${order.line}`);
-  const { unread, succeeded } = fieldRecorder(account, { builder, written }, place);
+  const fields = fieldRecorder(account, { builder, written }, place);
 
   return {
     builder,
@@ -162,7 +164,7 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
     run,
     order,
     processes,
-    unread,
+    ...fields,
     statements,
     written,
     missing: new MissingValues(),
@@ -170,7 +172,6 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
     init: undefined,
     ignores,
     assumptions,
-    succeeded,
     hasNoTimes: () => void (isUntimed = true),
     value: (rawValue, type) => {
       const value = abbreviated(rawValue);
@@ -179,7 +180,7 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
     },
     leaveOutAs: (why) => void leftOut.set(why, (leftOut.get(why) ?? 0) + 1),
     lacksAnswer: () => void (unansweredLine ||= order.line === 0 ? order.positions + 1 : order.line),
-    columns: () => finished({ builder, lists, packer, run, order, written }, account, statements, isUntimed),
+    columns: () => finished({ builder, lists, packer, run, order, written, ...fields }, account, statements, isUntimed),
     reserve(times) {
       builder.reserve(Math.ceil(builder.rows() * times));
       lists?.reserve(times);
@@ -198,7 +199,7 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
         order.add(time, index);
         return null;
       }
-      if (error !== undefined && type === OK) unread(OK, [['error', error]]);
+      if (error !== undefined && type === OK) fields.unread(OK, [['error', error]]);
       const open = builder.open(process);
       const f = rawF < 0 ? names.missing(open, rawValue) : isInvocation ? names.byShape(rawF, rawValue) : rawF;
       const value = rawValue === TAKEN ? ABSENT : rawValue;
@@ -242,8 +243,9 @@ function fieldRecorder(
   account: Account,
   { builder, written }: Pick<HistoryBuilder, 'builder' | 'written'>,
   place: () => string,
-): Pick<HistoryBuilder, 'unread' | 'succeeded'> {
+): Pick<HistoryBuilder, 'unread' | 'succeeded' | 'echoingNames'> {
   return {
+    echoingNames: new Set(),
     unread(type, left, leftAsWritten = left) {
       const matters = type === INVOKE || type === OK;
       for (const [name, value] of left) account.add(name, value, matters, place);
@@ -265,7 +267,8 @@ function finished(
     run,
     order,
     written,
-  }: Pick<HistoryBuilder, 'builder' | 'lists' | 'packer' | 'run' | 'order' | 'written'>,
+    echoingNames,
+  }: Pick<HistoryBuilder, 'builder' | 'lists' | 'packer' | 'run' | 'order' | 'written' | 'echoingNames'>,
   account: Account,
   statements: Statements | null,
   isUntimed: boolean,
@@ -280,6 +283,7 @@ function finished(
   return order.ordered({
     ...rows,
     ...ofWritten,
+    ...(echoingNames.size > 0 && { echoingNames }),
     ...(account.ignores('update-results') && { ignoresUpdateResults: true }),
     ...(left.length === 0 ? {} : { unread: left }),
     ...(lists === null ? {} : { lists: lists.columns(rows.count) }),

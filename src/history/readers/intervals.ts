@@ -12,7 +12,7 @@
 
 import { fieldsOf, isFields, jsonText, formatValue } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
-import { callOf, changeNames, nameOfCall, readNames, scanOf, type Call } from './calls.ts';
+import { callOf, changeNames, echoesNumber, nameOfCall, readNames, scanOf, type Call } from './calls.ts';
 import { etcdCall } from './etcd-calls.ts';
 import { FAIL, INFO, INVOKE, OK, type HistoryBuilder } from './history-builder.ts';
 import type { SequenceProblem } from './problem.ts';
@@ -61,11 +61,16 @@ export const isPorcupineEvent = (fields: Fields): boolean =>
 
 /** Whether an object is in one of the formats above rather than in Clew's. */
 export const isOfOtherTool = (fields: Fields): boolean =>
-  isLogEvent(fields) || isPorcupineEvent(fields) || isCallOrReturn(fields) || areIntervals([...fields.keys()]);
+  isLogEvent(fields) || isPorcupineEvent(fields) || isCallOrReturn(fields) || isFirstInterval(fields);
+
+/** The first record may have no end. An invocation with a field such as `start` is no such record. */
+const isFirstInterval = (fields: Fields): boolean =>
+  areIntervals([...fields.keys()]) ||
+  (isOpenInterval(fields) &&
+    ![...fields].some(([name, { value }]) => typeNames.includes(plainName(name)) && canonicalType(value) === 'invoke'));
 
 /** Whether the first object of JSON in `text` is an operation with a beginning and an end. */
-export const beginsWithInterval = (text: string): boolean =>
-  beginsWith(text, (fields) => areIntervals([...fields.keys()]));
+export const beginsWithInterval = (text: string): boolean => beginsWith(text, isFirstInterval);
 
 export function beginsWith(text: string, isWanted: (fields: Fields) => boolean): boolean {
   const bytes = Buffer.from(text.slice(text.indexOf('{')));
@@ -159,6 +164,7 @@ function takeInterval(
     return null;
   }
   if (call.f === 'request' && record.has('revision')) historyBuilder.assumptions.add(revisionNote);
+  if (result !== null && echoesNumber(call)) historyBuilder.echoingNames.add(call.f);
   const left = [...record.left()];
   rewind?.();
   const original = written === null ? null : writtenCall(record, call, endsAt === Infinity, ignores);

@@ -52,7 +52,11 @@ export async function checkInParallel(
   const { model, columns } = await prepareChoice(choice, given);
   const divided = splitIntoParts(model, columns);
   if (divided.kind === 'objection') return objected(model.name, divided);
-  const { parts, table, operations } = divided;
+  const { parts, table, operations, warning } = divided;
+  const conclude = (reports: readonly PartsReport[]): LinearizableVerdict => ({
+    ...conclusion(model.name, operations, reports),
+    ...(warning !== undefined && { warning }),
+  });
   // A single key can't be split, so the number of cores is irrelevant.
   const jobs = most ?? (parts.length > 1 ? process.getBuiltinModule('node:os').availableParallelism() : 1);
   const progressOption = onProgress === undefined ? {} : { onProgress };
@@ -63,7 +67,7 @@ export async function checkInParallel(
   const reportsHere = first === null ? [] : [first];
   const rest = first?.left ?? [...table.keys.keys()];
   const isEnough = plain.stopAtFirstFailure && first !== null && first.failures.length > 0;
-  if (rest.length === 0 || isEnough) return conclusion(model.name, operations, reportsHere);
+  if (rest.length === 0 || isEnough) return conclude(reportsHere);
 
   const workers = Math.min(jobs, rest.length, affordableWorkers(columns, plain.memoryBudgetBytes));
   const inSharedMemory = sharedColumns(given);
@@ -78,7 +82,7 @@ export async function checkInParallel(
   }));
   const done = { decided: parts.length - rest.length, operations: table.rows.length - operationsOf(table, rest) };
   const reports = await runAll(assignments, summedProgress(parts.length, done, workers, onProgress), signal);
-  return conclusion(model.name, operations, [...reportsHere, ...reports]);
+  return conclude([...reportsHere, ...reports]);
 }
 
 /** Threads can't share strings and objects: each worker has a copy of every key and value, and its garbage. */
