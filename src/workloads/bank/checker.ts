@@ -96,7 +96,9 @@ export const bankKind: DataKind<'transfers' | 'reads', BankOptions> = {
     const accounts = options.accounts === null ? null : new Set(options.accounts.map(String));
     const mostCommon = options.total === null ? mostFrequent(reads) : null;
     const total = mostCommon?.total ?? expectedTotal(options.total);
-    const tolerance = toleranceOf(reads, operations.length);
+    // It takes another pass over all reads, which a history with exact totals does not need.
+    let known: number | undefined;
+    const tolerance = (): number => (known ??= toleranceOf(reads, operations.length));
     /** The number of wrong totals so far. Only the first gets a full explanation. */
     let explained = 0;
     const findings = reads.flatMap(({ read, byAccount, total: sum }): readonly Finding[] => {
@@ -114,18 +116,18 @@ export const bankKind: DataKind<'transfers' | 'reads', BankOptions> = {
       const empty = find((balance) => numericOf(balance) === null);
       if (empty !== undefined)
         return says('no-balance', `${formatValue(empty[1])} as the balance of account ${empty[0]}`);
-      if (!(Math.abs(Number(plus(sum, -total))) <= tolerance)) {
+      if (sum !== total && !(Math.abs(Number(plus(sum, -total))) <= tolerance())) {
         const proof =
           mostCommon === null ? `the accounts hold ${total}` : `${readerOf(mostCommon.read)} read ${rounded(total)}`;
         const isFirst = explained++ === 0;
         const why =
-          mostCommon === null && isFirst && tolerance === 0
+          mostCommon === null && isFirst && tolerance() === 0
             ? paidTooMuch({ read, byAccount, total: sum }, reads, operations, total)
             : null;
         const others = mostCommon === null ? (why?.others ?? []) : [mostCommon.read];
         return says('wrong-total', `${rounded(sum)} in all accounts together, and ${proof}${why?.text ?? ''}`, others);
       }
-      const overdrawn = find((balance) => (numericOf(balance) ?? 0) < -tolerance);
+      const overdrawn = find((balance) => Number(balance) < 0 && Number(balance) < -tolerance());
       if (overdrawn === undefined || options.negative) return [];
       return says('overdrawn', `${formatValue(overdrawn[1])} as the balance of account ${overdrawn[0]}`);
     });
