@@ -56,8 +56,8 @@ export const linearizability: Question = {
   },
 };
 
-/** The search was tuned on seeds below 100. */
-const ownModelsArgs = 'own-models --seed 5001 --budget 3';
+/** Take a new seed after tuning the search on this one. */
+const ownModelsArgs = 'own-models --seed 6001 --budget 3';
 
 export const ownModels: Question = {
   page,

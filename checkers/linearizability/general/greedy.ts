@@ -3,7 +3,7 @@
  * little (Wing & Gong 1993). Most valid histories need no more. It builds no tables, hashes only states near a dead end,
  * and keeps only the latest states, so a model whose state keeps growing fits into memory.
  *
- * It may miss a linearization: it trusts hashes, and never moves an operation that changed nothing to a later place.
+ * It may miss a linearization: it trusts hashes, and never moves a completed operation that changed nothing to a later place.
  */
 
 import { NEVER } from '../../../src/history/columns.ts';
@@ -74,6 +74,11 @@ export class GreedySearch<State> {
     return this.#order.subarray(0, this.#depth);
   }
 
+  /** Lets it go on for so many steps after it has given up. */
+  allow(steps: number): void {
+    this.#stepsLeft = steps;
+  }
+
   /** How many of the first completions are linearized. */
   explained(): number {
     const { count, invoked, returned } = this.#part;
@@ -101,8 +106,8 @@ export class GreedySearch<State> {
     const before = this.#states[this.#depth % lookBack] as State;
     const operation = operationAt(part, place);
     const after = this.#model.step(before, operation);
-    if (after === impossible || (after === before && returned === NEVER)) return;
-    if (this.#model.observes?.(operation) === true || after === before) this.#bound = -1;
+    if (after === impossible) return;
+    if (this.#model.observes?.(operation) === true || (after === before && returned !== NEVER)) this.#bound = -1;
     const doneHash = this.#doneHash ^ mixed(place, 1);
     if (this.#deadEnds.has(doneHash) && this.#deadEnds.has(this.#hashWith(doneHash, after))) return;
 
@@ -118,7 +123,7 @@ export class GreedySearch<State> {
     this.#bound = NEVER;
     if (this.#depth <= this.#deepest) return;
     this.#deepest = this.#depth;
-    this.#stepsLeft = this.#patience + (this.#depth >> 2);
+    this.#stepsLeft = Math.max(this.#stepsLeft, this.#patience + (this.#depth >> 2));
   }
 
   #backtrack(): void {

@@ -7,6 +7,7 @@
  *   (`hidden-state.ts`), or if it gets further within a limited time.
  */
 
+import { NEVER } from '../../../src/history/columns.ts';
 import { mayUseHiddenState } from '../../models/hidden-state.ts';
 import { isModelError, ModelError, type CompleteModel } from '../../models/model.ts';
 import type { Strictness } from '../../models/state-comparer.ts';
@@ -25,6 +26,11 @@ const patience = { structure: 1 << 15, reference: 1 << 10 };
 const earlyMax = 200;
 /** How many operations before a violation are tried on a copy of the state. */
 const probedMax = 200;
+
+/** If the full search takes more steps for each operation, the greedy one continues with a share of its steps. */
+const usualSteps = 32;
+/** With unknown outcomes, a step of the full search costs several times as much, and the order matters more. */
+const greedyShare = ({ returned }: Part): number => (returned.includes(NEVER) ? 1 : 0.25);
 
 type Answer = 'found' | 'none';
 /** Yields whenever the search is stopped. */
@@ -73,13 +79,20 @@ class Verification<State> {
   readonly bytes = (): number => this.#attempt?.way.bytes() ?? 0;
 
   *#decide(): Task<Answer> {
-    if (this.#model.guard !== undefined && this.#limits.greedyPatience > 0 && (yield* this.#tryGreedily()))
-      return 'found';
-    this.#greedy = null;
+    const { greedyPatience, workPerStep } = this.#limits;
+    if (this.#model.guard !== undefined && greedyPatience > 0)
+      this.#greedy = new GreedySearch(this.#model, this.#part, greedyPatience);
+    if (yield* this.#tryGreedily()) return 'found';
     this.#attempt = this.#begin(this.#comparer?.strictness ?? 'reference');
     for (;;) {
       const attempt: Attempt<State> = this.#attempt;
-      yield* this.#run(attempt, () => false);
+      // The two searches try different orders first, so either may be much faster on a hard valid history.
+      for (let steps = usualSteps * this.#part.count + greedyPatience + 1; ; steps *= 2) {
+        yield* this.#run(attempt, () => attempt.way.work() >= steps * workPerStep);
+        if (attempt.answer !== null || attempt.way.isTooCoarse()) break;
+        this.#greedy?.allow(steps * greedyShare(this.#part));
+        if (yield* this.#tryGreedily()) return 'found';
+      }
       if (attempt.way.isTooCoarse()) {
         this.#model = { ...this.#model, distinguishesProcesses: true };
         this.#attempt = this.#begin(attempt.strictness);
@@ -96,13 +109,16 @@ class Verification<State> {
   }
 
   *#tryGreedily(): Task<boolean> {
-    const greedy = (this.#greedy = new GreedySearch(this.#model, this.#part, this.#limits.greedyPatience));
+    const greedy = this.#greedy;
+    if (greedy === null) return false;
     let order = greedy.advance(this.#stop);
     for (; order === 'stopped'; order = greedy.advance(this.#stop)) yield 'stopped';
     this.#model.guard?.verify();
     if (order === null) return false;
     this.#order = order;
-    return replayWitness(this.#model, this.#part, order) === null;
+    if (replayWitness(this.#model, this.#part, order) !== null) return false;
+    this.#attempt = null;
+    return true;
   }
 
   /** Null if the linearization is right, and else a stricter attempt. */

@@ -307,6 +307,17 @@ describe('the search needs no hook', () => {
     expect(check(lines, model).valid).toBe(false);
   });
 
+  test('to use many timeouts of which none helps alone', () => {
+    const timeouts = Array.from({ length: 30 }, (_, i): Line => [10 + i, 'invoke', 'add', 2 ** i]);
+    const sum: OwnModel<number> = {
+      init: 0,
+      step: (total, { f, input, output }) =>
+        f === 'add' ? total + Number(input) : total === output ? total : impossible,
+    };
+    // Taking back the twelfth last of them is beyond the first greedy attempt.
+    expect(check(inTurn(timeouts, call('read', null, 2 ** 30 - 1 - 2 ** 18)), sum).valid).toBe(true);
+  });
+
   test.each([1, 2, 3])('to find a push that timed out long before its pop (seed %i)', (seed) => {
     const lines = historyOf(dataTypes.stack, { operations: 2000, clients: 5, timeouts: 0.02, isStale: false }, seed);
     expect(check(lines, modelOf(dataTypes.stack)).valid).toBe(true);
