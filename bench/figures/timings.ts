@@ -57,11 +57,11 @@ export const linearizability: Question = {
 };
 
 /** Take a new seed after tuning the search on this one. */
-const ownModelsArgs = 'own-models --seed 6001 --budget 3';
+const ownModelsArgs = 'own-models --seed 7001 --budget 3 --rounds 3';
 
 export const ownModels: Question = {
   page,
-  method: `The table is the output of \`npm run bench -- ${ownModelsArgs}\`: one check of each history by each tool, with 3 s for the check.`,
+  method: `The table is the output of \`npm run bench -- ${ownModelsArgs}\`: each check has 3 s. Where both tools decide, they take turns for three rounds, and the median counts.`,
   prepare: buildPorcupine,
   async measure(context) {
     const { about } = await buildPorcupine(context);

@@ -14,7 +14,7 @@ import { historyOf } from './history.ts';
 const { seed, budget, rounds, only } = new Command('npm run bench -- own-models')
   .option('--seed <n>', 'of the histories', Number, 1)
   .option('--budget <seconds>', 'for each check', Number, 3)
-  .option('--rounds <n>', 'how often each tool checks each history', Number, 1)
+  .option('--rounds <n>', 'how often the tools check a history that both decide; the median counts', Number, 1)
   .option('--only <pattern>', 'only the histories whose names match', '')
   .parse()
   .opts<{ seed: number; budget: number; rounds: number; only: string }>();
@@ -61,11 +61,15 @@ for (const [shape, sizes] of Object.entries(shapes)) {
         { name: 'clew', command: `'${process.execPath}' '${join(import.meta.dirname, 'check.ts')}' ${args}` },
         { name: 'porcupine', command: `'${program}' ${args}` },
       ];
-      const both = [...(await sideBySide(tools, file, rounds, { timeMs: budgetMs + 30_000, memoryMb: 4096 })).values()];
+      const limits = { timeMs: budgetMs + 30_000, memoryMb: 4096 };
+      const round = async (): Promise<readonly Measured[]> => [...(await sideBySide(tools, file, 1, limits)).values()];
+      const both = await round();
       const verdicts = both.map(({ verdict }) => verdict);
       if (verdicts.includes('false') && (!isStale || verdicts.includes('true')))
         throw new Error(`a wrong verdict for ${name}: ${verdicts.join(' and ')}`);
-      const [clew = NaN, porcupine = NaN] = both.map(timeOf);
+      const times = [both.map(timeOf)];
+      while (times.length < rounds && both.map(timeOf).every(Number.isFinite)) times.push((await round()).map(timeOf));
+      const [clew = NaN, porcupine = NaN] = [0, 1].map((tool) => median(times.map((pair) => pair[tool] ?? NaN)));
       results.push({ name, shape, clew, porcupine });
     }
   }

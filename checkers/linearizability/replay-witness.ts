@@ -21,14 +21,15 @@ export function replayWitness<State>(model: CompleteModel<State>, part: Part, or
   let state = model.init;
   /** Of those placed so far, the one that was invoked last. */
   let latest = -1;
-  for (const index of Array.from(order)) {
+  for (let step = 0, { length } = order; step < length; step++) {
+    const index = order[step] as number;
     if (!Number.isInteger(index) || index < 0 || index >= part.count) return `there is no operation at place ${index}`;
     if (placed[index] === 1) return `${called(index)} is in it twice`;
     placed[index] = 1;
     const before = part.predecessor?.[index] ?? -1;
     if (before >= 0 && placed[before] === 0)
       return `${called(index)} comes before ${called(before)} of the same client`;
-    const { [index]: returned = 0 } = part.returned;
+    const returned = part.returned[index] as number;
     if (latest >= 0 && returned < (part.invoked[latest] as number)) {
       return `${called(index)} comes after ${called(latest)}, which was invoked after it had returned`;
     }

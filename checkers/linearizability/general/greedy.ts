@@ -38,6 +38,9 @@ export class GreedySearch<State> {
   #depth = 0;
   #deepest = 0;
   #returnsLeft = 0;
+  /** The beginning of the order that `explained` need not count again, and the completions in it. */
+  #fixed = 0;
+  #fixedReturns = 0;
   #stepsLeft: number;
   #candidate = 0;
   #bound = NEVER;
@@ -89,9 +92,15 @@ export class GreedySearch<State> {
       place = this.#next[place] as number
     )
       first = Math.min(first, returned[place] as number);
-    let explained = 0;
-    for (let depth = 0; depth < this.#depth; depth++)
-      if ((returned[this.#order[depth] as number] as number) < first) explained++;
+    let explained = this.#fixedReturns;
+    for (let depth = this.#fixed; depth < this.#depth; depth++) {
+      const at = returned[this.#order[depth] as number] as number;
+      if (at < first) explained++;
+      if (depth === this.#fixed && depth < this.#deepest - lookBack && (at < first || at === NEVER)) {
+        this.#fixed++;
+        this.#fixedReturns = explained;
+      }
+    }
     return explained;
   }
 

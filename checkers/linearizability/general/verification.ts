@@ -27,10 +27,12 @@ const earlyMax = 200;
 /** How many operations before a violation are tried on a copy of the state. */
 const probedMax = 200;
 
-/** If the full search takes more steps for each operation, the greedy one continues with a share of its steps. */
-const usualSteps = 32;
-/** With unknown outcomes, a step of the full search costs several times as much, and the order matters more. */
-const greedyShare = ({ returned }: Part): number => (returned.includes(NEVER) ? 1 : 0.25);
+/**
+ * If the full search takes more than `usualSteps` for each operation, the greedy one continues with a `share` of its
+ * steps. With unknown outcomes, a step of the full search costs several times as much, and the order matters more.
+ */
+const greedyTurns = ({ returned }: Part) =>
+  returned.includes(NEVER) ? { usualSteps: 16, share: 1 } : { usualSteps: 64, share: 0.25 };
 
 type Answer = 'found' | 'none';
 /** Yields whenever the search is stopped. */
@@ -87,10 +89,11 @@ class Verification<State> {
     for (;;) {
       const attempt: Attempt<State> = this.#attempt;
       // The two searches try different orders first, so either may be much faster on a hard valid history.
+      const { usualSteps, share } = greedyTurns(this.#part);
       for (let steps = usualSteps * this.#part.count + greedyPatience + 1; ; steps *= 2) {
         yield* this.#run(attempt, () => attempt.way.work() >= steps * workPerStep);
         if (attempt.answer !== null || attempt.way.isTooCoarse()) break;
-        this.#greedy?.allow(steps * greedyShare(this.#part));
+        this.#greedy?.allow(steps * share);
         if (yield* this.#tryGreedily()) return 'found';
       }
       if (attempt.way.isTooCoarse()) {

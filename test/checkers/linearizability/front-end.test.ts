@@ -124,7 +124,7 @@ describe('a check', () => {
       init: 0,
       step: (state) => (reads++ === 0 ? state : impossible),
     };
-    const verdict = checkLinearizable(history(...wrongRead('a')), bundled(fickle), { replayWitnesses: true });
+    const verdict = checkLinearizable(history(...wrongRead('a')), bundled<number>(fickle), { replayWitnesses: true });
     expect(verdict).toMatchObject({ valid: 'unknown', witnesses: { confirmed: 0 } });
     expect(verdict.reason).toMatch(/^a linearization failed its replay, which is a bug in Clew: wing-gong-lowe/);
   });

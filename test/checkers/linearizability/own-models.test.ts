@@ -89,8 +89,8 @@ describe('an id that is handed out twice', () => {
 
 describe('a valid history with too many orders to try is not called invalid', () => {
   class Log {
-    readonly size;
-    readonly #ids;
+    readonly size: number;
+    readonly #ids: readonly Json[];
     constructor(ids: readonly Json[]) {
       [this.#ids, this.size] = [ids, ids.length];
     }
