@@ -105,8 +105,9 @@ export const bankKind: DataKind<'transfers' | 'reads', BankOptions> = {
       const says = (kind: string, what: string, others: readonly Pair[] = []): readonly Finding[] => [
         { kind, reason: `${readerOf(read)} read ${what}`, operation: indexOf(read), others: others.map(indexOf) },
       ];
+      const balances = Object.values(byAccount);
       const find = (isWrong: (balance: Json) => boolean) => {
-        const at = Object.values(byAccount).findIndex(isWrong);
+        const at = balances.findIndex(isWrong);
         return at < 0 ? undefined : Object.entries(byAccount)[at];
       };
       const unknownAccount =
@@ -133,7 +134,7 @@ export const bankKind: DataKind<'transfers' | 'reads', BankOptions> = {
     });
     const transfers = operations.filter((pair) => pair.invocation.f === 'transfer' && isOk(pair)).length;
     const isCompared =
-      options.total !== null || reads.filter(({ byAccount }) => Object.values(byAccount).length > 0).length > 1;
+      options.total !== null || reads.filter(({ byAccount }) => Object.keys(byAccount).length > 0).length > 1;
     return { findings, counts: { transfers, reads: isCompared ? reads.length : 0 } };
   },
   tested: 'reads',
