@@ -12,6 +12,7 @@ import {
   operationReader,
   originOf,
   outcomeNames,
+  withoutResult,
   type CompleteModel,
   type Model,
   type ModelOperation,
@@ -162,9 +163,8 @@ export function objectionTo(
   why: string,
 ): Extract<Split, { kind: 'objection' }> {
   const operation = operationReader(columns)(row);
-  const pending = { ...operation, outcome: 'info', output: null } as const;
   const accepts = (one: ModelOperation): boolean => (model.objection?.(one) ?? null) === null;
-  const isResult = operation.outcome === 'ok' && (!isBundled(model) || accepts(pending));
+  const isResult = operation.outcome === 'ok' && (!isBundled(model) || accepts(withoutResult(operation)));
   const canIgnore = accepts(operation) && model.observes?.(operation) !== true;
   const objectedAt = (isResult ? columns.completed : columns.invoked)[row] as number;
   return {

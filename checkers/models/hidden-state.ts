@@ -1,6 +1,6 @@
 /** Tests whether a model sees more in an object than its properties: their order, or private fields. */
 
-import { impossible, type Model, type ModelOperation } from './model.ts';
+import { impossible, withoutResult, type Model, type ModelOperation } from './model.ts';
 import { StateComparer } from './state-comparer.ts';
 
 const depthMax = 8;
@@ -55,11 +55,6 @@ export function mayUseHiddenState<State>(
   const differs = (operation: ModelOperation): boolean =>
     !contents.equal(resultOf(model, state, operation), resultOf(model, reversed, operation));
   // Without its result, an operation is possible in most states.
-  const withoutResult = (operation: ModelOperation): ModelOperation => ({
-    ...operation,
-    outcome: 'info',
-    output: null,
-  });
   return (
     [failed, ...others].some((operation) => differs(operation) || differs(withoutResult(operation))) ||
     (model.unordered !== true && rejectsAfterListing(model, state, failed))

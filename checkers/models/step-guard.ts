@@ -1,8 +1,7 @@
 /**
- * Notices a user's `step` that is not a pure function, or that can't reject.
- * The search keeps states, caches steps and backtracks, so such a
- * model would get an arbitrary verdict. Only some calls are inspected, since that costs more than most steps. The
- * search also looks for changed states at its end.
+ * Notices a user's `step` that is not a pure function, or that can't reject. The search keeps states, caches steps and
+ * backtracks, so such a model would get an arbitrary verdict. Only some calls are inspected, since that costs more than
+ * most steps. The search also looks for changed states at its end.
  */
 
 import { describeState } from './describe-state.ts';

@@ -84,7 +84,7 @@ it('ties survive a list of operations, and a file that is written from it', () =
     expect(checkLinearizable(form, models.register).valid).toBe(true);
 });
 
-it('the order of the lines counts, with a note, unless Clew sorts them or is told that they were merged', () => {
+it('the reader orders ties by line and adds a note, unless it sorts the file or concurrentTies is set', () => {
   const logs = eventsOf(...touching);
   const merged = logs.toSorted((a, b) => a.time - b.time);
   const reads = [read(logs), read(merged, { concurrentTies: true }), read(merged)];

@@ -5,7 +5,7 @@
  */
 
 import { outcomes } from '../../../src/history/columns.ts';
-import { impossible, type CompleteModel, type ModelOperation } from '../../models/model.ts';
+import { impossible, withoutResult, type CompleteModel, type ModelOperation } from '../../models/model.ts';
 import { operationAt, type Part } from '../part.ts';
 import { isSameState, withOperations } from './derived-model.ts';
 
@@ -37,8 +37,7 @@ export function needsResults(
   order: Int32Array,
   others: readonly ModelOperation[],
 ): boolean {
-  const without = (state: unknown, operation: ModelOperation): unknown =>
-    model.step(state, { ...operation, outcome: 'info', output: null });
+  const without = (state: unknown, operation: ModelOperation): unknown => model.step(state, withoutResult(operation));
   const differs = (state: unknown, operation: ModelOperation): boolean => {
     const [expected, found] = [model.step(state, operation), without(state, operation)];
     // An operation that is impossible without its result is left out, which leaves the state as it is.

@@ -21,7 +21,7 @@ const deadEndsMax = 1 << 16;
 export class GreedySearch<State> {
   readonly #model: Model<State>;
   readonly #part: Part;
-  readonly #patience: number;
+  readonly #stalledStepsMax: number;
   /** A circular list of the operations that are not linearized. Its head is `part.count`. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
@@ -45,12 +45,12 @@ export class GreedySearch<State> {
   #candidate = 0;
   #bound = NEVER;
 
-  /** It gives up after `patience` steps without progress, and a little later the more work would be lost. */
-  constructor(model: Model<State>, part: Part, patience: number) {
+  /** The search stops after `stalledStepsMax` steps without progress, plus one for every four linearized operations. */
+  constructor(model: Model<State>, part: Part, stalledStepsMax: number) {
     const { count, returned } = part;
     this.#model = model;
     this.#part = part;
-    this.#stepsLeft = this.#patience = patience;
+    this.#stepsLeft = this.#stalledStepsMax = stalledStepsMax;
     this.#next = new Int32Array(count + 1);
     this.#previous = new Int32Array(count + 1).fill(count);
     for (let place = 0; place < count; place++) {
@@ -77,7 +77,7 @@ export class GreedySearch<State> {
     return this.#order.subarray(0, this.#depth);
   }
 
-  /** Lets it go on for so many steps after it has given up. */
+  /** Gives a stalled search this many more steps. */
   allow(steps: number): void {
     this.#stepsLeft = steps;
   }
@@ -132,7 +132,7 @@ export class GreedySearch<State> {
     this.#bound = NEVER;
     if (this.#depth <= this.#deepest) return;
     this.#deepest = this.#depth;
-    this.#stepsLeft = Math.max(this.#stepsLeft, this.#patience + (this.#depth >> 2));
+    this.#stepsLeft = Math.max(this.#stepsLeft, this.#stalledStepsMax + (this.#depth >> 2));
   }
 
   #backtrack(): void {

@@ -21,7 +21,7 @@ import type { SearchLimits } from './setting.ts';
 const strictnesses: readonly Strictness[] = ['properties', 'structure', 'reference'];
 
 /** Model steps that a stricter search may take without progress. */
-const patience = { structure: 1 << 15, reference: 1 << 10 };
+const stalledStepsMax = { structure: 1 << 15, reference: 1 << 10 };
 /** A model that depends on references shows that early, so later violations are not searched again for it. */
 const earlyMax = 200;
 /** How many operations before a violation are tried on a copy of the state. */
@@ -81,16 +81,16 @@ class Verification<State> {
   readonly bytes = (): number => this.#attempt?.way.bytes() ?? 0;
 
   *#decide(): Task<Answer> {
-    const { greedyPatience, workPerStep } = this.#limits;
-    if (this.#model.guard !== undefined && greedyPatience > 0)
-      this.#greedy = new GreedySearch(this.#model, this.#part, greedyPatience);
+    const { greedyStepsMax, workPerStep } = this.#limits;
+    if (this.#model.guard !== undefined && greedyStepsMax > 0)
+      this.#greedy = new GreedySearch(this.#model, this.#part, greedyStepsMax);
     if (yield* this.#tryGreedily()) return 'found';
     this.#attempt = this.#begin(this.#comparer?.strictness ?? 'reference');
+    const { usualSteps, share } = greedyTurns(this.#part);
     for (;;) {
       const attempt: Attempt<State> = this.#attempt;
       // The two searches try different orders first, so either may be much faster on a hard valid history.
-      const { usualSteps, share } = greedyTurns(this.#part);
-      for (let steps = usualSteps * this.#part.count + greedyPatience + 1; ; steps *= 2) {
+      for (let steps = usualSteps * this.#part.count + greedyStepsMax + 1; ; steps *= 2) {
         yield* this.#run(attempt, () => attempt.way.work() >= steps * workPerStep);
         if (attempt.answer !== null || attempt.way.isTooCoarse()) break;
         this.#greedy?.allow(steps * share);
@@ -164,13 +164,13 @@ class Verification<State> {
     return this.#comparing(strictness, () => this.#model.guard?.suspend(probe) ?? probe());
   }
 
-  *#searchPast(reached: number, strictness: keyof typeof patience): Task<Attempt<State>> {
+  *#searchPast(reached: number, strictness: keyof typeof stalledStepsMax): Task<Attempt<State>> {
     const attempt = this.#begin(strictness);
     const { way } = attempt;
     let furthest = -1;
     let workMax = 0;
     const isEnough = (): boolean => {
-      if (way.explained() > furthest) workMax = way.work() + patience[strictness] * this.#limits.workPerStep;
+      if (way.explained() > furthest) workMax = way.work() + stalledStepsMax[strictness] * this.#limits.workPerStep;
       furthest = way.explained();
       return furthest > reached || way.work() > workMax;
     };

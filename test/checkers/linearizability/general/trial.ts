@@ -27,7 +27,7 @@ export const hasty: SearchLimits = {
   workPerStep: 1,
   stuckAfter: 1,
   pendingDelay: 1,
-  greedyPatience: 0,
+  greedyStepsMax: 0,
   windowAtFirst: 1,
   denseMax: 8,
 };
