@@ -21,6 +21,10 @@ export const optionalChecks = [
   'without-faults',
   // The last reads show the settled state. A list that lacks the final phase can't have this check.
   'final-state',
+  // Each node, operation, key and consumer group has to be served. Without it, any success counts as service.
+  'service',
+  // After the final checks, the nodes are restarted and checked again.
+  'final-restart',
 ] as const;
 
 export type OptionalCheck = (typeof optionalChecks)[number];

@@ -111,7 +111,7 @@ it('a run whose start has a fault says so in the log of the node, and lists it i
   expect(outcome.failures).toEqual([]);
   expect(outcome.startMs).toBeGreaterThan(3100);
   expect(lines).toContain('n2 is paused for 3000 ms while the cluster forms');
-  expect(planFrom(JSON.parse(formatPlan(outcome.listed())), 'the plan')).toMatchObject({ version: 7, startFault });
+  expect(planFrom(JSON.parse(formatPlan(outcome.listed())), 'the plan')).toMatchObject({ version: 8, startFault });
 });
 
 it('the opening of a cluster has five nodes, a fault in the start, the rare steps and each fault', async () => {

@@ -30,14 +30,14 @@ it('a default test outlasts the lease, and gives each role each fault', async ()
     for (const kind of ['partition', 'kill', 'pause', 'power']) expect(faults[kind], role + kind).toBeGreaterThan(0);
   expect(coverage?.deposedLeaders).toBeGreaterThan(0);
   expect(file('report.html')).toContain('Faults by role');
-  expect(JSON.parse(file('schedule.json'))).toMatchObject({ version: 7 });
-  expect(JSON.parse(file('listed.json'))).toMatchObject({ version: 7, course: { kind: 'listed' } });
+  expect(JSON.parse(file('schedule.json'))).toMatchObject({ version: 8 });
+  expect(JSON.parse(file('listed.json'))).toMatchObject({ version: 8, course: { kind: 'listed' } });
 });
 
 it('a test keeps a given time limit, and names the roles that it had no time for', async () => {
   const { stdout, file } = await run(`${test} --faults partition --time-limit 6`);
   expect(stdout).toContain('not checked: fault partition:store');
-  expect(JSON.parse(file('schedule.json'))).toMatchObject({ version: 7, course: { timeLimitS: 6 } });
+  expect(JSON.parse(file('schedule.json'))).toMatchObject({ version: 8, course: { timeLimitS: 6 } });
 });
 
 it('a default test cuts a leader from its coordinator while the proxy still reaches it', async () => {

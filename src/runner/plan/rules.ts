@@ -41,6 +41,8 @@ export const campaignRules = (plan: RunPlan): RunRules => ({
     // A campaign has slow and lossy networks and disks, which its histories don't record as faults.
     'without-faults': false,
     'final-state': true,
+    service: true,
+    'final-restart': true,
   }),
   ...reactions.search,
   endsEarly: { accepted: [] },
@@ -79,6 +81,8 @@ function impliedRules(plan: RunPlan): RunRules {
       'hung-calls': version >= 3,
       'without-faults': false,
       'final-state': true,
+      service: false,
+      'final-restart': false,
     }),
     ...reactions[plan.failFast === undefined ? byDefault : plan.failFast ? 'stop' : 'continue'],
     checksIncrementally: isTest,
