@@ -223,6 +223,7 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     mix: optional(only(mixes)),
     timeLimitS: optional(number(planLimits.timeLimitS, 1)),
     hasConflictingUpdates: optional(oneOf([true])),
+    pairsDifferentKeys: optional(oneOf([true])),
     lastCallMs: optional(moment),
     knownStalls: optional(texts),
     asked: optional(texts),

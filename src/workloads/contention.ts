@@ -1,5 +1,5 @@
 /**
- * Makes updates of one key overlap, and counts those that did. Paced calls hardly ever meet at a fast server, and never
+ * Makes updates overlap, and counts those that did on one key. Paced calls hardly ever meet at a fast server, and never
  * where only one node serves and has one writer.
  */
 
@@ -36,6 +36,8 @@ export const transactionContention: Contention = { keysOf: (call) => (writesOf(c
 const callsBetween = 16;
 /** How many calls may be skipped for a conflicting one. Each uses up a part of its key's operations. */
 const drawsMax = 24;
+/** One of this many pairs has different keys. It is odd, so that those too are within a node and between nodes in turn. */
+const differentKeysEvery = 3;
 const recentKeysMax = 32;
 /** A scenario ends its partition after a few updates. Pairs would use those up before a read has met the deposed leader. */
 const updatesInPartition = 8;
@@ -44,6 +46,8 @@ export interface PairOptions {
   readonly contention: Contention;
   /** The number of nodes, to which the threads are bound in turn. */
   readonly nodes: number;
+  /** Some pairs have no key in common. They still share logs, files and buffers, which a lock for each key does not protect. */
+  readonly pairsDifferentKeys?: boolean;
   /** `lastIndex` is where in the history the latest fault was in place, and infinite while one is starting. */
   readonly faults: () => { readonly lastIndex: number; readonly isPartitioned: boolean };
 }
@@ -59,7 +63,7 @@ interface State {
   readonly recentKeys: readonly string[];
 }
 
-/** The operations of `load`. Now and then, and for a new key, an update is followed at once by one that conflicts with it. */
+/** The operations of `load`. Now and then, and for a new key, an update is followed at once by a second one. */
 export function withConflictingUpdates(options: PairOptions, load: Generator): Generator {
   const from = (inner: Generator, state: State): Generator => ({
     next(context) {
@@ -150,9 +154,13 @@ function secondUpdate(
     return null;
   };
   const skew = writeSkewWith(first);
+  const sharesKey = (call: Call): boolean => contention.keysOf(call).some((key) => keys.includes(key));
+  const onOtherKeys = (call: Call) => (contention.keysOf(call).length > 0 && !sharesKey(call) ? call.value : undefined);
+  const wantsOtherKeys = options.pairsDifferentKeys === true && (pairCount + 1) % differentKeysEvery === 0;
   return (
+    (wantsOtherKeys ? search(onOtherKeys) : null) ??
     (skew && search(skew)) ??
-    search((call) => (contention.keysOf(call).some((key) => keys.includes(key)) ? call.value : undefined))
+    search((call) => (sharesKey(call) ? call.value : undefined))
   );
 }
 

@@ -38,6 +38,12 @@ describe('contention', () => {
     expect(alone).toMatchObject({ verdict: 'valid', notChecked: ['checker contention'] });
   });
 
+  it('includes updates of different keys at a primary', async () => {
+    const { history } = (await runDefinition(define('append'), brief)).outcome;
+    const calls = history.filter(({ type, f, node }) => type === 'invoke' && f === 'append' && node === 'n2');
+    expect(calls.some((a) => calls.some((b) => a.time === b.time && a.key !== b.key))).toBe(true);
+  });
+
   it('includes transactions that each read what the other writes', async () => {
     const { history } = (await runDefinition(define('txn-list-append'), { ...brief, timeLimitS: 6 })).outcome;
     const keys = ({ value }: Operation, f: string) =>

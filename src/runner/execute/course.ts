@@ -95,7 +95,7 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
   const reads = readBack(run, options);
   const all = reads.withoutRetired(workload.generator(options));
   const callable = cluster.clients === undefined ? all : withMethods(workload, all, cluster.clients.methods);
-  const operations = course.hasConflictingUpdates === true ? withConflicts(run, callable) : callable;
+  const operations = course.hasConflictingUpdates === true ? withConflicts(run, course, callable) : callable;
   const load = scenarios === null ? operations : reads.within(operations);
   const paced = course.rate > 0 ? stagger(1 / course.rate, load) : load;
   const { timeLimitS } = course;
@@ -129,7 +129,7 @@ function withReaders(run: Run, mix: DrawnCourse['mix']): WorkloadOptions {
   return { ...options, mix: { ...mix, reads: readsOfWriters }, firstReader: concurrency - nodes.length };
 }
 
-function withConflicts({ plan, subject, notes }: Run, operations: Generator): Generator {
+function withConflicts({ plan, subject, notes }: Run, course: DrawnCourse, operations: Generator): Generator {
   const { contention } = subject.workload;
   if (contention === undefined) return operations;
   const { history } = notes.log;
@@ -147,7 +147,8 @@ function withConflicts({ plan, subject, notes }: Run, operations: Generator): Ge
     seen = history.length;
     return { lastIndex, isPartitioned: partitions > 0 };
   };
-  return withConflictingUpdates({ contention, nodes: plan.nodes.length, faults }, operations);
+  const pairsDifferentKeys = course.pairsDifferentKeys === true;
+  return withConflictingUpdates({ contention, pairsDifferentKeys, nodes: plan.nodes.length, faults }, operations);
 }
 
 /** Keeps a thread busy until `isOver` returns true. */

@@ -11,7 +11,7 @@ import { simulatedWorld } from '../../sim/programs/capabilities.ts';
 import { simulatorDefaults, type SimulatorKnobs } from '../../sim/engine/knobs.ts';
 import { knobsOf, traitsOf } from '../../sim/engine/draw-knobs.ts';
 import { mixedKind } from '../../core/roles.ts';
-import { machinesOf, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
+import { machinesOf, overlappingUpdates, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
 import { judgedBy, systemUnder, type Subject } from '../resolve/extensions.ts';
 import { faultsFor, omittedFaults, type FaultTarget } from '../resolve/fault-selection.ts';
 import type { ResolvedOptions } from '../resolve/resolve-test.ts';
@@ -194,7 +194,7 @@ export function planTest(
   const scheduled = faults.filter(({ name }) => !faultsOfClasses(badDisk).includes(name));
   const schedule = drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS);
   // The clients of a protocol all go to its leader, where they meet anyway.
-  const conflicts = can.runPrograms && ({ hasConflictingUpdates: true } as const);
+  const conflicts = can.runPrograms && overlappingUpdates;
   const course = { ...common.course, asked: kinds, schedule, ...conflicts, ...scenarios };
 
   // For servers, TCP discards duplicates.

@@ -21,7 +21,7 @@ import { packageVersion } from '../../../core/package.ts';
 import { portableFor } from '../../../runner/plan/portable.ts';
 import { concurrencyOf } from '../../../runner/resolve/test-options.ts';
 import type { Random } from '../../../core/random.ts';
-import type { DrawnCourse, RunPlan } from '../../../store/plan.ts';
+import { overlappingUpdates, type DrawnCourse, type RunPlan } from '../../../store/plan.ts';
 import type { Workload, WorkloadMix } from '../../../workloads/workload.ts';
 import { isEnabled, kindsNamed, type Setup } from './draw-setup.ts';
 import { swarm } from './swarm.ts';
@@ -87,6 +87,7 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
       mix: { ...drawMix(workload.workload, draw('mix')), ...choices.mix },
       schedule: faults,
       lasting,
+      ...(setup.can.runPrograms && overlappingUpdates),
       ...(faultModules.length === 0 ? {} : { faultModules }),
     },
   };
