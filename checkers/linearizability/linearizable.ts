@@ -10,7 +10,7 @@ import { checkDefaults, checkParts, type PartsOptions } from './check-parts.ts';
 import { conclusion, linearizableSummary, objected } from './conclusion.ts';
 import { splitIntoParts } from './part.ts';
 import { prepareCheck } from './prepare.ts';
-import { streaming } from './streaming.ts';
+import { watchKeys } from './watch-keys.ts';
 import type { LinearizableVerdict } from './verdict.ts';
 import { requireObservation } from '../observed.ts';
 import { coarseClockWarning } from '../../src/history/ties.ts';
@@ -79,15 +79,6 @@ export function linearizable<State>(
       const verdict = checkLinearizable(columns, model, { ...options, timeBudgetMs: budgetMs });
       return requireObservation(verdict, columns, !isBundled(model));
     },
-    watch(now) {
-      const growing = streaming(model, { now, evidenceNow: options.now ?? checkDefaults.now });
-      return {
-        record: (operation) => growing.record(operation),
-        violation() {
-          const failure = growing.check();
-          return failure === null ? null : `not linearizable: ${failure.explanation}`;
-        },
-      };
-    },
+    watch: (now) => watchKeys(model, { now, evidenceNow: options.now ?? checkDefaults.now }),
   };
 }

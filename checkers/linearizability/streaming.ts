@@ -110,7 +110,8 @@ export function streaming<State>(model: OwnModel<State>, options: StreamingOptio
     const part = partOf(whole, columns, lane.key, lane.rows.slice(lane.settled));
     try {
       const answer = isRefused ? null : decidePart(lane.base, part, stop);
-      if (answer?.kind === 'valid') settle(lane, part, stop);
+      // Settling costs more than deciding, and a fast test has finished with most keys before their first check.
+      if (answer?.kind === 'valid' && lane.checked > 0) settle(lane, part, stop);
       return answer === null ? null : answer.kind === 'valid';
     } catch (thrown) {
       if (!isModelError(thrown)) throw thrown;
@@ -195,17 +196,26 @@ function invoked(builder: ColumnsBuilder, process: number, { f, key, value, time
   return builder.invoke(process, builder.name(f), builder.key(key), builder.value(value), time);
 }
 
-/** Null for an operation that the model does not know. The check at the end of the run reports it. */
-function laneFor(
-  lanes: Map<string | null, Lane>,
+/** The part of an invocation. Undefined if the model does not know it, which the check at the end of the run reports. */
+export function partNameOf(
   model: CompleteModel<unknown>,
   { f, key, value }: Operation,
   process: number,
-): Lane | null {
+): string | null | undefined {
   const operation = { f, key: key ?? null, input: value, output: null, outcome: 'info', process } as const;
-  if (model.objection(operation) !== null) return null;
+  if (model.objection(operation) !== null) return undefined;
   const name = model.partition?.(operation) ?? null;
-  if (Object(name) === name) return null;
+  return Object(name) === name ? undefined : name;
+}
+
+function laneFor(
+  lanes: Map<string | null, Lane>,
+  model: CompleteModel<unknown>,
+  invocation: Operation,
+  process: number,
+): Lane | null {
+  const name = partNameOf(model, invocation, process);
+  if (name === undefined) return null;
   let lane = lanes.get(name);
   if (lane === undefined) {
     lane = { key: name, rows: [], settled: 0, base: model, open: 0, returned: 0, checked: 0, tookMs: 0 };

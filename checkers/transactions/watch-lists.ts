@@ -6,9 +6,11 @@
  * are left to the final verdict.
  */
 
+import { jsonText, listOf, type Json } from '../../src/core/json.ts';
 import { columnsWithLists } from '../../src/history/columns-builder.ts';
 import { hasAppends } from '../../src/history/list-columns.ts';
 import type { History, Operation } from '../../src/history/operation.ts';
+import type { Finding } from '../finding.ts';
 import type { Verdict, Watcher } from '../verdict.ts';
 import type { IsolationLevel } from './levels.ts';
 import { listGraph } from './list-graph.ts';
@@ -22,44 +24,67 @@ const newsMin = 0.1;
 /** The share of the time that checks may take. */
 const share = 0.05;
 
-/**
- * Watches for violations of `level`, and then calls `check` on the full history for the reason. `now` is a monotonic
- * clock in ms.
- */
-export function watchLists(level: IsolationLevel, check: (history: History) => Verdict, now: () => number): Watcher {
-  // The run keeps its operations anyway, so this costs little.
-  const history: Operation[] = [];
+type ListsCheck = (history: History) => Verdict & { readonly findings?: readonly Finding[] };
+
+/** Watches for violations of `level`, and has `check` confirm each. `now` is a monotonic clock in ms. */
+export function watchLists(level: IsolationLevel, check: ListsCheck, now: () => number): Watcher {
+  const latest: Operation[] = [];
   const began = now();
   let isOfLists = false;
+  let recorded = 0;
   let looked = 0;
   let spentMs = 0;
   let found: string | null = null;
+
+  const confirm = (window: History): string | null => {
+    const isWhole = latest.length === recorded;
+    const { valid, reason = 'invalid', findings } = check(isWhole ? latest : selfContained(window));
+    if (valid !== false) return null;
+    // The reason for a window would quote lists without their older elements.
+    return isWhole ? reason : `the latest transactions violate ${level}: ${findings?.[0]?.kind ?? 'an anomaly'}`;
+  };
   return {
     record: wholeTicks((operation) => {
-      history.push(operation);
+      recorded++;
+      if (latest.push(operation) > 2 * windowMax) latest.splice(0, windowMax);
       isOfLists ||= operation.type === 'invoke' && hasAppends([operation.value]);
     }).record,
     violation() {
-      const size = Math.min(history.length, windowMax);
-      const isDue = history.length - looked > newsMin * size && spentMs <= share * (now() - began);
+      const size = Math.min(recorded, windowMax);
+      const isDue = recorded - looked > newsMin * size && spentMs <= share * (now() - began);
       if (found !== null || !isOfLists || !isDue) return found;
-      looked = history.length;
+      looked = recorded;
       const start = now();
-      if (isBroken(history.slice(-size), level, size === history.length)) {
-        const { valid, reason = 'invalid' } = check(history);
-        if (valid === false) found = reason;
-      }
+      const window = invokedWithin(latest.slice(-size));
+      if (isBroken(window, level, size === recorded)) found = confirm(window);
       spentMs += now() - start;
       return found;
     },
   };
 }
 
-/** Whether the transactions that were invoked within a window of the history violate the level. */
-function isBroken(part: History, level: IsolationLevel, isWhole: boolean): boolean {
+function invokedWithin(part: History): History {
   const open = new Set<Operation['process']>();
-  const begun = part.filter(({ process, type }) => (type === 'invoke' ? open.add(process) : open.delete(process)));
-  const { lists, ...columns } = columnsWithLists(begun);
+  return part.filter(({ process, type }) => (type === 'invoke' ? open.add(process) : open.delete(process)));
+}
+
+/** The window as a history of its own: reads lose the elements that earlier transactions have appended. */
+function selfContained(window: History): History {
+  const ofClients = window.filter(({ process }) => process !== 'nemesis');
+  const appends = ofClients.flatMap(({ value }) => listOf(value).map(listOf)).filter(([f]) => f === 'append');
+  const appended = new Set(appends.map(([, key, element]) => jsonText([key, element])));
+  const shorten = (step: Json): Json => {
+    const [f = null, key = null, list] = listOf(step);
+    if (f === 'append' || !Array.isArray(list)) return step;
+    return [f, key, listOf(list).filter((element) => appended.has(jsonText([key, element])))];
+  };
+  return ofClients.map(({ value, ...operation }, index) => {
+    return { ...operation, index, value: Array.isArray(value) ? listOf(value).map(shorten) : value };
+  });
+}
+
+function isBroken(window: History, level: IsolationLevel, isWhole: boolean): boolean {
+  const { lists, ...columns } = columnsWithLists(window);
   if (lists === undefined || lists.strange >= 0) return false;
   // Elements appended before the window look like garbage reads.
   const allowed = isWhole ? [] : (['garbage-read'] as const);

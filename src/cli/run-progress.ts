@@ -44,6 +44,7 @@ export function tickLine(tick: Tick, phase: Phase, colours: Colours): string {
     ...runs,
     `${tick.timeS.toFixed(1).padStart(6)} s`,
     // A narrow terminal cuts the end of the line.
+    ...(tick.violation === undefined ? [] : [colours.red(`VIOLATION at ${tick.violation.timeS.toFixed(1)} s`)]),
     ...(tick.waitingFor === undefined ? [] : [`waiting for ${tick.waitingFor}`]),
     `${thousands(tick.rate)} ops/s`,
     colours.green(`${thousands(tick.ok)} ok`),

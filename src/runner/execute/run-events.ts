@@ -8,6 +8,15 @@ import type { ReferenceInstance } from '../check/races/instance.ts';
 /** The phases of a run, in order. */
 export type Phase = 'cluster' | 'start' | 'run' | 'heal' | 'check' | 'report';
 
+/** A violation that was found while the run was in progress. */
+export interface LiveViolation {
+  /** The name of the checker, such as `linearizable`, `invariants` or `crashes`. */
+  readonly check: string;
+  /** When it was found, in seconds of the cluster's clock since the test started. */
+  readonly timeS: number;
+  readonly reason: string;
+}
+
 /** The progress of a run. Counts are of client operations since the run began. */
 export interface Tick {
   readonly kind: 'tick';
@@ -24,6 +33,8 @@ export interface Tick {
   readonly leader?: string | null;
   /** What keeps the run from ending, such as `the final reads`. Absent until its faults should be over. */
   readonly waitingFor?: string;
+  /** The first violation that has been found so far. */
+  readonly violation?: LiveViolation;
   /** Finished runs, and requested runs. */
   readonly done: number;
   readonly total: number;
@@ -45,6 +56,8 @@ export type RunEvent =
       readonly text: string;
       /** The text explains why a run broke, which the result also reports. */
       readonly isInResult?: true;
+      /** The text reports this violation. A run reports its first in the history, its first broken invariant and its first crash. */
+      readonly violation?: LiveViolation;
     }
   /** A run is over. `directory` is null when none was written. */
   | {

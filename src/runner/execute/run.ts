@@ -3,8 +3,7 @@
  */
 
 import { isPolled, type BrokenInvariant, type Crash } from '../../../checkers/crashes.ts';
-import { consistency } from '../../../checkers/spectrum/spectrum.ts';
-import { notChecked, type Checker, type Verdict } from '../../../checkers/verdict.ts';
+import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
 import type { Clock } from '../../cluster/clock.ts';
 import { sometimesPrefix } from '../../cluster/servers/assertions.ts';
@@ -20,9 +19,10 @@ import { crashHandler } from './after-crash.ts';
 import { demandsOf } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { lastLinesWatch } from './last-lines.ts';
+import { liveCheck } from './live-check.ts';
 import { progressPhase } from './progress-phase.ts';
 import { recorder } from './recorder.ts';
-import { silentObserver, type RunHooks, type RunEvent } from './run-events.ts';
+import { silentObserver, type RunHooks, type RunEvent, type LiveViolation } from './run-events.ts';
 import { runFaults } from './run-faults.ts';
 import { replicationWatch } from '../check/replication/watch.ts';
 import type { SiteCoverage } from '../../store/observations.ts';
@@ -127,7 +127,7 @@ function collectRecords(run: Parts) {
       ? null
       : progressPhase(plan, plan.progress, { isServers, isEveryNode, ...omitUndefined({ updates }) });
   /** Null if the history is checked only at the end. */
-  const live = liveCheck(run);
+  const live = liveCheck(run, watched);
   /** How often each probe was reached. */
   const coverage = new Map<string, number>();
   /** For each metric's probe, a histogram of the reported values. */
@@ -265,45 +265,6 @@ function serverWatches({ subject: { system }, cluster, time, ending, rules, faul
   };
 }
 
-/**
- * Runs the incremental checkers, and reports the first violation. A simulated run takes only a second, so it is checked
- * incrementally only if a violation would end it.
- */
-function liveCheck(run: Parts) {
-  const { plan, rules, cluster, emit, demands } = run;
-  const isSimulated = cluster.kind === 'sim';
-  const checksAll = rules.checksIncrementally && (!isSimulated || rules.onViolation === 'stop');
-  // Trials and directed loads check the history themselves, and a list ends where its run did.
-  const hasSteadyLoad = plan.course.kind === 'drawn' && plan.course.trials === undefined;
-  const { atLeast, budgetMs } = demands;
-  const checkers = demands.checkers.filter(({ name }) => checksAll || (hasSteadyLoad && isFatalCheck(run, name)));
-  // What a simulated run does must not depend on how fast this machine is.
-  const now = isSimulated ? () => cluster.clock.now() : () => performance.now();
-  const watching = (all: readonly Checker[]) => all.flatMap((checker) => checker.watch?.(now) ?? []);
-  const own = watching(checkers);
-  if (!checksAll && own.length === 0) return null;
-  // If no checker of the workload is incremental, the system's consistency model may be.
-  const watchers = own.length > 0 ? own : watching([consistency(atLeast, { timeBudgetMs: budgetMs })]);
-  let isViolated = false;
-  return {
-    record(operation: Operation): void {
-      if (!isViolated) for (const watcher of watchers) watcher.record(operation);
-    },
-    /** Checks again, `timeS` seconds after the test started. Returns true from the first violation on. */
-    look(timeS: number): boolean {
-      if (isViolated) return true;
-      for (const watcher of watchers) {
-        const why = watcher.violation();
-        if (why === null) continue;
-        isViolated = true;
-        emit({ kind: 'message', level: 'warning', text: `violation found after ${timeS.toFixed(1)} s: ${why}` });
-        break;
-      }
-      return isViolated;
-    },
-  };
-}
-
 const rateWindowS = 1;
 const logLinesMax = 12;
 
@@ -388,7 +349,7 @@ function watchRun({ observer = silentObserver, place = { number: 1, total: 1 } }
       }
     },
     /** Sends a progress tick to the observer, `timeS` seconds after the test started. */
-    tick(timeS: number, waitingFor?: string): void {
+    tick(timeS: number, waitingFor?: string, violation?: LiveViolation): void {
       const done = counts.ok + counts.fail + counts.info;
       samples.push({ timeS, done });
       while (samples.length > 1 && timeS - (samples[0]?.timeS ?? 0) > rateWindowS) samples.shift();
@@ -401,7 +362,7 @@ function watchRun({ observer = silentObserver, place = { number: 1, total: 1 } }
         rate: timeS > oldest.timeS ? (done - oldest.done) / (timeS - oldest.timeS) : 0,
         faults: [...new Set(faults.values())],
         ...(hasLeaders ? { leader: leaders[0] ?? null } : {}),
-        ...(waitingFor !== undefined && { waitingFor }),
+        ...omitUndefined({ waitingFor, violation }),
         done: place.number - 1,
         total: place.total,
       });

@@ -15,7 +15,7 @@ export async function withTicks<Result>(
   const { after, aside = after } = clock;
   let cancel = (): void => undefined;
   const tick = (): void => {
-    notes.watched.tick((clock.now() - time.startMs()) / 1000, waitingFor());
+    notes.watched.tick((clock.now() - time.startMs()) / 1000, waitingFor(), notes.live?.first());
     cancel = aside(tickMs, tick);
   };
   // Most waits are over at once, and are not worth showing.

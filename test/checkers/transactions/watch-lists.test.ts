@@ -67,7 +67,7 @@ function found(checker: Checker, transactions: number, staleFrom = Infinity): re
 
 describe('transactions on lists, while a run goes on', () => {
   it('are found to violate their level soon after they do, however long the valid prefix is', () => {
-    for (const staleFrom of [1000, 12_000]) {
+    for (const staleFrom of [1000, 21_000]) {
       const [at, why] = found(isolation('strict-serializable'), 1.5 * staleFrom, staleFrom) ?? [0, ''];
       expect(at).toBeGreaterThan(staleFrom);
       expect(at).toBeLessThan(staleFrom + 1200);
