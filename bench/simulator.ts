@@ -106,7 +106,7 @@ async function raft({ rate, virtualS }: Load, { knobs, checks, listens }: Way): 
     });
   });
   if (checks) {
-    const { valid, reason } = linearizable(model, { budgetMs: 60_000 }).check(log.history);
+    const { valid, reason } = linearizable(model, { budgetMs: 60_000 }).check(log.history.toArray());
     // An idle cluster has no operations, and so no verdict.
     if (valid !== true && rate > 0) throw new Error(`the history is ${String(valid)}: ${reason ?? ''}`);
   }

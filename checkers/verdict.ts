@@ -6,6 +6,7 @@
 import type { History, Operation } from '../src/history/operation.ts';
 import type { Reading } from '../src/history/written.ts';
 import type { Check } from './checks.ts';
+import { compactOf, arrayOf, type AnyHistory, type CompactHistory } from '../src/history/compact-history.ts';
 
 export type Valid = true | false | 'unknown';
 
@@ -96,9 +97,29 @@ export interface Watcher {
   violation(): string | null;
 }
 
+/** The results of `readsCompact`. The function has the mark, so a copy of a checker with another `check` loses it. */
+const compactChecks = new WeakSet<object>();
+
+/** Makes a `Checker.check` that gets a run's history as it is held. Any other gets an object for each operation. */
+export function readsCompact<Evidence>(
+  check: (history: CompactHistory) => Evidence,
+): (history: AnyHistory) => Evidence {
+  const checkAny = (history: AnyHistory): Evidence => check(compactOf(history));
+  compactChecks.add(checkAny);
+  return checkAny;
+}
+
+/** Calls `checker.check` with the form of the history that it takes. */
+export function checkWith<Evidence>(
+  checker: { readonly check: (history: History) => Evidence },
+  history: AnyHistory,
+): Evidence {
+  return checker.check(compactChecks.has(checker.check) ? (history as History) : arrayOf(history));
+}
+
 /** Runs the checker. The verdict always has a reason or a summary. */
-export function judge<Evidence extends Verdict>(checker: Checker<Evidence>, history: History): Evidence {
-  return withSummary(checker.check(history), (verdict) => checker.summary?.(verdict) ?? 'It found nothing wrong.');
+export function judge<Evidence extends Verdict>(checker: Checker<Evidence>, history: AnyHistory): Evidence {
+  return withSummary(checkWith(checker, history), (verdict) => checker.summary?.(verdict) ?? 'It found nothing wrong.');
 }
 
 /** `verdict` with a summary, unless it has a reason. */

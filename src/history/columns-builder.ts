@@ -33,6 +33,9 @@ export interface ColumnsBuilder {
   readonly internsValues: boolean;
   /** The row that `process` has open, or -1. */
   open(process: number): number;
+  readonly errors: HistoryColumns['errors'];
+  /** The columns with their spare room, which are replaced when they grow. Unlike `columns`, it allocates nothing. */
+  growing(): Rows;
   /** The fields of a row. */
   fOf(row: number): number;
   keyOf(row: number): number;
@@ -96,6 +99,8 @@ export function columnsBuilder(failedCas?: FailedCas, internsValues = true): Col
     values: values.all,
     internsValues,
     open: openRows.get,
+    errors,
+    growing: () => rows,
     fOf: (row) => rows.f[row] as number,
     keyOf: (row) => rows.key[row] as number,
     invokedOf: (row) => rows.invoked[row] as number,
@@ -143,9 +148,7 @@ export function columnsBuilder(failedCas?: FailedCas, internsValues = true): Col
     forgetOutcome(row) {
       rows.outcome[row] = outcomes.info;
     },
-    drop(row) {
-      dropped.add(row);
-    },
+    drop: (row) => void dropped.add(row),
     reserve,
     rows: () => count,
     positions: () => positions,

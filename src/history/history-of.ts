@@ -1,9 +1,9 @@
 /** Converts a columnar history back into a list of operations. */
 
 import { firstWhere } from '../core/arrays.ts';
-import { ABSENT, NEVER, outcomes, type HistoryColumns } from './columns.ts';
+import { ABSENT, NEVER, outcomes, completionType, type HistoryColumns } from './columns.ts';
 import { listTransaction } from './list-columns.ts';
-import { MISMATCH, type History, type Operation, type OperationType } from './operation.ts';
+import { MISMATCH, createOperation, type History, type Operation } from './operation.ts';
 
 /**
  * The operations of `rows` (ascending; by default all) as a separate history, with indices from 0 and without the
@@ -134,20 +134,6 @@ function operationOf(
     columns.lists === undefined || valueNumber !== ABSENT
       ? (columns.values[valueNumber] as Operation['value'])
       : listTransaction(columns.lists, row, !isInvocation && outcome === outcomes.ok);
-  // A literal for each shape is several times as fast as spreading the optional fields, and takes less memory.
-  let operation: Operation;
-  if (key === undefined)
-    operation =
-      node === undefined ? { index, process, type, f, value, time } : { index, process, type, f, value, time, node };
-  else
-    operation =
-      node === undefined
-        ? { index, process, type, f, key, value, time }
-        : { index, process, type, f, key, value, time, node };
-  if (columns.concurrentTies === true) operation = { ...operation, concurrentTies: true };
-  return error === undefined ? operation : { ...operation, error };
-}
-
-function completionType(outcome: number): OperationType {
-  return outcome === outcomes.ok ? 'ok' : outcome === outcomes.info ? 'info' : 'fail';
+  const operation = createOperation(index, process, type, f, key, value, time, error, node);
+  return columns.concurrentTies === true ? { ...operation, concurrentTies: true } : operation;
 }

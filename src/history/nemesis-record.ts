@@ -4,6 +4,7 @@ import { fieldsOf, listOf, type Fields } from '../core/json.ts';
 import { INTERRUPTED, type History, type Json, type Operation } from './operation.ts';
 import type { Pair } from './pairs.ts';
 import { number } from './format.ts';
+import { nemesisOf, type AnyHistory } from './compact-history.ts';
 
 /** `observed`: it was measured. `absent`: it was measured, and there was none. `unknown`: nothing could be measured. */
 export type FaultEffect = 'observed' | 'absent' | 'unknown';
@@ -87,15 +88,15 @@ type Writable<Fields> = { -readonly [Name in keyof Fields]: Fields[Name] };
  * Reads the operations `start-<kind>`, `stop-<kind>` and `heal` (`nemesis/nemesis.ts` says what is in them). Jepsen writes the beginning
  * and the completion of each both as `info`, and without an id.
  */
-export function nemesisRecord(history: History): NemesisRecord {
+export function nemesisRecord(history: AnyHistory): NemesisRecord {
   const faults: Writable<RecordedFault>[] = [];
   const inForce = new Set<Writable<RecordedFault>>();
   const healings: Writable<Pair>[] = [];
   const others: Operation[] = [];
-  for (const operation of history) {
-    const { process, type, f, error } = operation;
+  for (const operation of nemesisOf(history)) {
+    const { type, f, error } = operation;
     // The outcome of an operation that the end of the run interrupted is unknown.
-    if (process !== 'nemesis' || error === INTERRUPTED) continue;
+    if (error === INTERRUPTED) continue;
     const step = faultStep(f);
     const report: Fields = { ...fieldsOf(operation.value), ...(error === undefined ? {} : { error }) };
     const meant = [...inForce].filter(({ kind, id }) => kind === step?.kind && id === (report['id'] ?? null));
@@ -128,18 +129,18 @@ export function nemesisRecord(history: History): NemesisRecord {
 }
 
 /** The completion of the last healing; undefined in a run that was ended before it. */
-export const healingOf = (history: History): Operation | undefined =>
+export const healingOf = (history: AnyHistory): Operation | undefined =>
   nemesisRecord(history).healings.findLast(({ completion }) => completion !== null)?.completion ?? undefined;
 
 export const beginsHealing = ({ process, type, f }: History[number]): boolean =>
   process === 'nemesis' && type === 'invoke' && f === 'heal';
 
 /** The nodes that refused to start at the last healing, because of their damaged data. */
-export const lostNodes = (history: History): readonly string[] =>
+export const lostNodes = (history: AnyHistory): readonly string[] =>
   listOf(fieldsOf(healingOf(history)?.value)['lost']).filter((node) => typeof node === 'string');
 
 /** Those, and the nodes that scenarios have damaged, which may have stopped without a healing. */
-export function possiblyLostNodes(history: History): readonly Json[] {
+export function possiblyLostNodes(history: AnyHistory): readonly Json[] {
   const damages = nemesisRecord(history).faults.filter(({ kind, shape }) => kind === 'damage' && shape === 'listed');
   return [...lostNodes(history), ...damages.flatMap(({ done }) => listOf(fieldsOf(done)['nodes']))];
 }

@@ -48,3 +48,27 @@ export const NO_SUCCESS = 'no success';
 
 /** The error of an update that was recorded as `ok`, but whose result says that it was refused. */
 export const RETURNED_FALSE = 'returned false';
+
+/** An operation without undefined fields, which are in the order in which they are written to files. */
+export function createOperation(
+  index: number,
+  process: Process,
+  type: OperationType,
+  f: string,
+  key: string | undefined,
+  value: Json,
+  time: number,
+  error: string | undefined,
+  node: string | undefined,
+): Operation {
+  // A literal for each shape is several times as fast as spreading the optional fields, and takes less memory.
+  if (error === undefined && node !== undefined)
+    return key === undefined
+      ? { index, process, type, f, value, time, node }
+      : { index, process, type, f, key, value, time, node };
+  const operation: { -readonly [Name in keyof Operation]: Operation[Name] } =
+    key === undefined ? { index, process, type, f, value, time } : { index, process, type, f, key, value, time };
+  if (error !== undefined) operation.error = error;
+  if (node !== undefined) operation.node = node;
+  return operation;
+}

@@ -1,6 +1,6 @@
 /** Pairs invocations with their completions. */
 
-import type { History, Operation, Process } from './operation.ts';
+import type { Operation, Process } from './operation.ts';
 
 export interface Pair {
   readonly invocation: Operation;
@@ -12,7 +12,7 @@ export interface Pair {
  * The clients' operations in the order of their invocations, each with its completion. Nemesis operations are left out.
  * Throws a RangeError for a completion that completes nothing and for an invocation by a process that is still busy.
  */
-export function pairs(history: History): readonly Pair[] {
+export function pairs(history: Iterable<Operation>): readonly Pair[] {
   const result: { invocation: Operation; completion: Operation | null }[] = [];
   /** By process. Deleting each completed entry would make the map rehash all the time. */
   const latest = new Map<Process, (typeof result)[number]>();

@@ -4,12 +4,12 @@
  */
 
 import type { UsageError } from '../core/errors.ts';
-import type { History, Operation } from './operation.ts';
-import { bytesAtOnce } from './readers/bytes.ts';
+import { createOperation, type History, type Operation } from './operation.ts';
 import { createHistoryBuilder, types } from './readers/history-builder.ts';
 import { NEMESIS, NO_PROCESS } from './readers/processes.ts';
-import { type OperationLine, takeLine } from './readers/operation-line.ts';
+import { type Line, takeLine } from './readers/operation-line.ts';
 import { problemAt } from './readers/problem.ts';
+import { linesOfFile, linesOfText } from './readers/file-lines.ts';
 
 export interface ReadHistoryOptions {
   /** Leave out a last line that is cut off, as a killed control node leaves it. By default it is an error. */
@@ -20,47 +20,43 @@ export interface ReadHistoryOptions {
 
 /** Reads the history in the file `path`. Throws a UsageError when it can't be read or is no valid history. */
 export function readHistoryFile(path: string, options: ReadHistoryOptions = {}): History {
-  return readHistory(Buffer.from(bytesAtOnce(path)).toString(), path, options);
+  return historyIn(linesOfFile(path), path, options);
 }
 
 /** Reads the history in `text`; `source` names it in errors. Throws a UsageError when it is no valid history. */
 export function readHistory(text: string, source: string, options: ReadHistoryOptions = {}): History {
-  const { tolerateCut = false, onCut: note = () => undefined } = options;
+  return historyIn(linesOfText([text]), source, options);
+}
+
+function historyIn(lines: Iterable<Line>, source: string, options: ReadHistoryOptions): History {
   const history: Operation[] = [];
+  readOperations(lines, source, options, (operation) => history.push(operation));
+  if (!history.some(({ concurrentTies }) => concurrentTies === true)) return history;
+  return history.map((one) => (one.process === 'nemesis' ? one : { ...one, concurrentTies: true }));
+}
+
+/** Validates each line, and passes its operation to `take`. */
+export function readOperations(
+  lines: Iterable<Line>,
+  source: string,
+  { tolerateCut = false, onCut: note = () => undefined }: ReadHistoryOptions,
+  take: (operation: Operation) => void,
+): void {
   const taken = createHistoryBuilder();
-  for (let start = 0, line = 1; start < text.length; line++) {
-    const newline = text.indexOf('\n', start);
-    const isLast = newline === -1;
-    const content = text.slice(start, isLast ? text.length : newline);
-    const read = takeLine(taken, { text: content, line, isLast }, { source, tolerateCut, note });
+  for (const line of lines) {
+    const read = takeLine(taken, line, { source, tolerateCut, note });
     if (read === null) break;
     const lacks = (field: string): UsageError =>
-      problemAt(source, line, read.at(field) + 1, { expected: `${field} in every operation`, found: 'none' });
+      problemAt(source, line.line, read.at(field) + 1, { expected: `${field} in every operation`, found: 'none' });
     if (read.index < 0) throw lacks('index');
     if (read.process === NO_PROCESS) throw lacks('process');
     if (read.f === null) throw lacks('f');
     if (Number.isNaN(read.time)) throw lacks('time');
-    history.push(operationOf(read, read.f, taken.order.latest + Number(taken.order.origin.offset)));
-    start += content.length + 1;
+    const { index, f, key, value, error, node } = read;
+    const process = read.process === NEMESIS ? 'nemesis' : read.process;
+    const time = taken.order.latest + Number(taken.order.origin.offset);
+    const type = types[read.type] as Operation['type'];
+    const operation = createOperation(index, process, type, f, key, value, time, error, node);
+    take(taken.order.concurrentTies && process !== 'nemesis' ? { ...operation, concurrentTies: true } : operation);
   }
-  if (!taken.order.concurrentTies) return history;
-  return history.map((one) => (one.process === 'nemesis' ? one : { ...one, concurrentTies: true }));
-}
-
-function operationOf(
-  { index, process, type, key, value, error, node }: OperationLine,
-  f: string,
-  time: number,
-): Operation {
-  return {
-    index,
-    process: process === NEMESIS ? 'nemesis' : process,
-    type: types[type] as Operation['type'],
-    f,
-    ...(key === undefined ? {} : { key }),
-    value,
-    time,
-    ...(error === undefined ? {} : { error }),
-    ...(node === undefined ? {} : { node }),
-  };
 }

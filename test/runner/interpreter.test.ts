@@ -100,7 +100,7 @@ function rig(answer: Answer = ok, { concurrency = 2, clock = fakeClock() } = {})
     },
   };
   return {
-    history: record.history,
+    history: record.history.toArray(),
     clock,
     events,
     run: (generator, change) => clock.drive(interpret({ ...options, generator, ...change })),
@@ -594,7 +594,7 @@ describe('the recorder', () => {
       error: 'mismatch',
       node: 'n4',
     });
-    expect(record.history).toEqual(seen);
+    expect(record.history.toArray()).toEqual(seen);
   });
 
   test('omits absent fields, and never lets time go back', () => {

@@ -222,5 +222,5 @@ it('the invocation names the requested node, and the completion the node that re
   const named = begin({ node: 'n2' });
   record.complete(named, { type: 'ok', value: 1, node: 'n3' }, 1);
   record.complete(begin({}), { type: 'ok', value: 1 }, 2);
-  expect(record.history.map(({ node }) => node)).toEqual(['n2', 'n3', 'n1', 'n1']);
+  expect(record.history.toArray().map(({ node }) => node)).toEqual(['n2', 'n3', 'n1', 'n1']);
 });

@@ -124,7 +124,7 @@ function clipped(value: Json): string {
   return text.length > 24 ? `${text.slice(0, 21)}...` : text;
 }
 
-interface Line {
+export interface Line {
   readonly text: string;
   /** From 1. */
   readonly line: number;

@@ -6,7 +6,7 @@ import { judge, notChecked, type Checker, type Verdict } from '../../../checkers
 import { count } from '../../../reports/format/values.ts';
 import { isModelFree } from '../../../systems/operations/promises.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import type { History, Operation } from '../../history/operation.ts';
+import type { History } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
 import { failureOf, failuresOf, leadingWith, type RunFailure } from './failures.ts';
@@ -56,7 +56,7 @@ interface Rerun {
 /** Rejects if a mistake in the user's client stalled the run. */
 export async function checkRun(run: Run, rerun: Rerun) {
   const races = await checkRaces(run, rerun);
-  const operations = run.notes.log.history.filter(isInvocation).length;
+  const operations = run.notes.log.history.callCount;
   run.emit({ kind: 'phase', phase: 'check', detail: count(operations, 'operation') });
   const invariants = await reexecute(run);
   const { tookMs, ...result } = judgeRun(run, { ...invariants.verdicts, ...races?.verdicts });
@@ -71,9 +71,6 @@ export async function checkRun(run: Run, rerun: Rerun) {
     tookMs: { ...invariants.tookMs, ...tookMs },
   };
 }
-
-/** A client invocation, which the terminal and the report count as one operation. */
-const isInvocation = ({ type, process }: Operation): boolean => type === 'invoke' && process !== 'nemesis';
 
 /** Null unless the service is its own specification. */
 async function checkRaces(run: Run, { listed, confirm }: Rerun): Promise<Judged<Confirmation> | null> {

@@ -1,13 +1,13 @@
 /** Says whether a run of a campaign has failed in a way that makes the rest of it a waste of time. See `RunRules.endsEarly`. */
 
 import { judge } from '../../../checkers/verdict.ts';
-import type { History } from '../../history/operation.ts';
 import { mayMatchCheck } from '../../store/acceptance.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { rulesOf } from '../plan/rules.ts';
 import { isServerCluster } from '../resolve/abilities.ts';
 import type { Demands } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
+import type { AnyHistory } from '../../history/compact-history.ts';
 
 interface RunParts {
   readonly plan: RunPlan;
@@ -27,5 +27,5 @@ export function isFatalCheck({ plan, subject }: RunParts, check: string): boolea
 }
 
 /** It runs the workload's checkers, so call it seldom. */
-export const hasFatalHistory = (run: RunParts, history: History): boolean =>
+export const hasFatalHistory = (run: RunParts, history: AnyHistory): boolean =>
   run.demands.checkers.some((checker) => isFatalCheck(run, checker.name) && judge(checker, history).valid === false);

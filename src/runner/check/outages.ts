@@ -15,7 +15,7 @@ export function isInOutage({ can, plan, subject, notes }: Run, fromNs: number, t
   if (!can.observeService || trialsOf(plan) !== undefined || fromNs < leadNs) return false;
   const { history } = notes.log;
   const { background = [] } = subject.workload;
-  const indexAt = (ns: number): number => firstWhere(0, history.length, (i) => (history[i]?.time ?? 0) >= ns);
+  const indexAt = (ns: number): number => firstWhere(0, history.length, (i) => (history.at(i)?.time ?? 0) >= ns);
   const calls = history
     .slice(indexAt(fromNs - leadNs), indexAt(toNs))
     .filter(({ process, f }) => process !== 'nemesis' && !background.includes(f));

@@ -4,18 +4,18 @@ import type { Finding } from '../../../checkers/finding.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { starvationIn, starvedSince, type CpuSample, type Starvation } from '../../cluster/starvation/samples.ts';
 import { duration } from '../../history/format.ts';
-import type { History } from '../../history/operation.ts';
 import type { Clock } from '../../cluster/clock.ts';
 import type { Run } from '../execute/run.ts';
 import { findingsIn, type WithFindings } from './final-state.ts';
 import { differentData } from './replication/replicas.ts';
+import type { AnyHistory } from '../../history/compact-history.ts';
 
 type Verdicts = Readonly<Record<string, Verdict>>;
 
 /** Times are in ms after the test started. */
 export interface MeasuredRun {
   readonly samples: readonly CpuSample[];
-  readonly history: History;
+  readonly history: AnyHistory;
   readonly endMs: number;
   /** How long the system may take to recover. */
   readonly limitMs: number;
@@ -74,7 +74,7 @@ function excuse(name: string, verdict: WithFindings, { samples, history, endMs, 
   const isExcused = ({ kind, operation, isTimeout = false, needsFinalState }: Finding): boolean => {
     // The final state is whatever the system has reached within its time to settle.
     const isTimed = isTimedCheck || isTimeout || needsFinalState === true || lateDeliveries[name] === kind;
-    const invocation = history[operation];
+    const invocation = history.at(operation);
     if (!isTimed || invocation === undefined) return isTimed && wasStarved(atMs, atMs);
     const completion = history.find(({ index, process }) => index > operation && process === invocation.process);
     return wasStarved(invocation.time / 1e6, completion === undefined ? endMs : completion.time / 1e6);

@@ -48,13 +48,13 @@ export function verdictsWithoutFaults(run: Run): Readonly<Record<string, Verdict
   const { failsOn = [], promises } = system;
   if (workload.name === testsWorkload)
     return Object.fromEntries(failsOn.map((name) => [name, notChecked('test commands record no single requests')]));
-  const calls = callsBeforeFaults(notes.log.history, (notes.watched.crashes[0]?.atMs ?? Infinity) * 1e6);
+  const calls = callsBeforeFaults(notes.log.history.toArray(), (notes.watched.crashes[0]?.atMs ?? Infinity) * 1e6);
   const isUnexpected = ({ f, error }: Operation): boolean =>
     error !== undefined &&
     cluster.clients?.thrownErrors?.has(error) === true &&
     promises?.operations[f]?.mayFail !== true;
   const machine = machineOf(run);
-  const failingNodes = nodesWithoutSuccess(notes.log.history, calls);
+  const failingNodes = nodesWithoutSuccess(notes.log.history.toArray(), calls);
   const verdicts: Record<string, Verdict> = {};
   for (const name of failsOnNames) {
     const verdict =

@@ -212,7 +212,7 @@ export async function wipedDisks({ run, history, finalIndex, reads }: Baseline, 
   const endTime = earlier.at(-1)?.time ?? 0;
   // As in a test, sessions go on, unless an unknown outcome has ended one. A process number must keep its thread.
   const offset = earlier.some(({ type }) => type === 'info') ? run.plan.concurrency * finalIndex : 0;
-  const later = session.history.map((one) => ({
+  const later = session.history.toArray().map((one) => ({
     ...one,
     process: Number(one.process) + offset,
     time: one.time + endTime,

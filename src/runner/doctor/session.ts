@@ -7,7 +7,7 @@ import { neededBy, type ServerSystem } from '../../../systems/server.ts';
 import { NoAnswer, type Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import type { History, Operation } from '../../history/operation.ts';
+import type { Operation } from '../../history/operation.ts';
 import { initialContext } from '../../workloads/generator/context.ts';
 import { clients, lift, onThreads, stagger, type Context, type Generator } from '../../workloads/generator/index.ts';
 import { withMethods } from '../../workloads/methods.ts';
@@ -18,6 +18,7 @@ import type { Run } from '../execute/run.ts';
 import { clientPool, type ClientPool } from '../execute/threads.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { beyondKeys } from '../../workloads/beyond-keys.ts';
+import { arrayOf, type AnyHistory, type CompactHistory } from '../../history/compact-history.ts';
 
 export type Call = Pick<Operation, 'f' | 'key' | 'value'>;
 
@@ -51,7 +52,7 @@ export class Session {
   readonly run: Run;
   readonly system: ServerSystem;
   readonly cluster: Cluster;
-  readonly history: History;
+  readonly history: CompactHistory;
   /** `recoversWithinS`, or its default. */
   readonly recoveryMs: number;
   /** The errors other than `Refused`, and whether the request may have been sent. A history shows both as `fail` for reads. */
@@ -152,8 +153,8 @@ export class Session {
   }
 
   /** A drain waits for the messages that `history` has acknowledged. */
-  finalReads(history = this.history): Promise<readonly CompletedCall[]> {
-    return this.#follow(finalReads(this.run, { ...optionsOf(this.run, {}), history }));
+  finalReads(history: AnyHistory = this.history): Promise<readonly CompletedCall[]> {
+    return this.#follow(finalReads(this.run, { ...optionsOf(this.run, {}), history: arrayOf(history) }));
   }
 
   /** Takes the next update out of the workload. Null unless the workload allows its calls to be left out. */

@@ -57,7 +57,7 @@ async function changeAll(session: Session, nodes: readonly NodeId[], to: Version
   const mayRead = isLast || (reads !== undefined && reads.needsFinalReads !== true && background === undefined);
   if (mayRead) {
     await session.finalReads();
-    const violation = violationIn(run, session.history);
+    const violation = violationIn(run, session.history.toArray());
     if (violation !== undefined) return failure(`the history is invalid after the ${name}: ${violation.reason ?? ''}`);
   }
   const reported = await Promise.all(nodes.map((node) => versions.serving(node)));

@@ -67,7 +67,7 @@ export function optionsOf(
   const promised = { isConvergence, isLess: isLess && can.runPrograms, ...settling };
   const tests = cluster.tests && {
     tests: cluster.tests.commands,
-    isHealed: () => notes.log.history.some(beginsHealing),
+    isHealed: () => notes.log.history.nemesis.some(beginsHealing),
   };
   const failover = { isServer: can.runPrograms, recoversWithinS: system.recoversWithinS ?? 0 };
   return { seed, concurrency, nodes, mix, hostile, ...promised, ...failover, ...tests };

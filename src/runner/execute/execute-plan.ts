@@ -194,7 +194,11 @@ function outcomeOf(run: Run, ranMs: number, checked: CheckedRun) {
     tookMs: { run: ranMs, ...checked.tookMs },
     /** The start of the test, on the cluster's clock. */
     startMs: time.startMs(),
-    history,
+    compactHistory: history,
+    /** Made on demand. Code that long runs reach reads `compactHistory`, and does not spread the outcome. */
+    get history() {
+      return history.toArray();
+    },
     listed: () => listedPlan(run),
     /** The faults as they were injected. */
     injected: () => faults.listed().faults,
@@ -235,5 +239,5 @@ function outcomeOf(run: Run, ranMs: number, checked: CheckedRun) {
 /** The `sometimes` statements of a service that came true in this run. */
 function satisfiedSometimes({ subject: { system }, notes }: Run): readonly (readonly [string, number])[] {
   const promises = system.promises;
-  return promises === undefined ? [] : cameTrue(promises, notes.log.history).map((sentence) => [sentence, 1]);
+  return promises === undefined ? [] : cameTrue(promises, notes.log.history.toArray()).map((sentence) => [sentence, 1]);
 }

@@ -2,12 +2,13 @@
 
 import type { SqlStatement } from '../../../systems/sql-statement.ts';
 import type { Invocation } from '../../workloads/generator/generator.ts';
-import type { History, Operation, OperationType } from '../../history/operation.ts';
+import { createOperation, type Operation, type OperationType } from '../../history/operation.ts';
 import type { Completion } from '../../workloads/workload.ts';
+import { CompactHistory } from '../../history/compact-history.ts';
 
 export interface Recorder {
   /** All that happened so far; grows. */
-  readonly history: History;
+  readonly history: CompactHistory;
   /** The SQL of the completed operations, by the indices of their invocations. */
   readonly statements: ReadonlyMap<number, readonly SqlStatement[]>;
   /** Records an invocation. `node` is the node that the client is bound to; the operation may name another. */
@@ -23,7 +24,7 @@ export interface Recorder {
  * clamped so that they never decrease.
  */
 export function recorder(sink: (operation: Operation) => void): Recorder {
-  const history: Operation[] = [];
+  const history = new CompactHistory();
   const statements = new Map<number, readonly SqlStatement[]>();
   let last = 0;
 
@@ -35,24 +36,8 @@ export function recorder(sink: (operation: Operation) => void): Recorder {
     time: number,
   ): Operation => {
     last = Math.max(last, time);
-    const index = history.length;
-    // Fields in the order in which they are written to files. Nearly all operations have the first shape: an object that is
-    // made at once is faster to make than one that grows.
-    const added: Operation =
-      key !== undefined && error === undefined && node !== undefined
-        ? { index, process, type, f, key, value, time: last, node }
-        : {
-            index,
-            process,
-            type,
-            f,
-            ...(key === undefined ? {} : { key }),
-            value,
-            time: last,
-            ...(error === undefined ? {} : { error }),
-            ...(node === undefined ? {} : { node }),
-          };
-    history.push(added);
+    const added = createOperation(history.length, process, type, f, key, value, last, error, node);
+    history.add(added);
     sink(added);
     return added;
   };

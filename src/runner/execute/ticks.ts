@@ -33,7 +33,7 @@ export function pendingWork({ plan: { course }, notes, time }: Run): string | un
   if (notes.end.finalPhaseIndex !== null) return 'the final reads';
   const timeLimitS = course.kind === 'drawn' ? course.timeLimitS : undefined;
   if (timeLimitS === undefined || time.nowMs() <= 1000 * timeLimitS - recoveryMs(timeLimitS)) return undefined;
-  const last = notes.log.history.findLast(({ process }) => process === 'nemesis');
+  const last = notes.log.history.nemesis.at(-1);
   if (last?.f !== 'heal') return 'the last faults';
   if (last.type === 'invoke') return 'all nodes to respond';
   return time.nowMs() > 1000 * timeLimitS ? 'the system to recover' : undefined;

@@ -59,21 +59,21 @@ export async function play(given: AnyScenarioOptions, body: (t: Scenario) => Pro
       await stage.pass(0);
       checkEnd(stage, clients.unfinished);
       for (const { statement, problem } of promises) {
-        const found = problem(clients.history);
-        if (found !== null && known.acceptsHistory(clients.history)) continue;
+        const found = problem(clients.history.toArray());
+        if (found !== null && known.acceptsHistory(clients.history.toArray())) continue;
         stage.claim(statement, found === null ? null : clients.withNames(found));
       }
     });
   } finally {
     await cluster.stop();
   }
-  const notCompared = await comparison?.check(clients.history, known.acceptsClasses);
+  const notCompared = await comparison?.check(clients.history.toArray(), known.acceptsClasses);
   if (notCompared !== undefined)
     process.emitWarning(`a scenario of ${stage.system} was not compared with sequential runs: ${notCompared}`);
   return {
     transcript: stage.text(),
     transactions: transactions(),
-    history: clients.history,
+    history: clients.history.toArray(),
     hash: cluster.hash(),
     ...(options.accept === undefined ? {} : { accepted: known.result() }),
     ...(notCompared === undefined ? {} : { notCompared }),

@@ -7,7 +7,7 @@ import type { AnyPromises } from '../../../systems/operations/promises.ts';
 import type { ClientOperation, Json, NodeId, Request } from '../../../systems/protocol.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import type { Cluster, Connection } from '../../cluster/cluster.ts';
-import type { History, Operation } from '../../history/operation.ts';
+import type { Operation } from '../../history/operation.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { recorder } from '../../runner/execute/recorder.ts';
 import { attempt, type Outcome } from './attempt.ts';
@@ -17,6 +17,7 @@ import { millisecondsOf } from './duration.ts';
 import { firstOf, ownAsking, withOwnCalls } from './own-calls.ts';
 import type { NodeChoice, Stage } from './stage.ts';
 import { scenarioOperation, wishText, type ScenarioOperation } from './scenario-operation.ts';
+import type { CompactHistory } from '../../history/compact-history.ts';
 
 export interface Clients {
   client(name: string): ScenarioClient;
@@ -24,7 +25,7 @@ export interface Clients {
   session(name: string): Promise<ScenarioClient>;
   /** A client that is not busy. */
   anyone(): ScenarioClient;
-  readonly history: History;
+  readonly history: CompactHistory;
   /** Replaces process numbers in `text` with client names. */
   withNames(text: string): string;
   /** Assertions about operations that are still pending. */

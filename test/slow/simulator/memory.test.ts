@@ -46,7 +46,7 @@ async function shortRun(seed: number): Promise<number> {
       log: () => undefined,
     });
   });
-  expect(linearizable(model, { budgetMs: 10_000 }).check(log.history).valid).not.toBe(false);
+  expect(linearizable(model, { budgetMs: 10_000 }).check(log.history.toArray()).valid).not.toBe(false);
   return cluster.events();
 }
 

@@ -138,7 +138,7 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
   execute: (plan: RunPlan) => Promise<Outcome>,
 ): Promise<Judged<Outcome>> {
   const { plan, notes, hooks, subject } = run;
-  const { history } = notes.log;
+  const history = notes.log.history.toArray();
   const promises = (subject.system as ServerSystem).promises as AnyPromises;
   const crashesMs = notes.watched.crashes.map(({ atMs }) => atMs);
   const all = trialsIn(history, {

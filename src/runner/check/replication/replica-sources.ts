@@ -79,7 +79,7 @@ function digests({ cluster, subject: { system } }: Run): ReplicaSource {
 
 /** These reads stay out of the history: a follower's own copy may be stale without breaking linearizability. */
 function reads({ cluster, plan, notes, ending, subject: { system } }: Run, keysMax: number): ReplicaSource {
-  const used = new Set(notes.log.history.flatMap(({ process, f }) => (process === 'nemesis' ? [] : f)));
+  const used = new Set(notes.log.history.callColumns().names);
   const keys = used.has('read') && [...used].every((f) => plainOperations.has(f)) ? [...notes.watched.keys] : [];
   // Without `final` or the claim, a follower may well refuse to read.
   const mustAnswer = isClaimed(system, 'replicas-agree') || cluster.clients?.methods.has('final') === true;

@@ -3,6 +3,7 @@
 import type { Operation } from '../../../history/operation.ts';
 import type { What } from '../../../workloads/mix.ts';
 import type { Call } from './clients.ts';
+import type { AnyHistory } from '../../../history/compact-history.ts';
 
 /** A call that is to be held at `step`, and overtaken. */
 export interface Aim {
@@ -67,5 +68,5 @@ export function checkSchedule(): () => boolean {
 }
 
 /** The end of a history, as a history of its own. */
-export const since = (history: readonly Operation[], from: number): readonly Operation[] =>
+export const since = (history: AnyHistory, from: number): readonly Operation[] =>
   history.slice(from).map((operation, index) => ({ ...operation, index }));
