@@ -13,7 +13,7 @@ import type { Composed, Verdict } from '../../checkers/verdict.ts';
 import type { History, Json, Operation } from '../../src/history/operation.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 import { pairs, type Pair } from '../../src/history/pairs.ts';
-import { isObject } from '../../src/core/json.ts';
+import { fieldsOf, isObject, listOf } from '../../src/core/json.ts';
 import type { ReadOptions, RunData } from '../../src/store/read.ts';
 import { callsByIndex } from './operations.ts';
 import { withEarlierBrief } from '../../src/store/earlier-sentences.ts';
@@ -216,6 +216,18 @@ function relevantUntilNs(run: Pick<RunData, 'history' | 'results'>): number | nu
   if (quoted.kind !== 'lost') return Math.min(lastNs, wrongNs + overlapNs);
   const next = nemesisRecord(run.history).faults.find(({ overNs }) => overNs > wrongNs);
   return next === undefined ? wrongNs : Math.min(next.overNs, run.history.at(-1)?.time ?? wrongNs);
+}
+
+/** Up to when a report shows messages: a node's failure or the wrong response, whichever is first. Null without a violation. */
+export function firstViolationNs(run: Pick<RunData, 'history' | 'results'>): number | null {
+  const untilNs = relevantUntilNs(run);
+  if (untilNs === null) return null;
+  const ofNodes = Object.values(run.results?.checkers ?? {}).flatMap((verdict) => {
+    const { broken, crashes } = fieldsOf(verdict as unknown as Json);
+    const { atMs } = fieldsOf(listOf(broken ?? crashes)[0]);
+    return verdict.valid === false && typeof atMs === 'number' ? Math.round(atMs * 1e6) : [];
+  });
+  return Math.min(untilNs, ...ofNodes);
 }
 
 /** An acknowledged value may be lost much later. */

@@ -16,8 +16,8 @@ import { answeringNode, callOutcomeOf, type Call } from '../run/operations.ts';
 import { inRows, rowAt, type Rows } from './rows.ts';
 import { rowsOfPart, timelineStyle } from './style.ts';
 
-/** About 40 MB. A longer run is shown around its first violation. */
-export const operationsMax = 200_000;
+/** About 15 MB. A longer run is shown around its first violation. */
+export const operationsMax = 100_000;
 const labelMax = 100;
 const columnsMax = 1000;
 const linksMax = 20;

@@ -15,16 +15,13 @@ import {
   isDecision,
   isExplanation,
   isHeld,
-  isNarrated,
-  isOfThings,
-  isDiskLoss,
-  isLastChange,
-  isRecovery,
+  isLasting,
   readTrace,
   isNetworkRecord,
   isNodeRecord,
   wentWrong,
 } from './trace.ts';
+import { describeGaps, gapKind } from './trace-bound.ts';
 
 /** Everything that a report is made of. */
 export interface RunData {
@@ -82,6 +79,7 @@ function recordKeeper(keep: (record: TraceRecord) => boolean, untilNs: number | 
   let endNs = untilNs ?? Infinity;
   let messages = 0;
   let isCut = false;
+  let isOver = false;
   let kept: TraceRecord[] = [];
   /**
    * Drops the older half of the messages. The nodes' own records and their latest state are kept, since they still
@@ -96,14 +94,23 @@ function recordKeeper(keep: (record: TraceRecord) => boolean, untilNs: number | 
     const held = new Map(older.filter(isHeld).map((record) => [JSON.stringify([record.node, record.name]), record]));
     // The first decisions are kept too, since a final read may show what went wrong at the start.
     const last = new Set([...held.values(), ...older.filter(isExplanation).slice(0, messagesMax)]);
-    kept = [...older.filter((record) => last.has(record) || lasting.some((is) => is(record))), ...kept.slice(from)];
+    kept = [...older.filter((record) => last.has(record) || isLasting(record)), ...kept.slice(from)];
   };
   return {
+    /** A diagram must not join the messages and states on both sides of a gap. */
+    onGap({ time }: TraceRecord): void {
+      isOver ||= time >= endNs;
+      if (isOver) return;
+      isCut = true;
+      messages = 0;
+      kept = [...new Set([...kept.filter(isLasting), ...kept.filter(isExplanation).slice(0, messagesMax)])];
+      kept.sort((a, b) => a.time - b.time);
+    },
     keep(record: TraceRecord): boolean {
       if (wentWrong(record)) endNs = Math.min(endNs, record.time);
       // Messages that arrive a moment later show the fate of the last ones.
       const isLate = beganAt(record) > endNs + afterNs;
-      if (!isLate || (goesOn && messages < messagesMax)) {
+      if (!isOver && (!isLate || (goesOn && messages < messagesMax))) {
         kept.push(record);
         if (isNetworkRecord(record) && ++messages > messagesMax) cut();
       }
@@ -112,9 +119,6 @@ function recordKeeper(keep: (record: TraceRecord) => boolean, untilNs: number | 
     messages: () => (messages === 0 ? {} : isCut && endNs === Infinity ? { ending: kept } : { course: kept }),
   };
 }
-
-/** The records that are kept however old they are. */
-const lasting = [isNodeRecord, isOfThings, isNarrated, isDiskLoss, isLastChange, isRecovery];
 
 const afterNs = 0.2e9;
 
@@ -208,10 +212,17 @@ export async function readRun(path: string, options: ReadOptions = {}): Promise<
   const traceFile = runFile(directory, 'trace');
   await hasPlainFile(directory, traceFile);
   const decisions: TraceRecord[] = [];
+  const gaps: TraceRecord[] = [];
   const trace = await readTrace(traceFile, (record) => {
+    if (record.kind === gapKind) {
+      gaps.push(record);
+      if (record.name === 'messages') keeper.onGap(record);
+      return false;
+    }
     if (isDecision(record)) decisions.push(record);
     return keeper.keep(record);
   });
+  notes.push(...describeGaps(gaps));
   if (trace.unreadable > 0) notes.push(`trace.jsonl: ${String(trace.unreadable)} unreadable lines left out.`);
   const stacks = await readRecord<{ readonly version: 1 }>(directory, 'stacks', []);
 

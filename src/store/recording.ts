@@ -73,6 +73,8 @@ export function openRecording(directory: string, lost: Losses) {
       }
     },
     event: (record: TraceRecord): void => trace?.write(record),
+    onViolation: (): void => trace?.onViolation(),
+    traceGaps: trace?.gaps ?? [],
     close(): void {
       for (const writer of [history, trace]) opened(() => writer?.close());
     },

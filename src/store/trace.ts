@@ -3,23 +3,30 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, writeSync, createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { RunError } from '../core/errors.ts';
+import { termProbes, versionProbe } from '../core/roles.ts';
 import { isFull } from '../history/writer.ts';
 import { storeError, codeOf, runFile } from './layout.ts';
 import type { TraceRecord } from './run.ts';
 import { fieldsOf } from '../core/json.ts';
 import { earlierVerb } from './earlier-sentences.ts';
+import { traceBound, traceLimits, type TraceGap, type TraceLimits } from './trace-bound.ts';
 
 const bufferCharacters = 64 * 1024;
 const flushEveryNs = 1e9;
-const charactersMax = 2 ** 30;
+
+export interface TraceOptions {
+  /** The time of a violation that is known already, because the run is being repeated. */
+  readonly violationNs?: number | null;
+  readonly limits?: TraceLimits;
+}
 
 /**
  * Opens the trace of a run. Records are buffered, and flushed at the latest when one arrives a second (of cluster time)
  * after the last write, so that a crash loses little. Writes are synchronous: a simulated run produces records faster
- * than asynchronous writes could drain them, and memory must not grow. After `limit` characters the trace ends with a
- * record that says so, so that a spinning system can't fill the disk. If the disk is full, the trace is emptied.
+ * than asynchronous writes could drain them, and memory must not grow. `traceBound` limits the size of the file.
+ * If the disk is full, the trace is emptied.
  */
-export function openTrace(directory: string, limit = charactersMax) {
+export function openTrace(directory: string, { violationNs = null, limits = traceLimits }: TraceOptions = {}) {
   const path = runFile(directory, 'trace');
   let file: number;
   try {
@@ -31,8 +38,8 @@ export function openTrace(directory: string, limit = charactersMax) {
   let flushedAt = Number.NEGATIVE_INFINITY;
   let failure: RunError | null = null;
   let open = true;
-  let room = limit;
-  const last = { kind: 'log', name: `the trace ends here: it has reached its limit of ${String(limit)} characters` };
+  let hasNodeFailed = false;
+  let hasViolation = false;
 
   /**
    * Empties and ends the trace, because on a full disk other files need the space more. Returns whether any space was
@@ -62,14 +69,32 @@ export function openTrace(directory: string, limit = charactersMax) {
       else failure = storeError('write', path, thrown);
     }
   };
+  const bound = traceBound(limits, (line) => {
+    if (failure !== null) return;
+    buffer += line;
+    if (buffer.length >= bufferCharacters) flush();
+  });
+  /** Keeps what led to a violation that a checker has just found. Only the first call has an effect. */
+  const onViolation = (): void => {
+    if (hasViolation) return;
+    hasViolation = true;
+    bound.keepLatest();
+    flush();
+  };
   return {
+    /** Complete after `close`. */
+    gaps: bound.gaps,
+    onViolation,
     /** Never throws: what happens at a node must not depend on the disk of the control node. */
     write(record: TraceRecord): void {
-      if (failure !== null || !open || room <= 0) return;
-      const line = `${JSON.stringify(record)}\n`;
-      room -= line.length;
-      buffer += room > 0 ? line : `${JSON.stringify({ time: record.time, node: record.node, ...last })}\n`;
-      if (buffer.length < bufferCharacters && record.time - flushedAt < flushEveryNs) return;
+      if (failure !== null || !open) return;
+      if (violationNs !== null && record.time >= violationNs) onViolation();
+      if (!hasNodeFailed && wentWrong(record)) {
+        hasNodeFailed = true;
+        bound.keepLatest();
+      }
+      bound.add(record, groupOf(record));
+      if (record.time - flushedAt < flushEveryNs) return;
       flushedAt = record.time;
       flush();
     },
@@ -78,6 +103,7 @@ export function openTrace(directory: string, limit = charactersMax) {
     /** Flushes and closes. Throws the RunError of the first write that failed; nothing was written after that one. */
     close(): void {
       if (!open) return;
+      bound.keepLatest();
       flush();
       open = false;
       closeSync(file);
@@ -114,6 +140,20 @@ export const isOfThings = isOneOf('things');
 export const isNarrated = isOneOf('narrated');
 /** A report of a node's state at one location. */
 export const isHeld = isOneOf('held');
+
+const lasting = [isNodeRecord, isOfThings, isNarrated, isDiskLoss, isLastChange, isRecovery];
+/** The records that matter however old they are. */
+export const isLasting = (record: TraceRecord): boolean => lasting.some((is) => is(record));
+
+const roleProbes: ReadonlySet<string> = new Set(['role', ...termProbes, 'members', 'version', versionProbe]);
+
+function groupOf(record: TraceRecord): TraceGap['group'] {
+  const { kind, name } = record;
+  if (isNetworkRecord(record)) return isDecision(record) ? 'probes' : 'messages';
+  if (kind === 'log') return 'logs';
+  if (kind === 'probe' ? roleProbes.has(name) : isNodeRecord(record)) return 'roles';
+  return isLasting(record) ? 'probes' : 'messages';
+}
 
 function parse(line: string): TraceRecord | null {
   try {

@@ -177,6 +177,16 @@ it('a run that outgrows the record says how much of it was checked', async () =>
   expect(result?.warning).toContain('size limit');
 });
 
+it('the record is compressed, so a violation is found after more text than its limit', async () => {
+  const { n1, n2, verdict } = recordedRun(300_000);
+  for (let i = 0; i < 3000; i++) {
+    n1(i, pass);
+    n2(i, message(i));
+  }
+  n1(3000, take);
+  expect(await verdict()).toMatchObject({ valid: false, inputs: 6003, broken: [{ node: 'n1', atMs: 3000 }] });
+});
+
 it('the trace has the messages, and marks those that never arrived', async () => {
   const { n1, n2, inputs } = recordedRun();
   n1(5, pass);

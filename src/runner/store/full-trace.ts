@@ -11,18 +11,19 @@ import type { RecordedRun } from '../check/reexecution.ts';
 export async function writeFullTrace(
   { system, cluster, startMs }: RecordedRun,
   verdict: Verdict | undefined,
+  violationNs: number | null,
   directory: string,
   warn: (text: string) => void,
 ): Promise<void> {
   if (cluster.inputs === undefined || system.systemKind !== 'protocol') return;
   const { reexecute } = await import('../../sim/reexecution/reexecute.ts');
   await rm(runFile(directory, 'trace'), { force: true });
-  const trace = openTrace(directory);
+  const trace = openTrace(directory, { violationNs });
   try {
     // Invariants are checked again only to mark their violations.
     const traced = verdict?.valid === false ? system : { ...system, invariants: [] };
     const { earlyEnd } = await reexecute(traced, cluster.inputs(), (state) => {
-      const recordsOf = traceRecords(system, () => state);
+      const recordsOf = traceRecords(system, () => state, violationNs);
       return (event) => {
         for (const record of recordsOf(event, event.at - startMs)) trace.write(record);
       };

@@ -1,6 +1,7 @@
 /** Executes a plan, and writes its history and trace to the run's directory as they grow. */
 
-import { rm } from 'node:fs/promises';
+import { mkdtemp, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { SettingError } from '../../../systems/parts/settings.ts';
@@ -12,9 +13,9 @@ import { openRecording } from '../../store/recording.ts';
 import { openTrace } from '../../store/trace.ts';
 import { outlasting } from '../execute/evidence.ts';
 import { executePlan, type Outcome } from '../execute/execute-plan.ts';
-import { agreementWatch, type AgreementWatch } from '../check/agreement.ts';
+import { agreementWatch } from '../check/agreement.ts';
 import type { Subject } from '../resolve/extensions.ts';
-import type { RunHooks, RunObserver } from '../execute/run-events.ts';
+import type { RunEvent, RunHooks } from '../execute/run-events.ts';
 import { clusterOf, disksFor } from '../build/create-cluster.ts';
 import { stackRecorder } from '../execute/stuck-nodes.ts';
 import { traceRecords } from './trace-record.ts';
@@ -38,7 +39,13 @@ export async function recordRun(run: OpenedRun) {
   const recordsOf = traceRecords(subject.system, () => (hasFullTrace ? (cluster.state ?? null) : null));
   const agreement = agreementWatch(subject.system, cluster.state ?? null);
   const hooks: RunHooks = {
-    observer: comparingReplicas(agreement, observer),
+    observer: {
+      onEvent(event) {
+        if (event.kind === 'tick') agreement.look(event.timeS);
+        if (isViolationInHistory(event)) recording.onViolation();
+        observer.onEvent(event);
+      },
+    },
     place,
     checkBudgetMs,
     ...omitUndefined({ signal, confirms }),
@@ -64,19 +71,34 @@ export async function recordRun(run: OpenedRun) {
   }
   const tookMs = outcome?.tookMs ?? { run: Math.round(performance.now() - began) };
   const stacks = await stuck.finish(outcome);
-  return { cluster, outcome, error, tookMs, stacks, agreement: agreement.measured, finish };
+  return {
+    cluster,
+    outcome,
+    error,
+    tookMs,
+    stacks,
+    traceGaps: recording.traceGaps,
+    agreement: agreement.measured,
+    finish,
+  };
 }
 
-/** Repeats a simulated run to rewrite its trace with messages, which only the failing runs of a series need. */
-export async function recordMessages(run: OpenedRun): Promise<void> {
-  const { plan, subject, directory } = run;
+/**
+ * Repeats a simulated run to rewrite its trace with the messages before a violation. The runs of a series record none,
+ * and a long run may have left them out. An interrupt keeps the earlier trace.
+ */
+export async function recordMessages(run: OpenedRun, violationNs: number | null): Promise<void> {
+  const { plan, subject, directory, signal } = run;
   const cluster = await createCluster(run, 'full');
-  await rm(runFile(directory, 'trace'), { force: true });
-  const trace = openTrace(directory);
-  const recordsOf = traceRecords(subject.system, () => cluster.state ?? null);
+  const temporary = await mkdtemp(join(directory, 'trace-'));
+  await using cleanUp = new AsyncDisposableStack();
+  cleanUp.defer(() => rm(temporary, { recursive: true, force: true }));
+  const trace = openTrace(temporary, { violationNs });
+  const recordsOf = traceRecords(subject.system, () => cluster.state ?? null, violationNs);
   try {
     await executePlan(plan, subject, cluster, {
       races: 'skip',
+      ...omitUndefined({ signal }),
       onEvent(event, atMs) {
         for (const record of recordsOf(event, atMs)) trace.write(record);
       },
@@ -84,6 +106,7 @@ export async function recordMessages(run: OpenedRun): Promise<void> {
   } finally {
     trace.close();
   }
+  if (signal?.aborted !== true) await rename(runFile(temporary, 'trace'), runFile(directory, 'trace'));
 }
 
 function createCluster(
@@ -101,10 +124,8 @@ function scheduledFaults({ course, badDisk }: RunPlan, { faults }: Pick<Subject,
   return faults.filter(({ name }) => scheduled.has(name));
 }
 
-/** Compares the replicas at each progress tick. */
-const comparingReplicas = (agreement: AgreementWatch, observer: RunObserver): RunObserver => ({
-  onEvent(event) {
-    if (event.kind === 'tick') agreement.look(event.timeS);
-    observer.onEvent(event);
-  },
-});
+/** The trace sees crashes and broken invariants in its own records. */
+const isViolationInHistory = (event: RunEvent): boolean =>
+  event.kind === 'message' &&
+  event.violation !== undefined &&
+  !['invariants', 'crashes'].includes(event.violation.check);

@@ -11,9 +11,10 @@ import { idiomOf } from '../../store/transcript/idiom.ts';
 
 /**
  * After this many messages, the trace stops summarising messages and node state, which would take most of the run's
- * time.
+ * time. It resumes around a violation whose time is known.
  */
 const describedMax = 200_000;
+const describedAroundNs = 60e9;
 
 /**
  * Returns the converter for one run; `atMs` is the time since the test started. `nodes` gives null if they can't be
@@ -22,15 +23,17 @@ const describedMax = 200_000;
 export function traceRecords(
   system: SystemFace,
   nodes: () => ClusterState | null,
+  violationNs: number | null = null,
 ): (event: NodeEvent, atMs: number) => readonly TraceRecord[] {
   const idiom = idiomOf(system);
   const changesAt = holdingsWatch(system.idiom);
   let messages = 0;
+  let isDescribed = true;
   /** The node that is handling an event, and since when. */
   let busy: { readonly node: NodeId; readonly time: number } | null = null;
 
   const briefOf = ({ kind, detail = null }: NodeEvent): { readonly brief?: string } => {
-    if (kind !== 'send' || ++messages > describedMax) return {};
+    if (kind !== 'send' || !isDescribed) return {};
     try {
       return { brief: idiom.message(detail).brief };
     } catch {
@@ -39,7 +42,8 @@ export function traceRecords(
     }
   };
   const held = ({ kind, node }: NodeEvent, time: number): readonly TraceRecord[] => {
-    if (!beginnings.has(kind) || messages > describedMax) return [];
+    if (!isDescribed) busy = null;
+    if (!beginnings.has(kind) || !isDescribed) return [];
     const done = busy;
     busy = { node, time };
     const all = nodes();
@@ -56,8 +60,10 @@ export function traceRecords(
   return (event, atMs) => {
     const { node, kind, name, detail, origin } = event;
     const time = Math.round(atMs * 1e6);
+    if (kind === 'send') messages++;
+    isDescribed = messages <= describedMax || Math.abs(time - (violationNs ?? Infinity)) < describedAroundNs;
     const changed = changes.news();
-    changes.watch(node, messages <= describedMax ? (nodes()?.node(node) ?? null) : null, time);
+    changes.watch(node, isDescribed ? (nodes()?.node(node) ?? null) : null, time);
     const known = { ...(detail === undefined ? {} : { detail }), ...(origin === undefined ? {} : { origin }) };
     const record = { time, node, kind, name, ...known, ...briefOf(event) };
     return [...changed, ...held(event, time), record];

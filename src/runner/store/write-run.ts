@@ -2,13 +2,14 @@
 
 import { join } from 'node:path';
 import { compose } from '../../../checkers/verdict.ts';
-import { failingHistory, forReport } from '../../../reports/run/evidence.ts';
+import { failingHistory, firstViolationNs, forReport } from '../../../reports/run/evidence.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { formatOperation } from '../../history/writer.ts';
 import { runFile } from '../../store/layout.ts';
 import { formatPlan, reactiveOf, type RunPlan } from '../../store/plan.ts';
 import type { ResultsRecord, KeptFiles } from '../../store/run.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
+import { hasGapBefore } from '../../store/trace-bound.ts';
 import { writeAtomically, writeJson, writePlan } from '../../store/write.ts';
 import type { Outcome } from '../execute/execute-plan.ts';
 import { picturesBy } from './render-pictures.ts';
@@ -28,7 +29,7 @@ export async function writeRun(
   verdict: FinalVerdict,
   kept: KeptFiles | undefined,
 ): Promise<ResultsRecord> {
-  const { subject, observer, directory, writes, warn } = run;
+  const { observer, directory, writes, warn } = run;
   const { cluster, outcome, stacks } = execution;
   const results = { ...resultsOf(run, execution, verdict), ...omitUndefined({ kept }) };
   const finished = withOutcome(run.plan, outcome, verdict.firstFailure, run.signal?.aborted === true);
@@ -38,17 +39,28 @@ export async function writeRun(
   await writes.attempt(() => writeJson(runFile(directory, 'results'), results));
   await writes.attempt(() => writeEvidence(directory, results, stacks));
 
-  const isOfSeries = run.place.total > 1;
-  const isOfSimulatedSeries = isOfSeries && cluster.kind === 'sim';
-  if (isOfSimulatedSeries && results.valid === true) return results;
-  if (isOfSimulatedSeries && results.valid === false) await writes.attempt(() => recordMessages(run));
-  if (outcome !== null && (!isOfSeries || results.valid === false)) {
-    const recorded = { system: subject.system, cluster, startMs: outcome.startMs };
-    await writes.attempt(() => writeFullTrace(recorded, outcome.verdicts['invariants'], directory, warn));
-  }
+  if (run.place.total > 1 && cluster.kind === 'sim' && results.valid === true) return results;
+  await writes.attempt(() => completeTrace(run, execution, results));
   if (outcome !== null) await writes.attempt(() => writeListed(directory, plan, outcome));
   await writes.attempt(() => report(directory, observer));
   return results;
+}
+
+/** Adds the messages that were not recorded while the run went on. */
+async function completeTrace(run: OpenedRun, execution: Execution, results: ResultsRecord): Promise<void> {
+  const { subject, place, observer, directory, warn } = run;
+  const { cluster, outcome, traceGaps } = execution;
+  const isOfSeries = place.total > 1;
+  if (outcome === null || (isOfSeries && results.valid !== false)) return;
+  const violationNs = firstViolationNs({ history: outcome.history, results });
+  if (cluster.kind !== 'sim') {
+    const recorded = { system: subject.system, cluster, startMs: outcome.startMs };
+    await writeFullTrace(recorded, outcome.verdicts['invariants'], violationNs, directory, warn);
+  } else if (isOfSeries) await recordMessages(run, violationNs);
+  else if (violationNs !== null && hasGapBefore(traceGaps, violationNs) && run.signal?.aborted !== true) {
+    observer.onEvent({ kind: 'message', level: 'info', text: 'repeating the run to trace what led to its violation' });
+    await recordMessages(run, violationNs);
+  }
 }
 
 function resultsOf(

@@ -51,7 +51,7 @@ export async function reexecute(system: System, log: InputLog<NodeEvent>, tracer
   };
   const trace = tracer === undefined ? undefined : withRefusals(log, tracer(state));
   const effects: Effects = { messages: new Map(), responded: new Set(), exited: new Set() };
-  const { delivered, endAt } = deliveriesIn(log);
+  const endAt = log.lastInputAt();
   const violations: Violation[] = [];
   let now = 0;
   let inputs = 0;
@@ -68,12 +68,12 @@ export async function reexecute(system: System, log: InputLog<NodeEvent>, tracer
       world.emit(node, 'violation', name, detail);
     }),
     send(from, to, id, text) {
-      const deliveriesLeft = delivered.get(id);
-      if (deliveriesLeft !== undefined) effects.messages.set(id, { text, deliveriesLeft });
+      const deliveriesLeft = log.deliveries(id);
+      if (deliveriesLeft > 0) effects.messages.set(id, { text, deliveriesLeft });
       if (trace === undefined) return;
       const body = JSON.parse(text) as Json;
       world.emit(from, 'send', to, body);
-      if (!delivered.has(id) && now < endAt - inFlightMs) world.emit(from, 'drop', to, body);
+      if (deliveriesLeft === 0 && now < endAt - inFlightMs) world.emit(from, 'drop', to, body);
     },
   };
 
@@ -121,28 +121,13 @@ export async function reexecute(system: System, log: InputLog<NodeEvent>, tracer
 /** A message that was sent this shortly before the record ends may still have been on its way. */
 const inFlightMs = 100;
 
-function deliveriesIn({ entries }: InputLog<NodeEvent>) {
-  /** How often, by id. */
-  const delivered = new Map<string, number>();
-  let endAt = 0;
-  for (const own of entries.values()) {
-    for (const entry of own) {
-      if (entry.kind !== 'input') continue;
-      const [input] = entry.record;
-      if (input.kind === 'message') delivered.set(input.id, (delivered.get(input.id) ?? 0) + 1);
-      endAt = Math.max(endAt, entry.at);
-    }
-  }
-  return { delivered, endAt };
-}
-
 /** Inserts the requests that reached no process, which only their clients know of. */
 function withRefusals({ calls }: InputLog<NodeEvent>, listener: (event: NodeEvent) => void): typeof listener {
-  const refused = calls.filter(({ isRefused }) => isRefused);
+  const refused = calls.filter((call) => call.refused !== null);
   let next = 0;
   return (event) => {
     for (let call = refused[next]; call !== undefined && call.sentAt < event.at; call = refused[++next]) {
-      const detail = { body: { ...call.request }, latencyMs: 0 };
+      const detail = { body: { ...call.refused }, latencyMs: 0 };
       listener({ node: call.node, at: call.sentAt, kind: 'refuse', name: call.client, detail });
     }
     listener(event);
