@@ -39,6 +39,21 @@ while IFS=/ read -r name rest; do
   release_jobs[slow-${name%.test.ts}]="npx vitest run --project slow test/slow/$name${rest:+/}"
 done < <(find test/slow -name '*.test.ts' | cut -d/ -f3-)
 
+# A pattern for the start of the paths that a release job reads, besides those that all jobs share (results.sh).
+# test/ci/inputs.test.ts compares it with what the job's tests refer to.
+own_inputs() { # <job>
+  case $1 in
+    # These pack or copy the checkout.
+    slow-bench | slow-package | slow-machines) echo . ;;
+    slow-findings | slow-first-cluster) echo "test/slow/${1#slow-}[/.]|docs/" ;;
+    slow-*) echo "test/slow/${1#slow-}[/.]" ;;
+    all-histories) echo 'test/checkers/|test/workloads/|bench/' ;;
+    exhaustive-go) echo test/go/ ;;
+    *-netns) echo 'test/netns/|docs/' ;;
+    *) echo . ;;
+  esac
+}
+
 # Runs its arguments, with their output in the file $0. Without Docker, the main job would pass on another cluster.
 # shellcheck disable=SC2016 # for another shell
 on_docker='"$@" | tee "$0" && grep -q " VALID.*raft, register, docker" "$0"'

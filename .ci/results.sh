@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # part of .ci/run
-# What lets the release suite resume: .ci/results/SOURCE/SEED has the log of each job, and the counts of those that passed.
+# What lets the release suite resume: .ci/results/PRODUCT/SEED has the log of each job, and the counts and inputs of those that passed.
 
 # All files that git does not ignore, whether they are committed or not.
 source_files() {
@@ -9,9 +9,16 @@ source_files() {
   done
 }
 
+# The files on which a job's result depends. A file is an input of every job unless it is named here: a test file,
+# the manual, the benchmarks, or a page for developers. `own_inputs` says which of those a job reads.
+input_files() { # <pattern of own inputs>
+  local unshared='test/.*\.test\.ts$|docs/|bench/|[^/]*\.md$|(src|checkers|nemesis|reports|systems)/(.*/)?README\.md$|test/README\.md$'
+  grep -zP "^(?:$1|(?!$unshared))" "$work/source-files"
+}
+
 # Covers names, contents, modes and the targets of links.
-source_hash() {
-  source_files | tar --create --format=gnu --mtime=@0 --owner=0 --group=0 --numeric-owner --null --files-from=- |
+files_hash() { # <pattern of own inputs>
+  input_files "$1" | tar --create --format=gnu --mtime=@0 --owner=0 --group=0 --numeric-owner --null --files-from=- |
     sha256sum | cut -c-16
 }
 
@@ -20,11 +27,12 @@ source_times() {
   source_files | xargs -0 stat --format='%n %a %s %y' --
 }
 
-# Sets `results` and CLEW_SAMPLE. A source keeps its seed, so that the suite also resumes on a later day.
+# Sets `results` and CLEW_SAMPLE. The seed stays until the product changes, so that the suite also resumes on a later day.
 open_results() {
   local folder
   source_times >"$work/source-times"
-  folder=.ci/results/$(source_hash)
+  source_files >"$work/source-files"
+  folder=.ci/results/$(files_hash '$')
   CLEW_SAMPLE=${CLEW_SAMPLE:-$(cat "$folder/seed" 2>/dev/null || echo $(($(date +%s) / 86400)))}
   if [[ ! $CLEW_SAMPLE =~ ^[1-9][0-9]{0,8}$ ]]; then
     printf 'FAILED: CLEW_SAMPLE must be a number from 1 to 999999999, not "%s"\n' "$CLEW_SAMPLE" >>"$work/failures"
@@ -44,6 +52,7 @@ restore_passed_jobs() {
   local job
   for job in "${selected[@]}"; do
     [ -s "$results/$job.passed/counts" ] || continue
+    [ "$(cat "$results/$job.passed/inputs")" = "$(files_hash "$(own_inputs "$job")")" ] || continue
     cp -r "$results/$job.passed" "$work/jobs/$job"
     touch "$work/jobs/$job/earlier"
   done
@@ -52,6 +61,7 @@ restore_passed_jobs() {
 recorded_job() { # <job>
   local folder=$work/jobs/$1 changes failed
   rm -rf "$results/$1.passed" "$results/$1.partial"
+  files_hash "$(own_inputs "$1")" >"$folder/inputs"
   timed_job "$1" | tee --ignore-interrupts --append "$results/$1.log"
   if ! changes=$(source_times | diff "$work/source-times" -); then
     rm "$folder/counts"

@@ -82,6 +82,20 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
     }
   });
 
+  it('repeats only the jobs that read a changed test or page, and all jobs after a change of a helper', async () => {
+    const { sh, release } = await newRepository();
+    await sh('touch test/slow/findings.test.ts');
+    await release({ CLEW_SAMPLE: '7' });
+    for (const [change, started] of [
+      ['touch CHANGELOG.md test/quick.test.ts; echo 1 >test/slow/go/deep/d.test.ts', ['slow-go']],
+      ['mkdir docs; touch docs/page.md', ['slow-findings']],
+      ['echo 1 >test/slow/helper.ts', [...all, 'slow-findings'].toSorted()],
+    ] as const) {
+      await sh(change);
+      expect(await release(), change).toMatchObject({ started, last: '5 passed, 0 failed' });
+    }
+  });
+
   it('stops and does not count a job if the source changed meanwhile, even if it was changed back', async () => {
     const { sh, release } = await newRepository();
     await sh('touch -d yesterday source');
