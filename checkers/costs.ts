@@ -4,11 +4,12 @@
  */
 
 import { isList, type Json } from '../src/core/json.ts';
-import type { History } from '../src/history/operation.ts';
-import { pairs, type Pair } from '../src/history/pairs.ts';
+import type { Pair } from '../src/history/pairs.ts';
 import { count, duration, number } from '../src/history/format.ts';
 import { idOf, isOk, type Id } from './data/data-checker.ts';
-import type { Checker, Verdict } from './verdict.ts';
+import { readsCompact, type Checker, type Verdict } from './verdict.ts';
+import { callsOf, type CompactHistory } from '../src/history/compact-history.ts';
+import { outcomes } from '../src/history/columns.ts';
 
 export interface Traffic {
   /** The messages that nodes and services sent each other in the whole run, delivered or not. */
@@ -28,10 +29,10 @@ export function messageCount({ messages, timeLimitS }: Traffic): Checker<Message
   return {
     name: 'messages',
     description: 'counts the messages between nodes per operation, if Clew delivers them',
-    check(history) {
-      const operations = pairs(history).filter(({ invocation }) => invocation.time <= timeLimitS * 1e9).length;
+    check: readsCompact((history) => {
+      const operations = history.callColumns().invokedAt.reduce((sum, ns) => sum + Number(ns <= timeLimitS * 1e9), 0);
       return { valid: true, messages, operations, perOperation: operations === 0 ? null : messages / operations };
-    },
+    }),
     summary: ({ operations, perOperation }) =>
       perOperation === null
         ? `Nodes sent each other ${count(messages, 'message')}.`
@@ -58,12 +59,13 @@ export function latencies(): Checker<LatenciesVerdict> {
   return {
     name: 'latencies',
     description: 'measures response times, and the time until every read contains a new element of a set',
-    check(history) {
-      const answers = pairs(history)
-        .filter(isOk)
-        .map((pair) => endOf(pair) - pair.invocation.time);
+    check: readsCompact((history) => {
+      const { invokedAt, completedAt, outcome } = history.callColumns();
+      const answers = completedAt
+        .map((ns, row) => ns - (invokedAt[row] as number))
+        .filter((_, row) => outcome[row] === outcomes.ok);
       return { valid: true, answers: quantilesOf(answers), stable: quantilesOf(stableLatencies(history)) };
-    },
+    }),
     summary({ answers, stable }) {
       if (answers === null) return 'No operation was ok.';
       const spread = stable === null ? '' : `Stable latency, until every read has an element: ${toText(stable)}. `;
@@ -74,7 +76,7 @@ export function latencies(): Checker<LatenciesVerdict> {
 
 const endOf = ({ completion }: Pair): number => completion?.time ?? Infinity;
 
-function quantilesOf(ns: readonly number[]): Quantiles | null {
+function quantilesOf(ns: ArrayLike<number>): Quantiles | null {
   if (ns.length === 0) return null;
   const sorted = Float64Array.from(ns).sort();
   const at = (share: number): number => (sorted[Math.min(ns.length - 1, Math.floor(share * ns.length))] ?? 0) / 1e6;
@@ -83,6 +85,8 @@ function quantilesOf(ns: readonly number[]): Quantiles | null {
 
 const toText = ({ median, p95, max }: Quantiles): string =>
   `median ${duration(median * 1e6)}, 95 % within ${duration(p95 * 1e6)}, at most ${duration(max * 1e6)}`;
+
+const isAdd = (f: string): boolean => f === 'add' || f === 'broadcast';
 
 const elementsIn = ({ completion }: Pair): readonly Json[] => {
   const value = completion?.value ?? null;
@@ -93,19 +97,20 @@ const elementsIn = ({ completion }: Pair): readonly Json[] => {
  * For each element of the last read: the ns from the first completion that reveals it to the invocation of the last
  * read that lacks it, or 0 (`:stable-latencies` of `jepsen.checker/set-full`). The history must have only one set.
  */
-function stableLatencies(history: History): readonly number[] {
-  const all = pairs(history);
+function stableLatencies(history: CompactHistory): readonly number[] {
+  if (!history.callColumns().names.some(isAdd)) return [];
   const known = new Map<Id, number>();
-  for (const pair of all) {
+  for (const pair of callsOf(history)) {
     const { f, value } = pair.invocation;
-    if (f === 'add' || f === 'broadcast') known.set(idOf(value), isOk(pair) ? endOf(pair) : Infinity);
+    if (isAdd(f)) known.set(idOf(value), isOk(pair) ? endOf(pair) : Infinity);
   }
-  if (known.size === 0) return [];
   const lastLacked = new Map<Id, number>();
   // Going backward, an element is tracked only while every later read contains it.
   let stable: ReadonlySet<Id> | null = null;
   let left: Set<Id> | null = null;
-  for (const read of all.filter((pair) => pair.invocation.f === 'read' && isOk(pair)).reverse()) {
+  for (let row = history.callCount - 1; row >= 0; row--) {
+    const read = history.call(row);
+    if (read.invocation.f !== 'read' || !isOk(read)) continue;
     const seen = new Set(
       elementsIn(read)
         .map(idOf)

@@ -4,7 +4,7 @@
  */
 
 import type { Check } from './checks.ts';
-import { notApplicable, type Checker, type Verdict } from './verdict.ts';
+import { notApplicable, readsAny, type Checker, type Verdict } from './verdict.ts';
 import { andMoreViolations, count } from '../src/history/format.ts';
 import { serverInvariantName } from '../src/history/server-invariant.ts';
 import type { ProgramFailure } from '../src/core/crash-output.ts';
@@ -47,7 +47,7 @@ export function crashes(
     description: 'nodes that stopped with an exception or a violated invariant',
     summary: () =>
       `No node crashed by itself.${restarted.length === 0 ? '' : ` Exited on purpose and restarted: ${restarted.join(', ')}.`}`,
-    check() {
+    check: readsAny(() => {
       const [first] = crashes;
       if (first === undefined) return { valid: true, crashes: [], ...counted };
       return {
@@ -56,7 +56,7 @@ export function crashes(
         crashes: [...crashes],
         ...counted,
       };
-    },
+    }),
   };
 }
 
@@ -120,7 +120,7 @@ export function invariants(
     description: 'the invariants that the system declares',
     summary: () =>
       passed === checks.length ? 'Every invariant held at all times.' : `${count(passed, 'assertion')} held.`,
-    check() {
+    check: readsAny(() => {
       const [first] = broken;
       if (first !== undefined)
         return {
@@ -137,6 +137,6 @@ export function invariants(
         ...(servers !== null && passed === 0 ? notApplicable('no assertion was checked') : { valid: true }),
         ...evidence,
       };
-    },
+    }),
   };
 }

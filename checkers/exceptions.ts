@@ -3,11 +3,14 @@
  * (jepsen.checker/unhandled-exceptions).
  */
 
-import { canonical, isList, formatValue } from '../src/core/json.ts';
-import { MISMATCH, type History, type Json, type Operation } from '../src/history/operation.ts';
-import { pairs } from '../src/history/pairs.ts';
+import { isList, formatValue, listOf } from '../src/core/json.ts';
+import { MISMATCH, type Json, type Operation } from '../src/history/operation.ts';
 import { andMore, count } from '../src/history/format.ts';
-import type { Checker, DescribedChecker, Verdict } from './verdict.ts';
+import { readsCompact, type Checker, type DescribedChecker, type Verdict } from './verdict.ts';
+import { callsOf, type CompactHistory } from '../src/history/compact-history.ts';
+import { completionType, outcomes } from '../src/history/columns.ts';
+import { idOf, nameOf, type Id } from './data/data-checker.ts';
+import { omitUndefined } from '../src/core/omit-undefined.ts';
 
 export interface ErrorGroup {
   readonly f: string;
@@ -30,7 +33,7 @@ export function exceptions(): DescribedChecker<ExceptionsVerdict> {
   return {
     name: 'exceptions',
     description: 'the distinct errors that clients saw; never invalid',
-    check,
+    check: readsCompact(check),
     summary({ errors }) {
       const [first] = errors;
       if (first === undefined) return 'No operation had an error.';
@@ -48,13 +51,28 @@ const quoted = (error: string): string => error.replace(/\.$/, '');
 /** Durations and the ids of transactions or requests differ from one error to the next. A status code does not. */
 const measurement = /\b\d[\d.,]* ?(?:[nµum]?s|(?:milli)?seconds?)\b|(?<=\b(?:transaction|request|session|token) )\d+/g;
 
-function check(history: History): ExceptionsVerdict {
-  const groups = new Map<string, ErrorGroup>();
-  for (const { index, process, type, f, error } of history) {
-    if (process === 'nemesis' || error === undefined || (type !== 'fail' && type !== 'info')) continue;
-    const name = JSON.stringify([f, type, error.replaceAll(measurement, '')]);
-    const group = groups.get(name);
-    groups.set(name, group ? { ...group, count: group.count + 1 } : { f, type, error, count: 1, example: index });
+function check(history: CompactHistory): ExceptionsVerdict {
+  const { names, f: named, outcome, completed, errors } = history.callColumns();
+  const groups = new Map<string, ErrorGroup & { count: number }>();
+  /** By name of operation. Most errors repeat the last one, and need no look-up. */
+  const latest: { readonly error: string; readonly group: ErrorGroup & { count: number } }[] = [];
+  for (let index = 0; index < history.length; index++) {
+    const row = history.rowAt(index);
+    if (row < 0 || completed[row] !== index) continue;
+    const type = completionType(outcome[row] as number);
+    if (type === 'ok') continue;
+    const error = outcome[row] === outcomes.mismatch ? MISMATCH : errors.get(row);
+    if (error === undefined) continue;
+    const number = named[row] as number;
+    let last = latest[number];
+    if (last?.error !== error || last.group.type !== type) {
+      const f = names[number] as string;
+      const name = JSON.stringify([f, type, error.replaceAll(measurement, '')]);
+      const group = groups.get(name) ?? { f, type, error, count: 0, example: index };
+      groups.set(name, group);
+      latest[number] = last = { error, group };
+    }
+    last.group.count++;
   }
   return { valid: true, errors: [...groups.values()].sort((a, b) => b.count - a.count) };
 }
@@ -84,22 +102,26 @@ export function refusals(): Checker<RefusalsVerdict> {
     name: 'refusals',
     description: 'updates that a client reported as failed, but that were read later',
     summary: () => 'No failed update was read.',
-    check(history) {
+    check: readsCompact((history) => {
       const refused = refusedUpdates(history);
       const findings: (ReadRefusal & { readonly sentence: string })[] = [];
-      for (const { invocation, completion } of refused.size === 0 ? [] : pairs(history)) {
+      for (const { invocation, completion } of refused.size === 0 ? [] : callsOf(history)) {
         if (completion?.type !== 'ok') continue;
-        for (const version of readsIn(invocation.f, invocation.key, completion.value)) {
-          const update = refused.get(version) ?? null;
-          if (update === null) continue;
-          refused.delete(version);
-          const { index, f, value, error = 'no reason' } = update;
-          const refusal = `${f} ${formatValue(value)} (operation ${index}) was reported as failed, with "${error}"`;
-          findings.push({
-            operation: index,
-            read: invocation.index,
-            sentence: `${refusal}; operation ${invocation.index} read it`,
-          });
+        for (const [key, read] of readsIn(invocation.f, invocation.key, completion.value)) {
+          const ofKey = refused.get(key);
+          if (ofKey === undefined) continue;
+          for (const id of (isList(read) ? read : [read]).map(idOf)) {
+            const update = ofKey.get(id);
+            if (update === undefined) continue;
+            ofKey.delete(id);
+            const { index, f, value, error = 'no reason' } = update;
+            const refusal = `${f} ${formatValue(value)} (operation ${index}) was reported as failed, with "${error}"`;
+            findings.push({
+              operation: index,
+              read: invocation.index,
+              sentence: `${refusal}; operation ${invocation.index} read it`,
+            });
+          }
         }
       }
       const [first] = findings;
@@ -111,41 +133,48 @@ export function refusals(): Checker<RefusalsVerdict> {
           'If the client throws Refused for this error although the outcome is unknown, violations in this run may be false alarms. Let the client throw the original error instead.',
         findings: findings.slice(0, findingsMax).map(({ operation, read }) => ({ operation, read })),
       };
-    },
+    }),
   };
 }
 
 type Refused = Pick<Operation, 'index' | 'f' | 'value' | 'error'>;
 
-/** By key and value: the failed update, or null if another operation may have written the same value. */
-function refusedUpdates(history: History): Map<string, Refused | null> {
-  const found = new Map<string, Refused | null>();
-  for (const { invocation, completion } of pairs(history)) {
-    const { index, f, key, value } = invocation;
-    const error = completion?.error;
-    if (error === MISMATCH) continue;
-    for (const version of writesIn(f, key, value)) {
-      const isRefused = completion?.type === 'fail' && !found.has(version);
-      found.set(version, isRefused ? { index, f, value, ...(error === undefined ? {} : { error }) } : null);
+/** By key and value: the failed update, unless another operation may have written the same value. */
+function refusedUpdates(history: CompactHistory): ReadonlyMap<Key, Map<Id, Refused>> {
+  const found = new Map<Key, Map<Id, Refused>>();
+  const { outcome } = history.callColumns();
+  for (let row = outcome.indexOf(outcomes.fail); row >= 0; row = outcome.indexOf(outcomes.fail, row + 1)) {
+    const { invocation, completion } = history.call(row);
+    const { index, f, value } = invocation;
+    const update = { index, f, value, ...omitUndefined({ error: completion?.error }) };
+    for (const [key, written] of writesIn(invocation))
+      found.set(key, (found.get(key) ?? new Map<Id, Refused>()).set(idOf(written), update));
+  }
+  for (const { invocation, completion } of found.size === 0 ? [] : callsOf(history)) {
+    if (completion?.error === MISMATCH) continue;
+    for (const [key, written] of writesIn(invocation)) {
+      const ofKey = found.get(key);
+      if (ofKey?.get(idOf(written))?.index !== invocation.index) ofKey?.delete(idOf(written));
     }
   }
   return found;
 }
 
-const named = (key: Json | undefined, value: Json): string => canonical([key ?? null, value]);
+type Key = string | undefined;
+type Access = readonly [key: Key, value: Json];
 
-/** `[f, key, value]` of a transaction. */
-const partsOf = (value: Json): readonly (readonly Json[])[] => (isList(value) ? value.filter(isList) : []);
+/** The micro-operations of these kinds in a transaction. */
+const accessesIn = (value: Json, ...kinds: readonly Json[]): readonly Access[] =>
+  listOf(value)
+    .filter(isList)
+    .filter(([kind = null]) => kinds.includes(kind))
+    .map(([, key = null, held = null]) => [nameOf(key), held]);
 
-function writesIn(f: string, key: string | undefined, value: Json): readonly string[] {
-  if (f === 'write' || f === 'append') return [named(key, value)];
-  if (f === 'cas') return [named(key, isList(value) ? (value[1] ?? null) : null)];
-  const writes = f === 'txn' ? partsOf(value).filter(([kind]) => kind === 'w' || kind === 'append') : [];
-  return writes.map(([, itsKey, written = null]) => named(itsKey, written));
+function writesIn({ f, key, value }: Operation): readonly Access[] {
+  if (f === 'write' || f === 'append') return [[key, value]];
+  if (f === 'cas') return [[key, listOf(value)[1] ?? null]];
+  return f === 'txn' ? accessesIn(value, 'w', 'append') : [];
 }
 
-function readsIn(f: string, key: string | undefined, value: Json): readonly string[] {
-  if (f === 'read') return (isList(value) ? value : [value]).map((one) => named(key, one));
-  const reads = f === 'txn' ? partsOf(value).filter(([kind]) => kind === 'r') : [];
-  return reads.flatMap(([, itsKey, read = null]) => (isList(read) ? read : [read]).map((one) => named(itsKey, one)));
-}
+const readsIn = (f: string, key: Key, value: Json): readonly Access[] =>
+  f === 'read' ? [[key, value]] : f === 'txn' ? accessesIn(value, 'r') : [];

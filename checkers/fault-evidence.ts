@@ -11,7 +11,7 @@ import {
   type RecordedFault,
 } from '../src/history/nemesis-record.ts';
 import { andMore, count, number } from '../src/history/format.ts';
-import type { DescribedChecker, Verdict } from './verdict.ts';
+import { readsAny, type DescribedChecker, type Verdict } from './verdict.ts';
 
 export interface FaultEvidence extends Idle {
   readonly id: number | null;
@@ -53,7 +53,7 @@ export function faults(
   return {
     name: 'faults',
     description: 'evidence that every requested fault took effect',
-    check(history) {
+    check: readsAny((history) => {
       const { faults: recorded, healings } = nemesisRecord(history);
       const all = recorded.map(evidenceOf);
       const healing = healings.flatMap(({ completion }) => completion?.error ?? []);
@@ -80,7 +80,7 @@ export function faults(
       const [problem] = problems;
       if (problem === undefined) return { valid: true, ...evidence };
       return { valid: 'unknown', reason: `${problem}${andMore(problems.length)}`, advice, ...evidence };
-    },
+    }),
     summary({ faults: all }) {
       const early = endsEarly ? 'The run ended early. ' : '';
       if (all.length === 0)

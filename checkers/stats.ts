@@ -1,9 +1,9 @@
 /** Counts the operations of each kind by outcome (jepsen.checker/stats). */
 
-import type { History } from '../src/history/operation.ts';
-import { pairs } from '../src/history/pairs.ts';
 import { count, number } from '../src/history/format.ts';
-import type { Checker, Verdict } from './verdict.ts';
+import { readsCompact, type Checker, type Verdict } from './verdict.ts';
+import type { CompactHistory } from '../src/history/compact-history.ts';
+import { completionType, outcomes } from '../src/history/columns.ts';
 
 /** `info` counts operations that never completed, too. */
 export interface Counts {
@@ -22,7 +22,7 @@ export function stats(): Checker<StatsVerdict> {
   return {
     name: 'stats',
     description: 'kinds of operation that never succeeded; also counts operations by outcome',
-    check,
+    check: readsCompact(check),
     summary({ count: all, ok, info }) {
       const unsure = info === 0 ? '' : `, and ${number(info)} of unknown outcome`;
       return `${number(ok)} of ${count(all, 'operation')} were ok${unsure}.`;
@@ -30,18 +30,22 @@ export function stats(): Checker<StatsVerdict> {
   };
 }
 
-const none: Counts = { count: 0, ok: 0, fail: 0, info: 0 };
-
-function check(history: History): StatsVerdict {
-  let all = none;
-  const byF = new Map<string, Counts>();
-  for (const { invocation, completion } of pairs(history)) {
-    const type = completion === null || completion.type === 'invoke' ? 'info' : completion.type;
-    const add = (counts: Counts): Counts => ({ ...counts, count: counts.count + 1, [type]: counts[type] + 1 });
-    all = add(all);
-    byF.set(invocation.f, add(byF.get(invocation.f) ?? none));
-  }
-  const fruitless = [...byF].filter(([, { ok }]) => ok === 0).map(([f]) => f);
+function check(history: CompactHistory): StatsVerdict {
+  const { names, f, outcome, count: calls } = history.callColumns();
+  const kinds = Object.keys(outcomes).length;
+  const tally = new Int32Array(names.length * kinds);
+  for (let row = 0; row < calls; row++) (tally[(f[row] as number) * kinds + (outcome[row] as number)] as number)++;
+  const countsIn = (part: Int32Array): Counts => {
+    const counts = { count: 0, ok: 0, fail: 0, info: 0 };
+    for (const [at, times] of part.entries()) {
+      counts.count += times;
+      counts[completionType(at % kinds)] += times;
+    }
+    return counts;
+  };
+  const all = countsIn(tally);
+  const byF = names.map((name, i) => [name, countsIn(tally.subarray(i * kinds, (i + 1) * kinds))] as const);
+  const fruitless = byF.filter(([, { ok }]) => ok === 0).map(([name]) => name);
   const evidence = { ...all, byF: Object.fromEntries(byF) };
   if (all.count === 0) return { valid: 'unknown', reason: 'there were no operations', ...evidence };
   if (fruitless.length === 0) return { valid: true, ...evidence };

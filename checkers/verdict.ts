@@ -97,17 +97,21 @@ export interface Watcher {
   violation(): string | null;
 }
 
-/** The results of `readsCompact`. The function has the mark, so a copy of a checker with another `check` loses it. */
+/** The results of `readsAny`. The function has the mark, so a copy of a checker with another `check` loses it. */
 const compactChecks = new WeakSet<object>();
 
 /** Makes a `Checker.check` that gets a run's history as it is held. Any other gets an object for each operation. */
-export function readsCompact<Evidence>(
-  check: (history: CompactHistory) => Evidence,
+export function readsAny<Evidence extends Verdict>(
+  check: (history: AnyHistory) => Evidence,
 ): (history: AnyHistory) => Evidence {
-  const checkAny = (history: AnyHistory): Evidence => check(compactOf(history));
-  compactChecks.add(checkAny);
-  return checkAny;
+  compactChecks.add(check);
+  return check;
 }
+
+/** The same for a check that needs the compact form. An array is converted. */
+export const readsCompact = <Evidence extends Verdict>(
+  check: (history: CompactHistory) => Evidence,
+): ((history: AnyHistory) => Evidence) => readsAny((history) => check(compactOf(history)));
 
 /** Calls `checker.check` with the form of the history that it takes. */
 export function checkWith<Evidence>(

@@ -3,11 +3,13 @@
 import { jsonText } from '../src/core/json.ts';
 import { count, duration, number } from '../src/history/format.ts';
 import { nemesisRecord } from '../src/history/nemesis-record.ts';
-import type { History, Operation } from '../src/history/operation.ts';
-import { pairs } from '../src/history/pairs.ts';
+import type { Operation } from '../src/history/operation.ts';
 import type { Finding } from './finding.ts';
 import { durationOf, shortNs, timeout, type Call } from './server-errors.ts';
 import { notChecked, type Verdict } from './verdict.ts';
+import type { CompactHistory, CallColumns } from '../src/history/compact-history.ts';
+import { NEVER, outcomes } from '../src/history/columns.ts';
+import { firstWhere } from '../src/core/arrays.ts';
 
 export type TroubleVerdict = Verdict & { readonly findings?: readonly Finding[] };
 
@@ -18,22 +20,39 @@ export type RealMachine = {
   readonly recoveryNs: number;
 } | null;
 
+/** Completed calls of a history. */
+export interface Calls {
+  readonly history: CompactHistory;
+  readonly rows: Int32Array;
+}
+
 /**
  * The calls that ended before the first fault and before `untilNs`, without the final reads. Later calls prove nothing:
  * a client or a proxy may keep a broken connection for any length of time.
  */
-export function callsBeforeFaults(history: History, untilNs: number): readonly Call[] {
+export function callsBeforeFaults(history: CompactHistory, untilNs: number): Calls {
   const { faults, healings, others } = nemesisRecord(history);
   const endNs = Math.min(untilNs, faults[0]?.fromNs ?? Infinity, others[0]?.time ?? Infinity);
   const healingNs = healings[0]?.invocation.time ?? Infinity;
-  return pairs(history).filter(
-    (pair): pair is Call =>
-      pair.completion !== null && pair.completion.time < endNs && pair.invocation.time < healingNs,
-  );
+  const { invokedAt, completedAt } = history.callColumns();
+  const all = new Int32Array(history.callCount).map((_, row) => row);
+  return {
+    history,
+    rows: rowsWhere(all, (row) => (completedAt[row] as number) < endNs && (invokedAt[row] as number) < healingNs),
+  };
+}
+
+/** Unlike `filter`, it makes no list on the heap. */
+function rowsWhere(rows: Int32Array, holds: (row: number) => boolean): Int32Array {
+  const kept = new Int32Array(rows.length);
+  let length = 0;
+  for (const row of rows) if (holds(row)) kept[length++] = row;
+  return kept.subarray(0, length);
 }
 
 const advice = 'use --faults none, with enough --time-limit and --rate';
-const isTimeout = ({ completion }: Call): boolean => timeout.test(completion.error ?? '');
+const isTimeout = ({ outcome, errors }: CallColumns, row: number): boolean =>
+  outcome[row] !== outcomes.ok && timeout.test(errors.get(row) ?? '');
 
 /** Fewer calls without an error are no evidence. */
 const callsMin = 50;
@@ -42,51 +61,65 @@ const errorTextMax = 200;
 /** With fewer calls, a node that never succeeded may only have started late. */
 const failingNodeCallsMin = 10;
 
-/** The nodes that got enough of `calls`, and had no successful call in the whole history. */
-export function nodesWithoutSuccess(history: History, calls: readonly Call[]): ReadonlySet<Operation['node']> {
-  const byNode = Map.groupBy(calls, ({ invocation }) => invocation.node);
-  for (const { invocation, completion } of pairs(history))
-    if (completion?.type === 'ok') byNode.delete(invocation.node);
-  return new Set([...byNode].flatMap(([node, { length }]) => (length < failingNodeCallsMin ? [] : [node])));
+/** From 1; 0 for a call without a node. */
+const nodeOf = ({ run, invoked }: CallColumns, row: number): number => 1 + (run.node[invoked[row] as number] as number);
+
+/** By node: whether it got enough of the calls, and had no successful call in the whole history. */
+function failingNodes({ history, rows }: Calls): readonly boolean[] {
+  const columns = history.callColumns();
+  const counts = new Int32Array(1 + columns.run.nodes.length);
+  for (const row of rows) (counts[nodeOf(columns, row)] as number)++;
+  for (let row = 0; row < columns.count; row++)
+    if (columns.outcome[row] === outcomes.ok) counts[nodeOf(columns, row)] = 0;
+  return Array.from(counts, (calls) => calls >= failingNodeCallsMin);
 }
 
 /** Until an operation has succeeded at a node, that node may still be starting. This excuses none of `failingNodes`. */
-function callsAfterStart(calls: readonly Call[], failingNodes: ReadonlySet<Operation['node']>): readonly Call[] {
-  const firstSuccess = new Map<string, number>();
-  return calls.filter(({ invocation: { f, node, index }, completion }) => {
-    const first = firstSuccess.get(`${f} ${node}`) ?? Infinity;
-    if (completion.type === 'ok') firstSuccess.set(`${f} ${node}`, Math.min(first, completion.index));
-    return first < index || failingNodes.has(node);
+function rowsAfterStart(calls: Calls): Int32Array {
+  const columns = calls.history.callColumns();
+  const { names, f, outcome, invoked, completed } = columns;
+  const isFailing = failingNodes(calls);
+  const firstSuccess = new Int32Array(names.length * isFailing.length).fill(NEVER);
+  return rowsWhere(calls.rows, (row) => {
+    const node = nodeOf(columns, row);
+    const place = node * names.length + (f[row] as number);
+    const first = firstSuccess[place] as number;
+    if (outcome[row] === outcomes.ok) firstSuccess[place] = Math.min(first, completed[row] as number);
+    return first < (invoked[row] as number) || isFailing[node] === true;
   });
 }
 
 /** `isUnexpected` is true for an error that the client did not report as a refusal. */
 export function unexpectedErrors(
-  all: readonly Call[],
+  all: Calls,
   isUnexpected: (completion: Operation) => boolean,
   machine: RealMachine,
-  failingNodes: ReadonlySet<Operation['node']> = new Set(),
 ): TroubleVerdict {
+  const { history } = all;
+  const columns = history.callColumns();
+  const { errors, completed, invokedAt, completedAt } = columns;
+  const hasFailed = (row: number): boolean =>
+    errors.has(row) && isUnexpected(history.at(completed[row] as number) as Operation);
   let excusedUntilNs = -Infinity;
-  const calls = callsAfterStart(all, failingNodes).filter((call) => {
-    const { invocation, completion } = call;
+  const calls = rowsWhere(rowsAfterStart(all), (row) => {
     // A call may rightly wait for a lock. `everyCallReturns` finds those that hang.
-    if (machine === null) return !isTimeout(call);
+    if (machine === null) return !isTimeout(columns, row);
+    const [fromNs, toNs] = [invokedAt[row] as number, completedAt[row] as number];
     // A slow error may be a timeout within the client or the server.
-    if (isUnexpected(completion) && durationOf(call) >= shortNs)
-      excusedUntilNs = Math.max(excusedUntilNs, completion.time + machine.recoveryNs);
-    return (
-      invocation.time > excusedUntilNs && machine.starvedNs(invocation.time - machine.recoveryNs, completion.time) === 0
-    );
+    if (toNs - fromNs >= shortNs && hasFailed(row))
+      excusedUntilNs = Math.max(excusedUntilNs, toNs + machine.recoveryNs);
+    return fromNs > excusedUntilNs && machine.starvedNs(fromNs - machine.recoveryNs, toNs) === 0;
   });
-  const failed = calls.filter(({ completion }) => isUnexpected(completion));
-  const findings = [...Map.groupBy(failed, ({ invocation }) => invocation.f)].map(([f, group]): Finding => {
-    const { invocation, completion } = group[0] as Call;
-    const total = calls.filter((call) => call.invocation.f === f).length;
-    const error = (completion.error ?? '').replaceAll(/\s+/g, ' ').slice(0, errorTextMax);
-    const reason = `without any fault, ${number(group.length)} of ${count(total, 'call')} of ${f} got an unexpected error, first at ${duration(completion.time)}: ${error}`;
-    return { kind: 'error', about: f, reason, operation: invocation.index, others: [] };
-  });
+  const findings = [...Map.groupBy(rowsWhere(calls, hasFailed), (row) => columns.f[row])].map(
+    ([name, group]): Finding => {
+      const { invocation, completion } = history.call(group[0] as number) as Call;
+      const { f } = invocation;
+      const total = rowsWhere(calls, (row) => columns.f[row] === name).length;
+      const error = (completion.error ?? '').replaceAll(/\s+/g, ' ').slice(0, errorTextMax);
+      const reason = `without any fault, ${number(group.length)} of ${count(total, 'call')} of ${f} got an unexpected error, first at ${duration(completion.time)}: ${error}`;
+      return { kind: 'error', about: f, reason, operation: invocation.index, others: [] };
+    },
+  );
   if (findings[0] !== undefined) return { valid: false, reason: findings[0].reason, findings };
   if (calls.length >= callsMin)
     return { valid: true, summary: `No unexpected error in ${count(calls.length, 'call')} without faults.` };
@@ -105,6 +138,18 @@ const stepFactor = 1.15;
 const totalFactor = 3;
 const totalNs = 100e6;
 const starvedShareMax = 0.1;
+
+/** Of more calls in a period, evenly spaced ones give the quartiles. */
+const sampleMax = 10_000;
+
+function sortedSample(history: CompactHistory, rows: Int32Array): readonly Call[] {
+  const length = Math.min(rows.length, sampleMax);
+  const calls = Array.from(
+    { length },
+    (_, i) => history.call(rows[Math.floor((i * rows.length) / length)] as number) as Call,
+  );
+  return calls.sort((a, b) => durationOf(a) - durationOf(b));
+}
 
 /** `calls` are sorted by their durations. */
 const quantile = (calls: readonly Call[], share: number): Call => calls[Math.floor(share * calls.length)] as Call;
@@ -128,15 +173,20 @@ function slowdownOf(f: string, byPeriod: readonly (readonly Call[])[]): Finding 
   return { kind: 'slow', about: f, reason, operation: late.invocation.index, others: [early.invocation.index] };
 }
 
-export function slowdown(all: readonly Call[], machine: RealMachine): TroubleVerdict {
-  const calls = all.filter((call) => call.completion.type === 'ok' || isTimeout(call));
-  const endNs = (calls.at(-1)?.invocation.time ?? 0) + 1;
+export function slowdown({ history, rows: all }: Calls, machine: RealMachine): TroubleVerdict {
+  const columns = history.callColumns();
+  const rows = rowsWhere(all, (row) => columns.outcome[row] === outcomes.ok || isTimeout(columns, row));
+  const endNs = (columns.invokedAt[rows.at(-1) ?? -1] ?? 0) + 1;
+  const periodOf = (row: number): number => Math.floor((periods * (columns.invokedAt[row] as number)) / endNs);
   if (machine !== null && machine.starvedNs(0, endNs) > starvedShareMax * endNs)
     return notChecked('the machine was starved of CPU time');
-  const results = [...Map.groupBy(calls, ({ invocation }) => invocation.f)].flatMap(([f, group]) => {
-    group.sort((a, b) => durationOf(a) - durationOf(b));
-    const grouped = Map.groupBy(group, ({ invocation }) => Math.floor((periods * invocation.time) / endNs));
-    const byPeriod = Array.from({ length: periods }, (_, period) => grouped.get(period) ?? []);
+  const results = columns.names.flatMap((f, name) => {
+    const group = rowsWhere(rows, (row) => columns.f[row] === name);
+    const startOf = (period: number): number =>
+      firstWhere(0, group.length, (i) => periodOf(group[i] as number) >= period);
+    const byPeriod = Array.from({ length: periods }, (_, period) =>
+      sortedSample(history, group.subarray(startOf(period), startOf(period + 1))),
+    );
     return byPeriod.every(({ length }, i) => length >= (i === 0 ? firstPeriodCallsMin : callsPerPeriodMin))
       ? [slowdownOf(f, byPeriod)]
       : [];

@@ -8,14 +8,14 @@ import { checkCCv } from './ccv.ts';
 import { conflicts, type Conflicts } from './conflicts.ts';
 import type { ConsistencyModel, ModelVerdict } from '../dependencies/patterns.ts';
 import { relations } from '../dependencies/relate.ts';
-import { columnsOf } from '../../src/history/columns-builder.ts';
 import { explain } from '../explanation/explain.ts';
 import { findingOf } from '../explanation/finding.ts';
 import { headline } from '../explanation/describe.ts';
 import type { Finding } from '../finding.ts';
-import { mergeValid, type Checker, type Valid, type Verdict } from '../verdict.ts';
+import { mergeValid, readsAny, type Checker, type Valid, type Verdict } from '../verdict.ts';
 import { requireObservation } from '../observed.ts';
 import { firstWithEveryKind } from '../../src/core/arrays.ts';
+import { sharedColumns } from '../../src/history/compact-history.ts';
 
 /** The input from which the causal models are decided. */
 export interface CausalAnalysis {
@@ -69,10 +69,10 @@ export function causal(): Checker<CausalVerdict> {
     name: 'causal',
     description:
       'reads that no causal order of reads and writes allows, and orders of writes that sessions disagree on (CC, CCv)',
-    check(history) {
-      const columns = columnsOf(history);
+    check: readsAny((history) => {
+      const columns = sharedColumns(history);
       return requireObservation(verdictOn(columns), columns);
-    },
+    }),
     summary({ models }) {
       const holding = Object.keys(models).filter((model) => models[model] === true);
       return `No read contradicts causal consistency: ${holding.join(' and ')} hold.`;

@@ -16,12 +16,14 @@ import { notUnderstood } from '../../src/history/readers/unread.ts';
 import { andMore, andMoreViolations, count } from '../../src/history/format.ts';
 import { listedFindings, type Finding } from '../finding.ts';
 import type { Picture } from '../picture.ts';
-import { notChecked, type DescribedChecker, type Verdict } from '../verdict.ts';
+import { notChecked, readsAny, type DescribedChecker, type Verdict } from '../verdict.ts';
 import { lossEvidence, type Loss, type Writes } from './loss.ts';
 import type { Check } from '../checks.ts';
-import { withRefusals, type ResultRules } from './results.ts';
+import { refusalReader, withRefusals, type ResultRules } from './results.ts';
 import { ignoreAdvice } from '../models/vocabulary.ts';
 import { examineKnownOrders } from './known-orders.ts';
+import { callsOf, pairsOf, type AnyHistory } from '../../src/history/compact-history.ts';
+import { callsByKey, isLong, type CallsByKey } from '../../src/history/calls-by-key.ts';
 
 export type { Finding };
 export { listOf };
@@ -65,7 +67,7 @@ export interface DataKind<Counted extends string = string, Own extends Options =
    */
   objection?(operation: Pair): string | null;
   /** `healthyFromNs`: see `healthyFrom`. `history` also has the operations of the nemesis. */
-  examine(operations: readonly Pair[], options: Own, healthyFromNs: number, history: History): Examined<Counted>;
+  examine(operations: readonly Pair[], options: Own, healthyFromNs: number, history: AnyHistory): Examined<Counted>;
   /** If this count is 0 for the whole history, nothing was tested. */
   readonly tested: Counted;
   /** The reason of the verdict in that case, in one sentence. */
@@ -114,14 +116,14 @@ export function checkerOf<Counted extends string, Own extends Options>(
     name,
     description,
     needsFinalState: kind.needsFinalRead === true,
-    check(history) {
-      const calls = withRefusals(pairs(history), kind);
+    check: readsAny((history) => {
+      const { calls, byKey } = callsFor(kind, history);
       const stranger = firstObjection(calls, kind);
       if (stranger !== null) return verdictOn([], stranger, { counts: {} });
       const unclear = unclearResults === 'ignored' ? null : firstDoubt(calls, kind);
       if (unclear !== null && unclearResults === 'unknown') return verdictOn([], unclear, { counts: {} });
       const warning = unclear && { warning: `${unclear.reason} (operation ${unclear.objectedAt})` };
-      const { counts, findings, doubt, overTime, writes, unchecked } = examineKeys(history, calls, kind, {
+      const { counts, findings, doubt, overTime, writes, unchecked } = examineKeys(history, byKey, kind, {
         ...kind.options,
         ...options,
       });
@@ -134,8 +136,32 @@ export function checkerOf<Counted extends string, Own extends Options>(
       if ((counts[tested] ?? 0) > 0) return verdictOn(findings, verdictOnCoverage(name, kind, unchecked), evidence);
       const advice = `The checker ${name} looks at the operations ${operations.join(', ')}.`;
       return verdictOn(findings, { ...notChecked(untested), advice }, evidence);
-    },
+    }),
     summary: ({ counts }) => summary(counts),
+  };
+}
+
+/** The calls as the kind reads them. If its keys are independent, a long history is never in memory as objects. */
+function callsFor(
+  kind: ResultRules & Pick<DataKind, 'isWhole'>,
+  history: AnyHistory,
+): { readonly calls: Iterable<Pair>; readonly byKey: CallsByKey } {
+  if (kind.isWhole === true || !isLong(history)) {
+    const calls = withRefusals(pairsOf(history), kind);
+    const groups =
+      kind.isWhole === true && calls.length > 0
+        ? [[undefined, calls] as const]
+        : [...Map.groupBy(calls, ({ invocation }) => invocation.key)];
+    return { calls, byKey: new Map(groups.map(([key, group]) => [key, () => group])) };
+  }
+  const read = refusalReader(kind, () => history.some(({ type, value }) => type === 'invoke' && value === false));
+  return {
+    calls: {
+      *[Symbol.iterator]() {
+        for (const call of history.calls()) yield read(call);
+      },
+    },
+    byKey: new Map([...callsByKey(history)].map(([key, group]) => [key, () => group().map(read)])),
   };
 }
 
@@ -159,9 +185,11 @@ function verdictOnCoverage(
  * Sorts findings by the completion of the wrong operation. The first is the likely cause, and later ones may follow
  * from it.
  */
-export function inOrder(findings: readonly Finding[], history: History): readonly Finding[] {
+export function inOrder(findings: readonly Finding[], history: AnyHistory): readonly Finding[] {
   if (findings.length < 2) return findings;
-  const ends = new Map(pairs(history).map((pair) => [indexOf(pair), pair.completion?.index ?? history.length]));
+  const ends = new Map(findings.map(({ operation }) => [operation, operation]));
+  for (const pair of callsOf(history))
+    if (ends.has(indexOf(pair))) ends.set(indexOf(pair), pair.completion?.index ?? history.length);
   const endOf = ({ operation }: Finding): number => ends.get(operation) ?? operation;
   return findings.toSorted((a, b) => endOf(a) - endOf(b) || a.operation - b.operation);
 }
@@ -206,7 +234,7 @@ export function notKnown(
 
 /** The objection to the first malformed operation, or null. */
 function firstObjection(
-  calls: readonly Pair[],
+  calls: Iterable<Pair>,
   { objection, operations, knows }: KnownOperations & { readonly objection?: DataKind['objection'] },
 ): Verdict | null {
   if (objection === undefined) return null;
@@ -222,7 +250,7 @@ function firstObjection(
 }
 
 /** The verdict on the first result that the kind would drop, or null. */
-function firstDoubt(calls: readonly Pair[], { doubt }: ResultRules): Verdict | null {
+function firstDoubt(calls: Iterable<Pair>, { doubt }: ResultRules): Verdict | null {
   if (doubt === undefined) return null;
   for (const pair of calls) {
     const found = isOk(pair) ? doubt(pair) : null;
@@ -238,9 +266,9 @@ function firstDoubt(calls: readonly Pair[], { doubt }: ResultRules): Verdict | n
 }
 
 function examineKeys<Counted extends string, Own extends Options>(
-  history: History,
-  calls: readonly Pair[],
-  { examine, isWhole = false }: DataKind<Counted, Own>,
+  history: AnyHistory,
+  byKey: CallsByKey,
+  { examine }: DataKind<Counted, Own>,
   options: Own,
 ): {
   readonly counts: Readonly<Record<string, number>>;
@@ -257,18 +285,19 @@ function examineKeys<Counted extends string, Own extends Options>(
   const writes: Writes[] = [];
   const unchecked: (string | null)[] = [];
   const healthyFromNs = healthyFrom(history);
-  const byKey: ReadonlyMap<string | undefined, readonly Pair[]> =
-    isWhole && calls.length > 0
-      ? new Map([[undefined, calls]])
-      : Map.groupBy(calls, ({ invocation }) => invocation.key);
-  for (const [key, operations] of byKey) {
-    const examined = examineKnownOrders(operations, (ordered) => examine(ordered, options, healthyFromNs, history));
+  const examineKey = (calls: () => readonly Pair[]) =>
+    examineKnownOrders(calls(), (ordered) => examine(ordered, options, healthyFromNs, history));
+  /** Keys without a loss. Their writes matter only if another key has one, and are too many to keep for that case. */
+  const intact: (() => readonly Pair[])[] = [];
+  for (const [key, calls] of byKey) {
+    const examined = examineKey(calls);
     const where = key === undefined ? '' : `${key}: `;
     for (const finding of examined.findings) findings.push({ ...finding, reason: `${where}${finding.reason}` });
     for (const [name, counted] of Object.entries<number>(examined.counts)) {
       counts[name] = (counts[name] ?? 0) + counted;
     }
-    if (examined.writes !== undefined) writes.push(examined.writes);
+    if (isLong(history) && examined.writes?.missing.length === 0) intact.push(calls);
+    else if (examined.writes !== undefined) writes.push(examined.writes);
     if (examined.unchecked !== undefined) unchecked.push(examined.unchecked && `${where}${examined.unchecked}`);
     if (examined.overTime !== undefined) overTime = { overTime: examined.overTime };
     if (typeof examined.doubt === 'string') doubts.push({ key, doubt: `${where}${examined.doubt}` });
@@ -278,7 +307,7 @@ function examineKeys<Counted extends string, Own extends Options>(
     findings: inOrder(findings, history),
     doubt: describeDoubt(doubts, byKey.size),
     overTime,
-    writes,
+    writes: writes.length === 0 ? [] : writes.concat(intact.flatMap((calls) => examineKey(calls).writes ?? [])),
     unchecked,
   };
 }
@@ -347,7 +376,7 @@ const harmless: ReadonlySet<string> = new Set(['client', 'move', 'membership']);
  * When the last fault ended, in ns. From then on, the system must serve every request. 0 without faults; infinite if a
  * fault is still active at the end of the history.
  */
-export function healthyFrom(history: History): number {
+export function healthyFrom(history: AnyHistory): number {
   const { faults, healings, others } = nemesisRecord(history);
   const harmful = faults.filter(({ kind }) => !harmless.has(kind)).map(({ overNs }) => overNs);
   const repairs = [...healings.map(({ invocation, completion }) => completion ?? invocation), ...others];

@@ -1,8 +1,8 @@
 /** Counts the acknowledged writes that were lost, in all and over time. Reports state this before any detail. */
 
 import type { Pair } from '../../src/history/pairs.ts';
-import type { History } from '../../src/history/operation.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
+import type { AnyHistory } from '../../src/history/compact-history.ts';
 
 /** An operation with several writes is listed once for each. */
 export interface Writes {
@@ -54,13 +54,14 @@ function windowFor(endNs: number): number {
  * A run that ends at its first violation has no final reads, and its last read may just be stale. So reads show a loss
  * only after the healing, or if they cover all nodes. Likewise, a read before the healing can't show that a write survived.
  */
-function withoutStaleReads(keys: readonly Writes[], history: History): readonly Writes[] {
+function withoutStaleReads(keys: readonly Writes[], history: AnyHistory): readonly Writes[] {
   if (keys.every(({ missing }) => missing.length === 0)) return keys;
-  const nodes = [...new Set(history.flatMap(({ type, node }) => (type === 'ok' ? (node ?? []) : [])))];
+  const nodes = new Set<string>();
+  for (const { type, node } of history) if (type === 'ok' && node !== undefined) nodes.add(node);
   const healedAt = nemesisRecord(history).healings[0]?.invocation.index ?? Infinity;
   const areFinal = (reads: readonly Pair[]): boolean =>
     reads.some(({ invocation }) => invocation.index > healedAt) ||
-    nodes.every((node) => reads.some(({ completion }) => completion?.node === node));
+    [...nodes].every((node) => reads.some(({ completion }) => completion?.node === node));
   return keys.map((key) => {
     const { reads, acknowledged } = key;
     if (reads === undefined) return key;
@@ -74,7 +75,7 @@ function withoutStaleReads(keys: readonly Writes[], history: History): readonly 
 }
 
 /** The `loss` field of a verdict, from the writes of all keys; empty if no write was lost. */
-export function lossEvidence(all: readonly Writes[], history: History): { readonly loss?: Loss } {
+export function lossEvidence(all: readonly Writes[], history: AnyHistory): { readonly loss?: Loss } {
   const keys = withoutStaleReads(all, history);
   const lost = keys.reduce((sum, { missing, excused = 0 }) => sum + missing.length - excused, 0);
   if (lost <= 0) return {};

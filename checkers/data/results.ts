@@ -40,15 +40,21 @@ export const uninterpreted = ({ invocation, completion }: Pair): string =>
   `the checker can't interpret the result ${formatValue(completion?.value ?? null)} of ${invocation.f}`;
 
 /** The operations, in which each result false is replaced by what it means. */
-export function withRefusals(calls: readonly Pair[], { meaningOfFalse }: ResultRules): readonly Pair[] {
-  if (meaningOfFalse === undefined || !calls.some(({ completion }) => completion?.value === false)) return calls;
-  const isElement = calls.some(({ invocation }) => invocation.value === false);
-  return calls.map((pair) => {
+export function withRefusals(calls: readonly Pair[], rules: ResultRules): readonly Pair[] {
+  if (rules.meaningOfFalse === undefined || !calls.some(({ completion }) => completion?.value === false)) return calls;
+  return calls.map(refusalReader(rules, () => calls.some(({ invocation }) => invocation.value === false)));
+}
+
+/** `withRefusals` for one call at a time. `hasFalseArgument` is about the whole history, and is called at most once. */
+export function refusalReader({ meaningOfFalse }: ResultRules, hasFalseArgument: () => boolean): (pair: Pair) => Pair {
+  let isElement: boolean | undefined;
+  return (pair) => {
     const { invocation, completion } = pair;
     if (completion?.type !== 'ok' || completion.value !== false || invocation.value === false) return pair;
-    const meaning = meaningOfFalse(pair);
+    const meaning = meaningOfFalse?.(pair);
     if (meaning === undefined) return pair;
-    if (meaning === 'empty') return isElement ? pair : { ...pair, completion: { ...completion, value: null } };
+    if (meaning === 'empty')
+      return (isElement ??= hasFalseArgument()) ? pair : { ...pair, completion: { ...completion, value: null } };
     return { ...pair, completion: { ...completion, type: meaning, value: invocation.value, error: RETURNED_FALSE } };
-  });
+  };
 }

@@ -71,18 +71,26 @@ const updating: Readonly<Record<string, 'appends' | 'writes' | 'reads'>> = {
   get: 'reads',
 };
 
-function byKey(operations: readonly Pair[]): ReadonlyMap<string, KeyHistory> {
+const withoutValues = ({ invocation, completion }: Pair): Pair => ({
+  invocation: { ...invocation, value: null },
+  completion: completion && { ...completion, value: null },
+});
+
+/** `forLosses` drops the lists that can't show a loss, which are most of a history's memory. */
+function byKey(operations: Iterable<Pair>, forLosses = false): ReadonlyMap<string, KeyHistory> {
   const keys = new Map<string, KeyHistory>();
   const note = (f: string, key: string, value: Json, by: Pair): void => {
     const found = keys.get(key) ?? { appends: [], writes: [], reads: [], isErased: false };
     keys.set(key, found);
     const kind = updating[f];
+    if (forLosses && kind === 'appends' && !hasFailed(by)) found.reads.length = 0;
     if (kind === undefined) found.isErased = true;
     else if (kind !== 'reads' || isOk(by)) found[kind].push({ value, by });
   };
-  for (const pair of operations) {
-    const { f, key = '', value } = pair.invocation;
-    const answer = pair.completion?.value ?? null;
+  for (const whole of operations) {
+    const { f, key = '', value } = whole.invocation;
+    const answer = whole.completion?.value ?? null;
+    const pair = forLosses ? withoutValues(whole) : whole;
     if (f === 'txn') {
       for (const [what = '', name = '', held = null] of listOf(isOk(pair) ? answer : value).map(listOf)) {
         note(nameOf(what), nameOf(name), held, pair);
@@ -119,8 +127,8 @@ function missingFrom(key: KeyHistory, answers: readonly Update[]): readonly Upda
  * Finds the acknowledged elements of lists that are in no read after the last append to their key. An element that
  * only an earlier read lacks is stale, and does not count.
  */
-export function lostAppends(operations: readonly Pair[]): readonly Writes[] {
-  const lists = [...byKey(operations).values()].filter(({ appends }) => appends.length > 0);
+export function lostAppends(operations: Iterable<Pair>): readonly Writes[] {
+  const lists = [...byKey(operations, true).values()].filter(({ appends }) => appends.length > 0);
   return lists.map((key) => {
     const over = key.appends
       .filter(({ by }) => !hasFailed(by))

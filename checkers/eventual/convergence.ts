@@ -11,13 +11,14 @@
 import { canonical, isList, listOf, formatValue } from '../../src/core/json.ts';
 import { possiblyLostNodes } from '../../src/history/nemesis-record.ts';
 import { pairs } from '../../src/history/pairs.ts';
-import type { History, Json } from '../../src/history/operation.ts';
+import type { Json } from '../../src/history/operation.ts';
 import { andMore, count, duration } from '../../src/history/format.ts';
 import { accessCalls } from '../dependencies/accesses.ts';
 import type { Finding } from '../finding.ts';
-import type { DescribedChecker, Verdict } from '../verdict.ts';
+import { readsAny, type DescribedChecker, type Verdict } from '../verdict.ts';
 import { observations, type NodeRead, type Observations } from './quiescence.ts';
 import { unsettled, defaultTimeoutS } from './settled.ts';
+import type { AnyHistory } from '../../src/history/compact-history.ts';
 
 /** A node's final read of a key. */
 export interface FinalRead {
@@ -81,7 +82,7 @@ export function convergence({
     name: 'convergence',
     needsFinalState: true,
     description: 'whether all nodes agree on every key once the faults are over, and after how long',
-    check: (history) => check(history, { same, settlesWithinS, isSingleNode, stoppedNodes }),
+    check: readsAny((history) => check(history, { same, settlesWithinS, isSingleNode, stoppedNodes })),
     summary,
   };
 }
@@ -94,7 +95,7 @@ function summary({ keys, tookMs }: ConvergenceVerdict): string {
   return `${agreed}, ${took} after the last update or repair.`;
 }
 
-function check(history: History, options: Required<ConvergenceOptions>): ConvergenceVerdict {
+function check(history: AnyHistory, options: Required<ConvergenceOptions>): ConvergenceVerdict {
   const { same, settlesWithinS, isSingleNode, stoppedNodes } = options;
   const nodesMin = isSingleNode ? 1 : 2;
   const observed = observations(history);
@@ -234,7 +235,7 @@ function missing({ homeless, quietFrom }: Observations, unread: readonly (string
 }
 
 /** Advice for the case that a client library redirected reads of these keys away from the node that was to be read. */
-function ifForwarded(history: History, unread: readonly (string | null)[]): string {
+function ifForwarded(history: AnyHistory, unread: readonly (string | null)[]): string {
   const keys = new Set(unread);
   const isForwarded = pairs(history).some(
     ({ invocation: { f, key = null, node }, completion }) =>

@@ -3,11 +3,11 @@
  * constrains only the reads after that point.
  */
 
-import type { History, Json, Operation, Process } from '../../src/history/operation.ts';
-import { pairs, type Pair } from '../../src/history/pairs.ts';
+import type { Json, Operation, Process } from '../../src/history/operation.ts';
+import type { Pair } from '../../src/history/pairs.ts';
 import { accessCalls } from '../dependencies/accesses.ts';
-import { columnsOf } from '../../src/history/columns-builder.ts';
 import { earliestStarts, hasConcurrentTies } from '../../src/history/ties.ts';
+import { nemesisOf, callsOf, sharedColumns, type AnyHistory } from '../../src/history/compact-history.ts';
 
 interface Call {
   readonly process: Process;
@@ -51,7 +51,7 @@ export interface Observations {
   readonly nodes: readonly string[];
 }
 
-export function observations(history: History): Observations {
+export function observations(history: AnyHistory): Observations {
   const reads: NodeRead[] = [];
   const updates: Update[] = [];
   const nodes = new Set<string>();
@@ -60,11 +60,12 @@ export function observations(history: History): Observations {
   const later = (operation: Operation): void => {
     if (quiet === null || operation.index > quiet.index) quiet = operation;
   };
-  const starts = hasConcurrentTies(history) ? earliestStarts(columnsOf(history)) : null;
-  for (const [row, pair] of pairs(history).entries()) {
+  const starts = hasConcurrentTies(history) ? earliestStarts(sharedColumns(history)) : null;
+  let row = 0;
+  for (const pair of callsOf(history)) {
     const { invocation, completion } = pair;
     const { process } = invocation;
-    const earliestStart = starts?.[row] ?? invocation.index;
+    const earliestStart = starts?.[row++] ?? invocation.index;
     // The node that responded may differ from the one that received the request.
     const node = completion?.node ?? invocation.node;
     if (node !== undefined) nodes.add(node);
@@ -86,7 +87,7 @@ export function observations(history: History): Observations {
       later(completion ?? invocation);
     }
   }
-  const repair = history.findLast(({ process }) => process === 'nemesis');
+  const repair = nemesisOf(history).at(-1);
   if (repair !== undefined) later(repair);
   const { index = -1, time = 0 } = (quiet as Operation | null) ?? {};
   return {

@@ -12,12 +12,12 @@ import {
 } from '../../src/core/json.ts';
 import { isMisspelling } from '../../src/history/misspelling.ts';
 import { baseName, nemesisRecord } from '../../src/history/nemesis-record.ts';
-import type { History } from '../../src/history/operation.ts';
 import type { Pair } from '../../src/history/pairs.ts';
 import { plainName } from '../../src/history/readers/field-reader.ts';
 import { acknowledgedAt, hasFailed, idOf, isOk, isWhole, nameOf, resultObjection } from '../data/data-checker.ts';
 import { beginning, formatPosition, KeyedMap } from './feed.ts';
 import type { Change, Feed, Guarantees, Message, Position, Read, Response, Stream, Update, Write } from './feed.ts';
+import type { AnyHistory } from '../../src/history/compact-history.ts';
 
 const isListOf = (value: Json | undefined, fits: (item: Json) => boolean): boolean =>
   value !== undefined && isList(value) && value.every(fits);
@@ -225,7 +225,7 @@ const faultsThatKeepHistory: ReadonlySet<string> = new Set(
 );
 
 /** See `Feed.nemesisCompactsFrom`. */
-export function nemesisCompactsFrom(history: History): number {
+export function nemesisCompactsFrom(history: AnyHistory): number {
   const { faults, others } = nemesisRecord(history);
   const first = faults.find(({ kind }) => !faultsThatKeepHistory.has(baseName(kind)));
   return Math.min(first?.start ?? Infinity, others.find(({ f }) => !faultsThatKeepHistory.has(f))?.index ?? Infinity);

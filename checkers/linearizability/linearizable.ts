@@ -5,7 +5,7 @@ import { ofRun, type HistoryColumns } from '../../src/history/columns.ts';
 import type { History } from '../../src/history/operation.ts';
 import { isBundled, type OwnModel } from '../models/model.ts';
 import { checkInReading } from '../models/reading.ts';
-import type { DescribedChecker } from '../verdict.ts';
+import { readsAny, type DescribedChecker } from '../verdict.ts';
 import { checkDefaults, checkParts, type PartsOptions } from './check-parts.ts';
 import { conclusion, linearizableSummary, objected } from './conclusion.ts';
 import { splitIntoParts } from './part.ts';
@@ -14,6 +14,7 @@ import { watchKeys } from './watch-keys.ts';
 import type { LinearizableVerdict } from './verdict.ts';
 import { requireObservation } from '../observed.ts';
 import { coarseClockWarning } from '../../src/history/ties.ts';
+import { sharedColumns } from '../../src/history/compact-history.ts';
 
 export type CheckOptions = Partial<PartsOptions> & {
   /** Like `--ignore update-results`: an update that is `ok` has happened, unless it returned false to refuse. */
@@ -74,11 +75,11 @@ export function linearizable<State>(
     description: 'an order of all operations, each between its invocation and completion, that the model allows',
     holdsIf: 'linearizable',
     summary: linearizableSummary,
-    check(history) {
-      const columns = ofRun(columnsOf(history));
+    check: readsAny((history) => {
+      const columns = ofRun(sharedColumns(history));
       const verdict = checkLinearizable(columns, model, { ...options, timeBudgetMs: budgetMs });
       return requireObservation(verdict, columns, !isBundled(model));
-    },
+    }),
     watch: (now) => watchKeys(model, { now, evidenceNow: options.now ?? checkDefaults.now }),
   };
 }

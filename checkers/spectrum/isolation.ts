@@ -1,18 +1,17 @@
 /** The checker that requires an isolation level of a workload's transactions. */
 
-import { columnsWithLists } from '../../src/history/columns-builder.ts';
 import { count } from '../../src/history/format.ts';
-import { pairs } from '../../src/history/pairs.ts';
 import { lossEvidence, type Loss } from '../data/loss.ts';
 import { lostAppends } from '../data/updates.ts';
 import { findingOf } from '../explanation/finding.ts';
 import type { Finding } from '../finding.ts';
 import type { AnomalyFound, IsolationLevel } from '../transactions/levels.ts';
 import { watchLists } from '../transactions/watch-lists.ts';
-import type { Checker, Verdict } from '../verdict.ts';
+import { readsAny, type Checker, type Verdict } from '../verdict.ts';
 import { modelFor, describeStrongest, titleOf, type SpectrumModel } from './lattice.ts';
 import { checkSpectrum, promising } from './spectrum.ts';
 import { requireObservation } from '../observed.ts';
+import { callsOf, sharedColumnsWithLists } from '../../src/history/compact-history.ts';
 
 export interface IsolationVerdict extends Verdict {
   readonly transactions: number;
@@ -42,8 +41,8 @@ export function isolation(
       const held = describeStrongest({ strongest, models: [], of: 'transactions' });
       return `${count(transactions, 'transaction')}; the strongest level that holds: ${held}.`;
     },
-    check(history) {
-      const columns = columnsWithLists(history);
+    check: readsAny((history) => {
+      const columns = sharedColumnsWithLists(history);
       const verdict = checkSpectrum(columns, { ...budget, also: level });
       const { valid, reason, models, strongest, anomalies = [], unseen } = promising(verdict, level);
       const found = models.find(({ model }) => model === modelFor(level, verdict.of));
@@ -56,11 +55,11 @@ export function isolation(
         strongest,
         anomalies,
         ...(unseen === undefined ? {} : { unseen }),
-        ...(valid === false ? lossEvidence(lostAppends(pairs(history)), history) : {}),
+        ...(valid === false ? lossEvidence(lostAppends(callsOf(history)), history) : {}),
         findings: valid === false ? (cause?.explanations ?? []).map(findingOf) : [],
       };
       return requireObservation(result, columns);
-    },
+    }),
     watch: (now) => watchLists(level, checker.check, now),
   };
   return checker;

@@ -6,7 +6,7 @@
 import { ofRun, type HistoryColumns } from '../../src/history/columns.ts';
 import { canonical, isList } from '../../src/core/json.ts';
 import { count, number } from '../../src/history/format.ts';
-import type { History, Json } from '../../src/history/operation.ts';
+import type { Json } from '../../src/history/operation.ts';
 import { notUnderstood } from '../../src/history/readers/unread.ts';
 import type { Budget } from '../budget.ts';
 import { accessesOf, type Accesses } from '../dependencies/accesses.ts';
@@ -62,7 +62,7 @@ import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import { afterPacked } from './packed.ts';
 import { isMisread, transactionAnalysis } from '../transactions/transactions.ts';
 import { watchLists } from '../transactions/watch-lists.ts';
-import { judge, type Checker, type DescribedChecker, type Valid, type Verdict } from '../verdict.ts';
+import { judge, readsAny, type Checker, type DescribedChecker, type Valid, type Verdict } from '../verdict.ts';
 import { boundedLevels, type BoundedLevel } from './bounded-levels.ts';
 import { findingsOf } from './findings.ts';
 import { checkReadAfterWrite, type ReadAfterWriteVerdict } from './read-after-write.ts';
@@ -78,12 +78,12 @@ import {
   titleOf,
   transactionLattice,
 } from './lattice.ts';
-import { columnsWithLists } from '../../src/history/columns-builder.ts';
 import { listColumnsOf } from '../../src/history/list-builder.ts';
 import { areOnLists } from '../../src/history/list-columns.ts';
 import { requireObservation } from '../observed.ts';
 import { unclearUpdate, withResultsInterpreted } from '../models/results.ts';
 import { objectionTo } from '../linearizability/part.ts';
+import { sharedColumnsWithLists, type AnyHistory } from '../../src/history/compact-history.ts';
 
 /** The result for one model. */
 export interface SpectrumResult {
@@ -131,7 +131,7 @@ export interface SpectrumOptions {
   /** The data type, for linearizability. Default: a key-value store, or registers for transactions. */
   readonly model?: Model<unknown>;
   /** The history with the node that served each operation, which the convergence check needs. */
-  readonly history?: History;
+  readonly history?: AnyHistory;
   /** Nodes that still differ after this many seconds without updates and repairs have not converged. Default: 30. */
   readonly settlesWithinS?: number;
   /** The cluster has one node, so convergence needs no second one. */
@@ -801,13 +801,13 @@ export function consistency(
     description: 'which consistency models the history satisfies (with --consistency, or if a server guarantees one)',
     needsFinalState: atLeast === 'convergence' || atLeast === 'strong-eventual',
     summary: spectrumSummary,
-    check(history) {
-      const columns = ofRun(columnsWithLists(history));
+    check: readsAny((history) => {
+      const columns = ofRun(sharedColumnsWithLists(history));
       return requireObservation(
         promising(checkSpectrum(columns, { ...options, history, also: atLeast }), atLeast),
         columns,
       );
-    },
+    }),
     ...(level !== null && isIsolationLevel(level) ? { watch: (now) => watchLists(level, checker.check, now) } : {}),
   };
   return checker;

@@ -12,7 +12,7 @@ import {
 } from './columns.ts';
 import { listBuilder } from './list-builder.ts';
 import { hasAppends } from './list-columns.ts';
-import { MISMATCH, type History, type Json } from './operation.ts';
+import { MISMATCH, type History, type Json, type Operation } from './operation.ts';
 import { valueList, valueTable } from './value-table.ts';
 import { hasConcurrentTies } from './ties.ts';
 
@@ -206,12 +206,16 @@ export function columnsOf(history: History, failedCas?: FailedCas): HistoryColum
   return withTiesOf(history, builder.columns());
 }
 
-const withTiesOf = (history: History, columns: HistoryColumns): HistoryColumns =>
+const withTiesOf = (history: Iterable<Operation>, columns: HistoryColumns): HistoryColumns =>
   hasConcurrentTies(history) ? { ...columns, concurrentTies: true } : columns;
 
 /** Like `columnsOf`, but stores list-append transactions, if there are any, in their own columns. */
 export function columnsWithLists(history: History): HistoryColumns {
-  if (!hasAppends(history.map(({ value }) => value))) return columnsOf(history);
+  return hasAppends(history.map(({ value }) => value)) ? listColumnsFrom(history) : columnsOf(history);
+}
+
+/** The columns of a history that is known to have list-append transactions. */
+export function listColumnsFrom(history: Iterable<Operation>): HistoryColumns {
   const lists = listBuilder();
   const builder = columnsBuilder();
   for (const { process, type, f, key, value, time, error } of history) {

@@ -6,12 +6,13 @@
  */
 
 import { placeIn } from '../core/arrays.ts';
-import { columnsBuilder } from './columns-builder.ts';
+import { columnsBuilder, columnsOf, columnsWithLists, listColumnsFrom } from './columns-builder.ts';
 import { ABSENT, NEVER, outcomes, completionType, type HistoryColumns, type RunColumns } from './columns.ts';
 import { wider } from './list-reads.ts';
 import { MISMATCH, createOperation, type History, type Json, type Operation } from './operation.ts';
 import { pairs, type Pair } from './pairs.ts';
 import { ValueStore } from './value-store.ts';
+import { hasAppends } from './list-columns.ts';
 
 /** The columns without the values. Positions are the indices of operations. */
 export type CallColumns = Omit<HistoryColumns, 'input' | 'output' | 'values'> & { readonly run: RunColumns };
@@ -88,6 +89,11 @@ export class CompactHistory {
   /** How many invocations and completions there are, including those of the nemesis. */
   get length(): number {
     return this.#length;
+  }
+
+  /** Whether objects are made on demand. */
+  get isLong(): boolean {
+    return this.#objects === null;
   }
 
   /** How many calls clients have made. Each has a row, in the order of the invocations. */
@@ -252,3 +258,29 @@ export const arrayOf = (history: AnyHistory): History =>
 
 export const nemesisOf = (history: AnyHistory): readonly Operation[] =>
   history instanceof CompactHistory ? history.nemesis : history.filter(({ process }) => process === 'nemesis');
+
+/** For an invocation, that is its completion. */
+export function nextOfProcess(history: AnyHistory, { index, process }: Operation): Operation | undefined {
+  for (let at = index + 1; at < history.length; at++) if (history.at(at)?.process === process) return history.at(at);
+  return undefined;
+}
+
+/** The calls for one pass. Those of a long history are made one at a time. */
+export const callsOf = (history: AnyHistory): Iterable<Pair> =>
+  history instanceof CompactHistory && history.isLong ? history.calls() : pairsOf(history);
+
+/** All calls at once. */
+export const pairsOf = (history: AnyHistory): readonly Pair[] =>
+  history instanceof CompactHistory ? history.toPairs() : pairs(history);
+
+/** Like `columnsOf`. The checkers of a run share the result. */
+export const sharedColumns = (history: AnyHistory): HistoryColumns =>
+  history instanceof CompactHistory ? history.columns() : columnsOf(history);
+
+/** Like `columnsWithLists`, but shares what a compact history has already. */
+export function sharedColumnsWithLists(history: AnyHistory): HistoryColumns {
+  if (!(history instanceof CompactHistory)) return columnsWithLists(history);
+  for (let index = 0; index < history.length; index++)
+    if (hasAppends([history.valueAt(index)])) return listColumnsFrom(history);
+  return history.columns();
+}

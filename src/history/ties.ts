@@ -6,7 +6,7 @@
  */
 
 import { NEVER, type HistoryColumns } from './columns.ts';
-import type { History, Operation } from './operation.ts';
+import type { Operation } from './operation.ts';
 
 export type Positions = Pick<HistoryColumns, 'invoked' | 'completed'>;
 
@@ -16,8 +16,10 @@ export type TimedCalls = Positions & Pick<HistoryColumns, 'process' | 'invokedAt
 /** The events with one time, by position. An event is twice the index of its call, plus one for a completion. */
 export type Tick = readonly number[];
 
-export const hasConcurrentTies = (history: History): boolean =>
-  history.find(({ process }) => process !== 'nemesis')?.concurrentTies === true;
+export function hasConcurrentTies(history: Iterable<Operation>): boolean {
+  for (const { process, concurrentTies } of history) if (process !== 'nemesis') return concurrentTies === true;
+  return false;
+}
 
 const isCompletion = (event: number): boolean => event % 2 === 1;
 

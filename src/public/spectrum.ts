@@ -13,6 +13,7 @@ import type { LinearizableVerdict } from '../../checkers/linearizability/verdict
 import type * as levels from '../../checkers/transactions/levels.ts';
 import type { DescribedChecker } from '../../checkers/verdict.ts';
 import type { HistoryColumns } from '../history/columns.ts';
+import type { History } from '../history/operation.ts';
 
 const laterModels = ['read-after-write', 'monotonic-atomic-view', ...boundedLevels.map(({ model }) => model)] as const;
 type LaterModel = (typeof laterModels)[number];
@@ -38,6 +39,7 @@ export interface SpectrumVerdict extends spectrum.SpectrumVerdict {
 }
 
 export interface SpectrumOptions extends spectrum.SpectrumOptions {
+  readonly history?: History;
   readonly only?: readonly SpectrumModel[];
   readonly also?: SpectrumModel | null;
 }

@@ -3,14 +3,14 @@
  * where only one node serves and has one writer.
  */
 
-import { notChecked, type Checker, type Verdict } from '../../checkers/verdict.ts';
+import { notChecked, readsCompact, type Checker, type Verdict } from '../../checkers/verdict.ts';
 import { isList, listOf, type Json } from '../core/json.ts';
 import { count, number } from '../history/format.ts';
 import type { Operation } from '../history/operation.ts';
-import { pairs } from '../history/pairs.ts';
 import { threadOf } from './generator/context.ts';
 import type { Context, Generator, Invocation, Step } from './generator/generator.ts';
 import { keysOf } from './reads.ts';
+import { outcomes } from '../history/columns.ts';
 
 type Call = Pick<Invocation, 'f' | 'key' | 'value'>;
 
@@ -187,26 +187,29 @@ export interface ContentionVerdict extends Verdict {
 export const contentionChecker = (contention: Contention): Checker<ContentionVerdict> => ({
   name: 'contention',
   description: 'evidence that acknowledged updates of one key overlapped',
-  check(history) {
+  check: readsCompact((history) => {
     /** By key: the latest completion of the updates that have begun. */
     const lastEnds = new Map<string, number>();
-    const overlappingEnds = new Set<number>();
+    const { outcome, invoked, completed } = history.callColumns();
+    const overlaps = new Uint8Array(history.callCount);
     let acknowledged = 0;
-    for (const { invocation, completion } of pairs(history)) {
-      if (completion?.type !== 'ok') continue;
-      const keys = new Set(contention.keysOf(invocation));
-      if (keys.size > 0) acknowledged++;
+    for (let row = 0; row < overlaps.length; row++) {
+      if (outcome[row] !== outcomes.ok) continue;
+      const [start, end] = [invoked[row] as number, completed[row] as number];
+      const keys = contention.keysOf(history.at(start) as Operation);
+      if (keys.length > 0) acknowledged++;
       for (const key of keys) {
         const lastEnd = lastEnds.get(key) ?? -1;
-        if (lastEnd > invocation.index) overlappingEnds.add(lastEnd).add(completion.index);
-        lastEnds.set(key, Math.max(lastEnd, completion.index));
+        // A transaction may name a key twice.
+        if (lastEnd > start && lastEnd !== end) overlaps[row] = overlaps[history.rowAt(lastEnd)] = 1;
+        if (end > lastEnd) lastEnds.set(key, end);
       }
     }
-    const counts = { acknowledged, overlapping: overlappingEnds.size };
+    const counts = { acknowledged, overlapping: overlaps.reduce((sum, one) => sum + one, 0) };
     if (counts.overlapping > 0) return { valid: true, ...counts };
     const reason = `no two of ${count(acknowledged, 'acknowledged update')} overlapped on one key, so an update that is not atomic would pass; raise --concurrency or --rate`;
     return { ...notChecked(reason), ...counts };
-  },
+  }),
   summary: ({ acknowledged, overlapping }) =>
     `${number(overlapping)} of ${count(acknowledged, 'acknowledged update')} overlapped another on one key.`,
 });

@@ -148,10 +148,15 @@ function untilAgreed(
   return phases(...beforeTheLast(remaining(nodes, left, null)), untilFinished(last, keys));
 }
 
-/** `left[i]` are the keys that remain to be read at `nodes[i]`. */
-function remaining(nodes: readonly NodeId[], left: readonly (readonly string[])[], value: Json): Generator {
+/** `left[i]` are the keys to be read at `nodes[i]`, and `begun[i]` of them have been. */
+function remaining(
+  nodes: readonly NodeId[],
+  left: readonly (readonly string[])[],
+  value: Json,
+  begun: readonly number[] = left.map(() => 0),
+): Generator {
   const homeOf = (thread: Thread): number => (thread === 'nemesis' ? -1 : thread % nodes.length);
-  const keyFor = (thread: Thread): string | undefined => left[homeOf(thread)]?.[0];
+  const keyFor = (thread: Thread): string | undefined => left[homeOf(thread)]?.[begun[homeOf(thread)] ?? 0];
   const self: Generator = {
     next(context: Context) {
       const thread = context.free.find((free) => keyFor(free) !== undefined);
@@ -163,11 +168,11 @@ function remaining(nodes: readonly NodeId[], left: readonly (readonly string[])[
           : { kind: 'done' };
       }
       const process = context.processOf(thread);
-      const rest = left.map((keys, i) => (i === homeOf(thread) ? keys.slice(1) : keys));
+      const after = begun.map((reads, i) => (i === homeOf(thread) ? reads + 1 : reads));
       return {
         kind: 'operation',
         operation: { type: 'invoke', process, time: context.time, f: 'read', key, value, node },
-        rest: remaining(nodes, rest, value),
+        rest: remaining(nodes, left, value, after),
       };
     },
     update: () => self,

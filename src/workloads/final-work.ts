@@ -64,17 +64,17 @@ export const failoverNodesOf = ({ isServer = false, nodes, concurrency }: Worklo
 /** Like `untilFinished`, with an initial state for each job. The operations name their own keys. */
 export function fromStates<State>(work: Omit<FinalWork<State>, 'first'>, states: readonly State[]): Generator {
   const jobs = states.map((state) => ({ state, ...unstarted }));
-  return working(work, jobs, new Map(), { abandoned: [], after: () => null });
+  return begin(work, jobs, () => null);
 }
 
 /**
- * Works on all keys concurrently, with one operation per key at a time. A key whose operation fails does not block the
+ * Works on many keys concurrently, with one operation per key at a time. A key whose operation fails does not block the
  * others, and is retried later. If a key is abandoned, its last operation shows that it is unfinished.
  */
 export function untilFinished<State>(work: FinalWork<State>, keys: readonly string[]): Generator {
   const jobs = keys.map((key) => ({ key, state: work.first, ...unstarted }));
   const { aloneTimeoutS } = work;
-  if (aloneTimeoutS === undefined) return working(work, jobs, new Map(), { abandoned: [], after: () => null });
+  if (aloneTimeoutS === undefined) return begin(work, jobs, () => null);
   const alone: FinalWork<State> = {
     ...work,
     timeoutS: aloneTimeoutS,
@@ -88,13 +88,29 @@ export function untilFinished<State>(work: FinalWork<State>, keys: readonly stri
           abandoned: [],
           after: ({ length }) => (length === 0 ? retry(others) : null),
         });
-  return working(work, jobs, new Map(), { abandoned: [], after: retry });
+  return begin(work, jobs, retry);
 }
 
 /** What follows when no key is left. */
 interface Sequel<State> {
   readonly abandoned: readonly Job<State>[];
   after(abandoned: readonly Job<State>[]): Generator | null;
+}
+
+/** Each step takes time in proportion to the keys in progress, and a long run has tens of thousands. */
+const batchSize = 1000;
+
+function begin<State>(
+  work: Omit<FinalWork<State>, 'first'>,
+  jobs: readonly Job<State>[],
+  after: Sequel<State>['after'],
+): Generator {
+  const batch = (from: number, abandoned: readonly Job<State>[]): Generator =>
+    working(work, jobs.slice(from, from + batchSize), new Map(), {
+      abandoned,
+      after: from + batchSize < jobs.length ? (soFar) => batch(from + batchSize, soFar) : after,
+    });
+  return batch(0, []);
 }
 
 function working<State>(
@@ -112,7 +128,9 @@ function working<State>(
           (thread) =>
             thread !== 'nemesis' && !failedAt.includes(thread % failoverNodes) && work.isFor?.(state, thread) !== false,
         );
-      const [soonest] = waiting.filter((job) => threadFor(job) !== undefined).sort((a, b) => a.notBefore - b.notBefore);
+      let soonest: Job<State> | undefined;
+      for (const job of waiting)
+        if ((soonest === undefined || job.notBefore < soonest.notBefore) && threadFor(job) !== undefined) soonest = job;
       const thread = soonest === undefined ? undefined : threadFor(soonest);
       if (soonest === undefined || thread === undefined) return { kind: 'pending', rest: self };
       const process = processOf(thread);

@@ -14,15 +14,16 @@ const defaultTimeoutS = 10;
 const backoffS = { first: 0.5, max: 8 } as const;
 
 /** One invocation for each read in `final`, the operations of the final phase, that succeeded at no node. */
-export function failedReads({ reads, isFinalRead }: Workload, final: readonly Pair[]): readonly Operation[] {
+export function failedReads({ reads, isFinalRead }: Workload, final: Iterable<Pair>): readonly Operation[] {
   const isRead = isFinalRead ?? ((call) => call.f === 'read' || reads?.isRead(call) === true);
-  const attempts = Map.groupBy(
-    final.filter(({ invocation }) => isRead(invocation)),
-    ({ invocation }) => JSON.stringify([invocation.f, keysOf(invocation)]),
-  );
-  return [...attempts.values()].flatMap((all) =>
-    all.some(({ completion }) => completion?.type === 'ok') ? [] : (all.at(-1)?.invocation ?? []),
-  );
+  /** The last attempt of each read; null once one has succeeded. */
+  const attempts = new Map<string, Operation | null>();
+  for (const { invocation, completion } of final) {
+    if (!isRead(invocation)) continue;
+    const name = JSON.stringify([invocation.f, keysOf(invocation)]);
+    if (attempts.get(name) !== null) attempts.set(name, completion?.type === 'ok' ? null : invocation);
+  }
+  return [...attempts.values()].filter((attempt) => attempt !== null);
 }
 
 /** Tries each read at one node after the other, until it succeeds or the system has had its time to recover. */

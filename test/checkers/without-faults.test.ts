@@ -1,25 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import type { Call } from '../../checkers/server-errors.ts';
-import {
-  callsBeforeFaults,
-  nodesWithoutSuccess,
-  slowdown,
-  unexpectedErrors,
-  type RealMachine,
-} from '../../checkers/without-faults.ts';
+import { callsBeforeFaults, slowdown, unexpectedErrors, type RealMachine } from '../../checkers/without-faults.ts';
 import { random } from '../../src/core/random.ts';
 import type { Json, Operation } from '../../src/history/operation.ts';
+import { compactOf } from '../../src/history/compact-history.ts';
 
 type Response = (atS: number) => { readonly ms?: number; readonly error?: string; readonly value?: Json };
 
 /** Ten calls a second. */
-const callsOf = (respond: Response, seconds = 30): readonly Call[] =>
+const timedCalls = (respond: Response, seconds = 30): readonly Call[] =>
   Array.from({ length: 10 * seconds }, (_, i) => {
     const { ms = 2, error, value = null } = respond(i / 10);
     const invocation = { index: 2 * i, process: i, type: 'invoke', f: 'read', value: null, time: i * 1e8 } as const;
     const outcome = error === undefined ? ({ type: 'ok' } as const) : ({ type: 'fail', error } as const);
     return { invocation, completion: { ...invocation, ...outcome, index: 2 * i + 1, value, time: i * 1e8 + ms * 1e6 } };
   });
+
+const eventsOf = (calls: readonly Call[]) => calls.flatMap(({ invocation, completion }) => [invocation, completion]);
+const callsOf = (respond: Response, seconds?: number) =>
+  callsBeforeFaults(compactOf(eventsOf(timedCalls(respond, seconds))), Infinity);
 
 const starved = (fromS: number, toS: number): RealMachine => ({
   starvedNs: (fromNs, toNs) => Math.max(0, Math.min(toNs, toS * 1e9) - Math.max(fromNs, fromS * 1e9)),
@@ -57,13 +56,12 @@ describe('unexpected errors', () => {
     ['always refuses', true, 'refused', Infinity],
     ['first succeeds during the faults', true, 'starting', 25],
   ])('the verdict with one node that %s is %s', (_name, valid, error, startS) => {
-    const calls = callsOf((s) => (Number.isInteger(s) && s < startS ? { error } : {})).map((call, i) => ({
+    const calls = timedCalls((s) => (Number.isInteger(s) && s < startS ? { error } : {})).map((call, i) => ({
       ...call,
       invocation: { ...call.invocation, node: i % 10 === 0 ? 'n2' : 'n1' },
     }));
-    const history = calls.flatMap(({ invocation, completion }) => [invocation, completion]);
-    const early = callsBeforeFaults(history, 20e9);
-    expect(unexpectedErrors(early, isUnexpected, idle, nodesWithoutSuccess(history, early)).valid).toBe(valid);
+    const early = callsBeforeFaults(compactOf(eventsOf(calls)), 20e9);
+    expect(unexpectedErrors(early, isUnexpected, idle).valid).toBe(valid);
   });
 });
 
@@ -104,6 +102,6 @@ describe('a slowdown', () => {
 
 it('calls count only until the first fault or crash', () => {
   const fault = { index: 600, process: 'nemesis', type: 'invoke', f: 'start-kill', value: null, time: 2e9 } as const;
-  const history = [...callsOf(() => ({})).flatMap(({ invocation, completion }) => [invocation, completion]), fault];
-  expect([Infinity, 1e9].map((crashNs) => callsBeforeFaults(history, crashNs).length)).toEqual([20, 10]);
+  const history = compactOf([...eventsOf(timedCalls(() => ({}))), fault]);
+  expect([Infinity, 1e9].map((crashNs) => callsBeforeFaults(history, crashNs).rows.length)).toEqual([20, 10]);
 });

@@ -4,7 +4,6 @@ import { indexOf, isOk } from '../../../checkers/data/data-checker.ts';
 import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { count, listed } from '../../history/format.ts';
 import type { Operation } from '../../history/operation.ts';
-import { pairs } from '../../history/pairs.ts';
 import { failedReads } from '../../workloads/read-retries.ts';
 import { keysOf } from '../../workloads/reads.ts';
 import { mayBeUnavailable } from './bad-disk.ts';
@@ -14,16 +13,16 @@ import type { Run } from '../execute/run.ts';
 export function missingReads({ subject: { workload }, notes }: Run) {
   const { history } = notes.log;
   const from = notes.end.finalPhaseIndex ?? history.length;
-  const all = pairs(history);
-  const failed = failedReads(
-    workload,
-    all.filter((call) => indexOf(call) >= from),
-  );
-  const acknowledged = failed.length === 0 ? [] : all.filter((call) => indexOf(call) < from && isOk(call));
-  const keysByCall = acknowledged.map(({ invocation }) => keysOf(invocation));
-  const used = new Set(keysByCall.flat());
-  // A call that names no key, such as a transfer, may have changed any.
-  const hasKeyless = keysByCall.some(({ length }) => length === 0);
+  const failed = failedReads(workload, history.calls(from));
+  const used = new Set<string>();
+  /** A call that names no key, such as a transfer, may have changed any. */
+  let hasKeyless = false;
+  for (const call of failed.length === 0 ? [] : history.calls()) {
+    if (indexOf(call) >= from || !isOk(call)) continue;
+    const keys = keysOf(call.invocation);
+    for (const key of keys) used.add(key);
+    hasKeyless ||= keys.length === 0;
+  }
   const usedKeysOf = (read: Operation) => keysOf(read).filter((key) => hasKeyless || used.has(key));
   const reads = failed.filter((read) => hasKeyless || usedKeysOf(read).length > 0);
   return { reads, keys: [...new Set(reads.flatMap(usedKeysOf))] };
@@ -45,8 +44,7 @@ export function finalReadsVerdict(run: Run): FinalReadsVerdict | null {
   if (first === undefined) return { valid: true };
   const names = keys.length > namedMax ? [...keys.slice(0, namedMax), `${keys.length - namedMax} more`] : keys;
   const which = keys.length === 0 ? '' : ` for ${count(keys.length, 'key')} (${listed(names)})`;
-  const { error = 'no response' } =
-    history.slice(first.index + 1).find(({ process }) => process === first.process) ?? {};
+  const { error = 'no response' } = history.call(history.rowAt(first.index)).completion ?? {};
   const reason = `no final read succeeded${which}, so acknowledged writes may be lost; the last error was: ${error}`;
   if (mayBeUnavailable(run)) return { ...notChecked(reason), unreadKeys: keys };
   const { concurrency, nodes } = run.plan;

@@ -8,7 +8,7 @@ import type { Clock } from '../../cluster/clock.ts';
 import type { Run } from '../execute/run.ts';
 import { findingsIn, type WithFindings } from './final-state.ts';
 import { differentData } from './replication/replicas.ts';
-import type { AnyHistory } from '../../history/compact-history.ts';
+import { nextOfProcess, type AnyHistory } from '../../history/compact-history.ts';
 
 type Verdicts = Readonly<Record<string, Verdict>>;
 
@@ -76,7 +76,7 @@ function excuse(name: string, verdict: WithFindings, { samples, history, endMs, 
     const isTimed = isTimedCheck || isTimeout || needsFinalState === true || lateDeliveries[name] === kind;
     const invocation = history.at(operation);
     if (!isTimed || invocation === undefined) return isTimed && wasStarved(atMs, atMs);
-    const completion = history.find(({ index, process }) => index > operation && process === invocation.process);
+    const completion = nextOfProcess(history, invocation);
     return wasStarved(invocation.time / 1e6, completion === undefined ? endMs : completion.time / 1e6);
   };
   const kept = findings.filter((finding) => !isExcused(finding));

@@ -1,13 +1,7 @@
 /** Trouble that servers have without faults is a warning, or a failure if the definition lists it in `failsOn`. */
 
 import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
-import {
-  callsBeforeFaults,
-  nodesWithoutSuccess,
-  slowdown,
-  unexpectedErrors,
-  type RealMachine,
-} from '../../../checkers/without-faults.ts';
+import { callsBeforeFaults, slowdown, unexpectedErrors, type RealMachine } from '../../../checkers/without-faults.ts';
 import { sentence } from '../../../reports/format/values.ts';
 import { failsOnNames, type FailsOnName } from '../../../systems/server.ts';
 import { starvationIn } from '../../cluster/starvation/samples.ts';
@@ -16,12 +10,19 @@ import type { Operation } from '../../history/operation.ts';
 import type { Run } from '../execute/run.ts';
 import { measuredRun } from './starvation.ts';
 import { withStatements } from './statements.ts';
+import { firstWhere } from '../../core/arrays.ts';
 
 function machineOf(run: Run): RealMachine {
   if (run.cluster.kind === 'sim') return null;
   const { samples, limitMs } = measuredRun(run);
   return {
-    starvedNs: (fromNs, toNs) => starvationIn(samples, fromNs / 1e6, toNs / 1e6).starvedMs * 1e6,
+    starvedNs(fromNs, toNs) {
+      // Each call of the run asks, and the samples follow each other.
+      const [fromMs, toMs] = [fromNs / 1e6, toNs / 1e6];
+      const first = firstWhere(0, samples.length, (i) => (samples[i]?.toMs ?? 0) > fromMs);
+      const end = firstWhere(first, samples.length, (i) => (samples[i]?.fromMs ?? 0) >= toMs);
+      return first === end ? 0 : starvationIn(samples.slice(first, end), fromMs, toMs).starvedMs * 1e6;
+    },
     recoveryNs: limitMs * 1e6,
   };
 }
@@ -48,17 +49,15 @@ export function verdictsWithoutFaults(run: Run): Readonly<Record<string, Verdict
   const { failsOn = [], promises } = system;
   if (workload.name === testsWorkload)
     return Object.fromEntries(failsOn.map((name) => [name, notChecked('test commands record no single requests')]));
-  const calls = callsBeforeFaults(notes.log.history.toArray(), (notes.watched.crashes[0]?.atMs ?? Infinity) * 1e6);
+  const calls = callsBeforeFaults(notes.log.history, (notes.watched.crashes[0]?.atMs ?? Infinity) * 1e6);
   const isUnexpected = ({ f, error }: Operation): boolean =>
     error !== undefined &&
     cluster.clients?.thrownErrors?.has(error) === true &&
     promises?.operations[f]?.mayFail !== true;
   const machine = machineOf(run);
-  const failingNodes = nodesWithoutSuccess(notes.log.history.toArray(), calls);
   const verdicts: Record<string, Verdict> = {};
   for (const name of failsOnNames) {
-    const verdict =
-      name === 'slowdown' ? slowdown(calls, machine) : unexpectedErrors(calls, isUnexpected, machine, failingNodes);
+    const verdict = name === 'slowdown' ? slowdown(calls, machine) : unexpectedErrors(calls, isUnexpected, machine);
     // The errors of a service with `operations` have a stricter checker already.
     const mayWarn = name === 'slowdown' || promises === undefined;
     if (failsOn.includes(name)) verdicts[name] = withStatements(verdict, notes.log.statements);

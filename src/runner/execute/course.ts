@@ -137,14 +137,13 @@ function withConflicts({ plan, subject, notes }: Run, course: DrawnCourse, opera
   let lastIndex = -1;
   let partitions = 0;
   const faults = () => {
-    for (const { process, type, f, index } of history.slice(seen)) {
-      if (process !== 'nemesis') continue;
+    for (const { type, f, index } of history.nemesis.slice(seen)) {
       const { verb, kind = '' } = faultStep(f) ?? {};
       if (verb === 'start') lastIndex = type === 'invoke' ? Infinity : index;
       if (f === 'heal') partitions = 0;
       else if (type !== 'invoke' && baseName(kind) === 'partition') partitions += verb === 'start' ? 1 : -1;
     }
-    seen = history.length;
+    seen = history.nemesis.length;
     return { lastIndex, isPartitioned: partitions > 0 };
   };
   const pairsDifferentKeys = course.pairsDifferentKeys === true;

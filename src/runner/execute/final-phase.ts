@@ -9,7 +9,16 @@ import { missingReads } from '../check/final-reads.ts';
 /** Marks the start of the phase, and returns its operations. `finalRetries` follows when they have completed. */
 export function beginFinalPhase({ subject, notes }: Run, options: WorkloadOptions, keys: readonly string[]): Generator {
   notes.end.finalPhaseIndex = notes.log.history.length;
-  return subject.workload.finalGenerator({ history: notes.log.history.toArray(), ...options }, keys);
+  return subject.workload.finalGenerator(
+    {
+      ...options,
+      // Few workloads need the objects.
+      get history() {
+        return options.history ?? notes.log.history.toArray();
+      },
+    },
+    keys,
+  );
 }
 
 /** Null if no read has to be repeated. */

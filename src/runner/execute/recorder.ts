@@ -5,12 +5,14 @@ import type { Invocation } from '../../workloads/generator/generator.ts';
 import { createOperation, type Operation, type OperationType } from '../../history/operation.ts';
 import type { Completion } from '../../workloads/workload.ts';
 import { CompactHistory } from '../../history/compact-history.ts';
+import { ValueStore } from '../../history/value-store.ts';
+import { wider } from '../../history/list-reads.ts';
 
 export interface Recorder {
   /** All that happened so far; grows. */
   readonly history: CompactHistory;
   /** The SQL of the completed operations, by the indices of their invocations. */
-  readonly statements: ReadonlyMap<number, readonly SqlStatement[]>;
+  readonly statements: Pick<ReadonlyMap<number, readonly SqlStatement[]>, 'size' | 'has' | 'get'>;
   /** Records an invocation. `node` is the node that the client is bound to; the operation may name another. */
   invoke(invocation: Invocation, time: number, node?: string): Operation;
   /**
@@ -19,13 +21,34 @@ export interface Recorder {
   complete(invoked: Operation, completion: Completion, time: number): Operation;
 }
 
+/** A transaction's SQL is many times as large as its operations, so it is kept outside the heap too. */
+class StatementLog {
+  size = 0;
+  readonly #store = new ValueStore();
+  #handles = new Int32Array(0);
+
+  set(index: number, statements: readonly SqlStatement[]): void {
+    if (index >= this.#handles.length) this.#handles = wider(this.#handles, 2 * (index + 1));
+    this.#handles[index] = this.#store.add(statements);
+    this.size++;
+  }
+
+  get(index: number): readonly SqlStatement[] | undefined {
+    return (this.#store.get(this.#handles[index] ?? 0) as readonly SqlStatement[] | null) ?? undefined;
+  }
+
+  has(index: number): boolean {
+    return this.get(index) !== undefined;
+  }
+}
+
 /**
  * Numbers operations in arrival order, and passes each to `sink` at once. Times are ns since the test started, and are
  * clamped so that they never decrease.
  */
 export function recorder(sink: (operation: Operation) => void): Recorder {
   const history = new CompactHistory();
-  const statements = new Map<number, readonly SqlStatement[]>();
+  const statements = new StatementLog();
   let last = 0;
 
   const add = (
