@@ -192,6 +192,7 @@ path.failure { stroke: var(--invalid); stroke-width: 1.5; stroke-dasharray: 4 3;
 .cycle { position: relative; margin: 14px 0; padding-left: 30px; } .cycle ol { padding: 0; list-style: none; }
 .cycle::before { content: ''; position: absolute; left: 0; top: 17px; bottom: 0; width: 55px; border: 2px solid var(--muted); border-right: 0; border-radius: 10px 0 0 10px; }
 .cycle::after, .cycle .edge::after { content: ''; position: absolute; border: 6px solid transparent; } .cycle::after { left: 20px; top: 12px; border-left: 10px solid var(--muted); border-right: 0; }
+.causal-chain { padding-left: 0; } .causal-chain::before, .causal-chain::after { display: none; } .causal-chain li:last-child .step { border-color: var(--invalid); background: color-mix(in srgb, var(--invalid) 12%, var(--card)); }
 .cycle small { margin-right: 8px; } .cycle .step { position: relative; width: fit-content; min-width: 8rem; padding: 4px 12px; border: 1px solid var(--ok); border-radius: 7px; background: color-mix(in srgb, var(--ok) 12%, var(--card)); }
 .cycle .edge { position: relative; display: flex; gap: 12px; align-items: baseline; margin-left: 24px; padding: 12px 0 14px 12px; border-left: 2px solid var(--muted); font-size: .92rem; overflow-wrap: anywhere; }
 .cycle .edge::after { left: -7px; bottom: -1px; border-top: 10px solid var(--muted); border-bottom: 0; } .cycle li:last-child .edge::after { display: none; }

@@ -7,7 +7,7 @@ import { html, type Html } from '../html/html.ts';
 import { asQuotedBy } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
 import { linkTo } from './links.ts';
-import { answeringNode } from './operations.ts';
+import { answeringNode, type Call } from './operations.ts';
 
 const meanings: Readonly<Record<NonNullable<FindingArrow['edge']>, string>> = {
   ww: 'the next one overwrote its write',
@@ -20,7 +20,17 @@ const meanings: Readonly<Record<NonNullable<FindingArrow['edge']>, string>> = {
 const labelMax = 120;
 
 /** A longer cycle is shown as a list of steps, most of them collapsed. */
-const edgesMax = 16;
+export const edgesMax = 16;
+
+/** An operation with its process, node and line. A long value is cut down to what the sentence `about` mentions. */
+export function stepBox(call: Call, about: string, { rows, lineOf }: Pick<FailureContext, 'rows' | 'lineOf'>): Html {
+  const { process, index } = call.invocation;
+  const node = answeringNode(call);
+  const who = html`process ${String(process)}${node !== null && ` at ${node}`}, line ${lineOf(index)}`;
+  return html`<div class="step">
+    <small>${linkTo(rows, index, who)}</small> <code>${operationAbout(call, about, labelMax, true)}</code>
+  </div>`;
+}
 
 /** Null if the cycle is too long, or the history lacks one of its operations. */
 export function cycleView(
@@ -32,14 +42,9 @@ export function cycleView(
   if (whole.length < cycle.length || cycle.length > edgesMax) return null;
   const steps = asQuotedBy(finding, whole).map((call, i) => {
     const { edge = '', text = '' } = cycle[i] ?? {};
-    const { process, index } = call.invocation;
     const about = `${text} ${cycle.at(i - 1)?.text ?? ''}`;
-    const node = answeringNode(call);
-    const who = html`process ${String(process)}${node !== null && ` at ${node}`}, line ${lineOf(index)}`;
     return html`<li>
-      <div class="step">
-        <small>${linkTo(rows, index, who)}</small> <code>${operationAbout(call, about, labelMax, true)}</code>
-      </div>
+      ${stepBox(call, about, { rows, lineOf })}
       <div class="edge"><b class="${edge}">${edge}</b><span>${sentence(inLines(text, lineOf))}</span></div>
     </li>`;
   });

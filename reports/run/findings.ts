@@ -8,6 +8,7 @@ import type { Json } from '../../src/history/operation.ts';
 import type { FailureWindow } from '../../checkers/explanation/linearization.ts';
 import { cycleOf, type Finding, type FindingPart, type Possible } from '../../checkers/finding.ts';
 import { besideSequential } from './beside-sequential.ts';
+import { chainView } from './chain.ts';
 import { isMeasured } from './charts.ts';
 import { cycleView } from './cycle.ts';
 import { asQuotedBy, callsOf, evidenceOf, findingsIn } from './evidence.ts';
@@ -266,7 +267,7 @@ function findingCard(finding: Finding, context: FailureContext, { isDrawn = true
     ${!alreadyShown.includes(reason) && html`<p class="explanation">${sentence(reason)}</p>`}
     ${hasRole && !alreadyShown.includes(by) && html`<p class="explanation">Answered by ${by}.</p>`}
     ${finding.sideBySide !== undefined && besideSequential(finding.sideBySide)}
-    ${possible !== undefined && possibleList(possible)} ${drawnCycle} ${operations}
+    ${possible !== undefined && possibleList(possible)} ${drawnCycle ?? chainView(finding, context)} ${operations}
     ${stepList(otherSteps.map((text) => inLines(text, lineOf)))}
     ${known !== undefined && steps.length > 0 && html`<p class="explanation conclusion">${conclusionOf(reason, cycle !== null)}</p>`}
     ${wrong !== undefined && orderList(orders, wrong, context)}
