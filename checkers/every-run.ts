@@ -40,7 +40,7 @@ export interface Observed {
   } | null;
   /** Null if the history is not to be checked against the consistency models. */
   readonly consistency:
-    | (Pick<SpectrumOptions, 'timeBudgetMs' | 'settlesWithinS' | 'stoppedNodes'> & {
+    | (Pick<SpectrumOptions, 'alsoPromised' | 'timeBudgetMs' | 'settlesWithinS' | 'stoppedNodes'> & {
         readonly atLeast: SpectrumModel | null;
       })
     | null;

@@ -23,7 +23,8 @@ import { withoutIdleWrites } from '../dependencies/idle-writes.ts';
 import { relate } from '../dependencies/relate.ts';
 import { checkQueues, isOfQueues } from '../sequential/queues.ts';
 import { checkSequential, searchSequential } from '../sequential/sequential.ts';
-import { checkListSessions } from '../sessions/appends.ts';
+import { collectionChecks, collectionModels } from '../sessions/collections/check.ts';
+import { collectionTypeOf } from '../sessions/collections/history.ts';
 import { checkSessions, type SessionVerdict } from '../sessions/sessions.ts';
 import { convergence, type ConvergenceVerdict } from '../eventual/convergence.ts';
 import { strongEventual, reportedState, type StrongEventualVerdict } from '../eventual/strong-eventual.ts';
@@ -40,6 +41,7 @@ import { prepareModel } from '../models/own-model.ts';
 import { openRegisters } from '../models/multi-register.ts';
 import { fifoQueue } from '../models/queue-and-stack.ts';
 import { elementsOf, type Sequence } from '../models/sequence.ts';
+import { set } from '../models/set.ts';
 import { transactionModels } from '../transactions/anomalies.ts';
 import {
   isIsolationLevel,
@@ -62,7 +64,15 @@ import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import { afterPacked } from './packed.ts';
 import { isMisread, transactionAnalysis } from '../transactions/transactions.ts';
 import { watchLists } from '../transactions/watch-lists.ts';
-import { judge, readsAny, type Checker, type DescribedChecker, type Valid, type Verdict } from '../verdict.ts';
+import {
+  judge,
+  mergeValid,
+  readsAny,
+  type Checker,
+  type DescribedChecker,
+  type Valid,
+  type Verdict,
+} from '../verdict.ts';
 import { boundedLevels, type BoundedLevel } from './bounded-levels.ts';
 import { findingsOf } from './findings.ts';
 import { checkReadAfterWrite, type ReadAfterWriteVerdict } from './read-after-write.ts';
@@ -115,6 +125,8 @@ export interface SpectrumVerdict extends Verdict {
   readonly strongest: readonly SpectrumModel[];
   /** The model that the system guarantees, on which `valid` is based; null if the history was only classified. */
   readonly promised: SpectrumModel | null;
+  /** If the system guarantees several models: all of them. `promised` is then the first with the worst result. */
+  readonly allPromised?: readonly SpectrumModel[];
   /** The simplest evidence against each violated model, the easiest to understand first. */
   readonly findings: readonly Finding[];
   /** For transactions: the anomalies found, under their names from the literature. */
@@ -151,6 +163,8 @@ export interface SpectrumOptions {
   readonly only?: readonly SpectrumModel[];
   /** A model to add to the default, which omits read-after-write and some rarely used isolation levels. */
   readonly also?: SpectrumModel | null;
+  /** Further models to add to the default. The checker `consistency` demands that they hold. */
+  readonly alsoPromised?: readonly SpectrumModel[];
   /** Anomalies to tolerate in transactions on lists. */
   readonly allowed?: readonly ReadAnomaly[];
   /**
@@ -172,7 +186,10 @@ export function latticeOf(columns: HistoryColumns): {
 const isOfLists = ({ lists, values }: HistoryColumns): boolean => lists !== undefined || areOnLists(values);
 
 /** The models to check if the caller requested none. */
-function defaultModels(columns: HistoryColumns, also?: SpectrumModel | null): readonly SpectrumModel[] {
+function defaultModels(
+  columns: HistoryColumns,
+  { also, alsoPromised = [] }: SpectrumOptions,
+): readonly SpectrumModel[] {
   const { values } = columns;
   const { of, entries } = latticeOf(columns);
   const onRequest = [
@@ -181,7 +198,7 @@ function defaultModels(columns: HistoryColumns, also?: SpectrumModel | null): re
     ...(of === 'transactions' && !isOfLists(columns) ? levelsOnRequest : []),
   ];
   const models = entries.map(({ model }) => model).filter((model) => !onRequest.includes(model));
-  if (also !== undefined && also !== null) models.push(also);
+  if (also !== undefined && also !== null) models.push(also, ...alsoPromised);
   return values.some((value) => reportedState(value) !== null)
     ? models
     : models.filter((model) => model !== 'strong-eventual');
@@ -196,7 +213,7 @@ export function checkSpectrum(read: HistoryColumns, options: SpectrumOptions = {
   const { of, entries } = latticeOf(columns);
   const results = new Map<SpectrumModel, Placed>();
   const requested = new Set<SpectrumModel>(
-    options.only?.map((model) => modelFor(model, of)) ?? defaultModels(columns, options.also),
+    options.only?.map((model) => modelFor(model, of)) ?? defaultModels(columns, options),
   );
   const bounded = boundedLevels.filter(({ model }) => of === 'transactions' && requested.has(model));
   const needed = new Set([...requested, ...bounded.flatMap(({ stronger, weaker }) => [stronger, weaker])]);
@@ -403,6 +420,7 @@ const holdsOnlyByKey = ({ concurrentTies }: HistoryColumns, { valid, parts }: Li
 function modelOf(columns: HistoryColumns, init: Init): Model<unknown> {
   if (isOfQueues(columns)) return init === null ? fifoQueue : startingFrom(fifoQueue, init);
   if (hasListAppends(columns)) return init === null ? appendList : startingFrom(appendList, init);
+  if (init === null && collectionTypeOf(columns) === 'set') return set;
   return startingFrom(kv, init);
 }
 
@@ -439,12 +457,23 @@ function placeCausal(columns: HistoryColumns, options: Resolved, budget: Budget,
   }
   const accesses = accessesOf(columns, options.init);
   if ('kind' in accesses) {
-    const reason = `operation ${columns.invoked[accesses.row] ?? '?'}: ${accesses.objection}`;
-    const ofLists = hasListAppends(columns) && isEmptyInit(options.init) ? checkListSessions(columns) : null;
-    for (const model of [...causalFamily, ...strict, ...graded]) {
-      const { explanations, ...verdict } = ofLists?.get(model) ?? { valid: 'unknown' as const, reason };
-      if (board.isOpen(model)) board.set(model, verdict, explanations === undefined ? {} : { explanations });
+    const type = isEmptyInit(options.init) ? collectionTypeOf(columns) : null;
+    const isOfCollections = type === 'set' || (type === 'list' && hasListAppends(columns));
+    if (isOfCollections) {
+      const check = collectionChecks(columns, type, Math.max(budget.bytesMax, clockBytesMax));
+      // The models without a check of their own may follow from these.
+      const isForOthers = isAnyOpen(['CM', 'PRAM']);
+      for (const model of collectionModels) {
+        if (!board.isOpen(model) && !(isForOthers && board.get(model) === undefined)) continue;
+        const { explanations, ...verdict } = check(model);
+        board.set(model, verdict, explanations && { explanations });
+      }
     }
+    const reason = isOfCollections
+      ? `this model is checked for registers, not for ${type}s`
+      : `operation ${columns.invoked[accesses.row] ?? '?'}: ${accesses.objection}`;
+    for (const model of [...causalFamily, ...strict, ...graded].filter(board.isOpen))
+      board.set(model, { valid: 'unknown', reason });
     return;
   }
   const causal = causality(relate(accesses), Math.max(budget.bytesMax, clockBytesMax));
@@ -752,6 +781,19 @@ export function promising(verdict: SpectrumVerdict, promised: SpectrumModel | nu
   return { ...verdict, valid, ...omitUndefined({ reason, anomalies }), findings, promised: model };
 }
 
+/** The worst of the verdicts for several guarantees. */
+function promisingAll(verdict: SpectrumVerdict, models: readonly SpectrumModel[]): SpectrumVerdict {
+  // A divergence may still be dropped, if the run has not settled. So it must not hide another violation.
+  const each = models
+    .toSorted((a, b) => Number(isOfFinalState(a)) - Number(isOfFinalState(b)))
+    .map((model) => promising(verdict, model));
+  const valid = mergeValid(each.map((one) => one.valid));
+  const worst = each.find((one) => one.valid === valid) ?? verdict;
+  return each.length > 1 ? { ...worst, allPromised: each.flatMap(({ promised }) => promised ?? []) } : worst;
+}
+
+const isOfFinalState = (model: SpectrumModel): boolean => model === 'convergence' || model === 'strong-eventual';
+
 /**
  * The results that show why the guaranteed model fails. Violations of other models only are allowed, and prove nothing.
  */
@@ -772,10 +814,11 @@ function againstPromise(
 export function spectrumSummary(verdict: SpectrumVerdict): string {
   const { promised, models, of } = verdict;
   if (promised === null) return `The strongest model that holds: ${describeStrongest(verdict)}.`;
-  const title = titleOf(promised, of);
+  const { allPromised = [promised] } = verdict;
+  const title = allPromised.map((model) => titleOf(model, of)).join(' and ');
   const [strongest] = models;
   const more = strongest?.valid === false ? beyondPromise(strongest, of) : '';
-  const found = models.find(({ model }) => model === promised)?.evidence;
+  const found = models.find(({ model }) => model === allPromised.at(-1))?.evidence;
   const took = found !== undefined && 'tookMs' in found ? ` ${convergence().summary(found)}` : '';
   return `${title.charAt(0).toUpperCase()}${title.slice(1)}, as promised${more}.${took}`;
 }
@@ -796,15 +839,16 @@ export function consistency(
   options: Omit<SpectrumOptions, 'history'> = {},
 ): DescribedChecker<SpectrumVerdict> {
   const level = atLeast === null ? null : modelFor(atLeast, 'transactions');
+  const promised = atLeast === null ? [] : [atLeast, ...(options.alsoPromised ?? [])];
   const checker: DescribedChecker<SpectrumVerdict> = {
     name: 'consistency',
     description: 'which consistency models the history satisfies (with --consistency, or if a server guarantees one)',
-    needsFinalState: atLeast === 'convergence' || atLeast === 'strong-eventual',
+    needsFinalState: promised.some(isOfFinalState),
     summary: spectrumSummary,
     check: readsAny((history) => {
       const columns = ofRun(sharedColumnsWithLists(history));
       return requireObservation(
-        promising(checkSpectrum(columns, { ...options, history, also: atLeast }), atLeast),
+        promisingAll(checkSpectrum(columns, { ...options, history, also: atLeast }), promised),
         columns,
       );
     }),

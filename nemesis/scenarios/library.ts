@@ -7,6 +7,7 @@ import * as badDisk from './bad-disk.ts';
 import * as catchUp from './catch-up.ts';
 import { clockJumpsUnderLoad, staleLease } from './clocks.ts';
 import { coordinatorCrash } from './coordinators.ts';
+import { laggingReplicas } from './lagging-replicas.ts';
 import { movingSessions, writesOnBothSides } from './leaderless.ts';
 import { connectedMinority } from './connected-minority.ts';
 import { crashBetweenRenames, powerOutage, crashesInSyncs } from './durability.ts';
@@ -109,6 +110,7 @@ export const scenarios = {
   coordinatorCrash: { run: coordinatorCrash, needs: ['crash'], minNodes: 1 },
   writesOnBothSides: { run: writesOnBothSides, needs: ['isolate'], minNodes: 2 },
   movingSessions: { run: movingSessions, needs: ['isolate', 'crash'], minNodes: 3 },
+  laggingReplicas: { run: laggingReplicas, needs: ['partition'], minNodes: 2 },
   crashesInSyncs: { run: crashesInSyncs, needs: ['crash', 'slowSync'], minNodes: 1 },
   // Without a leader these failovers hit any node, and test the overlap of quorums.
   isolatedNode: { run: failovers.deposedLeader, needs: ['suspend'], minNodes: 2 },

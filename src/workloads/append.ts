@@ -25,6 +25,7 @@ const appends: ReadsAndUpdates = {
 export const append: Workload = {
   name: 'append',
   description: 'appends to and reads of many lists; linearizable by key, nothing lost, nothing twice',
+  operatesOn: 'collections',
   needs: ['read', 'append'],
   mixes: mixesOfKeys,
   updates: ['append'],

@@ -1,91 +1,102 @@
 /**
- * A client that is one session of a store with session guarantees. Every request and response carries the vector clock
- * of what the session has seen.
- * - A read without a response had no effect: the client tries another node.
- * - A write that was refused, or never reached its node, did not happen: the client tries another node.
- * - A write without a response may still take effect, so it is not resent: `info`.
+ * A client that is one session. It takes a token from node to node, and never looks into it: a server's client gets and
+ * returns the token with two methods, and a protocol's dialect as its context.
+ * - A read without a response had no effect: the client may try another node.
+ * - An update that was refused, or never reached its node, did not happen: the client may try another node.
+ * - An update without a response may still take effect, so it is not resent: `info`.
  * - No nodes left to try, or out of time: `fail`.
  */
 
-import type { Json, NodeId, Request } from '../../systems/protocol.ts';
-import { NoAnswer, type Cluster } from '../cluster/cluster.ts';
-import { fieldsOf, type Fields } from '../core/json.ts';
-import type { Invocation } from './generator/generator.ts';
+import type { ClientOperation, Dialect, Json, NodeId, Request, Response } from '../../systems/protocol.ts';
+import { NoAnswer, type Answerer, type Cluster, type Connection } from '../cluster/cluster.ts';
+import { omitUndefined } from '../core/omit-undefined.ts';
 import { connectionsOf } from './connections.ts';
-import type { Client, Completion } from './workload.ts';
+import type { Client } from './workload.ts';
+
+type Failure = Extract<Response, { type: 'fail' | 'info' }>;
+type Success = Extract<Response, { type: 'ok' }> & Answerer;
+
+/** Performs an operation at one node with the session's token, which is null at first. A success has the next token. */
+export type SessionCall = (
+  send: (request: Request) => Promise<Success | Failure>,
+  operation: ClientOperation,
+  token: Json,
+) => Promise<(Success & { readonly token: Json }) | Failure>;
+
+export const byDialect =
+  (dialect: Dialect): SessionCall =>
+  async (send, operation, token) => {
+    const response = await send(dialect.request(operation, token));
+    if (response.type !== 'ok') return response;
+    const { value, context } = dialect.understood(operation, response.value, token);
+    return { ...response, value, token: context };
+  };
+
+export const byMethods: SessionCall = async (send, operation, token) => {
+  const resumed = await send({ f: 'resumeSession', value: token });
+  if (resumed.type !== 'ok') return { ...resumed, type: 'fail' };
+  const response = await send(operation);
+  if (response.type !== 'ok') return response;
+  const next = await send({ f: 'sessionToken' });
+  // The operation has happened, but without its token the session can't be held to it.
+  return next.type === 'ok' ? { ...response, token: next.value ?? null } : { ...next, type: 'info' };
+};
+
+export const withoutToken: SessionCall = async (send, operation) => ({ ...(await send(operation)), token: null });
 
 export interface SessionClientOptions {
-  /** How long one node may take. */
+  readonly call: SessionCall;
+  /** How long one request may take. */
   readonly attemptMs: number;
   /** How long an operation may take over all nodes. */
   readonly operationMs: number;
-  /** Whether to fail over to another node. If false, the session stays at its node. */
-  readonly moves: boolean;
+  /** Whether to try other nodes if an operation did not happen at its own. */
+  readonly failsOver: boolean;
 }
 
 /** A session at `home`: the node that it asks when an operation names none. */
 export function sessionClient(
   cluster: Pick<Cluster, 'nodes' | 'clock' | 'connect'>,
   home: NodeId,
-  { attemptMs, operationMs, moves }: SessionClientOptions,
+  { call, attemptMs, operationMs, failsOver }: SessionClientOptions,
 ): Client {
-  const { nodes, clock: time } = cluster;
+  const { nodes, clock } = cluster;
   const connections = connectionsOf(cluster);
-  let clock: Readonly<Record<NodeId, number>> = {};
+  let token: Json = null;
 
   const route = (first: NodeId): readonly NodeId[] => {
     const at = nodes.indexOf(first);
-    return moves ? [first, ...nodes.slice(at + 1), ...nodes.slice(0, Math.max(0, at))] : [first];
-  };
-
-  /** Sends the operation to `node`. Returns its completion, or the reason why it did not happen there. */
-  const ask = async (node: NodeId, { f, key, value }: Invocation, timeoutMs: number): Promise<Completion | string> => {
-    const reads = f === 'read';
-    const request: Request = {
-      f,
-      ...(key === undefined ? {} : { key }),
-      value: reads ? { clock } : { value: value as Json, clock },
-    };
-    try {
-      const response = await connections.to(node).request(request, timeoutMs);
-      switch (response.type) {
-        case 'ok': {
-          const answer = fieldsOf(response.value);
-          clock = grown(clock, fieldsOf(answer['clock']));
-          return { type: 'ok', value: reads ? (answer['value'] ?? null) : value, node };
-        }
-        case 'fail':
-          return response.error;
-        case 'info':
-          return reads ? response.error : { type: 'info', value, error: response.error, node };
-        case 'redirect':
-          return 'sent elsewhere';
-      }
-    } catch (thrown) {
-      if (!(thrown instanceof NoAnswer)) throw thrown;
-      return reads || !thrown.sent ? thrown.message : { type: 'info', value, error: thrown.message, node };
-    }
+    return failsOver ? [first, ...nodes.slice(at + 1), ...nodes.slice(0, Math.max(0, at))] : [first];
   };
 
   return {
-    async invoke(operation) {
-      const deadline = time.now() + operationMs;
-      let why = 'no node answered';
-      for (const node of route(operation.node ?? home)) {
-        const leftMs = deadline - time.now();
-        if (leftMs < 1) break;
-        const outcome = await ask(node, operation, Math.min(attemptMs, leftMs));
-        if (typeof outcome !== 'string') return outcome;
-        why = outcome;
+    async invoke({ f, key, value, node: first = home }) {
+      const operation = { f, ...omitUndefined({ key }), value: value as Json };
+      const deadline = clock.now() + operationMs;
+      let error = 'no node answered';
+      for (const node of route(first)) {
+        const timeoutMs = Math.min(attemptMs, deadline - clock.now());
+        if (timeoutMs < 1) break;
+        const outcome = await call((request) => send(connections.to(node), request, timeoutMs), operation, token);
+        if (outcome.type === 'ok') {
+          ({ token } = outcome);
+          return { type: 'ok', value: f === 'read' ? (outcome.value ?? null) : value, node: outcome.node ?? node };
+        }
+        ({ error } = outcome);
+        if (outcome.type === 'info' && f !== 'read') return { type: 'info', value, error, node };
       }
-      return { type: 'fail', value: operation.value, error: why };
+      return { type: 'fail', value, error };
     },
     close: connections.close,
   };
 }
 
-/** The pointwise maximum of two vector clocks. */
-function grown(clock: Readonly<Record<NodeId, number>>, seen: Fields): Readonly<Record<NodeId, number>> {
-  const news = Object.entries(seen).filter(([node, count]) => Number(count) > (clock[node] ?? 0));
-  return { ...clock, ...Object.fromEntries(news.map(([node, count]) => [node, Number(count)])) };
+async function send(connection: Connection, request: Request, timeoutMs: number): Promise<Success | Failure> {
+  try {
+    const response = await connection.request(request, timeoutMs);
+    return response.type === 'redirect' ? { type: 'fail', error: 'sent elsewhere' } : response;
+  } catch (thrown) {
+    if (!(thrown instanceof NoAnswer)) throw thrown;
+    return { type: thrown.sent ? 'info' : 'fail', error: thrown.message };
+  }
 }

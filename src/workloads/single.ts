@@ -31,6 +31,7 @@ function single(name: string, description: string, update: (ordinal: number) => 
     name,
     description,
     onRequest: true,
+    operatesOn: f === 'add' ? 'collections' : 'other',
     needs: ['read', f],
     contention: contentionOf(f),
     mixes: ['reads', 'readers'],

@@ -81,6 +81,7 @@ export const txnListAppend: Workload = {
   name: 'txn-list-append',
   description: 'transactions that append to lists and read them; strictly serializable, or as the system promises',
   onRequest: true,
+  operatesOn: 'transactions',
   needs: ['txn'],
   updates: ['txn'],
   contention: transactionContention,

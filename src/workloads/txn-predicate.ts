@@ -79,6 +79,7 @@ export const txnPredicate: Workload = {
   description:
     'transactions that select by ranges, insert and delete; strictly serializable, or as the system promises',
   onRequest: true,
+  operatesOn: 'transactions',
   needs: ['txn'],
   updates: ['txn'],
   contention: transactionContention,

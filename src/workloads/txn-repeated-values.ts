@@ -42,6 +42,7 @@ export const txnRepeatedValues: Workload = {
   name: 'txn-repeated-values',
   description: 'transactions on registers with few values; strictly serializable, or as the system promises',
   onRequest: true,
+  operatesOn: 'transactions',
   needs: ['txn'],
   updates: ['txn'],
   contention: transactionContention,

@@ -86,6 +86,7 @@ export const txnRwRegister: Workload = {
   name: 'txn-rw-register',
   description: 'transactions of reads and writes over a few registers; strictly serializable',
   onRequest: true,
+  operatesOn: 'transactions',
   needs: ['txn'],
   updates: ['txn'],
   contention: transactionContention,

@@ -18,7 +18,10 @@ const sample = [
 ];
 
 it('the table has each workload that a server can have', () => {
-  const names = workloads.flatMap(({ name, needs = [] }) => (needs.length === 0 || protocols.has(name) ? [] : name));
+  // Moving sessions need replicas that lag: test/servers/sessions has their bugs.
+  const names = workloads
+    .filter(({ hasMovingSessions }) => hasMovingSessions !== true)
+    .flatMap(({ name, needs = [] }) => (needs.length === 0 || protocols.has(name) ? [] : name));
   // Transactions on logs need a server of their own, whose bugs are in broker.test.ts.
   expect([...Object.keys(forbiddenBugs), 'kafka-txn'].toSorted()).toEqual(names.toSorted());
 });

@@ -61,6 +61,8 @@ it('the table has a row for each workload that server clients support', () => {
   others.push('test-commands');
   // Its guarantees are options of its own: test/workloads/feed.
   others.push('feed');
+  // These have a server with replicas: test/servers/sessions.
+  others.push('register-sessions', 'set-sessions', 'append-sessions');
   const known = workloads
     .filter(({ name, needs }) => needs !== undefined && ![...others, ...services].includes(name))
     .map(({ name }) => name);

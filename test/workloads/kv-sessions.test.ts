@@ -5,8 +5,9 @@ import { atTime, initialContext, withBusy } from '../../src/workloads/generator/
 import type { Context, Generator, Invocation } from '../../src/workloads/generator/generator.ts';
 import { recorder } from '../../src/runner/execute/recorder.ts';
 import { finalReadsEverywhere } from '../../src/workloads/final-reads.ts';
-import { kvFixedSessions, kvSessions } from '../../src/workloads/kv-sessions.ts';
-import { sessionClient } from '../../src/workloads/session-client.ts';
+import { kvFixedSessions, kvSessions } from '../../src/workloads/sessions.ts';
+import { clockDialect } from '../../systems/clock-dialect.ts';
+import { byDialect, byMethods, sessionClient } from '../../src/workloads/session-client.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 const concurrency = 6;
@@ -137,7 +138,11 @@ describe('the final reads', () => {
 type Answer = Response | NoAnswer;
 
 /** A session at n1 of a cluster of three that answers as `script` says. */
-function scripted(script: (node: string, request: Request) => Answer, moves = true) {
+function scripted(
+  script: (node: string, request: Request) => Answer,
+  failsOver = true,
+  call = byDialect(clockDialect),
+) {
   const asked: { readonly node: string; readonly request: Request }[] = [];
   let now = 0;
   const cluster = {
@@ -154,7 +159,7 @@ function scripted(script: (node: string, request: Request) => Answer, moves = tr
       close: () => undefined,
     }),
   } satisfies Pick<Cluster, 'nodes' | 'clock' | 'connect'>;
-  const client = sessionClient(cluster, 'n1', { attemptMs: 100, operationMs: 250, moves });
+  const client = sessionClient(cluster, 'n1', { attemptMs: 100, operationMs: 250, failsOver, call });
   const of = { type: 'invoke', process: 0, time: 0, key: 'x' } as const;
   return {
     asked,
@@ -212,6 +217,30 @@ describe('a session', () => {
     const { read, asked } = scripted(() => behind, false);
     expect(await read()).toMatchObject({ type: 'fail' });
     expect(asked.map(({ node }) => node)).toEqual(['n1']);
+  });
+});
+
+describe('a session of a server', () => {
+  it('hands each token to the client of the next node as it is', async () => {
+    const { read, write, asked } = scripted((node, { f }) => ({ type: 'ok', value: [f, node] }), false, byMethods);
+    await write(7);
+    expect(await read('n2')).toEqual({ type: 'ok', value: ['read', 'n2'], node: 'n2' });
+    expect(asked.map(({ node, request }) => [node, request.f, request.value])).toEqual([
+      ['n1', 'resumeSession', null],
+      ['n1', 'write', 7],
+      ['n1', 'sessionToken', undefined],
+      ['n2', 'resumeSession', ['sessionToken', 'n1']],
+      ['n2', 'read', null],
+      ['n2', 'sessionToken', undefined],
+    ]);
+  });
+
+  it.each([
+    ['resumeSession', 'fail', lost],
+    ['sessionToken', 'info', behind],
+  ])('records a write whose %s throws as %s, and a read as fail', async (method, type, answer) => {
+    const { read, write } = scripted((_, { f }) => (f === method ? answer : { type: 'ok' }), false, byMethods);
+    expect([await write(1), await read()]).toMatchObject([{ type }, { type: 'fail' }]);
   });
 });
 

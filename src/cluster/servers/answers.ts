@@ -12,6 +12,7 @@ const answering: Readonly<Record<string, string | null>> = {
   read: null,
   final: null,
   dequeue: null,
+  sessionToken: null,
   generate: 'an id',
   txn: 'the operations, with what was read',
 };
@@ -112,7 +113,7 @@ export class Answers {
     { mistake, bug, isNothing = false, value = null }: CallResult,
     argument: Json = null,
   ): void {
-    if (typeof argument === 'string') this.#isData = true;
+    if (typeof argument === 'string' && f !== 'resumeSession') this.#isData = true;
     if (f === 'read' && typeof value === 'string' && /^[-\d[{]/.test(value)) {
       this.#texts++;
       this.#text = value;

@@ -26,7 +26,7 @@ export function historyCheckers(run: Run): readonly Checker[] {
   const { watched } = notes;
   const { history } = notes.log;
   const isServer = run.can.runPrograms;
-  const { isPlaced, atLeast, budgetMs, settling } = demands;
+  const { isPlaced, atLeast, alsoPromised, budgetMs, settling } = demands;
   const messages = cluster.messages?.();
   const { asked = [], timeLimitS = run.time.nowMs() / 1000 } = plan.course.kind === 'drawn' ? plan.course : {};
   const invariants = serverInvariants(run);
@@ -58,7 +58,9 @@ export function historyCheckers(run: Run): readonly Checker[] {
           ...(messages === undefined ? {} : { traffic: { messages, timeLimitS } }),
         }
       : null,
-    consistency: isPlaced ? { atLeast, timeBudgetMs: budgetMs, stoppedNodes: notes.end.stopped, ...settling } : null,
+    consistency: isPlaced
+      ? { atLeast, alsoPromised, timeBudgetMs: budgetMs, stoppedNodes: notes.end.stopped, ...settling }
+      : null,
   });
 }
 

@@ -84,9 +84,9 @@ const isSame = (a: Operation, b: Operation): boolean => canonical(a.value) === c
 
 /** The verdicts that a test would give on the data in this history. */
 function verdictsOn({ demands }: Run, operations: History): readonly (Verdict & { readonly checker: string })[] {
-  const { checkers, atLeast, budgetMs, settling } = demands;
+  const { checkers, atLeast, alsoPromised, budgetMs, settling } = demands;
   const history = operations.map((operation, index) => ({ ...operation, index }));
-  const model = atLeast === null ? [] : [consistency(atLeast, { timeBudgetMs: budgetMs, ...settling })];
+  const model = atLeast === null ? [] : [consistency(atLeast, { alsoPromised, timeBudgetMs: budgetMs, ...settling })];
   return [...checkers, ...model].map((checker) => ({ ...judge(checker, history), checker: checker.name }));
 }
 
@@ -121,9 +121,13 @@ function guaranteeFix({ subject, demands }: Run): Fix {
 const demandsLinearizability = ({ isLess, checkers }: Run['demands']): boolean =>
   !isLess && checkers.some(({ holdsIf }) => holdsIf === 'linearizable');
 
-function demandsOwnWrites({ atLeast }: Run['demands']): boolean {
+function demandsOwnWrites({ atLeast, alsoPromised }: Run['demands']): boolean {
   if (atLeast === null) return false;
-  const models = [atLeast, ...implied(lattice, atLeast), ...implied(transactionLattice, atLeast)];
+  const models = [atLeast, ...alsoPromised].flatMap((one) => [
+    one,
+    ...implied(lattice, one),
+    ...implied(transactionLattice, one),
+  ]);
   return (
     models.includes('RYW') ||
     models.includes('strong-session-serializable') ||

@@ -14,6 +14,8 @@ export interface ScenarioTarget {
   /** Scenarios that follow those of the mix. */
   readonly last?: readonly string[];
   readonly hasVersionPhases?: boolean;
+  /** See `Workload`. */
+  readonly hasMovingSessions?: boolean | undefined;
   readonly firstFaultMs?: number;
   /** It has several groups of nodes. */
   readonly hasRoles: boolean;
@@ -34,6 +36,7 @@ export function resolveScenarios(
     canDirectLoad,
     last = [],
     hasVersionPhases = false,
+    hasMovingSessions = false,
     firstFaultMs = 0,
     hasRoles,
     showsFailovers = false,
@@ -48,6 +51,7 @@ export function resolveScenarios(
   const load = canDirectLoad ? mix.load : 'steady';
   const crash = hasRoles ? 'crashOfAllRoles' : 'majorityCrash';
   const first = draw('crash first').next() < mix.crashFirstOdds ? [crash, ...mix.first] : mix.first;
+  const lag = hasMovingSessions && mix.random.length > 0 ? ['laggingReplicas'] : [];
   const extraStepOdds = draw('extra steps').pick(mix.extraStepOdds);
   const isDisturbed = extraStepOdds > 0;
   const hasCondition = (name: string): boolean =>
@@ -58,10 +62,10 @@ export function resolveScenarios(
     ...(mix.usesSites && has('sites') && { triedSites: [] }),
     essentials: mix.hasEssentials && has('firstScenarios') ? essentials.map(([name]) => name) : [],
     // Some profiles have no others.
-    first: has('firstScenarios') || mix.random.length === 0 ? first : [],
+    first: has('firstScenarios') || mix.random.length === 0 ? [...lag, ...first] : [],
     firstConditions: has('conditions') ? mix.firstConditions : [],
     firstAreHardest: mix.firstAreHardest,
-    random: mix.random,
+    random: [...mix.random, ...lag],
     ...(last.length > 0 && { last }),
     ...(hasVersionPhases && { hasVersionPhases }),
     ...(firstFaultMs > 0 && { firstFaultMs }),

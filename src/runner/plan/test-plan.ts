@@ -177,6 +177,7 @@ export function planTest(
       canDirectLoad: false,
       last: disks.areLast ? mixOf(policy, 'badDisk').first : [],
       hasVersionPhases,
+      hasMovingSessions: options.workload.hasMovingSessions,
       firstFaultMs: options.hasTimeLimit ? 0 : timeWithoutFaultsMs(system),
       hasRoles: scenarioGroups(system, common).length > 1,
       showsFailovers: !can.outlastTimeouts,

@@ -37,7 +37,10 @@ const object: Kind = { what: 'an object', is: isObject };
 // Numeric strings are accepted: untyped definitions have always been able to write '8080'.
 const number: Kind = { what: 'a number', is: (value) => isNumeric(value) && Number(value) >= 0 };
 const flag: Kind = { what: 'true or false', is: (value) => typeof value === 'boolean' };
-const model: Kind = { what: 'the name of a model, or a function', is: (value) => isText(value) || action.is(value) };
+const model: Kind = {
+  what: 'the name of a model, a list of names, or a function',
+  is: (value) => isText(value) || texts.is(value) || action.is(value),
+};
 const valueLists: Kind = {
   what: 'an object with a list of values for each setting',
   is: (value) => isObject(value) && Object.values(value).every((values) => Array.isArray(values) && values.length > 0),
@@ -179,8 +182,10 @@ export function checkDefinition(module: string, definition: Readonly<Record<stri
   const { consistency, compose, survives = [] } = definition;
   const fault = (survives as readonly string[]).find((one) => nearFault(one) !== undefined);
   if (fault !== undefined) refuse(`"survives": unknown fault "${fault}"; did you mean "${nearFault(fault) ?? ''}"?`);
-  if (typeof consistency === 'string' && spectrumModelNamed(consistency) === null)
-    refuse(`"consistency": ${unknownName('model', consistency, spectrumNames).message}`);
+  for (const name of [consistency].flat()) {
+    if (typeof name === 'string' && spectrumModelNamed(name) === null)
+      refuse(`"consistency": ${unknownName('model', name, spectrumNames).message}`);
+  }
   const written = definition['family'];
   if (typeof written === 'string' && !family.is(written) && nearestName(written, families) !== undefined)
     refuse(unknownName('family', written, families).message);

@@ -5,7 +5,7 @@ import type { Checker, LesserPromise } from '../../../checkers/verdict.ts';
 import type { SystemFace } from '../../../systems/protocol.ts';
 import { isServerSystem } from '../../../systems/server.ts';
 import type { TestRunner } from '../../cluster/cluster.ts';
-import { unknownName } from '../../core/errors.ts';
+import { unknownName, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { Workload } from '../../workloads/workload.ts';
@@ -15,6 +15,8 @@ export interface Demands {
   readonly checkers: readonly Checker[];
   /** The consistency model that must hold in addition; null if there is none. */
   readonly atLeast: SpectrumModel | null;
+  /** The other models that must hold, if the system names several. */
+  readonly alsoPromised: readonly SpectrumModel[];
   readonly isPlaced: boolean;
   /** The guaranteed or requested model is weaker than linearizability. */
   readonly isLess: boolean;
@@ -36,19 +38,19 @@ export function demandsOf(
   budgetMs: number,
   tests?: TestRunner,
 ): Demands {
-  const asked = consistency?.atLeast ?? null;
-  const atLeast = asked === null ? promisedBy(system, workload, settings) : modelNamed(asked);
+  const models = modelsDemanded({ settings, ...omitUndefined({ consistency }) }, system, workload);
+  const [atLeast = null, ...alsoPromised] = models;
   const isServer = isServerSystem(system);
-  const isOwn = isServer || system.consistency !== undefined;
-  const isLess = isOwn && atLeast !== null && modelFor(atLeast, 'operations') !== 'linearizable';
+  const isOwn = isServer || (system.consistency ?? workload.defaultConsistency) !== undefined;
+  const isLess = isOwn && atLeast !== null && !models.some(isLinearizable);
   const all = workload.checkers(budgetMs, tests);
   const checkers = isLess ? checkersOfLess(all, { mayLose: system.mayLose ?? false }) : all;
-  const isConvergence = isServer && atLeast === 'convergence';
+  const isConvergence = isServer && models.includes('convergence');
   const settling = isServer
     ? omitUndefined({ settlesWithinS: system.settlesWithinS, isSingleNode: nodes?.length === 1 })
     : {};
   const isPlaced = consistency !== undefined || atLeast !== null;
-  return { checkers, atLeast, isPlaced, isLess, isConvergence, settling, budgetMs };
+  return { checkers, atLeast, alsoPromised, isPlaced, isLess, isConvergence, settling, budgetMs };
 }
 
 /** The checkers that apply to a system that guarantees less than linearizability. */
@@ -61,14 +63,27 @@ export function modelNamed(name: string): SpectrumModel {
   return model;
 }
 
-/**
- * The model that the system guarantees, if it is weaker than linearizability or strict serializability; otherwise null.
- */
+const isLinearizable = (model: SpectrumModel): boolean => modelFor(model, 'operations') === 'linearizable';
+
+/** The model that the plan requests, or else those that the system guarantees. */
+export function modelsDemanded(
+  { consistency, settings }: Pick<RunPlan, 'consistency' | 'settings'>,
+  system: SystemFace,
+  workload: Workload,
+): readonly SpectrumModel[] {
+  const asked = consistency?.atLeast ?? null;
+  return asked === null ? promisedBy(system, workload, settings) : [modelNamed(asked)];
+}
+
+/** The models that the system guarantees. Empty if that is linearizability, and the workload's own checkers cover it. */
 export function promisedBy(
-  { consistency = 'linearizable' }: SystemFace,
+  system: SystemFace,
   workload: Workload,
   settings: RunPlan['settings'] = {},
-): SpectrumModel | null {
-  const model = modelNamed(typeof consistency === 'string' ? consistency : consistency(workload.name, settings));
-  return modelFor(model, 'operations') === 'linearizable' ? null : model;
+): readonly SpectrumModel[] {
+  const { consistency = workload.defaultConsistency ?? 'linearizable' } = system;
+  const names = typeof consistency === 'function' ? consistency(workload.name, settings) : consistency;
+  const models = [...new Set([names].flat().map(modelNamed))];
+  if (models.length === 0) throw new UsageError(`"consistency" of ${system.name} is an empty list: name a model`);
+  return workload.defaultConsistency === undefined && models.every(isLinearizable) ? [] : models;
 }

@@ -11,6 +11,7 @@ import { packageVersion } from '../../core/package.ts';
 import { acceptedFor, parseAcceptances } from '../../store/acceptance.ts';
 import { planLimits } from '../../store/read-plan.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
+import { checkModels } from './checkable-models.ts';
 import { chooseFaults, checkSettingNames, loadSubject } from './extensions.ts';
 import type { FaultRequest } from './fault-selection.ts';
 import { moduleRecords } from './modules.ts';
@@ -96,6 +97,7 @@ export async function resolveOptions(asked: TestOptions) {
       ...(named.faults.length === 0 ? {} : { faultModules: named.faults }),
     },
   };
+  checkModels(plan, system, workload);
   return {
     plan,
     system,

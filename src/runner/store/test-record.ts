@@ -108,7 +108,7 @@ function promiseOf({ settings }: RunPlan, { system, workload }: Subject): Pick<T
   if (workload.name === testsWorkload) return { promise: { model: 'its tests', words, source } };
   const model =
     promises === undefined
-      ? (promisedBy(system, workload, settings) ?? 'linearizable')
+      ? promisedBy(system, workload, settings).join(', ') || 'linearizable'
       : (promises.promise as unknown) === undefined
         ? isModelFree(promises)
           ? 'its own responses, one call at a time'

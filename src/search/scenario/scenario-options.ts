@@ -85,18 +85,23 @@ export function promisesOf(options: AnyScenarioOptions): readonly HistoryPromise
 function promisesBy(options: AnyScenarioOptions, workload: Workload): readonly HistoryPromise[] {
   const { system, settings } = options;
   const { promise } = workload;
-  const atLeast = promisedBy(system, workload, settings);
+  const models = promisedBy(system, workload, settings);
   const checkers = workload.checkers(checkBudgetMs);
-  if (atLeast === null || checkers.every(({ holdsIf }) => holdsIf === undefined)) {
+  const isFixed = workload.defaultConsistency === undefined && checkers.every(({ holdsIf }) => holdsIf === undefined);
+  if (models.length === 0 || isFixed) {
     // A few requests to a service often leave the checks of ids or queues undecided.
     return [runsServices(options) ? (promise.ifDecided ?? promise) : promise];
   }
   const { mayLose = false } = system;
   const kept = checkersOfLess(checkers, { mayLose }).map(notRefuted);
   // Convergence can't be checked, because the scenario decides when faults end.
-  if (atLeast === 'convergence') return kept;
-  const model = notRefuted(consistency(atLeast, { timeBudgetMs: checkBudgetMs }));
-  return [{ ...model, statement: `the history is ${titleOf(atLeast, 'operations')}` }, ...kept];
+  const ofModels = models
+    .filter((model) => model !== 'convergence')
+    .map((model) => ({
+      ...notRefuted(consistency(model, { timeBudgetMs: checkBudgetMs })),
+      statement: `the history is ${titleOf(model, 'operations')}`,
+    }));
+  return [...ofModels, ...kept];
 }
 
 /** Simulator settings with little randomness: messages keep their order and take about half a millisecond. */

@@ -95,7 +95,7 @@ const banking: Workload = {
   checkers: () => [checker],
 };
 
-export const bank: Workload = { ...banking, needs: ['txn', 'transfer'] };
+export const bank: Workload = { ...banking, operatesOn: 'transactions', needs: ['txn', 'transfer'] };
 
 export const transfers: Workload = {
   ...banking,

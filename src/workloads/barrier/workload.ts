@@ -88,6 +88,7 @@ const doing: Doing =
 export const barrier: Workload = {
   name: 'barrier',
   description: 'clients that wait for each other at barriers, and leave together',
+  operatesOn: 'other',
   needs: ['enter'],
   mixes: ['activeKeys'],
   generator(options) {

@@ -79,6 +79,7 @@ const transfers = checkerOf('transfers', transfersKind, { waitsMostS });
 export const chain: Workload = {
   name: 'chain',
   description: 'transfers between accounts in a chain of blocks, and reads at a given number of confirmations',
+  operatesOn: 'other',
   needs: ['read', 'transfer'],
   comparesNodes: true,
   mixes: mixesOfKeys,

@@ -25,6 +25,7 @@ export const counter: Workload = {
   name: 'counter',
   description: 'increments and reads of many counters; every acknowledged increment counts, and counts once',
   onRequest: true,
+  operatesOn: 'other',
   needs: ['read', 'increment'],
   mixes: mixesOfKeys,
   updates: ['increment'],

@@ -180,6 +180,7 @@ const changes = (options: WorkloadOptions): Generator =>
 export const crdt: Workload = {
   name: 'crdt',
   description: 'counters, sets, registers, maps and texts that every node changes by itself',
+  operatesOn: 'other',
   needs: ['read'],
   comparesNodes: true,
   mixes: mixesOfKeys,

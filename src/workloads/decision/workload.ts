@@ -38,6 +38,7 @@ function proposals({ seed, mix }: WorkloadOptions, valueOf: Decided['value']): G
 const decisionOn = ({ name, description, value: valueOf }: Decided): Workload => ({
   name,
   description,
+  operatesOn: 'other',
   needs: ['propose'],
   contention: contentionOf('propose'),
   mixes: ['activeKeys', 'operationsPerKey'],

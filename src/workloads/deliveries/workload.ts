@@ -22,6 +22,7 @@ const settlesWithinS = 1.9;
 export const deliveries: Workload = {
   name: 'deliveries',
   description: 'messages to all nodes, and what each of them has delivered',
+  operatesOn: 'other',
   needs: ['read', 'send'],
   comparesNodes: true,
   mixes: mixesOfKeys,

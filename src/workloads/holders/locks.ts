@@ -67,6 +67,7 @@ const results: ExpectedResults = {
 export const locks: Workload = {
   name: 'locks',
   description: 'locks that are acquired, renewed and released, and the values that they protect',
+  operatesOn: 'other',
   needs: ['acquire', 'renew', 'release', 'observe', 'write', 'read'],
   mixes: ['reads', 'activeKeys', 'operationsPerKey'],
   isExcused: mayBeQueued,

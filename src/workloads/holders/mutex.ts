@@ -36,6 +36,7 @@ const doing =
 export const mutex: Workload = {
   name: 'mutex',
   description: 'locks that are acquired, renewed and released',
+  operatesOn: 'other',
   needs: ['acquire', 'renew', 'release'],
   contention: { ...contentionOf('acquire', 'release'), hasSessions: true },
   mixes: ['activeKeys', 'operationsPerKey'],

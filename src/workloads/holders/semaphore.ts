@@ -67,6 +67,7 @@ const checker = checkerOf('holders', holdersKind, { most: size, isFreeAtEnd: tru
 export const semaphore: Workload = {
   name: 'semaphore',
   description: `semaphores of ${size} permits, which are acquired, renewed and released`,
+  operatesOn: 'other',
   needs: ['acquire', 'renew', 'release', 'observe'],
   mixes: ['reads', 'activeKeys', 'operationsPerKey', 'unusual'],
   isExcused: mayBeQueued,

@@ -30,6 +30,7 @@ export const longFork: Workload = {
   name: 'long-fork',
   description: 'transactions that write one key or read a group of keys; all readers see the writes in one order',
   onRequest: true,
+  operatesOn: 'transactions',
   needs: ['txn'],
   generator: ({ seed }) =>
     lift((_context, ordinal) => {

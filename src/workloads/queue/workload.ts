@@ -84,6 +84,7 @@ const queues = (name: string, description: string, checker: Checker, mayComeBack
   name,
   description,
   onRequest: true,
+  operatesOn: 'queues',
   needs: ['enqueue', 'dequeue'],
   mixes: mixesOfKeys,
   updates: ['enqueue'],

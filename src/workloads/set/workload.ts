@@ -25,6 +25,7 @@ export const set: Workload = {
   name: 'set',
   description: 'adds to and reads of many sets; linearizable by key, nothing lost',
   onRequest: true,
+  operatesOn: 'collections',
   needs: ['read', 'add'],
   mixes: mixesOfKeys,
   updates: ['add'],

@@ -45,6 +45,7 @@ function siblingsClient(cluster: Cluster, home: NodeId): Client {
 export const siblings: Workload = {
   name: 'siblings',
   description: 'reads and writes at all nodes; values that were written at the same time are all kept, or one of them',
+  operatesOn: 'other',
   needs: ['read', 'write'],
   comparesNodes: true,
   mixes: mixesOfKeys,

@@ -13,6 +13,7 @@ export const snapshots: Workload = {
   name: 'snapshots',
   description: 'snapshots of all nodes, while tokens move between them; each snapshot must contain every token',
   isStateless: true,
+  operatesOn: 'other',
   needs: ['snapshot'],
   generator: () => unfolded<null>(null, () => [snapshot, null]),
   finalGenerator: () => lift([snapshot, snapshot]),

@@ -20,6 +20,7 @@ export const suspicions: Workload = {
   name: 'suspicions',
   description: 'each node reports which others it suspects to be down; compared with the injected faults',
   isStateless: true,
+  operatesOn: 'other',
   needs: ['read'],
   comparesNodes: true,
   generator: () => unfolded<null>(null, () => [read, null]),

@@ -167,6 +167,7 @@ const checker = checkerOf('tasks', tasksKind);
 export const tasks: Workload = {
   name: 'tasks',
   description: 'workers that take tasks out of queues and do them, or die; no task is lost, and none is done twice',
+  operatesOn: 'other',
   needs: ['enqueue', 'take', 'done', 'count'],
   mixes: ['activeKeys', 'operationsPerKey'],
   refusals: ['not held'],

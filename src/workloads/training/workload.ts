@@ -12,6 +12,7 @@ const key = 'model';
 export const training: Workload = {
   name: 'training',
   description: 'workers train one model together; each shows what it has after a step',
+  operatesOn: 'other',
   needs: ['read'],
   generator: () => unfolded<null>(null, () => [{ f: 'read', key, value: null }, null]),
   // Training goes on, so the responses never stop changing.

@@ -15,6 +15,7 @@ export const uniqueIds: Workload = {
   name: 'unique-ids',
   description: 'asks for ids; none is given out twice',
   onRequest: true,
+  operatesOn: 'other',
   needs: ['generate'],
   contention: contentionOf('generate'),
   generator: () => lift(() => ({ f: 'generate', key: 'ids' })),

@@ -1,28 +1,11 @@
 /** Formats the causal store for reports. A node's log lists its writes in delivery order, each as sender and number. */
 
-import type { Dialect, Idiom, Json } from '../../protocol.ts';
+import { clockDialect } from '../../clock-dialect.ts';
+import type { Idiom } from '../../protocol.ts';
 import type { CausalState } from './causal-store.ts';
 import { numberOf, type CausalMessage, type Write } from './messages.ts';
-import { fieldsOf } from '../../parts/fields.ts';
 
 const nameOf = (write: Write): string => `${write.sender}.${numberOf(write)}`;
-
-/** A session carries the clock of its last response, which covers the clock in the request. */
-const dialect: Dialect = {
-  request({ f, key, value }, context) {
-    const clock = context ?? {};
-    return { f, ...(key === undefined ? {} : { key }), value: f === 'read' ? { clock } : { value, clock } };
-  },
-  understood({ f, value: written }, value, context) {
-    const { value: held = null, clock = context } = fieldsOf(value);
-    return { value: f === 'read' ? held : written, context: merged(fieldsOf(context), fieldsOf(clock)) };
-  },
-};
-
-function merged(a: Readonly<Record<string, Json>>, b: Readonly<Record<string, Json>>): Json {
-  const nodes = [...new Set([...Object.keys(a), ...Object.keys(b)])].sort();
-  return Object.fromEntries(nodes.map((node) => [node, Math.max(Number(a[node] ?? 0), Number(b[node] ?? 0))]));
-}
 
 export const idiom: Idiom = {
   copies: {
@@ -50,5 +33,5 @@ export const idiom: Idiom = {
       routine: false,
     };
   },
-  dialect,
+  dialect: clockDialect,
 };

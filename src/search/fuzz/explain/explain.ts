@@ -189,8 +189,8 @@ const checkMs = 100;
 
 /** Null for a checker that needs more than the history. */
 function checkerNamed(check: string, plan: RunPlan, subject: Subject): Checker | null {
-  const { checkers, atLeast, isPlaced, settling } = demandsOf(plan, subject, checkMs);
-  const placed = isPlaced ? [consistency(atLeast, { timeBudgetMs: checkMs, ...settling })] : [];
+  const { checkers, atLeast, alsoPromised, isPlaced, settling } = demandsOf(plan, subject, checkMs);
+  const placed = isPlaced ? [consistency(atLeast, { alsoPromised, timeBudgetMs: checkMs, ...settling })] : [];
   return [...checkers, ...placed].find(({ name }) => name === check) ?? null;
 }
 

@@ -34,6 +34,7 @@ const drawScenarios = (setup: Setup, mix: ScenarioMix): ScenarioPlan =>
   resolveScenarios(setup.policy, mix, {
     seed: setup.seed,
     canDirectLoad: setup.can.directLoad,
+    hasMovingSessions: setup.workload.workload.hasMovingSessions,
     hasRoles: groupsOf(setup).length > 1,
     mayOverrun: setup.can.runPrograms,
   });

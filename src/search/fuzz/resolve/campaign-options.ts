@@ -1,5 +1,7 @@
 /** Validates the options of a campaign and fills in defaults, so that every mistake is found before anything starts. */
 
+import { checkModels } from '../../../runner/resolve/checkable-models.ts';
+import { defaultWorkloads } from '../../../workloads/index.ts';
 import { lacksHere, settingsHere } from '../../../../systems/server.ts';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
@@ -88,6 +90,8 @@ export async function resolveFuzz(options: FuzzOptions) {
     settings,
   });
   checkSettingNames(system, settings);
+  for (const one of workload === null ? defaultWorkloads(system) : [defaultWorkload])
+    checkModels({ settings, consistency: { atLeast: options.consistency ?? null } }, system, one);
   const can = abilitiesOfSystem(system);
   if (options.trials === 'only' && !can.runPrograms)
     throw new UsageError(`--trials only: ${system.name} is a protocol, and trials are for servers and services`);

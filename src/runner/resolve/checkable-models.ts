@@ -1,0 +1,38 @@
+/** Refuses a consistency model that no history of the workload could decide, before a run spends its time. */
+
+import { collectionModels } from '../../../checkers/sessions/collections/check.ts';
+import { boundedLevels } from '../../../checkers/spectrum/bounded-levels.ts';
+import { lattice, modelFor, transactionLattice, type SpectrumModel } from '../../../checkers/spectrum/lattice.ts';
+import type { SystemFace } from '../../../systems/protocol.ts';
+import { UsageError } from '../../core/errors.ts';
+import type { RunPlan } from '../../store/plan.ts';
+import type { Workload } from '../../workloads/workload.ts';
+import { modelsDemanded } from './demands.ts';
+
+/** These need no knowledge of the data type, or are left to the workload's own checkers. */
+const general: readonly SpectrumModel[] = ['linearizable', 'convergence', 'strong-eventual'];
+
+const models: Readonly<Record<NonNullable<Workload['operatesOn']>, readonly SpectrumModel[]>> = {
+  registers: lattice.map(({ model }) => model),
+  collections: [...general, ...collectionModels],
+  queues: [...general, 'sequential'],
+  transactions: [...transactionLattice, ...boundedLevels].map(({ model }) => model),
+  other: general,
+};
+
+/** Throws a UsageError. A workload that does not say what its data is gets any model. */
+export function checkModels(
+  plan: Pick<RunPlan, 'consistency' | 'settings'>,
+  system: SystemFace,
+  workload: Workload,
+): void {
+  const { name, operatesOn: data } = workload;
+  if (data === undefined) return;
+  const of = data === 'transactions' ? data : 'operations';
+  const model = modelsDemanded(plan, system, workload).find((one) => !models[data].includes(modelFor(one, of)));
+  if (model === undefined) return;
+  throw new UsageError(
+    `Clew can't check ${model} for the workload ${name}: choose another workload, or one of ${models[data].join(', ')}. ` +
+      `In a definition, "consistency" may be a function of the workload`,
+  );
+}
