@@ -113,12 +113,14 @@ export const readsCompact = <Evidence extends Verdict>(
   check: (history: CompactHistory) => Evidence,
 ): ((history: AnyHistory) => Evidence) => readsAny((history) => check(compactOf(history)));
 
+export const takesCompact = ({ check }: { readonly check: object }): boolean => compactChecks.has(check);
+
 /** Calls `checker.check` with the form of the history that it takes. */
 export function checkWith<Evidence>(
   checker: { readonly check: (history: History) => Evidence },
   history: AnyHistory,
 ): Evidence {
-  return checker.check(compactChecks.has(checker.check) ? (history as History) : arrayOf(history));
+  return checker.check(takesCompact(checker) ? (history as History) : arrayOf(history));
 }
 
 /** Runs the checker. The verdict always has a reason or a summary. */

@@ -17,6 +17,8 @@ const unbundled = [
   'src/cli/check/model-file.js',
   'src/runner/resolve/load-module.js',
   'src/runner/resolve/exports.js',
+  // So may a stored run.
+  'src/cli/check/of-runs.js',
   // --checker and --report need so much code that a bundle would load more slowly.
   'src/workloads/index.js',
   'src/cli/check/of-data.js',

@@ -105,6 +105,7 @@ const rules: Readonly<Record<string, readonly Rule[]>> = {
     { ...withoutFaults, flags: ['--beyond-budget'] },
   ],
   check: [
+    { flags: ['--system', '--workload'], reason: 'on a history file', applies: hasCheck },
     {
       flags: ['--jobs', '--replay-witness', '--no-evidence'],
       reason: 'with --checker',

@@ -35,7 +35,7 @@ import {
 } from '../core/checks.ts';
 import type { WorkloadMix } from '../workloads/workload.ts';
 import { originalPlan } from './original-plan.ts';
-import { extensionsOf, machinesOf, trialMoves, type DrawnCourse, type RunPlan } from './plan.ts';
+import { extensionsOf, machinesOf, limitedResources, trialMoves, type DrawnCourse, type RunPlan } from './plan.ts';
 import { scenarioPlanCheck } from './read-scenario-plan.ts';
 import { rulesCheck } from './rules.ts';
 
@@ -225,6 +225,7 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     hasConflictingUpdates: optional(oneOf([true])),
     pairsDifferentKeys: optional(oneOf([true])),
     lastCallMs: optional(moment),
+    cutoff: optional(object({ atMs: moment, resource: oneOf(limitedResources) })),
     knownStalls: optional(texts),
     asked: optional(texts),
     trials: optional(trialsAt(nodes)),

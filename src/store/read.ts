@@ -2,7 +2,7 @@
 
 import { open, realpath } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { fieldsOf } from '../core/json.ts';
+import { fieldsOf, type Fields } from '../core/json.ts';
 import { RunError, UsageError } from '../core/errors.ts';
 import type { History } from '../history/operation.ts';
 import { readHistoryFile } from '../history/reader.ts';
@@ -154,6 +154,26 @@ async function readRecord<Kind extends { readonly version: 1 }>(
   return record as Kind;
 }
 
+/** What the run itself has written, given its `current` results. Null if it ended without a verdict. */
+export async function readOriginalResults(
+  directory: string,
+  current: ResultsRecord | null,
+): Promise<ResultsRecord | null> {
+  if (current !== null && current.rechecked === undefined) return current;
+  const original = await readRecord<ResultsRecord>(directory, 'original', ['checkers']);
+  if (original !== null || (current?.rechecked?.original ?? null) === null) return original;
+  throw new UsageError(
+    `cannot judge the run again without its own results: ${runFile(directory, 'original')} is missing`,
+  );
+}
+
+function describeRecheck({ original }: Fields): string {
+  if (original === null)
+    return 'clew check has judged this run from its files. The run itself ended without a verdict.';
+  const verdict = original === true ? 'valid' : original === false ? 'invalid' : 'unknown';
+  return `clew check has judged this run again. Its own verdict was ${verdict}, and is kept in results.original.json.`;
+}
+
 const tailBytes = 16 * 1024;
 const tailLines = 40;
 
@@ -205,6 +225,7 @@ export async function readRun(path: string, options: ReadOptions = {}): Promise<
 
   const results = await readRecord<ResultsRecord>(directory, 'results', ['checkers']);
   if (results === null) notes.push('results.json is missing: the run ended before there was a verdict.');
+  else if (results.rechecked !== undefined) notes.push(describeRecheck(fieldsOf(results.rechecked)));
 
   const wrongAt = options.wrongAt?.({ history, results }) ?? null;
   const goesOn = options.goesOn?.({ history, results }) ?? false;

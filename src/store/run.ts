@@ -22,6 +22,7 @@ export const runFiles = {
   history: 'history.jsonl',
   trace: 'trace.jsonl',
   results: 'results.json',
+  original: 'results.original.json',
   schedule: 'schedule.json',
   listed: 'listed.json',
   failing: 'failing.jsonl',
@@ -160,6 +161,10 @@ export interface ResultsRecord extends Composed {
   readonly accepted?: AcceptedFailures;
   /** The files of real nodes, and their packets, in the run's directory. Absent if there are none. */
   readonly kept?: KeptFiles;
+  /** Whether the clients made all their calls, and who had stopped on a bad disk. Absent in broken runs, and in those of earlier versions. */
+  readonly end?: { readonly isComplete: boolean; readonly stoppedNodes: readonly string[] };
+  /** When `clew check` wrote these results (ISO 8601), and its version. `original` is the run's own verdict, or null if it had none. */
+  readonly rechecked?: { readonly at: string; readonly clew: string; readonly original: Composed['valid'] | null };
 }
 
 export type { KeptFiles };

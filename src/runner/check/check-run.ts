@@ -16,6 +16,7 @@ import type { Run } from '../execute/run.ts';
 import { checkInvariants } from './reexecution.ts';
 import type { ProgressFailure } from './liveness.ts';
 import { claimVerdicts } from './replication/verdicts.ts';
+import { cutoffVerdict } from './cutoff.ts';
 import { checksOf } from './run-checks.ts';
 import { mayBeUnavailable, withLastHarm } from './bad-disk.ts';
 import { errorCheckers, historyCheckers } from './history-checkers.ts';
@@ -136,6 +137,7 @@ function judgeRun(run: Run, earlier: Verdicts) {
   if (exceptions !== null) checked['logged-exceptions'] = exceptions;
   const commands = run.faults.commands.verdict(run.faults.target.records);
   if (commands !== null) checked['command-errors'] = commands;
+  if (run.cutoff.record !== null) checked['limits'] = cutoffVerdict(run.cutoff.record);
   const ordered = plan.found === undefined ? checked : leadingWith(plan.found.failure, checked);
   const failures = failuresOfRun(run, ordered, stuck);
   const undecided = Object.values(checked).find(({ valid }) => valid === 'unknown');

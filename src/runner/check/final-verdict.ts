@@ -58,7 +58,7 @@ function withMissingChecks(
 }
 
 /** Marks the accepted failures, and computes the verdict without them. */
-function withAcceptances(
+export function withAcceptances(
   verdicts: Readonly<Record<string, Verdict>>,
   found: readonly RunFailure[],
   accept: readonly Acceptance[],

@@ -1,7 +1,9 @@
 /** Chooses the checkers that judge the history of a finished run. */
 
+import type { Traffic } from '../../../checkers/costs.ts';
+import type { ServerInvariants } from '../../../checkers/crashes.ts';
 import { duplicateRows } from '../../../checkers/duplicate-rows.ts';
-import { everyRun } from '../../../checkers/every-run.ts';
+import { everyRun, type Observed } from '../../../checkers/every-run.ts';
 import { hungCalls } from '../../../checkers/hung-calls.ts';
 import { serverErrors } from '../../../checkers/server-errors.ts';
 import type { Checker } from '../../../checkers/verdict.ts';
@@ -10,38 +12,69 @@ import type { Definition } from '../../../systems/definition.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
+import type { CompactHistory } from '../../history/compact-history.ts';
 import { healingOf } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
 import { callText } from '../../workloads/service/call-text.ts';
 import { parseInvocation } from '../../workloads/service/calls.ts';
 import type { Run } from '../execute/run.ts';
+import { recoveryMs } from '../plan/timeouts.ts';
 import { serverInvariants } from './server-invariants.ts';
 import { isAmong } from './liveness.ts';
 import { contentionChecker } from '../../workloads/contention.ts';
 
+/** What a run has seen, as far as its checkers depend on it. */
+interface Observations extends Pick<Observed, 'crashes' | 'broken'> {
+  readonly history: CompactHistory;
+  readonly invariants: ServerInvariants;
+  readonly restarts: Readonly<Record<string, number>>;
+  readonly hasStatements: boolean;
+  readonly stoppedNodes: readonly string[];
+  readonly traffic?: Traffic;
+}
+
 /** The checkers of the workload, and those that every run has. */
 export function historyCheckers(run: Run): readonly Checker[] {
-  const { plan, rules, subject, cluster, demands, notes } = run;
+  const { plan, subject, cluster, cutoff, notes } = run;
+  const { crashes, broken, restarts } = notes.watched;
+  const messages = cluster.messages?.();
+  const { timeLimitS = run.time.nowMs() / 1000 } = plan.course.kind === 'drawn' ? plan.course : {};
+  const invariants = serverInvariants(run);
+  const hasAssertions = run.can.runPrograms && broken.length + invariants.assertions.length > 0;
+  const loadS = Math.min(timeLimitS, (cutoff.atMs + recoveryMs(timeLimitS)) / 1000);
+  return checkersOfRun(run, {
+    history: notes.log.history,
+    crashes,
+    broken: hasInvariants(subject.system, cluster.kind) || hasAssertions ? broken : null,
+    invariants,
+    restarts,
+    hasStatements: notes.log.statements.size > 0,
+    stoppedNodes: notes.end.stopped,
+    ...(messages !== undefined && { traffic: { messages, timeLimitS: loadS } }),
+  });
+}
+
+/** The same without a cluster, so also for a stored run. */
+export function checkersOfRun(
+  run: Pick<Run, 'plan' | 'rules' | 'subject' | 'demands' | 'timeouts' | 'can'>,
+  { history, crashes, broken, invariants, restarts, hasStatements, stoppedNodes, traffic }: Observations,
+): readonly Checker[] {
+  const { plan, rules, subject, demands } = run;
   const { system } = subject;
-  const { watched } = notes;
-  const { history } = notes.log;
   const isServer = run.can.runPrograms;
   const { isPlaced, atLeast, alsoPromised, budgetMs, settling } = demands;
-  const messages = cluster.messages?.();
-  const { asked = [], timeLimitS = run.time.nowMs() / 1000 } = plan.course.kind === 'drawn' ? plan.course : {};
-  const invariants = serverInvariants(run);
-  const hasAssertions = isServer && watched.broken.length + invariants.assertions.length > 0;
+  const { asked = [] } = plan.course.kind === 'drawn' ? plan.course : {};
   const { contention } = subject.workload;
   const coverage = rules.requiresCoverage && contention !== undefined ? [contentionChecker(contention)] : [];
-  const ofSql = notes.log.statements.size > 0 ? [duplicateRows] : [];
+  const ofSql = hasStatements ? [duplicateRows] : [];
   return everyRun([...ofSql, ...demands.checkers, ...coverage], {
-    crashes: watched.crashes,
-    broken: hasInvariants(system, cluster.kind) || hasAssertions ? watched.broken : null,
+    crashes,
+    broken,
     servers: isServer
       ? {
           invariants,
           runsTests: subject.workload.name === testsWorkload,
-          restarts: watched.restarts,
+          restarts,
           ...omitUndefined({ availability: system.availability?.(plan.settings) }),
         }
       : null,
@@ -55,12 +88,10 @@ export function historyCheckers(run: Run): readonly Checker[] {
           conditionalUpdates: subject.workload.conditionalUpdates,
           background: subject.workload.background,
           endsEarly: healingOf(history) === undefined,
-          ...(messages === undefined ? {} : { traffic: { messages, timeLimitS } }),
+          ...omitUndefined({ traffic }),
         }
       : null,
-    consistency: isPlaced
-      ? { atLeast, alsoPromised, timeBudgetMs: budgetMs, stoppedNodes: notes.end.stopped, ...settling }
-      : null,
+    consistency: isPlaced ? { atLeast, alsoPromised, timeBudgetMs: budgetMs, stoppedNodes, ...settling } : null,
   });
 }
 

@@ -19,7 +19,10 @@ import { plannedFaults } from '../../store/plan.ts';
 const resultOf = ({ valid, reason = 'no reason was given' }: Verdict): CheckResult =>
   valid === true ? { status: 'passed' } : { status: valid === false ? 'failed' : 'not-checked', reason };
 
-export function checksOf(run: Run, verdicts: Readonly<Record<string, Verdict>>): readonly Check[] {
+export function checksOfVerdicts(
+  run: Pick<Run, 'plan' | 'subject' | 'demands' | 'can'>,
+  verdicts: Readonly<Record<string, Verdict>>,
+): readonly Check[] {
   const { plan, subject, demands } = run;
   const demanded = ['consistency', 'invariants', ...demands.checkers.map(({ name }) => name)];
   const ofVerdicts = Object.entries(verdicts).flatMap(([name, verdict]): readonly Check[] => {
@@ -36,18 +39,22 @@ export function checksOf(run: Run, verdicts: Readonly<Record<string, Verdict>>):
     ];
   });
   // A verdict may have an entry for itself, which then replaces the derived one.
-  return [
-    ...new Map(
-      [
-        ...ofVerdicts,
-        ...roleChecks(run),
-        ...faultChecks(run),
-        ...phaseChecks(run),
-        ...fullOutageChecks(run),
-        ...logFileChecks(run),
-      ].map((check) => [checkId(check), check]),
-    ).values(),
-  ];
+  return lastOfEach(ofVerdicts);
+}
+
+const lastOfEach = (checks: readonly Check[]): readonly Check[] => [
+  ...new Map(checks.map((check) => [checkId(check), check])).values(),
+];
+
+export function checksOf(run: Run, verdicts: Readonly<Record<string, Verdict>>): readonly Check[] {
+  return lastOfEach([
+    ...checksOfVerdicts(run, verdicts),
+    ...roleChecks(run),
+    ...faultChecks(run),
+    ...phaseChecks(run),
+    ...fullOutageChecks(run),
+    ...logFileChecks(run),
+  ]);
 }
 
 /** Only for a definition that limits its crashes, or needs an operator after them. */

@@ -103,17 +103,31 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
     timeLimitS === undefined ? untilProgress(run, course, paced) : forTime(run, timeLimitS, paced);
   // A kill that waits for a trigger delays later faults, which must not outlast the fault period.
   const mayBeLate = (plan.simulator.process?.killWaitMs ?? 0) > 0;
+  const isCutOff = (): boolean => run.cutoff.record !== null;
   const broken =
     scenarios === null
-      ? unless(() => mayBeLate && run.time.nowMs() >= healAtMs, faults.nemesis.generator())
+      ? unless(() => isCutOff() || (mayBeLate && run.time.nowMs() >= healAtMs), faults.nemesis.generator())
       : sleepUntil(playUnderSteadyLoad(run, scenarios, course, reads));
   const isEverQuiet = course.schedule.some(({ kind }) => kind === 'quiet');
   const gatedCalls = isEverQuiet ? gated(() => (faults.clientFaults.isQuiet() ? 'shut' : 'open'), calls) : calls;
   return phases(
-    any(clients(gatedCalls), onNemesis(phases(broken, scheduled([{ atMs: healAtMs, template: heal }])))),
+    any(clients(gatedCalls), onNemesis(phases(broken, healing(run, healAtMs)))),
     ...afterCalls,
     finalReads(run, options),
   );
+}
+
+/** Heals at `atMs`, or as soon as the run is cut short. */
+function healing({ cutoff }: Run, atMs: number): Generator {
+  const planned = scheduled([{ atMs, template: heal }]);
+  const self: Generator = {
+    next(context) {
+      const step = (cutoff.record === null ? planned : lift([heal])).next(context);
+      return step.kind === 'pending' ? { kind: 'pending', rest: self } : step;
+    },
+    update: () => self,
+  };
+  return self;
 }
 
 /**
@@ -156,11 +170,18 @@ const sleepUntil = (isOver: () => boolean): Generator => lift(() => (isOver() ? 
 /** Clients run for the whole time limit, and longer if the system needs more time to recover. */
 function forTime(run: Run, timeLimitS: number, operations: Generator) {
   const healAtMs = timeLimitS * 1000 - recoveryMs(timeLimitS);
+  const { cutoff, notes, time } = run;
+  const endMs = (): number => Math.min(timeLimitS * 1000, cutoff.atMs + recoveryMs(timeLimitS));
+  const mustWait = (): boolean => cutoff.record !== null && cutoff.throttles(time.nowMs(), notes.log.history.callCount);
   const hasRecovered = recoveryPeriod(run);
   const checksReturns = run.subject.system.everyCallReturns === true && run.rules.checks.includes('hung-calls');
   const hasNewCalls = checksReturns ? callsAfterHealing(run, recoveryMs(timeLimitS)) : () => true;
-  const isOver = untilAllServed(run, () => run.time.nowMs() >= timeLimitS * 1000 && hasRecovered() && hasNewCalls());
-  return { healAtMs, calls: unless(isOver, operations), afterCalls: [] };
+  const isOver = untilAllServed(run, () => run.time.nowMs() >= endMs() && hasRecovered() && hasNewCalls());
+  return {
+    healAtMs,
+    calls: gated(() => (isOver() ? 'over' : mustWait() ? 'shut' : 'open'), operations),
+    afterCalls: [],
+  };
 }
 
 function untilProgress(run: Run, { schedule }: DrawnCourse, operations: Generator) {

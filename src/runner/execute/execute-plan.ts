@@ -3,11 +3,14 @@
  * checks the history. Every run of a test or campaign goes through here. Callers record or display it through hooks.
  */
 
+import { takesCompact } from '../../../checkers/verdict.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { cameTrue } from '../../workloads/service/statements.ts';
 import { courseOf } from './course.ts';
+import { describeCutoff } from '../check/cutoff.ts';
+import { mayBeCutOff } from './cutoff.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { recordHeldSites } from './held-sites.ts';
 import { interpret, type InterpretOptions } from './interpreter.ts';
@@ -168,6 +171,8 @@ function monitor(run: Run): { readonly stop: () => void } {
       if (live.look(time.nowMs() / 1000) && rules.onViolation === 'stop') ending.end();
     });
   }
+  const lookAtLimits = cutoffWatch(run);
+  if (lookAtLimits !== null) every(checkEveryMs, lookAtLimits);
   if (cluster.lost !== undefined) {
     every(checkEveryMs, () => {
       const lost = cluster.lost?.() ?? null;
@@ -185,6 +190,27 @@ function monitor(run: Run): { readonly stop: () => void } {
   return { stop: () => (isOver = true) };
 }
 
+/** Returns a function that cuts the run short when that is due; null if it never is. */
+function cutoffWatch(run: Run): (() => void) | null {
+  const { plan, subject, cluster, hooks, cutoff, faults, notes, time, emit } = run;
+  const recorded = plan.course.kind === 'drawn' ? plan.course.cutoff : undefined;
+  // The replay of a simulated run comes as close to the limit as the run did, and must not end a moment sooner.
+  const shortage = recorded !== undefined && cluster.kind === 'sim' ? undefined : hooks.shortage;
+  if (!mayBeCutOff(plan) || (recorded ?? shortage) === undefined) return null;
+  const needsObjects = subject.workload.picture !== undefined || !run.demands.checkers.every(takesCompact);
+  return () => {
+    if (cutoff.record !== null || faults.healMs.length > 0) return;
+    const nowMs = time.nowMs();
+    const calls = notes.log.history.callCount;
+    const isDue = recorded !== undefined && nowMs >= recorded.atMs;
+    const resource = isDue ? recorded.resource : (shortage?.({ nowMs, calls, needsObjects }) ?? null);
+    if (resource === null) return;
+    const record = { atMs: nowMs, resource };
+    cutoff.begin(record, calls);
+    emit({ kind: 'message', level: 'warning', text: describeCutoff(record) });
+  };
+}
+
 function outcomeOf(run: Run, ranMs: number, checked: CheckedRun) {
   const { cluster, time, faults, notes } = run;
   const { history } = notes.log;
@@ -200,6 +226,9 @@ function outcomeOf(run: Run, ranMs: number, checked: CheckedRun) {
       return history.toArray();
     },
     listed: () => listedPlan(run),
+    /** Null unless the run was cut short at a limit of memory or disk. */
+    cutoff: run.cutoff.record,
+    end: { isComplete: notes.end.isComplete, stoppedNodes: notes.end.stopped },
     /** The faults as they were injected. */
     injected: () => faults.listed().faults,
     /** The longest time for which a fault took a node out. Null where a status shows the failovers. */

@@ -3,6 +3,7 @@
 import type { Valid } from '../../../checkers/verdict.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { Operation } from '../../history/operation.ts';
+import type { Cutoff } from '../../store/plan.ts';
 import type { ReferenceInstance } from '../check/races/instance.ts';
 
 /** The phases of a run, in order. */
@@ -83,7 +84,15 @@ export interface Activity {
   readonly suspect?: { readonly failure: string; readonly reason: string };
 }
 
-/** Callbacks that observe a run. Only `signal` can affect it. */
+/** How far a run has grown, `nowMs` after the test started. */
+export interface RunSize {
+  readonly nowMs: number;
+  readonly calls: number;
+  /** One of its checkers takes an object for each operation. */
+  readonly needsObjects: boolean;
+}
+
+/** Callbacks that observe a run. Only `signal` and `shortage` can affect it. */
 export interface RunHooks {
   /** Receives every node event, with its time in ms since the test's start; negative while nodes start. */
   readonly onEvent?: (event: NodeEvent, atMs: number) => void;
@@ -98,6 +107,8 @@ export interface RunHooks {
   readonly place?: { readonly number: number; readonly total: number };
   /** Ends the run early. */
   readonly signal?: AbortSignal;
+  /** Polled until the healing, which begins at once when it names a resource. */
+  readonly shortage?: (size: RunSize) => Cutoff['resource'] | null;
   /** How long checkers may take, each. */
   readonly checkBudgetMs?: number;
   /** Saves fresh starts for a service without a model: its trials are not judged, or a failure is not confirmed. */

@@ -16,6 +16,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { outOfMemory } from '../../core/printed.ts';
 import { crashHandler } from './after-crash.ts';
+import { CutoffState } from './cutoff.ts';
 import { demandsOf } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { lastLinesWatch } from './last-lines.ts';
@@ -69,6 +70,7 @@ function partsOf(plan: RunPlan, subject: Subject, cluster: Cluster, hooks: RunHo
     say: (text: string): void => emit({ kind: 'message', level: 'info', text }),
     demands: demandsOf(plan, subject, hooks.checkBudgetMs ?? defaultBudgetMs, cluster.tests),
     ending: endingOf(hooks.signal),
+    cutoff: new CutoffState(),
     faults: runFaults(plan, subject, cluster, time),
   };
 }

@@ -152,7 +152,8 @@ async function openStored(path: string, named: OpenOptions): Promise<OpenedRun> 
   return { ...(await withRecordedListings(plan, modules, named.currentFiles === true)), directory };
 }
 
-async function storedPlan(path: string): Promise<RunPlan> {
+/** The plan as its file has it. The modules that it names are not yet known to be trusted. */
+export async function storedPlan(path: string): Promise<RunPlan> {
   const found = await stat(path).catch(() => null);
   if (found?.isDirectory() !== true && (found !== null || path.endsWith('.json'))) {
     if (found?.isFile() === false) throw new UsageError(`cannot read ${path}: expected a plain file or a directory`);

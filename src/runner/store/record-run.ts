@@ -18,6 +18,7 @@ import type { Subject } from '../resolve/extensions.ts';
 import type { RunEvent, RunHooks } from '../execute/run-events.ts';
 import { clusterOf, disksFor } from '../build/create-cluster.ts';
 import { stackRecorder } from '../execute/stuck-nodes.ts';
+import { gaugesOf, limitWatch } from './limits.ts';
 import { traceRecords } from './trace-record.ts';
 import { faultsOfClasses } from '../../../systems/bad-disk.ts';
 import type { OpenedRun } from './open-run.ts';
@@ -50,6 +51,7 @@ export async function recordRun(run: OpenedRun) {
     checkBudgetMs,
     ...omitUndefined({ signal, confirms }),
     onOperation: recording.operation,
+    shortage: limitWatch(gaugesOf(run.directory)),
     onStall: stuck.onStall,
     onEvent(event, atMs) {
       if (!isRecording) return;

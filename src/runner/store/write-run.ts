@@ -6,12 +6,13 @@ import { failingHistory, firstViolationNs, forReport } from '../../../reports/ru
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { formatOperation } from '../../history/writer.ts';
 import { runFile } from '../../store/layout.ts';
-import { formatPlan, reactiveOf, type RunPlan } from '../../store/plan.ts';
+import { formatPlan, reactiveOf, type Cutoff, type RunPlan } from '../../store/plan.ts';
 import type { ResultsRecord, KeptFiles } from '../../store/run.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
 import { hasGapBefore } from '../../store/trace-bound.ts';
 import { writeAtomically, writeJson, writePlan } from '../../store/write.ts';
 import type { Outcome } from '../execute/execute-plan.ts';
+import { withRules } from '../plan/rules.ts';
 import { picturesBy } from './render-pictures.ts';
 import { type RunFailure, namedFailure } from '../check/failures.ts';
 import { withContainers, withInstallation } from '../build/native-programs.ts';
@@ -32,7 +33,8 @@ export async function writeRun(
   const { observer, directory, writes, warn } = run;
   const { cluster, outcome, stacks } = execution;
   const results = { ...resultsOf(run, execution, verdict), ...omitUndefined({ kept }) };
-  const finished = withOutcome(run.plan, outcome, verdict.firstFailure, run.signal?.aborted === true);
+  const executed = withCutoff(run.plan, outcome?.cutoff ?? null);
+  const finished = withOutcome(executed, outcome, verdict.firstFailure, run.signal?.aborted === true);
   const installed = withInstallation(finished, cluster.native?.(), warn);
   const plan = withContainers(installed, cluster.containerDigests?.(), warn);
   if (plan !== run.plan) await writes.attempt(() => writePlan(directory, plan));
@@ -40,7 +42,7 @@ export async function writeRun(
   await writes.attempt(() => writeEvidence(directory, results, stacks));
 
   if (run.place.total > 1 && cluster.kind === 'sim' && results.valid === true) return results;
-  await writes.attempt(() => completeTrace(run, execution, results));
+  await writes.attempt(() => completeTrace({ ...run, plan: executed }, execution, results));
   if (outcome !== null) await writes.attempt(() => writeListed(directory, plan, outcome));
   await writes.attempt(() => report(directory, observer));
   return results;
@@ -77,11 +79,16 @@ function resultsOf(
     tookMs,
     hash,
     ...(accepted.failures.length > 0 && { accepted }),
-    ...omitUndefined({ coverage: situations ?? undefined, roles, polledRoles }),
+    ...omitUndefined({ coverage: situations ?? undefined, roles, polledRoles, end: outcome?.end }),
     ...(scenarios.length > 0 && { scenarios }),
     ...(pictures.length > 0 && { pictures }),
     ...(agreement.length > 0 && { agreement }),
   };
+}
+
+function withCutoff(plan: RunPlan, cutoff: Cutoff | null): RunPlan {
+  const { course } = plan;
+  return cutoff === null || course.kind !== 'drawn' ? plan : { ...withRules(plan), course: { ...course, cutoff } };
 }
 
 /** Adds to the plan what only the run could show: its failure, and when it was interrupted. */
@@ -110,7 +117,11 @@ async function writeListed(directory: string, plan: RunPlan, outcome: Outcome): 
 }
 
 /** The stacks of stuck nodes, and a failing history that can be checked on its own. */
-async function writeEvidence(directory: string, results: ResultsRecord, stacks: StacksRecord | null): Promise<void> {
+export async function writeEvidence(
+  directory: string,
+  results: ResultsRecord,
+  stacks: StacksRecord | null,
+): Promise<void> {
   if (stacks !== null) await writeJson(runFile(directory, 'stacks'), stacks);
   const failing = failingHistory(results)?.map(formatOperation).join('');
   if (failing !== undefined) await writeAtomically(runFile(directory, 'failing'), failing);

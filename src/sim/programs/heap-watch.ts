@@ -6,8 +6,8 @@
  */
 
 import { setImmediate } from 'node:timers';
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { getHeapStatistics } from 'node:v8';
+import { collectGarbage } from '../../core/collect-garbage.ts';
 import { RunError } from '../../core/errors.ts';
 import { isRealMemoryShort, MiB } from '../../core/real-memory.ts';
 import type { SimulatedHost } from '../os/host.ts';
@@ -20,20 +20,6 @@ const eventsPerCheck = 16;
 const heapShareMax = 0.75;
 /** A run that has grown less is not the reason why the real machine is short of memory. */
 const largeBytes = 1024 * MiB;
-
-let collector: NodeJS.GCFunction | undefined;
-
-function collectGarbage(): void {
-  // The flag is shared with other threads, which may reset it first. Programs must not find `gc` in their contexts.
-  while (collector === undefined) {
-    setFlagsFromString('--expose-gc');
-    collector = runInNewContext('globalThis.gc') as typeof collector;
-    setFlagsFromString('--no-expose-gc');
-  }
-  collector();
-  // Buffers are freed in the background, until the next collection waits for that.
-  collector({ type: 'minor' });
-}
 
 function usage() {
   const { used_heap_size: heap, external_memory: buffers, heap_size_limit: limit } = getHeapStatistics();

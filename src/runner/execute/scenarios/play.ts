@@ -40,9 +40,9 @@ export function playUnderSteadyLoad(
   { schedule }: DrawnCourse,
   readBack: ReadBack,
 ): () => boolean {
-  const { cluster, ending } = run;
+  const { cluster, ending, cutoff } = run;
   // After an interrupt during the start, no event would ever stop them.
-  if (ending.signal.aborted) return () => true;
+  if (ending.signal.aborted || cutoff.signal.aborted) return () => true;
   let isOver = false;
   const work = background(cluster.clock, async (pause) => {
     const primitives = trialFaults(run, {}, pause, firstPrimitiveId);
@@ -57,7 +57,7 @@ export function playUnderSteadyLoad(
     }).catch(ending.fail);
     isOver = true;
   });
-  ending.signal.addEventListener('abort', () => void work.stop(), { once: true });
+  for (const { signal } of [ending, cutoff]) signal.addEventListener('abort', () => void work.stop(), { once: true });
   return () => isOver;
 }
 
@@ -162,7 +162,9 @@ async function play(
     beforeRandom: nemesis.onComposing,
     untried: () => (ending.triesEachKind === true ? kinds.filter((kind) => !nemesis.tested.has(kind)) : []),
     beforeScenario: () =>
-      !hasGivenUp(stage) && (ending.limitsRestarts !== true || beginScenario(run, catalog, primitives)),
+      run.cutoff.record === null &&
+      !hasGivenUp(stage) &&
+      (ending.limitsRestarts !== true || beginScenario(run, catalog, primitives)),
   };
   if (earlierData === undefined) await new ScenarioDriver(stage, options).run();
   else await playVersionPhases(stage, { ...options, ...phaseOptions(run, stage, earlierData, nemesis) });

@@ -108,7 +108,11 @@ async function makeTrials(parts: TrialParts): Promise<EndOfTrials> {
   const isNative = (cluster.native?.() ?? null) !== null;
   const replicas = isNative && run.can.failOver ? plan.nodes.length : 1;
   const isOver = (): boolean =>
-    ending.signal.aborted || source.isFull() || busyEvents() > replicas * eventsMax || faults.restarts() >= restartsMax;
+    ending.signal.aborted ||
+    run.cutoff.record !== null ||
+    source.isFull() ||
+    busyEvents() > replicas * eventsMax ||
+    faults.restarts() >= restartsMax;
   let violationsLeft = source.isIsolated ? trials.violations : 1;
   while (notes.trials.startsMs.length < trials.count && !isOver()) {
     notes.trials.startsMs.push(run.time.nowMs());

@@ -1,0 +1,91 @@
+/** Judges a stored run again, and replaces its results and its report. It starts no node, and builds no program. */
+
+import { rm } from 'node:fs/promises';
+import { compose } from '../../../checkers/verdict.ts';
+import { packageVersion } from '../../core/package.ts';
+import { withoutCause } from '../../core/subclass.ts';
+import { compactOf } from '../../history/compact-history.ts';
+import { count } from '../../history/format.ts';
+import type { Acceptance } from '../../store/acceptance.ts';
+import { runFile } from '../../store/layout.ts';
+import { extensionsOf } from '../../store/plan.ts';
+import { readOriginalResults, readRun } from '../../store/read.ts';
+import type { ResultsRecord } from '../../store/run.ts';
+import { wentWrong } from '../../store/trace.ts';
+import { writeJson } from '../../store/write.ts';
+import { failuresOf, leadingWith } from '../check/failures.ts';
+import { withAcceptances } from '../check/final-verdict.ts';
+import type { RunObserver } from '../execute/run-events.ts';
+import { storedPlan } from '../replay/replay.ts';
+import { judgedBy, loadSubject } from '../resolve/extensions.ts';
+import { trustedExtensions, type NamedExtensions } from '../resolve/modules.ts';
+import type { RunSummary } from '../store/keep-run.ts';
+import { picturesBy } from '../store/render-pictures.ts';
+import { report, writeEvidence } from '../store/write-run.ts';
+import { judgeStored } from './judge-stored.ts';
+
+export interface RecheckOptions extends Pick<NamedExtensions, 'system' | 'workload'> {
+  /** How long each checker may take. */
+  readonly budgetMs: number;
+  /** Known failures, besides those that the run has accepted. */
+  readonly accept?: readonly Acceptance[];
+}
+
+/** Throws a UsageError if `path` has no run, or if the run names a module that may not be loaded. */
+export async function recheckRun(path: string, options: RecheckOptions, observer: RunObserver): Promise<RunSummary> {
+  const { plan, subject } = await openTrusted(path, options);
+  const { directory, trace, results: last, ...data } = await readRun(path, { keepTrace: wentWrong });
+  const history = compactOf(data.history);
+  const original = await readOriginalResults(directory, last);
+  observer.onEvent({ kind: 'phase', phase: 'check', detail: count(history.callCount, 'operation') });
+  const { checks, tookMs, ...judged } = judgeStored({ plan, subject, history, trace, original }, options.budgetMs);
+
+  const verdicts = plan.found === undefined ? judged.verdicts : leadingWith(plan.found.failure, judged.verdicts);
+  const found = Object.entries(verdicts).flatMap(([name, one]) => (one.valid === false ? failuresOf(name, one) : []));
+  const accept = (original?.accepted?.failures ?? []).map((one) => ({ ...one, failure: withoutCause(one.failure) }));
+  const { verdict, failures, accepted } = withAcceptances(verdicts, found, [...accept, ...(options.accept ?? [])]);
+  const warn = (text: string): void => observer.onEvent({ kind: 'message', level: 'warning', text });
+  const pictures = picturesBy(subject.workload, data.history, verdicts, warn);
+  const {
+    reason: _reason,
+    accepted: _accepted,
+    pictures: _pictures,
+    ...observed
+  }: Partial<ResultsRecord> = original ?? {};
+  const results: ResultsRecord = {
+    version: 1,
+    hash: null,
+    ...observed,
+    ...compose(verdicts),
+    checks,
+    tookMs: { ...observed.tookMs, ...tookMs },
+    ...(accepted.failures.length > 0 && { accepted }),
+    ...(pictures.length > 0 && { pictures }),
+    rechecked: { at: new Date().toISOString(), clew: packageVersion(), original: original?.valid ?? null },
+  };
+
+  if (last !== null && last === original) await writeJson(runFile(directory, 'original'), last);
+  await writeJson(runFile(directory, 'results'), results);
+  await rm(runFile(directory, 'failing'), { force: true });
+  await writeEvidence(directory, results, null);
+  await report(directory, observer);
+  const { hash } = results;
+  return {
+    seed: plan.seed,
+    directory,
+    ...verdict,
+    hash,
+    checks,
+    ...(failures.length > 0 && { failures }),
+    broke: null,
+  };
+}
+
+/** Faults and planted bugs have no checkers, so neither is loaded. */
+async function openTrusted(path: string, named: NamedExtensions) {
+  const stored = await storedPlan(path);
+  const { modules } = stored;
+  const { system, workload } = await trustedExtensions({ ...extensionsOf(stored), faults: [], modules }, path, named);
+  const plan = { ...stored, system, workload: workload ?? stored.workload };
+  return { plan, subject: judgedBy(plan, { ...(await loadSubject({ ...plan, mutant: null })), faults: [] }) };
+}
