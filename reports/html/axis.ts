@@ -82,6 +82,25 @@ export function spansOf<Part extends Interval>(parts: readonly Part[], x: TimeAx
   return spans;
 }
 
+export const periodsMax = 500;
+const cellWidth = 3;
+
+/** Of more than `periodsMax` periods, keeps the wide ones, and one narrow period of each kind every few pixels. */
+export function thinned<Period extends Interval>(
+  periods: readonly Period[],
+  x: TimeAxis['x'],
+  kindOf: (period: Period) => string = () => '',
+): readonly Period[] {
+  if (periods.length <= periodsMax) return periods;
+  const lastCells = new Map<string, number>();
+  return periods.filter((period) => {
+    const cell = Math.floor(x(period.fromNs) / cellWidth);
+    const isFirst = lastCells.get(kindOf(period)) !== cell;
+    lastCells.set(kindOf(period), cell);
+    return isFirst || x(period.toNs) - x(period.fromNs) >= 1;
+  });
+}
+
 /** Shades the times with any fault, behind a chart that ends at `bottom`. Overlapping colours could not be told apart. */
 export const faultShades = (faults: readonly Interval[], x: TimeAxis['x'], bottom: number): readonly Html[] =>
   spansOf(faults, x).map(

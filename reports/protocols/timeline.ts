@@ -2,7 +2,7 @@
 
 import { termProbes, type PolledRole } from '../../src/core/roles.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
-import { axisMarks, margin, timeAxis, type TimeAxis, type Width, axisTicks } from '../html/axis.ts';
+import { axisMarks, margin, thinned, timeAxis, type TimeAxis, type Width, axisTicks } from '../html/axis.ts';
 import type { FaultInterval, ColouredFault } from '../run/fault-intervals.ts';
 import { html, type Html } from '../html/html.ts';
 import { band, bandHeight, type StandingPeriod } from './members.ts';
@@ -180,8 +180,8 @@ function row(story: NodeStory, axis: TimeAxis, y: number, term: string): Html {
   return html`<text class="name" x="${axis.x(0) - 4}" y="${y + 14}" text-anchor="end"
       >${shorten(story.node, nameMax)}</text
     >
-    ${visible(story.stretches, axis).map((stretch) => bar(stretch, axis, y, term))}
-    ${story.paused.map(({ fromNs, toNs }) => {
+    ${thinned(visible(story.stretches, axis), axis.x, roleClass).map((stretch) => bar(stretch, axis, y, term))}
+    ${thinned(story.paused, axis.x).map(({ fromNs, toNs }) => {
       const [from, to] = [axis.x(fromNs), axis.x(toNs)];
       return html`<g class="paused"
         ><title>paused, ${moment(fromNs)} to ${moment(toNs)}</title
@@ -244,7 +244,13 @@ export function timeline(
     <g class="axis"><path d="${grid.join('')}" /></g>
     ${drawing} ${stories.map((story, i) => row(story, axis, top + i * height, term))}
     ${stories.map(({ node }, i) => versionBand(versions.get(node) ?? [], axis, top + i * height + barHeight + bandGap + ofStandings))}
-    ${standings?.map((periods, i) => band(periods, axis, top + i * height + barHeight + bandGap))}
+    ${standings?.map((periods, i) =>
+      band(
+        thinned(periods, axis.x, ({ standing }) => standing),
+        axis,
+        top + i * height + barHeight + bandGap,
+      ),
+    )}
     ${marks.map((ns) => html`<path class="failure" d="M${axis.x(ns).toFixed(1)} 0V${bottom}" />`)}
     ${axisMarks(axis, bottom)}
   </svg>`;

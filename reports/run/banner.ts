@@ -56,7 +56,7 @@ export function banner(subject: ReportSubject, summary: Summary, rows: ReadonlyS
   const named = found.flatMap((finding) => namedIn(finding, summary.byIndex));
   const withLinks = (text: string): Html => linked(text, named, rows, subject.lineOf);
   const facts = html`<dl class="facts">
-    ${fact('Operations', number(summary.calls.length))}
+    ${fact('Operations', number(summary.callCount))}
     ${fact('ok / failed / outcome unknown', `${number(counts.ok)} / ${number(counts.fail)} / ${number(unsure)}`)}
     ${subject.faults !== null && fact('Faults', faults.length === 0 ? 'none' : `${number(faults.length)} (${[...new Set(faults.map(({ kind }) => kind))].join(', ')})`)}
     ${subject.facts.map(([name, text]) => fact(name, text))}

@@ -9,7 +9,6 @@ import { html, type Html } from '../html/html.ts';
 import {
   clockChart,
   latencyChart,
-  latencyPoints,
   measuredChart,
   outcomeSeries,
   quantileSeries,
@@ -20,13 +19,14 @@ import { clockChanges } from './clocks.ts';
 import type { ColouredFault } from './fault-intervals.ts';
 import { kindLanesChart } from './fault-lanes.ts';
 import { measuredIn } from './findings.ts';
-import { sliceLength, slices } from './operations.ts';
+import type { Statistics } from './shown-run.ts';
 import type { ReportSubject } from './subject.ts';
 import type { Summary } from './summary.ts';
 
 interface ChartInput {
   readonly subject: ReportSubject;
   readonly summary: Summary;
+  readonly statistics: Statistics;
   readonly faults: readonly ColouredFault[];
   readonly marks: readonly number[];
   readonly charts: PageCharts;
@@ -35,8 +35,10 @@ interface ChartInput {
 /** With fewer operations, the timeline shows each latency, and quantiles and rates mean nothing. */
 const chartedMin = 50;
 
-export const isCharted = ({ subject, summary: { calls, counts } }: Pick<ChartInput, 'subject' | 'summary'>): boolean =>
-  subject.hasTimes && calls.length - counts.open >= chartedMin;
+export const isCharted = ({
+  subject,
+  summary: { callCount, counts },
+}: Pick<ChartInput, 'subject' | 'summary'>): boolean => subject.hasTimes && callCount - counts.open >= chartedMin;
 
 const frameOf = ({ summary: { endNs }, faults, marks }: ChartInput): TimeFrame => ({ endNs, faults, marks });
 
@@ -49,13 +51,12 @@ const figure = (title: string, note: string, chart: Html): Html =>
 
 function operationFigures(input: ChartInput): Html {
   const { summary, faults, charts } = input;
-  const { calls, counts, endNs } = summary;
+  const { callCount, counts, endNs } = summary;
   const frame = frameOf(input);
-  const length = sliceLength(endNs, 80);
+  const { sliceNs: length, slices, points } = input.statistics;
   // Drop a last slice of a few milliseconds, whose rate would be misleading.
-  const windows = slices(calls, endNs, length).filter(({ fromNs, toNs }) => endNs - fromNs >= (toNs - fromNs) / 2);
-  const points = latencyPoints(calls, endNs);
-  const total = calls.length - counts.open;
+  const windows = slices.filter(({ fromNs, toNs }) => endNs - fromNs >= (toNs - fromNs) / 2);
+  const total = callCount - counts.open;
   const reduced =
     points.length < total
       ? ` ${number(points.length)} of ${count(total, 'operation')} are drawn: each stands for its neighbours with the same outcome. The quantiles below are exact.`

@@ -5,7 +5,8 @@ import { chartColours } from '../charts/colours.ts';
 import { inSeconds, overTime, type TimeFrame } from '../charts/over-time.ts';
 import { colourBy, type ChartSpec, type Series } from '../charts/page-charts.ts';
 import { changesAt, totalOffset, type ClockChange } from './clocks.ts';
-import { latencyNs, callOutcomeOf, type Call, type Slice } from './operations.ts';
+import { callOutcomes } from './operations.ts';
+import { OPEN, type CallTimes, type Slice } from './statistics.ts';
 
 /** The most points in a chart. */
 export const pointsMax = 800;
@@ -48,20 +49,27 @@ export interface LatencyPoint {
 }
 
 /** At most `pointsMax`: one of each outcome in each cell of a grid. Unlike a sample, that keeps every outlier. */
-export function latencyPoints(calls: readonly Call[], endNs: number): readonly LatencyPoint[] {
-  let points = calls
-    .filter(({ completion }) => completion !== null)
-    .map((call) => ({
-      seconds: inSeconds(call.invocation.time),
-      ms: milliseconds(latencyNs(call) ?? 0),
-      outcome: outcomeNames[callOutcomeOf(call)],
-    }));
-  for (let columns = 300; points.length > pointsMax; columns *= 0.8) {
-    const cellOf = ({ seconds, ms, outcome }: LatencyPoint): string =>
-      `${Math.round((seconds * 1e9 * columns) / Math.max(endNs, 1))} ${Math.round((Math.log10(ms) * columns) / 16)} ${outcome}`;
-    points = [...new Map(points.map((point) => [cellOf(point), point])).values()];
+export function latencyPoints({ outcome, invokedAt, completedAt }: CallTimes, endNs: number): readonly LatencyPoint[] {
+  const secondsAt = (row: number): number => inSeconds(invokedAt[row] as number);
+  const msAt = (row: number): number => milliseconds((completedAt[row] as number) - (invokedAt[row] as number));
+  let rows = new Int32Array(outcome.length);
+  let completed = 0;
+  for (let row = 0; row < outcome.length; row++) if (outcome[row] !== OPEN) rows[completed++] = row;
+  rows = rows.subarray(0, completed);
+  for (let columns = 300; rows.length > pointsMax; columns *= 0.8) {
+    const cells = new Map<number, number>();
+    for (const row of rows) {
+      const x = Math.round((secondsAt(row) * 1e9 * columns) / Math.max(endNs, 1));
+      const y = Math.round((Math.log10(msAt(row)) * columns) / 16);
+      cells.set((x * 1024 + y) * callOutcomes.length + (outcome[row] as number), row);
+    }
+    rows = Int32Array.from(cells.values());
   }
-  return points;
+  return Array.from(rows, (row) => ({
+    seconds: secondsAt(row),
+    ms: msAt(row),
+    outcome: outcomeNames[callOutcomes[outcome[row] as number] ?? 'open'],
+  }));
 }
 
 export function latencyChart(points: readonly LatencyPoint[], frame: TimeFrame): ChartSpec {

@@ -14,7 +14,8 @@ import type { History, Json, Operation } from '../../src/history/operation.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 import { pairs, type Pair } from '../../src/history/pairs.ts';
 import { fieldsOf, isObject, listOf } from '../../src/core/json.ts';
-import type { ReadOptions, RunData } from '../../src/store/read.ts';
+import { CompactHistory, type AnyHistory } from '../../src/history/compact-history.ts';
+import type { ReadOptions } from '../../src/store/read.ts';
 import { callsByIndex } from './operations.ts';
 import { withEarlierBrief } from '../../src/store/earlier-sentences.ts';
 
@@ -158,11 +159,22 @@ function isOperation(value: unknown): value is Operation {
   );
 }
 
+/** Searches, since the history may be an excerpt. */
+function operationAt(history: History, index: number): Operation | undefined {
+  let [low, high] = [0, history.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((history[middle] as Operation).index < index) low = middle + 1;
+    else high = middle;
+  }
+  return history[low]?.index === index ? history[low] : undefined;
+}
+
 /** The operations of a sub-history, each with the node that the full `history` records for it. */
 export function callsOf({ operations, positions }: FindingPart, history: History): readonly Pair[] {
   return pairs(
     operations.map((operation, i) => {
-      const node = history[positions[i] ?? -1]?.node;
+      const node = operationAt(history, positions[i] ?? -1)?.node;
       return node === undefined ? operation : { ...operation, node };
     }),
   );
@@ -177,6 +189,24 @@ export function quotedFinding(verdicts: Iterable<Verdict>): Finding | null {
   return null;
 }
 
+interface JudgedHistory {
+  readonly history: AnyHistory;
+  readonly results: Composed | null;
+}
+
+/** Returns a function that gives the time at which the call with this index completed. */
+function completionTimes(history: AnyHistory): (index: number) => number | null {
+  if (history instanceof CompactHistory) {
+    const { completedAt } = history.callColumns();
+    return (index) => {
+      const ns = completedAt[history.rowAt(index)] ?? Number.NaN;
+      return Number.isNaN(ns) ? null : ns;
+    };
+  }
+  const byIndex = callsByIndex(pairs(history));
+  return (index) => byIndex.get(index)?.completion?.time ?? null;
+}
+
 /** Later messages would push out those that led to the wrong response. */
 const overlapNs = 2e9;
 
@@ -188,9 +218,9 @@ const endOfRunNs = Number.MAX_SAFE_INTEGER;
  * this is the end of the run, which continues after the last operation; the trace has the exact time. Null without a
  * violation.
  */
-export function firstWrongNs({ history, results }: Pick<RunData, 'history' | 'results'>): number | null {
+export function firstWrongNs({ history, results }: JudgedHistory): number | null {
   const quoted = quotedFinding(Object.values(results?.checkers ?? {}));
-  if (quoted !== null) return callsByIndex(pairs(history)).get(quoted.operation)?.completion?.time ?? null;
+  if (quoted !== null) return completionTimes(history)(quoted.operation);
   return results?.valid === false ? endOfRunNs : null;
 }
 
@@ -205,21 +235,21 @@ export function foundAtNs(verdicts: readonly Verdict[]): number | null {
  * Until when messages are relevant. For a lost write, that is the end of the next fault, which may have caused the
  * loss.
  */
-function relevantUntilNs(run: Pick<RunData, 'history' | 'results'>): number | null {
+function relevantUntilNs(run: JudgedHistory): number | null {
   const wrongNs = firstWrongNs(run);
   const quoted = quotedFinding(Object.values(run.results?.checkers ?? {}));
   if (wrongNs === null) return null;
   if (quoted === null) return foundAtNs(Object.values(run.results?.checkers ?? {})) ?? wrongNs;
   // A write may fail only after its value was read.
-  const byIndex = callsByIndex(pairs(run.history));
-  const lastNs = quoted.others.reduce((ns, index) => Math.max(ns, byIndex.get(index)?.completion?.time ?? 0), wrongNs);
+  const completedAt = completionTimes(run.history);
+  const lastNs = quoted.others.reduce((ns, index) => Math.max(ns, completedAt(index) ?? 0), wrongNs);
   if (quoted.kind !== 'lost') return Math.min(lastNs, wrongNs + overlapNs);
   const next = nemesisRecord(run.history).faults.find(({ overNs }) => overNs > wrongNs);
   return next === undefined ? wrongNs : Math.min(next.overNs, run.history.at(-1)?.time ?? wrongNs);
 }
 
 /** Up to when a report shows messages: a node's failure or the wrong response, whichever is first. Null without a violation. */
-export function firstViolationNs(run: Pick<RunData, 'history' | 'results'>): number | null {
+export function firstViolationNs(run: JudgedHistory): number | null {
   const untilNs = relevantUntilNs(run);
   if (untilNs === null) return null;
   const ofNodes = Object.values(run.results?.checkers ?? {}).flatMap((verdict) => {
@@ -231,7 +261,7 @@ export function firstViolationNs(run: Pick<RunData, 'history' | 'results'>): num
 }
 
 /** An acknowledged value may be lost much later. */
-const mayBeLostLater = ({ results }: Pick<RunData, 'results'>): boolean =>
+const mayBeLostLater = ({ results }: JudgedHistory): boolean =>
   quotedFinding(Object.values(results?.checkers ?? {}))?.kind === 'lost';
 
 /** The options with which `readRun` reads what a report needs. */

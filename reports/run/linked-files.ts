@@ -1,6 +1,6 @@
 /** The files beside a run's report that it links to: the timeline of all operations, and the nodes' logs and stacks. */
 
-import type { RunData } from '../../src/store/read.ts';
+import type { ShownRun } from './shown-run.ts';
 import { runFiles } from '../../src/store/run.ts';
 import { hasThreads, renderStacks, stacksTextFile } from '../stacks/text.ts';
 import { logFilesOf, renderLog } from '../text/node-logs.ts';
@@ -8,10 +8,20 @@ import { renderTimeline } from '../timeline/page.ts';
 import { shareableRun } from './shareable.ts';
 
 /** By file name, a function that renders the file. `report` is the address of the report, from the timeline. */
-export function linkedFiles(data: RunData, report: string = runFiles.report): ReadonlyMap<string, () => string> {
-  const { directory, test, history, results, trace, logs, stacks } = data;
+export function linkedFiles(data: ShownRun, report: string = runFiles.report): ReadonlyMap<string, () => string> {
+  const { directory, test, history, results, trace, logs, stacks, long } = data;
   // The messages of a simulated run are many, and not needed here.
-  const run = shareableRun({ directory, test, history, results, trace, logs, explanation: null, notes: [] });
+  const run = shareableRun({
+    directory,
+    test,
+    history,
+    results,
+    trace,
+    logs,
+    ...(long && { long }),
+    explanation: null,
+    notes: [],
+  });
   return new Map([
     [runFiles.timeline, () => renderTimeline(run, report)],
     ...[...logFilesOf(run)].map(([file, node]) => [file, () => renderLog(run.trace, node)] as const),

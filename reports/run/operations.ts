@@ -1,8 +1,8 @@
-/** Statistics of client operations: counts by f and type, latencies, throughput. */
+/** Client operations as reports see them: their clients, outcomes and responding nodes. */
 
 import type { Finding } from '../../checkers/finding.ts';
 import { equal } from '../../src/core/json.ts';
-import { groupCalls, isTestCommand } from '../../src/core/tests-workload.ts';
+import { isTestCommand } from '../../src/core/tests-workload.ts';
 import { MISMATCH, type History } from '../../src/history/operation.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import type { Pair } from '../../src/history/pairs.ts';
@@ -47,11 +47,6 @@ export function callOutcomeOf(call: Call): CallOutcome {
   return type === 'invoke' ? 'open' : type;
 }
 
-/** Nanoseconds from invocation to completion; null without one. */
-export function latencyNs(call: Call): number | null {
-  return call.completion === null ? null : call.completion.time - call.invocation.time;
-}
-
 /** The node that responded to the client; null without a response. */
 export function answeringNode({ invocation, completion }: Call): string | null {
   if (isTestCommand(invocation)) return null;
@@ -83,74 +78,4 @@ export function tally(all: readonly Call[]): OutcomeCounts {
   const counts = { ok: 0, fail: 0, info: 0, open: 0 };
   for (const call of all) counts[callOutcomeOf(call)]++;
   return counts;
-}
-
-/** The quantile `q` of a sorted list, by nearest rank; NaN for an empty list. */
-export function quantile(sorted: ArrayLike<number>, q: number): number {
-  return sorted[Math.max(0, Math.ceil(q * sorted.length) - 1)] ?? Number.NaN;
-}
-
-/** One row of the table of operations. Latencies are those of `ok` operations, in ns; NaN when there are none. */
-export interface Row {
-  readonly f: string;
-  readonly counts: OutcomeCounts;
-  readonly p50: number;
-  readonly p99: number;
-  readonly max: number;
-}
-
-const sortedLatencies = (all: readonly Call[]): Float64Array =>
-  Float64Array.from(all.filter((call) => callOutcomeOf(call) === 'ok').map((call) => latencyNs(call) ?? 0)).sort();
-
-function row(f: string, all: readonly Call[]): Row {
-  const latencies = sortedLatencies(all);
-  const [p50, p99, max] = [quantile(latencies, 0.5), quantile(latencies, 0.99), quantile(latencies, 1)];
-  return { f, counts: tally(all), p50, p99, max };
-}
-
-/** A row for each f or test command, the most frequent first. */
-export function rows(all: readonly Call[]): readonly Row[] {
-  return [...groupCalls(all)].sort((a, b) => b[1].length - a[1].length).map(([f, some]) => row(f, some));
-}
-
-/** One slice of the test's time. Quantiles are over `ok` operations completed in it, in ns; NaN when there are none. */
-export interface Slice {
-  readonly fromNs: number;
-  readonly toNs: number;
-  /** Completions, by outcome. */
-  readonly counts: OutcomeCounts;
-  readonly p50: number;
-  readonly p95: number;
-  readonly p99: number;
-  readonly max: number;
-}
-
-const niceSliceS = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600];
-
-/** The shortest round length, in ns, that cuts `endNs` into at most `slicesMax` slices. */
-export function sliceLength(endNs: number, slicesMax: number): number {
-  const seconds = niceSliceS.find((s) => endNs / 1e9 / s <= slicesMax) ?? endNs / 1e9 / slicesMax;
-  return seconds * 1e9;
-}
-
-/** The completions of a run in slices of `lengthNs`, all operations counted exactly. */
-export function slices(all: readonly Call[], endNs: number, lengthNs: number): readonly Slice[] {
-  const total = Math.max(1, Math.ceil(endNs / lengthNs));
-  const cells = Array.from({ length: total }, () => [] as Call[]);
-  for (const call of all) {
-    if (call.completion === null) continue;
-    cells[Math.min(total - 1, Math.floor(call.completion.time / lengthNs))]?.push(call);
-  }
-  return cells.map((some, i) => {
-    const latencies = sortedLatencies(some);
-    return {
-      fromNs: i * lengthNs,
-      toNs: (i + 1) * lengthNs,
-      counts: tally(some),
-      p50: quantile(latencies, 0.5),
-      p95: quantile(latencies, 0.95),
-      p99: quantile(latencies, 0.99),
-      max: quantile(latencies, 1),
-    };
-  });
 }

@@ -3,15 +3,16 @@
 import { isTestCommand } from '../../src/core/tests-workload.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { dataKinds } from '../../src/workloads/index.ts';
-import type { RunData } from '../../src/store/read.ts';
-import { bothWidths } from '../html/axis.ts';
+import { statisticsOf, type ShownRun, type Statistics } from './shown-run.ts';
+import { timesOfCalls } from './statistics.ts';
+import { bothWidths, periodsMax } from '../html/axis.ts';
 import { causalityBody, transcriptBody } from './causality.ts';
 import { pageWithClients } from './client-names.ts';
 import { consistencyBody } from './findings.ts';
 import { banner, isValidRun } from './banner.ts';
 import { PageCharts } from '../charts/page-charts.ts';
 import { agreementSection, clockSection, isCharted, performanceSection } from './chart-sections.ts';
-import { asQuotedBy, asShownBy, findingsIn, quotedFinding } from './evidence.ts';
+import { asQuotedBy, asShownBy, findingsIn, firstViolationNs, quotedFinding } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
 import { faultLabel, type ColouredFault } from './fault-intervals.ts';
 import { document, type Section } from '../html/document.ts';
@@ -24,7 +25,7 @@ import { standingKey } from '../protocols/members.ts';
 import { logFilesOf } from '../text/node-logs.ts';
 import { narrativeOf, type Narrative } from '../protocols/narrative.ts';
 import { narrativeView } from '../protocols/narrative-view.ts';
-import { clientOf, rows, type Call } from './operations.ts';
+import { clientOf, type Call } from './operations.ts';
 import { pictureBody } from './picture.ts';
 import { picturesOf } from './pictures.ts';
 import { keptFilesView } from './kept-files.ts';
@@ -68,6 +69,7 @@ import { versionKey } from '../protocols/versions.ts';
 interface View {
   readonly subject: ReportSubject;
   readonly summary: Summary;
+  readonly statistics: Statistics;
   /** The findings of all failing checkers. */
   readonly findings: readonly Finding[];
   /** The finding that the page leads with; null if the violation concerns nodes. */
@@ -122,6 +124,7 @@ function viewOf(subject: ReportSubject, charts: PageCharts): View {
   return {
     subject,
     summary,
+    statistics: subject.long?.statistics ?? statisticsOf(timesOfCalls(summary.calls), summary.endNs),
     findings,
     quoted,
     violation,
@@ -146,16 +149,18 @@ function viewOf(subject: ReportSubject, charts: PageCharts): View {
 
 function narrativeIn(
   records: readonly TraceRecord[],
-  { calls, checkers }: Summary,
+  { calls, callCount, checkers }: Summary,
   violation: Violation,
 ): Narrative | null {
   const kind = Object.entries(dataKinds).find(([name]) => checkers.some((line) => line.name === name))?.[1];
+  // An excerpt may lack the write that explains a read.
+  const judge = calls.length === callCount ? kind : undefined;
   return narrativeOf({
     records,
     calls,
     ...violation,
     objectionsOf: (key) =>
-      kind?.judgeOfReads?.(calls.filter(({ invocation }) => invocation.key === key)) ?? (() => null),
+      judge?.judgeOfReads?.(calls.filter(({ invocation }) => invocation.key === key)) ?? (() => null),
   });
 }
 
@@ -333,13 +338,15 @@ function nodes({ subject, summary, faults, marks }: View): Section | null {
     hasNamedRoles && periods.some(({ up, role }) => up && role === null) ? [['other', 'no role known'] as const] : [];
   const meaning = periods.some((period) => period.term !== null) ? `The number in a bar is the node’s ${term}.` : '';
   const belongs = standings === null ? '' : 'The band below a node shows when it is a cluster member.';
+  const isCrowded = stories.some(({ stretches }) => stretches.length > periodsMax);
+  const thinning = isCrowded && ' Of periods that are too short to tell apart, only some are drawn.';
   const isPolled = stories.some(({ polled = [] }) => polled.length > 0);
   const body = html`${legend([...roles, ...unnamed, ...paused, ...standingKey(standings ?? []), ...versionKey(summary.versions)])}
     <figure class="chart">
       ${bothWidths((width) => timeline(stories, faults, marks, summary.endNs, width, term, summary))}
       <figcaption>
         ${hasScenarios(faults) && kindsLegend(faults)} ${meaning}
-        ${isPolled && 'Roles are polled, so a bar lasts until a poll has shown a change.'} ${belongs}
+        ${isPolled && 'Roles are polled, so a bar lasts until a poll has shown a change.'} ${belongs}${thinning}
         ${faults.length > 0 && html`The <a href="#faults">faults</a> have a lane for each ${hasScenarios(faults) ? 'scenario' : 'kind'}.`}
         ${marks.length > 0 && 'A dashed line is a violation.'}
       </figcaption>
@@ -441,7 +448,22 @@ function pictures({
   });
 }
 
-function faultTimeline({ subject, faults }: View): Section | null {
+const faultRowsMax = 1000;
+
+/** Of too many faults, the table has those around the first violation, or else the first ones. */
+function faultRows({ subject, faults }: View): Html {
+  if (faults.length <= faultRowsMax) return faultsTable(faults);
+  const violationNs = firstViolationNs(subject) ?? 0;
+  const middle = faults.findLastIndex(({ fromNs }) => fromNs <= violationNs);
+  const start = Math.max(0, Math.min(middle - faultRowsMax / 2, faults.length - faultRowsMax));
+  return html`<p class="note">
+      The table has faults ${number(start + 1)} to ${number(start + faultRowsMax)}. The history has all of them.
+    </p>
+    ${faultsTable(faults.slice(start, start + faultRowsMax))}`;
+}
+
+function faultTimeline(view: View): Section | null {
+  const { subject, faults } = view;
   if (subject.faults === null && faults.length === 0) return null;
   const nothing = subject.faults?.length === 0 ? 'No faults were requested.' : 'The run ended before the first fault.';
   const note = html`<p class="note">
@@ -450,7 +472,7 @@ function faultTimeline({ subject, faults }: View): Section | null {
   const body =
     faults.length === 0
       ? html`<p class="note">${nothing}</p>`
-      : html`${note}${kindsLegend(faults, subject.descriptions)}${faultsTable(faults)}`;
+      : html`${note}${kindsLegend(faults, subject.descriptions)}${faultRows(view)}`;
   return { id: 'faults', title: 'Faults', body };
 }
 
@@ -460,7 +482,7 @@ const filesBeside = (text: string, files: readonly (readonly [file: string, labe
     ${text} ${files.map(([file, label]) => html`<a class="file" href="${file}">${label}</a> `)}
   </p>`;
 
-function operations({ subject, summary }: View): Section | null {
+function operations({ subject, summary, statistics }: View): Section | null {
   if (summary.calls.length === 0) return null;
   const legend = summary.calls.some(({ invocation }) => isTestCommand(invocation))
     ? html`ok: the command exited with 0. Failed: it did not, but may have changed data. Unknown: it was killed or
@@ -468,11 +490,15 @@ function operations({ subject, summary }: View): Section | null {
     : html`ok: it happened. Failed: it did not happen. Unknown (‘info’ in the history): there was no definite response,
       so it may have happened, or may happen later.`;
   const note = html`<p class="note">${legend}</p>`;
-  const table = latencyTable(rows(summary.calls), subject.hasTimes);
+  const table = latencyTable(statistics.rows, subject.hasTimes);
+  const listing =
+    subject.long === undefined
+      ? 'All of them, client by client:'
+      : `Counts and charts cover all operations, but this run is too long for pictures of its whole history. Those ${summary.answer === 'invalid' ? 'around the first violation' : 'at its start'}, client by client:`;
   return {
     id: 'operations',
     title: 'Operations',
-    body: html`${note}${table}${subject.workload !== null && filesBeside('All of them, client by client:', [[runFiles.timeline, 'timeline']])}`,
+    body: html`${note}${table}${subject.workload !== null && filesBeside(listing, [[runFiles.timeline, 'timeline']])}`,
   };
 }
 
@@ -535,7 +561,7 @@ function settings({ subject }: View): Section {
 }
 
 /** The page for a run, as far as the run got. `charts` receives the specifications of its charts. */
-export function renderReport(run: RunData, charts = new PageCharts()): Promise<string> {
+export function renderReport(run: ShownRun, charts = new PageCharts()): Promise<string> {
   return charts.drawInto(render(subjectOfRun(shareableRun(run)), charts));
 }
 

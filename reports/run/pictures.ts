@@ -114,9 +114,10 @@ export function picturesOf(subject: ReportSubject, endNs: number): readonly (rea
         .filter(({ name }) => name === workload)
         .flatMap((known) => known.checkers(0).map(({ name }) => [name, { valid: 'unknown' }])),
     );
+  // These pictures need the whole history: an excerpt would show a lock that is never released, for example.
   const ofKinds = Object.entries(dataKinds).flatMap(([name, { picture }]) => {
     const verdict = checkers[name];
-    return verdict === undefined || picture === undefined
+    return verdict === undefined || picture === undefined || subject.long !== undefined
       ? []
       : [[name, picture(history, { findings: findingsIn(verdict) })] as const];
   });
@@ -124,7 +125,7 @@ export function picturesOf(subject: ReportSubject, endNs: number): readonly (rea
   const overTime = activities === null || !isUsable(activities) ? [] : [activitiesIn(trace, activities, endNs)];
   return [
     ...(blocks === null || !isUsable(blocks) ? [] : [['blocks', blocksIn(trace, blocks, endNs)] as const]),
-    ...(dependencies === null || !isUsable(dependencies.words)
+    ...(dependencies === null || subject.long !== undefined || !isUsable(dependencies.words)
       ? []
       : [['dependencies', dependenciesOf(subject, dependencies, endNs)] as const]),
     ...ofKinds,

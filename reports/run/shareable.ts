@@ -6,7 +6,7 @@ import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, isAbsolute, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { quote } from '../../src/core/shell.ts';
-import type { RunData } from '../../src/store/read.ts';
+import type { ShownRun } from './shown-run.ts';
 import type { CheckedHistory } from './subject.ts';
 
 const clewDirectory = fileURLToPath(new URL('../..', import.meta.url)).replace(/[\\/]$/, '');
@@ -79,7 +79,7 @@ const workingCommand = (command: string): string =>
  * The run with local paths removed. Values that clients read and wrote are unchanged. `place` is the run's directory
  * for command lines.
  */
-export function shareableRun(run: RunData): RunData & { readonly place: string } {
+export function shareableRun(run: ShownRun): ShownRun & { readonly place: string } {
   const shorter = relativePaths(run.directory);
   const shown = <T>(data: T): T => mapTexts(data, shorter) as T;
   const { history, test, ...rest } = run;

@@ -19,6 +19,7 @@ import {
   type ScenarioPeriod,
 } from '../../src/store/run.ts';
 import { debugCommand, runArguments } from './debug-command.ts';
+import type { ShownRun } from './shown-run.ts';
 import type { Summary, Summarised } from './summary.ts';
 import { failingHistory } from './evidence.ts';
 import { isMeasured } from './charts.ts';
@@ -32,7 +33,7 @@ type Line = readonly [name: string, text: string];
 /** `varies`: it differs between any two runs, so a comparison leaves it out. */
 export type Setting = readonly [name: string, text: string, varies?: 'varies'];
 
-export interface ReportSubject extends Pick<Summarised, 'polledRoles'> {
+export interface ReportSubject extends Pick<Summarised, 'polledRoles' | 'long'> {
   readonly history: History;
   /** Null when there is no verdict. */
   readonly results: Composed | null;
@@ -112,7 +113,7 @@ function entriesWith<Entry>(field: keyof Entry & string, list: readonly Entry[] 
 }
 
 /** `place` is the run's directory, quoted for a command line. */
-export function subjectOfRun(run: RunData & { readonly place?: string }): ReportSubject {
+export function subjectOfRun(run: ShownRun & { readonly place?: string }): ReportSubject {
   const { place = quote(run.directory), test, history, results, trace, logs, notes, explanation } = run;
   const failing = results === null ? null : failingHistory(results);
   const traitors = describeTraitors(faultIntervals(history, test.nodes));
@@ -121,6 +122,7 @@ export function subjectOfRun(run: RunData & { readonly place?: string }): Report
   return {
     history,
     results,
+    ...(run.long !== undefined && { long: run.long }),
     workload: test.workload,
     kept: results?.kept,
     stacks: run.stacks,

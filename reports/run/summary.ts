@@ -21,6 +21,8 @@ import {
 } from './operations.ts';
 import { describeSkew, largestOffset } from './clocks.ts';
 import { diskFaultsIn, downForLong, silentForLong, stoodIn } from './remarks.ts';
+import type { ShownRun } from './shown-run.ts';
+import { totalOf } from './statistics.ts';
 import { spectrumIn } from './spectrum.ts';
 import { standings } from '../protocols/members.ts';
 import { nodeStories, type NodeStory, withPolls } from '../protocols/timeline.ts';
@@ -81,6 +83,8 @@ export interface Summary {
   /** Those of them that did not run. */
   readonly skipped: readonly SkippedCheck[];
   readonly counts: OutcomeCounts;
+  readonly callCount: number;
+  /** Of a long run, only those of its excerpt. */
   readonly calls: readonly Call[];
   /** The calls by the index of their invocation or completion. */
   readonly byIndex: ReadonlyMap<number, Call>;
@@ -95,7 +99,7 @@ export interface Summary {
 }
 
 /** The input of `summarise`. */
-export interface Summarised {
+export interface Summarised extends Pick<ShownRun, 'long'> {
   readonly history: History;
   /** Null when there is no verdict. */
   readonly results:
@@ -297,11 +301,13 @@ export function summarise(run: Summarised): Summary {
   const faults = faultIntervals(run.history, run.nodes);
   const all = pairs(run.history);
   const byIndex = callsByIndex(all);
+  const counts = run.long?.counts ?? tally(all);
+  const callCount = totalOf(counts);
   const endNs = endOf(run);
   const stories = nodeStories(run.nodes, run.trace, faults, endNs).map((story) =>
     run.polledRoles === undefined ? story : withPolls(story, run.polledRoles),
   );
-  const fullReason = reasonOf(run, answer, checkers, faults, all.length);
+  const fullReason = reasonOf(run, answer, checkers, faults, callCount);
   const reason = inLines(fullReason, run.lineOf);
   const finding = quotedFinding(checkers.map(({ verdict }) => verdict));
   const brief = finding && fullReason.replace(finding.reason, () => finding.brief ?? finding.reason);
@@ -351,7 +357,8 @@ export function summarise(run: Summarised): Summary {
     checkers,
     coverage: run.results?.coverage ?? null,
     roles: run.results?.roles ?? [],
-    counts: tally(all),
+    counts,
+    callCount,
     calls: all,
     byIndex,
     faults,

@@ -1,6 +1,6 @@
 /** A run as Markdown for the summary page of a GitHub Actions job (`$GITHUB_STEP_SUMMARY`). */
 
-import type { RunData } from '../../src/store/read.ts';
+import type { ShownRun } from '../run/shown-run.ts';
 import { leadSentences } from '../run/lead.ts';
 import { shareableRun } from '../run/shareable.ts';
 import { subjectOfRun } from '../run/subject.ts';
@@ -39,10 +39,11 @@ export function plainMarkdown(text: string): string {
 const row = (...cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
 /** A section of Markdown to append to the summary file, as lines without a last newline. */
-export function renderGithub(data: RunData, isOfNight = false): string {
+export function renderGithub(data: ShownRun, isOfNight = false): string {
   const run = shareableRun(data);
   const summary = summarise(subjectOfRun(run));
-  const { answer, headline, lead, reason, answered, advice, remarks, checkers, counts, calls, faults, endNs } = summary;
+  const { answer, headline, lead, reason, answered, advice, remarks, checkers, counts, callCount, faults, endNs } =
+    summary;
   const { test } = run;
   const mutant = test.mutant === null ? '' : `, mutant ${plainMarkdown(test.mutant)}`;
   const lines = [
@@ -57,7 +58,7 @@ export function renderGithub(data: RunData, isOfNight = false): string {
         .map(plainMarkdown),
     ].join(' '),
     '',
-    `${count(calls.length, 'operation')} in ${duration(endNs)} on ${plainMarkdown(test.cluster)}: ${number(counts.ok)} ok, ` +
+    `${count(callCount, 'operation')} in ${duration(endNs)} on ${plainMarkdown(test.cluster)}: ${number(counts.ok)} ok, ` +
       `${number(counts.fail)} failed, ${number(counts.info + counts.open)} unknown. Seed ${plainMarkdown(String(test.seed))}.`,
     '',
     row('Checker', 'Verdict', 'Why'),

@@ -1,6 +1,6 @@
 /** Renders a run as JUnit XML for CI services: one suite per run, one test case per checker. */
 
-import type { RunData } from '../../src/store/read.ts';
+import type { ShownRun } from '../run/shown-run.ts';
 import { acceptedIn, describeUnmatched } from '../../src/store/acceptance.ts';
 import { reasonToShow, type CampaignRecord, type CampaignTiming } from '../../src/store/campaign.ts';
 import { describeOutcome, describeSeeds, describeUndecided } from '../campaign/summary.ts';
@@ -32,7 +32,7 @@ function uncheckedCase(suite: string, check: SkippedCheck, isError = false): Htm
   return xml`<testcase classname="${suite}" name="${checkId(check)}" time="0">${result}</testcase>\n`;
 }
 
-function cases(run: RunData, { checkers, skipped, answer, reason }: Summary): readonly Html[] {
+function cases(run: ShownRun, { checkers, skipped, answer, reason }: Summary): readonly Html[] {
   const suite = `clew.${run.test.system}.${run.test.workload}`;
   if (answer === 'unfinished') {
     const error = xml`<error message="${reason}" type="unfinished"></error>`;
@@ -46,7 +46,7 @@ function cases(run: RunData, { checkers, skipped, answer, reason }: Summary): re
 }
 
 /** The text of `junit.xml`. */
-export function renderJunit(data: RunData): string {
+export function renderJunit(data: ShownRun): string {
   const run = shareableRun(data);
   const summary = summarise(subjectOfRun(run));
   const all = cases(run, summary);

@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { quote } from '../../src/core/shell.ts';
 import { howToAccept } from '../../src/store/acceptance.ts';
 import { runFile } from '../../src/store/layout.ts';
-import type { RunData } from '../../src/store/read.ts';
+import type { ShownRun } from '../run/shown-run.ts';
 import { debugCommand } from '../run/debug-command.ts';
 import { describeTraitors } from '../run/fault-intervals.ts';
 import { leadSentences } from '../run/lead.ts';
@@ -49,7 +49,7 @@ const nameMax = 40;
 
 /** Several lines of text, without a last newline. */
 export function renderTerminal(
-  run: RunData,
+  run: ShownRun,
   {
     colours: { bold, dim, green, red, yellow },
     report = runFile(run.directory, 'report'),
@@ -78,7 +78,7 @@ export function renderTerminal(
     checkers: all,
     skipped,
     counts,
-    calls,
+    callCount,
     faults,
     endNs,
   } = summary;
@@ -125,7 +125,7 @@ export function renderTerminal(
       ...more.map(visibleLine),
       '',
     ]),
-    `  ${count(calls.length, 'operation')} in ${duration(endNs)}: ${number(counts.ok)} ok, ${number(counts.fail)} failed, ` +
+    `  ${count(callCount, 'operation')} in ${duration(endNs)}: ${number(counts.ok)} ok, ${number(counts.fail)} failed, ` +
       `${number(counts.info + counts.open)} unknown; ${count(faults.length, 'fault')}${traitors === '' ? '' : `; Byzantine nodes: ${traitors}`}`,
     ...(world === undefined ? [] : [`  ${dim('world')}   ${visibleLine(describeWorld(world))}`]),
     ...run.notes.map((note) => `  ${visibleLine(note)}`),

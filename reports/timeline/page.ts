@@ -1,23 +1,22 @@
 /**
  * The timeline of all operations of a run, as one page without scripts: a column for each client thread, and time
  * running downward. An operation is one element, and the browser lays out only the parts that are in view, so that
- * the page stays usable with 100,000 operations. The browser's own search finds keys and values in all of it.
+ * the page stays usable with 50,000 operations. The browser's own search finds keys and values in all of it.
  */
 
 import { addTo } from '../../src/core/arrays.ts';
 import { pairs } from '../../src/history/pairs.ts';
-import type { RunData } from '../../src/store/read.ts';
+import type { ShownRun } from '../run/shown-run.ts';
 import { count, moment, number, operation, outcome, shorten } from '../format/values.ts';
 import { tickLabel, ticks } from '../html/axis.ts';
 import { colour, html, trusted, type Html } from '../html/html.ts';
 import { findingsIn } from '../run/evidence.ts';
 import { faultIntervals, faultLabel, type FaultInterval } from '../run/fault-intervals.ts';
 import { answeringNode, callOutcomeOf, type Call } from '../run/operations.ts';
+import { totalOf } from '../run/statistics.ts';
 import { inRows, rowAt, type Rows } from './rows.ts';
 import { rowsOfPart, timelineStyle } from './style.ts';
 
-/** About 15 MB. A longer run is shown around its first violation. */
-export const operationsMax = 100_000;
 const labelMax = 100;
 const columnsMax = 1000;
 const linksMax = 20;
@@ -34,7 +33,7 @@ interface Bar {
   readonly fill?: string;
 }
 
-type Run = Pick<RunData, 'test' | 'history' | 'results'>;
+type Run = Pick<ShownRun, 'test' | 'history' | 'results' | 'long'>;
 
 /** The operations that violations name, by invocation or completion: the wrong ones, and those that prove it. */
 function namedIn({ results }: Run): { readonly wrong: ReadonlySet<number>; readonly proof: ReadonlySet<number> } {
@@ -101,20 +100,17 @@ const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; 
 
 /** `report` is the address of the run's report. */
 export function renderTimeline(run: Run, report: string): string {
-  const { test, history } = run;
-  const all = pairs(history);
+  const { test, history, long } = run;
+  const { first = 0, last = Infinity } = long?.window ?? {};
+  const calls = pairs(history).filter(({ invocation: { index } }) => index >= first && index <= last);
+  const total = long === undefined ? calls.length : totalOf(long.counts);
   const { wrong, proof } = namedIn(run);
-  const firstWrong = all.findIndex((call) => isAmong(wrong, call));
-  const start = Math.max(0, Math.min(firstWrong - operationsMax / 2, all.length - operationsMax));
-  const calls = all.slice(start, start + operationsMax);
   const rows = inRows(calls);
   const [fromNs = 0, toNs = 0] = [rows.times[0], calls.at(-1)?.completion?.time ?? rows.times.at(-1)];
-  const faults = faultIntervals(history, test.nodes).filter((one) => start === 0 || one.toNs >= fromNs);
-  const ofFaults = faultBars(
-    calls.length < all.length ? faults.filter((one) => one.fromNs <= toNs) : faults,
-    rows,
-    test.colours,
+  const faults = faultIntervals(history, test.nodes).filter(
+    (one) => long === undefined || (one.toNs >= fromNs && one.fromNs <= toNs),
   );
+  const ofFaults = faultBars(faults, rows, test.colours);
   const left = ofFaults.reduce((most, { column }) => Math.max(most, column + 1), 0);
   // A process that gets no response is replaced by one whose number is higher by the number of threads.
   const threads = Math.min(columnsMax, Math.max(1, Math.trunc(test.concurrency) || 1));
@@ -131,7 +127,8 @@ export function renderTimeline(run: Run, report: string): string {
       title: titleOf(call),
     };
   });
-  const moments = ticks(toNs, linksMax).filter((ns) => start === 0 || ns >= fromNs);
+  const moments =
+    long === undefined ? ticks(toNs, linksMax) : ticks(toNs - fromNs, linksMax / 2).map((ns) => fromNs + ns);
   const anchors = moments.map((ns, i): Bar => {
     const row = rowAt(rows, ns);
     return { column: 0, from: row, to: row, kind: 'anchor', id: `time-${i}`, label: '', title: '' };
@@ -145,7 +142,10 @@ export function renderTimeline(run: Run, report: string): string {
   const named = (bars: readonly Bar[]) =>
     bars.slice(0, linksMax).map(({ id, label }) => [id ?? '', shorten(label, 30)] as const);
   const title = `${test.system}, ${test.workload}, seed ${test.seed}`;
-  const shown = calls.length < all.length ? `${number(calls.length)} of ` : '';
+  const shown = long === undefined ? '' : `${number(calls.length)} of `;
+  const extent =
+    long !== undefined &&
+    ` This page has the operations that begin in lines ${number(first + 1)} to ${number(last + 1)} of history.jsonl.`;
   return html`<!doctype html>
     <html lang="en">
       <head>
@@ -157,19 +157,19 @@ export function renderTimeline(run: Run, report: string): string {
       </head>
       <body style="--columns:${left + threads}">
         <header>
-          <h1><a href="${report}">← Report</a> ${title}: ${shown}${count(all.length, 'operation')}</h1>
+          <h1><a href="${report}">← Report</a> ${title}: ${shown}${count(total, 'operation')}</h1>
           <div class="key">
             Operations side by side were concurrent; distances are not to scale. <i class="ok">ok</i>
             <i class="fail">failed</i>
             <i class="info">unknown</i>
             ${wrong.size > 0 && html`<i class="wrong">violation</i> <i class="ok proof">part of its proof</i>`} Point at
-            one for its process, node and times.
+            one for its process, node and times.${extent}
           </div>
           ${links('Violations', named(ofCalls.filter(({ kind }) => kind.endsWith('wrong'))))}
           ${links('Faults', named(ofFaults))}
           ${links(
             'Time',
-            moments.map((ns, i) => [`time-${i}`, tickLabel(ns)]),
+            moments.map((ns, i) => [`time-${i}`, long === undefined ? tickLabel(ns) : moment(ns)]),
           )}
         </header>
         <main>

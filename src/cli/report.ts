@@ -9,15 +9,13 @@ export function reportCommand(): Command {
     .argument('<run>', 'the directory of the run, e.g. store/latest')
     .option('--json', 'print the result as one JSON document; progress and errors go to stderr')
     .action(async (run: string, { json }: { readonly json?: boolean }) => {
-      const [{ readRun }, { runFile }, { report }] = await Promise.all([
-        import('../store/read.ts'),
+      const [{ runFile }, { report }] = await Promise.all([
         import('../store/layout.ts'),
         import('../runner/store/write-run.ts'),
       ]);
       const { silentObserver } = await import('../runner/execute/run-events.ts');
-      const data = await readRun(run);
+      const data = await report(run, silentObserver);
       const { directory, notes } = data;
-      await report(directory, silentObserver);
       for (const note of notes) stderr.write(`${joinLines([note])}\n`);
       const text =
         json === true ? JSON.stringify({ ...(await runJson(data)), notes }) : shortPath(runFile(directory, 'report'));

@@ -11,7 +11,7 @@ import type { RunObserver } from '../runner/execute/run-events.ts';
 import type { RunSummary } from '../runner/store/keep-run.ts';
 import type { RunResult } from '../runner/run-test.ts';
 import { describeUnmatched } from '../store/acceptance.ts';
-import type { RunData } from '../store/read.ts';
+import type { ShownRun } from '../../reports/run/shown-run.ts';
 import { runFiles } from '../store/run.ts';
 import type { SummarySource } from '../runner/pack/project-secrets.ts';
 import { coloursOf } from './colours.ts';
@@ -72,15 +72,13 @@ export async function runAndReport<T extends RunResult>(
 const isWorthShowing = (run: RunSummary | undefined, interrupted: boolean): boolean =>
   interrupted || run?.broke === null;
 
-/** If some files could not be saved, the copy in memory is the complete one. */
-async function dataOf({ directory, lost }: RunSummary): Promise<RunData> {
-  return lost?.data ?? (await import('../store/read.ts')).readRun(directory);
-}
+const dataOf = async (run: RunSummary): Promise<ShownRun> =>
+  (await import('../runner/store/keep-run.ts')).shownRunOf(run);
 
 /** The worst run in full, and how many runs ended with which verdict. */
 async function printText(
   result: RunResult,
-  worst: RunData | null,
+  worst: ShownRun | null,
   interrupted: boolean,
   failures: RunSummary['failures'] = [],
 ): Promise<void> {
@@ -131,7 +129,7 @@ export function printLoss(problem: unknown, directory: string, write: (line: str
 }
 
 /** The path of the run's report as the reader would type it; null where there is none. */
-function reportOf({ directory }: Pick<RunData, 'directory'>): string | null {
+function reportOf({ directory }: Pick<ShownRun, 'directory'>): string | null {
   const path = join(directory, runFiles.report);
   return existsSync(path) ? shortPath(path) : null;
 }
@@ -155,7 +153,7 @@ export interface RunJson {
   readonly command: string;
 }
 
-export async function runJson(data: RunData): Promise<RunJson> {
+export async function runJson(data: ShownRun): Promise<RunJson> {
   const { directory, results, test } = data;
   const [{ leadSentences }, { summarise }, { subjectOfRun }] = await Promise.all([
     import('../../reports/run/lead.ts'),
@@ -192,7 +190,7 @@ export interface ResultJson extends Partial<RunJson>, Pick<RunResult, 'unmatched
     })[];
 }
 
-async function resultJson(result: RunResult, worst: RunData | null, interrupted: boolean): Promise<ResultJson> {
+async function resultJson(result: RunResult, worst: ShownRun | null, interrupted: boolean): Promise<ResultJson> {
   const { exitCode, asked, runs } = result;
   return {
     ...(worst === null ? {} : await runJson(worst)),
@@ -202,8 +200,10 @@ async function resultJson(result: RunResult, worst: RunData | null, interrupted:
     interrupted,
     asked,
     ...omitUndefined({ unmatched: result.unmatched }),
-    runs: runs.map(({ broke, directory, isVerdictOnly: _sent, ...run }) => {
-      return { ...run, directory: shortPath(directory), error: broke === null ? null : messageOf(broke) };
+    runs: runs.map(({ broke, directory, isVerdictOnly: _sent, lost, ...run }) => {
+      // The history of a long run does not fit into one string.
+      const unsaved = lost && { lost: worst?.long === undefined ? lost : { problem: lost.problem } };
+      return { ...run, ...unsaved, directory: shortPath(directory), error: broke === null ? null : messageOf(broke) };
     }),
   };
 }

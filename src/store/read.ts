@@ -5,7 +5,9 @@ import { join, relative } from 'node:path';
 import { fieldsOf, type Fields } from '../core/json.ts';
 import { RunError, UsageError } from '../core/errors.ts';
 import type { History } from '../history/operation.ts';
-import { readHistoryFile } from '../history/reader.ts';
+import { CompactHistory, compactOf, type AnyHistory } from '../history/compact-history.ts';
+import { readCompactHistory } from '../history/read-compact.ts';
+import { readHistoryFile, type ReadHistoryOptions } from '../history/reader.ts';
 import { followLatest } from './latest.ts';
 import { cannot, hasPlainFile, nodeLogFile, readIfThere, runFile, storeError } from './layout.ts';
 import type { ExplanationRecord } from './explanation.ts';
@@ -51,6 +53,9 @@ export interface RunData {
   readonly notes: readonly string[];
 }
 
+type RunWith<Form> = Omit<RunData, 'history'> & { readonly history: Form };
+export type CompactRun = RunWith<CompactHistory>;
+
 /** The end of one node's log. */
 export interface NodeLog {
   readonly node: string;
@@ -59,13 +64,13 @@ export interface NodeLog {
   readonly tail: readonly string[];
 }
 
-export interface ReadOptions {
+export interface ReadOptions<Form = History> {
   /** Which trace records to keep. By default, the nodes' own records. */
   readonly keepTrace?: (record: TraceRecord) => boolean;
   /** Until when messages may explain a wrong response, in ns since the test started; null if there was none. */
-  readonly wrongAt?: (run: Pick<RunData, 'history' | 'results'>) => number | null;
+  readonly wrongAt?: (run: Pick<RunWith<Form>, 'history' | 'results'>) => number | null;
   /** Whether later messages may explain something, too. They are kept while there is room. */
-  readonly goesOn?: (run: Pick<RunData, 'history' | 'results'>) => boolean;
+  readonly goesOn?: (run: Pick<RunWith<Form>, 'history' | 'results'>) => boolean;
 }
 
 /** A report draws every message, so beyond this number only the last ones before the violation are kept. */
@@ -207,6 +212,32 @@ async function readLogs(directory: string, nodes: readonly string[]): Promise<No
  * directory or one of its files is not a regular file, and a RunError if one is corrupt.
  */
 export async function readRun(path: string, options: ReadOptions = {}): Promise<RunData> {
+  const run = await readFiles<History>(path, options, readHistoryFile, []);
+  return recordsCalledNodes(run.test) ? { ...run, history: withoutAnsweringNodes(run.history) } : run;
+}
+
+/** Like `readRun`, but without an object for each operation. If `held` is given, the history's file is not parsed. */
+export async function readCompactRun(
+  path: string,
+  options: ReadOptions<CompactHistory> = {},
+  held?: CompactHistory,
+): Promise<CompactRun> {
+  const run = await readFiles(
+    path,
+    options,
+    held === undefined ? readCompactHistory : () => held,
+    new CompactHistory(),
+  );
+  if (!recordsCalledNodes(run.test)) return run;
+  return { ...run, history: compactOf(withoutAnsweringNodes(run.history.toArray())) };
+}
+
+async function readFiles<Form extends AnyHistory>(
+  path: string,
+  options: ReadOptions<Form>,
+  readHistory: (file: string, options: ReadHistoryOptions) => Form,
+  empty: Form,
+): Promise<RunWith<Form>> {
   const directory = await realpath(followLatest(path)).catch(() => path);
   const notes: string[] = [];
 
@@ -216,9 +247,9 @@ export async function readRun(path: string, options: ReadOptions = {}): Promise<
   }
 
   const historyFile = runFile(directory, 'history');
-  let history: History = [];
+  let history = empty;
   if (await hasPlainFile(directory, historyFile)) {
-    history = readHistoryFile(historyFile, { tolerateCut: true, onCut: (note) => notes.push(note) });
+    history = readHistory(historyFile, { tolerateCut: true, onCut: (note) => notes.push(note) });
   } else {
     notes.push('history.jsonl is missing: the run ended before its first operation.');
   }
@@ -250,9 +281,7 @@ export async function readRun(path: string, options: ReadOptions = {}): Promise<
   return {
     directory,
     test,
-    // The earliest runs, which have no fault descriptions, recorded the called node in completions instead of the
-    // responding node.
-    history: test.descriptions === undefined ? withoutAnsweringNodes(history) : history,
+    history,
     trace: trace.records,
     ...(decisions.length === 0 ? {} : { decisions }),
     ...keeper.messages(),
@@ -263,6 +292,9 @@ export async function readRun(path: string, options: ReadOptions = {}): Promise<
     notes,
   };
 }
+
+/** The earliest runs, which have no fault descriptions, have the called node in completions, not the responding one. */
+const recordsCalledNodes = ({ descriptions }: TestRecord): boolean => descriptions === undefined;
 
 const withoutAnsweringNodes = (history: History): History =>
   history.map(({ node, ...operation }) =>

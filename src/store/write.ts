@@ -2,7 +2,7 @@
 
 import { open, rename, rm } from 'node:fs/promises';
 import { storeError, runFile } from './layout.ts';
-import { formatPlan, type RunPlan } from './plan.ts';
+import { planPieces, type RunPlan } from './plan.ts';
 
 /**
  * Replaces the file at `path` with `text` by writing a temporary file, syncing and renaming it, so that a crash leaves
@@ -27,8 +27,25 @@ export async function writeAtomically(path: string, text: string | Iterable<Uint
   }
 }
 
+const chunkCharacters = 2 ** 20;
+
+function* inChunks(pieces: Iterable<string>): Generator<Uint8Array> {
+  let chunk = '';
+  for (const piece of pieces) {
+    chunk += piece;
+    if (chunk.length < chunkCharacters) continue;
+    yield Buffer.from(chunk);
+    chunk = '';
+  }
+  yield Buffer.from(chunk);
+}
+
+/** Like `writeAtomically`, for a text that may be too long for one string. */
+export const writePieces = (path: string, pieces: Iterable<string>): Promise<void> =>
+  writeAtomically(path, inChunks(pieces));
+
 export const writeJson = (path: string, value: object): Promise<void> =>
   writeAtomically(path, `${JSON.stringify(value, null, 2)}\n`);
 
 export const writePlan = (directory: string, plan: RunPlan): Promise<void> =>
-  writeAtomically(runFile(directory, 'schedule'), formatPlan(plan));
+  writePieces(runFile(directory, 'schedule'), planPieces(plan));

@@ -6,6 +6,7 @@ import { clockChart, latencyChart, latencyPoints, measuredChart, pointsMax } fro
 import { clockChanges, describeClock } from '../../reports/run/clocks.ts';
 import type { Call } from '../../reports/run/operations.ts';
 import { renderReport } from '../../reports/run/page.ts';
+import { timesOfCalls } from '../../reports/run/statistics.ts';
 import type { Json } from '../../src/core/json.ts';
 import { rowsOf } from './chart-rows.ts';
 import { sampleRun } from './sample-run.ts';
@@ -27,7 +28,9 @@ function read(startMs: number, tookMs: number, type: 'ok' | 'info' = 'ok'): Call
 
 describe('a chart', () => {
   it('has a point for each operation, on the axis of the fault lanes at both widths', async () => {
-    const { markup } = await drawChart(latencyChart(latencyPoints([read(2500, 1), read(5000, 9)], 10e9), frame));
+    const { markup } = await drawChart(
+      latencyChart(latencyPoints(timesOfCalls([read(2500, 1), read(5000, 9)]), 10e9), frame),
+    );
     const left = Number(/translate\((\d+),/.exec(markup)?.[1]);
     const xs = [...markup.matchAll(/<path transform="translate\(([\d.]+),/g)].map(([, x]) => left + Number(x));
     expect(xs).toEqual((['wide', 'narrow'] as const).flatMap((width) => [2.5e9, 5e9].map(timeAxis(width, 10e9).x)));
@@ -35,7 +38,7 @@ describe('a chart', () => {
 
   it('keeps outliers and rare outcomes when it reduces its points', () => {
     const many = Array.from({ length: 9000 }, (_, i) => read(i, 1 + (i % 97)));
-    const points = latencyPoints([read(7, 5000), read(8, 2, 'info'), ...many], 10e9);
+    const points = latencyPoints(timesOfCalls([read(7, 5000), read(8, 2, 'info'), ...many]), 10e9);
     expect(points.length).toBeLessThanOrEqual(pointsMax);
     expect(points.filter(({ ms, outcome }) => ms === 5000 || outcome === 'unknown')).toHaveLength(2);
     const charts = new PageCharts();

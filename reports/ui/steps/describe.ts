@@ -70,6 +70,8 @@ function describeRecord(record: TraceRecord, message: Pick<Message, 'brief' | 'b
       ? ''
       : `: ${typeof detail === 'string' ? detail : value(detail)}`;
   switch (kind) {
+    case 'gap':
+      return detail === 'begin' ? `the trace leaves out ${name} from here on` : `the trace has ${name} again`;
     case 'deliver':
       return `gets “${briefOf(message)}” from ${name}`;
     case 'drop':

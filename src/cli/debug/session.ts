@@ -6,6 +6,7 @@ import { count } from '../../../reports/format/values.ts';
 import { renderStacks } from '../../../reports/stacks/text.ts';
 import { exitCodes, messageOf, unknownName, UsageError } from '../../core/errors.ts';
 import type { NodeStacks } from '../../core/stacks.ts';
+import { arrayOf } from '../../history/compact-history.ts';
 import type { History } from '../../history/operation.ts';
 import { formatOperation } from '../../history/writer.ts';
 import type { Outcome } from '../../runner/execute/execute-plan.ts';
@@ -74,7 +75,7 @@ export async function debugRun(options: DebugOptions, signal: AbortSignal): Prom
   for (const note of opened.notes) say(note);
 
   const replay: Replay = (stop) => replayWithStop(plan, subject, stop, signal);
-  const visit = new Visit(options, recorded.history ?? [], plan.nodes);
+  const visit = new Visit(options, arrayOf(recorded.history ?? []), plan.nodes);
   const outcome = await replay({ moment: at, visit: (run) => visit.begin(run) }).finally(() => visit.attachment?.end());
   if (visit.pendingStacks.length > 0) await printStacksOfJvms(replay, at, visit.pendingStacks);
   const { isSame, lines } = await compareHashes(replay, outcome, recorded);

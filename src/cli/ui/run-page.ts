@@ -45,18 +45,17 @@ export async function reportOf(
 
 /** The timeline or a log, rendered now, since a stored page is untrusted. Null if the report links to no such file. */
 export async function linkedFileOf({ directory, id }: Found, name: string): Promise<string | null> {
-  const [{ readRun }, { linkedFiles }] = await Promise.all([
-    import('../../store/read.ts'),
+  const [{ readShownRun }, { linkedFiles }] = await Promise.all([
+    import('../../../reports/run/shown-run.ts'),
     import('../../../reports/run/linked-files.ts'),
   ]);
-  return linkedFiles(await readRun(directory), `../${encodeURIComponent(id)}`).get(name)?.() ?? null;
+  return linkedFiles(await readShownRun(directory), `../${encodeURIComponent(id)}`).get(name)?.() ?? null;
 }
 
 async function render(directory: string): Promise<string> {
-  const [{ readRun }, { renderReport }, { forReport }] = await Promise.all([
-    import('../../store/read.ts'),
+  const [{ readShownRun }, { renderReport }] = await Promise.all([
+    import('../../../reports/run/shown-run.ts'),
     import('../../../reports/run/page.ts'),
-    import('../../../reports/run/evidence.ts'),
   ]);
-  return renderReport(await readRun(directory, forReport));
+  return renderReport(await readShownRun(directory));
 }

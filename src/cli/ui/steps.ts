@@ -20,24 +20,27 @@ import {
 } from '../../../reports/ui/steps/trace-part.ts';
 import { pairs } from '../../history/pairs.ts';
 import { hasPlainFile, runFile, readIfThere } from '../../store/layout.ts';
-import type { RunData } from '../../store/read.ts';
+import { shownRun, type ShownRun } from '../../../reports/run/shown-run.ts';
 import type { TraceRecord, ResultsRecord, TestRecord } from '../../store/run.ts';
 import { readTrace } from '../../store/trace.ts';
 import { dataFile } from '../../store/page-data.ts';
 import { processNames } from './process-names.ts';
 import type { Found } from './store-index.ts';
 import { turnsOf } from './turns.ts';
-import { readHistoryFile } from '../../history/reader.ts';
+import { CompactHistory } from '../../history/compact-history.ts';
+import { readCompactHistory } from '../../history/read-compact.ts';
 
 /** Reads a run without its trace, which may be larger than all other files together. */
-async function readWithoutTrace(directory: string): Promise<RunData> {
+async function readWithoutTrace(directory: string): Promise<ShownRun> {
   const test = JSON.parse((await readIfThere(directory, runFile(directory, 'test'))) ?? '{}') as TestRecord;
   const results = JSON.parse(
     (await readIfThere(directory, runFile(directory, 'results'))) ?? 'null',
   ) as ResultsRecord | null;
   const path = runFile(directory, 'history');
-  const history = (await hasPlainFile(directory, path)) ? readHistoryFile(path, { tolerateCut: true }) : [];
-  return { directory, test, results, history, trace: [], explanation: null, logs: [], notes: [] };
+  const history = (await hasPlainFile(directory, path))
+    ? readCompactHistory(path, { tolerateCut: true })
+    : new CompactHistory();
+  return shownRun({ directory, test, results, history, trace: [], explanation: null, logs: [], notes: [] });
 }
 
 /** A part with this many steps loads and renders in a few milliseconds. */
@@ -109,7 +112,7 @@ export async function packSteps(
   return files;
 }
 
-function aboutRun(run: RunData): Omit<TraceAbout, 'fields' | 'steps' | 'perPart' | 'marks' | 'turns'> {
+function aboutRun(run: ShownRun): Omit<TraceAbout, 'fields' | 'steps' | 'perPart' | 'marks' | 'turns'> {
   const { test, history, results } = run;
   const intervals = faultIntervals(history, test.nodes);
   const subject = subjectOfRun(run);

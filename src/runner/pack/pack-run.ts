@@ -16,7 +16,7 @@ import { realFilesFor } from '../../sim/programs/cluster.ts';
 import { scriptsOf } from '../../sim/programs/scripts.ts';
 import { storeError } from '../../store/layout.ts';
 import { extensionsOf, formatPlan, type RunPlan } from '../../store/plan.ts';
-import { readRun } from '../../store/read.ts';
+import { readCompactRun } from '../../store/read.ts';
 import { runFiles } from '../../store/run.ts';
 import { executePlan } from '../execute/execute-plan.ts';
 import { subjectOf } from '../resolve/extensions.ts';
@@ -73,7 +73,7 @@ export async function packRun({
   if (isServers && plan.portable !== true)
     throw refusal('an earlier release has recorded it, so it depends on its path: run the test again');
 
-  const recorded = recordedOf(await readRun(directory, { keepTrace: () => false }), plan);
+  const recorded = recordedOf(await readCompactRun(directory, { keepTrace: () => false }), plan);
   const realFiles = isServers
     ? realFilesFor(plan, { system, module, settings: plan.settings }, true)
     : new RealFiles({ module, portable: { movesProject: false } });
@@ -160,11 +160,15 @@ async function repeat(stored: RunPlan, signal: AbortSignal, realFiles?: RealFile
   const subject = await subjectOf(plan);
   const options = { runId: 'pack', directory: null, simulator: simulatorOf(plan, 'state') };
   const cluster = await exactCluster(plan, subject, { ...options, ...(realFiles && { realFiles }) });
-  const { history, failures, hash } = await executePlan(plan, subject, cluster, { signal });
+  const { compactHistory, failures, hash } = await executePlan(plan, subject, cluster, { signal });
   signal.throwIfAborted();
   const installation = cluster.native?.()?.installation();
   // As a stored history has it.
-  const plain = JSON.parse(JSON.stringify(history)) as typeof history;
+  const plain = {
+    *[Symbol.iterator]() {
+      for (const operation of compactHistory) yield JSON.parse(JSON.stringify(operation)) as typeof operation;
+    },
+  };
   return { hash, history: plain, failures: failures.map(classOf), valid: failures.length === 0, installation };
 }
 

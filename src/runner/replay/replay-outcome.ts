@@ -4,9 +4,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { packageVersion } from '../../core/package.ts';
 import { outOfMemory } from '../../core/printed.ts';
 import { withoutCause, withoutSubclass } from '../../core/subclass.ts';
-import type { History } from '../../history/operation.ts';
+import type { AnyHistory } from '../../history/compact-history.ts';
+import type { Operation } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
-import { readRun, type RunData } from '../../store/read.ts';
+import { readCompactRun, type CompactRun, type RunData } from '../../store/read.ts';
 import { planOfTest } from '../../store/run.ts';
 import type { RunSummary } from '../store/keep-run.ts';
 
@@ -24,14 +25,14 @@ export interface ReplayOutcome {
 export interface Recorded {
   /** Null for real clusters, and for a schedule without its run. */
   readonly hash: string | null;
-  readonly history: History | null;
+  readonly history: AnyHistory | null;
   readonly failure: string | undefined;
   /** The version of Clew. */
   readonly clew: string;
 }
 
 export interface Replayed extends Pick<RunSummary, 'hash' | 'valid'> {
-  readonly history: History;
+  readonly history: Iterable<Operation>;
   readonly failures: readonly string[];
 }
 
@@ -39,7 +40,7 @@ export interface Replayed extends Pick<RunSummary, 'hash' | 'valid'> {
  * The hash of an old run without a plan included progress events, and an interrupted run is replayed to its end. So
  * neither can be compared, except by its failure.
  */
-export function recordedOf(original: RunData | null, { found, clew }: RunPlan): Recorded {
+export function recordedOf(original: RunData | CompactRun | null, { found, clew }: RunPlan): Recorded {
   const isComparable =
     original !== null &&
     planOfTest(original.test) !== undefined &&
@@ -49,11 +50,17 @@ export function recordedOf(original: RunData | null, { found, clew }: RunPlan): 
   return { hash, history, failure: found?.failure, clew: original?.test.clew ?? clew };
 }
 
+function* callsIn(history: Iterable<Operation>): Generator<readonly unknown[], undefined> {
+  for (const { process, type, f, key, value } of history)
+    if (process !== 'nemesis') yield [process, type, f, key, value];
+}
+
 /** The same calls with the same results, in the same order. Their times may differ. */
-const callsIn = (history: History) =>
-  history
-    .filter(({ process }) => process !== 'nemesis')
-    .map(({ process, type, f, key, value }) => [process, type, f, key, value]);
+function haveSameCalls(a: Iterable<Operation>, b: Iterable<Operation>): boolean {
+  const others = callsIn(b);
+  for (const call of callsIn(a)) if (!isDeepStrictEqual(call, others.next().value)) return false;
+  return others.next().done === true;
+}
 
 /** Null if the replay has no verdict, or if nothing can be compared. */
 export function outcomeOf(recorded: Recorded, replayed: Replayed): ReplayOutcome | null {
@@ -77,8 +84,7 @@ export function outcomeOf(recorded: Recorded, replayed: Replayed): ReplayOutcome
     sentence: difference === null ? what : `${what}, but ${difference}`,
   });
   const recurs = failures.some((one) => [one, withoutSubclass(one)].includes(failure ?? ''));
-  const hasSameCalls =
-    recorded.history !== null && isDeepStrictEqual(callsIn(recorded.history), callsIn(replayed.history));
+  const hasSameCalls = recorded.history !== null && haveSameCalls(recorded.history, replayed.history);
   if (hasSameCalls && (failure === undefined ? failures.length === 0 : recurs))
     return say('same-history', `the same history${recurs ? ' and failure' : ''}`);
   if (recurs) return say('same-failure', `the same failure ("${failure}")${isCompared ? ' in another history' : ''}`);
@@ -99,7 +105,7 @@ export function outcomeOf(recorded: Recorded, replayed: Replayed): ReplayOutcome
 
 /** The closest outcome among the replays of a run. */
 export async function compareReplay(
-  original: RunData | null,
+  original: RunData | CompactRun | null,
   plan: RunPlan,
   runs: readonly RunSummary[],
 ): Promise<ReplayOutcome | null> {
@@ -107,7 +113,7 @@ export async function compareReplay(
   const all: (ReplayOutcome | null)[] = [];
   for (const { hash, valid, failures = [], directory, lost } of runs) {
     const needsHistory = recorded.history !== null && hash !== null && hash !== recorded.hash;
-    const data = needsHistory ? (lost?.data ?? (await readRun(directory, { keepTrace: () => false }))) : null;
+    const data = needsHistory ? (lost?.data ?? (await readCompactRun(directory, { keepTrace: () => false }))) : null;
     const classes = failures.flatMap(({ failure, earlierName = [] }) => [failure, earlierName].flat());
     all.push(outcomeOf(recorded, { hash, valid, failures: classes, history: data?.history ?? [] }));
   }

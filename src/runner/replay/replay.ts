@@ -14,7 +14,8 @@ import { clewCommand, quote } from '../../core/shell.ts';
 import { hasPlainFile, runFile } from '../../store/layout.ts';
 import { extensionsOf, machinesOf, type RunPlan } from '../../store/plan.ts';
 import { planFrom, readPlan } from '../../store/read-plan.ts';
-import { readRun, type RunData } from '../../store/read.ts';
+import { arrayOf } from '../../history/compact-history.ts';
+import { readCompactRun, readRun, type CompactRun, type RunData } from '../../store/read.ts';
 import { demandsOf } from '../resolve/demands.ts';
 import { subjectOf } from '../resolve/extensions.ts';
 import { requireInjectable } from '../resolve/fault-selection.ts';
@@ -72,7 +73,8 @@ export async function replay(
 ): Promise<ReplayResult> {
   const read = isPack(options.run) ? null : await readRun(options.run);
   const { plan: _plan, outcome: _outcome, original, ...result } = await replayPlan(options, observer, signal, read);
-  return { ...result, original: original as RunData };
+  const run = original as RunData | CompactRun;
+  return { ...result, original: { ...run, history: arrayOf(run.history) } };
 }
 
 /** Like `replay`, but `run` may also be a bare schedule file. */
@@ -90,7 +92,7 @@ export async function replayPlan(
   read: RunData | null = null,
 ) {
   const opened = await openRun(run, named, signal);
-  const original = read ?? (opened.directory === null ? null : await readRun(opened.directory));
+  const original = read ?? (opened.directory === null ? null : await readCompactRun(opened.directory));
   const plan = toItsEnd(opened.plan);
   for (const text of opened.notes) observer.onEvent({ kind: 'message', level: 'info', text });
   const subject = { ...(await subjectOf(plan)), hosts: namedHosts(plan.cluster ?? 'sim', remote) };

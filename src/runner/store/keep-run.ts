@@ -1,8 +1,10 @@
 /** Executes a plan, and stores the run in a directory: plan, history, trace, verdicts and report. */
 
 import type { Valid } from '../../../checkers/verdict.ts';
+import type { ShownRun } from '../../../reports/run/shown-run.ts';
+import { CompactHistory } from '../../history/compact-history.ts';
 import type { RunPlan } from '../../store/plan.ts';
-import type { RunData } from '../../store/read.ts';
+import type { CompactRun, RunData } from '../../store/read.ts';
 import { describeKept } from '../execute/evidence.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import type { RunObserver } from '../execute/run-events.ts';
@@ -49,14 +51,14 @@ export async function keepRun(
   for (const text of Object.values(broadEntryWarnings(run.accept ?? [], final.failures)))
     observer.onEvent({ kind: 'message', level: 'warning', text });
   const { kept, error } = await releaseCluster(run, execution, final.hasFailed);
-  const results = await writeRun(run, execution, final, kept);
+  const { results, shown } = await writeRun(run, execution, final, kept);
 
   const { directory, test } = run;
   const { verdict, checks, failures } = final;
   const problem = run.writes.first();
-  const history = execution.outcome?.history ?? [];
-  const data: RunData = { directory, test, history, results, trace: [], explanation: null, logs: [], notes: [] };
-  return {
+  const history = execution.outcome?.compactHistory ?? new CompactHistory();
+  const data: CompactRun = { directory, test, history, results, trace: [], explanation: null, logs: [], notes: [] };
+  const summary: RunSummary = {
     seed: plan.seed,
     directory,
     ...verdict,
@@ -64,8 +66,29 @@ export async function keepRun(
     checks,
     ...(failures.length > 0 && { failures }),
     broke: execution.error ?? error,
-    ...(problem !== null && { lost: { problem, data } }),
+    ...(problem !== null && { lost: { problem, data: withArrayOnDemand(data) } }),
   };
+  // Of a series, the terminal shows a run that is not valid, or else the last one.
+  const mayBePrinted = verdict.valid !== true || run.place.number === run.place.total;
+  if (problem !== null) shownRuns.set(summary, (await import('../../../reports/run/shown-run.ts')).shownRun(data));
+  else if (shown?.long !== undefined && mayBePrinted) shownRuns.set(summary, shown);
+  return summary;
+}
+
+const withArrayOnDemand = (run: CompactRun): RunData => ({
+  ...run,
+  get history() {
+    return run.history.toArray();
+  },
+});
+
+/** For runs whose files are incomplete, or would take long to read again. Summaries are public, and printed as JSON. */
+const shownRuns = new WeakMap<RunSummary, ShownRun>();
+
+/** The data for the text that a command prints about a run. It may lack the messages. */
+export async function shownRunOf(summary: RunSummary): Promise<ShownRun> {
+  const { readShownRun } = await import('../../../reports/run/shown-run.ts');
+  return shownRuns.get(summary) ?? summary.lost?.data ?? readShownRun(summary.directory);
 }
 
 /** Copies the files of a failed run's real nodes, and removes the cluster unless the user wants to keep it. */

@@ -7,7 +7,7 @@ import { flawIn, type DrawingChecker, type Picture } from '../../../checkers/pic
 import type { Checker, Verdict } from '../../../checkers/verdict.ts';
 import { jsonText } from '../../core/json.ts';
 import { messageWithPlace } from '../../core/user-code.ts';
-import type { History } from '../../history/operation.ts';
+import { arrayOf, type AnyHistory } from '../../history/compact-history.ts';
 import type { Workload } from '../../workloads/workload.ts';
 
 /** Some tens of MB in `results.json`. */
@@ -27,7 +27,7 @@ function problemOf(picture: Picture): string | null {
  */
 export function picturesBy(
   workload: Workload,
-  history: History,
+  history: AnyHistory,
   verdicts: Readonly<Record<string, Verdict>>,
   complain: (why: string) => void,
 ): readonly Picture[] {
@@ -44,10 +44,10 @@ export function picturesBy(
       complain(`the picture of ${name} is left out: ${messageWithPlace(thrown)}`);
     }
   };
-  add(workload.name, () => workload.picture?.(history));
+  add(workload.name, () => workload.picture?.(arrayOf(history)));
   for (const checker of workload.checkers(0).filter(draws)) {
     const verdict = verdicts[checker.name];
-    if (verdict !== undefined) add(checker.name, () => checker.picture(history, verdict));
+    if (verdict !== undefined) add(checker.name, () => checker.picture(arrayOf(history), verdict));
   }
   return pictures;
 }

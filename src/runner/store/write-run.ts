@@ -2,15 +2,18 @@
 
 import { join } from 'node:path';
 import { compose } from '../../../checkers/verdict.ts';
-import { failingHistory, firstViolationNs, forReport } from '../../../reports/run/evidence.ts';
+import { failingHistory, firstViolationNs } from '../../../reports/run/evidence.ts';
+import type { ShownRun } from '../../../reports/run/shown-run.ts';
+import type { CompactHistory } from '../../history/compact-history.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
+import { count } from '../../history/format.ts';
 import { formatOperation } from '../../history/writer.ts';
 import { runFile } from '../../store/layout.ts';
-import { formatPlan, reactiveOf, type Cutoff, type RunPlan } from '../../store/plan.ts';
+import { planPieces, reactiveOf, type Cutoff, type RunPlan } from '../../store/plan.ts';
 import type { ResultsRecord, KeptFiles } from '../../store/run.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
 import { hasGapBefore } from '../../store/trace-bound.ts';
-import { writeAtomically, writeJson, writePlan } from '../../store/write.ts';
+import { writeAtomically, writeJson, writePieces, writePlan } from '../../store/write.ts';
 import type { Outcome } from '../execute/execute-plan.ts';
 import { withRules } from '../plan/rules.ts';
 import { picturesBy } from './render-pictures.ts';
@@ -29,7 +32,7 @@ export async function writeRun(
   execution: Execution,
   verdict: FinalVerdict,
   kept: KeptFiles | undefined,
-): Promise<ResultsRecord> {
+): Promise<{ readonly results: ResultsRecord; readonly shown?: ShownRun | undefined }> {
   const { observer, directory, writes, warn } = run;
   const { cluster, outcome, stacks } = execution;
   const results = { ...resultsOf(run, execution, verdict), ...omitUndefined({ kept }) };
@@ -41,11 +44,12 @@ export async function writeRun(
   await writes.attempt(() => writeJson(runFile(directory, 'results'), results));
   await writes.attempt(() => writeEvidence(directory, results, stacks));
 
-  if (run.place.total > 1 && cluster.kind === 'sim' && results.valid === true) return results;
+  if (run.place.total > 1 && cluster.kind === 'sim' && results.valid === true) return { results };
   await writes.attempt(() => completeTrace({ ...run, plan: executed }, execution, results));
-  if (outcome !== null) await writes.attempt(() => writeListed(directory, plan, outcome));
-  await writes.attempt(() => report(directory, observer));
-  return results;
+  if (outcome !== null) await writes.attempt(() => writeListed(run, plan, outcome));
+  let shown: ShownRun | undefined;
+  await writes.attempt(async () => void (shown = await report(directory, observer, outcome?.compactHistory)));
+  return { results, shown };
 }
 
 /** Adds the messages that were not recorded while the run went on. */
@@ -54,7 +58,7 @@ async function completeTrace(run: OpenedRun, execution: Execution, results: Resu
   const { cluster, outcome, traceGaps } = execution;
   const isOfSeries = place.total > 1;
   if (outcome === null || (isOfSeries && results.valid !== false)) return;
-  const violationNs = firstViolationNs({ history: outcome.history, results });
+  const violationNs = firstViolationNs({ history: outcome.compactHistory, results });
   if (cluster.kind !== 'sim') {
     const recorded = { system: subject.system, cluster, startMs: outcome.startMs };
     await writeFullTrace(recorded, outcome.verdicts['invariants'], violationNs, directory, warn);
@@ -71,7 +75,7 @@ function resultsOf(
   { verdicts, checks, accepted }: FinalVerdict,
 ): ResultsRecord {
   const { hash = null, situations, roles, polledRoles, scenarios = [] } = outcome ?? {};
-  const pictures = outcome === null ? [] : picturesBy(subject.workload, outcome.history, verdicts, warn);
+  const pictures = outcome === null ? [] : picturesBy(subject.workload, outcome.compactHistory, verdicts, warn);
   return {
     version: 1,
     ...compose(verdicts),
@@ -101,7 +105,7 @@ function withOutcome(
   if (outcome === null) return plan;
   const { course } = plan;
   const failure = plan.found === undefined ? first : undefined;
-  const last = isInterrupted ? outcome.history.findLast(({ type }) => type === 'invoke') : undefined;
+  const last = isInterrupted ? outcome.compactHistory.findLast(({ type }) => type === 'invoke') : undefined;
   if (failure === undefined && last === undefined) return plan;
   return {
     ...plan,
@@ -110,10 +114,16 @@ function withOutcome(
   };
 }
 
+/** A list of more transactions would exceed the size of a schedule that `replay` reads. */
+const listedCallsMax = 500_000;
+
 /** Stores what a reactive nemesis did. The run's own plan would react again, and differently if the program has changed. */
-async function writeListed(directory: string, plan: RunPlan, outcome: Outcome): Promise<void> {
+async function writeListed({ directory, observer }: OpenedRun, plan: RunPlan, outcome: Outcome): Promise<void> {
   if (reactiveOf(plan) === undefined) return;
-  await writeAtomically(runFile(directory, 'listed'), formatPlan({ ...plan, ...outcome.listed() }));
+  if (outcome.compactHistory.callCount > listedCallsMax) {
+    const text = `listed.json is left out, since the run has more than ${count(listedCallsMax, 'operation')}`;
+    observer.onEvent({ kind: 'message', level: 'info', text });
+  } else await writePieces(runFile(directory, 'listed'), planPieces({ ...plan, ...outcome.listed() }));
 }
 
 /** The stacks of stuck nodes, and a failing history that can be checked on its own. */
@@ -123,21 +133,23 @@ export async function writeEvidence(
   stacks: StacksRecord | null,
 ): Promise<void> {
   if (stacks !== null) await writeJson(runFile(directory, 'stacks'), stacks);
-  const failing = failingHistory(results)?.map(formatOperation).join('');
-  if (failing !== undefined) await writeAtomically(runFile(directory, 'failing'), failing);
+  const failing = failingHistory(results)?.map(formatOperation);
+  if (failing !== undefined) await writePieces(runFile(directory, 'failing'), failing);
 }
 
-/** Renders the report, the files that it links to, and junit.xml from what the run directory holds. */
-export async function report(directory: string, observer: RunObserver): Promise<void> {
+/** Renders the report, the files that it links to, and junit.xml from what the run directory holds, and returns that data. */
+export async function report(path: string, observer: RunObserver, history?: CompactHistory): Promise<ShownRun> {
   observer.onEvent({ kind: 'phase', phase: 'report' });
-  const [{ readRun }, { renderReport }, { renderJunit }, { linkedFiles }] = await Promise.all([
-    import('../../store/read.ts'),
+  const [{ readShownRun }, { renderReport }, { renderJunit }, { linkedFiles }] = await Promise.all([
+    import('../../../reports/run/shown-run.ts'),
     import('../../../reports/run/page.ts'),
     import('../../../reports/text/junit.ts'),
     import('../../../reports/run/linked-files.ts'),
   ]);
-  const data = await readRun(directory, forReport);
+  const data = await readShownRun(path, history);
+  const { directory } = data;
   await writePage(runFile(directory, 'report'), (charts) => renderReport(data, charts));
   await writeAtomically(runFile(directory, 'junit'), renderJunit(data));
   for (const [name, render] of linkedFiles(data)) await writeAtomically(join(directory, name), render());
+  return data;
 }

@@ -39,9 +39,9 @@ class Cursor {
   #skipped: Entry[] = [];
   readonly #rest: Iterator<Entry, undefined>;
 
-  constructor(node: NodeId, entries: Iterable<Entry, undefined>) {
+  constructor(node: NodeId, entries: Iterable<Entry>) {
     this.node = node;
-    this.#rest = entries[Symbol.iterator]();
+    this.#rest = entries[Symbol.iterator]() as Iterator<Entry, undefined>;
     this.advance();
   }
 

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quantile, rows, sliceLength, slices, tally, type Call } from '../../../reports/run/operations.ts';
+import { quantile, rows, sliceLength, slices, timesOfCalls } from '../../../reports/run/statistics.ts';
+import { tally, type Call } from '../../../reports/run/operations.ts';
 import type { OperationType } from '../../../src/history/operation.ts';
 
 let index = 0;
@@ -46,13 +47,13 @@ describe('counts and slices', () => {
   });
 
   it('makes a row for each f, the most frequent first, with the latencies of ok operations only', () => {
-    const [read, write] = rows(all);
+    const [read, write] = rows(timesOfCalls(all));
     expect(read).toMatchObject({ f: 'read', counts: { ok: 3, info: 1 }, p50: 30e6, max: 200e6 });
     expect(write).toMatchObject({ f: 'write', counts: { fail: 1, open: 1 }, p50: Number.NaN });
   });
 
   it('puts a completion into the slice in which it came', () => {
-    const [first, second, third] = slices(all, 2.1e9, 1e9);
+    const [first, second, third] = slices(timesOfCalls(all), 2.1e9, 1e9);
     expect(first).toMatchObject({ counts: { ok: 2, fail: 1, info: 0 }, p50: 10e6, max: 30e6 });
     expect(second).toMatchObject({ counts: { ok: 0, info: 1 }, p50: Number.NaN });
     expect(third).toMatchObject({ counts: { ok: 1 }, p99: 200e6 });

@@ -1,0 +1,71 @@
+import { describe, expect, it } from 'vitest';
+import { thinned } from '../../../reports/html/axis.ts';
+import { excerptOf } from '../../../reports/run/excerpt.ts';
+import { renderReport } from '../../../reports/run/page.ts';
+import { shownRun, statisticsOf } from '../../../reports/run/shown-run.ts';
+import { timesOfCalls } from '../../../reports/run/statistics.ts';
+import { renderJunit } from '../../../reports/text/junit.ts';
+import { renderTimeline } from '../../../reports/timeline/page.ts';
+import { CompactHistory } from '../../../src/history/compact-history.ts';
+import type { Json } from '../../../src/history/operation.ts';
+import { pairs } from '../../../src/history/pairs.ts';
+import { sampleRun } from '../sample-run.ts';
+
+describe('a long run', () => {
+  const whole = sampleRun({ stale: true, ratePerS: 20 });
+  const history = new CompactHistory(0);
+  for (const operation of whole.history) history.add(operation);
+  const shown = shownRun({ ...whole, history }, { whole: 100, excerpt: 40 });
+
+  it('keeps few operations, and the statistics of all', () => {
+    expect(shown.history.length).toBeLessThan(whole.history.length / 3);
+    expect(shown.long?.statistics).toEqual(statisticsOf(timesOfCalls(pairs(whole.history)), history.at(-1)?.time ?? 0));
+  });
+
+  it('has the report of its whole history, but for the sentence that says what is left out', async () => {
+    const page = await renderReport(shown);
+    const sentence = /Counts and charts cover all operations.*around the first violation/;
+    expect(page).toMatch(sentence);
+    expect(page.replace(sentence, 'All of them')).toBe(await renderReport(whole));
+    expect(renderJunit(shown)).toBe(renderJunit(whole));
+  });
+
+  it('has a timeline around its violation', () => {
+    const page = renderTimeline(shown, 'report.html');
+    expect(page).toContain(`40 of ${history.callCount.toLocaleString('en')} operations`);
+    expect(page).toContain('class="ok wrong"');
+  });
+});
+
+describe('an excerpt', () => {
+  /** Calls of one client, each on its own key. */
+  function reads(count: number, value: Json): CompactHistory {
+    const history = new CompactHistory();
+    for (let index = 0; index < 2 * count; index++) {
+      const type = index % 2 === 0 ? 'invoke' : 'ok';
+      history.add({ index, process: 0, type, f: 'read', key: `k${index >> 1}`, value, time: index });
+    }
+    return history;
+  }
+
+  it('has the operations that a finding names, however far apart', () => {
+    const stale = { valid: false, findings: [{ kind: 'stale', reason: 'stale', operation: 900, others: [11] }] };
+    const { history } = excerptOf(reads(500, 1), { valid: false, checkers: { stale } }, 3);
+    expect(pairs(history).map(({ invocation }) => invocation.index)).toEqual([10, 898, 900, 902, 998]);
+  });
+
+  it('has fewer operations if their values are large', () => {
+    expect(excerptOf(reads(500, 'x'.repeat(1e6)), null, 100).window).toEqual({ first: 0, last: 18 });
+  });
+});
+
+it('a crowded bar keeps its wide periods and its rare kinds', () => {
+  const periods = Array.from({ length: 9000 }, (_, i) => ({ fromNs: i, toNs: i + (i === 8999 ? 500 : 1) }));
+  const kept = thinned(
+    periods,
+    (ns) => ns / 100,
+    ({ fromNs }) => (fromNs === 77 ? 'down' : 'up'),
+  );
+  expect(kept.length).toBeLessThan(40);
+  expect(kept).toEqual(expect.arrayContaining([periods[77], periods[8999]]));
+});
