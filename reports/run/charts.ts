@@ -4,9 +4,10 @@ import type { Measured } from '../../checkers/data/data-checker.ts';
 import { chartColours } from '../charts/colours.ts';
 import { inSeconds, overTime, type TimeFrame } from '../charts/over-time.ts';
 import { colourBy, type ChartSpec, type Series } from '../charts/page-charts.ts';
-import { changesAt, totalOffset, type ClockChange } from './clocks.ts';
+import { totalOffset, type ClockChange } from './clocks.ts';
 import { callOutcomes } from './operations.ts';
 import { OPEN, type CallTimes, type Slice } from './statistics.ts';
+import { intervalsAt } from './intervals.ts';
 
 /** The most points in a chart. */
 export const pointsMax = 800;
@@ -182,7 +183,8 @@ function offsetsOf(node: string, changes: readonly ClockChange[], endNs: number)
     ...[fromNs - 1e3, fromNs, toNs, toNs + 1e3].filter((ns) => ns >= 0 && ns <= endNs),
     ...(rate === 1 ? [] : driftShares.map((share) => fromNs + share * (toNs - fromNs))),
   ]);
-  return [0, ...times, endNs].map((time) => ({ time, value: totalOffset(changesAt(own, node, time), time) }));
+  const ownAt = intervalsAt(own);
+  return [0, ...times, endNs].map((time) => ({ time, value: totalOffset(ownAt(time), time) }));
 }
 
 /** The axis is logarithmic in both directions, since offsets range from milliseconds to hours. */

@@ -3,6 +3,7 @@
 import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
 import { baseName, idleFate, type ClockOffset } from '../../src/history/nemesis-record.ts';
 import { duration } from '../format/values.ts';
+import { intervalsAt } from './intervals.ts';
 
 /** The fields of a fault that say what it did to clocks. */
 export interface ClockFault {
@@ -99,9 +100,10 @@ export function largestOffset(faults: readonly ClockFault[], check: string, fail
   let largest: ClockOffset | undefined;
   for (const [node, own] of Map.groupBy(changes, (change) => change.node)) {
     const times = own.flatMap(({ fromNs, toNs }) => [fromNs, toNs - 1, toNs]).map((ns) => Math.min(ns, untilNs));
+    const ownAt = intervalsAt(own);
     for (const ns of times) {
       // One fault may begin just as another ends.
-      const active = own.filter(({ fromNs, toNs }) => fromNs <= ns && ns < toNs);
+      const active = ownAt(ns).filter(({ toNs }) => ns < toNs);
       const offsetMs = Math.round(totalOffset(active, ns));
       if (Math.abs(offsetMs) > Math.abs(largest?.offsetMs ?? 0))
         largest = { node, offsetMs, atMs: Math.round(ns / 1e6) };

@@ -18,6 +18,7 @@ import { CompactHistory, type AnyHistory } from '../../src/history/compact-histo
 import type { ReadOptions } from '../../src/store/read.ts';
 import { callsByIndex } from './operations.ts';
 import { withEarlierBrief } from '../../src/store/earlier-sentences.ts';
+import { countLeading } from './intervals.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -161,13 +162,8 @@ function isOperation(value: unknown): value is Operation {
 
 /** Searches, since the history may be an excerpt. */
 function operationAt(history: History, index: number): Operation | undefined {
-  let [low, high] = [0, history.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((history[middle] as Operation).index < index) low = middle + 1;
-    else high = middle;
-  }
-  return history[low]?.index === index ? history[low] : undefined;
+  const found = history[countLeading(history, (one) => one.index < index)];
+  return found?.index === index ? found : undefined;
 }
 
 /** The operations of a sub-history, each with the node that the full `history` records for it. */

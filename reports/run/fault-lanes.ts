@@ -5,13 +5,14 @@ import { count, moment, number, shorten, spacedName } from '../format/values.ts'
 import { bothWidths, spansOf, timeAxis, type Span, type TimeAxis, px } from '../html/axis.ts';
 import { html, type Html } from '../html/html.ts';
 import { faultLabel, faultName, type ColouredFault } from './fault-intervals.ts';
+import { countLeading } from './intervals.ts';
 
 /** The faults by the name of their lane. */
 export type FaultLanes = ReadonlyMap<string, readonly ColouredFault[]>;
 
 /** The name of the scenario that was being played at this time. */
 export function scenarioAt(scenarios: readonly ScenarioPeriod[], ns: number): string | undefined {
-  const last = scenarios.findLast(({ fromMs }) => Math.round(fromMs * 1e6) <= ns);
+  const last = scenarios[countLeading(scenarios, ({ fromMs }) => Math.round(fromMs * 1e6) <= ns) - 1];
   return last !== undefined && ns < Math.round((last.toMs ?? Infinity) * 1e6) ? spacedName(last.name) : undefined;
 }
 

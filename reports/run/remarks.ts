@@ -11,6 +11,7 @@ import type { NodeStory } from '../protocols/timeline.ts';
 import { duration, moment } from '../format/values.ts';
 import { fieldsOf } from '../../src/core/json.ts';
 import { simulatorNotice } from '../../src/core/printed.ts';
+import { intervalsAt } from './intervals.ts';
 
 /**
  * Reports nodes that stayed down long after the fault that stopped them: `n1 was down for 53 s of 10 min, from 9 min 7
@@ -24,7 +25,7 @@ export function downForLong(
 ): string | null {
   const leastNs = within(endNs / 10, 5e9, 30e9);
   const down = stories.flatMap(({ node, stretches }) => {
-    const aimed = faults.filter(({ nodes }) => nodes.includes(node));
+    const aimed = intervalsAt(faults.filter(({ nodes }) => nodes.includes(node)));
     const long = periodsDown(stretches).filter(({ fromNs, toNs }) => toNs - excusedUntil(fromNs, aimed) > leastNs);
     const [first] = long;
     if (first === undefined) return [];
@@ -37,7 +38,8 @@ export function downForLong(
     ];
   });
   if (down.length === 0) return null;
-  const lost = down.filter(({ node }) => lostNodes(history).includes(node)).map(({ node }) => node);
+  const allLost = lostNodes(history);
+  const lost = down.filter(({ node }) => allLost.includes(node)).map(({ node }) => node);
   const why =
     lost.length === 0
       ? ''
@@ -67,13 +69,13 @@ function periodsDown(stretches: NodeStory['stretches']): readonly Stretch[] {
 }
 
 /** Until when consecutive faults explain the downtime of a node that stopped at `ns`. */
-function excusedUntil(ns: number, faults: readonly FaultInterval[]): number {
-  let until = ns;
-  for (const { fromNs, toNs } of faults) if (fromNs <= until) until = Math.max(until, toNs);
-  return until;
+function excusedUntil(ns: number, faultsAt: (ns: number) => readonly FaultInterval[]): number {
+  for (let until = ns; ;) {
+    const later = Math.max(until, ...faultsAt(until).map(({ toNs }) => toNs));
+    if (!(later > until)) return until;
+    until = later;
+  }
 }
-
-/** The nodes that were still down after the final heal. */
 
 /**
  * Lists the packages that replaced native addons in simulated programs, and the features used that differ from Node.js.

@@ -12,6 +12,7 @@ import { faultLabel, faultName, type FaultInterval } from '../run/fault-interval
 import { shortCrash } from '../run/short-reason.ts';
 import { announcesLeader, type LogQuery } from './logs.ts';
 import type { ProgramFailure } from '../../src/core/crash-output.ts';
+import { countLeading, intervalsAt } from '../run/intervals.ts';
 
 export interface ClusterEvent {
   readonly kind: 'leader' | 'fault' | 'down' | 'up' | 'step' | 'operation' | 'violation';
@@ -99,6 +100,7 @@ export function lateFailovers(stories: readonly NodeStory[], ns: number, termNam
 
 function reportedLeaders(stories: readonly NodeStory[], termName: string): readonly ClusterEvent[] {
   const all = stories.flatMap(leaderships).sort((a, b) => a.fromNs - b.fromNs);
+  const leadersAt = intervalsAt(all);
   return all.flatMap(({ node, role, term, fromNs, toNs, next }): readonly ClusterEvent[] => {
     const logs = (topic: LogQuery['topic'], ns: number): LogQuery => ({
       topic,
@@ -107,11 +109,11 @@ function reportedLeaders(stories: readonly NodeStory[], termName: string): reado
       toNs: ns,
     });
     const title = describeRole({ role, term }, termName);
-    const rivals = all
+    const rivals = leadersAt(fromNs)
       .filter((one) => one.node !== node && one.fromNs < fromNs && one.toNs > fromNs)
       .map((one) => one.node);
     const overlap = rivals.length === 0 ? '' : ` The last reported role of ${listed(rivals)} is ${role}, too.`;
-    const from = all.findLast((one) => one.fromNs < fromNs)?.node;
+    const from = all[countLeading(all, (one) => one.fromNs < fromNs) - 1]?.node;
     const failover = from !== undefined && from !== node && { failover: { from } };
     const period = { kind: 'leader', ns: fromNs, untilNs: next?.fromNs ?? Infinity, ...failover } as const;
     const own = stories.find((story) => story.node === node)?.stretches ?? [];

@@ -271,15 +271,17 @@ function listedOperations(operations: readonly OperationRecord[]): Generator {
 
 /** Converts a history to listed operations. A record names its node only if that is not the thread's default node. */
 export function operationRecords(
-  history: readonly Operation[],
+  history: Iterable<Operation>,
   { concurrency, nodes }: Run['plan'],
 ): readonly OperationRecord[] {
-  return history.flatMap(({ type, process, time, f, key, value, node }) => {
-    if (type !== 'invoke' || process === 'nemesis') return [];
+  const records: OperationRecord[] = [];
+  for (const { type, process, time, f, key, value, node } of history) {
+    if (type !== 'invoke' || process === 'nemesis') continue;
     const thread = process % concurrency;
     const away = node === nodes[thread % nodes.length] ? undefined : node;
-    return omitUndefined({ atMs: time / 1e6, thread, f, key, value, node: away });
-  });
+    records.push(omitUndefined({ atMs: time / 1e6, thread, f, key, value, node: away }));
+  }
+  return records;
 }
 
 /** Yields no client operation, but lasts until `atMs`. */

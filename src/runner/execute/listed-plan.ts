@@ -11,7 +11,7 @@ import { isIdleHold } from '../plan/planned-faults.ts';
 export function listedPlan(run: Run): RunPlan {
   const { plan, faults, notes } = run;
   if (plan.course.kind !== 'drawn') return withRules(plan);
-  const operations = operationRecords(notes.log.history.toArray(), plan);
+  const operations = operationRecords(notes.log.history, plan);
   const { faults: all, healMs: healed } = faults.listed();
   const progress = notes.progress?.phase() ?? null;
   const endMs = healed.length === 0 && progress === null ? earlyEndMs(run) : null;

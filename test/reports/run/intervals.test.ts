@@ -1,0 +1,14 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { intervalsAt } from '../../../reports/run/intervals.ts';
+
+it('intervalsAt finds the same intervals as a scan', () => {
+  const interval = fc.tuple(fc.nat(20), fc.nat(8)).map(([fromNs, ns]) => ({ fromNs, toNs: fromNs + ns }));
+  fc.assert(
+    fc.property(fc.array(interval), fc.nat(30), (all, ns) => {
+      const scanned = all.filter(({ fromNs, toNs }) => fromNs <= ns && ns <= toNs);
+      expect(intervalsAt(all)(ns)).toEqual(scanned.sort((a, b) => a.fromNs - b.fromNs));
+    }),
+    { seed: 1 },
+  );
+});
