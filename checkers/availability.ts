@@ -1,11 +1,12 @@
 /** Measures the longest time without a successful operation, before and after the final healing. */
 
 import { healingOf } from '../src/history/nemesis-record.ts';
-import type { History, Operation } from '../src/history/operation.ts';
-import { count, duration } from '../src/history/format.ts';
-import { OutageWatch } from './outage.ts';
+import { outcomes } from '../src/history/columns.ts';
+import type { CompactHistory } from '../src/history/compact-history.ts';
+import type { Operation } from '../src/history/operation.ts';
+import { duration } from '../src/history/format.ts';
 import { untested } from './service.ts';
-import type { Checker, Verdict } from './verdict.ts';
+import { readsCompact, type Checker, type Verdict } from './verdict.ts';
 
 /** An interval without an `ok`. Times are in ns since the test started. */
 export interface Outage {
@@ -30,37 +31,28 @@ export interface AvailabilityOptions {
   readonly hasShare?: boolean;
   /** Operations that succeed while the system is down. */
   readonly background?: readonly string[] | undefined;
-  /** Updates that count only if they succeed. */
-  readonly conditionalUpdates?: readonly string[] | undefined;
-  /** How long the system may take to accept updates again. Successful reads would hide that it does not. */
-  readonly updates?: { readonly limitMs: number; readonly isUpdate: (invocation: Operation) => boolean } | undefined;
 }
 
-const recoveryAdvice =
-  'Look at the roles and the last log lines of the nodes. If the system needs longer to recover, raise "recoversWithinS" or --time-limit. If it never recovers, it has a bug.';
+export const recoveryAdvice =
+  'Look at the roles and the last log lines of the nodes. If the system needs longer to recover, raise "recoversWithinS" or --time-limit. If it never recovers, it has a bug: with "recoversWithinS" in the definition, an outage of twice that time is a violation.';
 
 /**
  * Healing is the completion of the last nemesis operation `heal`. The verdict is unknown if no operation was `ok` after
- * it, or if the run ends in an outage of its updates. It is also unknown if the system was already down for most of the
+ * it. It is also unknown if the system was already down for most of the
  * time under faults, unless the system declares a success rate (`hasShare`): then that rate decides how much is enough.
  */
 export function availability({
   hasShare = false,
-  background,
-  ...ofUpdates
+  background = [],
 }: AvailabilityOptions = {}): Checker<AvailabilityVerdict> {
   return {
     name: 'availability',
     description: 'the longest time without a success, and whether successes came back after healing',
-    check(all) {
-      const history = background
-        ? all.filter(({ process, f }) => process === 'nemesis' || !background.includes(f))
-        : all;
-      const verdict = recovery(history);
-      if (hasShare || verdict.valid !== true) return verdict;
-      const problem = untested(history) ?? finalOutage(history, ofUpdates);
+    check: readsCompact((history): AvailabilityVerdict => {
+      const verdict = recovery(history, background);
+      const problem = hasShare || verdict.valid !== true ? null : untested(history, background);
       return problem === null ? verdict : { ...verdict, valid: 'unknown', ...problem };
-    },
+    }),
     summary,
   };
 }
@@ -71,44 +63,13 @@ function summary({ before, recoveredAfterMs: after }: AvailabilityVerdict): stri
   return `The longest time without an ok was ${duration(before.ms * 1e6)}${healed}.`;
 }
 
-function finalOutage(history: History, { updates, conditionalUpdates = [] }: AvailabilityOptions) {
+function recovery(history: CompactHistory, background: readonly string[]): AvailabilityVerdict {
   const healed = healingOf(history);
-  if (healed === undefined || updates === undefined) return null;
-  const outage = new OutageWatch({ fromMs: healed.time / 1e6, limitMs: updates.limitMs });
-  const updating = new Set<Operation['process']>();
-  let endMs = 0;
-  for (const operation of history) {
-    const { process, type, time, index } = operation;
-    if (process === 'nemesis' || index < healed.index) continue;
-    if (type === 'invoke' && updates.isUpdate(operation)) {
-      updating.add(process);
-      outage.onAttempt(operation);
-    } else if (updating.delete(process)) {
-      endMs = time / 1e6;
-      if (type === 'ok') outage.onSuccess(endMs);
-      else outage.onFailure(operation);
-    } else if (type === 'ok' && conditionalUpdates.includes(operation.f)) outage.onSuccess(time / 1e6);
-  }
-  if (outage.evidence(endMs).length === 0) return null;
-  const reason = `after all faults had ended, none of the last ${count(outage.attempts.length, 'update')} succeeded, in ${duration(outage.lengthMs(endMs) * 1e6)}`;
-  return { reason, advice: recoveryAdvice };
-}
-
-function recovery(history: History): AvailabilityVerdict {
-  const healed = healingOf(history);
-  const ofClients = history.filter(({ process }) => process !== 'nemesis');
-  if (healed === undefined) return { valid: true, before: longest(ofClients), after: null, recoveredAfterMs: null };
-
-  const underFaults = ofClients.filter(({ index }) => index < healed.index);
-  // A fault may outlast the clients. If their last operation succeeded, nothing shows an outage after it.
-  const before = longest(underFaults.at(-1)?.type === 'ok' ? underFaults : [...underFaults, healed]);
-  const since = ofClients.filter(({ index }) => index > healed.index);
-  const after = longest([healed, ...since]);
-  const firstOk = since.find(({ type }) => type === 'ok');
-  if (firstOk !== undefined) {
-    return { valid: true, before, after, recoveredAfterMs: (firstOk.time - healed.time) / 1e6 };
-  }
-  const problem = since.some(({ type }) => type === 'invoke')
+  const before = scan(history, background, undefined, healed).longest;
+  if (healed === undefined) return { valid: true, before, after: null, recoveredAfterMs: null };
+  const { longest: after, firstOkNs, wasTried } = scan(history, background, healed, undefined);
+  if (firstOkNs !== undefined) return { valid: true, before, after, recoveredAfterMs: (firstOkNs - healed.time) / 1e6 };
+  const problem = wasTried
     ? {
         reason: 'the system never became available again: no operation succeeded after all faults had ended',
         advice: recoveryAdvice,
@@ -120,28 +81,34 @@ function recovery(history: History): AvailabilityVerdict {
   return { valid: 'unknown', ...problem, before, after, recoveredAfterMs: null };
 }
 
-/**
- * The longest interval without an `ok` between the first and the last operation; null for fewer than two operations.
- */
-function longest(operations: readonly Operation[]): Outage | null {
-  const [first] = operations;
-  const last = operations.at(-1);
-  if (first === undefined || last === undefined || first === last) return null;
-  let start = first;
-  let result: Outage | null = null;
-  for (const operation of operations) {
-    if (operation !== last && operation.type !== 'ok') continue;
-    const ms = (operation.time - start.time) / 1e6;
-    if (operation !== start && (result === null || ms > result.ms)) {
-      result = {
-        ms,
-        startTime: start.time,
-        endTime: operation.time,
-        startIndex: start.index,
-        endIndex: operation.index,
-      };
+/** Finds the longest interval without an `ok` between two operations, by default the first and the last of the clients. */
+function scan(history: CompactHistory, background: readonly string[], from?: Operation, to?: Operation) {
+  const { f, names, outcome, invoked, invokedAt, completedAt } = history.callColumns();
+  const isBackground = names.map((name) => background.includes(name));
+  let [startIndex, startTime, lastIndex] = [from?.index ?? -1, from?.time ?? 0, -1];
+  let longest = null as Outage | null;
+  let firstOkNs: number | undefined;
+  let wasTried = false;
+  const end = (endIndex: number, endTime: number): void => {
+    const ms = (endTime - startTime) / 1e6;
+    if (startIndex >= 0 && endIndex > startIndex && ms > (longest?.ms ?? -1))
+      longest = { ms, startTime, endTime, startIndex, endIndex };
+    startIndex = endIndex;
+    startTime = endTime;
+  };
+  for (let index = startIndex + 1; index < (to?.index ?? history.length); index++) {
+    const row = history.rowAt(index);
+    if (row < 0 || isBackground[f[row] as number] === true) continue;
+    lastIndex = index;
+    if (startIndex < 0) end(index, invokedAt[row] as number);
+    if (invoked[row] === index) wasTried = true;
+    else if (outcome[row] === outcomes.ok) {
+      firstOkNs ??= completedAt[row];
+      end(index, completedAt[row] as number);
     }
-    start = operation;
   }
-  return result;
+  const last = lastIndex < 0 ? undefined : history.at(lastIndex);
+  // A fault may outlast the clients. If their last operation succeeded, nothing shows an outage after it.
+  if (last !== undefined && last.type !== 'ok') end((to ?? last).index, (to ?? last).time);
+  return { longest, firstOkNs, wasTried };
 }

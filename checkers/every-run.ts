@@ -34,8 +34,6 @@ export interface Observed {
     readonly endsEarly: boolean;
     /** Absent if messages were not counted. */
     readonly traffic?: Traffic;
-    readonly updates?: AvailabilityOptions['updates'];
-    readonly conditionalUpdates?: AvailabilityOptions['conditionalUpdates'];
     readonly background?: AvailabilityOptions['background'];
   } | null;
   /** Null if the history is not to be checked against the consistency models. */
@@ -69,8 +67,6 @@ export function everyRun(
           ...ofRequests(
             availability({
               hasShare: servers?.availability !== undefined,
-              updates: measured.updates,
-              conditionalUpdates: measured.conditionalUpdates,
               background: measured.background,
             }),
             exceptions(),

@@ -2,11 +2,11 @@
 
 import { count } from '../src/history/format.ts';
 import { nemesisRecord } from '../src/history/nemesis-record.ts';
-import type { History, Operation } from '../src/history/operation.ts';
-import { pairs } from '../src/history/pairs.ts';
+import type { Operation } from '../src/history/operation.ts';
+import type { CompactHistory } from '../src/history/compact-history.ts';
 import type { Finding } from './finding.ts';
 import { timeout } from './server-errors.ts';
-import { notChecked, type DescribedChecker, type Verdict } from './verdict.ts';
+import { notChecked, readsCompact, type DescribedChecker, type Verdict } from './verdict.ts';
 
 export interface HungCallsOptions {
   /** How long a call may wait without any fault. */
@@ -31,16 +31,18 @@ export function hungCalls(options: HungCallsOptions): DescribedChecker<HungCalls
     name: 'returns',
     description: 'calls that got no response long after the last fault',
     summary: ({ operations }) => `None of ${count(operations, 'call')} hung after the faults.`,
-    check: (history) => verdictOf(history, options),
+    check: readsCompact((history) => verdictOf(history, options)),
   };
 }
 
-function verdictOf(history: History, { withinMs, mayFail, untilMs, describe }: HungCallsOptions): HungCallsVerdict {
+function verdictOf(
+  history: CompactHistory,
+  { withinMs, mayFail, untilMs, describe }: HungCallsOptions,
+): HungCallsVerdict {
   const { faults } = nemesisRecord(history);
-  const calls = pairs(history).filter(({ invocation }) => invocation.process !== 'nemesis');
   /** The first for each operation. */
   const findings = new Map<string, Finding>();
-  for (const { invocation, completion } of calls) {
+  for (const { invocation, completion } of history.calls()) {
     if (completion === null || !timeout.test(completion.error ?? '') || completion.time > untilMs * 1e6) continue;
     if (mayFail.includes(invocation.f) || findings.has(invocation.f)) continue;
     const met = faults.filter(({ fromNs, overNs }) => fromNs < completion.time && overNs > invocation.time);
@@ -59,7 +61,7 @@ function verdictOf(history: History, { withinMs, mayFail, untilMs, describe }: H
     });
   }
   const [first] = findings.values();
-  const found = { findings: [...findings.values()], operations: calls.length };
-  if (calls.length === 0) return { ...notChecked('there were no calls'), ...found };
+  const found = { findings: [...findings.values()], operations: history.callCount };
+  if (history.callCount === 0) return { ...notChecked('there were no calls'), ...found };
   return first === undefined ? { valid: true, ...found } : { valid: false, reason: first.reason, ...found };
 }

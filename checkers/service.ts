@@ -4,7 +4,8 @@
  */
 
 import { nemesisRecord, nodesHit, type RecordedFault } from '../src/history/nemesis-record.ts';
-import { MISMATCH, type History, type Operation } from '../src/history/operation.ts';
+import { outcomes } from '../src/history/columns.ts';
+import { compactOf, type AnyHistory, type CompactHistory } from '../src/history/compact-history.ts';
 import { duration } from '../src/history/format.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -28,17 +29,15 @@ export interface Service {
 const briefNs = 2e9;
 
 /** Null for a history without faults. */
-export function serviceUnderFaults(history: History): Service | null {
+export function serviceUnderFaults(history: AnyHistory, background: readonly string[] = []): Service | null {
   const { faults, healings } = nemesisRecord(history);
   const [first] = faults;
   if (first === undefined) return null;
   const healed = healings[0]?.invocation ?? history.at(-1);
   const tested = { fromNs: first.fromNs, toNs: Math.max(first.fromNs, healed?.time ?? 0) };
-  const nodes = new Set(
-    history.flatMap(({ process, node }) => (process === 'nemesis' || node === undefined ? [] : [node])),
-  );
-  const majorityStops = stoppingMajority(faults, nodes);
-  const idle = outagesIn(history, tested).flatMap(({ fromNs, refusedNs, toNs }) => {
+  const compact = compactOf(history);
+  const majorityStops = stoppingMajority(faults, new Set(compact.callColumns().run.nodes));
+  const idle = outagesIn(compact, tested, background).flatMap(({ fromNs, refusedNs, toNs }) => {
     // Some failures are normal responses, such as "sold out", and precede the fault that stops the system.
     const causes = faults.filter((fault) => fault.fromNs <= Math.max(refusedNs, fromNs + briefNs));
     const overNs = Math.max(fromNs, ...causes.map((fault) => fault.toNs));
@@ -52,16 +51,17 @@ export function serviceUnderFaults(history: History): Service | null {
  * If the system stayed down by itself for most of the time under faults, returns the reason why the run tested nothing,
  * with advice. Otherwise null. A checker that found no violation uses this for an `unknown` verdict.
  */
-export function untested(history: History): Required<Pick<Verdict, 'reason' | 'advice'>> | null {
-  const service = serviceUnderFaults(history);
+export function untested(
+  history: AnyHistory,
+  background: readonly string[] = [],
+): Required<Pick<Verdict, 'reason' | 'advice'>> | null {
+  const service = serviceUnderFaults(history, background);
   if (service === null) return null;
   const idleNs = service.idle.reduce((sum, stretch) => sum + lengthOf(stretch), 0);
   const testedNs = lengthOf(service.tested);
   if (idleNs <= testedNs / 2) return null;
-  const earlier = history.filter(
-    ({ process, type, time }) => process !== 'nemesis' && type !== 'invoke' && time < service.tested.fromNs,
-  );
-  if (earlier.length > 0 && !earlier.some(isServed))
+  const earlier = { fromNs: 0, toNs: service.tested.fromNs };
+  if (outagesIn(compactOf(history), earlier, background, lengthOf(earlier)).length > 0)
     return {
       reason: `most of the run tested nothing: no operation had succeeded before the first fault, and none did for ${duration(idleNs)} of the ${duration(testedNs)} under faults`,
       advice:
@@ -96,29 +96,32 @@ function stoppingMajority(faults: readonly RecordedFault[], nodes: ReadonlySet<s
 const stillStopped = (overNs: number, { fromNs, toNs }: Stretch): number =>
   fromNs <= overNs + briefNs ? Math.max(overNs, toNs) : overNs;
 
-/** A compare-and-set that found another value was served, too. */
-const isServed = ({ type, error }: Operation): boolean => type === 'ok' || (type === 'fail' && error === MISMATCH);
-
-/** The intervals within `tested`, from one success to the next, that contain an operation that did not succeed. */
+/** The intervals within a stretch, from one success to the next, in which an operation did not succeed at `refusedNs`. */
 function outagesIn(
-  history: History,
+  history: CompactHistory,
   { fromNs, toNs }: Stretch,
-): readonly (Stretch & { /** The time of the first such operation. */ readonly refusedNs: number })[] {
+  background: readonly string[],
+  leastNs = briefNs,
+) {
+  const { f, names, outcome, invoked, completedAt } = history.callColumns();
+  const isBackground = names.map((name) => background.includes(name));
   const outages: (Stretch & { readonly refusedNs: number })[] = [];
   let servedNs = fromNs;
   let refusedNs: number | null = null;
   const end = (time: number): void => {
-    if (refusedNs !== null) outages.push({ fromNs: servedNs, refusedNs, toNs: time });
+    if (refusedNs !== null && time - servedNs >= leastNs) outages.push({ fromNs: servedNs, refusedNs, toNs: time });
     refusedNs = null;
+    servedNs = time;
   };
-  for (const operation of history) {
-    const { process, type, time } = operation;
-    if (process === 'nemesis' || type === 'invoke' || time < fromNs) continue;
+  for (let index = 0; index < history.length; index++) {
+    const row = history.rowAt(index);
+    if (row < 0 || invoked[row] === index || isBackground[f[row] as number] === true) continue;
+    const time = completedAt[row] as number;
     if (time >= toNs) break;
-    if (isServed(operation)) {
-      end(time);
-      servedNs = time;
-    } else refusedNs ??= time;
+    if (time < fromNs) continue;
+    // A compare-and-set that found another value was served, too.
+    if (outcome[row] === outcomes.ok || outcome[row] === outcomes.mismatch) end(time);
+    else refusedNs ??= time;
   }
   end(toNs);
   return outages;

@@ -1,10 +1,10 @@
 /** Whether enough operations succeeded: `--availability` of Maelstrom. */
 
-import { pairs } from '../src/history/pairs.ts';
+import { outcomes } from '../src/history/columns.ts';
 import { count, number } from '../src/history/format.ts';
-import { indexOf, isOk, processOf } from './data/data-checker.ts';
+import { indexOf, processOf } from './data/data-checker.ts';
 import type { Finding } from './finding.ts';
-import { notChecked, type Checker, type Verdict } from './verdict.ts';
+import { notChecked, readsCompact, type Checker, type Verdict } from './verdict.ts';
 
 export interface SuccessesVerdict extends Verdict {
   readonly ok: number;
@@ -24,18 +24,17 @@ export function successes(share: number): Checker<SuccessesVerdict> {
   return {
     name: 'successes',
     description: 'a success rate below the one that the system guarantees',
-    check(history) {
-      const all = pairs(history);
-      const counts = { ok: all.filter(isOk).length, operations: all.length };
-      if (all.length === 0) return { ...notChecked('there were no operations'), ...counts, findings: [] };
-      const first = all.find((pair) => !isOk(pair));
-      if (first === undefined || counts.ok / counts.operations >= share)
-        return { valid: true, ...counts, findings: [] };
+    check: readsCompact((history): SuccessesVerdict => {
+      const results = history.callColumns().outcome.subarray(0, history.callCount);
+      const counts = { ok: results.filter((one) => one === outcomes.ok).length, operations: results.length };
+      if (results.length === 0) return { ...notChecked('there were no operations'), ...counts, findings: [] };
+      if (counts.ok / counts.operations >= share) return { valid: true, ...counts, findings: [] };
+      const first = history.call(results.findIndex((one) => one !== outcomes.ok));
       const { error = 'no response' } = first.completion ?? {};
       const reason = `${sentence(counts)}; the first that did not is the ${first.invocation.f} of ${processOf(first)}: ${error}`;
       const finding = { kind: 'unavailable', reason, operation: indexOf(first), others: [] };
       return { valid: false, reason, ...counts, findings: [finding] };
-    },
+    }),
     summary: (verdict) => `${sentence(verdict)}.`,
   };
 }

@@ -44,6 +44,21 @@ export async function clockJumpsUnderLoad(stage: Stage): Promise<void> {
   }
 }
 
+/** The clocks stay as far apart as `maxClockSkewMs` allows, for longer than the system may take to recover. */
+export async function declaredSkew(stage: Stage): Promise<void> {
+  const nodes = othersThan(stage);
+  // With a third of the clocks true, no majority has the same time. The fault cuts each offset down to its bound.
+  for (const [third, direction] of [1, -1].entries())
+    await skew(
+      stage,
+      nodes.filter((_, i) => i % 3 === third),
+      { shape: 'jump', offsetMs: direction * Number.MAX_SAFE_INTEGER },
+    );
+  await keepCalling(stage, stage.wait.beyondRecoveryMs());
+  await stage.load.untilRecovered(nodes);
+  await stage.untilAllServed();
+}
+
 /** The leader is cut off or paused with its clock set back, so by that clock its lease outlasts the failover. */
 export async function staleLease(stage: Stage): Promise<void> {
   const { load, wait } = stage;

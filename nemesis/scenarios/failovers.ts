@@ -156,6 +156,14 @@ export async function bareMajority(stage: Stage): Promise<void> {
   if (stage.toleratesMinority) await stage.load.untilRecovered(othersThan(stage, ...minority));
 }
 
+/** A bare majority has both versions, so it serves only if they work together. */
+export async function mixedMajority(stage: Stage): Promise<void> {
+  const spare = [...Map.groupBy(othersThan(stage), stage.faults.isUpgraded).values()].flatMap((same) => same.slice(1));
+  const minority = minorityAmong(stage, spare);
+  await remove(stage, 'any', minority);
+  await stage.load.untilRecovered(othersThan(stage, ...minority));
+}
+
 /** The leader still sends its heartbeats, but hears no response. A one-way cut would stall TCP in both directions. */
 export async function deafLeader(stage: Stage): Promise<void> {
   const { faults, load, wait } = stage;

@@ -5,7 +5,7 @@ import { faultAtCall, faultAtFunction, faultInCommand } from './at-sites.ts';
 import * as extra from './extra-steps.ts';
 import * as badDisk from './bad-disk.ts';
 import * as catchUp from './catch-up.ts';
-import { clockJumpsUnderLoad, staleLease } from './clocks.ts';
+import { clockJumpsUnderLoad, declaredSkew, staleLease } from './clocks.ts';
 import { coordinatorCrash } from './coordinators.ts';
 import { laggingReplicas } from './lagging-replicas.ts';
 import { movingSessions, writesOnBothSides } from './leaderless.ts';
@@ -41,6 +41,8 @@ const capabilities = {
   partition: allowing('partition'),
   clock: allowing('clock'),
   clockJump: allowing('clock.jump'),
+  boundedSkew: allowing('clock.bounded'),
+  mixedVersions: ({ view, faults }) => new Set(view.nodes.map(faults.isUpgraded)).size > 1,
   connection: allowing('connection'),
   membership: allowing('membership'),
   transfer: maintenance.canTransfer,
@@ -91,6 +93,7 @@ export const scenarios = {
   majorityCrash: { run: failovers.majorityCrash, needs: ['crash'], minNodes: 2 },
   divergingLogs: { run: failovers.divergingLogs, needs: ['isolate'], minNodes: 3 },
   bareMajority: { run: failovers.bareMajority, needs: ['remove'], minNodes: 2 },
+  mixedMajority: { run: failovers.mixedMajority, needs: ['remove', 'mixedVersions'], minNodes: 3 },
   laggardLeads: { run: failovers.laggardLeads, needs: ['remove'], minNodes: 3 },
   crashInElection: { run: failovers.crashInElection, needs: ['crash'], minNodes: 3 },
   sharedVoter: { run: failovers.sharedVoter, needs: ['crash', 'partition'], minNodes: 3 },
@@ -106,6 +109,7 @@ export const scenarios = {
   muteNode: { run: failovers.muteNode, needs: ['partition'], minNodes: 3 },
   connectedMinority: { run: connectedMinority, needs: ['partition'], minNodes: 3 },
   clockJumpsUnderLoad: { run: clockJumpsUnderLoad, needs: ['clockJump'], minNodes: 1 },
+  declaredSkew: { run: declaredSkew, needs: ['boundedSkew'], minNodes: 1 },
   staleLease: { run: staleLease, needs: ['clockJump', 'suspend'], minNodes: 2 },
   coordinatorCrash: { run: coordinatorCrash, needs: ['crash'], minNodes: 1 },
   writesOnBothSides: { run: writesOnBothSides, needs: ['isolate'], minNodes: 2 },
@@ -171,6 +175,7 @@ export const isPossible = (stage: Stage, { needs, minNodes }: Scenario): boolean
  * that may overrun its time plays all of them.
  */
 export const essentials: readonly (readonly [ScenarioName, (stage: Stage, mayOverrun: boolean) => boolean])[] = [
+  ['mixedMajority', ({ toleratesMinority }) => toleratesMinority],
   ['leaderBehindProxies', () => true],
   ['deposedLeader', ({ hasClients }) => hasClients],
   [
@@ -184,6 +189,7 @@ export const essentials: readonly (readonly [ScenarioName, (stage: Stage, mayOve
   // A simulated power cut may spare what was not synced.
   ['powerOutage', ({ groups, faults }) => groups.length === 1 && faults.capabilities.real !== true],
   ['crashOfAllRoles', ({ view, groups, faults }) => view === groups[0].view && faults.capabilities.real !== true],
+  ['declaredSkew', ({ view, groups }, mayOverrun) => mayOverrun && view === groups[0].view],
 ];
 
 /** These check that a majority serves. A condition would excuse an outage, so they get none as first scenarios. */
@@ -206,6 +212,8 @@ export const withoutClockCondition: readonly ScenarioName[] = [
   'crashInRecovery',
   'clockJumpsUnderLoad',
   'staleLease',
+  'declaredSkew',
+  'mixedMajority',
 ];
 
 /** The extra steps that leave work half done at a node that is about to be taken out. */

@@ -31,6 +31,7 @@ export interface Injector {
   readonly allows: (kind: string) => boolean;
   /** The administrator's actions that may hit any one node, or the leader. */
   readonly commands: (shape: 'one' | 'leader') => readonly string[];
+  readonly isUpgraded: (node: NodeId) => boolean;
   readonly mayUpgrade: (node: NodeId) => boolean;
   readonly takeOut: (kind: RemovalKind | 'shutdown', nodes: readonly NodeId[]) => Promise<Release>;
   /** Several troubles have to be of one kind, and count as one fault. */
@@ -136,6 +137,8 @@ export interface Stage extends Group {
   /** Present in runs with a bad disk, which play only the scenarios of `bad-disk.ts`. */
   readonly disk?: HarmedDisk | undefined;
   readonly untilListens: (node: NodeId, isDone?: () => boolean) => Promise<unknown>;
+  /** Under a steady load, waits until the calls that keep failing without an excuse are served, or have had their time. */
+  readonly untilAllServed: () => Promise<unknown>;
   /** The nodes that the scenario's faults have hit. */
   readonly struck: Set<NodeId>;
   /** Whether the system should also serve if a node can only send, or only receive. */

@@ -15,6 +15,8 @@ export interface PhaseOptions {
   readonly retireKeys: () => void;
   /** Reads the data of earlier phases. With `leavesSome`, half of the keys stay unread, since a read may repair its key. */
   readonly readEarlierData: (options: { readonly leavesSome: boolean }) => Promise<void>;
+  /** The final checks of a phase. Resolves to whether the run goes on. */
+  readonly checkPhase: () => Promise<boolean>;
   /** Each kind of fault counts as untried again. */
   readonly forgetTriedKinds: () => void;
 }
@@ -62,6 +64,9 @@ export async function playVersionPhases(stage: Stage, options: DriverOptions & P
     if (!goesOn) return;
     // Without other faults there are no scenarios, and clients still have to meet these versions.
     await stage.load.run('any', fromMs + lengthMs - nowMs());
+    // The checks have their own timeouts. Those of the last phase are the run's.
+    stage.wait.deadlineMs = Infinity;
+    if (isLast || !(await options.checkPhase())) return;
   }
 }
 

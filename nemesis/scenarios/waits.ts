@@ -58,6 +58,11 @@ export class Waits {
     return !this.#options.view.hasFailedOver && this.#failoversMs.length === 0 && this.#longestMissMs < ms;
   }
 
+  /** A little longer than the system may take to recover. */
+  beyondRecoveryMs(): number {
+    return this.#options.recoveryMs + this.#options.backoffMs() + overrunMs;
+  }
+
   /** Long enough for any node to notice that it has lost its peers. */
   electionMs(): number {
     return 3 * this.failoverMs();
@@ -91,7 +96,7 @@ export class Waits {
 
   /** Waits for an update to succeed, a little longer than the system may take to recover. */
   recovery(): Promise<boolean> {
-    return this.updates(1, this.#options.recoveryMs + this.#options.backoffMs() + overrunMs);
+    return this.updates(1, this.beyondRecoveryMs());
   }
 
   /**

@@ -29,8 +29,7 @@ export function nemesisTarget(
 ): NemesisTarget {
   const merged = mergedTroubles(control);
   const nodes = mergedProcesses(control, maxClockSkewMs / 2);
-  const losePower = async (node: NodeId): Promise<boolean> =>
-    (control.losePower ?? unsupported(control, 'power'))(node);
+  const { losePower, isOff } = powerSupply(control, nodes);
   const own = ownWays(control, merged, nodes, losePower, clientControl) as Readonly<
     Partial<Record<TroubleName, (trouble: AnyTrouble) => Promise<Holding>>>
   >;
@@ -58,6 +57,7 @@ export function nemesisTarget(
     clients: clientControl.clients,
     mayKill: memory.spend,
     isPartitioned,
+    isOff,
     isCut: (edge) =>
       isPartitioned(edge) || merged.present('packet.clogged').some(({ clogged }) => hasEdge(clogged, edge)),
     delayOf: (edge) => delayOf(merged, edge),
@@ -202,4 +202,16 @@ export function waysOf(hold: AnyHold) {
     request: async (request) => (await hold({ kind: 'move', request })).answer,
     ask: async (node, request) => (await hold({ kind: 'membership', node, request })).answer,
   } satisfies Partial<NemesisTarget>;
+}
+
+function powerSupply(control: FaultControl, nodes: MergedProcesses) {
+  /** When each node had died, as of its latest power cut. The power is back once that state has changed. */
+  const offSince = new Map<NodeId, number>();
+  const losePower = async (node: NodeId): Promise<boolean> => {
+    offSince.set(node, nodes.state(node).since);
+    return (control.losePower ?? unsupported(control, 'power'))(node);
+  };
+  const isOff = (node: NodeId): boolean =>
+    nodes.state(node).status === 'dead' && nodes.state(node).since === offSince.get(node);
+  return { losePower, isOff };
 }

@@ -30,6 +30,10 @@ export const transactionReads: WorkloadReads = {
   of: (key) => ({ f: 'txn', value: [['r', key, null]] }),
 };
 
+/** Whether the call is one of these updates. Transactions count only if they write. */
+export const isAmong = (updates: readonly string[], call: Call): boolean =>
+  updates.includes(call.f) && !transactionReads.isRead(call);
+
 /** The keys of an operation. A transaction has them in its micro-operations. */
 export const keysOf = (call: Call): readonly string[] =>
   call.key === undefined ? stepsOf(call).flatMap(([, key]) => (typeof key === 'string' ? key : [])) : [call.key];

@@ -1,11 +1,27 @@
 import { describe, expect, it } from 'vitest';
-import { progressWatch } from '../../src/runner/check/liveness.ts';
+import type { Operation } from '../../src/history/operation.ts';
+import { progressWatch } from '../../src/runner/check/service/progress.ts';
+import { ServiceTable } from '../../src/runner/check/service/table.ts';
 
 const phase = { fromMs: 1000, settleMs: 10_000, quorum: ['n1', 'n2'] };
 
+function begin(options: Parameters<typeof progressWatch>[2] = {}) {
+  const table = new ServiceTable({ workload: { updates: ['write'] }, isUpdate: ({ f }) => f === 'write' });
+  const watch = progressWatch(table, phase, options);
+  watch.begin(phase.fromMs);
+  return {
+    ...watch,
+    onOperation(operation: Operation) {
+      watch.advance(operation.time / 1e6);
+      const attempt = table.onOperation(operation);
+      if (attempt && operation.type === 'ok') watch.onSuccess(attempt);
+    },
+  };
+}
+
 /** A run in which clients are served all the time, and the nodes lead by turns at these moments. */
 function watched(turnsMs: readonly number[]) {
-  const watch = progressWatch(phase);
+  const watch = begin();
   const say = (node: string, role: string, atMs: number): void => {
     watch.onNodeEvent({ node, at: atMs, kind: 'probe', name: 'role', detail: role }, atMs);
   };
@@ -37,7 +53,7 @@ it('a quorum that had settled passes, even if leaders change at the end of the r
 describe('if no client is served', () => {
   /** Clients of these nodes ask all the time, and are refused; each node says once who it is, and restarts after that. */
   function refused(homes: readonly string[], isServers: boolean) {
-    const watch = progressWatch(phase, { isServers });
+    const watch = begin({ isServers });
     for (const node of phase.quorum) {
       watch.onNodeEvent({ node, at: 0, kind: 'start', name: 'start' }, 0);
       watch.onNodeEvent({ node, at: 0, kind: 'probe', name: 'role', detail: 'follower' }, 0);
@@ -62,7 +78,7 @@ describe('if no client is served', () => {
   });
 
   it('the steps say when progress ended, the last leader, which node waits for which, and all errors', () => {
-    const watch = progressWatch(phase);
+    const watch = begin();
     const say = (atMs: number, node: string, name: string, detail: string | number | null): void =>
       watch.onNodeEvent({ node, at: 0, kind: 'probe', name, detail }, atMs);
     for (const node of phase.quorum) watch.onNodeEvent({ node, at: 0, kind: 'start', name: 'start' }, 0);
@@ -80,7 +96,7 @@ describe('if no client is served', () => {
     for (let i = 0; i < 3; i++) ask(6 + 2 * i, 12_000 + 100 * i, i === 1 ? 'too busy' : 'no leader');
     // After the phase all is healed.
     ask(20, 22_000, null);
-    expect(watch.failure(25_000)).toMatchObject({
+    expect(watch.failure(25_000)?.findings?.[0]).toMatchObject({
       reason: expect.stringContaining('clients got the error "no leader" (2 times), and "too busy" (1 time)') as string,
       operation: 10,
       others: [4],
@@ -104,7 +120,7 @@ describe('if no client is served', () => {
 describe('if reads succeed and updates fail', () => {
   /** Two clients read, and a third one writes: its writes succeed from this moment on. */
   function written(fromMs: number, f = 'write') {
-    const watch = progressWatch(phase, { updates: ['write'] });
+    const watch = begin({ mustUpdate: true });
     for (let atMs = 0; atMs <= 25_000 && !watch.isOver(atMs); atMs += 500) {
       for (const process of [0, 1, 2]) {
         const operation = {
@@ -142,7 +158,7 @@ describe('if reads succeed and updates fail', () => {
 
 describe('if one of two nodes is stuck', () => {
   function failureOf(isEveryNode: boolean, stuckUntilMs = Infinity) {
-    const watch = progressWatch(phase, { isServers: true, isEveryNode });
+    const watch = begin({ isServers: true, isEveryNode });
     for (let atMs = 0; atMs <= 25_000 && !watch.isOver(atMs); atMs += 1000) {
       for (const [process, node] of phase.quorum.entries()) {
         const operation = { index: atMs, process, f: 'read', value: null, time: atMs * 1e6, node };

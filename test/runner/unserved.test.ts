@@ -9,6 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { testsWorkload } from '../../src/core/tests-workload.ts';
 import type { Json } from '../../src/history/operation.ts';
 import type { Outcome } from '../../src/runner/execute/execute-plan.ts';
+import { classOf } from '../../src/runner/check/failures.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import { crdt } from '../../src/workloads/crdt/workload.ts';
 import type { Invocation } from '../../src/workloads/generator/generator.ts';
@@ -34,6 +35,7 @@ function run(
   plan: Partial<RunPlan>,
   refuses: (call: Invocation, node: string) => boolean,
   error = 'broken',
+  fields: object = {},
 ) {
   let tasks = 0;
   /** Only what the generators depend on. */
@@ -57,7 +59,7 @@ function run(
       close: () => undefined,
     }),
   };
-  const promised = { recoversWithinS: 2, settlesWithinS: 1 };
+  const promised = { recoversWithinS: 2, settlesWithinS: 1, ...fields };
   return runAgainst(scripted, () => ({ type: 'ok' }), { promised, methods: new EveryMethod(), changes: plan });
 }
 
@@ -93,12 +95,45 @@ it.each(Object.entries(plans))(
   async (_, plan) => {
     const casFailsUntil = (s: number) =>
       run(register, plan, ({ f, time }) => f === 'cas' && time > 1e9 && time < s * 1e9);
-    expect((await casFailsUntil(Infinity)).unknown).toMatch(/^"cas" is not served: \d+ calls in a row .* broken$/);
+    expect((await casFailsUntil(Infinity)).failures[0]?.reason).toMatch(
+      /^"cas" is not served: \d+ calls in a row .* broken$/,
+    );
     expect(notPassed(await casFailsUntil(3))).toEqual([]);
     const { verdicts } = await run(txnListAppend, plan, (call) => transactionReads.isRead(call));
     expect(verdicts['operations-served']?.reason).toContain('"read-only txn"');
   },
 );
+
+type Refuses = Parameters<typeof run>[2];
+const stops =
+  (f?: string): Refuses =>
+  (call, node) =>
+    node === 'n3' && call.time > 1e9 && call.f === (f ?? call.f);
+const isStandby: Refuses = ({ f }, node) => node !== 'n1' && f !== 'read';
+const replicaStops: Refuses = (call, node) => isStandby(call, node) || stops()(call, node);
+
+describe.each(Object.entries(plans))('in a %s', (_, plan) => {
+  it.each<[string, string, Refuses, object?]>([
+    ['one of three active nodes stops', 'not served (any call at one node)', stops()],
+    ['it stops only its reads', 'not served (read at one node)', stops('read')],
+    ['the definition allows that', 'valid', stops(), { everyNodeRecovers: false }],
+    ['it recovers in time', 'valid', (call, node) => stops()(call, node) && call.time < 4e9],
+    ['replicas only read', 'valid', isStandby],
+    ['one of them stops', 'everyNodeRecovers', replicaStops],
+    ['the definition forbids that', ': no', replicaStops, { everyNodeRecovers: true }],
+    ['the primary moves', 'valid', ({ time }, node) => node !== (time < 1e9 ? 'n1' : 'n2')],
+    ['a witness never serves', 'everyNodeRecovers', (_call, node) => node === 'n3'],
+    ['an operation never works', 'unknown', ({ f }) => f === 'cas'],
+    ['all calls stop', ': no', ({ time }) => time > 1e9],
+  ])('if %s, the result has "%s"', async (_name, expected, refuses, fields = {}) => {
+    const outcome = await run(register, plan, refuses, 'broken', fields);
+    const classes = outcome.failures.map(classOf);
+    const passed = outcome.unknown === null ? (outcome.verdicts['operations-served']?.warning ?? 'valid') : 'unknown';
+    expect(classes[0] ?? passed).toContain(expected);
+    const replayed = await run(register, outcome.listed(), refuses, 'broken', fields);
+    expect(replayed.failures.map(classOf)).toEqual(classes);
+  });
+});
 
 it('a CRDT that has nothing to remove still serves that operation', async () => {
   const removeFailsWith = (error: string) => run(crdt, plans.test, ({ f }) => f === 'remove', error);
@@ -109,6 +144,7 @@ it('a CRDT that has nothing to remove still serves that operation', async () => 
 it('the verdict names a key that no node reads, after retries at each', async () => {
   const { verdicts, history } = await run(register, plans.test, ({ key, time }) => key === 'k0' && time >= 2e9);
   expect(verdicts['final-reads']).toMatchObject({ valid: 'unknown', unreadKeys: ['k0'] });
+  expect(verdicts['operations-served']?.reason).toMatch(/^the key k0 can't be read/);
   expect(new Set(history.filter(({ type }) => type === 'fail').map(({ node }) => node)).size).toBe(3);
 });
 

@@ -89,12 +89,12 @@ it.each([
 });
 
 it.each([
-  ['unreadable-list', standbyTest, 'no final read succeeded for 1 key (k0)'],
-  ['reads-stop', `fuzz ${standby} --faults none --seeds 1`, /"read" is not served|no final read succeeded/],
-])('a primary with the bug %s has no verdict', async (bug, line, text) => {
+  ['unreadable-list', standbyTest, "the key k0 can't be read"],
+  ['reads-stop', `fuzz ${standby} --faults none --seeds 1`, /"read" is not served|can't be read/],
+])('a primary with the bug %s is invalid', async (bug, line, text) => {
   const { code, stdout } = await run(`${line} --set bug=${bug}`);
   expect(stdout).toMatch(text);
-  expect(code).toBe(2);
+  expect(code).toBe(1);
 });
 
 describe('a check that did not run', () => {

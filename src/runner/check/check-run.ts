@@ -2,7 +2,7 @@
 
 import { neverReturns } from '../../../checkers/hung-calls.ts';
 import { noResponse } from '../../../checkers/server-errors.ts';
-import { judge, notChecked, type Checker, type Verdict } from '../../../checkers/verdict.ts';
+import { judge, type Checker, type Verdict } from '../../../checkers/verdict.ts';
 import { count } from '../../../reports/format/values.ts';
 import { isModelFree } from '../../../systems/operations/promises.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
@@ -14,18 +14,18 @@ import { noteUnsupported, withUnsupported } from '../build/native-programs.ts';
 import type { Judged } from './races/judge-run.ts';
 import type { Run } from '../execute/run.ts';
 import { checkInvariants } from './reexecution.ts';
-import type { ProgressFailure } from './liveness.ts';
+import { notServed } from './service/operations.ts';
 import { claimVerdicts } from './replication/verdicts.ts';
 import { cutoffVerdict } from './cutoff.ts';
 import { checksOf } from './run-checks.ts';
-import { mayBeUnavailable, withLastHarm } from './bad-disk.ts';
+import { withLastHarm } from './bad-disk.ts';
 import { errorCheckers, historyCheckers } from './history-checkers.ts';
 import { finalReadsVerdict } from './final-reads.ts';
 import { measuredRun, starvedVerdicts } from './starvation.ts';
 import { verdictsWithoutFaults } from './without-faults.ts';
 import { withStatements } from './statements.ts';
 import { hasFinalState, withoutFinalFindings } from './final-state.ts';
-import { withOutageStarts } from './outages.ts';
+import { operationsVerdict, progressVerdict, withFinalOutage } from './service/verdicts.ts';
 
 /** What shrinking needs of a run that has confirmed a failure. */
 export interface Confirmation {
@@ -41,11 +41,12 @@ type Verdicts = Readonly<Record<string, Verdict>>;
 export type CheckedRun = Awaited<ReturnType<typeof checkRun>>;
 
 /** These checks fail if nodes stop serving or catching up. */
-export const livenessChecks = ['progress', 'majority-progress', 'replicas-agree'];
+export const livenessChecks = ['progress', 'majority-progress', 'operations-served', 'replicas-agree'];
 
 /** Failure kinds that are based on unsuccessful operations, not on a wrong result. */
 export const isStall = (kind: string): boolean =>
-  ['no-progress', 'stuck'].includes(kind) || kind.startsWith(noResponse) || kind.startsWith(neverReturns);
+  ['no-progress', 'stuck'].includes(kind) ||
+  [noResponse, neverReturns, notServed].some((start) => kind.startsWith(start));
 
 /** What it takes to confirm a suspected race. */
 interface Rerun {
@@ -97,13 +98,9 @@ async function reexecute({ subject: { system }, cluster, time }: Run): Promise<T
 
 /** Adds the verdicts of all other checkers to the `earlier` ones. Their order is that of the failures. */
 function judgeRun(run: Run, earlier: Verdicts) {
-  const { plan, cluster, hooks, time, ending, notes } = run;
-  const { watched, progress, log } = notes;
-  /** Such a crash explains a stall, which is then no failure of its own. */
-  const hasCrashedLate = watched.crashes.some(({ atMs }) => atMs >= (progress?.phase()?.fromMs ?? Infinity));
-  /** The liveness failure, if the plan checks liveness. Null if there was progress, or too little evidence. */
-  const stuck =
-    ending.signal.aborted || hasCrashedLate || mayBeUnavailable(run) ? null : (progress?.failure(time.nowMs()) ?? null);
+  const { plan, cluster, hooks, notes } = run;
+  const { log } = notes;
+  const progress = progressVerdict(run);
   const verdicts: Record<string, Verdict> = { ...earlier };
   const tookMs: Record<string, number> = {};
   const check = (checker: Checker): void => {
@@ -113,23 +110,19 @@ function judgeRun(run: Run, earlier: Verdicts) {
     tookMs[checker.name] = Math.round(performance.now() - began);
   };
   historyCheckers(run).forEach(check);
-  if (plan.progress !== null) verdicts['progress'] = progressVerdict(run, stuck, hasCrashedLate);
+  if (verdicts['availability']) verdicts['availability'] = withFinalOutage(run, verdicts['availability']);
+  if (progress !== undefined) verdicts['progress'] = progress;
   errorCheckers(run).forEach(check);
   Object.assign(verdicts, verdictsWithoutFaults(run));
   Object.assign(verdicts, claimVerdicts(run, verdicts['progress']));
   // These say whether the checkers had enough to judge. If so, they are only listed among the checks.
   const coverage = omitUndefined({
     'final-reads': finalReadsVerdict(run) ?? undefined,
-    'operations-served': notes.end.operations ?? undefined,
+    'operations-served': operationsVerdict(run, verdicts),
   });
-  for (const [name, verdict] of Object.entries(coverage)) if (verdict.valid !== true) verdicts[name] = verdict;
+  for (const [name, verdict] of Object.entries(coverage))
+    if (verdict.valid !== true || verdict.warning !== undefined) verdicts[name] = verdict;
   if (hooks.signal?.aborted === true) verdicts['interrupted'] = interrupted;
-  for (const name of livenessChecks) {
-    const verdict = verdicts[name];
-    if (verdict?.valid === false && notes.end.silentNode !== null)
-      verdicts[name] = { ...verdict, reason: `${verdict.reason}; ${notes.end.silentNode}` };
-  }
-  Object.assign(verdicts, withOutageStarts(run, verdicts));
   if (cluster.kind !== 'sim') Object.assign(verdicts, starvedVerdicts(verdicts, measuredRun(run)));
   noteUnsupported(verdicts, cluster.native?.());
   const checked = Object.fromEntries(Object.entries(verdicts).filter(([, { isChecked }]) => isChecked !== false));
@@ -139,7 +132,7 @@ function judgeRun(run: Run, earlier: Verdicts) {
   if (commands !== null) checked['command-errors'] = commands;
   if (run.cutoff.record !== null) checked['limits'] = cutoffVerdict(run.cutoff.record);
   const ordered = plan.found === undefined ? checked : leadingWith(plan.found.failure, checked);
-  const failures = failuresOfRun(run, ordered, stuck);
+  const failures = failuresOfRun(run, ordered, progress?.kind);
   const undecided = Object.values(checked).find(({ valid }) => valid === 'unknown');
   return {
     /** Of the checkers that had something to judge. */
@@ -153,38 +146,17 @@ function judgeRun(run: Run, earlier: Verdicts) {
   };
 }
 
-function failuresOfRun(run: Run, verdicts: Verdicts, stuck: ProgressFailure | null): RunFailure[] {
+function failuresOfRun(run: Run, verdicts: Verdicts, stuck: string | undefined): RunFailure[] {
   return Object.entries(verdicts)
     .flatMap(([name, verdict]) => {
       if (verdict.valid !== false) return [];
-      if (name === 'progress' && stuck !== null) return [{ ...failureOf(name, verdict), kind: stuck.kind }];
+      if (name === 'progress' && stuck !== undefined) return [{ ...failureOf(name, verdict), kind: stuck }];
       // If the run of a protocol ends at its first violation, the others of the same checker have the same cause.
       return run.can.runPrograms || run.rules.onViolation === 'continue'
         ? failuresOf(name, verdict)
         : [failureOf(name, verdict)];
     })
     .map((one) => ({ ...one, reason: withUnsupported(withLastHarm(run, one.reason), run.cluster.native?.()) }));
-}
-
-function progressVerdict(run: Run, stuck: ProgressFailure | null, hasCrashedLate: boolean): Verdict {
-  const { ending } = run;
-  const { progress } = run.notes;
-  if (stuck === null) {
-    if (hasCrashedLate) return notChecked('a node crashed after healing');
-    if (ending.signal.aborted || progress?.phase() === null) return notChecked('the run ended early');
-    if (progress?.hasServed() === true) return { valid: true };
-    return notChecked(
-      mayBeUnavailable(run) ? 'a node with a bad disk has stopped' : 'clients made too few calls after healing',
-    );
-  }
-  const { kind, reason, operation, subclass } = stuck;
-  const { steps, others, stuckNodes, brief } = stuck.kind === 'no-progress' ? stuck : { steps: [], others: [] };
-  // The evidence for a stall is the last operation that got no result.
-  const findings =
-    operation === undefined
-      ? {}
-      : { findings: [{ kind, reason, operation, others, steps, ...omitUndefined({ brief }) }] };
-  return { valid: false, reason, ...omitUndefined({ subclass, stuckNodes }), ...findings };
 }
 
 /** The verdict for the part of an interrupted run that did not happen. */

@@ -7,7 +7,7 @@ import { baseName, idleFate, nemesisRecord, type RecordedFault } from '../../his
 import { plannedFaults } from '../../store/plan.ts';
 import type { Run } from '../execute/run.ts';
 import { faultsOfClasses } from '../../../systems/bad-disk.ts';
-import { isInOutage } from './outages.ts';
+import { isInOutage } from './service/verdicts.ts';
 
 /** These may do nothing although they were injected. They know that without a measurement. */
 const selfReporting = ['membership', 'power'];

@@ -20,7 +20,6 @@ import { parseInvocation } from '../../workloads/service/calls.ts';
 import type { Run } from '../execute/run.ts';
 import { recoveryMs } from '../plan/timeouts.ts';
 import { serverInvariants } from './server-invariants.ts';
-import { isAmong } from './liveness.ts';
 import { contentionChecker } from '../../workloads/contention.ts';
 
 /** What a run has seen, as far as its checkers depend on it. */
@@ -81,11 +80,6 @@ export function checkersOfRun(
     measured: rules.requiresCoverage
       ? {
           faults: asked,
-          updates: {
-            limitMs: run.timeouts.afterHealingMs,
-            isUpdate: (one) => isAmong(subject.workload.updates ?? [], one),
-          },
-          conditionalUpdates: subject.workload.conditionalUpdates,
           background: subject.workload.background,
           endsEarly: healingOf(history) === undefined,
           ...omitUndefined({ traffic }),

@@ -9,7 +9,7 @@ import { faultChecks } from './fault-checks.ts';
 import { isModulePath } from '../resolve/modules.ts';
 import type { Run } from '../execute/run.ts';
 import { roleChecks } from './role-faults.ts';
-import { phaseChecks } from './version-phases.ts';
+import { phaseChecks } from './service/version-phases.ts';
 import { crashLimitOf } from '../../../systems/operator.ts';
 import { roleGroups } from '../../../systems/groups.ts';
 import { definitionsOf } from '../../../systems/roles.ts';

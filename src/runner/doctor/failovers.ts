@@ -237,6 +237,8 @@ async function restart(session: Session, victim: Victim): Promise<Step> {
     const advice = `the node must keep its data, and the others must reconnect. If that takes longer, ${longerLimit(timeoutMs).advice}`;
     return failed('restart', detail, { ...fix, advice });
   }
+  const unserved = await session.untilAllServed();
+  if (unserved !== null) return failed('restart', `after the restart of ${node}, ${unserved}`, fix);
   const tookMs = Math.round(atMs - beganMs);
   const state = readinessOf(session, victim) === null ? 'started' : 'ready';
   const detail = `${node} was ${state} again after ${seconds(readyMs - beganMs)}, and clients were served after ${seconds(tookMs)}`;

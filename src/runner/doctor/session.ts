@@ -13,7 +13,7 @@ import { clients, lift, onThreads, stagger, type Context, type Generator } from 
 import { withMethods } from '../../workloads/methods.ts';
 import { finalReads, optionsOf, unless } from '../execute/course.ts';
 import { follow, setUp, type InterpretOptions } from '../execute/interpreter.ts';
-import { isAmong } from '../check/liveness.ts';
+import { isAmong } from '../../workloads/reads.ts';
 import type { Run } from '../execute/run.ts';
 import { clientPool, type ClientPool } from '../execute/threads.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
@@ -45,6 +45,7 @@ export const resultOf = (call: Promise<Json> | undefined): Promise<CallResult> =
   );
 
 const callsPerS = 40;
+const callsPerNode = 5;
 const pollMs = 200;
 const drawsMax = 1000;
 
@@ -145,6 +146,26 @@ export class Session {
       return isOver || this.nowMs() >= deadline;
     };
     return this.#follow(clients(unless(hasEnded, stagger(1 / callsPerS, this.#resumable(this.#generator())))));
+  }
+
+  /** Resolves to what the cluster owed during `work` and did not serve, or to null. */
+  async unservedDuring(work: () => Promise<unknown>): Promise<string | null> {
+    const { operations } = this.run.notes.service;
+    // The history lacks the faults of earlier steps, so their outages look unexcused.
+    operations.violation = undefined;
+    await work();
+    operations.judge();
+    return operations.verdict()?.reason ?? null;
+  }
+
+  /** The same for the workload, which goes on while some calls keep failing. */
+  untilAllServed(): Promise<string | null> {
+    return this.unservedDuring(async () => {
+      const { plan, notes } = this.run;
+      await this.load(this.recoveryMs, ({ length }) => length >= callsPerNode * plan.nodes.length);
+      const isDecided = notes.service.operations.watchSuspects(() => this.nowMs());
+      if (!isDecided()) await this.load(Infinity, isDecided);
+    });
   }
 
   async call(thread: number, call: Call): Promise<CompletedCall> {

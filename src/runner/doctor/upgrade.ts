@@ -56,7 +56,8 @@ async function changeAll(session: Session, nodes: readonly NodeId[], to: Version
   const { reads, background } = run.subject.workload;
   const mayRead = isLast || (reads !== undefined && reads.needsFinalReads !== true && background === undefined);
   if (mayRead) {
-    await session.finalReads();
+    const unserved = await session.unservedDuring(() => session.finalReads());
+    if (unserved !== null) return failure(unserved);
     const violation = violationIn(run, session.history.toArray());
     if (violation !== undefined) return failure(`the history is invalid after the ${name}: ${violation.reason ?? ''}`);
   }
@@ -91,5 +92,6 @@ async function change(session: Session, versions: NodeVersions, node: NodeId, to
   if (after.version !== null && after.version === before?.version)
     return `${event}, but its status still reports the version ${after.version}`;
   const { atMs, error } = await untilServed(session);
-  return atMs === null ? `no update succeeded within ${seconds(patienceMs(session))} after ${event} (${error})` : null;
+  if (atMs === null) return `no update succeeded within ${seconds(patienceMs(session))} after ${event} (${error})`;
+  return session.untilAllServed();
 }

@@ -24,14 +24,13 @@ import type { DrawnCourse, ListedCourse, OperationRecord, StepsCourse } from '..
 import { completionOf } from '../../workloads/completion.ts';
 import { withMethods } from '../../workloads/methods.ts';
 import type { WorkloadOptions } from '../../workloads/workload.ts';
-import { progressEndMs } from '../check/liveness.ts';
-import { callsAfterHealing, recoveryPeriod } from './recovery.ts';
+import { progressEndMs } from '../check/service/progress.ts';
+import { callsAfterHealing, isRecoveryOver, untilAllServed } from './recovery.ts';
 import type { Run } from './run.ts';
 import { playUnderSteadyLoad } from './scenarios/play.ts';
 import { unmeasured } from '../../history/nemesis-record.ts';
 import { faultRecorder, faultValue } from './fault-records.ts';
 import { beginFinalPhase, finalRetries } from './final-phase.ts';
-import { untilAllServed } from '../check/stopped-operations.ts';
 import { readBack } from './scenarios/read-back.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
 import { recoveryMs } from '../plan/timeouts.ts';
@@ -173,10 +172,9 @@ function forTime(run: Run, timeLimitS: number, operations: Generator) {
   const { cutoff, notes, time } = run;
   const endMs = (): number => Math.min(timeLimitS * 1000, cutoff.atMs + recoveryMs(timeLimitS));
   const mustWait = (): boolean => cutoff.record !== null && cutoff.throttles(time.nowMs(), notes.log.history.callCount);
-  const hasRecovered = recoveryPeriod(run);
   const checksReturns = run.subject.system.everyCallReturns === true && run.rules.checks.includes('hung-calls');
   const hasNewCalls = checksReturns ? callsAfterHealing(run, recoveryMs(timeLimitS)) : () => true;
-  const isOver = untilAllServed(run, () => run.time.nowMs() >= endMs() && hasRecovered() && hasNewCalls());
+  const isOver = untilAllServed(run, () => run.time.nowMs() >= endMs() && isRecoveryOver(run) && hasNewCalls());
   return {
     healAtMs,
     calls: gated(() => (isOver() ? 'over' : mustWait() ? 'shut' : 'open'), operations),
@@ -192,7 +190,7 @@ function untilProgress(run: Run, { schedule }: DrawnCourse, operations: Generato
     plan.progress?.fromMs ??
     (run.scenarios === null ? Math.max(0, ...schedule.map(({ atMs, forMs }) => atMs + forMs)) : 0);
   const isOver = (): boolean =>
-    notes.progress?.isOver(nowMs()) ?? nowMs() >= (faults.healMs[0] ?? Infinity) + afterwardsMs;
+    notes.service.progress?.isOver(nowMs()) ?? nowMs() >= (faults.healMs[0] ?? Infinity) + afterwardsMs;
   // The second healing ends the faults that last through the liveness phase.
   return { healAtMs, calls: unless(untilAllServed(run, isOver), operations), afterCalls: [onNemesis(lift([heal]))] };
 }

@@ -25,7 +25,7 @@ import { runTrials } from './trials/run-trials.ts';
 import { stoppedNodes } from '../check/bad-disk.ts';
 import { faultsByRole } from '../check/role-faults.ts';
 import { checkRun, type CheckedRun, type Confirmation } from '../check/check-run.ts';
-import { checkFailedRestarts, describeSilentNode } from '../check/failed-restarts.ts';
+import { checkFailedRestarts } from '../check/service/restarts.ts';
 import { hasFatalHistory, isFatalCheck } from '../check/early-end.ts';
 import { listedPlan } from './listed-plan.ts';
 
@@ -88,6 +88,7 @@ async function runPhases(run: Run): Promise<void> {
   time.stop();
   notes.end.isComplete = !ending.signal.aborted;
   notes.replication.stop();
+  notes.service.operations.judge();
   // Schedules of protocols that were stored without this check keep their hashes.
   if (cluster.runsServers !== true) notes.end.hash = cluster.hash();
   await withTicks(
@@ -102,10 +103,11 @@ async function runPhases(run: Run): Promise<void> {
       () => checkReplicas(run),
     );
   if (run.demands.isLess) notes.end.stopped = await stoppedNodes(run);
-  notes.lastLines.end(Math.min(cluster.clock.now() - time.startMs(), notes.progress?.unservedAtMs() ?? Infinity));
+  notes.lastLines.end(
+    Math.min(cluster.clock.now() - time.startMs(), notes.service.progress?.unservedAtMs() ?? Infinity),
+  );
   if (cluster.checkRestarts !== undefined && !notes.watched.hasFaults()) await cluster.checkRestarts(ending.signal);
   await cluster.settle?.();
-  notes.end.silentNode = describeSilentNode(run);
   notes.exceptions.stop();
   run.faults.commands.stop();
 }

@@ -3,6 +3,7 @@
 import type { Generator } from '../../workloads/generator/generator.ts';
 import { retryReads } from '../../workloads/read-retries.ts';
 import type { WorkloadOptions } from '../../workloads/workload.ts';
+import { untilJudged } from './recovery.ts';
 import type { Run } from './run.ts';
 import { missingReads } from '../check/final-reads.ts';
 
@@ -24,5 +25,5 @@ export function beginFinalPhase({ subject, notes }: Run, options: WorkloadOption
 /** Null if no read has to be repeated. */
 export function finalRetries(run: Run, options: WorkloadOptions): Generator | null {
   const { reads } = missingReads(run);
-  return reads.length === 0 ? null : retryReads(options, reads);
+  return reads.length === 0 ? null : retryReads(untilJudged(run, options), reads);
 }

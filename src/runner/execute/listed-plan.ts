@@ -13,7 +13,7 @@ export function listedPlan(run: Run): RunPlan {
   if (plan.course.kind !== 'drawn') return withRules(plan);
   const operations = operationRecords(notes.log.history, plan);
   const { faults: all, healMs: healed } = faults.listed();
-  const progress = notes.progress?.phase() ?? null;
+  const progress = notes.service.progress?.phase() ?? null;
   const endMs = healed.length === 0 && progress === null ? earlyEndMs(run) : null;
   const healMs = endMs === null ? healed : [Math.floor(endMs) + 1];
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
@@ -22,10 +22,10 @@ export function listedPlan(run: Run): RunPlan {
 }
 
 /** A list ends with its last operation or healing. That may be before the violation that stopped a run, or the end of an outage. */
-function earlyEndMs({ rules, scenarios, notes: { end, replication, log }, time }: Run): number | null {
+function earlyEndMs({ rules, scenarios, notes: { end, replication, service, log }, time }: Run): number | null {
   // Healing would let the nodes join again, and overwrite the members that differ.
   if (end.replicas.subclass === differentMembers) return null;
-  const isEarly = rules.checksIncrementally || replication.hasMajorityStalled() || replication.digests.proven !== null;
+  const isEarly = rules.checksIncrementally || service.hasStalled() || replication.digests.proven !== null;
   const lastCall = log.history.findLast(({ process }) => process !== 'nemesis');
   const isIdle = Math.round(time.nowMs() * 1e6) > (lastCall?.time ?? 0);
   // The final comparison of the replicas has a wait of its own.

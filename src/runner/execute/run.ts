@@ -3,7 +3,7 @@
  */
 
 import { isPolled, type BrokenInvariant, type Crash } from '../../../checkers/crashes.ts';
-import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
+import { notChecked } from '../../../checkers/verdict.ts';
 import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
 import type { Clock } from '../../cluster/clock.ts';
 import { sometimesPrefix } from '../../cluster/servers/assertions.ts';
@@ -21,7 +21,7 @@ import { demandsOf } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { lastLinesWatch } from './last-lines.ts';
 import { liveCheck } from './live-check.ts';
-import { progressPhase } from './progress-phase.ts';
+import { serviceWatch } from '../check/service/watch.ts';
 import { recorder } from './recorder.ts';
 import { silentObserver, type RunHooks, type RunEvent, type LiveViolation } from './run-events.ts';
 import { runFaults } from './run-faults.ts';
@@ -35,7 +35,7 @@ import { scenariosOf } from '../plan/read-scenarios.ts';
 import { neededBy } from '../../../systems/server.ts';
 import { ExceptionWatch } from '../check/logged-exceptions.ts';
 import type { DigestWatch } from '../check/replication/digests.ts';
-import { RestartWatch } from '../check/restart-watch.ts';
+import type { RestartWatch } from '../check/service/restart-watch.ts';
 import { rulesOf } from '../plan/rules.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { crashOf } from '../check/crash-classes.ts';
@@ -119,35 +119,27 @@ function collectRecords(run: Parts) {
   const { plan, subject, cluster, hooks, time, ending, rules, faults } = run;
   const isServers = run.can.runPrograms;
   const watched = watchRun(hooks, cluster);
-  // While a node stays faulty, a system may serve only reads, unless it claims more.
-  const mustUpdate =
-    plan.progress?.quorum.length === plan.nodes.length || isClaimed(subject.system, 'majority-progress');
-  const updates = mustUpdate ? subject.workload.updates : undefined;
-  const isEveryNode = subject.system.everyNodeRecovers === true && plan.badDisk === undefined;
-  const progress =
-    plan.progress === null
-      ? null
-      : progressPhase(plan, plan.progress, { isServers, isEveryNode, ...omitUndefined({ updates }) });
   /** Null if the history is checked only at the end. */
   const live = liveCheck(run, watched);
   /** How often each probe was reached. */
   const coverage = new Map<string, number>();
   /** For each metric's probe, a histogram of the reported values. */
   const figures = new Map(subject.system.figures.map(({ probe }) => [probe, new Map<number, number>()]));
-  const replication = replicationWatch(plan, subject, cluster, faults.target, run.can);
-  const hasStalled = (): boolean =>
-    replication.hasMajorityStalled() || (progress?.failure(time.nowMs()) ?? null) !== null;
+  const replication = replicationWatch(plan, subject, faults.target, run.can);
+  const service = serviceWatch(run, replication, () => watched.crashes.length > 0);
+  const { progress } = service;
+  const hasStalled = (): boolean => service.hasStalled() || (progress?.failure(time.nowMs()) ?? null) !== null;
   const log = recorder((operation) => {
     replication.onOperation(operation);
     watched.onOperation(operation);
-    if (subject.workload.background?.includes(operation.f) !== true) progress?.onOperation(operation);
+    service.onOperation(operation);
     live?.record(operation);
     hooks.onOperation?.(operation);
     if (operation.process === 'nemesis' && hooks.onStall !== undefined && hasStalled()) hooks.onStall(time.nowMs());
     if (beginsHealing(operation)) subject.workload.onHealing?.(cluster, plan.seed);
   });
   const lastLines = lastLinesWatch();
-  const servers = serverWatches(run, replication.digests);
+  const servers = serverWatches(run, replication.digests, service.restarts);
   const survivesCrash = crashHandler(plan, subject.system, cluster, log.history);
   const onViolation = isServers ? rules.onServerViolation : rules.onViolation;
   const onNodeEvent = (event: NodeEvent): void => {
@@ -171,7 +163,7 @@ function collectRecords(run: Parts) {
     watched.onNodeEvent(event, atMs);
     if (isServers) servers.onNodeEvent(event, atMs);
     replication.onNodeEvent(event, atMs);
-    progress?.onNodeEvent(event, atMs);
+    service.onNodeEvent(event, atMs);
     hooks.onEvent?.(event, atMs);
     if (isServers && replication.brokenTermClaims().some((claim) => isFatalCheck(run, claim))) ending.end();
     if (kind === 'violation' && isPolled(event) && isFatalCheck(run, 'invariants')) ending.end();
@@ -205,7 +197,6 @@ function collectRecords(run: Parts) {
   return {
     end: finalRecords(),
     exceptions: servers.exceptions,
-    restarts: servers.restarts,
     scenarios,
     trials,
     played,
@@ -215,7 +206,7 @@ function collectRecords(run: Parts) {
     lastLines,
     watched,
     replication,
-    progress,
+    service,
     live,
     coverage,
     figures,
@@ -232,27 +223,24 @@ function finalRecords() {
     isComplete: false,
     /** Where the final reads begin in the history. */
     finalPhaseIndex: null as number | null,
-    /** Whether every operation was still served before them; null if that was not required. */
-    operations: null as Verdict | null,
     replicas: notChecked('the run ended before the replicas were compared'),
     stopped: [] as readonly string[],
     /** A listed plan has to last until this time, at which a violation showed without any operation. */
     violationMs: null as number | null,
-    /** See `describeSilentNode`. */
-    silentNode: null as string | null,
   };
 }
 
 /** Observes the logs and statuses of servers. */
-function serverWatches({ subject: { system }, cluster, time, ending, rules, faults }: Parts, digests: DigestWatch) {
+function serverWatches(
+  { subject: { system }, cluster, time, ending, rules, faults }: Parts,
+  digests: DigestWatch,
+  restarts: RestartWatch,
+) {
   const exceptions = new ExceptionWatch(cluster.nodes.filter((node) => !neededBy(system).includes(node)));
-  const restarts = new RestartWatch();
   return {
     exceptions,
-    restarts,
     onNodeEvent(event: NodeEvent, atMs: number): void {
       exceptions.onNodeEvent(event, atMs);
-      restarts.onNodeEvent(event, atMs);
       const { kind, name, node, detail } = event;
       if (kind === 'probe' && name === groupRestartProbe)
         faults.commands.add('restartGroup', node, typeof detail === 'string' ? detail : null);

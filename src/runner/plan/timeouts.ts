@@ -11,6 +11,8 @@ export interface Timeouts {
   readonly declaredRecoveryMs: number;
   /** How long clients may have to wait after the final healing. */
   readonly afterHealingMs: number;
+  /** How long an operation, a key or a node may stay unserved without a fault. */
+  readonly unservedMs: number;
   /** How long replicas may take to agree. */
   readonly replicasMs: number;
   /** A call that is open for this long without a fault has hung. */
@@ -19,16 +21,22 @@ export interface Timeouts {
 
 /** As long as the final reads of servers that converge. */
 const claimedAgreementS = 60;
+/** Circuit breakers and leases commonly last 30 s. */
+const beyondLeasesS = 35;
 
-export function timeoutsOf(system: SystemFace & Pick<ServerSystem, 'recoversWithinS' | 'settlesWithinS'>): Timeouts {
+export function timeoutsOf(
+  system: SystemFace & Pick<ServerSystem, 'recoversWithinS' | 'settlesWithinS' | 'promises'>,
+): Timeouts {
   const { recoversWithinS, settlesWithinS } = system;
   const declaredS = recoversWithinS ?? 0;
   const failoverMs = 1000 * (recoversWithinS ?? defaultRecoveryS);
   const ofServersS = Math.max(declaredS, isClaimed(system, 'replicas-agree') ? claimedAgreementS : defaultRecoveryS);
+  const leastS = recoversWithinS === undefined || system.promises !== undefined ? beyondLeasesS : 0;
   return {
     failoverMs,
     declaredRecoveryMs: 1000 * declaredS,
     afterHealingMs: 1000 * (declaredS > 0 ? declaredS : (settlesWithinS ?? defaultRecoveryS)),
+    unservedMs: 1000 * Math.max(leastS, 2 * declaredS, settlesWithinS ?? 0),
     replicasMs: 1000 * (settlesWithinS ?? (isServerSystem(system) ? ofServersS : defaultRecoveryS)),
     hungCallMs: 2 * failoverMs,
   };

@@ -130,7 +130,7 @@ export const declarations = {
   availability: check,
   everyCallReturns: check,
   failsOn: { ...check, whyUnused: ({ command }) => (command === 'fuzz' ? 'only the command "test" uses it' : null) },
-  everyNodeRecovers: { ...check, whyUnused: onlyInCampaigns },
+  everyNodeRecovers: check,
   forbiddenLogs: { ...check, whyUnused: withoutLogs },
   logFiles: check,
   logStatus: {

@@ -114,9 +114,9 @@ it('an exception that a node survives is a warning of the campaign', async () =>
   );
 });
 
-it('the failure of a node that stays silent quotes the exception that it has caught', async () => {
+it('a node that catches an exception and stays silent fails the run, with its output', async () => {
   const { failures } = await run(await listedRun({ bug: 'failed start' }));
-  expect(failures[0]?.reason).toContain('no status since its restart, after which it logged java.lang.IllegalState');
+  expect(failures[0]?.reason).toMatch(/never became ready after a restart.*IllegalStateException/s);
 });
 
 it('a term may not fall in the log of one process', async () => {

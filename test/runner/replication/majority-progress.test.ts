@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { ClusterView } from '../../../nemesis/scenarios/view.ts';
 import type { Operation } from '../../../src/history/operation.ts';
-import { majorityProgress } from '../../../src/runner/check/replication/majority-progress.ts';
+import { majorityProgress } from '../../../src/runner/check/service/majority-progress.ts';
+import { ServiceTable } from '../../../src/runner/check/service/table.ts';
+import { Timeline, type TimelineOptions } from '../../../src/runner/check/service/timeline.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import { definedFaults } from '../../../nemesis/faults/defined.ts';
 import { disk } from '../../../nemesis/faults/disk.ts';
@@ -14,6 +16,28 @@ const system = {
   recoversWithinS: 20,
 } as unknown as Definition;
 
+function watch(view: ClusterView, options: Partial<TimelineOptions> = {}) {
+  const timeline = new Timeline(system, {
+    tiers: [view],
+    losesPackets: (a, b) => !view.areConnected(a, b),
+    ...options,
+  });
+  const table = new ServiceTable({ workload: { conditionalUpdates: ['cas'] }, isUpdate: view.isUpdate });
+  const progress = majorityProgress(system, view, timeline, table, true);
+  return {
+    ...progress,
+    onOperation(operation: Operation) {
+      if (operation.process === 'nemesis') {
+        if (timeline.isAffectedBy(operation)) progress.onFault(operation.time / 1e6);
+        timeline.onNemesis(operation);
+        return;
+      }
+      table.onOperation(operation);
+      progress.onCall(operation.time / 1e6);
+    },
+  };
+}
+
 type Partition = readonly [node: string, fromS: number, untilS: number];
 
 /** Cuts off one node after the other. Updates are tried only during the last partition, and none succeeds. */
@@ -22,7 +46,7 @@ function outageDuring(partitions: readonly Partition[], isListed = false) {
   let isolated = '';
   const isCut = ([a, b]: readonly string[]) => a !== b && (a === isolated || b === isolated);
   const view = new ClusterView(nodes, { isCut, state: () => ({ status: 'running' }) as never }, () => true);
-  const progress = majorityProgress(system, view);
+  const progress = watch(view);
   const record = (atS: number, fields: object) => {
     const operation = { time: atS * 1e9, ...fields } as Operation;
     view.onOperation(operation);
@@ -82,6 +106,7 @@ interface Minute {
   readonly result?: (s: number) => 'ok' | 'fail' | null;
   /** The result of a `cas` in each second. */
   readonly cas?: 'ok' | 'fail';
+  readonly skew?: 'declared';
   readonly areAllMembers?: boolean;
 }
 
@@ -92,6 +117,7 @@ function verdictOf({
   result = () => 'fail',
   areAllMembers = false,
   cas,
+  skew,
   ...links
 }: Minute) {
   const { isCut = ([a, b]) => (a === 'n1') !== (b === 'n1') } = links;
@@ -106,11 +132,7 @@ function verdictOf({
     membership({}),
     ...definedFaults({ faultCommands: { compact: { start }, evict: { start, changesQuorum: true } } }),
   ];
-  const progress = majorityProgress(system, view, {
-    faults,
-    conditionalUpdates: ['cas'],
-    areAllMembers: () => areAllMembers,
-  });
+  const progress = watch(view, { faults, isSkewDeclared: skew === 'declared', areAllMembers: () => areAllMembers });
   const record = (s: number, types: readonly string[], fields: object) => {
     for (const type of types) {
       const operation = { time: s * 1e9 + (type === 'invoke' ? 0 : 1e6), type, ...fields } as Operation;
@@ -146,6 +168,9 @@ it.each<[string, boolean | 'unknown', Minute]>([
   ['an outage on queued links', false, { fault: ['packet', { clogged: [] }] }],
   ['an outage while a sync stalls', 'unknown', { fault: ['disk', { trouble: { kind: 'stall' } }] }],
   ['an outage after that', false, { earlier: ['disk', { trouble: { kind: 'stall' } }] }],
+  ['an outage under any skew', 'unknown', { fault: ['clock', { skew: {} }] }],
+  ['an outage under the declared skew', false, { fault: ['clock', { skew: {} }], skew: 'declared' }],
+  ['an outage under wrong timers', 'unknown', { fault: ['clock', { timerRate: 2 }], skew: 'declared' }],
   ['an outage on lossy links', 'unknown', { fault: ['packet', { rules: [] }] }],
   ['an outage while a deaf node can still send', 'unknown', { isCut: ([a, b]) => a !== b && b === 'n1' }],
   ['an outage with all nodes up, of which one got no update', 'unknown', { isCut: () => false }],

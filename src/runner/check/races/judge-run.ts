@@ -144,7 +144,7 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
   const all = trialsIn(history, {
     hasObjects: promises.each !== undefined,
     crashesMs,
-    untilMs: notes.progress?.phase()?.fromMs,
+    untilMs: notes.service.progress?.phase()?.fromMs,
   });
   const trials = all.filter(({ calls }) => calls.some(({ isRacing, isAfterFault }) => isRacing || isAfterFault));
   const isAlone = plan.course.kind === 'listed' && all.length === 1;

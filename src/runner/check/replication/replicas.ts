@@ -148,7 +148,7 @@ function whyUnhealthy({ plan, ending, notes, time, faults }: Run): string | null
   const { course } = plan;
   if (notes.watched.crashes.length > 0) return 'a node has crashed';
   if (course.kind === 'steps' || ending.signal.aborted) return 'the run ended early';
-  if ((notes.progress?.failure(time.nowMs()) ?? null) !== null) return 'the system made no progress';
+  if ((notes.service.progress?.failure(time.nowMs()) ?? null) !== null) return 'the system made no progress';
   const { faults: injected, healMs } = course.kind === 'listed' ? course : faults.listed();
   const isOver = (fault: FaultRecord): boolean =>
     rowOf(fault).ends !== undefined ||
@@ -196,7 +196,7 @@ const isKnownStall = ({ plan: { course } }: Run, subclass: string): boolean =>
 /** What is left of the time for recovery. After it, a disagreement of a known class is probably that failure again. */
 function shortWaitMs(run: Run): number {
   const leftMs = run.timeouts.failoverMs - idleMs(run);
-  return Math.max(shortWaitMinMs, leftMs) + run.notes.replication.backoffMs(run.time.nowMs());
+  return Math.max(shortWaitMinMs, leftMs) + run.notes.service.backoffMs(run.time.nowMs());
 }
 
 async function untilAgreed(

@@ -46,7 +46,7 @@ function replicasVerdict({ notes, subject: { system } }: Run): Verdict {
 }
 
 function majorityVerdict({ plan, notes, subject }: Run, liveness: Verdict | undefined): Verdict {
-  const verdict = notes.replication.progressVerdict();
+  const verdict = notes.service.majority?.verdict() ?? null;
   if (verdict !== null && verdict.isChecked !== false) return verdict;
   if (notes.replication.groups.every(({ nodes }) => nodes.length < 3))
     return notApplicable('it needs at least three nodes');

@@ -3,24 +3,22 @@
 import type { NemesisTarget } from '../../../../nemesis/fault.ts';
 import { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
-import type { Cluster, NodeEvent } from '../../../cluster/cluster.ts';
+import type { NodeEvent } from '../../../cluster/cluster.ts';
 import type { Fields } from '../../../core/json.ts';
 import { isLeading } from '../../../core/roles.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Coverage } from '../../../store/coverage.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { Subject } from '../../resolve/extensions.ts';
-import { isAmong } from '../liveness.ts';
+import { isAmong } from '../../../workloads/reads.ts';
 import { coverageWatch, snapshotProbe } from './coverage.ts';
 import { DigestWatch } from './digests.ts';
-import { majorityProgress } from './majority-progress.ts';
 import { termsWatch } from './terms.ts';
 import type { Abilities } from '../../resolve/abilities.ts';
 import { familyOf } from '../../../../systems/families.ts';
 import { scenarioGroups, type NodeGroup } from '../../../../systems/groups.ts';
 import { scenariosOf } from '../../plan/read-scenarios.ts';
 import { rulesOf } from '../../plan/rules.ts';
-import { toleratesMinority } from '../../resolve/claims.ts';
 
 /** A node has reported that it leads. */
 export interface Election {
@@ -30,8 +28,7 @@ export interface Election {
 
 export function replicationWatch(
   plan: RunPlan,
-  { system, workload: { updates, conditionalUpdates, reads }, faults }: Subject,
-  cluster: Cluster,
+  { system, workload: { updates, reads } }: Subject,
   target: NemesisTarget,
   can: Pick<Abilities, 'runPrograms' | 'readStatus' | 'observeService'>,
 ) {
@@ -59,31 +56,17 @@ export function replicationWatch(
   const isCovered = nodes.length > 1 && (alwaysCounts || rules.requiresCoverage || scenarios?.load === 'steady');
   const reportsSnapshots = system.systemKind === 'protocol' && system.coverage?.includes(snapshotProbe) === true;
   const coverage = isCovered && can.observeService ? coverageWatch(tiers, reportsSnapshots, familyOf(system)) : null;
-  const progress =
-    rules.checks.includes('majority-progress') &&
-    can.observeService &&
-    tiers.some((tier) => toleratesMinority(system, tier.nodes.length))
-      ? majorityProgress(system, view, {
-          backends,
-          faults,
-          conditionalUpdates,
-          hasBadDisk: plan.badDisk !== undefined,
-          hasLivenessPhase: !rules.checks.includes('whole-cluster-progress'),
-          awaitsOperator: () =>
-            groups.some((group) => group.nodes.every((node) => cluster.faults.isBack?.(node) === false)),
-          areAllMembers: () => cluster.faults.areAllMembers?.() === true,
-          losesPackets: (a, b) => target.isPartitioned?.([a, b]) === true || target.isPartitioned?.([b, a]) === true,
-        })
-      : null;
   const probes = new Map<NodeId, Fields>();
   const elections: Election[] = [];
-  const needsView = coverage !== null || progress !== null || scenarios !== null || rules.requiresCoverage;
+  const needsView =
+    coverage !== null || rules.checks.includes('majority-progress') || scenarios !== null || rules.requiresCoverage;
   /** The exits of the cluster's shutdown are no faults. */
   let isOver = false;
   return {
     /** Of the nodes with clients. */
     view,
     groups,
+    tiers,
     elections,
     digests: new DigestWatch(system),
     /** A server's last status. */
@@ -106,15 +89,10 @@ export function replicationWatch(
       const seen = can.observeService ? operation : { ...operation, node: '' };
       const [update = null] = groups.map((group) => group.view.onOperation(seen));
       coverage?.onOperation(operation, update);
-      progress?.onOperation(operation);
     },
-    backoffMs: (nowMs: number): number => progress?.backoffMs(nowMs) ?? 0,
-    hasMajorityStalled: (): boolean => progress?.verdict().valid === false,
     stop: (): void => void (isOver = true),
     brokenTermClaims: terms.brokenClaims,
     termVerdicts: terms.verdicts,
-    /** Null if outages under faults are not judged in this run. */
-    progressVerdict: () => progress?.verdict() ?? null,
     /** Null for a single node, and for the runs of a campaign that have timed faults, unless servers report their status. */
     coverage: (): Coverage | null => coverage?.coverage() ?? null,
   };

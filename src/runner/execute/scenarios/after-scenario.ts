@@ -7,7 +7,7 @@ import { durationsMs, updateCounts } from '../../../../nemesis/scenarios/odds.ts
 import type { Stage } from '../../../../nemesis/scenarios/stage.ts';
 import { canonical } from '../../../core/json.ts';
 import { keysOf } from '../../../workloads/reads.ts';
-import { areNodesBack } from '../../check/failed-restarts.ts';
+import { areNodesBack } from '../../check/service/restarts.ts';
 import { simulatorDefaults } from '../../../sim/engine/knobs.ts';
 import { checkMembers, statusAgreement } from '../../check/replication/replicas.ts';
 import type { Run } from '../run.ts';
@@ -33,6 +33,11 @@ export async function settle(run: Run, { groups, wait, struck, untilListens }: S
   for (const node of struck) await untilListens(node);
   await wait.recovery();
   if (!(await areNodesBack(run))) return false;
+  const { operations } = run.notes.service;
+  // The next restart might repair what has been failing for long.
+  if (run.can.runPrograms && run.rules.checks.includes('service'))
+    await wait.until(operations.watchSuspects(run.time.nowMs, { failingMs: run.timeouts.failoverMs }), Infinity);
+  if (operations.violation !== undefined) return false;
   await wait.until(statusAgreement(run), Infinity);
   // After a failover the old leader may still report its role, and a new one may not yet.
   for (const { view, wait: own } of groups)
@@ -75,7 +80,7 @@ export async function inspect(
 
 async function statusesAgree(run: Run, { wait }: Stage): Promise<boolean> {
   await wait.sleep(run.plan.simulator.os?.statusMs ?? 0);
-  const timeoutMs = run.timeouts.failoverMs + run.notes.replication.backoffMs(run.time.nowMs());
+  const timeoutMs = run.timeouts.failoverMs + run.notes.service.backoffMs(run.time.nowMs());
   return wait.until(statusAgreement(run), timeoutMs);
 }
 

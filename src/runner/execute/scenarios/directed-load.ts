@@ -77,7 +77,7 @@ export const measuringFailovers = (load: Load, wait: Waits): Load => ({
 export function directedLoad(parts: TrialParts, source: WorkloadSource) {
   const { run, clients, prng } = parts;
   const { plan, time, ending } = run;
-  const { replication } = run.notes;
+  const { replication, service } = run.notes;
   const { start, refuses, state } = caller(parts, source);
   const finish = async (calls: readonly Call[], ms: number): Promise<boolean> => {
     await clients.ended(calls, ms);
@@ -93,7 +93,7 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
     const calls: Call[] = [];
     const isOver = (): boolean => isDone() || calls.some(isOk);
     let round = 0;
-    await repeat(run.timeouts.failoverMs + replication.backoffMs(time.nowMs()) + overrunMs, isOver, () => {
+    await repeat(run.timeouts.failoverMs + service.backoffMs(time.nowMs()) + overrunMs, isOver, () => {
       calls.push(...start('update', at[round % at.length]));
       return Math.min(probeMs.max, Math.round(probeMs.first * probeMs.growth ** round++));
     });

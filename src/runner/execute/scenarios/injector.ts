@@ -19,7 +19,7 @@ import type { TrialFaults } from '../trials/faults.ts';
 import type { AnyTrouble } from '../../../../nemesis/target/troubles.ts';
 import { shutdownGraceMs } from '../../../../nemesis/faults/victim.ts';
 import { packetEffects } from '../../../cluster/faults.ts';
-import { isInOutage } from '../../check/outages.ts';
+import { isInOutage } from '../../check/service/verdicts.ts';
 import { noRelease } from '../../../../nemesis/scenarios/steps.ts';
 
 export const hasVersionPhases = ({ plan, scenarios }: Run): boolean =>
@@ -41,7 +41,7 @@ function allowedKinds({ plan, subject, rules, can, faults, scenarios }: Run, has
   // A lost retransmission doubles TCP's backoff after a partition, which the check after each scenario can't know.
   if (scenarios?.faults === 'primitive') kinds.delete('packet.loss');
   if (kinds.has('clock') && capabilities.clock === true) kinds.add('clock.jump');
-  if (kinds.has('clock.jump') && subject.system.maxClockSkewMs === undefined) kinds.add('clock.drift');
+  if (kinds.has('clock.jump')) kinds.add(subject.system.maxClockSkewMs === undefined ? 'clock.drift' : 'clock.bounded');
   if (kinds.has('kill') && can.runPrograms) kinds.add('shutdown');
   if (kinds.has('pause') && slow === true) kinds.add('slowNode');
   // A slow sync only pauses a thread. But a test reports on exactly the faults that it has named.
@@ -114,6 +114,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
           ([name, { stop, shapes }]) => kinds.has(name) && stop === undefined && (shapes?.includes(shape) ?? true),
         )
         .map(([name]) => name),
+    isUpgraded: (node) => faults.target.versions?.of(node) === 'new',
     mayUpgrade: (node) =>
       isPrimitive &&
       kinds.has('upgrade') &&

@@ -12,7 +12,7 @@ import { Waits, type WaitOptions } from '../../../../nemesis/scenarios/waits.ts'
 import { random } from '../../../core/random.ts';
 import { thread } from '../../../sim/os/isolation/thread.ts';
 import { machinesOf, reactiveOf, trialsOf, type DrawnCourse } from '../../../store/plan.ts';
-import { toleratesOneWayCuts } from '../../check/replication/majority-progress.ts';
+import { toleratesOneWayCuts } from '../../check/service/timeline.ts';
 import { statusAgreement } from '../../check/replication/replicas.ts';
 import type { Run } from '../run.ts';
 import { trialFaults, type TrialFaults } from '../trials/faults.ts';
@@ -64,7 +64,7 @@ export function playUnderSteadyLoad(
 /** Resolves to whether the run has a violation, which more calls could only hide. */
 export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scenarios: ScenarioPlan): Promise<boolean> {
   const { run, clients, source } = parts;
-  const { hasMajorityStalled } = run.notes.replication;
+  const { hasStalled } = run.notes.service;
   const load = directedLoad(parts, source);
   const { callsMax = Infinity, lastStartMs = Infinity } = scenarios.ending;
   let health = 'healthy';
@@ -74,7 +74,7 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
     primitives: parts.faults,
     pause: (ms, isDone = () => false) => clients.until(isDone, ms).then(() => !run.ending.signal.aborted),
     async afterScenario(stage) {
-      if (hasMajorityStalled()) return false;
+      if (hasStalled()) return false;
       if (stage.struck.size > 0) health = await inspect({ ...parts, load }, stage, scenarios.checksReplicas);
       if (health !== 'healthy' || (stage.struck.size > 0 && source.isInvalid())) return false;
       return load.started() <= callsMax && !source.isFull() && run.time.nowMs() <= lastStartMs;
@@ -84,7 +84,7 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
   // A node with a bad disk may have stopped, which only the final checks can tell.
   if (run.plan.badDisk !== undefined) health = 'suspect';
   // A call that was still in flight may explain what looked like a violation.
-  return health === 'diverged' || hasMajorityStalled() || source.isInvalid();
+  return health === 'diverged' || hasStalled() || source.isInvalid();
 }
 
 type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario'> &
@@ -131,6 +131,7 @@ async function play(
         () => scenarios.faults === 'bundled' || isDone?.() === true || cluster.listens?.(node) !== false,
         can.observeService ? startsWithinMs : blindWaitMs,
       ),
+    untilAllServed: () => wait.until(notes.service.operations.watchSuspects(time.nowMs), Infinity),
     struck: new Set(),
     disk: harmedDisk(run, primitives, nemesis),
     toleratesOneWayCuts: toleratesOneWayCuts(subject.system),
@@ -173,15 +174,27 @@ async function play(
   if (triedSites !== undefined) notes.trials.sites = catalog.coverage();
 }
 
-function phaseOptions(run: Run, { wait }: Stage, readBack: ReadBack, nemesis: NemesisOperations): PhaseOptions {
+function phaseOptions(
+  run: Run,
+  { wait, untilAllServed }: Stage,
+  readBack: ReadBack,
+  nemesis: NemesisOperations,
+): PhaseOptions {
   const { plan, subject, cluster } = run;
   const { versions } = cluster.faults;
+  const { hasStalled } = run.notes.service;
   const prng = random(plan.seed, 'version phases');
   return {
     phases: versionPhases(subject.system, prng.shuffle(machinesOf(plan)), (nodes) => 1 + prng.int(nodes - 1)),
     hasVersion: async (node, version) => versions?.of(node) === version && (await versions.serving(node)) !== null,
     retireKeys: readBack.retireKeys,
     readEarlierData: ({ leavesSome }) => readBack.readRetired(leavesSome, (isDone) => wait.until(isDone, Infinity)),
+    async checkPhase() {
+      if (!run.rules.checks.includes('service')) return true;
+      await untilAllServed();
+      if (!hasStalled()) await readBack.readAll((isDone) => wait.until(() => isDone() || hasStalled(), Infinity));
+      return !hasStalled();
+    },
     forgetTriedKinds: () => nemesis.tested.clear(),
   };
 }
@@ -201,7 +214,8 @@ interface GroupOptions extends Pick<WaitOptions, 'pause' | 'recoveryMs'> {
 
 function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOptions): Stage['groups'] {
   const { subject, time, can } = run;
-  const { groups, backoffMs } = run.notes.replication;
+  const { groups } = run.notes.replication;
+  const { backoffMs } = run.notes.service;
   const [first, ...others] = groups;
   const groupOf = ({ name, hasClients, view }: typeof first): Group => {
     const wait = new Waits({

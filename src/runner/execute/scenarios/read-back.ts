@@ -3,11 +3,12 @@
  * the one before was lost. The same goes for the data of one version, after a change to the other.
  */
 
-import type { Process } from '../../../history/operation.ts';
+import type { Operation, Process } from '../../../history/operation.ts';
 import type { Generator } from '../../../workloads/generator/index.ts';
 import { retryReads } from '../../../workloads/read-retries.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 import type { WorkloadOptions } from '../../../workloads/workload.ts';
+import { untilJudged } from '../recovery.ts';
 import type { Run } from '../run.ts';
 import { beyondKeys } from '../../../workloads/beyond-keys.ts';
 
@@ -15,6 +16,8 @@ import { beyondKeys } from '../../../workloads/beyond-keys.ts';
 const updatesMax = 20;
 /** How many keys of earlier phases a phase reads. The final reads cover all of them. */
 const retiredReadMax = 24;
+/** The same at the end of a phase, in a run without a time limit. */
+const phaseReadMax = 500;
 
 export type ReadBack = ReturnType<typeof readBack>;
 
@@ -22,8 +25,10 @@ type During = (isDone: () => boolean) => Promise<unknown>;
 
 /** The keys of the last `count` successful updates. */
 function updatedKeys({ notes }: Run, count: number): readonly string[] {
-  const updates = notes.log.history.filter((one) => one.type === 'ok' && notes.replication.view.isUpdate(one));
-  return [...new Set(updates.slice(-count).flatMap(keysOf))];
+  const updates: Operation[] = [];
+  const isUpdate = (one: Operation): boolean => one.type === 'ok' && notes.replication.view.isUpdate(one);
+  notes.log.history.findLast((one) => isUpdate(one) && updates.unshift(one) === count);
+  return [...new Set(updates.flatMap(keysOf))];
 }
 
 /** Whether an update can hide the loss of an earlier one. The invariants of a protocol show such a loss anyway. */
@@ -31,6 +36,7 @@ const mayHideLoss = ({ can, subject: { workload } }: Run): boolean =>
   can.runPrograms && workload.reads !== undefined && workload.reads.showsAllUpdates !== true;
 
 export function readBack(run: Run, options: WorkloadOptions) {
+  const { writtenMs } = run.notes.service.table;
   /** The reads that a scenario waits for, as they were before the first of them. */
   let request: Generator | null = null;
   /** `progress` is what is left of a request, and `readers` have one of its reads in flight. */
@@ -70,12 +76,12 @@ export function readBack(run: Run, options: WorkloadOptions) {
       return retiring(known === retired ? rest : beyondKeys(rest, context, new Set(retired)), retired);
     },
   });
-  const read = async (keys: readonly string[], during: During): Promise<void> => {
+  const read = async (keys: readonly string[], during: During, retries = options): Promise<void> => {
     const reads = keys
       .flatMap((key) => run.subject.workload.reads?.of(key, run.plan.seed) ?? [])
       .filter(({ f }) => run.cluster.clients?.methods.has(f) !== false);
     if (reads.length === 0) return;
-    request = retryReads(options, reads);
+    request = retryReads(retries, reads);
     await during(() => request === null);
     request = null;
   };
@@ -87,8 +93,18 @@ export function readBack(run: Run, options: WorkloadOptions) {
       run.scenarios?.hasVersionPhases === true && mayHideLoss(run) ? retiring(load, retired) : load,
     /** Calls `during`, and makes no other call until each of the latest keys has been read or that has ended. */
     run: (during: During): Promise<void> => read(mayHideLoss(run) ? updatedKeys(run, updatesMax) : [], during),
-    retireKeys: (): void => void (retired = updatedKeys(run, Infinity)),
-    /** The same for a sample of the retired keys. Each is read several times, since only some nodes may have lost it. */
+    retireKeys: (): void => void (retired = [...writtenMs.keys()]),
+    /** The final reads of a phase. Half of the old keys stay unread while versions are mixed, since a read may repair its key. */
+    readAll(during: During): Promise<void> {
+      const isMixed = run.notes.service.table.phase.name === 'mixed';
+      const most = run.scenarios?.ending.mayOverrun === true ? phaseReadMax : retiredReadMax;
+      const stride = Math.ceil(writtenMs.size / most);
+      const keys = [...writtenMs.keys()].filter(
+        (_, i) => i % (isMixed && i < retired.length ? 2 * stride : stride) === 0,
+      );
+      return read(keys, during, untilJudged(run, options));
+    },
+    /** Reads a sample of the retired keys. Each is read several times, since only some nodes may have lost it. */
     readRetired(leavesSome: boolean, during: During): Promise<void> {
       const stride = Math.ceil(retired.length / retiredReadMax) * (leavesSome ? 2 : 1);
       const sample = retired.filter((_, i) => i % stride === 0);

@@ -5,7 +5,7 @@ import type { What } from '../../../workloads/mix.ts';
 import type { Call } from './clients.ts';
 import { isOk } from './source.ts';
 import type { TrialParts } from './trial.ts';
-import { untilAllServed } from '../../check/stopped-operations.ts';
+import { untilAllServed } from '../recovery.ts';
 
 /** Gives the next call of a thread; null if there is none. */
 export type Caller = (thread: number) => Promise<What | null> | What | null;
@@ -71,7 +71,7 @@ export async function lastingError(parts: TrialParts, calls: readonly Call[]): P
 /** The liveness phase: with random calls on fresh data, or with the calls that are `failing`. */
 export async function checkProgress(parts: TrialParts, failing?: Caller): Promise<void> {
   const { time, notes, ending } = parts.run;
-  const { progress } = notes;
+  const { progress } = notes.service;
   if (progress === null || ending.signal.aborted) return;
   if (failing === undefined) await parts.source.begin(0);
   progress.begin(Math.ceil(time.nowMs()));

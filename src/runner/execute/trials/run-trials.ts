@@ -72,7 +72,7 @@ export async function runTrials(
     if (end.isViolated) return;
     await checkProgress(parts, end.failing);
     // Each trial has had its own reads, and a service that is stuck would only fail the final ones thousands of times.
-    if (promises !== undefined && (notes.progress?.failure(run.time.nowMs()) ?? null) !== null) return;
+    if (promises !== undefined && (notes.service.progress?.failure(run.time.nowMs()) ?? null) !== null) return;
     await follow(beginFinalPhase(run, finalOptions(), source.unread([...notes.watched.keys])));
     const retries = finalRetries(run, workloadOptions);
     if (retries !== null) await follow(retries);

@@ -10,7 +10,7 @@ import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { checkOf, kindOfClass, leadingWith, isOfClass } from '../../../runner/check/failures.ts';
 import { ReferenceInstance } from '../../../runner/check/races/instance.ts';
-import { lateAttemptsOf } from '../../../runner/check/replication/majority-progress.ts';
+import { lateAttemptsOf } from '../../../runner/check/service/majority-progress.ts';
 import { thread } from '../../../sim/os/isolation/thread.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { isListed, type ListedPlan } from '../../shrink/edits.ts';

@@ -1,0 +1,117 @@
+/** Checks that updates succeed while at most a minority of each tier is down or cut off, and nothing else is wrong. */
+
+import { notChecked, type Verdict } from '../../../../checkers/verdict.ts';
+import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
+import type { Definition } from '../../../../systems/definition.ts';
+import type { NodeId } from '../../../../systems/protocol.ts';
+import { omitUndefined } from '../../../core/omit-undefined.ts';
+import { count, duration } from '../../../history/format.ts';
+import { timeoutsOf } from '../../plan/timeouts.ts';
+import { abilitiesOfSystem } from '../../resolve/abilities.ts';
+import { failedClaim, isClaimed } from '../../resolve/claims.ts';
+import { outageStart } from './outage-start.ts';
+import { stateByLeaders } from './statuses.ts';
+import type { Attempt, ServiceTable } from './table.ts';
+import type { Timeline } from './timeline.ts';
+
+/** A time in which no fault began or ended, and a majority had to serve. */
+interface Period {
+  readonly majority: readonly NodeId[];
+  readonly fromMs: number;
+  readonly backoffMs: number;
+}
+
+type Stall = Verdict & { readonly lateAttempts?: number };
+
+/** How many updates failed after an ordinary failover would have ended. 0 for the verdicts of other checks. */
+export const lateAttemptsOf = (verdict: Stall | undefined): number => verdict?.lateAttempts ?? 0;
+
+/** Without `judgesAll`, a liveness phase judges an outage with all nodes up. */
+export function majorityProgress(
+  system: Definition,
+  view: ClusterView,
+  timeline: Timeline,
+  table: ServiceTable,
+  judgesAll: boolean,
+) {
+  const { updates } = table;
+  const isDemanded = isClaimed(system, 'majority-progress');
+  const limitMs = timeoutsOf(system).failoverMs;
+  /** Undefined until the first operation after a fault; null if there is nothing to check until the next. */
+  let period: Period | null | undefined;
+  let served = 0;
+  let judgedMs = 0;
+  let stall: { readonly period: Period; readonly servedAtMs: number; readonly verdict: Stall } | undefined;
+  /** By majority: null if it has served, or else a long outage whose fault ended too early for a verdict. */
+  const undecided = new Map<string, string | null>();
+
+  // A mere warning is not worth the longer waits.
+  const backoffMs = (nowMs: number): number => (isDemanded ? timeline.backoffMs(nowMs, timeline.connected()) : 0);
+  const begin = (fromMs: number): Period | null => {
+    const majority = timeline.majority();
+    const isJudged = majority !== null && (majority.length < timeline.nodes.length || (isDemanded && judgesAll));
+    return isJudged ? { majority, fromMs, backoffMs: backoffMs(fromMs) } : null;
+  };
+  const outageOf = ({ majority, fromMs }: Period, nowMs: number, delayMs = 0) => {
+    // The client of a protocol goes from node to node by itself.
+    const tried = abilitiesOfSystem(system).runPrograms ? view.nodes.filter((node) => majority.includes(node)) : [];
+    const counts = ({ call }: Attempt): boolean => majority.includes(call.node ?? '');
+    const outage = updates.outage({ fromMs: fromMs + delayMs, limitMs, tried, counts }, nowMs);
+    const text = `none of ${count(outage.attempts.length, 'update')} succeeded in ${duration(outage.lengthMs * 1e6)}, while ${majority.join(', ')} were up and connected`;
+    return { ...outage, text };
+  };
+  const judge = (current: Period, nowMs: number): void => {
+    const { servedAtMs } = updates;
+    if (nowMs - Math.max(servedAtMs, current.fromMs) < limitMs - 1) return;
+    // The verdict is about the first outage, in its whole length.
+    if (stall !== undefined && (stall.period !== current || stall.servedAtMs !== servedAtMs)) return;
+    judgedMs = nowMs;
+    const lateAttempts = outageOf(current, nowMs, current.backoffMs).late;
+    if (lateAttempts === 0 || !current.majority.every((node) => view.isUp(node))) return;
+    const leaders = view.leaders().filter((node) => current.majority.includes(node)).length;
+    // The state counts at the moment when the outage became too long: it may end with an election.
+    const { atMs = nowMs, subclass = view.hasLeaders ? stateByLeaders(leaders) : undefined } = stall?.verdict ?? {};
+    const failed = failedClaim(system, 'majority-progress', outageOf(current, nowMs).text, omitUndefined({ subclass }));
+    stall = { period: current, servedAtMs, verdict: { ...failed, atMs, lateAttempts, ...outageStart(table, atMs) } };
+  };
+  const hasServedBare = ({ majority, fromMs }: Period): boolean =>
+    majority.length < timeline.nodes.length && updates.hasServedSince(fromMs);
+
+  return {
+    /** How much longer than the time for recovery the current faults have to last, for a verdict on an outage. */
+    backoffMs,
+    onCall(nowMs: number): void {
+      if (period === undefined) period = begin(nowMs);
+      // Judging reads all attempts, of which a fast test makes thousands each second.
+      if (period !== null && nowMs - judgedMs >= updates.attempts.length / 100) judge(period, nowMs);
+    },
+    onFault(nowMs: number): void {
+      if (period) {
+        judge(period, nowMs);
+        const name = period.majority.join();
+        if (hasServedBare(period)) served++;
+        if (updates.hasServedSince(period.fromMs)) undecided.set(name, null);
+        const { attempts, lengthMs, late, text } = outageOf(period, nowMs);
+        if (late > 0 || (attempts.length > 0 && lengthMs >= limitMs / 2 && !undecided.has(name)))
+          undecided.set(name, text);
+      }
+      period = undefined;
+    },
+    hasStalled: (): boolean => stall?.verdict.valid === false,
+    verdict(): Verdict {
+      if (stall !== undefined) return stall.verdict;
+      if (period && updates.hasServedSince(period.fromMs)) undecided.set(period.majority.join(), null);
+      const outage = [...undecided.values()].find((one) => one !== null);
+      if (outage !== undefined)
+        return notChecked(`${outage}, but the fault ended within the time for recovery and TCP's backoff`);
+      const lasting = timeline.lastingKind();
+      const extent = lasting === undefined ? '' : ` before the fault ${lasting}, which may change the quorum`;
+      const times = served + (period && hasServedBare(period) ? 1 : 0);
+      if (times === 0) return notChecked(`no fault took only a minority of the nodes out for long enough${extent}`);
+      return {
+        valid: true,
+        summary: `Updates succeeded without a minority of the nodes ${count(times, 'time')}${extent}.`,
+      };
+    },
+  };
+}

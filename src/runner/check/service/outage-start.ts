@@ -1,0 +1,37 @@
+/** Relates outages to faults: when an outage began, and which faults only met an outage and so tested nothing. */
+
+import type { Verdict } from '../../../../checkers/verdict.ts';
+import { firstWhere } from '../../../core/arrays.ts';
+import type { Operation } from '../../../history/operation.ts';
+import type { ServiceTable } from './table.ts';
+
+/** An outage must have lasted this long when the fault begins. */
+const leadMs = 3000;
+
+/** Whether no call has succeeded from shortly before `fromNs` until `toNs`, although clients tried. */
+export function isOutage(
+  history: Pick<Operation[], 'at' | 'length'>,
+  background: readonly string[],
+  fromNs: number,
+  toNs: number,
+): boolean {
+  const indexAt = (ns: number): number => firstWhere(0, history.length, (i) => (history.at(i)?.time ?? 0) >= ns);
+  let wasTried = false;
+  for (let i = indexAt(fromNs - leadMs * 1e6), end = indexAt(toNs); i < end; i++) {
+    const { process, f, type } = history.at(i) as Operation;
+    if (process === 'nemesis' || background.includes(f)) continue;
+    if (type === 'ok') return false;
+    wasTried = true;
+  }
+  return wasTried && fromNs >= leadMs * 1e6;
+}
+
+/** Empty unless updates have been failing for a while. */
+export function outageStart({ updates, all }: ServiceTable, nowMs: number): Pick<Verdict, 'outageStart'> {
+  const { atMs: fromMs = 0, call } = updates.last ?? {};
+  // Reads count, since they replace the updates after some crashes.
+  const later = [...updates.attempts, ...all.attempts].sort((a, b) => a.atMs - b.atMs);
+  // A standby refuses updates all the time.
+  const first = later.find((one) => one.call.node === call?.node) ?? later[0];
+  return first === undefined || nowMs - fromMs < leadMs ? {} : { outageStart: { fromMs, toMs: first.atMs } };
+}

@@ -1,0 +1,148 @@
+/**
+ * A node that was restarted has to become ready. One that stays alive without serving, as a JVM does whose main thread has died,
+ * counts as crashed and ends the run: further faults would only take the majority down, and get the blame.
+ */
+
+import { harmsDisk } from '../../../../nemesis/target/troubles.ts';
+import type { NodeId } from '../../../../systems/protocol.ts';
+import { definitionAt } from '../../../../systems/roles.ts';
+import { untilNodesAreBack } from '../../../cluster/nodes-back.ts';
+import { startTimeout } from '../../../cluster/timeouts.ts';
+import { describeFailure } from '../../../core/crash-output.ts';
+import { describeException } from '../../../core/logged-exceptions.ts';
+import type { Run } from '../../execute/run.ts';
+
+const pollMs = 250;
+/** The least time for a restart that has had an uncaught exception, or has changed the version. */
+const suspectStartMs = 30_000;
+
+/** A node need not start on a disk that has failed, nor without its peers. */
+function mustStart({ cluster, faults, notes, ending }: Run, node: NodeId): boolean {
+  const isHarmed = faults.target
+    .records()
+    .some((one) => harmsDisk(one) && one.node === node && !('trouble' in one && one.trouble.kind === 'slow'));
+  const areAllUp = cluster.nodes.every((one) => cluster.faults.isUp?.(one) !== false);
+  return (
+    !isHarmed &&
+    areAllUp &&
+    !notes.watched.hasFaults() &&
+    cluster.faults.areAllMembers?.() !== false &&
+    !ending.signal.aborted
+  );
+}
+
+const isReady = ({ cluster }: Run, node: NodeId): Promise<boolean> =>
+  Promise.resolve(cluster.callDefinition?.('ready', node)).then(
+    () => true,
+    () => false,
+  );
+
+/** Resolves to false if the node has not come back in time. */
+async function untilBack(
+  run: Run,
+  node: NodeId,
+  isBack: (isLast: boolean) => Promise<boolean>,
+  leastMs?: number,
+): Promise<boolean> {
+  const { cluster, notes, subject, timeouts, time } = run;
+  const limitMs = Math.max(notes.service.restarts.limitMs(subject.system.startsWithinS, leastMs), timeouts.failoverMs);
+  const hasExpired = startTimeout(cluster.clock, limitMs + notes.service.timeline.backoffMs(time.nowMs()));
+  while (mustStart(run, node)) {
+    const isLast = hasExpired();
+    if (await isBack(isLast)) break;
+    if (isLast) return false;
+    await cluster.clock.sleep(pollMs);
+  }
+  return true;
+}
+
+function failRestart(
+  { notes, ending, cluster }: Run,
+  node: NodeId,
+  after: string,
+  atMs: number,
+  waitedFromMs: number,
+): void {
+  const exception = notes.exceptions.sinceStart(node);
+  const output = exception?.isUncaught
+    ? { last: [], uncaught: describeException(exception) }
+    : cluster.outputOf?.(node);
+  const program = { problem: `it never became ready after ${after}`, output: output ?? { last: [] } };
+  notes.watched.crashes.push({
+    node,
+    atMs: exception?.isUncaught ? exception.atMs : atMs,
+    message: describeFailure(program),
+    program,
+  });
+  notes.end.violationMs = waitedFromMs;
+  ending.end();
+}
+
+function owesReadiness(
+  { rules, subject: { system }, can, notes, cluster }: Run,
+  node: NodeId,
+  sinceMs: number,
+): boolean {
+  const { table, timeline, restarts } = notes.service;
+  // A function `ready` may accept only the role that its node had at first.
+  const hasOtherRole =
+    'ready' in definitionAt(system, node) &&
+    !restarts.withStatus.has(node) &&
+    cluster.listens?.(node) !== false &&
+    table.nodes.get(node)?.hasServedSince(sinceMs) === true;
+  const isDemanded = rules.checks.includes('service') && can.observeService && system.everyNodeRecovers !== false;
+  return (
+    isDemanded &&
+    !hasOtherRole &&
+    timeline.nodes.includes(node) &&
+    timeline.lastingKind() === undefined &&
+    notes.watched.crashes.length === 0
+  );
+}
+
+/**
+ * Waits for the nodes that have been silent for `silentMs` since their restart, have had an uncaught exception, or have changed
+ * their version. Resolves to whether all are back.
+ */
+export async function checkFailedRestarts(run: Run, silentMs = 0): Promise<boolean> {
+  const { cluster, notes, time } = run;
+  const { silentSinceMs, withStatus, versions } = notes.service.restarts;
+  const hasDied = (node: NodeId): boolean => notes.exceptions.sinceStart(node)?.isUncaught === true;
+  const fromMs = time.nowMs();
+  const responds = async (node: NodeId, isLast: boolean): Promise<boolean> => {
+    if (!silentSinceMs.has(node)) return true;
+    // A replay would lack the request, so a simulation makes it only for the verdict, or after its last operation.
+    const mayAsk =
+      isLast || (notes.end.isComplete && !hasDied(node)) || (cluster.listens === undefined && !withStatus.has(node));
+    if (!mayAsk) return !withStatus.has(node) && cluster.listens?.(node) === true;
+    if (await isReady(run, node)) silentSinceMs.delete(node);
+    return !silentSinceMs.has(node);
+  };
+  for (const node of [...silentSinceMs.keys()].filter(hasDied))
+    if (!(await untilBack(run, node, (isLast) => responds(node, isLast), suspectStartMs)))
+      failRestart(run, node, 'a restart', fromMs, fromMs);
+  for (const [node, { to, atMs }] of versions) {
+    // The cluster polls such a node itself.
+    const isBack = async () =>
+      (await cluster.faults.versions?.serving(node)) !== null || cluster.faults.versions?.of(node) !== to;
+    if (!(await untilBack(run, node, isBack, suspectStartMs)))
+      failRestart(run, node, to === 'new' ? 'its upgrade' : 'its rollback', atMs, fromMs);
+  }
+  for (const [node, atMs] of silentSinceMs) {
+    const isOwed = (): boolean => owesReadiness(run, node, atMs);
+    // No scenario begins without a node that had a status, even if that is no violation.
+    const isBack = async (isLast: boolean) =>
+      !(isOwed() || (silentMs > 0 && withStatus.has(node))) || responds(node, isLast);
+    if ((silentMs > 0 && fromMs - atMs <= silentMs) || (await untilBack(run, node, isBack))) continue;
+    if (isOwed()) failRestart(run, node, 'a restart', atMs, fromMs);
+    return false;
+  }
+  return !run.ending.signal.aborted;
+}
+
+/** Whether another scenario may begin. */
+export async function areNodesBack(run: Run): Promise<boolean> {
+  if (!(await checkFailedRestarts(run, run.timeouts.failoverMs))) return false;
+  await untilNodesAreBack(run.cluster, run.timeouts.failoverMs, run.ending.signal);
+  return !run.ending.signal.aborted;
+}

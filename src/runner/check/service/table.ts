@@ -1,0 +1,225 @@
+/** Counts which calls were served: by node, operation, key and phase of an upgrade. All checks of service read this table. */
+
+import { withoutMarkup } from '../../../../systems/operations/error-pages.ts';
+import type { NodeId } from '../../../../systems/protocol.ts';
+import type { PhaseName } from '../../../../systems/version-phases.ts';
+import { generalized } from '../../../core/cause.ts';
+import { count } from '../../../history/format.ts';
+import { MISMATCH, type Operation } from '../../../history/operation.ts';
+import { isAmong, keysOf, transactionReads } from '../../../workloads/reads.ts';
+import type { Workload } from '../../../workloads/workload.ts';
+
+export interface Attempt {
+  readonly call: Operation;
+  /** Like all times here, in ms since the test started. */
+  readonly atMs: number;
+  /** The first is that of its operation at any node. */
+  readonly rows: readonly Row[];
+  completion?: Operation;
+  /** It succeeded, or got a response with which a working system refuses. */
+  isServed?: boolean;
+}
+
+/** What a row is owed: a success within `limitMs` from `fromMs`, and again from the first attempt after each success. */
+export interface Demand {
+  readonly fromMs: number;
+  readonly limitMs: number;
+  /** Attempts in this first part of an outage prove nothing, since they fail in an ordinary failover too. Default: half of the limit. */
+  readonly failoverMs?: number;
+  /** Clients must have tried each of these, since the only node that serves may have got no request. */
+  readonly tried?: readonly NodeId[];
+  readonly counts?: (attempt: Attempt) => boolean;
+}
+
+export interface Outage {
+  readonly lengthMs: number;
+  readonly attempts: readonly Attempt[];
+  /** How many of the attempts prove that it is too long. */
+  readonly late: number;
+}
+
+/** A call that has been in flight for less than this may still succeed. */
+export const pendingMarginMs = (limitMs: number): number => Math.min(2600, limitMs / 3);
+/** A standby refuses calls all night, so a row keeps a sample of them. */
+const attemptsMax = 20_000;
+
+/** The calls that have these fields in common. */
+export interface Scope {
+  readonly node?: NodeId;
+  readonly operation?: string;
+  readonly key?: string;
+  /** A response such as `mismatch` counts as a success. */
+  readonly acceptsRefusals?: true;
+}
+
+export class Row {
+  readonly scope: Scope;
+  served = 0;
+  failed = 0;
+  /** The served call that began last. */
+  last: Attempt | undefined;
+  /** When a served call last ended. */
+  servedAtMs = -Infinity;
+  /** The calls that have begun since then. */
+  attempts: Attempt[] = [];
+
+  constructor(scope: Scope = {}) {
+    this.scope = scope;
+  }
+
+  onAttempt(attempt: Attempt): void {
+    if (this.attempts.push(attempt) > attemptsMax) this.attempts = this.attempts.filter((_, i) => i % 2 === 0);
+  }
+
+  onServed(attempt: Attempt, atMs: number): void {
+    this.served++;
+    if (!this.hasServedSince(attempt.atMs)) this.last = attempt;
+    this.servedAtMs = atMs;
+    this.attempts = [];
+  }
+
+  hasServedSince(atMs: number): boolean {
+    return this.last !== undefined && this.last.atMs >= atMs;
+  }
+
+  /** The outage at `nowMs`. Idle clients see none. */
+  outage({ fromMs, limitMs, failoverMs = limitMs / 2, tried = [], counts }: Demand, nowMs: number): Outage {
+    const attempts = this.attempts.filter((one) => one.atMs >= fromMs && counts?.(one) !== false);
+    const startMs = this.servedAtMs < fromMs ? fromMs : (attempts[0]?.atMs ?? nowMs);
+    const failed = attempts.filter(({ atMs, completion }) => completion ?? atMs <= nowMs - pendingMarginMs(limitMs));
+    // A sum of fractional times may be a rounding error short of the limit.
+    const isLong = nowMs - startMs >= limitMs - 1e-6;
+    const isProven = isLong && tried.every((node) => failed.some(({ call }) => call.node === node));
+    const late = isProven ? failed.filter(({ atMs }) => atMs >= startMs + failoverMs).length : 0;
+    return { lengthMs: Math.max(0, nowMs - startMs), attempts, late };
+  }
+}
+
+/** `"no leader" (2 times)`, the most frequent first. */
+export function errorsOf({ attempts }: Outage): readonly string[] {
+  const errors = attempts.flatMap(({ completion }) => completion?.error ?? []);
+  const plain = errors.map((error) => withoutMarkup(error).replaceAll(/\s+/g, ' ').replaceAll(/^"|"$/g, ''));
+  const groups = [...Map.groupBy(plain, (error) => generalized(error)).values()].sort((a, b) => b.length - a.length);
+  return groups.slice(0, 5).map((same) => `"${same[0] ?? ''}" (${count(same.length, 'time')})`);
+}
+
+export interface Phase {
+  readonly name: PhaseName;
+  readonly fromMs: number;
+  served: number;
+  /** Of keys that an earlier phase has written. */
+  oldReads: number;
+  hadFault: boolean;
+}
+
+export interface TableOptions {
+  readonly workload: Pick<Workload, 'updates' | 'conditionalUpdates' | 'background' | 'refusals' | 'reads'>;
+  /** In a workload of the user's, a failure may mean "sold out". */
+  readonly isUsersWorkload?: boolean;
+  readonly isUpdate: (call: Operation) => boolean;
+  /** What a node acknowledges without its majority says nothing about that majority. */
+  readonly isAvailable?: (node: NodeId) => boolean;
+}
+
+export class ServiceTable {
+  /** Without the workload's background operations, like the rows of `nodes`. */
+  readonly all = new Row();
+  readonly updates = new Row();
+  readonly nodes = new Map<NodeId, Row>();
+  readonly updatesByNode = new Map<NodeId, Row>();
+  readonly updatesByKind = new Map<string, Row>();
+  /** Each operation at any node, and at each node. */
+  readonly operations = new Map<string, Row>();
+  /** The reads of the written keys whose latest read was not served. */
+  readonly keys = new Map<string, Row>();
+  /** When each key had its first successful update. */
+  readonly writtenMs = new Map<string, number>();
+  readonly pending = new Map<Operation['process'], Attempt>();
+  phase: Phase = { name: 'old', fromMs: 0, served: 0, oldReads: 0, hadFault: false };
+  readonly phases = new Map([[this.phase.name, this.phase]]);
+  readonly #options: TableOptions;
+  /** By node and operation, the rows of other calls and those of updates. */
+  readonly #cells = new Map<NodeId, Map<string, (readonly Row[])[]>>();
+
+  constructor(options: TableOptions) {
+    this.#options = options;
+  }
+
+  enterPhase(name: PhaseName, fromMs: number): void {
+    this.phase = entryOf(this.phases, name, () => ({ name, fromMs, served: 0, oldReads: 0, hadFault: false }));
+  }
+
+  /** Returns the attempt that a client's event belongs to. */
+  onOperation(event: Operation): Attempt | undefined {
+    const atMs = event.time / 1e6;
+    if (event.type === 'invoke') {
+      const attempt = { call: event, atMs, rows: this.#rowsOf(event) };
+      for (const row of attempt.rows) row.onAttempt(attempt);
+      this.pending.set(event.process, attempt);
+      return attempt;
+    }
+    const attempt = this.pending.get(event.process);
+    if (attempt === undefined) return undefined;
+    this.pending.delete(event.process);
+    attempt.completion = event;
+    const { workload, isAvailable } = this.#options;
+    const isOk = event.type === 'ok';
+    const isServed = (attempt.isServed = isOk || this.#isRefusal(event));
+    let isUpdate = workload.conditionalUpdates?.includes(event.f) === true;
+    for (const row of attempt.rows) {
+      if (row === this.updates) isUpdate = true;
+      else if (row.scope.acceptsRefusals ? isServed : isOk) row.onServed(attempt, atMs);
+      else row.failed++;
+    }
+    if (isOk && isUpdate && isAvailable?.(event.node ?? '') !== false) this.updates.onServed(attempt, atMs);
+    if (isOk) this.phase.served++;
+    if (workload.reads?.isRead(attempt.call) === true) this.#onRead(attempt, isServed);
+    else if (isOk) for (const key of keysOf(event)) entryOf(this.writtenMs, key, () => atMs);
+    return attempt;
+  }
+
+  keyRowsOf({ call }: Attempt): readonly Row[] {
+    return keysOf(call).flatMap((key) => this.keys.get(key) ?? []);
+  }
+
+  #isRefusal({ type, f, error = '' }: Operation): boolean {
+    const { workload, isUsersWorkload = false } = this.#options;
+    return (
+      type === 'fail' &&
+      (error === MISMATCH || (workload.refusals?.includes(error) ?? (isUsersWorkload && f !== 'read')))
+    );
+  }
+
+  #onRead(attempt: Attempt, isServed: boolean): void {
+    for (const key of keysOf(attempt.call)) {
+      const writtenMs = this.writtenMs.get(key) ?? Infinity;
+      if (isServed && writtenMs < this.phase.fromMs) this.phase.oldReads++;
+      if (isServed) this.keys.delete(key);
+      // Some clients throw when they read a key that does not exist.
+      else if (writtenMs < attempt.atMs) rowOf(this.keys, key, { key }).onAttempt(attempt);
+    }
+  }
+
+  #rowsOf(call: Operation): readonly Row[] {
+    const { f, node = '' } = call;
+    const { background = [], updates = [] } = this.#options.workload;
+    const operation = transactionReads.isRead(call) ? 'read-only txn' : f;
+    const isUpdate = this.#options.isUpdate(call);
+    const ofNode = entryOf(this.#cells, node, () => new Map<string, (readonly Row[])[]>());
+    const cell = entryOf(ofNode, operation, () => []);
+    return (cell[Number(isUpdate)] ??= [
+      rowOf(this.operations, operation, { operation, acceptsRefusals: true }),
+      rowOf(this.operations, `${operation} at ${node}`, { operation, node, acceptsRefusals: true }),
+      ...(background.includes(f) ? [] : [this.all, rowOf(this.nodes, node, { node })]),
+      ...(isUpdate ? [this.updates, rowOf(this.updatesByNode, node, { node })] : []),
+      ...(isAmong(updates, call) ? [rowOf(this.updatesByKind, f, { operation })] : []),
+    ]);
+  }
+}
+
+function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => Value): Value {
+  if (!map.has(key)) map.set(key, create());
+  return map.get(key) as Value;
+}
+
+const rowOf = (rows: Map<string, Row>, name: string, scope: Scope): Row => entryOf(rows, name, () => new Row(scope));
