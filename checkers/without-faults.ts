@@ -35,7 +35,8 @@ export function callsBeforeFaults(history: CompactHistory, untilNs: number): Cal
   const endNs = Math.min(untilNs, faults[0]?.fromNs ?? Infinity, others[0]?.time ?? Infinity);
   const healingNs = healings[0]?.invocation.time ?? Infinity;
   const { invokedAt, completedAt } = history.callColumns();
-  const all = new Int32Array(history.callCount).map((_, row) => row);
+  const all = new Int32Array(history.callCount);
+  for (let row = 0; row < all.length; row++) all[row] = row;
   return {
     history,
     rows: rowsWhere(all, (row) => (completedAt[row] as number) < endNs && (invokedAt[row] as number) < healingNs),
@@ -99,7 +100,9 @@ export function unexpectedErrors(
   const columns = history.callColumns();
   const { errors, completed, invokedAt, completedAt } = columns;
   const hasFailed = (row: number): boolean =>
-    errors.has(row) && isUnexpected(history.at(completed[row] as number) as Operation);
+    columns.outcome[row] !== outcomes.ok &&
+    errors.has(row) &&
+    isUnexpected(history.at(completed[row] as number) as Operation);
   let excusedUntilNs = -Infinity;
   const calls = rowsWhere(rowsAfterStart(all), (row) => {
     // A call may rightly wait for a lock. `everyCallReturns` finds those that hang.
@@ -140,7 +143,7 @@ const totalNs = 100e6;
 const starvedShareMax = 0.1;
 
 /** Of more calls in a period, evenly spaced ones give the quartiles. */
-const sampleMax = 10_000;
+const sampleMax = 5000;
 
 function sortedSample(history: CompactHistory, rows: Int32Array): readonly Call[] {
   const length = Math.min(rows.length, sampleMax);
