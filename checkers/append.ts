@@ -6,15 +6,17 @@
  */
 
 import { addTo } from '../src/core/arrays.ts';
-import type { History, Json } from '../src/history/operation.ts';
-import { pairs, type Pair } from '../src/history/pairs.ts';
+import type { Json } from '../src/history/operation.ts';
+import type { Pair } from '../src/history/pairs.ts';
 import { canonical, isList } from '../src/core/json.ts';
 import { count } from '../src/history/format.ts';
 import { lostAppends, updates } from './data/updates.ts';
 import { findingOf, type AppendFact } from './append-fact.ts';
 import { inOrder, verdictOn, type DataVerdict } from './data/data-checker.ts';
 import { lossEvidence } from './data/loss.ts';
-import { notChecked, type Checker } from './verdict.ts';
+import { notChecked, readsAny, type Checker } from './verdict.ts';
+import { callsOf, type AnyHistory } from '../src/history/compact-history.ts';
+import { callsByKey } from '../src/history/calls-by-key.ts';
 
 export interface AppendVerdict extends Omit<DataVerdict, 'counts'> {
   /** The number of acknowledged elements in all lists. */
@@ -29,21 +31,23 @@ export function append(): Checker<AppendVerdict> {
     description: 'lost, duplicated or unexpected elements, and reads that disagree on their order',
     holdsIf: 'linearizable',
     ofLess: updates,
-    check,
+    check: readsAny(check),
     summary: ({ acknowledged }) => `Every read agrees with ${count(acknowledged, 'acknowledged element')}.`,
   };
 }
 
-function check(history: History): AppendVerdict {
-  const all = pairs(history);
-  const lists = Map.groupBy(all, ({ invocation }) => invocation.key ?? null);
-  const acknowledged = all.filter(
-    ({ invocation: { f }, completion }) => f === 'append' && completion?.type === 'ok',
-  ).length;
-  const findings = [...lists].flatMap(([key, list]) => factsOf(key, list)).map(findingOf);
+function check(history: AnyHistory): AppendVerdict {
+  let acknowledged = 0;
+  const findings = [...callsByKey(history)].flatMap(([key = null, calls]) => {
+    const list = calls();
+    acknowledged += list.filter(
+      ({ invocation: { f }, completion }) => f === 'append' && completion?.type === 'ok',
+    ).length;
+    return factsOf(key, list).map(findingOf);
+  });
   const counts = { duplicate: 0, lost: 0, unexpected: 0, diverged: 0, malformed: 0 };
   for (const { kind } of findings) counts[kind]++;
-  const loss = findings.length === 0 ? {} : lossEvidence(lostAppends(all), history);
+  const loss = findings.length === 0 ? {} : lossEvidence(lostAppends(callsOf(history)), history);
   const hasRead = history.some(({ f, type }) => f === 'read' && type === 'ok');
   const otherwise = hasRead ? { valid: true } : notChecked('no list was read');
   return verdictOn(inOrder(findings, history), otherwise, { acknowledged, counts, ...loss });

@@ -43,6 +43,8 @@ const flags = checkFlags[workload];
 if (flags === undefined)
   throw new Error(`give a workload (${Object.keys(checkFlags).join(', ')}) and a number of operations`);
 const operations = positiveInteger(wanted);
+/** Sessions move between nodes, and convergence compares them. */
+const nodes = workload === 'kv-sessions' ? 3 : 1;
 
 const memoryMb = (pid: number, field: string): number =>
   attempt(
@@ -70,7 +72,7 @@ interface Results extends Verdict {
 }
 
 async function test(store: string, rate: number, limitS: number, isStale: boolean) {
-  const options = `--workload ${workload} --cluster netns --faults none --concurrency 21 --rate ${rate} --time-limit ${limitS}`;
+  const options = `--workload ${workload} --nodes ${nodes} --cluster netns --faults none --concurrency 21 --rate ${rate} --time-limit ${limitS}`;
   const ended = await clew(
     ['test', join(import.meta.dirname, 'system.ts'), ...options.split(' '), '--store', store],
     isStale ? { STALE_AFTER_MS: String(1000 * staleAtShare * limitS) } : {},

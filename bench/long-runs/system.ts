@@ -47,7 +47,7 @@ function client(): ServerClient {
 
 export const system: ServerSystem = defineSystem({
   name: 'long-runs',
-  sizes: [3],
+  sizes: [1, 3],
   workloads: ['register', 'set', 'txn-list-append', 'kv-sessions'],
   run: () => ({ command: ['sleep', 'infinity'] }),
   ready: () => Promise.resolve(),

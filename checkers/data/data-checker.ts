@@ -23,7 +23,7 @@ import { refusalReader, withRefusals, type ResultRules } from './results.ts';
 import { ignoreAdvice } from '../models/vocabulary.ts';
 import { examineKnownOrders } from './known-orders.ts';
 import { callsOf, pairsOf, type AnyHistory } from '../../src/history/compact-history.ts';
-import { callsByKey, isLong, type CallsByKey } from '../../src/history/calls-by-key.ts';
+import { callsByKey, groupedByKey, isLong, type CallsByKey } from '../../src/history/calls-by-key.ts';
 
 export type { Finding };
 export { listOf };
@@ -61,6 +61,8 @@ export interface DataKind<Counted extends string = string, Own extends Options =
   readonly options: Own;
   /** Whether operations on different keys are related, so that all keys are checked together. Default: false. */
   readonly isWhole?: boolean;
+  /** Its workloads move on to new keys, so a long run can be checked with the objects of one key at a time. */
+  readonly hasManyKeys?: boolean;
   /**
    * Why the operation is malformed, as a clause: `enter takes a number, not "x"`. Null if it is well-formed. `examine`
    * is not called for a history with a malformed operation. Default: values of any shape are accepted.
@@ -112,11 +114,13 @@ export function checkerOf<Counted extends string, Own extends Options>(
   unclearResults: UnclearResults = 'ignored',
 ): DescribedChecker<DataVerdict> {
   const { description, operations, summary, tested, untested } = kind;
+  // A run reserves less memory for a checker that takes its compact history.
+  const reading = kind.hasManyKeys === true ? readsAny : <Check>(check: Check): Check => check;
   return {
     name,
     description,
     needsFinalState: kind.needsFinalRead === true,
-    check: readsAny((history) => {
+    check: reading((history: AnyHistory): DataVerdict => {
       const { calls, byKey } = callsFor(kind, history);
       const stranger = firstObjection(calls, kind);
       if (stranger !== null) return verdictOn([], stranger, { counts: {} });
@@ -148,11 +152,8 @@ function callsFor(
 ): { readonly calls: Iterable<Pair>; readonly byKey: CallsByKey } {
   if (kind.isWhole === true || !isLong(history)) {
     const calls = withRefusals(pairsOf(history), kind);
-    const groups =
-      kind.isWhole === true && calls.length > 0
-        ? [[undefined, calls] as const]
-        : [...Map.groupBy(calls, ({ invocation }) => invocation.key)];
-    return { calls, byKey: new Map(groups.map(([key, group]) => [key, () => group])) };
+    const isOneGroup = kind.isWhole === true && calls.length > 0;
+    return { calls, byKey: isOneGroup ? new Map([[undefined, () => calls]]) : groupedByKey(calls) };
   }
   const read = refusalReader(kind, () => history.some(({ type, value }) => type === 'invoke' && value === false));
   return {

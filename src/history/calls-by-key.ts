@@ -1,6 +1,6 @@
 /** Lets a checker of independent keys hold the objects of only one key at a time. */
 
-import { CompactHistory, type AnyHistory } from './compact-history.ts';
+import { CompactHistory, pairsOf, type AnyHistory } from './compact-history.ts';
 import type { Pair } from './pairs.ts';
 
 /** The keys in the order of their first calls, each with a function that makes its calls. */
@@ -9,7 +9,11 @@ export type CallsByKey = ReadonlyMap<string | undefined, () => readonly Pair[]>;
 export const isLong = (history: AnyHistory): history is CompactHistory =>
   history instanceof CompactHistory && history.isLong;
 
-export function callsByKey(history: CompactHistory): CallsByKey {
+export const groupedByKey = (calls: readonly Pair[]): CallsByKey =>
+  new Map([...Map.groupBy(calls, ({ invocation }) => invocation.key)].map(([key, group]) => [key, () => group]));
+
+export function callsByKey(history: AnyHistory): CallsByKey {
+  if (!isLong(history)) return groupedByKey(pairsOf(history));
   const { count, key, keys } = history.callColumns();
   /** The rows of a key form a linked list. The calls without a key are in the first. */
   const first = new Int32Array(keys.length + 1).fill(-1);

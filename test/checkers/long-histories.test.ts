@@ -12,6 +12,7 @@ import type { History, Json, Operation } from '../../src/history/operation.ts';
 import { register } from '../../src/workloads/register.ts';
 import { set } from '../../src/workloads/set/workload.ts';
 import { txnListAppend } from '../../src/workloads/txn-list-append.ts';
+import { append } from '../../src/workloads/append.ts';
 
 type Call = Pick<Operation, 'f' | 'key' | 'value'>;
 
@@ -34,6 +35,11 @@ const shapes: Readonly<Record<string, Shape>> = {
     read: (key, value) => ({ f: 'read', key, value }),
   },
   lists: {
+    checkers: append.checkers(10_000),
+    update: (key, value) => ({ f: 'append', key, value }),
+    read: (key, value) => ({ f: 'read', key, value }),
+  },
+  transactions: {
     checkers: txnListAppend.checkers(10_000),
     update: (key, value) => ({ f: 'txn', value: [['append', key, value]] }),
     read: (key, written) => ({ f: 'txn', value: [['r', key, written]] }),

@@ -44,6 +44,12 @@ it('an unresponsive queue blocks no other, and the history shows that it was not
   expect(completionsOf(history, 'a').at(-1)?.type).toBe('info');
 });
 
+it('each of more than a thousand queues is drained', () => {
+  const keys = Array.from({ length: 1100 }, (_, i) => `q${i}`);
+  const drained = final(queue, keys, () => ({ value: null })).filter(({ type }) => type === 'ok');
+  expect(drained.map(({ key }) => key).sort()).toEqual(keys.sort());
+});
+
 it('a queue that responds again after a while is drained', () => {
   const left = [1, 2];
   const history = final(queue, ['a'], (_operation, atS) => (atS < 20 ? null : { value: left.shift() ?? null }));

@@ -20,7 +20,7 @@
  */
 
 import { count } from '../../../src/history/format.ts';
-import type { DataKind, Options } from '../data-checker.ts';
+import type { DataKind, Measured, Options } from '../data-checker.ts';
 import { orderViolations } from './client-order.ts';
 import { groupViolations } from './consumer-group.ts';
 import { consumerLag } from './consumer-lag.ts';
@@ -40,6 +40,8 @@ export interface KafkaOptions extends Options {
   /** Whether consumers polled until no message was left. If so, a message that was never polled is lost. */
   readonly drained: boolean;
 }
+
+const highest = (series: readonly Measured[]): number => series.reduce((most, { value }) => Math.max(most, value), 0);
 
 const choosesKeys = isCalled('assign', 'subscribe');
 
@@ -81,8 +83,8 @@ export const kafka: DataKind<Counted, KafkaOptions> = {
         sent: acknowledged.length,
         polled,
         unseen: missing.length + unread.length,
-        waiting: Math.max(0, ...waiting.map(({ value }) => value)),
-        lagMs: Math.round(Math.max(0, ...lag.map(({ value }) => value))),
+        waiting: highest(waiting),
+        lagMs: Math.round(highest(lag)),
       },
       overTime: { 'Messages waiting': waiting, 'Lag in ms': lag },
     };

@@ -26,6 +26,7 @@ import { verdictsWithoutFaults } from './without-faults.ts';
 import { withStatements } from './statements.ts';
 import { hasFinalState, withoutFinalFindings } from './final-state.ts';
 import { operationsVerdict, progressVerdict, withFinalOutage } from './service/verdicts.ts';
+import { demandsOf } from '../resolve/demands.ts';
 
 /** What shrinking needs of a run that has confirmed a failure. */
 export interface Confirmation {
@@ -109,7 +110,7 @@ function judgeRun(run: Run, earlier: Verdicts) {
     verdicts[checker.name] = hasFinalState(run) ? verdict : withoutFinalFindings(checker, verdict);
     tookMs[checker.name] = Math.round(performance.now() - began);
   };
-  historyCheckers(run).forEach(check);
+  historyCheckers(withBudgetForLength(run)).forEach(check);
   if (verdicts['availability']) verdicts['availability'] = withFinalOutage(run, verdicts['availability']);
   if (progress !== undefined) verdicts['progress'] = progress;
   errorCheckers(run).forEach(check);
@@ -144,6 +145,15 @@ function judgeRun(run: Run, earlier: Verdicts) {
     unknown: failures.length > 0 || undecided === undefined ? null : (undecided.reason ?? 'a checker could not decide'),
     tookMs,
   };
+}
+
+/** A checker's time budget is for this many calls, and grows with a longer run. */
+const callsPerBudget = 1e6;
+
+function withBudgetForLength(run: Run): Run {
+  const { plan, subject, cluster, demands, notes } = run;
+  const budgets = Math.ceil(notes.log.history.callCount / callsPerBudget);
+  return budgets <= 1 ? run : { ...run, demands: demandsOf(plan, subject, budgets * demands.budgetMs, cluster.tests) };
 }
 
 function failuresOfRun(run: Run, verdicts: Verdicts, stuck: string | undefined): RunFailure[] {

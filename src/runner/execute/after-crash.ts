@@ -10,7 +10,7 @@ import type { RunPlan } from '../../store/plan.ts';
 import { resetName } from '../../workloads/service/resets.ts';
 import { abilitiesOfSystem } from '../resolve/abilities.ts';
 import { rulesOf } from '../plan/rules.ts';
-import type { AnyHistory } from '../../history/compact-history.ts';
+import { CompactHistory } from '../../history/compact-history.ts';
 
 /** A node that crashes more often than this is in a crash loop, and the run ends. */
 const restartsMax = 4;
@@ -22,7 +22,7 @@ export function crashHandler(
   plan: RunPlan,
   system: Definition,
   cluster: Cluster,
-  history: AnyHistory = [],
+  history = new CompactHistory(),
 ): (node: NodeId) => boolean {
   const { onCrash } = rulesOf(plan);
   if (onCrash === 'leave-down') return () => true;
@@ -30,7 +30,8 @@ export function crashHandler(
   const restarts = new Map<string, number>();
   return (node) => {
     // Crashes in different trials are no crash loop if the service was reset between them.
-    const name = `${node} ${history.findLast(({ f }) => f === resetName)?.index ?? -1}`;
+    const { names, f } = history.callColumns();
+    const name = `${node} ${f.lastIndexOf(names.indexOf(resetName))}`;
     const before = restarts.get(name) ?? 0;
     if (!isRestarted || cluster.restart === undefined || !plan.nodes.includes(node) || before >= restartsMax)
       return false;

@@ -23,7 +23,7 @@ import { traceRecords } from './trace-record.ts';
 import { faultsOfClasses } from '../../../systems/bad-disk.ts';
 import type { OpenedRun } from './open-run.ts';
 
-/** Time for all checkers together; beyond it they answer `unknown`. */
+/** Time for each checker and million operations; beyond it the verdict is `unknown`. */
 const checkBudgetMs = 60_000;
 
 export type Execution = Awaited<ReturnType<typeof recordRun>>;

@@ -190,6 +190,7 @@ export const setFullKind: DataKind<'stable' | 'stale' | 'reads', { linearizable:
   operations: ['add', 'read'],
   ...resultRules,
   options: { linearizable: false },
+  hasManyKeys: true,
   examine(operations, { linearizable }): Examined<'stable' | 'stale' | 'reads'> {
     const history = setHistory(operations);
     const { elements, reads } = history;

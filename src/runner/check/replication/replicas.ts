@@ -230,9 +230,10 @@ async function untilAgreed(
     for (const { node, applied } of replicas)
       if (applied === undefined || system.replicaDigest === undefined) withData.add(node);
     const disagreements = compare(replicas);
+    const differing = new Set(disagreements.map(({ group }) => group));
     for (const [group, members] of Map.groupBy(replicas, (replica) => replica.group)) {
       if (members.length > 1) for (const { node } of members) compared.add(node);
-      if (errors.length === 0 && !disagreements.some((one) => one.group === group)) agreed.add(group);
+      if (errors.length === 0 && !differing.has(group)) agreed.add(group);
     }
     const problems = [...disagreements.map(({ problem }) => problem), ...errors];
     const subclass = classify(replicas, disagreements);

@@ -17,6 +17,7 @@ import type { TrialParts } from '../trials/trial.ts';
 import type { WorkloadSource } from '../trials/workload-source.ts';
 import type { DirectedLoad } from './directed-load.ts';
 import { hasGivenUp } from './harmed-disk.ts';
+import { firstWhere } from '../../../core/arrays.ts';
 
 export interface Directed extends TrialParts {
   readonly source: WorkloadSource;
@@ -107,9 +108,10 @@ async function areKeysIntact({ run, clients, load, source }: Directed): Promise<
   // The statuses have been compared, at no cost.
   if (nodes.every((node) => 'digest' in replication.probesOf(node))) return true;
   const fromNs = 1e6 * (trials.startsMs.at(-1) ?? 0);
-  const updates = log.history.filter(
-    (one) => one.time >= fromNs && ['ok', 'info'].includes(one.type) && replication.view.isUpdate(one),
-  );
+  const from = firstWhere(0, log.history.length, (index) => (log.history.at(index)?.time ?? 0) >= fromNs);
+  const updates = log.history
+    .slice(from)
+    .filter((one) => ['ok', 'info'].includes(one.type) && replication.view.isUpdate(one));
   const isIntact = async (key: string): Promise<boolean> => {
     const read = source.read(key);
     if (read === null) return true;
