@@ -15,7 +15,7 @@ import type { Context, Generator } from './generator/generator.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { key, uniform } from '../core/random.ts';
 import { finalReadsByAll, finalReadsEverywhere } from './final-reads.ts';
-import { mixesOfKeys, underKeys } from './mix.ts';
+import { mixesOfKeys, underKeys, type Drawn } from './mix.ts';
 import { causallyConsistent, notRefuted } from './promises.ts';
 import { byDialect, byMethods, sessionClient, withoutToken, type SessionCall } from './session-client.ts';
 import type { Workload, WorkloadOptions } from './workload.ts';
@@ -37,15 +37,24 @@ function threadFor({ threads, free }: Context, share: number): number | undefine
   return wanted !== undefined && free.includes(wanted) ? wanted : free.find((thread) => thread !== 'nemesis');
 }
 
-function operations(options: WorkloadOptions, update: string, moves: boolean): Generator {
+/**
+ * A session that keeps moving is soon ahead of a lagging node, which then serves it no more. Only one that stays there
+ * sees in which order that node applies updates. So half of the sessions stay, in turns of this many operations.
+ */
+const stay = 300;
+
+const movesAtTimes = ({ thread, ordinal }: Drawn): boolean => (Number(thread) + Math.floor(ordinal / stay)) % 2 === 0;
+
+function operations(options: WorkloadOptions, update: string, moves: (drawn: Drawn) => boolean): Generator {
   const { seed, nodes } = options;
   return underKeys(
     own,
     options,
-    ({ ordinal, isRead, thread }) => {
+    (drawn) => {
+      const { ordinal, isRead, thread } = drawn;
       // Below `moveShare`, the same random number also picks one of the other nodes.
       const sample = uniform(key(seed, 'move'), ordinal) / moveShare;
-      const away = moves && sample < 1 ? 1 + Math.floor(sample * (nodes.length - 1)) : 0;
+      const away = moves(drawn) && sample < 1 ? 1 + Math.floor(sample * (nodes.length - 1)) : 0;
       const node = nodes[(Number(thread) + away) % nodes.length];
       return { f: isRead ? 'read' : update, value: isRead ? null : ordinal, ...omitUndefined({ node }) };
     },
@@ -74,7 +83,7 @@ export const sessionWorkloads = (dialect?: Dialect): readonly Workload[] =>
     hasMovingSessions: true,
     defaultConsistency: ['causal', 'eventual'],
     mixes: mixesOfKeys,
-    generator: (options) => operations(options, update, true),
+    generator: (options) => operations(options, update, movesAtTimes),
     finalGenerator: (options, keys) =>
       options.isServer === true
         ? finalReadsByAll(options, keys)
@@ -102,7 +111,7 @@ function sessions(name: string, description: string, moves: boolean): Workload {
     operatesOn: 'registers',
     comparesNodes: true,
     mixes: mixesOfKeys,
-    generator: (options) => operations(options, 'write', moves),
+    generator: (options) => operations(options, 'write', () => moves),
     finalGenerator: ({ nodes, lost }, used) => finalReadsEverywhere(nodes, used, lost),
     open: (cluster, node) =>
       sessionClient(cluster, node, { ...timeouts, call: callOf(cluster, byDialect(clockDialect)), failsOver: moves }),

@@ -1,64 +1,64 @@
 /**
- * A replica of registers, sets and merged lists, in memory. It polls its peers for their updates, and refuses a session
- * that is ahead of it. `BUG` names the one session guarantee that it does not enforce.
+ * A replica of registers, sets and merged lists, in memory. It polls its peers for their updates, applies some of
+ * them late, and refuses a session that is ahead of it. `BUG` names the session guarantee that it does not enforce.
  */
 
 import { connect, createServer } from 'node:net';
 import { onMessages, port, send, type Response } from '../switches/wire.ts';
 
-/** By node: a number of its updates. */
-type Vector = Readonly<Record<string, number>>;
+/** A set of updates: a number with a bit for each. */
+type Updates = string;
 
 interface Token {
-  readonly wrote?: Vector;
-  readonly read?: Vector;
+  readonly wrote?: Updates;
+  readonly read?: Updates;
   /** What the updates that were read depend on. */
-  readonly implied?: Vector;
+  readonly implied?: Updates;
 }
 
 interface Update {
-  readonly origin: string;
-  readonly number: number;
+  readonly id: Updates;
   readonly time: number;
-  readonly dependencies: Vector;
+  readonly dependencies: Updates;
   readonly f: string;
   readonly key: string;
   readonly value: number;
 }
 
-const { NAME: self = '', PEERS: peers = '', BUG: bug } = process.env;
-const pollMs = 100;
-const applied: Record<string, number> = {};
+const { NAME: self = '', NODES: names = '', BUG: bug } = process.env;
+const nodes = names.split(',');
+const pollMs = 50;
+const late = { share: 0.1, ms: 1000 };
 const own: Update[] = [];
+const pending = new Set<Update>();
 const byKey = new Map<string, readonly Update[]>();
+let applied: Updates = '0';
 let time = 0;
 
-function join(...vectors: readonly (Vector | undefined)[]): Vector {
-  const joined: Record<string, number> = {};
-  for (const [node, count] of vectors.flatMap((vector = {}) => Object.entries(vector)))
-    joined[node] = Math.max(count, joined[node] ?? 0);
-  return joined;
-}
+const join = (...sets: readonly (Updates | undefined)[]): Updates =>
+  `0x${sets.reduce((all, one = '0') => all | BigInt(one), 0n).toString(16)}`;
+const has = (updates: Updates): boolean => (BigInt(updates) & ~BigInt(applied)) === 0n;
+const enforced = (guarantee: string, updates: Updates = '0'): Updates => (bug === guarantee ? '0' : updates);
 
-const has = (vector: Vector): boolean => Object.entries(vector).every(([node, count]) => count <= (applied[node] ?? 0));
-const idOf = ({ origin, number }: Update): Vector => ({ [origin]: number });
-const enforced = (guarantee: string, vector: Vector = {}): Vector => (bug === guarantee ? {} : vector);
-
-function apply(update: Update): void {
-  if (update.number !== (applied[update.origin] ?? 0) + 1 || !has(update.dependencies)) return;
-  applied[update.origin] = update.number;
-  time = Math.max(time, update.time);
-  byKey.set(update.key, [...(byKey.get(update.key) ?? []), update]);
+function receive(received: Update): void {
+  pending.add(received);
+  for (const one of [...pending].sort((a, b) => a.time - b.time)) {
+    if (!has(one.dependencies)) continue;
+    pending.delete(one);
+    applied = join(applied, one.id);
+    time = Math.max(time, one.time);
+    byKey.set(one.key, [...(byKey.get(one.key) ?? []), one]);
+  }
 }
 
 function read(key: string, token: Token): Response {
   if (!has(join(enforced('RYW', token.wrote), enforced('MR', token.read), token.implied))) return { refusal: 'behind' };
-  const ordered = (byKey.get(key) ?? []).toSorted((a, b) => a.time - b.time || (a.origin < b.origin ? -1 : 1));
+  const ordered = (byKey.get(key) ?? []).toSorted((a, b) => a.time - b.time || a.value - b.value);
   const isRegister = (ordered[0]?.f ?? 'write') === 'write';
   const seen = isRegister ? ordered.slice(-1) : ordered;
   const next = {
     ...token,
-    read: join(token.read, ...seen.map(idOf)),
+    read: join(token.read, ...seen.map(({ id }) => id)),
     implied: join(token.implied, ...seen.map(({ dependencies }) => dependencies)),
   };
   const values = seen.map(({ value }) => value);
@@ -68,10 +68,11 @@ function read(key: string, token: Token): Response {
 function update(f: string, key: string, token: Token, value: number): Response {
   const dependencies = join(enforced('MW', token.wrote), enforced('WFR', token.read));
   if (!has(dependencies)) return { refusal: 'behind' };
-  const made = { origin: self, number: own.length + 1, time: time + 1, dependencies, f, key, value };
+  const id = String(1n << BigInt(own.length * nodes.length + nodes.indexOf(self)));
+  const made = { id, time: time + 1, dependencies, f, key, value };
   own.push(made);
-  apply(made);
-  return { result: [null, { ...token, wrote: join(token.wrote, idOf(made)) }] };
+  receive(made);
+  return { result: [null, { ...token, wrote: join(token.wrote, id) }] };
 }
 
 createServer((socket) => {
@@ -82,16 +83,20 @@ createServer((socket) => {
   });
 }).listen(port);
 
-function follow(peer: string): void {
+function follow(peer: string, from = 0): void {
+  let next = from;
   const socket = connect(port, peer);
-  const poll = () => send(socket, ['poll', '', null, applied[peer] ?? 0]);
+  const poll = () => send(socket, ['poll', '', null, next]);
   socket.setTimeout(1000, () => socket.destroy());
-  socket.on('close', () => setTimeout(follow, pollMs, peer));
+  socket.on('close', () => setTimeout(follow, pollMs, peer, next));
   onMessages(socket, (response) => {
-    ((response as Response).result as readonly Update[]).forEach(apply);
-    setTimeout(poll, 2 * pollMs * Math.random());
+    for (const one of (response as Response).result as readonly Update[]) {
+      next++;
+      setTimeout(receive, Math.random() < late.share ? late.ms : 0, one);
+    }
+    setTimeout(poll, pollMs);
   });
   poll();
 }
 
-peers.split(',').forEach(follow);
+for (const peer of nodes) if (peer !== self) follow(peer);

@@ -16,7 +16,7 @@ export const system = defineSystem({
     command: ['node', `${import.meta.dirname}/server.ts`],
     env: {
       NAME: name,
-      PEERS: nodes.flatMap((peer) => (peer.name === name ? [] : peer.name)).join(),
+      NODES: nodes.map((peer) => peer.name).join(),
       BUG: bug as string,
     },
   }),

@@ -30,7 +30,7 @@ describe.each(['register-sessions', 'set-sessions', 'append-sessions'])('%s', { 
   it.each(guarantees)('fails the claim %s of a server that breaks it, and passes the other claims', async (bug) => {
     const claims = [...guarantees.filter((one) => one !== bug), 'eventual'];
     // A register shows only its last write, so these two take a rare sequence of reads.
-    const timeLimitS = workload === 'register-sessions' && ['MW', 'WFR'].includes(bug) ? 40 : 8;
+    const timeLimitS = workload === 'register-sessions' && ['MW', 'WFR'].includes(bug) ? 30 : 10;
     const { failures, unknown, history } = await run({ workload, timeLimitS, settings: { bug, claims } });
     expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
     const { valid, promised, findings } = consistency('convergence', { alsoPromised: guarantees }).check(history);
