@@ -161,8 +161,12 @@ export interface ResultsRecord extends Composed {
   readonly accepted?: AcceptedFailures;
   /** The files of real nodes, and their packets, in the run's directory. Absent if there are none. */
   readonly kept?: KeptFiles;
-  /** Whether the clients made all their calls, and who had stopped on a bad disk. Absent in broken runs, and in those of earlier versions. */
-  readonly end?: { readonly isComplete: boolean; readonly stoppedNodes: readonly string[] };
+  /** The lines of the history, whether the clients made all their calls, and who had stopped on a bad disk. Absent in broken runs, and in those of earlier versions. */
+  readonly end?: {
+    readonly historyLength: number;
+    readonly isComplete: boolean;
+    readonly stoppedNodes: readonly string[];
+  };
   /** When `clew check` wrote these results (ISO 8601), and its version. `original` is the run's own verdict, or null if it had none. */
   readonly rechecked?: { readonly at: string; readonly clew: string; readonly original: Composed['valid'] | null };
 }

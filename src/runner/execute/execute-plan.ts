@@ -230,7 +230,7 @@ function outcomeOf(run: Run, ranMs: number, checked: CheckedRun) {
     listed: () => listedPlan(run),
     /** Null unless the run was cut short at a limit of memory or disk. */
     cutoff: run.cutoff.record,
-    end: { isComplete: notes.end.isComplete, stoppedNodes: notes.end.stopped },
+    end: { historyLength: history.length, isComplete: notes.end.isComplete, stoppedNodes: notes.end.stopped },
     /** The faults as they were injected. */
     injected: () => faults.listed().faults,
     /** The longest time for which a fault took a node out. Null where a status shows the failovers. */

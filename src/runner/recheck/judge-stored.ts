@@ -11,7 +11,7 @@ import { healingOf } from '../../history/nemesis-record.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { ResultsRecord, TraceRecord } from '../../store/run.ts';
 import { crashOf } from '../check/crash-classes.ts';
-import { findingsIn, withoutFinalFindings } from '../check/final-state.ts';
+import { findingsIn, withoutFinalFindings, type WithFindings } from '../check/final-state.ts';
 import { checkersOfRun } from '../check/history-checkers.ts';
 import { checksOfVerdicts, missingChecksVerdict } from '../check/run-checks.ts';
 import { starvedVerdicts } from '../check/starvation.ts';
@@ -106,12 +106,26 @@ function judgeAgain(run: Parts, checker: Checker): Verdict {
   const found = withStatements(judge(checker, history), new Map(sql.map((one) => [one.operation, one.statements])));
   const hadFailed = before?.valid === false;
   const isSettled = run.isComplete || (hadFailed && original?.end === undefined && !('interrupted' in earlier));
-  const verdict = isSettled && rules.checks.includes('final-state') ? found : withoutFinalFindings(checker, found);
+  const verdict =
+    isSettled && rules.checks.includes('final-state')
+      ? found
+      : withoutFinalFindings(checker, hadFailed ? found : markUnsettled(run, checker, found));
   if (hadFailed || !('machine' in earlier)) return verdict;
   // The run has stored that its machine was starved, but not when.
   const endMs = (history.at(-1)?.time ?? 0) / 1e6;
   const starved = { samples: [{ fromMs: 0, toMs: endMs, share: 0 }], history, endMs, limitMs: run.timeouts.failoverMs };
   return starvedVerdicts({ [checker.name]: verdict }, starved)[checker.name] ?? verdict;
+}
+
+/** A run may have been killed during its final reads, when a message or a stale replica's update was only late. */
+function markUnsettled({ subject, demands }: Parts, { name }: Checker, verdict: WithFindings): WithFindings {
+  if (findingsIn(verdict).length === 0) return verdict;
+  const mayBeLate = (kind: string): boolean =>
+    (demands.isLess && kind === 'lost') || (subject.workload.settledFor?.(name, kind) ?? null) !== null;
+  const findings = findingsIn(verdict).map((one) =>
+    mayBeLate(one.kind) ? { ...one, needsFinalState: true as const } : one,
+  );
+  return { ...verdict, findings };
 }
 
 /** The trace of a killed run lacks its end, so it can show a failure and never a pass. */

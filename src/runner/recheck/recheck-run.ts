@@ -1,7 +1,9 @@
 /** Judges a stored run again, and replaces its results and its report. It starts no node, and builds no program. */
 
+import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { compose } from '../../../checkers/verdict.ts';
+import { UsageError } from '../../core/errors.ts';
 import { packageVersion } from '../../core/package.ts';
 import { withoutCause } from '../../core/subclass.ts';
 import { compactOf } from '../../history/compact-history.ts';
@@ -37,6 +39,10 @@ export async function recheckRun(path: string, options: RecheckOptions, observer
   const { directory, trace, results: last, ...data } = await readRun(path, { keepTrace: wentWrong });
   const history = compactOf(data.history);
   const original = await readOriginalResults(directory, last);
+  const file = runFile(directory, 'history');
+  // A full disk may have cut it off, and the violation with it.
+  if (!existsSync(file) || history.length < (original?.end?.historyLength ?? 0))
+    throw new UsageError(`cannot judge the run again: ${file} lacks operations that the run has made`);
   observer.onEvent({ kind: 'phase', phase: 'check', detail: count(history.callCount, 'operation') });
   const { checks, tookMs, ...judged } = judgeStored({ plan, subject, history, trace, original }, options.budgetMs);
 
