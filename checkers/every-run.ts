@@ -38,7 +38,7 @@ export interface Observed {
   } | null;
   /** Null if the history is not to be checked against the consistency models. */
   readonly consistency:
-    | (Pick<SpectrumOptions, 'alsoPromised' | 'timeBudgetMs' | 'settlesWithinS' | 'stoppedNodes'> & {
+    | (Pick<SpectrumOptions, 'alsoPromised' | 'timeBudgetMs' | 'settlesWithinS' | 'stoppedNodes' | 'only'> & {
         readonly atLeast: SpectrumModel | null;
       })
     | null;

@@ -28,13 +28,15 @@ const serverFields = [
 ] as const;
 type WithoutServerFields = Readonly<Partial<Record<(typeof serverFields)[number], never>>>;
 
-interface DroppedFields {
+interface LoadedFields {
+  /** The user has listed workloads that campaigns run only on request. */
+  readonly requestsAllWorkloads?: true;
   /** The user's values of fields that only the other kind of system has. Verdicts list them as not checked. */
   readonly droppedFields?: Readonly<Record<string, unknown>>;
 }
 
 /** The tag is not called `kind`, because a definition may have fields of its own. */
-export type Definition = DroppedFields &
+export type Definition = LoadedFields &
   (
     | (System & Lists & WithoutServerFields & { readonly systemKind: 'protocol' })
     | (ServerSystem &

@@ -19,6 +19,8 @@ import { readsAny, type DescribedChecker, type Verdict } from '../verdict.ts';
 import { observations, type NodeRead, type Observations } from './quiescence.ts';
 import { unsettled, defaultTimeoutS } from './settled.ts';
 import type { AnyHistory } from '../../src/history/compact-history.ts';
+import { reportedState } from './strong-eventual.ts';
+import { comparable, valueTypes } from './values.ts';
 
 /** A node's final read of a key. */
 export interface FinalRead {
@@ -56,7 +58,7 @@ export interface ConvergenceVerdict extends Verdict {
 }
 
 export interface ConvergenceOptions {
-  /** Maps a result to a string that is the same for results that count as equal. Default: JSON equality. */
+  /** Maps a result to a string that is the same for results that count as equal. By default, values are compared by their type. */
   readonly same?: (value: Json) => string;
   /** A node that still differs after this many seconds without updates and repairs is a violation. Default: 30. */
   readonly settlesWithinS?: number;
@@ -69,11 +71,13 @@ export interface ConvergenceOptions {
   readonly stoppedNodes?: readonly string[];
 }
 
+type Comparable = (read: Pick<NodeRead, 'key' | 'value'>) => string;
+
 const listedMax = 50;
 const nsPerMs = 1e6;
 
 export function convergence({
-  same = canonical,
+  same,
   settlesWithinS = defaultTimeoutS,
   isSingleNode = false,
   stoppedNodes = [],
@@ -82,7 +86,7 @@ export function convergence({
     name: 'convergence',
     needsFinalState: true,
     description: 'whether all nodes agree on every key once the faults are over, and after how long',
-    check: readsAny((history) => check(history, { same, settlesWithinS, isSingleNode, stoppedNodes })),
+    check: readsAny((history) => check(history, { settlesWithinS, isSingleNode, stoppedNodes }, same)),
     summary,
   };
 }
@@ -95,10 +99,18 @@ function summary({ keys, tookMs }: ConvergenceVerdict): string {
   return `${agreed}, ${took} after the last update or repair.`;
 }
 
-function check(history: AnyHistory, options: Required<ConvergenceOptions>): ConvergenceVerdict {
-  const { same, settlesWithinS, isSingleNode, stoppedNodes } = options;
+function check(
+  history: AnyHistory,
+  options: Required<Omit<ConvergenceOptions, 'same'>>,
+  ownSame: ConvergenceOptions['same'],
+): ConvergenceVerdict {
+  const { settlesWithinS, isSingleNode, stoppedNodes } = options;
   const nodesMin = isSingleNode ? 1 : 2;
   const observed = observations(history);
+  const typeOf = valueTypes(observed.updates);
+  // Of a read that also reports the updates seen, only the state counts.
+  const same: Comparable = ({ key, value }) =>
+    ownSame?.(value) ?? comparable((reportedState(value) ?? { state: value }).state, typeOf(key));
   const quietOf = quietByKey(observed);
   const finals = new Map<string | null, Map<string, NodeRead>>();
   for (const { key } of [...observed.updates, ...observed.reads]) if (!finals.has(key)) finals.set(key, new Map());
@@ -120,7 +132,7 @@ function check(history: AnyHistory, options: Required<ConvergenceOptions>): Conv
   for (const [key, reads] of finals) {
     const all = [...reads.values()].sort((a, b) => (a.node < b.node ? -1 : 1));
     if (all.length < expected) unread.push(key);
-    const differ = (some: readonly NodeRead[]): boolean => new Set(some.map(({ value }) => same(value))).size > 1;
+    const differ = (some: readonly NodeRead[]): boolean => new Set(some.map(same)).size > 1;
     if (differ(all)) {
       const doubts = all.map(whyUnsettled);
       const isProof = differ(all.filter((_, i) => doubts[i] === null));
@@ -134,7 +146,7 @@ function check(history: AnyHistory, options: Required<ConvergenceOptions>): Conv
     nodes: observed.nodes,
     keys: { agreed, diverged: diverged.length },
     divergences: diverged.slice(0, listedMax).map(({ key, reads }) => ({ key, reads })),
-    findings: proofs.slice(0, listedMax).map(findingOf),
+    findings: proofs.slice(0, listedMax).map((proof) => findingOf(proof, same)),
     unread: unread.slice(0, listedMax),
     quietFrom: observed.quietFrom.index,
   };
@@ -205,12 +217,12 @@ function lackIn(reads: readonly FinalRead[]): string | null {
 }
 
 /** Blames the read whose result the fewest nodes share; of several, the last. */
-function findingOf({ key, reads }: Divergence): Finding {
+function findingOf({ key, reads }: Divergence, same: Comparable): Finding {
   const answers = reads.map(
     ({ node, value, invoked }) => `node ${node} read ${formatValue(value)} (operation ${invoked})`,
   );
-  const alike = Map.groupBy(reads, ({ value }) => canonical(value));
-  const shareOf = ({ value }: FinalRead): number => alike.get(canonical(value))?.length ?? 0;
+  const alike = Map.groupBy(reads, ({ value }) => same({ key, value }));
+  const shareOf = ({ value }: FinalRead): number => alike.get(same({ key, value }))?.length ?? 0;
   const [odd, ...others] = reads.toSorted((a, b) => shareOf(a) - shareOf(b) || b.completed - a.completed);
   return {
     kind: 'diverged',
@@ -254,7 +266,7 @@ function ifForwarded(history: AnyHistory, unread: readonly (string | null)[]): s
 function timeToAgree(
   { quietFrom, reads }: Observations,
   finals: ReadonlyMap<string | null, ReadonlyMap<string, NodeRead>>,
-  same: (value: Json) => string,
+  same: Comparable,
 ): { atLeast: number; atMost: number } {
   let atLeast = quietFrom.time;
   let atMost = quietFrom.time;
@@ -267,7 +279,7 @@ function timeToAgree(
   for (const read of reads.toReversed()) {
     const final = finals.get(read.key)?.get(read.node);
     if (final === undefined || isSettled.get(final) === false) continue;
-    const isSame = same(read.value) === same(final.value);
+    const isSame = same(read) === same(final);
     isSettled.set(final, isSame);
     if (isSame) firstFinal.set(final, read.completedAt);
     else atLeast = Math.max(atLeast, read.invokedAt);

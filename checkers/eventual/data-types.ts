@@ -8,6 +8,8 @@
 import { equal, isList, formatValue, type Fields } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { idOf, type Id } from '../data/data-checker.ts';
+import { replicatedTypes, type ReplicatedType } from '../../src/core/data-types.ts';
+import { mismatchOf } from './conflict-rules.ts';
 
 export interface MadeUpdate {
   readonly f: string;
@@ -114,7 +116,23 @@ export function textBefore(
   return removed.length === (at < pieces.length ? 1 : 0) && state.toSpliced(at, 0, ...removed);
 }
 
+/** For the sets and maps in which a removal can win over a concurrent update. */
+const byRule =
+  (type: ReplicatedType): Definition =>
+  (updates, state) => {
+    const all = [...updates].map(([id, update]) => ({ ...update, id }));
+    if (all.some(({ knew }) => knew === null)) return null;
+    const hasSeen = (later: MadeUpdate, { id }: { readonly id: Id }): boolean => later.knew?.has(id) === true;
+    const view = { possible: all, certain: all, hasSeen, mayHaveSeen: hasSeen };
+    return mismatchOf<(typeof all)[number]>(type, view, state)?.expected ?? true;
+  };
+
+const mayRemovalWin = ({ type, rule }: ReplicatedType): boolean =>
+  type !== 'register' && (rule === 'remove-wins' || rule === 'last-write-wins');
+
+/** By the prefix of keys. A type that only converges has none. */
 export const definitions: Readonly<Record<string, Definition>> = {
+  ...Object.fromEntries(replicatedTypes.filter(mayRemovalWin).map((type) => [type.prefix, byRule(type)])),
   'g-counter': (updates, state) => exactly(sum(updates), state),
   'pn-counter': (updates, state) => exactly(sum(updates), state),
   'g-set': (updates, state) => elements(fieldIn(updates, 'add', 'element'), state),

@@ -8,6 +8,7 @@ import type { Pair } from '../../src/history/pairs.ts';
 import { accessCalls } from '../dependencies/accesses.ts';
 import { earliestStarts, hasConcurrentTies } from '../../src/history/ties.ts';
 import { nemesisOf, callsOf, sharedColumns, type AnyHistory } from '../../src/history/compact-history.ts';
+import { isConnectionChange } from '../../src/core/data-types.ts';
 
 interface Call {
   readonly process: Process;
@@ -73,7 +74,8 @@ export function observations(history: AnyHistory): Observations {
       if (completion?.type !== 'ok') continue;
       if (node === undefined) homeless++;
       else reads.push(readOf(node, invocation, completion, earliestStart));
-    } else if (mayHaveHappened(pair)) {
+    } else if (isConnectionChange(invocation.f)) later(completion ?? invocation);
+    else if (mayHaveHappened(pair)) {
       const { f, key = null, value, index } = invocation;
       updates.push({
         process,

@@ -4,7 +4,6 @@
  */
 
 import { canonical, isList } from '../../src/core/json.ts';
-import type { Json } from '../../src/history/operation.ts';
 import { duration } from '../../src/history/format.ts';
 import type { NodeRead, Observations } from './quiescence.ts';
 
@@ -21,7 +20,7 @@ export const defaultTimeoutS = 30;
 export function unsettled(
   { reads, updates, quietFrom, repairedAt }: Observations,
   finals: readonly NodeRead[],
-  same: (value: Json) => string,
+  same: (read: NodeRead) => string,
   timeoutS: number,
 ): (final: NodeRead) => string | null {
   const before = new Map<NodeRead, NodeRead>();
@@ -42,8 +41,7 @@ export function unsettled(
   return (final) => {
     const previous = before.get(final);
     if (previous === undefined) return `node ${final.node} was read only once`;
-    if (same(previous.value) !== same(final.value))
-      return `node ${final.node} returned different values in its last two reads`;
+    if (same(previous) !== same(final)) return `node ${final.node} returned different values in its last two reads`;
     const waitedNs = final.invokedAt - quietFrom.time;
     if (informed.size === 0 || informed.has(final.node) || waitedNs >= timeoutS * 1e9) return null;
     return `node ${final.node} shows no update since the last repair, and was polled for only ${duration(waitedNs)}: it may still be synchronising`;

@@ -21,6 +21,7 @@ import { andMore, count as counted } from '../../src/history/format.ts';
 import { listedFindings, type Finding } from '../finding.ts';
 import type { Checker, Verdict } from '../verdict.ts';
 import { observations, type NodeRead, type Observations, type Update } from './quiescence.ts';
+import { comparable, valueTypes } from './values.ts';
 
 type Fact =
   /** Two reads saw the same updates and different states. Reads are named by the index of their invocation. */
@@ -95,7 +96,7 @@ function check(history: History, settlesWithinS: number): StrongEventualVerdict 
     if (answer === null) facts.push({ kind: 'malformed', key: read.key, read: read.invoked, value: read.value });
     else reads.push({ ...read, ...answer });
   }
-  const { diverged, compared } = divergences(reads);
+  const { diverged, compared } = divergences(observed, reads);
   const hasIds = history.some(
     ({ process, type, value }) => process !== 'nemesis' && type === 'invoke' && idOf(value) !== null,
   );
@@ -147,10 +148,14 @@ export function reportedState(value: Json): ReportedState | null {
 }
 
 /** Compares each read with the first read that had seen the same updates. */
-function divergences(reads: readonly StateRead[]): {
+function divergences(
+  { updates }: Observations,
+  reads: readonly StateRead[],
+): {
   readonly diverged: readonly Fact[];
   readonly compared: number;
 } {
+  const typeOf = valueTypes(updates);
   const firstBySeen = new Map<string, StateRead>();
   const diverged: Fact[] = [];
   let compared = 0;
@@ -163,7 +168,8 @@ function divergences(reads: readonly StateRead[]): {
       continue;
     }
     compared++;
-    if (canonical(first.state) === canonical(read.state)) continue;
+    const type = typeOf(read.key);
+    if (comparable(first.state, type) === comparable(read.state, type)) continue;
     diverged.push({ kind: 'diverged', key: read.key, reads: [asEvidence(first), asEvidence(read)], seen: read.seen });
   }
   return { diverged, compared };

@@ -4,7 +4,7 @@
  */
 
 import { ofRun, type HistoryColumns } from '../../src/history/columns.ts';
-import { canonical, isList } from '../../src/core/json.ts';
+import { isList } from '../../src/core/json.ts';
 import { count, number } from '../../src/history/format.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { notUnderstood } from '../../src/history/readers/unread.ts';
@@ -366,7 +366,6 @@ function placeOperations(
     place(
       'convergence',
       convergence({
-        same: stateIn,
         isSingleNode,
         stoppedNodes,
         ...(settlesWithinS === undefined ? {} : { settlesWithinS }),
@@ -435,9 +434,6 @@ function hasListAppends({ names, f, input, output, values }: HistoryColumns): bo
   const isListRead = (value: number, row: number): boolean => f[row] !== append && isList(values[value] as Json);
   return typeof values[input[first] as number] !== 'string' || output.some(isListRead);
 }
-
-/** Convergence compares only the state of reads that also report the updates seen. */
-const stateIn = (value: Json): string => canonical(reportedState(value)?.state ?? value);
 
 const nodesUnknown: Verdict = {
   valid: 'unknown',

@@ -213,12 +213,12 @@ function withEntry(printed: Printed, line: string, level: number): Printed {
 }
 
 /** Forwards the lines of a program, and also collects them. */
-export function keptLines(onLine: (text: string) => void) {
+export function keptLines(onLine: (text: string) => void, isQuiet = false) {
   const lines: string[] = [];
   return {
     line(text: string): void {
       lines.push(text);
-      onLine(text);
+      if (!isQuiet) onLine(text);
     },
     text: (): string => lines.join('\n'),
   };

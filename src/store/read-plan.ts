@@ -222,6 +222,7 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     rate: number(planLimits.rate),
     mix: optional(only(mixes)),
     timeLimitS: optional(number(planLimits.timeLimitS, 1)),
+    hasFinalConflicts: optional(oneOf([true])),
     hasConflictingUpdates: optional(oneOf([true])),
     pairsDifferentKeys: optional(oneOf([true])),
     lastCallMs: optional(moment),

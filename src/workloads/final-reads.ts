@@ -2,25 +2,26 @@
 
 import type { NodeId } from '../../systems/protocol.ts';
 import { reportedState } from '../../checkers/eventual/strong-eventual.ts';
-import { canonical, type Json } from '../core/json.ts';
+import type { Json } from '../core/json.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Context, Generator, Thread } from './generator/generator.ts';
 import { eachThread, lift, phases, sleep, type Template } from './generator/index.ts';
 import { fromStates, untilFinished, type FinalWork } from './final-work.ts';
 import type { WorkloadOptions } from './workload.ts';
 import { withResponses, type Responses } from './responses.ts';
+import { comparable, valueTypeIn, type ValueType } from '../../checkers/eventual/values.ts';
 
 /** Reads every key once at any node. If nodes must converge, reads at all nodes until they agree. */
-export function finalReads(options: WorkloadOptions, keys: readonly string[]): Generator {
-  return options.isConvergence === true ? untilAgreed(options, keys) : lastly(options, keys.map(readOf));
+export function finalReads(options: WorkloadOptions, keys: readonly string[], type?: ValueType): Generator {
+  return options.isConvergence === true ? untilAgreed(options, keys, type) : lastly(options, keys.map(readOf));
 }
 
 /**
  * Each client thread reads every key once, so that all nodes are covered. If nodes must converge, reads until they
  * agree.
  */
-export function finalReadsByAll(options: WorkloadOptions, keys: readonly string[]): Generator {
-  if (options.isConvergence === true) return untilAgreed(options, keys);
+export function finalReadsByAll(options: WorkloadOptions, keys: readonly string[], type?: ValueType): Generator {
+  if (options.isConvergence === true) return untilAgreed(options, keys, type);
   return options.isLess === true ? lastly(options, keys.map(readOf)) : eachThread(lift(keys.map(readOf)));
 }
 
@@ -123,11 +124,12 @@ interface Round {
 
 /**
  * Like `finalReadsEverywhere`, for servers, which may need longer: reads each key until its nodes agree in two
- * consecutive rounds.
+ * consecutive rounds. `valueType` is for keys that don't name their type.
  */
-function untilAgreed(
+export function untilAgreed(
   { nodes, concurrency, settlesWithinS = timeoutS, lost = [] }: WorkloadOptions,
   keys: readonly string[],
+  valueType?: ValueType,
 ): Generator {
   const inhabited = nodes.slice(0, concurrency).filter((node) => !lost.includes(node));
   const last: FinalWork<Round> = {
@@ -135,8 +137,9 @@ function untilAgreed(
     timeoutS: settlesWithinS,
     isFor: ({ answers }, thread) => nodes[thread % nodes.length] === inhabited[answers.length],
     next: ({ answers }) => ({ f: 'read', value: null, node: inhabited[answers.length] ?? '' }),
-    after({ answers, agreed }, { type, value }) {
-      const all = [...answers, type === 'ok' ? canonical(reportedState(value)?.state ?? value) : null];
+    after({ answers, agreed }, { type, key, value }) {
+      const { state } = reportedState(value) ?? { state: value };
+      const all = [...answers, type === 'ok' ? comparable(state, valueTypeIn(key) ?? valueType) : null];
       if (all.length < inhabited.length) return { state: { answers: all, agreed }, isProgress: false, restS: 0 };
       const [first = null] = all;
       const now = all.every((answer) => answer === first) ? first : null;

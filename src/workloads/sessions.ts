@@ -19,6 +19,7 @@ import { mixesOfKeys, underKeys, type Drawn } from './mix.ts';
 import { causallyConsistent, notRefuted } from './promises.ts';
 import { byDialect, byMethods, sessionClient, withoutToken, type SessionCall } from './session-client.ts';
 import type { Workload, WorkloadOptions } from './workload.ts';
+import { typesByUpdate } from '../../checkers/eventual/values.ts';
 
 /** Keys are replaced often: reading a key as still empty is as informative as reading an old value. */
 const own = { name: 'kv-sessions', keys: { active: 3, operations: 100 }, reads: 0.55 };
@@ -86,7 +87,7 @@ export const sessionWorkloads = (dialect?: Dialect): readonly Workload[] =>
     generator: (options) => operations(options, update, movesAtTimes),
     finalGenerator: (options, keys) =>
       options.isServer === true
-        ? finalReadsByAll(options, keys)
+        ? finalReadsByAll(options, keys, typesByUpdate.get(update))
         : finalReadsEverywhere(options.nodes, keys, options.lost),
     open(cluster, node) {
       const call = callOf(cluster, dialect === undefined ? withoutToken : byDialect(dialect));

@@ -17,6 +17,7 @@ import { setFullKind } from './set/checker.ts';
 import type { Client, Workload } from './workload.ts';
 import { noReads, plainReads } from './reads.ts';
 import { contentionOf } from './contention.ts';
+import { typesByUpdate } from '../../checkers/eventual/values.ts';
 
 /** Removes the key from operations, for systems without keys. */
 export const unnamed = (client: Client): Client => ({
@@ -41,7 +42,7 @@ function single(name: string, description: string, update: (ordinal: number) => 
       return readsAndUpdates({ name, keys, reads: 0.5, read: { f: 'read' }, update }, { ...options, mix: others });
     },
     reads: plainReads,
-    finalGenerator: finalReadsByAll,
+    finalGenerator: (options, keys) => finalReadsByAll(options, keys, typesByUpdate.get(f)),
     open: (cluster, node, process) => unnamed(requestClient(cluster, node, process)),
   } satisfies Partial<Workload>;
 }

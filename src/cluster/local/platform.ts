@@ -130,7 +130,7 @@ function localMachine(name: NodeId, host: string, { home, router, listener }: Si
       }
     },
     async execute(program) {
-      const printed = keptLines(onLine);
+      const printed = keptLines(onLine, program.isQuiet);
       const ended = Promise.withResolvers<string>();
       await programs.start(program, 'command', { line: printed.line, exit: ended.resolve });
       const how = await ended.promise;

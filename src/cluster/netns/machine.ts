@@ -97,7 +97,7 @@ export async function netnsMachine(name: NodeId, index: number, options: Machine
     runScript: (script, env) => run([{ command: [process.execPath, script], env }]),
     async execute(program) {
       const ended = Promise.withResolvers<string>();
-      const printed = keptLines(onLine);
+      const printed = keptLines(onLine, program.isQuiet);
       const id = `${name} step ${executed++}`;
       await spawn(id, program, ended.resolve, printed.line);
       const how = await ended.promise;

@@ -9,6 +9,7 @@ import {
   partsOf,
   type Administration,
   type NeededServer,
+  type NodeCommands,
   type ServerClient,
   type ServerNode,
   type ServerPart,
@@ -21,6 +22,8 @@ import type { HttpTrouble } from '../faults.ts';
 import { asksItself, isBug, isMistake, mistakeIn } from './answers.ts';
 import { FeedStreams } from './feed-streams.ts';
 import { answerOutside } from './outside.ts';
+import { dataTypeOf } from '../../core/data-types.ts';
+import { isList } from '../../core/json.ts';
 
 /** The configuration of the client process. */
 export interface ClientsConfig {
@@ -36,8 +39,8 @@ export interface ClientsConfig {
 export interface ControlSide {
   /** Takes a line that the process has printed. */
   readonly line: (text: string) => void;
-  /** Runs a program on a node's machine, and resolves to its output. */
-  readonly run: (node: string, command: readonly string[]) => Promise<string>;
+  /** Runs a program on a node's machine, and resolves to its output. See `Program.isQuiet`. */
+  readonly run: (node: string, command: readonly string[], isQuiet?: boolean) => Promise<string>;
   readonly operate: (step: OperatorStep) => Promise<void>;
 }
 
@@ -133,6 +136,7 @@ export function answering(
   };
   const nodeOf = (name: string): ServerNode => partOf(name).server;
   const neededOf = (name: string): NeededServer => partOf(name).runs;
+  const statusCommands = statusCommandsOf(control);
   const restorers = new Map<string, (() => Promise<void>) | undefined>();
 
   return async (call) => {
@@ -143,7 +147,7 @@ export function answering(
         return (await (runs.ready?.(server) ?? reach(server, runs.port)), null);
       }
       case 'status':
-        return partOf(call.node).runs.status?.(nodeOf(call.node)) ?? {};
+        return partOf(call.node).runs.status?.(nodeOf(call.node), statusCommands(call.node)) ?? {};
       case 'time': {
         const before = Date.now();
         const time = await system.time?.(nodeOf(call.node));
@@ -191,7 +195,11 @@ export function answering(
       case 'methods':
         return inspectClient(system, nodeOf(call.node));
       case 'invoke':
-        return invoke(feeds?.receiver(clients.get(call.client), call.f) ?? clients.get(call.client), call);
+        return invoke(
+          feeds?.receiver(clients.get(call.client), call.f) ?? clients.get(call.client),
+          call,
+          system.dataTypes !== undefined,
+        );
       case 'close': {
         const client = clients.get(call.client);
         clients.delete(call.client);
@@ -200,6 +208,22 @@ export function answering(
       }
     }
   };
+}
+
+/** Polls go on after a timeout, and would fill a node that hangs with processes. */
+const statusCommandsMax = 8;
+
+function statusCommandsOf(control: Orders): (node: string) => NodeCommands {
+  const running = new Map<string, number>();
+  const count = (node: string, change: number): void => void running.set(node, (running.get(node) ?? 0) + change);
+  return (node) => ({
+    async run(command) {
+      if (running.get(node) === statusCommandsMax)
+        throw new Error(`${statusCommandsMax} earlier commands of "status" have not ended at ${node}`);
+      count(node, 1);
+      return control.run(node, command, true).finally(() => count(node, -1));
+    },
+  });
 }
 
 /** Converts an error into a `CallFailed` for the control node. */
@@ -267,6 +291,7 @@ function reasonOf(thrown: unknown): string {
 async function invoke(
   client: ServerClient | undefined,
   { f, key, value }: Extract<Call, { what: 'invoke' }>,
+  hasDataTypes: boolean,
 ): Promise<Invoked> {
   if (client === undefined) throw new Error('the client was closed');
   const methods = client as Readonly<Record<string, ((...given: readonly Json[]) => unknown) | undefined>>;
@@ -275,8 +300,9 @@ async function invoke(
   const nothing = { value: null, host: null };
   if (typeof method !== 'function')
     return { ...nothing, mistake: `the workload calls "${f}", but the clients have no such method` };
+  const hasArguments = f === 'cas' || (hasDataTypes && isList(value) && dataTypeOf(key) !== undefined);
   // Transactions and transfers have no key.
-  const given = key === '' ? [value] : [key, ...(f === 'cas' ? (value as readonly Json[]) : [value])];
+  const given = key === '' ? [value] : [key, ...(hasArguments ? (value as readonly Json[]) : [value])];
   let answer: unknown;
   try {
     answer = await method.call(client, ...given);

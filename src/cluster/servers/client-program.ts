@@ -48,7 +48,7 @@ export function clientProgram(program: ClientProgram): (node: ServerNode) => Pro
       (...[first = null, ...rest]: readonly Json[]): Promise<Json> =>
         rest.length === 0
           ? call({ client, f, value: first })
-          : call({ client, f, key: first, value: f === 'cas' ? rest : (rest[0] ?? null) });
+          : call({ client, f, key: first, value: rest.length > 1 ? rest : (rest[0] ?? null) });
     return {
       ...Object.fromEntries(methods.map((f) => [f, method(f)])),
       ...(methods.includes('nextMessage') && { watch: watchOf(method('watch'), method('nextMessage')) }),

@@ -88,7 +88,8 @@ function controlSide(
     line(text) {
       for (const { name } of all) emit(name, 'log', `clients: ${text}`);
     },
-    run: (node, command) => parts.execute(all.find(({ name }) => name === node) as ServerMachine, { command }),
+    run: (node, command, isQuiet = false) =>
+      parts.execute(all.find(({ name }) => name === node) as ServerMachine, { command, isQuiet }),
   };
 }
 

@@ -145,7 +145,13 @@ export async function sshMachine(options: SshMachineOptions): Promise<SshMachine
     write: (files) => orders.write(directory, files),
     run: (programs) => run(programs),
     runScript: async (path, env) => run([await script(path, env)], (text) => onLine(onOwnClock(text, offsetMs))),
-    execute: async (program) => executeOn(session, await placed(session, directory, program), onLine, group),
+    execute: async (program) =>
+      executeOn(
+        session,
+        await placed(session, directory, program),
+        program.isQuiet === true ? () => undefined : onLine,
+        group,
+      ),
     async atEnd(program) {
       const { command, cwd, env } = await placed(session, directory, program);
       return session.atEnd(command, cwd, env['PATH']);

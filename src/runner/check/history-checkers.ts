@@ -21,6 +21,7 @@ import type { Run } from '../execute/run.ts';
 import { recoveryMs } from '../plan/timeouts.ts';
 import { serverInvariants } from './server-invariants.ts';
 import { contentionChecker } from '../../workloads/contention.ts';
+import { finalConflicts } from '../../../checkers/eventual/final-conflicts.ts';
 
 /** What a run has seen, as far as its checkers depend on it. */
 interface Observations extends Pick<Observed, 'crashes' | 'broken'> {
@@ -66,7 +67,7 @@ export function checkersOfRun(
   const { contention } = subject.workload;
   const coverage = rules.requiresCoverage && contention !== undefined ? [contentionChecker(contention)] : [];
   const ofSql = hasStatements ? [duplicateRows] : [];
-  return everyRun([...ofSql, ...demands.checkers, ...coverage], {
+  return everyRun([...ofSql, ...demands.checkers, ...coverage, ...conflictCounts(run)], {
     crashes,
     broken,
     servers: isServer
@@ -85,9 +86,25 @@ export function checkersOfRun(
           ...omitUndefined({ traffic }),
         }
       : null,
-    consistency: isPlaced ? { atLeast, alsoPromised, timeBudgetMs: budgetMs, stoppedNodes, ...settling } : null,
+    consistency: isPlaced
+      ? { atLeast, alsoPromised, timeBudgetMs: budgetMs, stoppedNodes, ...settling, ...modelsToPlace(run) }
+      : null,
   });
 }
+
+const conflictCounts = ({ rules, demands, subject }: Pick<Run, 'rules' | 'demands' | 'subject'>): readonly Checker[] =>
+  rules.requiresCoverage && demands.isConvergence && subject.workload.finalConflicts !== undefined
+    ? [finalConflicts]
+    : [];
+
+/** The models that were not promised would take the operations of replicated data types for those of registers. */
+const modelsToPlace = ({
+  subject: { workload },
+  demands: { atLeast, alsoPromised },
+}: Pick<Run, 'subject' | 'demands'>) =>
+  workload.operatesOn === 'other' && workload.defaultConsistency !== undefined && atLeast !== null
+    ? { only: [atLeast, ...alsoPromised] }
+    : {};
 
 /** Checks the errors and timeouts of servers. */
 export function errorCheckers({

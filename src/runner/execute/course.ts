@@ -35,6 +35,7 @@ import { readBack } from './scenarios/read-back.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
 import { recoveryMs } from '../plan/timeouts.ts';
 import { withConflictingUpdates } from '../../workloads/contention.ts';
+import { withFinalConflicts } from '../../workloads/final-conflicts.ts';
 
 const healTimeoutMs = 15_000;
 /** How long clients continue after healing, if the plan has neither a liveness phase nor a time limit. */
@@ -69,7 +70,17 @@ export function optionsOf(
     isHealed: () => notes.log.history.nemesis.some(beginsHealing),
   };
   const failover = { isServer: can.runPrograms, recoversWithinS: system.recoversWithinS ?? 0 };
-  return { seed, concurrency, nodes, mix, hostile, ...promised, ...failover, ...tests };
+  return {
+    seed,
+    concurrency,
+    nodes,
+    mix,
+    hostile,
+    methods: cluster.clients?.methods,
+    ...promised,
+    ...failover,
+    ...tests,
+  };
 }
 
 /** The final reads. They are generated lazily, for the keys used by then. */
@@ -94,7 +105,8 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
   const reads = readBack(run, options);
   const all = reads.withoutRetired(workload.generator(options));
   const callable = cluster.clients === undefined ? all : withMethods(workload, all, cluster.clients.methods);
-  const operations = course.hasConflictingUpdates === true ? withConflicts(run, course, callable) : callable;
+  const overlapping = course.hasConflictingUpdates === true ? withConflicts(run, course, callable) : callable;
+  const operations = course.hasFinalConflicts === true ? endingInConflicts(run, overlapping) : overlapping;
   const load = scenarios === null ? operations : reads.within(operations);
   const paced = course.rate > 0 ? stagger(1 / course.rate, load) : load;
   const { timeLimitS } = course;
@@ -161,6 +173,13 @@ function withConflicts({ plan, subject, notes }: Run, course: DrawnCourse, opera
   };
   const pairsDifferentKeys = course.pairsDifferentKeys === true;
   return withConflictingUpdates({ contention, pairsDifferentKeys, nodes: plan.nodes.length, faults }, operations);
+}
+
+function endingInConflicts({ plan, subject, demands, scenarios }: Run, operations: Generator): Generator {
+  const { finalConflicts } = subject.workload;
+  // The phases of an upgrade retire keys by their names.
+  if (finalConflicts === undefined || !demands.isConvergence || scenarios?.hasVersionPhases === true) return operations;
+  return withFinalConflicts(finalConflicts, plan.nodes.length, operations);
 }
 
 /** Keeps a thread busy until `isOver` returns true. */

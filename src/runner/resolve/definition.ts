@@ -71,6 +71,7 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
   promise: [text, "'no ticket is given out twice'"],
   consistency: [model, "'eventual'"],
   family: [family, "'leaderless'"],
+  dataTypes: [object, "{ set: 'add-wins' }"],
   mayLose: [flag, 'true'],
   paper: [text, "'the documentation, 2026'"],
   workloads: [texts, "['register']"],
@@ -140,7 +141,7 @@ const names = Object.keys(fields) as (keyof typeof fields)[];
 const required = ['name', 'workloads', 'client'] as const;
 
 /** These have always accepted any value, because it is only displayed or tested for truthiness, or was the user's own field. */
-const anyDoes: readonly string[] = ['promise', 'paper', 'install', 'startsInOrder', 'reset', 'family'];
+const anyDoes: readonly string[] = ['promise', 'paper', 'install', 'startsInOrder', 'reset', 'family', 'dataTypes'];
 
 /** For these, null has always meant absent. */
 const nullable: readonly Kind[] = [action, number];

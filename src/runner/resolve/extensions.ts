@@ -22,7 +22,7 @@ import { isObject } from '../../core/json.ts';
 import { modulePath } from '../../core/package.ts';
 import type { CampaignAsked } from '../../store/campaign.ts';
 import { extensionsOf, type RunPlan } from '../../store/plan.ts';
-import { workloadOf, workloads } from '../../workloads/index.ts';
+import { listedWorkloads, workloadOf, workloads } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { checkDefinition, checkMaxClockSkew } from './definition.ts';
 import { exportsOf, isExported } from './exports.ts';
@@ -30,6 +30,7 @@ import { importModule } from './load-module.ts';
 import { isModulePath } from './modules.ts';
 import { clewCommand } from '../../core/shell.ts';
 import { isComposeFile } from '../../../systems/test-suite.ts';
+import { checkDataTypes } from './definition-data-types.ts';
 
 type Part = 'text' | 'function' | 'list' | 'object';
 type NeededBy<T> = { [Name in keyof T]-?: object extends Pick<T, Name> ? never : Name }[keyof T];
@@ -140,11 +141,13 @@ export async function loadAnySystem(argument: string): Promise<LoadedSystem<Defi
     const isServer = isObject(value) && (isServerSystem(system) || definedIn in value);
     if (isServer) checkDefinition(module, value);
     checkParts(`the system that ${module} exports`, system, isServer ? serverParts : systemParts);
+    checkDataTypes(module, system);
     if (!isServer) checkMaxClockSkew(module, system);
-    if (!isServerSystem(system)) return { module, system: normalize(system) };
-    if (system.compose === undefined) return { module, system: normalizedServers(system) };
+    if (!isServerSystem(system)) return { module, system: await withRequestedWorkloads(normalize(system)) };
+    if (system.compose === undefined)
+      return { module, system: await withRequestedWorkloads(normalizedServers(system)) };
     const { withProject } = await import('../../cluster/servers/compose/definition.ts');
-    return { module, system: await withProject(system, system.compose, module) };
+    return { module, system: await withRequestedWorkloads(await withProject(system, system.compose, module)) };
   }
   const module = protocolModule(argument);
   if (module !== null) {
@@ -155,6 +158,18 @@ export async function loadAnySystem(argument: string): Promise<LoadedSystem<Defi
   const { servers, systems } = await import('../../../systems/index.ts');
   const system = normalize(named('system', argument, [...systems, ...servers]));
   return { system, module: modulePath(import.meta.url, `../../../systems/servers/${system.name}`) };
+}
+
+/**
+ * A user lists the workloads that are to be tested. A bundled system lists all that it can serve, and so does a definition
+ * that has inherited that list.
+ */
+async function withRequestedWorkloads(system: Definition): Promise<Definition> {
+  const listed = system.workloads.length > 1 ? listedWorkloads(system) : [];
+  if (new Set(listed.map(({ onRequest = false }) => onRequest)).size < 2) return system;
+  const { servers, systems } = await import('../../../systems/index.ts');
+  const isInherited = [...systems, ...servers].some((bundled) => bundled.workloads === system.workloads);
+  return isInherited ? system : Object.assign(system, { requestsAllWorkloads: true } as const);
 }
 
 const protocolModules = new Map<string, string | null>();

@@ -43,7 +43,8 @@ export const ownGlobals: OwnGlobals = {
 };
 
 export interface Start {
-  readonly program: Program;
+  /** A compiled real file, or the path of a file on the simulated disk. */
+  readonly program: Program | string;
   readonly command: Command;
   /** The options of `node`. */
   readonly node?: NodeOptions;
@@ -57,7 +58,8 @@ export function startProgram(
   { program, command, node, provided = {} }: Start,
   parent: Parent,
 ): Process {
-  const main: Offspring['main'] = (loader) => loader.run(program.code, program.isOwn);
+  const main: Offspring['main'] = (loader) =>
+    typeof program === 'string' ? loader.runFile(program) : loader.run(program.code, program.isOwn);
   return startProcess(world, host, { command, main, delayUs: 0, ...(node && { node }) }, parent, provided);
 }
 

@@ -74,7 +74,7 @@ export function startClients(
           });
         });
       const answer = answers(system, config, {
-        run: (node, command) => atControl(() => control.run(node, command)),
+        run: (...order) => atControl(() => control.run(...order)),
         operate: (step) => atControl(() => control.operate(step)),
       });
       // An uncaught error in one client's library must not kill the clients of the other nodes.

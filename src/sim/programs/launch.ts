@@ -14,7 +14,7 @@ import { treeOf } from '../../cluster/nodejs/packages.ts';
 import { unguarded } from '../os/isolation/fence.ts';
 import { caller, type Parent } from '../os/process.ts';
 import { goExecutable, linuxForm } from './go.ts';
-import { wasmOf } from './scripts.ts';
+import { scriptAmong, wasmOf, type NodeFiles } from './scripts.ts';
 import { startProgram } from '../nodejs/start.ts';
 import { simulatedTool } from './tools.ts';
 import type { Host, World } from '../os/world.ts';
@@ -39,6 +39,8 @@ export interface LaunchContext {
   readonly sidecar: Sidecar;
   /** Where the machine's programs are installed, besides PATH. */
   readonly paths: readonly string[];
+  /** The node's directory, and the names of the definition's `files` in it. */
+  readonly files?: NodeFiles;
 }
 
 /** Compiling takes real time, and no virtual time. */
@@ -114,14 +116,15 @@ const nativePath = ({ command: [name = ''], env }: Program, paths: readonly stri
 export async function launchScript(context: LaunchContext, requested: Program): Promise<Launch> {
   const { world, host, module, sidecar } = context;
   const script = scriptOf(requested, module) as Script;
-  const { path, given, env, node } = simulatedTool(script);
-  const program = await compiled(world, compileFile(path));
+  const written = context.files && scriptAmong(context.files, requested, script);
+  const { path, given, env, node } = written === undefined ? simulatedTool(script) : { ...script, path: written };
+  const program = written ?? (await compiled(world, compileFile(path)));
   const inner = requested.inner === undefined ? {} : await compiled(world, innerModule(context, requested.inner));
   return {
     name: basename(path),
     folder: script.home ?? requested.cwd,
     begin(directory, parent) {
-      host.disk.show(treeOf(path));
+      if (written === undefined) host.disk.show(treeOf(path));
       if (requested.readsFolder !== undefined) host.disk.show(requested.readsFolder);
       const modules = isClews(path) ? { [sidecarModuleName]: sidecar } : {};
       const command = {

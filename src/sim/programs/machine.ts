@@ -99,7 +99,10 @@ export function serverMachine(
     causes.during(causes.of('start', name, starts++), () => begin(folder, { line, exit }));
   };
   const launchFor = (program: Program): Promise<Launch> =>
-    launchOf({ world, host, module, sidecar, paths: pathsAt(name) }, program);
+    launchOf(
+      { world, host, module, sidecar, paths: pathsAt(name), files: { directory, names: Object.keys(files) } },
+      program,
+    );
   return {
     name,
     host: address,
@@ -142,7 +145,7 @@ export function serverMachine(
     },
     async execute(program) {
       const launch = await launchFor(program);
-      const printed = keptLines(onLine);
+      const printed = keptLines(onLine, program.isQuiet);
       if (preparedCount !== null && launch.folder === undefined && isNative(program, module)) {
         const lines = await prepared(simulation, { node: name, files, program }, preparedCount++ === 0);
         for (const line of lines ?? []) printed.line(line);

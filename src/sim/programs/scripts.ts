@@ -14,7 +14,7 @@ import {
 } from '../../../systems/server.ts';
 import { attempt, UsageError } from '../../core/errors.ts';
 import { readsTypeScript } from '../../core/typescript/registers.ts';
-import { isClews, scriptOf } from '../../cluster/nodejs/scripts.ts';
+import { isClews, scriptOf, type Script } from '../../cluster/nodejs/scripts.ts';
 import { preloadsIn, type NodeOptions } from '../../cluster/nodejs/options.ts';
 import { fileOf } from '../nodejs/loader/names.ts';
 import { builtForm } from '../../cluster/go/build.ts';
@@ -41,11 +41,34 @@ const preloadedBy = (node: NodeOptions): readonly string[] =>
     return readsTypeScript(value) ? [] : attempt(() => [fileOf(value, resolve(node.folder, 'preload.mjs'), verb)], []);
   });
 
-/** All scripts and preloaded files of the nodes and their needed servers under these settings, except Clew's own. */
+/** A node's directory, and the names of the definition's `files` in it. */
+export interface NodeFiles {
+  readonly directory: string;
+  readonly names: readonly string[];
+}
+
+/** The path of the program's script on its node, if it is one of these files. */
+export function scriptAmong(
+  { directory, names }: NodeFiles,
+  { command, cwd = directory }: Program,
+  { place }: Script,
+): string | undefined {
+  const path = resolve(cwd, command[place] ?? '');
+  return names.some((name) => resolve(directory, name) === path) ? path : undefined;
+}
+
+/** The real scripts and preloaded files of the nodes and their needed servers under these settings, except Clew's own. */
 export function scriptsOf(system: ServerSystem, module: string, settings: Settings): readonly string[] {
-  const paths = programsAt(system, [...allNodes, ...neededBy(system)], settings).flatMap((program) => {
+  const machines = [...allNodes, ...neededBy(system)];
+  // `files` may throw for a node that its cluster never has.
+  const names = partsAt(system, machines, settings).flatMap(({ server, runs }) =>
+    attempt(() => Object.keys(runs.files?.(server) ?? {}), []),
+  );
+  const paths = programsAt(system, machines, settings).flatMap((program) => {
     const script = scriptOf(program, module);
-    return script === null ? [] : [simulatedTool(script).path, ...preloadedBy(script.node)];
+    if (script === null) return [];
+    const isWritten = scriptAmong({ directory: '/', names }, program, script) !== undefined;
+    return [...(isWritten ? [] : [simulatedTool(script).path]), ...preloadedBy(script.node)];
   });
   return [...new Set(paths)].filter((path) => !isClews(path));
 }

@@ -30,9 +30,10 @@ export const counter: Workload = {
   mixes: mixesOfKeys,
   updates: ['increment'],
   contention: contentionOf('increment'),
+  finalConflicts: { updates: ['increment'] },
   generator: (options) => readsAndUpdates(increments, options),
   reads: plainReads,
-  finalGenerator: finalReadsByAll,
+  finalGenerator: (options, keys) => finalReadsByAll(options, keys, 'counter'),
   open: requestClient,
   promise: passes(checkerOf('counter', counterKind)),
   checkers: () => [

@@ -7,7 +7,7 @@
  * | `read` | | `{ seen, state }`, as for `strong-eventual` |
  * | any update | `{ id, … }` | the same, with the update |
  *
- * Keys begin with the name of their type: `or-set:3`.
+ * Keys begin with the name of their type: `or-set:3`. If reads return only the state, `plain-reads.ts` judges them.
  */
 
 import { reportedState, type ReportedState } from '../../../checkers/eventual/strong-eventual.ts';
@@ -28,11 +28,15 @@ import {
   type Finding,
   type Id,
 } from '../../../checkers/data/data-checker.ts';
-import { fieldsOf, isList, listOf, formatValue, type Json } from '../../core/json.ts';
+import { fieldsOf, isFields, isList, listOf, formatValue, type Json } from '../../core/json.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
 import { crdtPicture } from './picture.ts';
 import { acknowledgedUpdates } from '../../../checkers/data/results.ts';
+import { checkPlainReads, runFactsOf, type RunFacts } from '../../../checkers/eventual/plain-reads.ts';
+import { valueTypeOf, type ValueType } from '../../../checkers/eventual/values.ts';
+import { isConnectionChange, replicatedTypeOf } from '../../core/data-types.ts';
+import type { AnyHistory } from '../../history/compact-history.ts';
 
 /** How many of the latest updates that a replica had seen are cited as evidence. */
 const provingMost = 8;
@@ -105,24 +109,57 @@ function judgeOf(operations: readonly Pair[], updates: MadeUpdates): (answer: Re
   };
 }
 
-export const crdtKind: DataKind<'answers' | 'undecided'> = {
+const shapes: Readonly<Record<ValueType, readonly [name: string, fits: (value: Json) => boolean]>> = {
+  counter: ['a number', (value) => typeof value === 'number'],
+  set: ['a list', isList],
+  register: ['a value', () => true],
+  map: ['an object', isFields],
+  list: ['a list', isList],
+};
+
+const isPlainRead = (pair: Pair): boolean => pair.invocation.f === 'read' && isOk(pair) && reportedBy(pair) === null;
+
+/** By history, and its length: a history that is checked during its run grows. */
+const knownFacts = new WeakMap<AnyHistory, RunFacts & { readonly length: number }>();
+
+function factsOf(history: AnyHistory): RunFacts {
+  const known = knownFacts.get(history);
+  const facts = known?.length === history.length ? known : { ...runFactsOf(history), length: history.length };
+  knownFacts.set(history, facts);
+  return facts;
+}
+
+export const crdtKind: DataKind<'answers' | 'undecided', { mayLose: boolean }> = {
   description: 'replicated data types whose state does not follow from the updates that the replica has seen',
   operations: ['read', 'increment', 'add', 'remove', 'write', 'put', 'insert', 'delete'],
-  options: {},
+  knows: isConnectionChange,
+  options: { mayLose: false },
   ...acknowledgedUpdates(
-    ({ invocation, completion }) => invocation.f !== 'read' && reportedState(completion?.value ?? null) === null,
+    ({ invocation: { f }, completion }) =>
+      f !== 'read' &&
+      !(f === 'delete' && typeof completion?.value === 'string') &&
+      reportedState(completion?.value ?? null) === null,
   ),
   objection(pair) {
     const { f, key = null } = pair.invocation;
-    if (!Object.hasOwn(definitions, typeOf(pair)))
-      return `a key begins with its type, as in "or-set:3", unlike ${formatValue(key)}`;
-    return resultObjection(pair, '{ seen, state }', (value) => f !== 'read' || reportedState(value) !== null);
+    if (isConnectionChange(f)) return null;
+    const type = replicatedTypeOf(key ?? '');
+    if (type === undefined) return `a key begins with its type, as in "or-set:3", unlike ${formatValue(key)}`;
+    if (!isPlainRead(pair)) return null;
+    const [shape, fits] = shapes[valueTypeOf(type)];
+    return resultObjection(pair, `${shape} or { seen, state }`, (value) => value === null || fits(value));
   },
-  examine(operations) {
+  examine(operations, { mayLose }, _healthyFromNs, history) {
     const [first] = operations;
     const type = first === undefined ? '' : typeOf(first);
     const define = definitions[type];
     const answers = answersOf(operations);
+    const named = replicatedTypeOf(first?.invocation.key ?? '');
+    const hasPlainReads = operations.some(isPlainRead);
+    if (named !== undefined && define !== undefined && hasPlainReads && answers.length === 0) {
+      const { reads, ...found } = checkPlainReads(named, operations, factsOf(history), mayLose);
+      return { ...found, counts: { answers: reads, undecided: 0 } };
+    }
     const updates = updatesOf(operations);
     const judge = judgeOf(operations, updates);
     const findings: Finding[] = [];
@@ -157,7 +194,9 @@ export const crdtKind: DataKind<'answers' | 'undecided'> = {
       else if (shifted !== undefined)
         add('place', shifted, 'which shows that a delete removed a piece at the wrong position');
     }
-    return { findings, counts: { answers: define === undefined ? 0 : answers.length - undecided, undecided } };
+    const doubt =
+      hasPlainReads && answers.length > 0 ? 'some responses are { seen, state }, so every read has to be' : null;
+    return { findings, doubt, counts: { answers: define === undefined ? 0 : answers.length - undecided, undecided } };
   },
   judgeOfReads(operations) {
     const judge = judgeOf(operations, updatesOf(operations));
@@ -169,7 +208,6 @@ export const crdtKind: DataKind<'answers' | 'undecided'> = {
   },
   tested: 'answers',
   untested: 'no response had the state of a known type',
-  summary: ({ answers }) =>
-    `${count(answers, 'response')} had the state that follows from the updates their replica had seen.`,
+  summary: ({ answers }) => `${count(answers, 'response')} had a state that the rule of their data type allows.`,
   picture: crdtPicture,
 };

@@ -1,196 +1,170 @@
 /** The `crdt` workload: updates and reads of replicated data types, with one key for each object. */
 
-import { strongEventual } from '../../../checkers/eventual/strong-eventual.ts';
+import { settlesWithinS } from '../../../checkers/eventual/plain-reads.ts';
+import { reportedState, strongEventual } from '../../../checkers/eventual/strong-eventual.ts';
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
-import type { Json, NodeId, Request } from '../../../systems/protocol.ts';
-import { Refused } from '../../../systems/server.ts';
+import { checkWith, notApplicable, readsAny, type Checker } from '../../../checkers/verdict.ts';
+import type { DataTypes } from '../../../systems/data-types.ts';
+import type { NodeId } from '../../../systems/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { fieldsOf, textOf } from '../../core/json.ts';
+import { replicatedTypes, updateArguments, updateFields, type ReplicatedType } from '../../core/data-types.ts';
+import { UsageError } from '../../core/errors.ts';
+import { fieldsOf, type Json } from '../../core/json.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
 import { family, uniform } from '../../core/random.ts';
-import type { Generator } from '../generator/generator.ts';
-import { InDoubt, type Answer, type ServiceClient } from '../service-client.ts';
-import { finalReadsEverywhere } from '../final-reads.ts';
+import type { FinalConflicts } from '../final-conflicts.ts';
+import { everywhere, finalReadsEverywhere, untilAgreed } from '../final-reads.ts';
+import { phases, type Generator } from '../generator/index.ts';
 import { mixesOfKeys, underKeys } from '../mix.ts';
-import { passes } from '../promises.ts';
 import { nodeClient } from '../node-client.ts';
-import type { Client, Completion, Workload, WorkloadOptions } from '../workload.ts';
+import { passes } from '../promises.ts';
+import { serverServiceClient } from '../server-client.ts';
+import type { Client, Workload, WorkloadOptions } from '../workload.ts';
 import { crdtKind } from './checker.ts';
-import {
-  GCounter,
-  GSet,
-  LwwRegister,
-  MvRegister,
-  OrSet,
-  PnCounter,
-  ReplicatedMap,
-  ReplicatedText,
-  TwoPhaseSet,
-} from './client.ts';
+import { allOnline, withOfflinePeriods } from './offline.ts';
 
 const own = { name: 'replicated data types', keys: { active: 6, operations: 40 }, reads: 0.3 };
 const choices = family(own.name);
-/** The last reads come at least two seconds after the last update. */
-const settlesWithinS = 1.9;
-
-type Fields = Readonly<Record<string, Json>>;
-
-/** Generates an update. `id` is unique, and `sample` is uniform in [0, 1). */
-type Does = (id: number, sample: number) => { readonly f: string; readonly [field: string]: Json };
+const notThere = 'not there';
 
 /** Picks from only a few elements or fields, so that clients conflict. */
 const oneOf = (names: number, sample: number): string =>
   String.fromCharCode(97 + Math.floor(((sample * 100) % 1) * names));
 
-/** One CRDT type: how to generate its updates, and how to call them on its typed client. */
-interface Kind {
-  readonly type: string;
-  readonly does: Does;
-  /** Wraps the typed client as one function for each operation. */
-  typed(client: ServiceClient, name: string): Acts;
+/** `id` is unique, and `sample` is uniform in [0, 1). */
+function drawUpdate(
+  { type, rule }: ReplicatedType,
+  id: number,
+  sample: number,
+): { readonly f: string; readonly [field: string]: Json } {
+  switch (type) {
+    case 'counter':
+      return { f: 'increment', by: rule === 'grow-only' ? 1 + Math.floor(sample * 9) : Math.floor(sample * 19) - 9 };
+    case 'set':
+      // These sets use up their elements, so they need more.
+      if (rule === 'grow-only' || rule === 'two-phase')
+        return { f: rule === 'grow-only' || sample < 0.7 ? 'add' : 'remove', element: oneOf(20, sample) };
+      return { f: sample < 0.6 ? 'add' : 'remove', element: oneOf(4, sample) };
+    case 'register':
+      return { f: 'write', value: id };
+    case 'map':
+      return sample < 0.7 ? { f: 'put', field: oneOf(4, sample), value: id } : { f: 'remove', field: oneOf(4, sample) };
+    case 'list': {
+      const at = Math.floor(((sample * 100) % 1) * 8);
+      return sample < 0.7 ? { f: 'insert', at, text: `${id}` } : { f: 'delete', at };
+    }
+  }
 }
 
-type Acts = { read(): Promise<unknown> } & Readonly<Record<string, (fields: Fields) => Promise<unknown>>>;
-
-const kinds: readonly Kind[] = [
-  {
-    type: 'g-counter',
-    does: (_id, sample) => ({ f: 'increment', by: 1 + Math.floor(sample * 9) }),
-    typed(client, name) {
-      const counter = new GCounter(client, name);
-      return { read: () => counter.read(), increment: ({ by }) => counter.increment(Number(by)) };
-    },
-  },
-  {
-    type: 'pn-counter',
-    does: (_id, sample) => ({ f: 'increment', by: Math.floor(sample * 19) - 9 }),
-    typed(client, name) {
-      const counter = new PnCounter(client, name);
-      return { read: () => counter.read(), increment: ({ by }) => counter.increment(Number(by)) };
-    },
-  },
-  {
-    type: 'g-set',
-    does: (_id, sample) => ({ f: 'add', element: oneOf(20, sample) }),
-    typed(client, name) {
-      const set = new GSet(client, name);
-      return { read: () => set.read(), add: ({ element }) => set.add(textOf(element)) };
-    },
-  },
-  {
-    type: '2p-set',
-    does: (_id, sample) => ({ f: sample < 0.7 ? 'add' : 'remove', element: oneOf(20, sample) }),
-    typed: (client, name) => ofSet(new TwoPhaseSet(client, name)),
-  },
-  {
-    type: 'or-set',
-    does: (_id, sample) => ({ f: sample < 0.6 ? 'add' : 'remove', element: oneOf(4, sample) }),
-    typed: (client, name) => ofSet(new OrSet(client, name)),
-  },
-  {
-    type: 'lww-register',
-    does: (id) => ({ f: 'write', value: id }),
-    typed: (client, name) => ofRegister(new LwwRegister(client, name)),
-  },
-  {
-    type: 'mv-register',
-    does: (id) => ({ f: 'write', value: id }),
-    typed: (client, name) => ofRegister(new MvRegister(client, name)),
-  },
-  {
-    type: 'map',
-    does: (id, sample) => ({ f: sample < 0.7 ? 'put' : 'remove', field: oneOf(4, sample), value: id }),
-    typed(client, name) {
-      const map = new ReplicatedMap(client, name);
-      return {
-        read: () => map.read(),
-        put: ({ field, value = null }) => map.put(textOf(field), value),
-        remove: ({ field }) => map.remove(textOf(field)),
-      };
-    },
-  },
-  {
-    type: 'text',
-    does: (id, sample) => ({
-      f: sample < 0.7 ? 'insert' : 'delete',
-      at: Math.floor(((sample * 100) % 1) * 8),
-      text: `${id}`,
-    }),
-    typed(client, name) {
-      const text = new ReplicatedText(client, name);
-      return {
-        read: () => text.read(),
-        insert: ({ at, text: piece }) => text.insert(Number(at), textOf(piece)),
-        delete: ({ at }) => text.delete(Number(at)),
-      };
-    },
-  },
-];
-
-const ofSet = (set: TwoPhaseSet | OrSet): Acts => ({
-  read: () => set.read(),
-  add: ({ element }) => set.add(textOf(element)),
-  remove: ({ element }) => set.remove(textOf(element)),
-});
-
-const ofRegister = (register: LwwRegister | MvRegister): Acts => ({
-  read: () => register.read(),
-  write: ({ value = null }) => register.write(value),
-});
-
-/** Runs operations through the typed clients, and adds to each update the id that the checkers use. */
-function crdtClient(cluster: Cluster, home: NodeId): Client {
-  const client = nodeClient(cluster, home);
-  return {
-    async invoke(operation) {
-      const { f, key = '', value } = operation;
-      const [type, name = ''] = key.split(':');
-      const { id = null, ...fields } = fieldsOf(value) as Fields;
-      let completion: Completion = { type: 'fail', value, error: `no client method for ${f} on ${key}` };
-      const ask = async (request: Request): Promise<Answer> => {
-        completion = await client.invoke({ ...operation, ...request });
-        return completion as Answer;
-      };
-      const own: ServiceClient = {
-        query: ask,
-        command: (request) => ask({ ...request, value: { id, ...(request.value as Fields) } }),
-      };
-      const typed = kinds.find((kind) => kind.type === type)?.typed(own, name);
-      // Use the raw response instead of the method's result: it also lists the updates that the replica had seen.
-      await typed?.[f]?.(fields).catch((thrown: unknown) => {
-        if (!(thrown instanceof Refused) && !(thrown instanceof InDoubt)) throw thrown;
-      });
-      return completion;
-    },
-    close: client.close,
-  };
-}
-
-const changes = (options: WorkloadOptions): Generator =>
+const changes = (types: readonly ReplicatedType[], options: WorkloadOptions): Generator =>
   underKeys(own, options, ({ ordinal, isRead, key: chosen }) => {
     const number = chosen.slice(1);
-    const { type, does } = kinds[Number(number) % kinds.length] as Kind;
-    const key = `${type}:${number}`;
+    const type = types[Number(number) % types.length] as ReplicatedType;
+    const key = `${type.prefix}:${number}`;
     if (isRead) return { key, f: 'read', value: null };
     // Reuse the random number that chose between read and update, rescaled to [0, 1).
     const reads = options.mix?.reads ?? own.reads;
-    const { f, ...fields } = does(ordinal, (uniform(choices(options.seed), ordinal) - reads) / (1 - reads));
+    const { f, ...fields } = drawUpdate(type, ordinal, (uniform(choices(options.seed), ordinal) - reads) / (1 - reads));
     return { key, f, value: { id: ordinal, ...fields } };
   });
 
-export const crdt: Workload = {
-  name: 'crdt',
-  description: 'counters, sets, registers, maps and texts that every node changes by itself',
-  operatesOn: 'other',
-  needs: ['read'],
-  comparesNodes: true,
-  mixes: mixesOfKeys,
-  operationsPerKey: [20, 40, 60],
-  generator: changes,
-  refusals: ['not there'],
-  finalGenerator: ({ nodes, lost }, used) => finalReadsEverywhere(nodes, used, lost),
-  open: crdtClient,
-  promise: passes(checkerOf('crdt', crdtKind)),
-  // Reports begin with the first checker that fails. If two replicas differ, only the type's definition says which is
-  // wrong.
-  checkers: () => [checkerOf('crdt', crdtKind), strongEventual({ settlesWithinS })],
+/** The last updates of a key are on the same element, field or position. */
+const finalConflicts: FinalConflicts = {
+  updates: Object.values(updateFields).flatMap((updates) => Object.keys(updates)),
+  aim(drawn, first) {
+    const { element, field, at } = fieldsOf(first.value);
+    return { ...fieldsOf(drawn.value), ...omitUndefined({ element, field, at }) } as Json;
+  },
 };
+
+/** Calls the methods of a `DataTypeClient`. */
+function plainClient(cluster: Cluster, node: NodeId): Client {
+  const { command, close } = serverServiceClient(cluster, node);
+  return {
+    async invoke({ f, key = '', value }) {
+      const answer = await command({ f, key, value: updateArguments(f, key, value) ?? null });
+      // A read has no effect, so an unknown outcome counts as a failure.
+      if (answer.type !== 'ok') return { ...answer, type: f === 'read' ? 'fail' : answer.type, value };
+      if (answer.value === false && (f === 'remove' || f === 'delete'))
+        return { ...answer, type: 'fail', value, error: notThere };
+      const hasResult =
+        f === 'read' || (f === 'delete' && typeof answer.value === 'string') || reportedState(answer.value) !== null;
+      return hasResult ? answer : { ...answer, value };
+    },
+    close,
+  };
+}
+
+function canGoOffline({ methods }: WorkloadOptions): boolean {
+  if (methods?.has('goOffline') !== true) return false;
+  if (!methods.has('goOnline')) throw new UsageError('a client with the method "goOffline" also needs "goOnline"');
+  return true;
+}
+
+function finalReadsOfServers(options: WorkloadOptions, keys: readonly string[]): Generator {
+  // Counters and sets can be equal by chance while updates are still under way. So all keys are read again when all agree.
+  const round = everywhere(options.nodes, keys);
+  return phases(canGoOffline(options) ? allOnline(options) : [], untilAgreed(options, keys), round, round);
+}
+
+const sameUpdates = strongEventual({ settlesWithinS });
+
+const sameUpdatesIfReported: Checker = {
+  ...sameUpdates,
+  check: readsAny((history) =>
+    history.some(({ value }) => reportedState(value) !== null)
+      ? checkWith(sameUpdates, history)
+      : notApplicable('reads do not report which updates their replica has seen'),
+  ),
+};
+
+interface CrdtOptions {
+  /** The system is a server whose client has the methods of `DataTypeClient`. Other systems get each update as one request. */
+  readonly hasPlainClient?: boolean;
+  readonly mayLose?: boolean;
+}
+
+export function crdtWorkload(
+  dataTypes: DataTypes,
+  { hasPlainClient = false, mayLose = false }: CrdtOptions = {},
+): Workload {
+  const types = replicatedTypes.filter(({ type, rule }) => [dataTypes[type]].flat().includes(rule));
+  const ofRules = types.some(({ rule }) => rule !== 'converges') ? [checkerOf('crdt', crdtKind, { mayLose })] : [];
+  const workload: Workload = {
+    name: 'crdt',
+    description: 'counters, sets, registers, maps and texts that every node changes by itself',
+    operatesOn: 'other',
+    needs: ['read'],
+    comparesNodes: true,
+    mixes: mixesOfKeys,
+    operationsPerKey: [20, 40, 60],
+    generator: (options) => changes(types, options),
+    refusals: [notThere],
+    finalGenerator: ({ nodes, lost }, used) => finalReadsEverywhere(nodes, used, lost),
+    open: nodeClient,
+    promise: passes(checkerOf('crdt', crdtKind, { mayLose })),
+    // Reports begin with the first checker that fails. If two replicas differ, only the type's definition says which is
+    // wrong.
+    checkers: () => [...ofRules, hasPlainClient ? sameUpdatesIfReported : sameUpdates],
+  };
+  if (!hasPlainClient) return workload;
+  return {
+    ...workload,
+    needs: ['read', ...new Set(types.flatMap(({ type }) => Object.keys(updateFields[type]).slice(0, 1)))],
+    defaultConsistency: ['eventual'],
+    finalConflicts,
+    generator: (options) =>
+      canGoOffline(options) ? withOfflinePeriods(options, changes(types, options)) : changes(types, options),
+    finalGenerator: finalReadsOfServers,
+    open: plainClient,
+  };
+}
+
+/** For a system that states no types. */
+export const crdt = crdtWorkload({
+  counter: ['grow-only', 'sum'],
+  set: ['grow-only', 'two-phase', 'add-wins'],
+  register: ['last-write-wins', 'multi-value'],
+  map: 'put-wins',
+  list: 'keeps-order',
+});

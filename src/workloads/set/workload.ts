@@ -30,9 +30,10 @@ export const set: Workload = {
   mixes: mixesOfKeys,
   updates: ['add'],
   contention: contentionOf('add'),
+  finalConflicts: { updates: ['add'] },
   generator: (options) => readsAndUpdates(adds, options),
   reads: { ...plainReads, showsAllUpdates: true },
-  finalGenerator: finalReadsByAll,
+  finalGenerator: (options, keys) => finalReadsByAll(options, keys, 'set'),
   open: requestClient,
   promise: linearizableAs(model),
   checkers: (budgetMs) => [

@@ -41,6 +41,13 @@ export const system: System<ReplicaMessage> = {
   paper:
     'Shapiro et al., Conflict-Free Replicated Data Types (2011); Almeida et al., Delta State Replicated Data Types (2018)',
   workloads: ['crdt'],
+  dataTypes: {
+    counter: ['grow-only', 'sum'],
+    set: ['grow-only', 'two-phase', 'add-wins'],
+    register: ['last-write-wins', 'multi-value'],
+    map: 'put-wins',
+    list: 'keeps-order',
+  },
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'disk'],
   // Every node serves clients alone. So an update may be acknowledged while only one node has it, and is lost with that
   // disk.

@@ -164,7 +164,7 @@ describe('convergence', () => {
 
   test('compares results with the caller’s function', () => {
     const history = nodeHistory(
-      { at: 'a', f: 'add', input: 1 },
+      { at: 'a', f: 'append', input: 1 },
       ...[1, 2].flatMap(() => [
         { at: 'a', f: 'read', output: [1, 2] },
         { at: 'b', f: 'read', output: [2, 1] },

@@ -3,13 +3,13 @@
 import type { Check, SkippedCheck } from '../../../../checkers/checks.ts';
 import type { Definition } from '../../../../systems/definition.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
-import { defaultWorkloads } from '../../../workloads/index.ts';
+import { campaignWorkloads } from '../../../workloads/index.ts';
 
 const hasSeveralWorkloads = ({ systemKind, workloads }: Definition): boolean =>
   systemKind === 'servers' && workloads.length > 1;
 
 export function expectedWorkloads(system: Definition): readonly SkippedCheck[] {
-  const drawn = defaultWorkloads(system).map(({ name }) => name);
+  const drawn = campaignWorkloads(system).map(({ name }) => name);
   return (hasSeveralWorkloads(system) ? system.workloads : []).map((name) => ({
     kind: 'workload',
     name,

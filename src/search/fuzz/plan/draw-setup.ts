@@ -11,7 +11,7 @@ import { systemUnder, type ChosenFaults } from '../../../runner/resolve/extensio
 import { drawVariations } from '../../../runner/plan/variations.ts';
 import { simulatedCapabilities } from '../../../sim/programs/capabilities.ts';
 import type { Omission, RunPlan } from '../../../store/plan.ts';
-import { defaultWorkloads } from '../../../workloads/index.ts';
+import { campaignWorkloads, workloadOf } from '../../../workloads/index.ts';
 import type { Workload } from '../../../workloads/workload.ts';
 import { swarm } from './swarm.ts';
 import { abilitiesOf, type Abilities } from '../../../runner/resolve/abilities.ts';
@@ -163,11 +163,11 @@ export const kindsNamed = ({ kinds }: Setup, ...names: readonly string[]): reado
 
 /** The workload that the mutant needs, or else one of the system's defaults and of those that its faults need. */
 function drawWorkload(system: Definition, needed: string | undefined, place: number, draw: Random): ChosenWorkload {
-  const named = (name: string): readonly Workload[] => defaultWorkloads({ workloads: [name] });
+  const named = (name: string): readonly Workload[] => [workloadOf(system, name) ?? []].flat();
   const ofFaults = survivedFaults(system).flatMap(({ workloads = [] }) =>
     workloads.filter((name) => system.workloads.includes(name)),
   );
-  const possible = needed === undefined ? [...defaultWorkloads(system), ...ofFaults.flatMap(named)] : named(needed);
+  const possible = needed === undefined ? [...campaignWorkloads(system), ...ofFaults.flatMap(named)] : named(needed);
   if (possible.length === 0) {
     throw new UsageError(`no workload of ${system.name} comes with Clew: pass a workload module with --workload`);
   }
