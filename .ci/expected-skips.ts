@@ -60,7 +60,7 @@ const expectedSkips: readonly ExpectedSkip[] = [
     /^test\/docs\/command-lines.*can't do the fault (power|disk)/,
   ].map((pattern): ExpectedSkip => ({ pattern, why: 'loop devices need root', onlyAs: 'user' })),
   {
-    pattern: /^test\/docker\/(apart.*isolated network namespace|packets.*(are delayed|overtake))/,
+    pattern: /^test\/docker\/apart.*isolated network namespace/,
     why: "only root can enter the engine's network namespaces",
     onlyAs: 'user',
   },

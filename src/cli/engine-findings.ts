@@ -5,7 +5,7 @@ import { probeEngine } from '../cluster/docker/probe.ts';
 import { messageOf } from '../core/errors.ts';
 import type { MachineFinding } from './machine.ts';
 
-type Feature = Exclude<keyof EngineFeatures, 'nft'>;
+type Feature = Exclude<keyof EngineFeatures, 'nft' | 'enteredBy' | 'delayedBy'>;
 
 const rows: Readonly<Record<Feature, readonly [name: string, detail: string, neededFor: string]>> = {
   files: ['files', 'containers can mount the temporary folder', 'assertions in containers; other files can be copied'],

@@ -2,10 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { afterAll, describe } from 'vitest';
+import { afterAll, describe, expect, test, vi } from 'vitest';
 
 import { dockerCapabilities } from '../../src/cluster/docker/features.ts';
 import { dockerPlatform } from '../../src/cluster/docker/platform.ts';
+import { probeEngine } from '../../src/cluster/docker/probe.ts';
 import type { HostMachine } from '../../src/cluster/machines/platform.ts';
 import { packetProbe, programProbe, type PacketProbe } from '../cluster/packet-probe.ts';
 import { packetTests } from '../cluster/packets.ts';
@@ -20,10 +21,10 @@ afterAll(() => {
 const options = { nodes: ['n1', 'n2'], losesPower: false };
 
 /** Each machine runs the script that it got first, again and again. */
-const ofProtocols = (): Promise<PacketProbe> =>
+const ofProtocols = (engine = probedEngine): Promise<PacketProbe> =>
   packetProbe(async (listener) => {
     let ended: () => void = () => undefined;
-    const machines = await dockerPlatform({ ...options, runId: `packets-${process.pid}` }, probedEngine).open({
+    const machines = await dockerPlatform({ ...options, runId: `packets-${process.pid}` }, engine).open({
       line: listener.line,
       exit: () => {
         ended();
@@ -64,3 +65,17 @@ const ofServers = (): Promise<PacketProbe> =>
 const isDelaying = dockerCapabilities(probedEngine).delay === true;
 describe('packets between containers of protocols', () => packetTests(ofProtocols, { isDelaying, isQuiet: true }));
 describe('packets between containers of servers', () => packetTests(ofServers, { isDelaying, isQuiet: false }));
+
+describe('packets where Clew cannot enter containers, as without root', () => {
+  const withHelper = () => {
+    vi.stubEnv('CLEW_DOCKER_SIDECAR', '1');
+    return probeEngine().finally(() => vi.unstubAllEnvs());
+  };
+
+  test('have the same faults', async () => {
+    const { delay, reorder, duplicate, delayedBy } = probedEngine.features;
+    expect((await withHelper()).features).toMatchObject({ enteredBy: 'helper', delay, reorder, duplicate, delayedBy });
+  });
+
+  packetTests(async () => ofProtocols(await withHelper()), { isDelaying, isQuiet: true });
+});

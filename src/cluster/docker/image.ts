@@ -1,5 +1,5 @@
 /**
- * Creates images from scratch, without a registry or a build: the running Node.js binary, or `sh` with `nft`, plus
+ * Creates images from scratch, without a registry or a build: the running Node.js binary, or tools such as `nft`, plus
  * their shared libraries. The images are named by a hash of their content, kept across runs, and removed by
  * `cleanDocker({ images: true })`. Where this machine has no such binaries for the engine, images come from a registry.
  */
@@ -25,7 +25,7 @@ export interface NodeImage {
 }
 
 /** The image to pull where this machine's binaries can't run in containers. */
-const registryImage: NodeImage = { image: 'node:24-slim', node: '/usr/local/bin/node' };
+export const registryImage: NodeImage = { image: 'node:24-slim', node: '/usr/local/bin/node' };
 
 /** The image that nodes run in. It is created if it does not exist. */
 export async function nodeImage(engine: Engine): Promise<NodeImage> {
@@ -66,6 +66,10 @@ export async function imageOf(
   }
   return image;
 }
+
+/** The shell command that installs packages in an image of Debian. */
+export const aptInstall = (...packages: readonly string[]): string =>
+  `apt-get update && apt-get install -y --no-install-recommends ${packages.join(' ')} && rm -rf /var/lib/apt/lists`;
 
 /** An image that is `base` after the shell command `install`. It is built if it does not exist. */
 export async function derivedImage(engine: Engine, purpose: 'sidecar', base: string, install: string): Promise<string> {

@@ -5,16 +5,15 @@
  */
 
 import type { NodeId } from '../../../systems/protocol.ts';
-import { UsageError } from '../../core/errors.ts';
+import { RunError, UsageError } from '../../core/errors.ts';
 import { addressesIn, lastOf } from '../addresses.ts';
 import { bridgeTable } from '../bridge-table.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import type { NetworkFaults } from '../faults.ts';
 import { diskFolders, noDisk, type Disk } from '../disks.ts';
-import { features } from '../namespaces.ts';
 import { faultsOf, nodeTables } from '../node-tables.ts';
 import { removeLeftovers, removeRun, removeTables } from './clean.ts';
-import { dockerCapabilities, type ProbedEngine } from './features.ts';
+import { dockerCapabilities, type EngineFeatures, type ProbedEngine } from './features.ts';
 import { nodeImage } from './image.ts';
 import { bridgeOf, createNetwork } from './network.ts';
 import { hostNft } from '../nft.ts';
@@ -23,6 +22,7 @@ import { runCommand, serveCommand } from '../tools.ts';
 import { ownerLabel, runLabel, tableNameFor, type EngineRun } from './owner.ts';
 import { formatOwner, thisMachine } from '../owner.ts';
 import { makeWorkspace, removeWorkspace } from '../workspace.ts';
+import { startPacketHelper, type PacketHelper } from './packet-helper.ts';
 import { startRelay, type Relay } from './relay.ts';
 import { startSidecar } from './sidecar.ts';
 
@@ -86,8 +86,12 @@ export async function startMachines(options: MachinesOptions) {
     if (can.cut === true) table = await openTable(run, runId, engine.features.nft, addresses);
     await cleaning;
     const [image, disks] = [await imaging, await disking];
-    const { inNodes, joined, left } = tablesInNodes(addresses);
-    endPrograms = inNodes.close;
+    const tools = packetTools(engine.features, () => making(startPacketHelper(run)));
+    const { inNodes, joined, left } = tablesInNodes(addresses, engine.features, tools);
+    endPrograms = () => {
+      inNodes.close();
+      tools.close();
+    };
     const network = table === null ? noFaults(String(can.cut)) : faultsOf(table, inNodes, can);
     return {
       ...run,
@@ -131,18 +135,39 @@ async function openTable(
   return { ...table, close: nft.close };
 }
 
+/** The helper has wide rights, so only a run that needs it starts it. */
+function packetTools({ enteredBy }: EngineFeatures, start: () => Promise<PacketHelper>): PacketHelper {
+  if (enteredBy === 'host') return { run: runCommand, serve: serveCommand, close: () => undefined };
+  let helper: Promise<PacketHelper> | undefined;
+  let isClosed = false;
+  const started = (): Promise<PacketHelper> =>
+    isClosed ? Promise.reject(new RunError('the cluster has been stopped')) : (helper ??= start());
+  return {
+    run: async (command) => (await started()).run(command),
+    serve: async (argv) => (await started()).serve(argv),
+    close() {
+      isClosed = true;
+      helper?.then(({ close }) => close()).catch(() => undefined);
+    },
+  };
+}
+
 /** The nftables tables inside the containers' network namespaces, which the engine recreates at every start. */
-function tablesInNodes(addresses: Readonly<Record<NodeId, string>>) {
+function tablesInNodes(
+  addresses: Readonly<Record<NodeId, string>>,
+  { delayedBy }: EngineFeatures,
+  { run, serve }: PacketHelper,
+) {
   const pids = new Map<NodeId, () => Promise<number>>();
   const inNodes = nodeTables({
     addresses,
-    delayedBy: features().netem === true ? 'netem' : 'queue',
+    delayedBy,
     async namespaceOf(node) {
       const pid = await pids.get(node)?.();
       return pid === undefined ? null : `/proc/${pid}/ns/net`;
     },
-    run: runCommand,
-    serve: serveCommand,
+    run,
+    serve,
   });
   return {
     inNodes,

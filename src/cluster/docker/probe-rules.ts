@@ -5,13 +5,15 @@ import { gatewayOf, lastOf } from '../addresses.ts';
 import { bridgeTable, packetsIn } from '../bridge-table.ts';
 import { realClock } from '../clock.ts';
 import type { PacketCapability, PacketRule } from '../faults.ts';
-import { features } from '../namespaces.ts';
+import { features, noFeatures } from '../namespaces.ts';
+import { nodeFeatures, nodeProbes, probeScript, type NodeFeatures } from '../node-probes.ts';
 import { hostNft, type Nft } from '../nft.ts';
 import { thisMachine } from '../owner.ts';
 import { startTimeout } from '../timeouts.ts';
 import { findTool } from '../tools.ts';
-import { both, type EngineFeatures, type Support } from './features.ts';
+import type { EngineFeatures, Support } from './features.ts';
 import { tableNameFor, type EngineRun } from './owner.ts';
+import { startPacketHelper } from './packet-helper.ts';
 import { startSidecar } from './sidecar.ts';
 
 type BridgeRules = Pick<EngineFeatures, 'cut' | 'loss' | 'bandwidth'>;
@@ -21,13 +23,13 @@ const pollMs = 20;
 
 const noRules = (why: string): BridgeRules => ({ cut: why, loss: why, bandwidth: why });
 
-/** A container at the last address of `subnet` must be broadcasting. CLEW_DOCKER_SIDECAR=1 forces a sidecar. */
+/** The container of `pid` must be broadcasting from the last address of `subnet`. CLEW_DOCKER_SIDECAR=1 forces a sidecar. */
 export async function probeRules(
   run: EngineRun,
   runId: string,
-  subnet: string,
+  { subnet, pid }: { readonly subnet: string; readonly pid: number },
   { addresses, processes }: Pick<EngineFeatures, 'addresses' | 'processes'>,
-): Promise<Pick<EngineFeatures, 'nft' | 'cut' | PacketCapability>> {
+): Promise<Pick<EngineFeatures, 'nft' | 'enteredBy' | 'delayedBy' | 'cut' | PacketCapability>> {
   const { CLEW_DOCKER_SIDECAR: forced, CLEW_SIDECAR_IMAGE: image = '' } = process.env;
   const isHere = addresses === true && processes === true && findTool('nft') !== null && forced !== '1' && image === '';
   const name = tableNameFor(runId, thisMachine().self);
@@ -46,15 +48,31 @@ export async function probeRules(
     await nft?.close();
   }
   // Containers whose processes are visible run on this kernel, so its own probes apply.
-  const inNodes = (effect: PacketCapability): Support =>
-    both(onBridge.cut, () => both(processes, () => features()[effect]));
+  const canEnter = processes === true && findTool('nft') !== null && forced !== '1';
+  const { delay, reorder, duplicate, netem } =
+    onBridge.cut !== true ? noFeatures(onBridge.cut) : canEnter ? features() : await tryInContainer(run, pid);
   return {
     nft: isHere ? 'host' : 'sidecar',
+    enteredBy: canEnter ? 'host' : 'helper',
+    delayedBy: netem === true ? 'netem' : 'queue',
     ...onBridge,
-    delay: inNodes('delay'),
-    reorder: inNodes('reorder'),
-    duplicate: inNodes('duplicate'),
+    delay,
+    reorder,
+    duplicate,
   };
+}
+
+async function tryInContainer(run: EngineRun, pid: number): Promise<NodeFeatures> {
+  try {
+    const helper = await startPacketHelper(run);
+    const argv = ['nsenter', `--net=/proc/${pid}/ns/net`, 'sh'] as const;
+    const stdout = await helper.run({ argv, input: probeScript(nodeProbes('eth0')) }).finally(helper.close);
+    return nodeFeatures({ stdout });
+  } catch (thrown) {
+    return noFeatures(
+      `no container can enter the network namespaces of nodes (${messageOf(thrown)}): use an engine that allows --pid=host and --cap-add=SYS_ADMIN, or run Clew as root on its machine`,
+    );
+  }
 }
 
 async function tryRules({ engine }: EngineRun, nft: Nft, name: string, subnet: string): Promise<BridgeRules> {

@@ -99,12 +99,13 @@ async function featuresOf(engine: Engine): Promise<EngineFeatures> {
     const started = await start(run, subnet, folder).catch(() => start(run, subnet, null));
     stream = started.stream;
     const markers = await within(startTimeoutMs, readMarkers(stream), 'docker: a container of Node.js did not start');
+    const { Pid: pid } = (await engineDoes('inspecting a container', started.container.inspect())).State;
     const access = describeAccess(engine, {
       ...markers,
       addresses: await isReachable(subnet, run.name),
-      processes: await isVisible(started.container, run.name),
+      processes: isVisible(pid, run.name),
     });
-    const rules = await probeRules(run, runId, subnet, access);
+    const rules = await probeRules(run, runId, { subnet, pid }, access);
     return { ...access, ...rules, pause: await tryPause(started.container) };
   } finally {
     stream?.destroy();
@@ -167,9 +168,8 @@ async function isReachable(subnet: string, token: string): Promise<boolean> {
 }
 
 /** In another pid namespace, the container's pid may belong to any process here. */
-async function isVisible(container: Docker.Container, token: string): Promise<boolean> {
-  const { State } = await engineDoes('inspecting a container', container.inspect());
-  return attempt(() => readFileSync(`/proc/${State.Pid}/cmdline`, 'utf8'), '').includes(token);
+function isVisible(pid: number, token: string): boolean {
+  return attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'), '').includes(token);
 }
 
 async function tryPause(container: Docker.Container, attempts = pauseAttempts): Promise<Support> {

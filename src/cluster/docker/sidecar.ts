@@ -7,12 +7,12 @@ import { converse, type Nft, nftScript } from '../nft.ts';
 import { findTool } from '../tools.ts';
 import type { Engine } from './engine.ts';
 import { startHelper } from './helper.ts';
-import { derivedImage, imageOf, pull } from './image.ts';
+import { aptInstall, derivedImage, imageOf, pull } from './image.ts';
 import type { EngineRun } from './owner.ts';
 
 /** For engines that can't run an nft of this machine, such as Docker Desktop on macOS. */
 const baseImage = 'debian:bookworm-slim';
-const installNft = 'apt-get update && apt-get install -y --no-install-recommends nftables && rm -rf /var/lib/apt/lists';
+const installNft = aptInstall('nftables');
 
 /** Resolves when the sidecar accepts scripts. It removes `table` when it exits. */
 export async function startSidecar(run: EngineRun, table: string): Promise<Nft> {
