@@ -94,7 +94,8 @@ export function streaming<State>(model: OwnModel<State>, options: StreamingOptio
   const interpret = completionInterpreter(whole);
   const builder = columnsBuilder();
   const lanes = new Map<string | null, Lane>();
-  const laneOf = new Map<number, Lane>();
+  /** By process: the lane of its latest invocation. */
+  const laneOf = new Map<number, Lane | null>();
   /** Lanes with completions since their last check. */
   const changed = new Set<Lane>();
   const began = now();
@@ -140,17 +141,16 @@ export function streaming<State>(model: OwnModel<State>, options: StreamingOptio
     else if (operation.type === 'invoke') {
       const row = invoked(builder, process, operation);
       const lane = laneFor(lanes, whole, operation, process);
+      laneOf.set(process, lane);
       if (lane === null) return;
       lane.rows.push(row);
       lane.open++;
-      laneOf.set(row, lane);
     } else {
       const { type, value, time, error } = operation;
-      const row = builder.complete(process, type, builder.value(value), time, error);
-      const lane = laneOf.get(row);
-      laneOf.delete(row);
+      builder.complete(process, type, builder.value(value), time, error);
+      const lane = laneOf.get(process) ?? null;
       // An operation of unknown outcome stays open forever.
-      if (lane === undefined || type === 'info') return;
+      if (lane === null || type === 'info') return;
       lane.open--;
       lane.returned++;
       changed.add(lane);

@@ -32,7 +32,7 @@ export function watchKeys<State>(
 ): Watcher {
   const whole = complete<unknown>(prepareModel(model, new StateComparer('structure', model.unordered)));
   const byKey = new Map<string | null, Batch>();
-  const byProcess = new Map<number, Batch>();
+  const byProcess = new Map<number, Batch | undefined>();
   let newest: Batch = { check: streaming(model, options), size: 0 };
   let previous: Batch = { check: null, size: 0 };
   let found: string | null = null;
@@ -56,9 +56,9 @@ export function watchKeys<State>(
       const { process, type, value } = operation;
       if (process === 'nemesis') return;
       const batch = type === 'invoke' ? batchOf(operation, process) : byProcess.get(process);
-      if (batch === undefined) return;
       if (type === 'invoke') byProcess.set(process, batch);
-      else byProcess.delete(process);
+      else if (type === 'info') byProcess.delete(process);
+      if (batch === undefined) return;
       batch.size += Array.isArray(value) ? 1 + value.length / elementsPerOperation : 1;
       if (batch.size > growthMax * batchSize) batch.check = null;
       batch.check?.record(operation);

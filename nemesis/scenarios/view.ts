@@ -43,7 +43,7 @@ export class ClusterView {
   readonly #phases = new Map<NodeId, readonly string[]>();
   readonly #down = new Set<NodeId>();
   /** The calls in flight, with null for those that are no update. */
-  readonly #pending = new Map<Operation['process'], Operation | null>();
+  readonly #pending = new Map<Operation['process'], Operation | null | undefined>();
   readonly #lastUpdateMsAt = new Map<NodeId | undefined, number>();
   #unavailable: readonly NodeId[] | null = null;
 
@@ -90,7 +90,9 @@ export class ClusterView {
       return null;
     }
     const invocation = this.#pending.get(process) ?? null;
-    this.#pending.delete(process);
+    // Deleting a process that calls again would rebuild the map every few operations.
+    if (type === 'info') this.#pending.delete(process);
+    else this.#pending.set(process, undefined);
     if (invocation !== null || type === 'info') this.#lastAttemptMs = time / 1e6;
     if (invocation === null || type !== 'ok') return null;
     this.updates++;
@@ -107,7 +109,7 @@ export class ClusterView {
 
   /** Whether no client has tried an update since then, as when a workload has run out of them. A client that waits for a read is not idle. */
   isIdle(sinceMs: number): boolean {
-    return this.#pending.size === 0 && this.#lastAttemptMs < sinceMs;
+    return this.#lastAttemptMs < sinceMs && [...this.#pending.values()].every((call) => call === undefined);
   }
 
   isUp(node: NodeId): boolean {

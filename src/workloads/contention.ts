@@ -9,6 +9,8 @@ import { count, number } from '../history/format.ts';
 import type { Operation } from '../history/operation.ts';
 import { threadOf } from './generator/context.ts';
 import type { Context, Generator, Invocation, Step } from './generator/generator.ts';
+import { withRest } from './generator/lift.ts';
+import { appended, withFirst, without } from './generator/lists.ts';
 import { keysOf } from './reads.ts';
 import { outcomes } from '../history/columns.ts';
 
@@ -65,18 +67,7 @@ interface State {
 
 /** The operations of `load`. Now and then, and for a new key, an update is followed at once by a second one. */
 export function withConflictingUpdates(options: PairOptions, load: Generator): Generator {
-  const from = (inner: Generator, state: State): Generator => ({
-    next(context) {
-      const second = secondUpdate(options, state, inner, context);
-      const step = second ?? inner.next(context);
-      if (step.kind === 'done' || step.rest === null) return step;
-      const after =
-        second === null ? state : { ...state, first: null, callsSincePair: 0, pairCount: state.pairCount + 1 };
-      return { ...step, rest: from(step.rest, after) };
-    },
-    update: (context, event) => from(inner.update(context, event), afterEvent(options, state, context, event)),
-  });
-  return from(load, {
+  return new Paired(options, load, {
     served: Array.from({ length: options.nodes }, () => []),
     inFlight: [],
     first: null,
@@ -86,18 +77,48 @@ export function withConflictingUpdates(options: PairOptions, load: Generator): G
   });
 }
 
+class Paired implements Generator {
+  readonly #options: PairOptions;
+  readonly #inner: Generator;
+  readonly #state: State;
+
+  constructor(options: PairOptions, inner: Generator, state: State) {
+    this.#options = options;
+    this.#inner = inner;
+    this.#state = state;
+  }
+
+  next(context: Context): Step {
+    const state = this.#state;
+    const second = state.first && secondUpdate(this.#options, state, this.#inner, context);
+    const step = second ?? this.#inner.next(context);
+    if (step.kind === 'done' || step.rest === null) return step;
+    const after =
+      second === null ? state : { ...state, first: null, callsSincePair: 0, pairCount: state.pairCount + 1 };
+    const rest = new Paired(this.#options, step.rest, after);
+    return step.kind === 'pending' ? { kind: 'pending', rest } : withRest(step, rest);
+  }
+
+  update(context: Context, event: Operation): Generator {
+    const options = this.#options;
+    return new Paired(options, this.#inner.update(context, event), afterEvent(options, this.#state, context, event));
+  }
+}
+
 function afterEvent({ contention, nodes }: PairOptions, state: State, context: Context, event: Operation): State {
-  const { inFlight, callsSincePair, recentKeys } = state;
+  const { served, inFlight, callsSincePair, pairCount, recentKeys } = state;
   if (event.process === 'nemesis') return state;
   if (event.type === 'invoke') {
     const keys = contention.keysOf(event);
     const isNew = keys.some((key) => !recentKeys.includes(key));
     const isDue = keys.length > 0 && callsSincePair >= (isNew ? 1 : callsBetween);
     return {
-      ...state,
+      served,
+      inFlight: keys.length > 0 ? appended(inFlight, event) : inFlight,
       first: isDue ? event : null,
-      inFlight: keys.length > 0 ? [...inFlight, event] : inFlight,
       callsSincePair: callsSincePair + 1,
+      pairCount,
+      recentKeys,
     };
   }
   const invocation = inFlight.find(({ process }) => process === event.process);
@@ -105,17 +126,18 @@ function afterEvent({ contention, nodes }: PairOptions, state: State, context: C
   const isOk = event.type === 'ok';
   const node = Number(threadOf(context, event.process)) % nodes;
   return {
-    ...state,
+    served: served.with(node, isOk ? appended(served[node] ?? [], invocation.index).slice(-updatesInPartition) : []),
+    inFlight: without(inFlight, invocation),
     first: state.first === invocation ? null : state.first,
-    inFlight: inFlight.filter((one) => one !== invocation),
-    served: state.served.with(
-      node,
-      isOk ? [...(state.served[node] ?? []), invocation.index].slice(-updatesInPartition) : [],
-    ),
-    recentKeys: isOk
-      ? [...new Set([...contention.keysOf(invocation), ...recentKeys])].slice(0, recentKeysMax)
-      : recentKeys,
+    callsSincePair,
+    pairCount,
+    recentKeys: isOk ? contention.keysOf(invocation).reduceRight(withNewestKey, recentKeys) : recentKeys,
   };
+}
+
+function withNewestKey(recentKeys: readonly string[], key: string): readonly string[] {
+  const at = recentKeys.indexOf(key);
+  return at === 0 ? recentKeys : withFirst(recentKeys, key, at, recentKeysMax);
 }
 
 function secondUpdate(

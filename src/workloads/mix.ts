@@ -39,6 +39,7 @@ export function keyOf(seed: number, ordinal: number, used: readonly number[], op
 
 /** `used` with one more operation in `slot`. */
 export function useSlot(used: readonly number[], slot: number, active: number): readonly number[] {
+  if (used.length === active) return used.with(slot, (used[slot] ?? 0) + 1);
   const next: number[] = [];
   for (let i = 0; i < active; i++) next.push((used[i] ?? 0) + (i === slot ? 1 : 0));
   return next;

@@ -1,7 +1,7 @@
 /** Clients of a real server. They send each operation once, to one node; if the outcome is not certain, it is `info`. */
 
 import type { Json, NodeId, Request } from '../../systems/protocol.ts';
-import { NoAnswer, type Cluster } from '../cluster/cluster.ts';
+import { NoAnswer, type Answerer, type Cluster } from '../cluster/cluster.ts';
 import { formatValue } from '../core/json.ts';
 import type { Answered, ProtocolClient } from './protocol-client.ts';
 import type { ExpectedResults } from './results.ts';
@@ -19,26 +19,29 @@ export function serverServiceClient(
   results: ExpectedResults = {},
 ): ProtocolClient {
   const connection = cluster.connect(node);
-  const statementsOfLast = (): Pick<Answered, 'statements'> => {
+  const completion = (type: Answered['type'], value: Json, { node }: Answerer = {}): Answered => {
+    const plain = node === undefined ? { type, value } : { type, value, node };
     const statements = connection.statements?.();
-    return statements === undefined ? {} : { statements };
+    return statements === undefined ? plain : { ...plain, statements };
   };
   const command = async (request: Request): Promise<Answered> => {
     const { f, value = null } = request;
     try {
       const answer = await connection.request(request, cluster.clients?.answersWithinMs ?? answersWithinMs);
-      const by = { ...(answer.node === undefined ? {} : { node: answer.node }), ...statementsOfLast() };
       if (answer.type !== 'ok')
-        return { type: 'fail', value, ...by, error: answer.type === 'redirect' ? 'sent elsewhere' : answer.error };
+        return {
+          ...completion('fail', value, answer),
+          error: answer.type === 'redirect' ? 'sent elsewhere' : answer.error,
+        };
       const result = answer.value ?? null;
       const wanted = results[f];
-      if (wanted === undefined || wanted.accepts(result)) return { type: 'ok', value: result, ...by };
+      if (wanted === undefined || wanted.accepts(result)) return completion('ok', result, answer);
       const error = `"${f}" returned ${result === null ? 'nothing' : formatValue(result)}, and has to ${wanted.expected}`;
       cluster.clients?.mistakes?.report(error);
       return { type: 'info', value, error };
     } catch (thrown) {
       if (!(thrown instanceof NoAnswer)) throw thrown;
-      return { type: thrown.sent ? 'info' : 'fail', value, error: thrown.message, ...statementsOfLast() };
+      return { ...completion(thrown.sent ? 'info' : 'fail', value), error: thrown.message };
     }
   };
   return { query: command, command, close: connection.close };
@@ -51,7 +54,7 @@ export function serverClient(cluster: Pick<Cluster, 'connect' | 'clients'>, node
       const value = asked as Json;
       // A read that names a node must show that node's own state, so it uses the method `final`.
       const method = f === 'read' && meant !== undefined ? 'final' : f;
-      const answer = await command({ f: method, ...(key === undefined ? {} : { key }), value });
+      const answer = await command(key === undefined ? { f: method, value } : { f: method, key, value });
       if (answer.type === 'ok') return updates.includes(f) ? { ...answer, value } : answer;
       // A read has no effect, so an unknown outcome counts as a failure.
       return f === 'read' ? { ...answer, type: 'fail' } : answer;

@@ -18,6 +18,7 @@ import {
   stagger,
 } from '../../workloads/generator/index.ts';
 import type { Generator } from '../../workloads/generator/generator.ts';
+import { gated } from '../../workloads/generator/gate.ts';
 import { baseName, beginsHealing, faultStep, lostNodes } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { DrawnCourse, ListedCourse, OperationRecord, StepsCourse } from '../../store/plan.ts';
@@ -217,21 +218,6 @@ function untilProgress(run: Run, { schedule }: DrawnCourse, operations: Generato
 /** The generator's operations until `isOver` returns true. */
 export const unless = (isOver: () => boolean, inner: Generator): Generator =>
   gated(() => (isOver() ? 'over' : 'open'), inner);
-
-/** The generator's operations while the gate is open. */
-function gated(gate: () => 'open' | 'shut' | 'over', inner: Generator): Generator {
-  const self: Generator = {
-    next(context) {
-      const state = gate();
-      if (state !== 'open') return state === 'over' ? { kind: 'done' } : { kind: 'pending', rest: self };
-      const step = inner.next(context);
-      if (step.kind === 'done') return step;
-      return { ...step, rest: step.rest === null ? null : gated(gate, step.rest) } as typeof step;
-    },
-    update: (context, event) => gated(gate, inner.update(context, event)),
-  };
-  return self;
-}
 
 /** A recorded run: the listed operations and faults, followed by time for the system to react. */
 function listedCourse(run: Run, course: ListedCourse): Generator {

@@ -69,10 +69,36 @@ interface Ended {
   readonly completion: Completion | null;
 }
 
+/** The task of each busy thread. Keys stay, because a Map that deletes them is rebuilt every few operations. */
+class Tasks {
+  readonly #byThread = new Map<Thread, Task | undefined>();
+  size = 0;
+
+  get(thread: Thread): Task | undefined {
+    return this.#byThread.get(thread);
+  }
+
+  add(task: Task): void {
+    this.#byThread.set(task.thread, task);
+    this.size++;
+  }
+
+  delete(thread: Thread): void {
+    this.#byThread.set(thread, undefined);
+    this.size--;
+  }
+
+  /** Operations are in the order of their invocations. */
+  values(): readonly Task[] {
+    const tasks = [...this.#byThread.values()].filter((task) => task !== undefined);
+    return tasks.sort((a, b) => (a.operation?.index ?? -1) - (b.operation?.index ?? -1));
+  }
+}
+
 /** `wake` is called whenever a thread finishes its task. */
 export function threadsAtWork(options: ThreadsOptions, clients: ClientPool, wake: () => void) {
   const { clock, nemesis, record } = options;
-  const busy = new Map<Thread, Task>();
+  const busy = new Tasks();
   const ended: Ended[] = [];
   const end = (task: Task, completion: Completion | null): void => {
     ended.push({ task, completion });
@@ -83,12 +109,12 @@ export function threadsAtWork(options: ThreadsOptions, clients: ClientPool, wake
   const prepare = (
     thread: Thread,
     invocation: Invocation,
-  ): { readonly work: () => Promise<Completion>; readonly node?: string; readonly asked?: Invocation } => {
+  ): { readonly work: () => Promise<Completion>; readonly node?: string | undefined; readonly asked?: Invocation } => {
     if (thread === 'nemesis') return { work: () => nemesis.invoke(invocation) };
     try {
       const { client, node } = clients.of(thread, Number(invocation.process));
       const asked = client.asked?.(invocation) ?? invocation;
-      return { work: () => client.invoke(asked), asked, ...(node === undefined ? {} : { node }) };
+      return { work: () => client.invoke(asked), asked, node };
     } catch (error) {
       const refused: Completion = { type: 'fail', value: invocation.value, error: `no client: ${messageOf(error)}` };
       return { work: () => Promise.resolve(refused) };
@@ -100,7 +126,7 @@ export function threadsAtWork(options: ThreadsOptions, clients: ClientPool, wake
     busy: (): number => busy.size,
     sleep(thread: Thread, ms: number): void {
       const task: Task = { thread, operation: null, cancel: clock.after(ms, () => end(task, null)) };
-      busy.set(thread, task);
+      busy.add(task);
     },
     /** Calls `onInvoke` with the recorded invocation before the operation starts. */
     begin(thread: Thread, invocation: Invocation, time: number, onInvoke: (operation: Operation) => void): void {
@@ -111,7 +137,7 @@ export function threadsAtWork(options: ThreadsOptions, clients: ClientPool, wake
         const error = isBug(thrown) ? messageWithPlace(thrown) : messageOf(thrown);
         end(task, { type: 'info', value: operation.value, error });
       };
-      busy.set(thread, task);
+      busy.add(task);
       onInvoke(operation);
       try {
         work().then((completion) => end(task, completion), crashed);
@@ -144,7 +170,7 @@ export function threadsAtWork(options: ThreadsOptions, clients: ClientPool, wake
     },
     /** Cancels all sleeps. */
     rouse(): void {
-      for (const { thread, operation, cancel } of [...busy.values()]) {
+      for (const { thread, operation, cancel } of busy.values()) {
         if (operation !== null) continue;
         cancel();
         busy.delete(thread);

@@ -1,9 +1,10 @@
 /** Combinators that interleave several generators. */
 
 import { key, uniform } from '../../core/random.ts';
+import type { Operation } from '../../history/operation.ts';
 import { reseed } from './context.ts';
-import type { Generator, Step } from './generator.ts';
-import { done, lift, type GeneratorLike } from './lift.ts';
+import type { Context, Generator, OperationStep, Step } from './generator.ts';
+import { done, lift, withRest, type GeneratorLike } from './lift.ts';
 
 /** One of several generators. `id` stays the same when earlier ones are exhausted. */
 interface Branch {
@@ -58,38 +59,53 @@ function mixed(salt: string | number, ordinal: number, all: readonly Branch[]): 
 
 /** Takes the earliest operation that any of the generators offers. All of them receive every event. */
 export function any(...generators: readonly GeneratorLike[]): Generator {
-  return anyOf(0, branches(generators));
+  return new Earliest(0, branches(generators));
 }
 
-function anyOf(ordinal: number, all: readonly Branch[]): Generator {
-  return {
-    next(context) {
-      const offers: Offer<Branch>[] = [];
-      let waiting: readonly Branch[] | null = null;
-      for (const branch of all) {
-        const step = branch.generator.next(reseed(context, branch.id));
-        if (step.kind === 'pending') waiting = advance(waiting ?? all, branch, step.rest);
-        if (step.kind === 'operation') offers.push({ source: branch, step });
-      }
-      const chosen = soonest(offers, () => uniform(key(context.seed, 'any'), ordinal));
-      if (chosen === undefined) return waiting === null ? done : { kind: 'pending', rest: anyOf(ordinal, waiting) };
-      const after = advance(all, chosen.source, chosen.step.rest);
-      return { ...chosen.step, rest: after.length === 0 ? null : anyOf(ordinal + 1, after) };
-    },
-    update: (context, event) =>
-      anyOf(
-        ordinal,
-        all.map(({ id, generator }) => ({ id, generator: generator.update(reseed(context, id), event) })),
-      ),
-  };
-}
+class Earliest implements Generator {
+  readonly #ordinal: number;
+  readonly #all: readonly Branch[];
 
-type Yielded = Extract<Step, { kind: 'operation' }>;
+  constructor(ordinal: number, all: readonly Branch[]) {
+    this.#ordinal = ordinal;
+    this.#all = all;
+  }
+
+  next(context: Context): Step {
+    const ordinal = this.#ordinal;
+    const all = this.#all;
+    // Only those with the earliest time.
+    let offers: readonly Offer<Branch>[] = [];
+    let waiting: readonly Branch[] | null = null;
+    for (const branch of all) {
+      const step = branch.generator.next(reseed(context, branch.id));
+      if (step.kind === 'operation') {
+        const earliest = offers[0]?.step.operation.time;
+        if (earliest === undefined || step.operation.time < earliest) offers = [{ source: branch, step }];
+        else if (step.operation.time === earliest) offers = [...offers, { source: branch, step }];
+      } else if (step.kind === 'pending' && offers.length === 0) waiting = advance(waiting ?? all, branch, step.rest);
+    }
+    const chosen = soonest(offers, () => uniform(key(context.seed, 'any'), ordinal));
+    if (chosen === undefined)
+      return waiting === null ? done : { kind: 'pending', rest: new Earliest(ordinal, waiting) };
+    const after = advance(all, chosen.source, chosen.step.rest);
+    return withRest(chosen.step, after.length === 0 ? null : new Earliest(ordinal + 1, after));
+  }
+
+  update(context: Context, event: Operation): Generator {
+    let all = this.#all;
+    for (const branch of this.#all) {
+      const updated = branch.generator.update(reseed(context, branch.id), event);
+      if (updated !== branch.generator) all = advance(all, branch, updated);
+    }
+    return all === this.#all ? this : new Earliest(this.#ordinal, all);
+  }
+}
 
 /** An operation that one of several generators would do next. */
 export interface Offer<Source> {
   readonly source: Source;
-  readonly step: Yielded;
+  readonly step: OperationStep;
 }
 
 /**
@@ -97,6 +113,7 @@ export interface Offer<Source> {
  * starves because of its position (`jepsen.generator/soonest-op-map`).
  */
 export function soonest<Source>(offers: readonly Offer<Source>[], lot: () => number): Offer<Source> | undefined {
+  if (offers.length <= 1) return offers[0];
   let time = Infinity;
   for (const offer of offers) time = Math.min(time, offer.step.operation.time);
   const first = offers.filter((offer) => offer.step.operation.time === time);

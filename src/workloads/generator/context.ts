@@ -3,6 +3,7 @@
 import type { Process } from '../../history/operation.ts';
 import { key, mixHash } from '../../core/random.ts';
 import type { Context, Thread } from './generator.ts';
+import { appended, without } from './lists.ts';
 
 /**
  * The context of a test that has not begun: client threads 0 to `concurrency - 1` and the nemesis, all free, each
@@ -18,18 +19,12 @@ export function atTime(context: Context, time: number): Context {
 }
 
 export function withBusy(context: Context, time: number, busy: Thread): Context {
-  return view(
-    context,
-    time,
-    context.threads,
-    context.free.filter((thread) => thread !== busy),
-    context.seed,
-  );
+  return view(context, time, context.threads, without(context.free, busy), context.seed);
 }
 
 /** The thread goes to the end of `free`, so that the thread idle longest comes first. */
 export function withFree(context: Context, time: number, thread: Thread): Context {
-  return view(context, time, context.threads, [...context.free, thread], context.seed);
+  return view(context, time, context.threads, appended(context.free, thread), context.seed);
 }
 
 /**
@@ -46,7 +41,14 @@ export function withNextProcess(context: Context, thread: Thread, concurrency: n
 
 /** The thread of this context that runs `process`; undefined when none does. */
 export function threadOf(context: Context, process: Process): Thread | undefined {
-  return context.threads.find((thread) => context.processOf(thread) === process);
+  const { threads, processOf } = context;
+  if (process !== 'nemesis') {
+    // A thread's processes are equal modulo the concurrency, so a context with all client threads needs no search.
+    const clients = threads.at(-1) === 'nemesis' ? threads.length - 1 : threads.length;
+    const likely = threads[process % clients];
+    if (likely !== undefined && processOf(likely) === process) return likely;
+  }
+  return threads.find((thread) => processOf(thread) === process);
 }
 
 /** Only the threads that `allows` lets through. */
@@ -55,7 +57,7 @@ export function narrow(context: Context, allows: (thread: Thread) => boolean): C
 }
 
 /** Like `narrow`, for repeated use: it refilters a list of threads only when the list has changed. */
-export function narrowing(allows: (thread: Thread) => boolean): (context: Context) => Context {
+export function narrowing(select: (threads: readonly Thread[]) => readonly Thread[]): (context: Context) => Context {
   let threads: readonly Thread[] = [];
   let free: readonly Thread[] = [];
   let ofThreads: readonly Thread[] | null = null;
@@ -63,11 +65,11 @@ export function narrowing(allows: (thread: Thread) => boolean): (context: Contex
   return (context) => {
     if (context.threads !== ofThreads) {
       ofThreads = context.threads;
-      threads = ofThreads.filter(allows);
+      threads = select(ofThreads);
     }
     if (context.free !== ofFree) {
       ofFree = context.free;
-      free = ofFree.filter(allows);
+      free = select(ofFree);
     }
     return view(context, context.time, threads, free, context.seed);
   };

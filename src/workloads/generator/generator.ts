@@ -51,6 +51,8 @@ export type Step =
       readonly isUrgent?: true;
     };
 
+export type OperationStep = Extract<Step, { kind: 'operation' }>;
+
 export interface Generator {
   /** The next step. Pure: the same context gives the same step. */
   next(context: Context): Step;

@@ -1,8 +1,8 @@
 /** Converts templates, functions, arrays and null to generators (in Jepsen: maps, functions, sequences and nil). */
 
-import type { Json, Process } from '../../history/operation.ts';
+import type { Json, Operation, Process } from '../../history/operation.ts';
 import { reseed, threadOf } from './context.ts';
-import type { Context, Generator, Invocation, Step } from './generator.ts';
+import type { Context, Generator, Invocation, OperationStep, Step } from './generator.ts';
 
 /**
  * A partial operation. Without `process` it goes to the process that has been free longest; without `time` it happens
@@ -30,13 +30,18 @@ export type GeneratorLike = Generator | Template | Make | readonly GeneratorLike
 
 export const done: Step = { kind: 'done' };
 
+/** The step with another rest. Each operation passes through several combinators, and a spread would be slower. */
+export function withRest({ operation, isUrgent }: OperationStep, rest: Generator | null): Step {
+  return isUrgent === true ? { kind: 'operation', operation, rest, isUrgent } : { kind: 'operation', operation, rest };
+}
+
 /** The empty generator. */
 export const nothing: Generator = { next: () => done, update: () => nothing };
 
 export function lift(like: GeneratorLike): Generator {
   if (like === null) return nothing;
   if (typeof like === 'function') return called(like, 0, null);
-  if (isSequence(like)) return like.length === 0 ? nothing : sequence(like, 0, lift(like[0] ?? null));
+  if (isSequence(like)) return like.length === 0 ? nothing : new Sequence(like, 0, lift(like[0] ?? null));
   return 'next' in like ? like : template(like);
 }
 
@@ -49,14 +54,9 @@ function template(blank: Template): Generator {
     next(context) {
       const process = processFor(blank, context);
       if (process === null) return { kind: 'pending', rest: self };
-      const operation: Invocation = {
-        type: blank.type ?? 'invoke',
-        process,
-        time: Math.max(blank.time ?? 0, context.time),
-        f: blank.f,
-        ...(blank.key === undefined ? {} : { key: blank.key }),
-        value: blank.value ?? null,
-      };
+      const { type = 'invoke', f, key, value = null } = blank;
+      const time = Math.max(blank.time ?? 0, context.time);
+      const operation = key === undefined ? { type, process, time, f, value } : { type, process, time, f, key, value };
       return { kind: 'operation', operation, rest: null };
     },
     update: () => self,
@@ -103,24 +103,36 @@ function called(make: Make, ordinal: number, current: Generator | null): Generat
 }
 
 /** `items` from index `at` on, where `current` is the state of the first. Only that one receives events. */
-function sequence(items: readonly GeneratorLike[], at: number, current: Generator): Generator {
-  return {
-    next(context) {
-      let generator = current;
-      for (let i = at; i < items.length; i++) {
-        if (i > at) generator = lift(items[i] ?? null);
-        const step = generator.next(reseed(context, i));
-        if (step.kind === 'pending') return { kind: 'pending', rest: sequence(items, i, step.rest) };
-        if (step.kind === 'operation') {
-          if (step.rest !== null) return { ...step, rest: sequence(items, i, step.rest) };
-          const following = items[i + 1];
-          return { ...step, rest: following === undefined ? null : sequence(items, i + 1, lift(following)) };
-        }
+class Sequence implements Generator {
+  readonly #items: readonly GeneratorLike[];
+  readonly #at: number;
+  readonly #current: Generator;
+
+  constructor(items: readonly GeneratorLike[], at: number, current: Generator) {
+    this.#items = items;
+    this.#at = at;
+    this.#current = current;
+  }
+
+  next(context: Context): Step {
+    const items = this.#items;
+    for (let i = this.#at; i < items.length; i++) {
+      const generator = i === this.#at ? this.#current : lift(items[i] ?? null);
+      const step = generator.next(reseed(context, i));
+      if (step.kind === 'pending') return { kind: 'pending', rest: new Sequence(items, i, step.rest) };
+      if (step.kind === 'operation') {
+        if (step.rest !== null) return withRest(step, new Sequence(items, i, step.rest));
+        const following = items[i + 1];
+        return withRest(step, following === undefined ? null : new Sequence(items, i + 1, lift(following)));
       }
-      return done;
-    },
-    update: (context, event) => sequence(items, at, current.update(reseed(context, at), event)),
-  };
+    }
+    return done;
+  }
+
+  update(context: Context, event: Operation): Generator {
+    const updated = this.#current.update(reseed(context, this.#at), event);
+    return updated === this.#current ? this : new Sequence(this.#items, this.#at, updated);
+  }
 }
 
 /** Once, keeps one process busy for `seconds`. */

@@ -6,13 +6,18 @@ import { soonest, type Offer } from './choice.ts';
 import { narrow, narrowing, reseed, threadOf } from './context.ts';
 import type { Context, Generator, Step, Thread } from './generator.ts';
 import { done, lift, nothing, type GeneratorLike } from './lift.ts';
+import { without } from './lists.ts';
 
 /**
  * Only on the threads that `allows` lets through; only their events reach the generator. Where there are no such
  * threads it has nothing to do.
  */
 export function onThreads(allows: (thread: Thread) => boolean, generator: GeneratorLike): Generator {
-  return new Restricted(allows, narrowing(allows), lift(generator));
+  return new Restricted(
+    allows,
+    narrowing((threads) => threads.filter(allows)),
+    lift(generator),
+  );
 }
 
 class Restricted implements Generator {
@@ -38,20 +43,29 @@ class Restricted implements Generator {
   update(context: Context, event: Operation): Generator {
     const thread = threadOf(context, event.process);
     if (thread === undefined || !this.#allows(thread)) return this;
-    const updated = this.#inner.update(this.#narrowed(context), event);
-    return updated === this.#inner ? this : this.#with(updated);
+    return this.#with(this.#inner.update(this.#narrowed(context), event));
   }
 
   #with(inner: Generator): Generator {
-    return new Restricted(this.#allows, this.#narrowed, inner);
+    return inner === this.#inner ? this : new Restricted(this.#allows, this.#narrowed, inner);
   }
 }
 
 /** Only on client threads. */
-export const clients = (generator: GeneratorLike): Generator => onThreads((thread) => thread !== 'nemesis', generator);
+export const clients = (generator: GeneratorLike): Generator =>
+  new Restricted(
+    (thread) => thread !== 'nemesis',
+    narrowing((threads) => without(threads, 'nemesis')),
+    lift(generator),
+  );
 
 /** Only on the nemesis. */
-export const nemesis = (generator: GeneratorLike): Generator => onThreads((thread) => thread === 'nemesis', generator);
+export const nemesis = (generator: GeneratorLike): Generator =>
+  new Restricted(
+    (thread) => thread === 'nemesis',
+    narrowing((threads) => (threads.includes('nemesis') ? ['nemesis'] : [])),
+    lift(generator),
+  );
 
 /** A copy of the generator for each thread, which sees that thread and its events alone. */
 export function eachThread(generator: GeneratorLike): Generator {

@@ -4,7 +4,7 @@ import { family, uniform } from '../../core/random.ts';
 import type { Salted } from './choice.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Context, Generator, Step } from './generator.ts';
-import { done, lift, type GeneratorLike, type Template } from './lift.ts';
+import { done, lift, nothing, withRest, type GeneratorLike, type Template } from './lift.ts';
 
 const nanoseconds = (seconds: number): number => Math.round(seconds * 1e9);
 
@@ -112,12 +112,16 @@ export function scheduled(entries: readonly ScheduledOperation[]): Generator {
 
 function from(entries: readonly ScheduledOperation[], at: number): Generator {
   const entry = entries[at];
+  if (entry === undefined) return nothing;
+  // An entry that is not due is polled again for each operation of the other threads.
+  const timed = lift({ ...entry.template, time: Math.round(entry.atMs * 1e6) });
+  let rest: Generator | null = null;
   const self: Generator = {
     next(context) {
-      if (entry === undefined) return done;
-      const step = lift({ ...entry.template, time: Math.round(entry.atMs * 1e6) }).next(context);
+      const step = timed.next(context);
       if (step.kind === 'pending') return { kind: 'pending', rest: self };
-      return step.kind === 'done' ? done : { ...step, rest: at + 1 < entries.length ? from(entries, at + 1) : null };
+      if (at + 1 < entries.length) rest ??= from(entries, at + 1);
+      return step.kind === 'done' ? done : withRest(step, rest);
     },
     update: () => self,
   };

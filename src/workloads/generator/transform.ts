@@ -1,8 +1,9 @@
 /** Generators that change what another one yields. */
 
 import { RunError } from '../../core/errors.ts';
-import type { Context, Generator, Invocation } from './generator.ts';
-import { done, lift, type GeneratorLike } from './lift.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Context, Generator, Invocation, Step } from './generator.ts';
+import { done, lift, withRest, type GeneratorLike } from './lift.ts';
 
 /** Transforms every operation with `change`. */
 export function map(
@@ -32,25 +33,34 @@ const rejectedInARowMax = 100_000;
  * generator would otherwise be searched forever.
  */
 export function filter(accepts: (operation: Invocation) => boolean, generator: GeneratorLike): Generator {
-  return filtered(accepts, lift(generator));
+  return new Filtered(accepts, lift(generator));
 }
 
-function filtered(accepts: (operation: Invocation) => boolean, inner: Generator): Generator {
-  return {
-    next(context) {
-      let generator = inner;
-      for (let rejected = 0; rejected < rejectedInARowMax; rejected++) {
-        const step = generator.next(context);
-        if (step.kind === 'done') return done;
-        if (step.kind === 'pending') return { kind: 'pending', rest: filtered(accepts, step.rest) };
-        if (accepts(step.operation)) {
-          return { ...step, rest: step.rest === null ? null : filtered(accepts, step.rest) };
-        }
-        if (step.rest === null) return done;
-        generator = step.rest;
-      }
-      throw new RunError(`a filter rejected ${rejectedInARowMax} operations in a row: does it let any through?`);
-    },
-    update: (context, event) => filtered(accepts, inner.update(context, event)),
-  };
+class Filtered implements Generator {
+  readonly #accepts: (operation: Invocation) => boolean;
+  readonly #inner: Generator;
+
+  constructor(accepts: (operation: Invocation) => boolean, inner: Generator) {
+    this.#accepts = accepts;
+    this.#inner = inner;
+  }
+
+  next(context: Context): Step {
+    const accepts = this.#accepts;
+    let generator = this.#inner;
+    for (let rejected = 0; rejected < rejectedInARowMax; rejected++) {
+      const step = generator.next(context);
+      if (step.kind === 'done') return done;
+      if (step.kind === 'pending') return { kind: 'pending', rest: new Filtered(accepts, step.rest) };
+      if (accepts(step.operation)) return withRest(step, step.rest && new Filtered(accepts, step.rest));
+      if (step.rest === null) return done;
+      generator = step.rest;
+    }
+    throw new RunError(`a filter rejected ${rejectedInARowMax} operations in a row: does it let any through?`);
+  }
+
+  update(context: Context, event: Operation): Generator {
+    const updated = this.#inner.update(context, event);
+    return updated === this.#inner ? this : new Filtered(this.#accepts, updated);
+  }
 }
