@@ -16,9 +16,11 @@ export interface Clock {
   slowdownSince?(fromMs: number): number;
 }
 
+const { timeOrigin } = performance;
+
 /** The machine's monotonic clock, in milliseconds since the epoch so that it compares across processes of this machine. */
 export const realClock: Clock = {
-  now: () => performance.timeOrigin + performance.now(),
+  now: () => timeOrigin + performance.now(),
   after(ms, action) {
     // Node prints a warning for a time that has passed.
     const timer = setTimeout(action, Math.max(0, ms));

@@ -68,6 +68,8 @@ export type Call =
   /** The `restartGroup` of this node's role. Returns a `RequestResult`. */
   | { readonly what: 'restart-group'; readonly node: string }
   | { readonly what: 'setup'; readonly resets?: true }
+  /** Returns how long the event loop of a real client process has waited so far, in ms. */
+  | { readonly what: 'idle-time' }
   | { readonly what: 'role-setup'; readonly role: string }
   /** For a needed server: its `initialize`; saving its data; restoring what was saved last; its `tables`. */
   | { readonly what: 'load' | 'snapshot' | 'restore' | 'tables'; readonly node: string }
@@ -190,6 +192,8 @@ export function answering(
       case 'open':
         clients.set(call.client, await open(nodeOf(call.node)));
         return clients.get(call.client)?.takeStatements === undefined ? null : true;
+      case 'idle-time':
+        return performance.eventLoopUtilization().idle;
       case 'statements':
         return clients.get(call.client)?.takeStatements?.() ?? [];
       case 'methods':
@@ -302,7 +306,7 @@ async function invoke(
     return { ...nothing, mistake: `the workload calls "${f}", but the clients have no such method` };
   const hasArguments = f === 'cas' || (hasDataTypes && isList(value) && dataTypeOf(key) !== undefined);
   // Transactions and transfers have no key.
-  const given = key === '' ? [value] : [key, ...(hasArguments ? (value as readonly Json[]) : [value])];
+  const given = key === '' ? [value] : hasArguments ? [key, ...(value as readonly Json[])] : [key, value];
   let answer: unknown;
   try {
     answer = await method.call(client, ...given);
@@ -318,6 +322,7 @@ async function invoke(
   if (mistake !== null) return { ...nothing, mistake };
   const host = isOwn ? null : (client.host?.() ?? null);
   const statements = client.takeStatements?.();
+  if (statements === undefined && answer !== undefined) return { value: answer as Json, host };
   return {
     value: (answer ?? null) as Json,
     host,

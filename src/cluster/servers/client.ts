@@ -17,7 +17,7 @@ export interface ClientOptions {
   /** Returns a unique client name. */
   readonly nextName: () => string;
   /** The node at an address that a client library has reported. */
-  readonly nodeAt: (host: string | null) => NodeId | undefined;
+  readonly nodeAt: (host: string) => NodeId | undefined;
 }
 
 const isRefusal = (thrown: unknown): boolean => thrown instanceof CallFailed && thrown.isRefused;
@@ -66,10 +66,10 @@ export function connectClient(
         answers.record(f, key, answer, value);
         const wrong = answer.mistake ?? answer.bug;
         if (wrong !== undefined) throw new Error(wrong);
-        const answerer = { node: nodeAt(answer.host) ?? node };
-        if (f === 'cas' && answer.value === false) return { type: 'fail', error: 'mismatch', ...answerer };
-        if (f === 'transfer' && answer.value === false) return { type: 'fail', error: 'not enough', ...answerer };
-        return { type: 'ok', value: answer.value, ...answerer };
+        const answerer = answer.host === null ? node : (nodeAt(answer.host) ?? node);
+        if (f === 'cas' && answer.value === false) return { type: 'fail', error: 'mismatch', node: answerer };
+        if (f === 'transfer' && answer.value === false) return { type: 'fail', error: 'not enough', node: answerer };
+        return { type: 'ok', value: answer.value, node: answerer };
       } catch (thrown) {
         if (recordsStatements) {
           const fetched = driver.call({ what: 'statements', client: call.client }, closesWithinMs);

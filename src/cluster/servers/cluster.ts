@@ -164,6 +164,13 @@ function clientsOf(
       methods: new Set<string>(),
       answersWithinMs: 1000 * answersWithinS(system),
       canConnectTo: (node: string) => !machinesWithoutClients(system, settings).includes(node),
+      idleMs: () =>
+        driver()
+          .call({ what: 'idle-time' }, timeMs)
+          .then(
+            (ms) => (typeof ms === 'number' ? ms : null),
+            () => null,
+          ),
       thrownErrors: answers.thrownErrors,
       mistakes: {
         report: (problem: string) => answers.report(problem),

@@ -6,15 +6,13 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
-import type { Json } from '../../../systems/protocol.ts';
 import { messageOf, RunError } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';
 import type { ClientsPlace, ServerMachines } from '../machines/platform.ts';
-import { callsByLine } from '../calls-by-line.ts';
 import { nothingPrinted, withLine } from '../../core/printed.ts';
-import { within } from '../settled.ts';
-import { failureOf, type Driver, type Orders } from './calls.ts';
-import type { Answers, DriverConfig } from './driver.ts';
+import type { Call, Driver, Orders } from './calls.ts';
+import { DriverChannel } from './driver-channel.ts';
+import type { DriverConfig, Order } from './driver.ts';
 import { quoted } from '../../core/crash-output.ts';
 import { realClock } from '../clock.ts';
 import { startTimeout } from '../timeouts.ts';
@@ -58,18 +56,9 @@ async function connectDriver(
   hasEnded: () => boolean,
 ): Promise<Driver> {
   const socket = await untilConnected(socketPath, startTimeout(realClock, timeoutMs), hasEnded);
-  const { theirs, end } = callsByLine<Answers, Orders>(orders, socket, socket);
-  socket.on('close', () => end(new Error('the client process has exited'))).on('error', () => undefined);
-  return {
-    async call(call, timeoutMs) {
-      const late = `no answer within ${Math.round(timeoutMs)} ms`;
-      const answer = await within(timeoutMs, theirs.answer(call), late).catch((thrown: unknown) => {
-        throw failureOf(thrown);
-      });
-      return (answer ?? null) as Json;
-    },
-    close: () => void socket.destroy(),
-  };
+  return new DriverChannel<Call, Order>(socket, 'the client process', (order) =>
+    order.what === 'run' ? orders.run(order.node, order.command) : orders.operate(order.step),
+  );
 }
 
 async function untilConnected(socketPath: string, hasExpired: () => boolean, hasEnded: () => boolean): Promise<Socket> {

@@ -9,9 +9,9 @@ import { pathToFileURL } from 'node:url';
 import type { ServerSystem } from '../../../systems/server.ts';
 import { messageOf } from '../../core/errors.ts';
 import { provideEntries } from '../../core/user-modules.ts';
-import { callsByLine } from '../calls-by-line.ts';
 import { takeDetours } from './detour.ts';
-import { answering, failureOf, type Call, type ClientsConfig, type Orders } from './calls.ts';
+import { answering, type Call, type ClientsConfig, type OperatorStep } from './calls.ts';
+import { DriverChannel } from './driver-channel.ts';
 
 export interface DriverConfig extends ClientsConfig {
   readonly socketPath: string;
@@ -19,8 +19,10 @@ export interface DriverConfig extends ClientsConfig {
   readonly detours: string | null;
 }
 
-/** What the control process can call. Throws a `CallFailed`. */
-export type Answers = { readonly answer: (call: Call) => Promise<unknown> };
+/** A call of one of the control process's `Orders`. */
+export type Order =
+  | { readonly what: 'run'; readonly node: string; readonly command: readonly string[] }
+  | { readonly what: 'operate'; readonly step: OperatorStep };
 
 /** Serves calls until the process is ended. */
 export async function runDriver(config: DriverConfig): Promise<void> {
@@ -36,23 +38,16 @@ export async function runDriver(config: DriverConfig): Promise<void> {
   process.on('disconnect', () => process.exit());
   if (process.send !== undefined && !process.connected) process.exit();
   const { system } = (await import(pathToFileURL(module).href)) as { readonly system: ServerSystem };
-  let control: Orders | null = null;
+  let control: DriverChannel<Order, Call>;
   const answer = answering(
     system,
     { places, settings, module },
     {
-      run: async (node, command) => (control as Orders).run(node, command),
-      operate: async (step) => (control as Orders).operate(step),
+      run: async (node, command) => (await control.call({ what: 'run', node, command })) as string,
+      operate: (step) => control.call({ what: 'operate', step }).then(() => undefined),
     },
   );
-  const answers: Answers = {
-    answer: (call) =>
-      answer(call).catch((thrown: unknown) => {
-        throw failureOf(thrown);
-      }),
-  };
   createServer((socket) => {
-    socket.on('error', () => undefined);
-    control = callsByLine<Orders, Answers>(answers, socket, socket).theirs;
+    control = new DriverChannel(socket, 'the control process', answer);
   }).listen(socketPath);
 }

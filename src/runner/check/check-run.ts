@@ -125,6 +125,8 @@ function judgeRun(run: Run, earlier: Verdicts) {
     if (verdict.valid !== true || verdict.warning !== undefined) verdicts[name] = verdict;
   if (hooks.signal?.aborted === true) verdicts['interrupted'] = interrupted;
   if (cluster.kind !== 'sim') Object.assign(verdicts, starvedVerdicts(verdicts, measuredRun(run)));
+  // Any process is busy on a starved machine, which has its own note.
+  if (notes.end.rate !== null && verdicts['machine'] === undefined) verdicts['rate'] = notes.end.rate;
   noteUnsupported(verdicts, cluster.native?.());
   const checked = Object.fromEntries(Object.entries(verdicts).filter(([, { isChecked }]) => isChecked !== false));
   const exceptions = notes.exceptions.verdict();

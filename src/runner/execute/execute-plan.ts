@@ -13,6 +13,7 @@ import { describeCutoff } from '../check/cutoff.ts';
 import { mayBeCutOff } from './cutoff.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { recordHeldSites } from './held-sites.ts';
+import { beginHighRate } from './high-rate.ts';
 import { interpret, type InterpretOptions } from './interpreter.ts';
 import { checkReplicas } from '../check/replication/replicas.ts';
 import { prepare, type Run } from './run.ts';
@@ -74,6 +75,7 @@ async function runPhases(run: Run): Promise<void> {
   // Slightly later, so that operations at exactly that time are still invoked.
   const { lastCallMs } = plan.course.kind === 'drawn' ? plan.course : {};
   if (lastCallMs !== undefined) cluster.clock.after(lastCallMs + 0.001, ending.end);
+  const endHighRate = beginHighRate(run);
   hooks.onStart?.();
   const monitoring = monitor(run);
   try {
@@ -89,6 +91,7 @@ async function runPhases(run: Run): Promise<void> {
   notes.end.isComplete = !ending.signal.aborted;
   notes.replication.stop();
   notes.service.operations.judge();
+  if (endHighRate !== null) await endHighRate();
   // Schedules of protocols that were stored without this check keep their hashes.
   if (cluster.runsServers !== true) notes.end.hash = cluster.hash();
   await withTicks(

@@ -227,6 +227,8 @@ function finalRecords() {
     stopped: [] as readonly string[],
     /** A listed plan has to last until this time, at which a violation showed without any operation. */
     violationMs: null as number | null,
+    /** See `rateVerdict`. */
+    rate: null as Verdict | null,
   };
 }
 

@@ -1,0 +1,12 @@
+import type { ServerSystem } from '../../systems/server.ts';
+import { defineSystem } from '../../src/public/system.ts';
+import { port, registerClient, serverCommand } from './client.ts';
+
+export const system: ServerSystem = defineSystem({
+  name: 'harness-rate',
+  sizes: [1],
+  workloads: ['register'],
+  port,
+  run: ({ host }) => ({ command: serverCommand(host) }),
+  client: ({ host }) => registerClient(host),
+});
