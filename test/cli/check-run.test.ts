@@ -58,8 +58,12 @@ describe('clew check on the folder of a run', () => {
 
   it('keeps a violation that only the live run could see, each time', async () => {
     const { had, check, results } = copyOfRun();
-    had({ 'replicas-agree': { valid: false, reason: 'n1 differs' } });
+    had({
+      'replicas-agree': { valid: false, reason: 'n1 differs' },
+      availability: { valid: 'unknown', reason: 'an outage' },
+    });
     expect([await check(), await check(), results().reason]).toEqual([1, 1, 'n1 differs']);
+    expect(results().checkers['availability']?.valid).toBe('unknown');
   });
 
   it('does not pass a run that a false alarm has ended early', async () => {

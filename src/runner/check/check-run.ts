@@ -152,9 +152,11 @@ function judgeRun(run: Run, earlier: Verdicts) {
 /** A checker's time budget is for this many calls, and grows with a longer run. */
 const callsPerBudget = 1e6;
 
+export const budgetsFor = (calls: number): number => Math.max(1, Math.ceil(calls / callsPerBudget));
+
 function withBudgetForLength(run: Run): Run {
   const { plan, subject, cluster, demands, notes } = run;
-  const budgets = Math.ceil(notes.log.history.callCount / callsPerBudget);
+  const budgets = budgetsFor(notes.log.history.callCount);
   return budgets <= 1 ? run : { ...run, demands: demandsOf(plan, subject, budgets * demands.budgetMs, cluster.tests) };
 }
 

@@ -10,6 +10,7 @@ import type { CompactHistory } from '../../history/compact-history.ts';
 import { healingOf } from '../../history/nemesis-record.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { ResultsRecord, TraceRecord } from '../../store/run.ts';
+import { budgetsFor } from '../check/check-run.ts';
 import { crashOf } from '../check/crash-classes.ts';
 import { findingsIn, withoutFinalFindings, type WithFindings } from '../check/final-state.ts';
 import { checkersOfRun } from '../check/history-checkers.ts';
@@ -41,7 +42,7 @@ const partsOf = (run: StoredRun, budgetMs: number) => ({
   rules: rulesOf(run.plan),
   timeouts: timeoutsOf(run.subject.system),
   can: abilitiesOfPlan(run.plan, run.subject),
-  demands: demandsOf(run.plan, run.subject, budgetMs),
+  demands: demandsOf(run.plan, run.subject, budgetMs * budgetsFor(run.history.callCount)),
   earlier: run.original?.checkers ?? {},
   /** The run was neither killed nor broken, so it has judged what it saw. */
   wasJudged: run.original !== null && run.original.checkers['run'] === undefined,
@@ -57,7 +58,7 @@ function isComplete({ original, plan, history }: StoredRun): boolean {
   return valid !== false || (rulesOf(plan).onViolation === 'continue' && healingOf(history) !== undefined);
 }
 
-/** `budgetMs` is for each checker. */
+/** `budgetMs` is for each checker and million calls, as in a run. */
 export function judgeStored(stored: StoredRun, budgetMs: number) {
   const run = partsOf(stored, budgetMs);
   const fresh: Record<string, Verdict> = run.wasJudged ? {} : verdictsOfTrace(run.trace);
@@ -94,8 +95,13 @@ function repeatableCheckers(run: Parts): readonly Checker[] {
     stoppedNodes: original?.end?.stoppedNodes ?? [],
   });
   const lacksStoppedNodes = plan.badDisk !== undefined && run.isComplete && original?.end === undefined;
-  // The share of successes is promised for a whole run.
-  const leftOut = ['crashes', ...(run.isComplete ? [] : ['successes']), ...(lacksStoppedNodes ? ['consistency'] : [])];
+  // Only the live run knows whether its last outage was excused, and a share of successes is promised for a whole run.
+  const leftOut = [
+    'crashes',
+    'availability',
+    ...(run.isComplete ? [] : ['successes']),
+    ...(lacksStoppedNodes ? ['consistency'] : []),
+  ];
   return all.filter(({ name }) => !leftOut.includes(name));
 }
 
@@ -151,7 +157,7 @@ function liveChecks(run: Parts, fresh: Verdicts, repeated: readonly Check[]): re
     const claims = claimNames.filter((name) => isClaimed(run.subject.system, name));
     return checksOfVerdicts(
       run,
-      Object.fromEntries(['progress', 'final-reads', ...claims].map((name) => [name, needsRun])),
+      Object.fromEntries(['availability', 'progress', 'final-reads', ...claims].map((name) => [name, needsRun])),
     );
   }
   // A part that the run could not check may be missing from the history, as a test command that never started is.
@@ -161,8 +167,9 @@ function liveChecks(run: Parts, fresh: Verdicts, repeated: readonly Check[]): re
   return (original?.checks ?? checksOfVerdicts(run, earlier)).filter((check) => !replaced.has(checkId(check)));
 }
 
+/** That a fault took effect is a fact of the run, and no verdict. */
 const withoutPass = (check: Check): Check =>
-  check.status === 'passed'
+  check.status === 'passed' && check.kind !== 'fault'
     ? {
         ...check,
         isRequired: false,

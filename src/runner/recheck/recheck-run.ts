@@ -27,7 +27,7 @@ import { report, writeEvidence } from '../store/write-run.ts';
 import { judgeStored } from './judge-stored.ts';
 
 export interface RecheckOptions extends Pick<NamedExtensions, 'system' | 'workload'> {
-  /** How long each checker may take. */
+  /** How long each checker may take for a million calls. */
   readonly budgetMs: number;
   /** Known failures, besides those that the run has accepted. */
   readonly accept?: readonly Acceptance[];

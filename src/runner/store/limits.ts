@@ -23,7 +23,11 @@ export interface Gauges {
 /** V8's limit includes up to this much for young objects, which lasting data can't use. */
 const youngBytes = 192 * MiB;
 
-export const gaugesOf = (directory: string): Gauges => ({
+/** The bound of a trace. */
+const traceBytes = 200e6;
+
+/** `tracesLater`: the trace is written after the verdict, from the inputs that the nodes have recorded. */
+export const gaugesOf = (directory: string, tracesLater: boolean): Gauges => ({
   nowMs: () => performance.now(),
   heap() {
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
@@ -36,7 +40,7 @@ export const gaugesOf = (directory: string): Gauges => ({
       const history = statSync(runFile(directory, 'history')).size;
       const { bavail, bsize, blocks } = statfsSync(directory);
       // Some network and virtual file systems report no size.
-      return { free: blocks === 0 ? Infinity : bavail * bsize, history };
+      return { free: blocks === 0 ? Infinity : bavail * bsize - (tracesLater ? traceBytes : 0), history };
     } catch {
       // The recording reports a directory that can't be written.
       return { free: Infinity, history: 0 };
