@@ -114,4 +114,4 @@ export function largestOffset(faults: readonly ClockFault[], check: string, fail
 
 export const describeSkew = ({ node, offsetMs, atMs }: ClockOffset, run = 'this run'): string =>
   `Clocks were skewed in ${run}: ${node}’s was ${describeOffset(offsetMs)} at ${duration(atMs * 1e6)}. ` +
-  'If the system need not survive that, state its limit as maxClockSkewMs in its definition.';
+  'If the system need not survive that, state a lower limit as maxClockSkewMs in its definition.';

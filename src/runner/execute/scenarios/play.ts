@@ -191,6 +191,8 @@ function phaseOptions(
     readEarlierData: ({ leavesSome }) => readBack.readRetired(leavesSome, (isDone) => wait.until(isDone, Infinity)),
     async checkPhase() {
       if (!run.rules.checks.includes('service')) return true;
+      await wait.recovery();
+      await wait.updates(2 * plan.nodes.length);
       await untilAllServed();
       if (!hasStalled()) await readBack.readAll((isDone) => wait.until(() => isDone() || hasStalled(), Infinity));
       return !hasStalled();
