@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../src/core/errors.ts';
-import { fieldCells, nameOf, workloadCells } from '../test/verdicts/cells.ts';
+import { fieldCells, nameOf, outageCells, workloadCells } from '../test/verdicts/cells.ts';
 import { runCell } from '../test/verdicts/run-cell.ts';
 
 const { values, positionals } = parseArgs({
@@ -21,7 +21,7 @@ const { values, positionals } = parseArgs({
 });
 const hooks = values['check-budget'] === undefined ? {} : { checkBudgetMs: 1000 * Number(values['check-budget']) };
 const pattern = new RegExp(positionals[0] ?? '');
-const cells = [...workloadCells(values.rotate === true ? 0 : undefined), ...fieldCells].filter((cell) =>
+const cells = [...workloadCells(values.rotate === true ? 0 : undefined), ...outageCells, ...fieldCells].filter((cell) =>
   pattern.test(nameOf(cell)),
 );
 const folder = mkdtempSync(join(tmpdir(), 'clew-cells-'));

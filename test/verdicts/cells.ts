@@ -1,6 +1,6 @@
 /** The table of correct and broken servers: each workload with each bug that its guarantee forbids, and each field with its bug. */
 
-import type { Bug, DataBug } from '../servers/switches/bugs.ts';
+import { partialOutages, type Bug, type DataBug } from '../servers/switches/bugs.ts';
 import { declarations, type Shape, type Variant } from '../servers/switches/definition.ts';
 
 export interface Cell extends Variant {
@@ -60,6 +60,24 @@ export const workloadCells = (rotation?: number): readonly Cell[] =>
     ),
   );
 
+/** Their checkers differ in what they make of failed reads. */
+const outageWorkloads = ['register', 'set'];
+
+/** The bugs that stop one node, one operation, old keys or one phase, and the correct twins that no other cell has. */
+export const outageCells: readonly Cell[] = [
+  ...outageWorkloads.flatMap((workload) =>
+    dataShapes.flatMap((shape): readonly Cell[] => [
+      ...partialOutages
+        // A standby refuses anyway, and without its primary nothing is left.
+        .filter((bug) => bug !== 'stops-node' || shape !== 'standbys')
+        .map((bug) => ({ workload, shape, bug, hasUpgrade: bug === 'stops-phase' })),
+      { workload, shape, bug: 'none', hasUpgrade: true },
+    ]),
+  ),
+  { workload: 'unique-ids', shape: 'independent', bug: 'stops-node' },
+  { workload: 'unique-ids', shape: 'independent', bug: 'stops-phase', hasUpgrade: true },
+];
+
 type Field = keyof typeof declarations;
 
 /** What a default test does not use, with the check that it lists. */
@@ -84,5 +102,5 @@ export const fieldCells: readonly Cell[] = (Object.keys(declarations) as Field[]
   ];
 });
 
-export const nameOf = ({ workload, field, isOmitted = false, shape, bug }: Cell): string =>
-  `${isOmitted ? 'without ' : ''}${field ?? workload}/${shape}/${bug}`;
+export const nameOf = ({ workload, field, isOmitted = false, hasUpgrade = false, shape, bug }: Cell): string =>
+  `${isOmitted ? 'without ' : ''}${field ?? workload}${hasUpgrade ? ' with upgrade' : ''}/${shape}/${bug}`;

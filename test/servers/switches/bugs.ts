@@ -13,9 +13,24 @@ export type DataBug =
   /** After a restart, consumers get empty responses. */
   | 'stops-delivering';
 
+/** Each refuses a part of the calls for good, while the rest succeeds. */
+export const partialOutages = [
+  // After its restart, one node serves no client.
+  'stops-node',
+  // After a restart, reads are refused.
+  'stops-operation',
+  // After a restart, the keys that the log has are refused.
+  'stops-old-keys',
+  // The new version refuses all calls, so only a rollback ends the outage.
+  'stops-phase',
+] as const;
+
 /** The others show only with some field of the definition. */
 export type Bug =
   | DataBug
+  | (typeof partialOutages)[number]
+  // The log omits each update of k0, which only a restart shows.
+  | 'logs-too-little'
   | 'prints-panic'
   | 'logs-panic'
   | 'logs-old-term'

@@ -16,16 +16,23 @@ async function call<Result = Json>(node: ServerNode, method: string): Promise<Re
 
 const status = (node: ServerNode) => call<Record<string, Json>>(node, 'status');
 
+type Launcher = (...given: Parameters<NonNullable<Fields['run']>>) => {
+  command: string[];
+  env: Record<string, string>;
+};
+
 const runWith =
-  (envOf: (node: ServerNode) => object): NonNullable<Fields['run']> =>
-  (node, _isRestart, joined) => {
+  (envOf: (node: ServerNode) => object): Launcher =>
+  (node, isRestart, joined) => {
     const BUG = (node.settings['bug'] ?? 'none') as Bug;
     const epoch = typeof joined === 'string' && BUG !== 'joins-with-old-prefix' ? joined : '';
-    const env = { BUG, ID_PREFIX: `${node.name}-${epoch}`, ...envOf(node) };
+    // A gateway has no file that would tell it.
+    const IS_RESTART_OF_LAST = String(isRestart && node.name === node.nodes.at(-1)?.name);
+    const env = { BUG, IS_RESTART_OF_LAST, ID_PREFIX: `${node.name}-${epoch}`, ...envOf(node) };
     return { command: ['node', `${import.meta.dirname}/server.ts`], env };
   };
 
-function behindGateways(stores: number): Fields {
+function behindGateways(stores: number): Omit<Fields, 'run'> & { readonly run: Launcher } {
   return {
     roles: { store: { count: stores, hasClients: false }, gateway: { count: 2 } },
     run: runWith(({ role, nodes }) =>
@@ -106,10 +113,20 @@ export interface Variant {
   readonly field?: keyof typeof declarations;
   /** The definition lacks that field, to show that nothing else catches its bug. */
   readonly isOmitted?: boolean;
+  /** The definition has a new version, and can roll it back. */
+  readonly hasUpgrade?: boolean;
+}
+
+function upgradeOf(shape: Shape): Fields {
+  const run: Launcher = (...given) => {
+    const { command, env } = shapes[shape].run(...given);
+    return { command, env: { ...env, VERSION: '2' } };
+  };
+  return { upgrade: { run, canRollBack: true } };
 }
 
 /** The setting `bug` switches a bug on. */
-export function definitionOf({ workload, shape, field, isOmitted = false }: Variant) {
+export function definitionOf({ workload, shape, field, isOmitted = false, hasUpgrade = false }: Variant) {
   const declaration: Partial<Declaration> = field === undefined ? {} : declarations[field];
   return defineSystem({
     name: 'switches',
@@ -122,6 +139,7 @@ export function definitionOf({ workload, shape, field, isOmitted = false }: Vari
       return { ...methodsFor(workload, connection.call), close: connection.close };
     },
     ...shapes[shape],
+    ...(hasUpgrade && upgradeOf(shape)),
     ...declaration.besides,
     ...(!isOmitted && declaration.fields),
   });

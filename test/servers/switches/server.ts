@@ -11,7 +11,7 @@ import { has } from './bugs.ts';
 import { Refusal } from './methods.ts';
 import { onMessages, port, send, type Request } from './wire.ts';
 
-const { STORES, ROLE } = process.env;
+const { STORES, ROLE, IS_RESTART_OF_LAST } = process.env;
 /** A client that has gone must lose its place at a barrier, even if a partition hides that. */
 const barrierTimeoutMs = 2000;
 
@@ -101,4 +101,7 @@ async function serve(): Promise<(client: Socket) => void> {
     });
 }
 
-createServer(STORES === undefined ? await serve() : forwardTo(STORES.split(','))).listen(port);
+const refuse = (client: Socket): void => onMessages(client, () => send(client, { refusal: 'starting' }));
+
+if (has('stops-node') && IS_RESTART_OF_LAST === 'true') createServer(refuse).listen(port);
+else createServer(STORES === undefined ? await serve() : forwardTo(STORES.split(','))).listen(port);

@@ -33,13 +33,16 @@ function apply({ writes, leases }: Transaction): void {
 export async function execute(request: Request): Promise<unknown> {
   const [method, key] = request;
   if (has('stops-delivering') && isRestart && method in emptyDeliveries) return emptyDeliveries[method];
+  if (has('stops-operation') && isRestart && method === 'read') throw new Refusal('the index is not loaded');
+  if (has('stops-old-keys') && recoveredKeys.has(String(key))) throw new Refusal('cannot decode the record');
+  if (has('stops-phase') && process.env['VERSION'] === '2') throw new Refusal('migrating');
   const { tx, result } = evaluate(request);
   if (tx.writes.size === 0) {
     apply(tx);
     return has('stale-read') && ['read', 'txn'].includes(method) ? evaluate(request, staleData).result : result;
   }
   if (has('not-atomic')) await sleep(5);
-  if (append(request)) apply(tx);
+  if ((has('logs-too-little') && key === 'k0') || append(request)) apply(tx);
   if (has('duplicate') && ++updates % 20 === 0) executeAfter(200, request);
   if (method === 'release') releases.emit(String(key));
   return result;
@@ -54,5 +57,6 @@ for (const request of recover()) {
     if (!(thrown instanceof Refusal)) throw thrown;
   }
 }
+const recoveredKeys = new Set(data.keys());
 if (has('upgrade-loses') && process.env['VERSION'] === '2') data.clear();
 if (has('stale-read')) setInterval(() => (staleData = new Map(data)), 200);
