@@ -2,6 +2,7 @@
 
 import { omitUndefined } from '../src/core/omit-undefined.ts';
 import {
+  finalRestartShape,
   idleFate,
   nemesisRecord,
   describeUnseen,
@@ -62,7 +63,7 @@ export function faults(
         ...all.flatMap(problemOf),
         ...healing.map((error) => `healing failed: ${error}`),
         ...(endsEarly ? [] : asked).flatMap((kind) => {
-          const ofKind = all.filter((fault) => fault.kind === kind);
+          const ofKind = all.filter((fault) => fault.kind === kind && fault.shape !== finalRestartShape);
           if (ofKind.length === 0) return [`${kind} was requested but never began`];
           if (ofKind.every((fault) => fault.isMissed === true)) {
             return [`${kind} was requested but hit only nodes that were down already`];

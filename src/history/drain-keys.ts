@@ -3,7 +3,7 @@
 export const drainKeys = {
   /** An operation of Clew's drain. */
   any: 'drain',
-  /** A poll of Clew's drain, after the time for deliveries has run out. */
+  /** A poll or transaction of Clew's drain, after the time for deliveries has run out. */
   last: 'end of drain',
   /** An `assign` that moves the consumer to the first messages. Jepsen's final polls begin with one. */
   seek: 'from beginning',

@@ -82,6 +82,9 @@ export function faultStep(f: string): { readonly verb: 'start' | 'stop'; readonl
 /** A fault's name without the hosts and shapes that limit it: `kill` for `kill:redis` and for `kill:all`. */
 export const baseName = (kind: string): string => kind.split(':')[0] ?? kind;
 
+/** The shape of the crashes that follow the final checks. They meet no load, so they don't stand in for a requested fault. */
+export const finalRestartShape = 'final-restart';
+
 type Writable<Fields> = { -readonly [Name in keyof Fields]: Fields[Name] };
 
 /**

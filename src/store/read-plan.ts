@@ -279,6 +279,7 @@ function listedCourse(nodes: readonly NodeId[], threads: number): Check {
   });
   return object({
     healMs: list(`a list of numbers from 0 to ${momentMax}`, (atMs) => isAmount(atMs, 0, momentMax)),
+    comparedAtMs: optional(moment),
     settles: optional((found) => found === true || 'true'),
     operations: objects('operation', object(operation)),
     faults: objects('fault', fault),

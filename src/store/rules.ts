@@ -23,7 +23,7 @@ export const optionalChecks = [
   'final-state',
   // Each node, operation, key and consumer group has to be served. Without it, any success counts as service.
   'service',
-  // After the final checks, the nodes are restarted and checked again.
+  // After the final checks, the nodes are restarted and checked again. A list has that among its faults, and lasts until they end.
   'final-restart',
 ] as const;
 

@@ -13,13 +13,16 @@ const defaultTimeoutS = 10;
 /** The pause after a read has failed at every node. It doubles each time. */
 const backoffS = { first: 0.5, max: 8 } as const;
 
+/** See `Workload.isFinalRead`. */
+export const isFinalReadOf = ({ reads, isFinalRead }: Workload, call: Operation): boolean =>
+  isFinalRead?.(call) ?? (call.f === 'read' || reads?.isRead(call) === true);
+
 /** One invocation for each read in `final`, the operations of the final phase, that succeeded at no node. */
-export function failedReads({ reads, isFinalRead }: Workload, final: Iterable<Pair>): readonly Operation[] {
-  const isRead = isFinalRead ?? ((call) => call.f === 'read' || reads?.isRead(call) === true);
+export function failedReads(workload: Workload, final: Iterable<Pair>): readonly Operation[] {
   /** The last attempt of each read; null once one has succeeded. */
   const attempts = new Map<string, Operation | null>();
   for (const { invocation, completion } of final) {
-    if (!isRead(invocation)) continue;
+    if (!isFinalReadOf(workload, invocation)) continue;
     const name = JSON.stringify([invocation.f, keysOf(invocation)]);
     if (attempts.get(name) !== null) attempts.set(name, completion?.type === 'ok' ? null : invocation);
   }

@@ -16,6 +16,7 @@ const violations: Readonly<Record<Bug, string>> = {
   'lost-offsets': 'group-duplicate',
   'aborted-offsets': 'group-skip',
   'stale-member': 'group-duplicate',
+  'group-stops': 'group-stall',
 };
 
 describe('a short test', { tags: ['long'] }, () => {
@@ -25,7 +26,7 @@ describe('a short test', { tags: ['long'] }, () => {
     expect(await runDefinition(system, options)).toMatchObject({ verdict: 'valid', notChecked: [] });
   });
 
-  it.each(['aborted-read', 'torn-transaction', 'lost-commit'] as const)('finds %s', async (bug) => {
+  it.each(['aborted-read', 'torn-transaction', 'lost-commit', 'group-stops'] as const)('finds %s', async (bug) => {
     const { outcome } = await runDefinition(system, { ...options, settings: { bug } });
     expect(outcome.verdicts['kafka']).toHaveProperty(['violations', violations[bug]]);
   });

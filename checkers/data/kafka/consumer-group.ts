@@ -1,8 +1,10 @@
 /**
  * Checks exactly-once consumption. A transaction commits the group's offsets together with its messages. So the committed
- * transactions together consume each partition from its beginning, without a repetition or a gap.
+ * transactions together consume each partition from its beginning to its end, without a repetition or a gap.
  */
 
+import { drainKeys, isOfDrain } from '../../../src/history/drain-keys.ts';
+import { count, listed } from '../../../src/history/format.ts';
 import { findingOf, indexOf, listOf, processOf, type Finding } from '../data-checker.ts';
 import type { Logs } from './logs.ts';
 import type { MessageTable } from './message-table.ts';
@@ -37,18 +39,60 @@ export function groupViolations(table: MessageTable, logs: Logs): readonly Findi
       }
     }
   }
-  return [...repetitions, ...skips(table, logs, { consumers, uncertain })];
+  const consumption = { consumers, uncertain };
+  return [...repetitions, ...skips(table, logs, consumption), ...stalls(table, logs, consumption)];
+}
+
+/** A client that was killed in its transaction has not reported what it consumed, which may be anything. */
+const isUnreported = (table: MessageTable, row: number): boolean =>
+  !table.hasFailed(row) &&
+  stepsOf(table.pairAt(row))
+    .map(listOf)
+    .some(([name, result = null]) => name === 'consume' && result === null);
+
+/** The acknowledged messages that the group has certainly not consumed. */
+export function groupBacklog(table: MessageTable): readonly number[] {
+  const consumed = new Uint8Array(table.messageCount);
+  let unreportedUntil = -1;
+  for (const row of table.consumingRows) {
+    if (table.hasFailed(row)) continue;
+    if (isUnreported(table, row))
+      unreportedUntil = Math.max(unreportedUntil, table.pairAt(row).completion?.index ?? Infinity);
+    for (let access = table.startOf(row); access < table.endOf(row); access++)
+      if (table.kindOf(access) === CONSUME) consumed[table.messageOf(access)] = 1;
+  }
+  return [...consumed.keys()].filter((message) => {
+    const sender = table.senderOf(message);
+    return (
+      consumed[message] === 0 && sender >= 0 && table.isOk(sender) && indexOf(table.pairAt(sender)) > unreportedUntil
+    );
+  });
+}
+
+/** Clew marks the transactions with which the drain of the group gives up. */
+function stalls(table: MessageTable, logs: Logs, { consumers }: Consumption): readonly Finding[] {
+  const last = table.pairAt(table.consumingRows.at(-1) as number);
+  if (last.invocation.key !== drainKeys.last) return [];
+  // Otherwise the broker serves no consumer at all, which says nothing about its group.
+  const lastPoll = table.operations.findLast(({ invocation }) => invocation.f !== 'txn' && isOfDrain(invocation));
+  if (lastPoll?.completion?.type !== 'ok') return [];
+  const backlog = new Set(groupBacklog(table));
+  // Skipped and lost messages have findings of their own.
+  const waiting = logs.entries.flatMap((log) => {
+    const messages = Array.from(log, (entry) => table.messageOf(entry));
+    const end = messages.slice(messages.findLastIndex((message) => (consumers[message] as number) >= 0) + 1);
+    return end.filter((message) => backlog.has(message) && table.isPolled(message));
+  });
+  const [first] = waiting;
+  if (first === undefined) return [];
+  const partitions = listed([...new Set(waiting.map((message) => table.keyOf(message)))].sort());
+  const error = last.completion?.error === undefined ? '' : `; the last error was: ${last.completion.error}`;
+  const reason = `the consumer group has stopped: it never consumed ${count(waiting.length, 'acknowledged message')} of ${partitions}, though its members polled after healing until "recoversWithinS" and "settlesWithinS" had passed${error}`;
+  return [{ ...findingOf('group-stall', reason, last, table.pairAt(table.senderOf(first))), needsFinalState: true }];
 }
 
 function skips(table: MessageTable, logs: Logs, { consumers, uncertain }: Consumption): readonly Finding[] {
-  // A client that was killed in its transaction has not reported what it consumed, which may be anything.
-  const unreported = table.consumingRows.find(
-    (row) =>
-      !table.hasFailed(row) &&
-      stepsOf(table.pairAt(row))
-        .map(listOf)
-        .some(([name, result = null]) => name === 'consume' && result === null),
-  );
+  const unreported = table.consumingRows.find((row) => isUnreported(table, row));
   const checkedUntil = unreported === undefined ? Infinity : indexOf(table.pairAt(unreported));
   const findings: Finding[] = [];
   for (const log of logs.entries) {

@@ -3,7 +3,13 @@
 import type { Check, CheckResult } from '../../../checkers/checks.ts';
 import { faultActionsOf } from '../../../systems/fault-commands.ts';
 import { fieldsOf, isList } from '../../core/json.ts';
-import { baseName, idleFate, nemesisRecord, type RecordedFault } from '../../history/nemesis-record.ts';
+import {
+  baseName,
+  finalRestartShape,
+  idleFate,
+  nemesisRecord,
+  type RecordedFault,
+} from '../../history/nemesis-record.ts';
 import { plannedFaults } from '../../store/plan.ts';
 import type { Run } from '../execute/run.ts';
 import { faultsOfClasses } from '../../../systems/bad-disk.ts';
@@ -21,7 +27,7 @@ export function faultChecks(run: Run): readonly Check[] {
   const byKind = Map.groupBy(nemesisRecord(notes.log.history).faults, ({ kind }) => kind);
   const actions = faultActionsOf(run.subject.system);
   const resultOf = (name: string): CheckResult | null => {
-    const recorded = byKind.get(name) ?? [];
+    const recorded = (byKind.get(name) ?? []).filter(({ shape }) => shape !== finalRestartShape);
     const isAction = Object.hasOwn(actions, baseName(name));
     const noted = isMeasured ? undefined : faults.effects.get(isAction ? baseName(name) : name);
     if (noted !== undefined) return noted;

@@ -4,7 +4,14 @@ import type { Check } from '../../../checkers/checks.ts';
 import { faultKinds } from '../../../nemesis/index.ts';
 import { roleGroups } from '../../../systems/groups.ts';
 import { fieldsOf, listOf, type Json } from '../../core/json.ts';
-import { baseName, idleFate, nemesisRecord, nodesHit, type RecordedFault } from '../../history/nemesis-record.ts';
+import {
+  baseName,
+  finalRestartShape,
+  idleFate,
+  nemesisRecord,
+  nodesHit,
+  type RecordedFault,
+} from '../../history/nemesis-record.ts';
 import type { RoleFaults } from '../../store/coverage.ts';
 import { plannedFaults } from '../../store/plan.ts';
 import type { Run } from '../execute/run.ts';
@@ -34,7 +41,7 @@ export function faultsByRole(run: Run): readonly RoleFaults[] | undefined {
   const groups = roleGroups(run.subject.system, run.plan);
   if (groups.length < 2) return undefined;
   const hits = nemesisRecord(run.notes.log.history)
-    .faults.filter((fault) => counts(run, fault))
+    .faults.filter((fault) => fault.shape !== finalRestartShape && counts(run, fault))
     .map((fault) => ({ kind: baseName(fault.kind), victims: victimsOf(fault) }))
     .filter(({ victims }) => victims.length > 0);
   const kinds = [...new Set([...generalKinds(run), ...hits.map(({ kind }) => kind)])];

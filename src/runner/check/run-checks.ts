@@ -5,6 +5,7 @@ import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { claimNames } from '../../../systems/protocol.ts';
 import { andMore } from '../../history/format.ts';
 import { isClaimed } from '../resolve/claims.ts';
+import { finalRestartChecks } from './restart-scope.ts';
 import { faultChecks } from './fault-checks.ts';
 import { isModulePath } from '../resolve/modules.ts';
 import type { Run } from '../execute/run.ts';
@@ -53,6 +54,7 @@ export function checksOf(run: Run, verdicts: Readonly<Record<string, Verdict>>):
     ...faultChecks(run),
     ...phaseChecks(run),
     ...fullOutageChecks(run),
+    ...finalRestartChecks(run),
     ...logFileChecks(run),
   ]);
 }

@@ -31,6 +31,7 @@ import type { Run } from './run.ts';
 import { playUnderSteadyLoad } from './scenarios/play.ts';
 import { unmeasured } from '../../history/nemesis-record.ts';
 import { faultRecorder, faultValue } from './fault-records.ts';
+import { replayComparison, stepPauseMs } from './final-restart.ts';
 import { beginFinalPhase, finalRetries } from './final-phase.ts';
 import { readBack } from './scenarios/read-back.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
@@ -59,7 +60,7 @@ export function courseOf(run: Run): Generator {
 const heal = { f: 'heal', value: null };
 
 export function optionsOf(
-  { plan, subject: { system }, cluster, can, demands, notes }: Run,
+  { plan, subject: { system }, cluster, can, demands, notes, rules }: Run,
   mix: DrawnCourse['mix'],
 ): WorkloadOptions {
   const { isConvergence, isLess, settling } = demands;
@@ -77,6 +78,7 @@ export function optionsOf(
     nodes,
     mix,
     hostile,
+    drainsGroups: rules.checks.includes('service'),
     methods: cluster.clients?.methods,
     ...promised,
     ...failover,
@@ -240,8 +242,18 @@ function listedCourse(run: Run, course: ListedCourse): Generator {
   }
   const endMs = Math.max(0, plan.progress === null ? 0 : progressEndMs(plan.progress), ...course.healMs);
   const operations = listedOperations(course.operations.toSorted((a, b) => a.atMs - b.atMs));
-  if (course.settles === undefined) return clients(any(operations, until(endMs)));
   const lastFaultMs = course.faults.reduce((last, { atMs, untilMs }) => Math.max(last, untilMs ?? atMs), 0);
+  if (course.comparedAtMs !== undefined) replayComparison(run, course.comparedAtMs);
+  if (course.settles === undefined) {
+    if (!run.rules.checks.includes('final-restart')) return clients(any(operations, until(endMs)));
+    // No call follows a final restart from which a node does not return.
+    const held = course.faults.flatMap((fault) => ('node' in fault && fault.untilMs === null ? fault.node : []));
+    const haveStarted = () => target.nodes.every((node) => held.includes(node) || target.state(node).status !== 'dead');
+    return phases(
+      clients(any(operations, until(Math.max(endMs, lastFaultMs + stepPauseMs)))),
+      onNemesis(sleepUntil(haveStarted)),
+    );
+  }
   // The recovery time of a long random run.
   const calmS = Math.max(recoveryMs(Infinity), run.timeouts.declaredRecoveryMs) / 1000;
   return phases(

@@ -8,7 +8,8 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { cameTrue } from '../../workloads/service/statements.ts';
-import { courseOf } from './course.ts';
+import { courseOf, optionsOf } from './course.ts';
+import { finalRestart } from './final-restart.ts';
 import { describeCutoff } from '../check/cutoff.ts';
 import { mayBeCutOff } from './cutoff.ts';
 import type { Subject } from '../resolve/extensions.ts';
@@ -93,18 +94,21 @@ async function runPhases(run: Run): Promise<void> {
   notes.service.operations.judge();
   if (endHighRate !== null) await endHighRate();
   // Schedules of protocols that were stored without this check keep their hashes.
-  if (cluster.runsServers !== true) notes.end.hash = cluster.hash();
+  if (cluster.runsServers !== true) notes.end.hash ??= cluster.hash();
   await withTicks(
     run,
     () => 'all nodes to restart',
     () => checkFailedRestarts(run),
   );
-  if (hooks.replicas !== 'skip' && notes.end.replicas.valid !== false)
-    notes.end.replicas = await withTicks(
+  if (hooks.replicas !== 'skip' && notes.end.replicas.valid !== false) {
+    const verdict = await withTicks(
       run,
       () => 'the replicas to agree',
       () => checkReplicas(run),
     );
+    // The final restart may have repaired what the comparison before it has warned of.
+    if (verdict.valid === false || notes.end.replicas.warning === undefined) notes.end.replicas = verdict;
+  }
   if (run.demands.isLess) notes.end.stopped = await stoppedNodes(run);
   notes.lastLines.end(
     Math.min(cluster.clock.now() - time.startMs(), notes.service.progress?.unservedAtMs() ?? Infinity),
@@ -141,7 +145,14 @@ function operate(run: Run): Promise<void> {
   };
   const { course } = plan;
   if (course.kind === 'drawn' && course.trials !== undefined) return runTrials(run, course.trials, course.mix, options);
-  return interpret({ ...options, startMs: run.time.startMs(), generator: courseOf(run) });
+  return interpret({
+    ...options,
+    startMs: run.time.startMs(),
+    generator: courseOf(run),
+    ...(course.kind === 'drawn' && {
+      beforeTeardown: (follow) => finalRestart(run, { follow, options: optionsOf(run, course.mix) }),
+    }),
+  });
 }
 
 /** Checks the history as it grows. */

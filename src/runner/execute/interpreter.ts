@@ -59,6 +59,8 @@ export interface InterpretOptions extends ThreadsOptions {
   /** The time 0 of the history, which has to be that of the trace. Default: now. */
   readonly startMs?: number;
   readonly generator: GeneratorLike;
+  /** Called when the generator has ended. It may run further generators on the same clients. */
+  readonly beforeTeardown?: (follow: (generator: Generator) => Promise<void>) => Promise<void>;
   /** Client threads. */
   readonly concurrency: number;
   /** Lets the nemesis kill clients. */
@@ -89,7 +91,10 @@ export async function interpret(options: InterpretOptions): Promise<void> {
   const clients = clientPool(options);
   try {
     if (concurrency > 0) await unlessAborted(setUp(clients), signal);
-    const context = await follow(options, clients, start, initialContext(concurrency, options.seed));
+    let context = await follow(options, clients, start, initialContext(concurrency, options.seed));
+    await options.beforeTeardown?.(async (generator) => {
+      context = await follow({ ...options, generator }, clients, start, context);
+    });
     if (concurrency > 0 && signal?.aborted !== true) {
       await unlessAborted(tearDown(clients, context, concurrency - 1, log), signal);
     }

@@ -4,7 +4,7 @@ import type { RunPlan } from '../../store/plan.ts';
 import { operationRecords } from './course.ts';
 import type { Run } from './run.ts';
 import { differentMembers } from '../check/replication/replicas.ts';
-import { unmonitored, withRules, withoutFinalState } from '../plan/rules.ts';
+import { unmonitored, withRules, withoutCheck, withoutFinalState } from '../plan/rules.ts';
 import { isIdleHold } from '../plan/planned-faults.ts';
 
 /** The plan with every operation and fault listed as it happened, and with the checks of the run. */
@@ -17,7 +17,13 @@ export function listedPlan(run: Run): RunPlan {
   const endMs = healed.length === 0 && progress === null ? earlyEndMs(run) : null;
   const healMs = endMs === null ? healed : [Math.floor(endMs) + 1];
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
-  const listed = { ...withRules(plan, unmonitored), progress, course };
+  const { comparedAtMs } = notes.end;
+  // A run that got to its final restart has passed its liveness phase, whose full length would include that restart.
+  const head = { ...withRules(plan, unmonitored), progress: comparedAtMs === null ? progress : null };
+  const listed =
+    comparedAtMs === null
+      ? withoutCheck({ ...head, course }, 'final-restart')
+      : { ...head, course: { ...course, comparedAtMs } };
   return notes.end.isComplete ? listed : withoutFinalState(listed);
 }
 

@@ -81,7 +81,8 @@ function stopwatch(clock: Clock) {
   let endMs: number | null = null;
   return {
     start: () => (startMs = clock.now()),
-    stop: () => (endMs = clock.now()),
+    /** Only the first call has an effect. `atMs` is on the cluster's clock. */
+    stop: (atMs = clock.now()) => (endMs ??= atMs),
     /** On the cluster's clock; 0 until the test starts. */
     startMs: () => startMs ?? 0,
     /** From the test's start to now, or to its end; 0 until it starts. */
@@ -224,6 +225,10 @@ function finalRecords() {
     /** Where the final reads begin in the history. */
     finalPhaseIndex: null as number | null,
     replicas: notChecked('the run ended before the replicas were compared'),
+    /** When that comparison began, if the final restart has followed it. */
+    comparedAtMs: null as number | null,
+    /** The nodes that the final restart has hit, and why it has not hit others. */
+    restart: { nodes: [] as string[], obstacle: 'the run ended before it' },
     stopped: [] as readonly string[],
     /** A listed plan has to last until this time, at which a violation showed without any operation. */
     violationMs: null as number | null,

@@ -30,6 +30,7 @@ export async function withTicks<Result>(
 
 /** What keeps the clients and the nemesis from ending. Undefined while the run is on schedule. */
 export function pendingWork({ plan: { course }, notes, time }: Run): string | undefined {
+  if (notes.end.comparedAtMs !== null) return 'the final restart';
   if (notes.end.finalPhaseIndex !== null) return 'the final reads';
   const timeLimitS = course.kind === 'drawn' ? course.timeLimitS : undefined;
   if (timeLimitS === undefined || time.nowMs() <= 1000 * timeLimitS - recoveryMs(timeLimitS)) return undefined;

@@ -31,6 +31,9 @@ export const testRules = ({ failFast }: Pick<RunPlan, 'failFast'>): RunRules => 
 const mustServeUnderFaults = (plan: RunPlan): boolean =>
   plan.badDisk !== undefined || scenariosOf(plan)?.checksReplicas === true;
 
+/** A restart adds much to a short run, so only one of this many has it, besides those that compare replicas after failovers. */
+const finalRestartEvery = 7;
+
 export const campaignRules = (plan: RunPlan): RunRules => ({
   checks: checksWhere({
     'majority-progress': mustServeUnderFaults(plan),
@@ -42,7 +45,7 @@ export const campaignRules = (plan: RunPlan): RunRules => ({
     'without-faults': false,
     'final-state': true,
     service: true,
-    'final-restart': true,
+    'final-restart': scenariosOf(plan)?.checksReplicas === true || plan.seed % finalRestartEvery === 1,
   }),
   ...reactions.search,
   endsEarly: { accepted: [] },
@@ -61,9 +64,11 @@ export const withRules = <Plan extends RunPlan>(plan: Plan, changes: Partial<Run
   rules: { ...rulesOf(plan), ...changes },
 });
 
+export const withoutCheck = <Plan extends RunPlan>(plan: Plan, check: OptionalCheck): Plan =>
+  withRules(plan, { checks: rulesOf(plan).checks.filter((name) => name !== check) });
+
 /** For a plan that lacks the final phase of its run, or a part of it. */
-export const withoutFinalState = <Plan extends RunPlan>(plan: Plan): Plan =>
-  withRules(plan, { checks: rulesOf(plan).checks.filter((name) => name !== 'final-state') });
+export const withoutFinalState = <Plan extends RunPlan>(plan: Plan): Plan => withoutCheck(plan, 'final-state');
 
 /** Versions 1 to 6 imply their rules by their shape, and have only the checks of the release that wrote them. */
 function impliedRules(plan: RunPlan): RunRules {

@@ -17,7 +17,9 @@ export function isListed(plan: RunPlan): plan is ListedPlan {
 }
 
 export function withCourse(plan: ListedPlan, course: Partial<ListedCourse>): ListedPlan {
-  return { ...plan, course: { ...plan.course, ...course } };
+  // An edited list is no exact replay anyway.
+  const { comparedAtMs: _, ...rest } = plan.course;
+  return { ...plan, course: { ...rest, ...course } };
 }
 
 export const recordsOf = ({ course: { operations, faults } }: ListedPlan): number => operations.length + faults.length;

@@ -84,7 +84,7 @@ export function transactionalClient(cluster: Cluster, node: NodeId, process: num
       if (operation.f === 'assign' && isOfDrain(operation)) await endOpenTransactions(ids, connect);
       if (operation.f !== 'txn') return plain.invoke(operation);
       ids.unfinished.add(id);
-      const completion = await transactions.run(listOf(operation.value));
+      const completion = await transactions.run(listOf(operation.value), isOfDrain(operation));
       if (completion.type === 'ok') ids.unfinished.delete(id);
       return completion;
     },
@@ -100,6 +100,8 @@ export function transactionalClient(cluster: Cluster, node: NodeId, process: num
 interface Producer {
   readonly connection: ProtocolClient;
   isSubscribed: boolean;
+  /** It has begun a transaction that has nothing to commit yet. */
+  hasEmptyTransaction: boolean;
 }
 
 class CallFailure extends Error {
@@ -131,12 +133,13 @@ class TransactionRunner {
   }
 
   /** Whatever its outcome, the completion has the results of the steps that succeeded. */
-  async run(steps: readonly Json[]): Promise<Completion> {
+  async run(steps: readonly Json[], isDrain: boolean): Promise<Completion> {
     const value = [...steps];
     let isFenced = false;
     try {
       const producer = (this.#current ??= await this.#newProducer());
-      await this.#call(producer, 'begin');
+      if (!producer.hasEmptyTransaction) await this.#call(producer, 'begin');
+      producer.hasEmptyTransaction = false;
       for (const [i, step] of steps.entries()) {
         const [name, ms] = listOf(step);
         if (name === 'abort') {
@@ -151,7 +154,9 @@ class TransactionRunner {
         else value[i] = listOf(await this.#call(producer, 'send', [step]))[0] ?? step;
       }
       const offsets = messagesOf(value, CONSUME).map(({ key, offset }) => [key, offset + 1] as const);
-      await this.#call(producer, 'commit', Object.fromEntries(offsets));
+      // Kafka refuses to end an empty transaction, so the next call of the drain goes on with it.
+      producer.hasEmptyTransaction = isDrain && offsets.length === 0;
+      if (!producer.hasEmptyTransaction) await this.#call(producer, 'commit', Object.fromEntries(offsets));
       return { type: 'ok', value };
     } catch (thrown) {
       if (!(thrown instanceof CallFailure)) throw thrown;
@@ -169,7 +174,7 @@ class TransactionRunner {
   }
 
   async #newProducer(): Promise<Producer> {
-    const producer = { connection: this.#connect(), isSubscribed: false };
+    const producer = { connection: this.#connect(), isSubscribed: false, hasEmptyTransaction: false };
     this.#open.add(producer);
     await this.#call(producer, 'init', { id: this.#id, timeoutMs: transactionTimeoutMs });
     return producer;

@@ -17,6 +17,8 @@ import type { Workload } from '../workload.ts';
 import { intendedFailures, transactionalClient } from './transactions.ts';
 import { transactionCoverage } from './coverage.ts';
 import { drain } from './drain.ts';
+import { groupDrain } from './group-drain.ts';
+import { phases } from '../generator/index.ts';
 
 const logs = Array.from({ length: 8 }, (_, i) => `log${i}`);
 /** Shares of the operations outside transactions; the rest are polls. */
@@ -46,7 +48,9 @@ export const kafka: Workload = {
   },
   generator: ({ seed }) => unfolded(1, (ordinal) => [drawn(seed, ordinal), ordinal + 1]),
   finalGenerator: (options) => drain(logs, options),
-  settledFor: (check, failure) => (check === checker.name && failure === 'unseen' ? isOfDrain : null),
+  canRepeatFinalPhase: true,
+  settledFor: (check, failure) =>
+    check === checker.name && ['unseen', 'group-stall'].includes(failure) ? isOfDrain : null,
   open: (cluster, node, process) => unnamed(requestClient(cluster, node, process)),
   promise: passes(checker),
   checkers: () => [checker],
@@ -85,6 +89,8 @@ export const kafkaTransactions: Workload = {
   compoundOperations: { txn: transactionMethods },
   isExcused: ({ error }) => error === intendedFailures.aborted || error === intendedFailures.fenced,
   generator: ({ seed }) => unfolded(1, (value) => [drawWithTransactions(seed, value), value + sendsMax]),
+  finalGenerator: (options) =>
+    options.drainsGroups === true ? phases(drain(logs, options), groupDrain(options)) : drain(logs, options),
   open: (cluster, node, process) => transactionalClient(cluster, node, process, logs),
   checkers: () => [checker, transactionCoverage],
 };

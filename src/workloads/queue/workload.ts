@@ -92,6 +92,7 @@ const queues = (name: string, description: string, checker: Checker, mayComeBack
   generator: (options) => readsAndUpdates(enqueues, options),
   reads: { ...noReads, needsFinalReads: true },
   finalGenerator: emptied(mayComeBack),
+  canRepeatFinalPhase: true,
   open: requestClient,
   promise: passes(checker),
   checkers: () => [checker],

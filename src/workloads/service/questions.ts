@@ -9,6 +9,7 @@ import type { Generator } from '../generator/generator.ts';
 import { untilFinished } from '../final-work.ts';
 import type { WorkloadOptions } from '../workload.ts';
 import { parseResponse, userOf } from './calls.ts';
+import { lastRoundsOf } from './client-calls.ts';
 import { drawArguments, operationDrawer } from './random-calls.ts';
 import { withAnswers } from './earlier-answers.ts';
 import type { WorkloadReads } from '../reads.ts';
@@ -125,9 +126,12 @@ export function lastQuestions(promises: AnyPromises, options: WorkloadOptions, k
     return Array.from({ length: count }, (_, i) => ({ f, args: drawArguments(operation, key(seed, 'end', f), i) }));
   });
   const questions = settles ? nodes.flatMap((node) => asked.map((question) => ({ ...question, node }))) : asked;
+  // The highest round counts as the final state.
+  const earlier = options.isAfterRestart === true ? [...lastRoundsOf(options.history ?? []).values()] : [];
+  const firstRound = 1 + earlier.reduce((most, round) => Math.max(most, round), 0);
   return untilFinished<Asking>(
     {
-      first: { at: 0, round: 1, answers: [], before: null, same: 0 },
+      first: { at: 0, round: firstRound, answers: [], before: null, same: 0 },
       timeoutS,
       next({ at, round }, process) {
         const { f = '', args = [], node } = questions[at] ?? {};

@@ -66,6 +66,7 @@ export function serviceWorkload(promises: AnyPromises): Workload {
     },
     ...(!isModelFree(promises) && { reads: modelReads(promises) }),
     finalGenerator: (options, keys) => lastQuestions(promises, options, keys),
+    canRepeatFinalPhase: true,
     isFinalRead: (call) => certainObserversOf(promises).includes(call.f) && !mayFail(call),
     // Without a model, errors are compared with those of sequential runs. Rate limits get a warning.
     isExcused: (completion) =>

@@ -8,6 +8,7 @@ export const bugs = {
   'lost-offsets': "a restart forgets the group's offsets",
   'aborted-offsets': "a poll advances the group's offsets, whether or not its transaction commits",
   'stale-member': 'a member may commit offsets of logs that it has lost',
+  'group-stops': 'after a restart, the first log is assigned to no member',
 } as const;
 export type Bug = keyof typeof bugs;
 
@@ -48,6 +49,7 @@ export class Broker {
   readonly #sessions = new Map<string, Session>();
   #members: readonly Session[] = [];
   #generation = 0;
+  #unassigned: string | null = null;
   #offsets: Record<string, number> = {};
 
   constructor(bug: Bug | 'none') {
@@ -58,6 +60,7 @@ export class Broker {
     if (request.f === 'fetch') return { result: this.#fetch(request.from) };
     if (request.f === 'restart') {
       for (const session of this.#sessions.values()) this.#fence(session);
+      if (this.#bug === 'group-stops' && this.#sessions.size > 0) this.#unassigned = 'log0';
       if (this.#bug === 'lost-offsets') this.#offsets = {};
       return {};
     }
@@ -96,7 +99,9 @@ export class Broker {
 
   #consume(session: Session): Messages {
     session.generation = this.#generation;
-    const own = [...this.#logs.keys()].filter((_, i) => this.#members[i % this.#members.length] === session);
+    const own = [...this.#logs.keys()].filter(
+      (log, i) => log !== this.#unassigned && this.#members[i % this.#members.length] === session,
+    );
     const polled = this.#fetch(Object.fromEntries(own.map((log) => [log, this.#offsets[log] ?? 0])));
     if (this.#bug === 'aborted-offsets') Object.assign(this.#offsets, offsetsAfter(polled));
     return polled;

@@ -152,6 +152,8 @@ function whyUnhealthy({ plan, ending, notes, time, faults }: Run): string | null
   const { faults: injected, healMs } = course.kind === 'listed' ? course : faults.listed();
   const isOver = (fault: FaultRecord): boolean =>
     rowOf(fault).ends !== undefined ||
+    // The final restart of a list is still to come.
+    (course.kind === 'listed' && course.comparedAtMs !== undefined && fault.atMs > time.nowMs()) ||
     (fault.untilMs ?? Infinity) <= time.nowMs() ||
     healMs.some((atMs) => atMs >= fault.atMs);
   return injected.every(isOver) ? null : 'a fault lasted until the end of the run';

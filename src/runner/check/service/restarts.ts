@@ -104,7 +104,11 @@ function owesReadiness(
  * Waits for the nodes that have been silent for `silentMs` since their restart, have had an uncaught exception, or have changed
  * their version. Resolves to whether all are back.
  */
-export async function checkFailedRestarts(run: Run, silentMs = 0): Promise<boolean> {
+export async function checkFailedRestarts(
+  run: Run,
+  silentMs = 0,
+  isFinal = run.notes.end.isComplete,
+): Promise<boolean> {
   const { cluster, notes, time } = run;
   const { silentSinceMs, withStatus, versions } = notes.service.restarts;
   const hasDied = (node: NodeId): boolean => notes.exceptions.sinceStart(node)?.isUncaught === true;
@@ -112,8 +116,7 @@ export async function checkFailedRestarts(run: Run, silentMs = 0): Promise<boole
   const responds = async (node: NodeId, isLast: boolean): Promise<boolean> => {
     if (!silentSinceMs.has(node)) return true;
     // A replay would lack the request, so a simulation makes it only for the verdict, or after its last operation.
-    const mayAsk =
-      isLast || (notes.end.isComplete && !hasDied(node)) || (cluster.listens === undefined && !withStatus.has(node));
+    const mayAsk = isLast || (isFinal && !hasDied(node)) || (cluster.listens === undefined && !withStatus.has(node));
     if (!mayAsk) return !withStatus.has(node) && cluster.listens?.(node) === true;
     if (await isReady(run, node)) silentSinceMs.delete(node);
     return !silentSinceMs.has(node);

@@ -23,6 +23,7 @@ import { trialMaker, type TrialParts } from './trial.ts';
 import { isOfWorkload, workloadSource } from './workload-source.ts';
 import { exitedNodes } from '../../check/bad-disk.ts';
 import { beginFinalPhase, finalRetries } from '../final-phase.ts';
+import { finalRestart } from '../final-restart.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
 
 /** The time for leaders to be elected and pools to be filled. */
@@ -76,6 +77,7 @@ export async function runTrials(
     await follow(beginFinalPhase(run, finalOptions(), source.unread([...notes.watched.keys])));
     const retries = finalRetries(run, workloadOptions);
     if (retries !== null) await follow(retries);
+    await finalRestart(run, { follow, options: workloadOptions });
   } finally {
     clients.close();
   }
