@@ -3,7 +3,7 @@
  * only if it is wrong whatever the unknown part is. Each element of a set and each field of a map is judged by itself.
  */
 
-import type { ConflictRule, ReplicatedType } from '../../src/core/data-types.ts';
+import type { ConflictRule, ReplicatedType } from '../../src/history/data-types.ts';
 import { equal, fieldsOf, formatValue, listOf, type Fields, type Json } from '../../src/core/json.ts';
 import { idOf } from '../data/data-checker.ts';
 

@@ -8,7 +8,7 @@
 import { equal, isList, formatValue, type Fields } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { idOf, type Id } from '../data/data-checker.ts';
-import { replicatedTypes, type ReplicatedType } from '../../src/core/data-types.ts';
+import { replicatedTypes, type ReplicatedType } from '../../src/history/data-types.ts';
 import { mismatchOf } from './conflict-rules.ts';
 
 export interface MadeUpdate {

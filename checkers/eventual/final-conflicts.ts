@@ -1,6 +1,6 @@
 /** Counts the keys that end with concurrent updates at different nodes. On other keys, the last update may have repaired a divergence. */
 
-import { isConnectionChange } from '../../src/core/data-types.ts';
+import { isConnectionChange } from '../../src/history/data-types.ts';
 import { count, number } from '../../src/history/format.ts';
 import { baseName, nemesisRecord } from '../../src/history/nemesis-record.ts';
 import type { Pair } from '../../src/history/pairs.ts';

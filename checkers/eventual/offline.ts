@@ -1,7 +1,7 @@
 /** When replicas were offline, and when they may have restarted. Times are in ns since the test started. */
 
 import { addTo } from '../../src/core/arrays.ts';
-import { isConnectionChange } from '../../src/core/data-types.ts';
+import { isConnectionChange } from '../../src/history/data-types.ts';
 import { baseName, nodesHit, type RecordedFault } from '../../src/history/nemesis-record.ts';
 import type { Pair } from '../../src/history/pairs.ts';
 

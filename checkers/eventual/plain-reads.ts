@@ -9,7 +9,7 @@
  */
 
 import { addTo } from '../../src/core/arrays.ts';
-import type { ReplicatedType } from '../../src/core/data-types.ts';
+import type { ReplicatedType } from '../../src/history/data-types.ts';
 import { canonical, fieldsOf, formatValue, listOf, type Json } from '../../src/core/json.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 import { callsOf, type AnyHistory } from '../../src/history/compact-history.ts';

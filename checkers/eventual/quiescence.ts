@@ -8,7 +8,7 @@ import type { Pair } from '../../src/history/pairs.ts';
 import { accessCalls } from '../dependencies/accesses.ts';
 import { earliestStarts, hasConcurrentTies } from '../../src/history/ties.ts';
 import { nemesisOf, callsOf, sharedColumns, type AnyHistory } from '../../src/history/compact-history.ts';
-import { isConnectionChange } from '../../src/core/data-types.ts';
+import { isConnectionChange } from '../../src/history/data-types.ts';
 
 interface Call {
   readonly process: Process;

@@ -1,6 +1,6 @@
 /** Compares the values of replicas by their data type: a set has no order, and an absent collection is an empty one. */
 
-import { replicatedTypeOf, type ReplicatedType } from '../../src/core/data-types.ts';
+import { replicatedTypeOf, type ReplicatedType } from '../../src/history/data-types.ts';
 import { canonical, isList, type Json } from '../../src/core/json.ts';
 
 export type ValueType = ReplicatedType['type'];

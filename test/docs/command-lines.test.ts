@@ -41,6 +41,7 @@ const notStarted: readonly (readonly [RegExp, reason: string])[] = [
   [/^record /, "it runs the reader's tests"],
   [/^reproduce /, "it needs a library's failure"],
   [/etcd-upgrade/, 'it needs etcd 3.3, with which test/slow/servers runs it'],
+  [/examples\/(yjs|openldap)\//, 'it needs the packages that test/slow/convergence installs'],
   [/docs\/findings\/cases/, 'it needs the packages that test/slow/findings installs'],
   [/examples\/go\/|^fuzz (etcd|nats)(?!.*=installed)|^test (etcd|nats).*--cluster sim/, 'it first builds a Go program'],
 ];

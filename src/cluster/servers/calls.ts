@@ -22,7 +22,7 @@ import type { HttpTrouble } from '../faults.ts';
 import { asksItself, isBug, isMistake, mistakeIn } from './answers.ts';
 import { FeedStreams } from './feed-streams.ts';
 import { answerOutside } from './outside.ts';
-import { dataTypeOf } from '../../core/data-types.ts';
+import { dataTypeOf } from '../../history/data-types.ts';
 import { isList } from '../../core/json.ts';
 
 /** The configuration of the client process. */

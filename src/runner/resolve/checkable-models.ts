@@ -29,10 +29,14 @@ export function checkModels(
   const { name, operatesOn: data } = workload;
   if (data === undefined) return;
   const of = data === 'transactions' ? data : 'operations';
-  const model = modelsDemanded(plan, system, workload).find((one) => !models[data].includes(modelFor(one, of)));
+  // A workload with a default model has no checker of its own for linearizability.
+  const known = models[data].filter(
+    (one) => one !== 'linearizable' || data !== 'other' || workload.defaultConsistency === undefined,
+  );
+  const model = modelsDemanded(plan, system, workload).find((one) => !known.includes(modelFor(one, of)));
   if (model === undefined) return;
   throw new UsageError(
-    `Clew can't check ${model} for the workload ${name}: choose another workload, or one of ${models[data].join(', ')}. ` +
+    `Clew can't check ${model} for the workload ${name}: choose another workload, or one of ${known.join(', ')}. ` +
       `In a definition, "consistency" may be a function of the workload`,
   );
 }

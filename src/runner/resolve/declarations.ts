@@ -71,6 +71,9 @@ const unusedDamage: WhyUnused = ({ system: { survives, excludedFaults = [], badD
     ? null
     : 'list "damage" in "survives" or "excludedFaults", or name it in --faults';
 
+const unusedDataTypes: WhyUnused<unknown> = ({ system }) =>
+  system.workloads.includes('crdt') ? null : `"workloads" lacks 'crdt'`;
+
 export const declarations = {
   name: passive,
   description: passive,
@@ -127,6 +130,7 @@ export const declarations = {
   promises: triedCheck,
   claims: triedCheck,
   invariant: triedCheck,
+  dataTypes: { ...check, whyUnused: unusedDataTypes },
   availability: check,
   everyCallReturns: check,
   failsOn: { ...check, whyUnused: ({ command }) => (command === 'fuzz' ? 'only the command "test" uses it' : null) },
@@ -188,8 +192,8 @@ const protocolDeclarations = {
   traitors: defines('byzantine'),
 } as const satisfies Record<Exclude<keyof System, keyof ServerSystem>, Row<System>>;
 
-const { workloads, claims, survives } = declarations;
-const sharedDeclarations = { workloads, claims, survives };
+const { workloads, claims, survives, dataTypes } = declarations;
+const sharedDeclarations = { workloads, claims, survives, dataTypes };
 
 const isSet = (value: unknown): boolean =>
   value !== undefined && value !== null && value !== false && !(Array.isArray(value) && value.length === 0);

@@ -1,6 +1,6 @@
 /** Refuses data types and rules that Clew can't check, before any run. */
 
-import { keyPrefixes, type DataTypeName } from '../../core/data-types.ts';
+import { keyPrefixes, type DataTypeName } from '../../history/data-types.ts';
 import { UsageError } from '../../core/errors.ts';
 import { isObject } from '../../core/json.ts';
 

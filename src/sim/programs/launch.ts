@@ -39,8 +39,7 @@ export interface LaunchContext {
   readonly sidecar: Sidecar;
   /** Where the machine's programs are installed, besides PATH. */
   readonly paths: readonly string[];
-  /** The node's directory, and the names of the definition's `files` in it. */
-  readonly files?: NodeFiles;
+  readonly written?: NodeFiles;
 }
 
 /** Compiling takes real time, and no virtual time. */
@@ -116,7 +115,7 @@ const nativePath = ({ command: [name = ''], env }: Program, paths: readonly stri
 export async function launchScript(context: LaunchContext, requested: Program): Promise<Launch> {
   const { world, host, module, sidecar } = context;
   const script = scriptOf(requested, module) as Script;
-  const written = context.files && scriptAmong(context.files, requested, script);
+  const written = context.written && scriptAmong(context.written, requested, script);
   const { path, given, env, node } = written === undefined ? simulatedTool(script) : { ...script, path: written };
   const program = written ?? (await compiled(world, compileFile(path)));
   const inner = requested.inner === undefined ? {} : await compiled(world, innerModule(context, requested.inner));

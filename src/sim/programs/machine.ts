@@ -99,10 +99,7 @@ export function serverMachine(
     causes.during(causes.of('start', name, starts++), () => begin(folder, { line, exit }));
   };
   const launchFor = (program: Program): Promise<Launch> =>
-    launchOf(
-      { world, host, module, sidecar, paths: pathsAt(name), files: { directory, names: Object.keys(files) } },
-      program,
-    );
+    launchOf({ world, host, module, sidecar, paths: pathsAt(name), written: { directory, files } }, program);
   return {
     name,
     host: address,

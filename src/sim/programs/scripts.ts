@@ -41,33 +41,33 @@ const preloadedBy = (node: NodeOptions): readonly string[] =>
     return readsTypeScript(value) ? [] : attempt(() => [fileOf(value, resolve(node.folder, 'preload.mjs'), verb)], []);
   });
 
-/** A node's directory, and the names of the definition's `files` in it. */
+/** A node's directory, and the definition's `files` in it. */
 export interface NodeFiles {
   readonly directory: string;
-  readonly names: readonly string[];
+  readonly files: Readonly<Record<string, string>>;
 }
 
 /** The path of the program's script on its node, if it is one of these files. */
 export function scriptAmong(
-  { directory, names }: NodeFiles,
+  { directory, files }: NodeFiles,
   { command, cwd = directory }: Program,
   { place }: Script,
 ): string | undefined {
   const path = resolve(cwd, command[place] ?? '');
-  return names.some((name) => resolve(directory, name) === path) ? path : undefined;
+  return Object.keys(files).some((name) => resolve(directory, name) === path) ? path : undefined;
 }
 
 /** The real scripts and preloaded files of the nodes and their needed servers under these settings, except Clew's own. */
 export function scriptsOf(system: ServerSystem, module: string, settings: Settings): readonly string[] {
   const machines = [...allNodes, ...neededBy(system)];
   // `files` may throw for a node that its cluster never has.
-  const names = partsAt(system, machines, settings).flatMap(({ server, runs }) =>
-    attempt(() => Object.keys(runs.files?.(server) ?? {}), []),
+  const files = partsAt(system, machines, settings).flatMap(({ server, runs }) =>
+    attempt(() => Object.entries(runs.files?.(server) ?? {}), []),
   );
   const paths = programsAt(system, machines, settings).flatMap((program) => {
     const script = scriptOf(program, module);
     if (script === null) return [];
-    const isWritten = scriptAmong({ directory: '/', names }, program, script) !== undefined;
+    const isWritten = scriptAmong({ directory: '/', files: Object.fromEntries(files) }, program, script) !== undefined;
     return [...(isWritten ? [] : [simulatedTool(script).path]), ...preloadedBy(script.node)];
   });
   return [...new Set(paths)].filter((path) => !isClews(path));

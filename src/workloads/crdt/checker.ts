@@ -35,7 +35,7 @@ import { crdtPicture } from './picture.ts';
 import { acknowledgedUpdates } from '../../../checkers/data/results.ts';
 import { checkPlainReads, runFactsOf, type RunFacts } from '../../../checkers/eventual/plain-reads.ts';
 import { valueTypeOf, type ValueType } from '../../../checkers/eventual/values.ts';
-import { isConnectionChange, replicatedTypeOf } from '../../core/data-types.ts';
+import { isConnectionChange, replicatedTypeOf } from '../../history/data-types.ts';
 import type { AnyHistory } from '../../history/compact-history.ts';
 
 /** How many of the latest updates that a replica had seen are cited as evidence. */

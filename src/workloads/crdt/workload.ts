@@ -4,12 +4,11 @@ import { settlesWithinS } from '../../../checkers/eventual/plain-reads.ts';
 import { reportedState, strongEventual } from '../../../checkers/eventual/strong-eventual.ts';
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import { checkWith, notApplicable, readsAny, type Checker } from '../../../checkers/verdict.ts';
-import type { DataTypes } from '../../../systems/data-types.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { DataTypes, Json, NodeId } from '../../../systems/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { replicatedTypes, updateArguments, updateFields, type ReplicatedType } from '../../core/data-types.ts';
+import { replicatedTypes, updateArguments, updateFields, type ReplicatedType } from '../../history/data-types.ts';
 import { UsageError } from '../../core/errors.ts';
-import { fieldsOf, type Json } from '../../core/json.ts';
+import { fieldsOf } from '../../core/json.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { family, uniform } from '../../core/random.ts';
 import type { FinalConflicts } from '../final-conflicts.ts';
@@ -73,7 +72,7 @@ const finalConflicts: FinalConflicts = {
   updates: Object.values(updateFields).flatMap((updates) => Object.keys(updates)),
   aim(drawn, first) {
     const { element, field, at } = fieldsOf(first.value);
-    return { ...fieldsOf(drawn.value), ...omitUndefined({ element, field, at }) } as Json;
+    return { ...fieldsOf(drawn.value), ...omitUndefined({ element, field, at }) };
   },
 };
 
@@ -82,7 +81,7 @@ function plainClient(cluster: Cluster, node: NodeId): Client {
   const { command, close } = serverServiceClient(cluster, node);
   return {
     async invoke({ f, key = '', value }) {
-      const answer = await command({ f, key, value: updateArguments(f, key, value) ?? null });
+      const answer = await command({ f, key, value: (updateArguments(f, key, value) ?? null) as Json });
       // A read has no effect, so an unknown outcome counts as a failure.
       if (answer.type !== 'ok') return { ...answer, type: f === 'read' ? 'fail' : answer.type, value };
       if (answer.value === false && (f === 'remove' || f === 'delete'))

@@ -1,7 +1,7 @@
 /** The rules for concurrent updates, against a search through everything that the replicas may have seen. */
 
 import { describe, expect, it } from 'vitest';
-import { replicatedTypes, type ReplicatedType } from '../../../src/core/data-types.ts';
+import { replicatedTypes, type ReplicatedType } from '../../../src/history/data-types.ts';
 import { canonical, type Json } from '../../../src/core/json.ts';
 import { random, type Random } from '../../../src/core/random.ts';
 import type { History } from '../../../src/history/operation.ts';

@@ -5,14 +5,10 @@ import { defineSystem, type Json, type ServerNode } from '../../../src/public/sy
 const server = `
 const [bug, ...peers] = process.argv.slice(2);
 const updates = {};
-let clock = 0;
 /** What it has to send and to merge when it is online again. */
 let postponed = null;
 const whenOnline = (work) => void (postponed?.push(work) ?? work());
-const merge = (key, update) => {
-  (updates[key] ??= []).push(update);
-  clock = Math.max(clock, update.time);
-};
+const merge = (key, update) => (updates[key] ??= []).push(update);
 const methods = {
   read(key) {
     const all = updates[key] ?? [];
@@ -21,7 +17,7 @@ const methods = {
     return inOrder.at(bug === 'first-wins' ? 0 : -1)?.value;
   },
   update(key, value) {
-    const update = { time: clock + 1, value };
+    const update = { time: updates[key]?.length ?? 0, value };
     merge(key, update);
     const body = JSON.stringify(['receive', key, update]);
     if (bug === 'forgets' && postponed !== null) return;

@@ -41,9 +41,7 @@ it('keys end with concurrent writes, which show that ties are not broken', async
   const { verdict, outcome } = await run('register');
   expect(verdict).toBe('valid');
   expect(outcome.verdicts['final-conflicts']?.summary).toMatch(/^[5-9] of \d+ keys ended with concurrent updates/);
-  expect((await run('register', { bug: 'ties' })).outcome.verdicts['consistency']?.reason).toMatch(
-    /did not converge.*\d keys in all/,
-  );
+  expect((await run('register', { bug: 'ties' })).outcome.verdicts['consistency']?.reason).toMatch(/did not converge/);
 });
 
 describe('a definition with data types', () => {

@@ -1,6 +1,6 @@
 /** The replicated data types and their rules. A key names both, as `or-set:3` does, so a history can be checked without its definition. */
 
-import { fieldsOf, type Json } from './json.ts';
+import { fieldsOf, type Json } from '../core/json.ts';
 
 /** By type and rule: what keys begin with. */
 export const keyPrefixes = {

@@ -1,16 +1,4 @@
-/** How a system states its replicated data types, and the client of a server that has them (docs/reference/data-types.md). */
-
-/** With `converges`, the replicas only have to be equal in the end. A system that offers several rules lists them. */
-type Rules<Rule extends string> = Rule | 'converges' | readonly (Rule | 'converges')[];
-
-/** For each type, the rule that decides between concurrent updates. */
-export interface DataTypes {
-  readonly counter?: Rules<'grow-only' | 'sum'>;
-  readonly set?: Rules<'grow-only' | 'two-phase' | 'add-wins' | 'remove-wins' | 'last-write-wins'>;
-  readonly register?: Rules<'last-write-wins' | 'multi-value'>;
-  readonly map?: Rules<'put-wins' | 'remove-wins' | 'last-write-wins'>;
-  readonly list?: Rules<'keeps-order'>;
-}
+/** The client of a server that has replicated data types (docs/reference/data-types.md). */
 
 /** The methods for `dataTypes`, besides `read`, `write`, `add` and `increment` of `ServerClient`. Each acts on its node's own replica. */
 export interface DataTypeClient {
