@@ -155,6 +155,7 @@ export function crdtWorkload(
     generator: (options) =>
       canGoOffline(options) ? withOfflinePeriods(options, changes(types, options)) : changes(types, options),
     finalGenerator: finalReadsOfServers,
+    canRepeatFinalPhase: true,
     open: plainClient,
   };
 }
