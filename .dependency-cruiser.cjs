@@ -4,7 +4,7 @@
 const ours = '^(src|nemesis|checkers|systems|reports|bench|test)/';
 const core = '^src/core/';
 const systemApi =
-  '^systems/((protocol|clock-dialect|server|define|definition|server-node|fault-commands|feed|refused|bad-disk|roles|groups|operator|version-phases|sql-statement|test-suite)\\.ts$|operations/)';
+  '^systems/((protocol|server|define|definition|server-node|fault-commands|feed|refused|bad-disk|roles|groups|operator|version-phases|sql-statement|test-suite)\\.ts$|operations/)';
 /** The table that says how troubles are written down and told. */
 const troubles = '^nemesis/target/troubles\\.ts$';
 /** What judges and draws one kind of data. What judges a service's own operations calls its developer's class. */
@@ -344,7 +344,15 @@ module.exports = {
       'workloads',
       'A workload is a generator, a client and checkers.',
       '^src/workloads/',
-      ['^src/workloads/', '^src/history/', '^src/cluster/(cluster|timeouts)\\.ts$', '^checkers/', systemApi, core],
+      [
+        '^src/workloads/',
+        '^src/history/',
+        '^src/cluster/(cluster|timeouts)\\.ts$',
+        '^checkers/',
+        '^systems/parts/clock-dialect\\.ts$',
+        systemApi,
+        core,
+      ],
       ['^src/cluster/'],
     ),
     ...only(

@@ -50,7 +50,10 @@ function client(node: ServerNode): ServerClient {
   const waits = node.index > 0 && node.settings['wait'] !== false;
   return {
     async read(key) {
-      for (let tries = 0; waits && (await isBehind()); await sleep(20)) if (++tries > 10) throw new Refused('behind');
+      for (let tries = 0; waits && (await isBehind()); tries++) {
+        if (tries === 10) throw new Refused('behind');
+        await sleep(20);
+      }
       return (used = near).query('select v from kv where k = $1', key);
     },
     write: (key, value) => upsert(key, value, 'excluded.v'),

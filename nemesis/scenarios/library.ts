@@ -176,6 +176,8 @@ export const isPossible = (stage: Stage, { needs, minNodes }: Scenario): boolean
  */
 export const essentials: readonly (readonly [ScenarioName, (stage: Stage, mayOverrun: boolean) => boolean])[] = [
   ['mixedMajority', ({ toleratesMinority }) => toleratesMinority],
+  // Only the plans of workloads with moving sessions list it.
+  ['laggingReplicas', ({ hasClients }) => hasClients],
   ['leaderBehindProxies', () => true],
   ['deposedLeader', ({ hasClients }) => hasClients],
   [

@@ -199,8 +199,10 @@ function reasonOf(
     const operations = count(total, 'operation');
     const spectrum = spectrumIn(run.results?.checkers ?? {});
     const promised = spectrum?.promised ?? null;
-    const title = spectrum?.models.find(({ model }) => model === promised)?.title ?? promised;
-    const judged = title === null ? '' : ` The history was checked against the guarantee: ${title}.`;
+    const titles = (spectrum?.allPromised ?? [promised]).map(
+      (one) => spectrum?.models.find(({ model }) => model === one)?.title ?? one,
+    );
+    const judged = promised === null ? '' : ` The history was checked against the guarantee: ${titles.join(' and ')}.`;
     const passed = lines.filter((line) => markOf(line).colour === 'valid');
     return `${count(passed.length, 'checker')} found nothing wrong in ${operations}${run.faults === null ? '' : summariseFaults(faults)}.${judged}`;
   }

@@ -89,6 +89,13 @@ describe('a violation of a causal model in the report', () => {
     expect(noise).toEqual([]);
   });
 
+  it('begins with the chain of sessions and reads', async () => {
+    const { page } = await open('CC', stale);
+    const figure = page.locator('.causal-chain').first();
+    expect(await texts(figure.locator('.edge b'))).toEqual(['session', 'read', 'session', 'read', 'session']);
+    expect((await texts(figure.locator('.step code'))).at(-1)).toBe('read x → 1');
+  });
+
   it('shows a required order in red, and the dependencies behind it in blue', async () => {
     const { page, noise } = await open('CCv', [
       [w('x', 1), w('m', 1)],
@@ -117,6 +124,7 @@ describe('a violation of a causal model in the report', () => {
     const bar = figure.locator('.bar.failed');
     expect((await bar.locator('title').textContent())?.replaceAll(/\s+/g, ' ')).toBe('read x → 1, process 2: ok');
     // The browser shows the title of what is under the pointer: the bar is not covered by an arrow.
+    await bar.scrollIntoViewIfNeeded();
     const box = await bar.locator('rect').boundingBox();
     if (box === null) throw new Error('the bar is not drawn');
     const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];

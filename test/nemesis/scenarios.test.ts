@@ -34,8 +34,6 @@ it('some kind of run plays each scenario', () => {
     new Set([
       ...essentials.map(([name]) => name),
       ...extraSteps,
-      // Workloads with moving sessions add it: test/servers/sessions.
-      'laggingReplicas',
       ...Object.values<ScenarioMix>({ ...scenarioMixes, ...familyMixes }).flatMap(({ first, random }) => [
         ...first,
         ...random,
@@ -52,7 +50,7 @@ const groups = [
   'delayMessages breakConnection suspend flappingLinks restart cleanRestart crashAfterCommand rollingRestart',
   'interruptedCatchUp muteNode sharedVoter connectedMinority storm',
   'clockJumpsUnderLoad staleLease writesOnBothSides movingSessions coordinatorCrash',
-  'crashesInSyncs laggingReplicas',
+  'crashesInSyncs',
 ].map((names) => names.split(' '));
 
 it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady'] as const]))(

@@ -70,7 +70,8 @@ describe('a guarantee', () => {
     const append = did(0, 'append', 1);
     const lost = [...append, ...did(1, 'read', null, [])];
     expect(judged([...append, ...did(1, 'read', null, [1])], 'sequential').valid).toBe(true);
-    expect(judged(lost, 'sequential').valid).toBe('unknown');
+    expect(judged(lost, 'sequential').valid).toBe(true);
+    expect(judged([...append, ...did(0, 'read', null, [])], 'sequential').valid).toBe(false);
     expect(judged(lost, 'linearizable').valid).toBe(false);
   });
 });

@@ -6,7 +6,7 @@ import type { Context, Generator, Invocation } from '../../src/workloads/generat
 import { recorder } from '../../src/runner/execute/recorder.ts';
 import { finalReadsEverywhere } from '../../src/workloads/final-reads.ts';
 import { kvFixedSessions, kvSessions } from '../../src/workloads/sessions.ts';
-import { clockDialect } from '../../systems/clock-dialect.ts';
+import { clockDialect } from '../../systems/parts/clock-dialect.ts';
 import { byDialect, byMethods, sessionClient } from '../../src/workloads/session-client.ts';
 
 const nodes = ['n1', 'n2', 'n3'];

@@ -51,7 +51,7 @@ export function resolveScenarios(
   const load = canDirectLoad ? mix.load : 'steady';
   const crash = hasRoles ? 'crashOfAllRoles' : 'majorityCrash';
   const first = draw('crash first').next() < mix.crashFirstOdds ? [crash, ...mix.first] : mix.first;
-  const lag = hasMovingSessions && mix.random.length > 0 ? ['laggingReplicas'] : [];
+  const lag = mix.random.length > 0 ? ['laggingReplicas'] : [];
   const extraStepOdds = draw('extra steps').pick(mix.extraStepOdds);
   const isDisturbed = extraStepOdds > 0;
   const hasCondition = (name: string): boolean =>
@@ -62,7 +62,7 @@ export function resolveScenarios(
     ...(mix.usesSites && has('sites') && { triedSites: [] }),
     essentials: mix.hasEssentials && has('firstScenarios') ? essentials.map(([name]) => name) : [],
     // Some profiles have no others.
-    first: has('firstScenarios') || mix.random.length === 0 ? [...lag, ...first] : [],
+    first: has('firstScenarios') || mix.random.length === 0 ? first : [],
     firstConditions: has('conditions') ? mix.firstConditions : [],
     firstAreHardest: mix.firstAreHardest,
     random: [...mix.random, ...lag],
@@ -82,7 +82,7 @@ export function resolveScenarios(
       ...(lastStartMs === undefined && mix.firstConditions.includes('divergingClocks') && { completesSkew: true }),
     },
   };
-  return withoutNames(plan, [...policy.off, ...(mix.omitted ?? [])]);
+  return withoutNames(plan, [...policy.off, ...(mix.omitted ?? []), ...(hasMovingSessions ? [] : ['laggingReplicas'])]);
 }
 
 /** Removes these scenarios, extra steps and conditions. */
