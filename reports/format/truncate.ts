@@ -31,24 +31,27 @@ export function missedIn(about: string): string | null {
   return missed === 'it' ? (/\badded ("[^"]*"|[^\s,;]+).* lacks it\b/.exec(about)?.[1] ?? null) : missed;
 }
 
+/** The place of the first item that has one of these texts, or -1. Integers are not formatted: there may be millions. */
+function placeOfAny(list: readonly Json[], texts: ReadonlySet<string>): number {
+  const numbers = new Set<Json>([...texts].map(Number).filter((one) => texts.has(String(one))));
+  return list.findIndex((item) => (Number.isSafeInteger(item) ? numbers.has(item) : texts.has(value(item))));
+}
+
 /**
  * Formats a list in about `max` characters: either as lacking the missing value, or as the part around the value that
  * the sentence `about` names. Null if the sentence refers to nothing in the list.
  */
 export function listAbout(list: readonly Json[], about: string, max: number): string | null {
-  const texts = list.map((item) => value(item));
   const missed = missedIn(about);
-  if (missed !== null && !texts.includes(missed)) return `${count(list.length, 'value')} without ${missed}`;
-  const named = namedIn(about);
-  const place = missed === null ? texts.findIndex((text) => named.has(text)) : texts.indexOf(missed);
-  if (place < 0) return null;
+  const place = placeOfAny(list, missed === null ? namedIn(about) : new Set([missed]));
+  if (place < 0) return missed === null ? null : `${count(list.length, 'value')} without ${missed}`;
   let [from, to] = [place, place + 1];
   const part = (): string =>
-    `[${from > 0 ? '… ' : ''}${texts.slice(from, to).join(' ')}${to < texts.length ? ' …' : ''}]`;
+    `[${from > 0 ? '… ' : ''}${list.slice(from, to).map(value).join(' ')}${to < list.length ? ' …' : ''}]`;
   let fits = part();
-  while (from > 0 || to < texts.length) {
+  while (from > 0 || to < list.length) {
     // Grow the window evenly on both sides, as far as the list allows.
-    if (to === texts.length || (from > 0 && place - from < to - place)) from--;
+    if (to === list.length || (from > 0 && place - from < to - place)) from--;
     else to++;
     if (part().length > max) break;
     fits = part();

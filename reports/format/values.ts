@@ -2,7 +2,7 @@
 
 import { describeRows } from '../../src/history/conditions.ts';
 import { statementsOf, type Statement } from '../../src/history/statements.ts';
-import { isFields, jsonText } from '../../src/core/json.ts';
+import { isFields, isList, jsonText } from '../../src/core/json.ts';
 import { isTestCommand } from '../../src/core/tests-workload.ts';
 import type { Json, Operation } from '../../src/history/operation.ts';
 import { duration, inRanges, number } from '../../src/history/format.ts';
@@ -67,12 +67,18 @@ export function shortenMiddle(text: string, max: number): string {
   return `${head.replace(/(?<= )\S{1,5}$/, '')}…${tail.replace(/^\S{1,5}(?= )/, '')}`;
 }
 
-/** Formats a value. Strings that are single words get no quotes. */
+/** The final read of a long run may have millions of elements. */
+export const listLengthMax = 10_000;
+const listEndLength = 100;
+
+/** Formats a value. Strings that are single words get no quotes. Of a very long list, only the ends are shown. */
 export function value(json: Json | undefined): string {
   if (json === undefined) return '';
   if (typeof json === 'string') return /^[\p{L}\p{N}_./:-]+$/u.test(json) ? json : JSON.stringify(json);
-  if (Array.isArray(json)) return `[${json.map((item: Json) => value(item)).join(' ')}]`;
-  return jsonText(json);
+  if (!isList(json)) return jsonText(json);
+  const items = (from: number, to?: number): string => json.slice(from, to).map(value).join(' ');
+  if (json.length <= listLengthMax) return `[${items(0)}]`;
+  return `[${items(0, listEndLength)} … ${number(json.length - 2 * listEndLength)} more … ${items(-listEndLength)}]`;
 }
 
 const isPair = (json: Json): json is readonly [Json, Json] => Array.isArray(json) && json.length === 2;

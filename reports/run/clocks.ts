@@ -46,7 +46,7 @@ export function clockChanges(fault: ClockFault & Parameters<typeof idleFate>[0])
   });
 }
 
-export const changesAt = (changes: readonly ClockChange[], node: string, ns: number): readonly ClockChange[] =>
+const changesAt = (changes: readonly ClockChange[], node: string, ns: number): readonly ClockChange[] =>
   changes.filter((change) => change.node === node && change.fromNs <= ns && ns <= change.toNs);
 
 /** In ms, for changes that are all in force at `ns`. A strobe counts with its offset. */

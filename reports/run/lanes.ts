@@ -5,6 +5,7 @@
 
 import type { Operation } from '../../src/history/operation.ts';
 import { operationAbout } from '../format/truncate.ts';
+import { thinned } from '../html/axis.ts';
 import { html, type Html } from '../html/html.ts';
 import { packLanes, pointLayers, statesWidth, withPoints, type LaneEvent, type LanePoint } from './lane-points.ts';
 import { answeringNode, type Call } from './operations.ts';
@@ -440,7 +441,7 @@ function draw(
     <g class="axis">
       ${hasAxis && places.ticks.map(({ x, ns }) => html`<path d="M${x.toFixed(1)} 18V${height}" /><text x="${x.toFixed(1)}" y="12">${moment(ns, resolution)}</text>`)}
     </g>
-    ${strips.map(([, own], i) => own.map((fault) => faultStrip(fault, places, axis + i * faultHeight)))}
+    ${strips.map(([, own], i) => thinned(own, (ns) => places.at(ns)).map((fault) => faultStrip(fault, places, axis + i * faultHeight)))}
     ${moments.map(({ ns, text }, i) => momentMark(text, places.at(ns), momentsY + i * faultHeight, height, places.width))}
     ${rows.map((_, i) => laneOf(top + i * spacing, places.width))} ${links.map((each) => link(each, places, yOf))}
     ${order?.back}

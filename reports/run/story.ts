@@ -3,7 +3,7 @@
 import { html, type Html } from '../html/html.ts';
 import type { LaneFault } from './lanes.ts';
 import { answeringNode, type Call } from './operations.ts';
-import { moment, ofSeveralKeys } from '../format/values.ts';
+import { count, moment, ofSeveralKeys } from '../format/values.ts';
 import { operationAbout } from '../format/truncate.ts';
 
 interface Event {
@@ -13,6 +13,8 @@ interface Event {
 }
 
 const operationMax = 100;
+/** Hours may lie between two operations. */
+const faultEventsMax = 400;
 const signs = { ok: '', fail: '⊘ ', info: '? ', open: '? ', invoke: '' } as const;
 
 /**
@@ -58,6 +60,11 @@ export function story(
     const begun = fromNs < from ? eventOf(from, `${label} is active`) : eventOf(fromNs, `${label} begins`);
     return toNs < to ? [begun, eventOf(toNs, `${label} ends`)] : [begun];
   });
+  if (around.length > faultEventsMax) {
+    const omitted = around.sort((a, b) => a.ns - b.ns).splice(faultEventsMax / 2, around.length - faultEventsMax);
+    const ns = omitted[0]?.ns ?? from;
+    around.push({ ns, index: -1, row: row('trouble', ns, html`${count(omitted.length, 'event')} of faults left out`) });
+  }
   const events = [...called, ...(hasTimes ? around : [])].sort((a, b) => a.ns - b.ns || a.index - b.index);
   return html`<ol class="story">
     ${events.map((event) => event.row)}

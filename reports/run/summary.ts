@@ -27,7 +27,7 @@ import { spectrumIn } from './spectrum.ts';
 import { standings } from '../protocols/members.ts';
 import { nodeStories, type NodeStory, withPolls } from '../protocols/timeline.ts';
 import { answeredBy } from '../protocols/responder.ts';
-import { count, inLines, labelledField, number, operation, sentence } from '../format/values.ts';
+import { count, inLines, labelledField, listLengthMax, number, operation, sentence } from '../format/values.ts';
 import type { Coverage, RoleFaults } from '../../src/store/coverage.ts';
 import { neverChecked, type Check, type SkippedCheck } from '../../checkers/checks.ts';
 import { describeSkippedCount } from '../format/checks.ts';
@@ -254,6 +254,7 @@ function describeAnswered(
  */
 function describeRefused(wrong: Call, byIndex: ReadonlyMap<number, Call>): string | null {
   const result = wrong.completion?.value ?? null;
+  if (listOf(result).length > listLengthMax) return null;
   const others = [...byIndex.values()].filter(
     ({ invocation }) => invocation.key === wrong.invocation.key && invocation.value !== null,
   );

@@ -35,7 +35,7 @@ export function sequenceView(rows: readonly SequenceRow[], hasOthers: boolean, s
 
 export const sequenceStyle = `
 .sequence { margin: 10px 0 0; padding: 0; list-style: none; } .sequence li { display: flex; align-items: baseline; gap: 12px; padding: 3px 0 3px 6px; border-left: 3px solid var(--rule); overflow-wrap: anywhere; }
-.sequence small { flex: 0 0 4.2rem; text-align: right; font-variant-numeric: tabular-nums; } .sequence div { min-width: 0; }
+.sequence small { flex: 0 0 4.2rem; white-space: nowrap; text-align: right; font-variant-numeric: tabular-nums; } .sequence div { min-width: 0; }
 .sequence p, .sequence .is-gap { margin: 0; font-size: .86rem; color: var(--muted); } .sequence samp { display: block; font: .76rem/1.5 var(--mono); color: var(--muted); }
 .sequence { line-height: 1.4; font-size: .92rem; } .sequence .conditions { color: var(--info); }
 .sequence .is-leader { border-color: var(--leader); } .sequence .is-fault, .sequence .is-down { border-color: var(--info); } .sequence .is-operation { border-color: var(--ok); }

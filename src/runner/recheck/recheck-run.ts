@@ -6,12 +6,11 @@ import { compose } from '../../../checkers/verdict.ts';
 import { UsageError } from '../../core/errors.ts';
 import { packageVersion } from '../../core/package.ts';
 import { withoutCause } from '../../core/subclass.ts';
-import { compactOf } from '../../history/compact-history.ts';
 import { count } from '../../history/format.ts';
 import type { Acceptance } from '../../store/acceptance.ts';
 import { runFile } from '../../store/layout.ts';
 import { extensionsOf } from '../../store/plan.ts';
-import { readOriginalResults, readRun } from '../../store/read.ts';
+import { readCompactRun, readOriginalResults } from '../../store/read.ts';
 import type { ResultsRecord } from '../../store/run.ts';
 import { wentWrong } from '../../store/trace.ts';
 import { writeJson } from '../../store/write.ts';
@@ -21,7 +20,7 @@ import type { RunObserver } from '../execute/run-events.ts';
 import { storedPlan } from '../replay/replay.ts';
 import { judgedBy, loadSubject } from '../resolve/extensions.ts';
 import { trustedExtensions, type NamedExtensions } from '../resolve/modules.ts';
-import type { RunSummary } from '../store/keep-run.ts';
+import { shownRuns, type RunSummary } from '../store/keep-run.ts';
 import { picturesBy } from '../store/render-pictures.ts';
 import { report, writeEvidence } from '../store/write-run.ts';
 import { judgeStored } from './judge-stored.ts';
@@ -36,8 +35,7 @@ export interface RecheckOptions extends Pick<NamedExtensions, 'system' | 'worklo
 /** Throws a UsageError if `path` has no run, or if the run names a module that may not be loaded. */
 export async function recheckRun(path: string, options: RecheckOptions, observer: RunObserver): Promise<RunSummary> {
   const { plan, subject } = await openTrusted(path, options);
-  const { directory, trace, results: last, ...data } = await readRun(path, { keepTrace: wentWrong });
-  const history = compactOf(data.history);
+  const { directory, trace, results: last, history } = await readCompactRun(path, { keepTrace: wentWrong });
   const original = await readOriginalResults(directory, last);
   const file = runFile(directory, 'history');
   // A full disk may have cut it off, and the violation with it.
@@ -51,7 +49,7 @@ export async function recheckRun(path: string, options: RecheckOptions, observer
   const accept = (original?.accepted?.failures ?? []).map((one) => ({ ...one, failure: withoutCause(one.failure) }));
   const { verdict, failures, accepted } = withAcceptances(verdicts, found, [...accept, ...(options.accept ?? [])]);
   const warn = (text: string): void => observer.onEvent({ kind: 'message', level: 'warning', text });
-  const pictures = picturesBy(subject.workload, data.history, verdicts, warn);
+  const pictures = picturesBy(subject.workload, history, verdicts, warn);
   const {
     reason: _reason,
     accepted: _accepted,
@@ -74,9 +72,9 @@ export async function recheckRun(path: string, options: RecheckOptions, observer
   await writeJson(runFile(directory, 'results'), results);
   await rm(runFile(directory, 'failing'), { force: true });
   await writeEvidence(directory, results, null);
-  await report(directory, observer);
+  const shown = await report(directory, observer, history);
   const { hash } = results;
-  return {
+  const summary = {
     seed: plan.seed,
     directory,
     ...verdict,
@@ -85,6 +83,8 @@ export async function recheckRun(path: string, options: RecheckOptions, observer
     ...(failures.length > 0 && { failures }),
     broke: null,
   };
+  shownRuns.set(summary, shown);
+  return summary;
 }
 
 /** Faults and planted bugs have no checkers, so neither is loaded. */

@@ -83,7 +83,7 @@ const withArrayOnDemand = (run: CompactRun): RunData => ({
 });
 
 /** For runs whose files are incomplete, or would take long to read again. Summaries are public, and printed as JSON. */
-const shownRuns = new WeakMap<RunSummary, ShownRun>();
+export const shownRuns = new WeakMap<RunSummary, ShownRun>();
 
 /** The data for the text that a command prints about a run. It may lack the messages. */
 export async function shownRunOf(summary: RunSummary): Promise<ShownRun> {

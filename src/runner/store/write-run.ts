@@ -45,7 +45,7 @@ export async function writeRun(
   await writes.attempt(() => writeEvidence(directory, results, stacks));
 
   if (run.place.total > 1 && cluster.kind === 'sim' && results.valid === true) return { results };
-  await writes.attempt(() => completeTrace({ ...run, plan: executed }, execution, results));
+  await writes.attempt(() => completeTrace(run, execution, results));
   if (outcome !== null) await writes.attempt(() => writeListed(run, plan, outcome));
   let shown: ShownRun | undefined;
   await writes.attempt(async () => void (shown = await report(directory, observer, outcome?.compactHistory)));
@@ -59,11 +59,13 @@ async function completeTrace(run: OpenedRun, execution: Execution, results: Resu
   const isOfSeries = place.total > 1;
   if (outcome === null || (isOfSeries && results.valid !== false)) return;
   const violationNs = firstViolationNs({ history: outcome.compactHistory, results });
+  // A run that was cut short at a limit has no room for a second history or trace.
+  const mayRepeat = outcome.cutoff === null && run.signal?.aborted !== true;
   if (cluster.kind !== 'sim') {
     const recorded = { system: subject.system, cluster, startMs: outcome.startMs };
     await writeFullTrace(recorded, outcome.verdicts['invariants'], violationNs, directory, warn);
-  } else if (isOfSeries) await recordMessages(run, violationNs);
-  else if (violationNs !== null && hasGapBefore(traceGaps, violationNs) && run.signal?.aborted !== true) {
+  } else if (mayRepeat && isOfSeries) await recordMessages(run, violationNs);
+  else if (mayRepeat && violationNs !== null && hasGapBefore(traceGaps, violationNs)) {
     observer.onEvent({ kind: 'message', level: 'info', text: 'repeating the run to trace what led to its violation' });
     await recordMessages(run, violationNs);
   }

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { listAbout } from '../../../reports/format/truncate.ts';
+import { value as formatValue } from '../../../reports/format/values.ts';
 import { thinned } from '../../../reports/html/axis.ts';
 import { excerptOf } from '../../../reports/run/excerpt.ts';
 import { renderReport } from '../../../reports/run/page.ts';
@@ -68,4 +70,11 @@ it('a crowded bar keeps its wide periods and its rare kinds', () => {
   );
   expect(kept.length).toBeLessThan(40);
   expect(kept).toEqual(expect.arrayContaining([periods[77], periods[8999]]));
+});
+
+it('a very long list is shown by its ends, or by the part that a finding names', () => {
+  const list = Array.from({ length: 20_000 }, (_, i) => i);
+  expect(formatValue(list)).toMatch(/^\[0 1 .* 99 … 19,800 more … 19900 .* 19999\]$/);
+  expect(listAbout(list, 'nobody added 7000', 20)).toBe('[… 6999 7000 7001 …]');
+  expect(listAbout(list, 'it lacks 20000', 20)).toBe('20,000 values without 20000');
 });
