@@ -26,12 +26,13 @@ async function run(more: Partial<TestOptions>, replacingWorkload = '') {
   return executePlan(plan, subject, await clusterOf(plan, subject, { runId: 'sessions', directory: null }), {});
 }
 
-describe.each(['register-sessions', 'set-sessions', 'append-sessions'])('%s', { tags: ['long'] }, (workload) => {
+function testClaims(workload: string): void {
   it.each(guarantees)('fails the claim %s of a server that breaks it, and passes the other claims', async (bug) => {
     const claims = [...guarantees.filter((one) => one !== bug), 'eventual'];
-    // A register shows only its last write, so these two take a rare sequence of reads.
-    const timeLimitS = workload === 'register-sessions' && ['MW', 'WFR'].includes(bug) ? 30 : 10;
-    const { failures, unknown, history } = await run({ workload, timeLimitS, settings: { bug, claims } });
+    // A register shows only its last write, so a violation takes a rare sequence of reads, or the read of a new key.
+    const size =
+      workload === 'register-sessions' ? { timeLimitS: 30, mix: { operationsPerKey: 30 } } : { timeLimitS: 10 };
+    const { failures, unknown, history } = await run({ workload, ...size, settings: { bug, claims } });
     expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
     const { valid, promised, findings } = consistency('convergence', { alsoPromised: guarantees }).check(history);
     expect([valid, promised, findings[0]?.kind]).toEqual([false, bug, patterns[bug]]);
@@ -50,7 +51,10 @@ describe.each(['register-sessions', 'set-sessions', 'append-sessions'])('%s', { 
       /^Causal consistency \(CC\) and eventual \(convergence\), as promised/,
     );
   });
-});
+}
+
+describe('append-sessions', { tags: ['long'] }, () => testClaims('append-sessions'));
+describe.each(['register-sessions', 'set-sessions'])('%s', { tags: ['long', 'exhaustive'] }, testClaims);
 
 it('a client without tokens fails the second claim of a list', async () => {
   const { failures } = await run({ settings: { tokens: false, claims: ['eventual', 'read-your-writes'] } });
