@@ -3,7 +3,7 @@
  */
 
 import { isPolled, type BrokenInvariant, type Crash } from '../../../checkers/crashes.ts';
-import { notChecked } from '../../../checkers/verdict.ts';
+import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
 import type { Clock } from '../../cluster/clock.ts';
 import { sometimesPrefix } from '../../cluster/servers/assertions.ts';

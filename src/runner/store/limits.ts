@@ -57,6 +57,8 @@ const costs = {
 const reportBytes = { heap: 64 * MiB, memory: 192 * MiB, disk: 48 * MiB } as const;
 /** `listed.json` repeats the invocations. */
 const listedShare = 0.5;
+/** A list of more transactions would exceed the size of a schedule that `replay` reads. */
+export const listedCallsMax = 500_000;
 /** Beyond the first share of the heap, garbage is collected. The run goes on only below the second, so collections stay rare. */
 const heapShares = { collects: 0.9, ends: 0.75 } as const;
 /** A run below both has little to lose, and is not what fills the machine. */
@@ -78,7 +80,8 @@ export function limitWatch(gauges: Gauges): (size: RunSize) => Cutoff['resource'
       const { used, limit } = gauges.heap();
       return (used + needed('heap')) / limit;
     };
-    if (disk.free < reportBytes.disk + listedShare * disk.history) return 'disk';
+    const listedBytes = listedShare * disk.history * Math.min(1, listedCallsMax / calls);
+    if (disk.free < reportBytes.disk + listedBytes) return 'disk';
     if (gauges.freeMemory() < needed('memory')) return 'memory';
     if (heapShare() < heapShares.collects) return null;
     gauges.collectGarbage();

@@ -16,6 +16,7 @@ import { hasGapBefore } from '../../store/trace-bound.ts';
 import { writeAtomically, writeJson, writePieces, writePlan } from '../../store/write.ts';
 import type { Outcome } from '../execute/execute-plan.ts';
 import { withRules } from '../plan/rules.ts';
+import { listedCallsMax } from './limits.ts';
 import { picturesBy } from './render-pictures.ts';
 import { type RunFailure, namedFailure } from '../check/failures.ts';
 import { withContainers, withInstallation } from '../build/native-programs.ts';
@@ -115,9 +116,6 @@ function withOutcome(
     ...(failure === undefined ? {} : { found: namedFailure(failure) }),
   };
 }
-
-/** A list of more transactions would exceed the size of a schedule that `replay` reads. */
-const listedCallsMax = 500_000;
 
 /** Stores what a reactive nemesis did. The run's own plan would react again, and differently if the program has changed. */
 async function writeListed({ directory, observer }: OpenedRun, plan: RunPlan, outcome: Outcome): Promise<void> {
