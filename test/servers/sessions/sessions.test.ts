@@ -31,7 +31,9 @@ function testClaims(workload: string): void {
     const claims = [...guarantees.filter((one) => one !== bug), 'eventual'];
     // A register shows only its last write, so a violation takes a rare sequence of reads, or the read of a new key.
     const size =
-      workload === 'register-sessions' ? { timeLimitS: 30, mix: { operationsPerKey: 30 } } : { timeLimitS: 10 };
+      workload === 'register-sessions'
+        ? { timeLimitS: 30, mix: { operationsPerKey: 30, ...(bug === 'MR' && { reads: 0.85, activeKeys: 1 }) } }
+        : { timeLimitS: 10 };
     const { failures, unknown, history } = await run({ workload, ...size, settings: { bug, claims } });
     expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
     const { valid, promised, findings } = consistency('convergence', { alsoPromised: guarantees }).check(history);
