@@ -6,6 +6,7 @@ import { boundedClock } from '../../nemesis/faults/clock.ts';
 import { SkewCoverage } from '../../nemesis/scenarios/skew-coverage.ts';
 import { fieldsOf, listOf } from '../../src/core/json.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
+import { withoutCheck } from '../../src/runner/plan/rules.ts';
 import { checkMaxClockSkew } from '../../src/runner/resolve/definition.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
@@ -24,7 +25,8 @@ async function withoutTimeForSkew(options: Partial<TestOptions>) {
     ...options,
   });
   const first = Array.from({ length: 100 }, () => 'bareMajority');
-  const { history, failures, unknown } = await simulate(withScenarioChanges(plan, { essentials: [], first }), subject);
+  const changed = withScenarioChanges(withoutCheck(plan, 'final-restart'), { essentials: [], first });
+  const { history, failures, unknown } = await simulate(changed, subject);
   expect([failures, unknown]).toEqual([[], null]);
   return history;
 }

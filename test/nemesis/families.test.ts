@@ -5,6 +5,7 @@ import { skewOf } from '../../bench/families/measure.ts';
 import { eachKindWithinMs } from '../../nemesis/scenarios/driver.ts';
 import { coverageLine } from '../../reports/run/coverage.ts';
 import { fieldsOf } from '../../src/core/json.ts';
+import { withoutCheck } from '../../src/runner/plan/rules.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 import type { RunObserver, Tick } from '../../src/runner/execute/run-events.ts';
 import { scenariosOf } from '../../src/runner/plan/read-scenarios.ts';
@@ -137,6 +138,6 @@ it("the user's time limit bounds the faults, unless it is too short to try each 
     ending: { triesEachKind: true, lastStartMs: 0 },
   });
   const course = { ...late.course, reactive: { untilMs: 400 } };
-  const { history } = await simulate({ ...late, course }, subject);
+  const { history } = await simulate(withoutCheck({ ...late, course }, 'final-restart'), subject);
   expect(nemesisRecord(history).faults).toEqual([]);
 });

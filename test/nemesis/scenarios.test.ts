@@ -87,7 +87,7 @@ it('a plain run has only basic scenarios, and needs version 6', async () => {
   };
   const plan = await planOf('plainFailovers', ids, course);
   const { failures, played } = await run({ ...plan, concurrency: 12 });
-  expect([plan.version, failures, played.length]).toEqual([7, [], 8]);
+  expect([plan.version, failures, played.length]).toEqual([8, [], 8]);
   expect(scenarioMixes.plainFailovers.random).toEqual(expect.arrayContaining(played.map(({ name }) => name)));
 });
 

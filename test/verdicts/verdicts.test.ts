@@ -29,7 +29,8 @@ async function run(line: string, ...words: readonly string[]) {
 function expectPlainPass({ code, stdout, stderr }: Awaited<ReturnType<typeof run>>) {
   expect(code, stdout + stderr).toBe(0);
   expect(stdout).toMatch(/^✓/m);
-  expect(stdout).not.toContain('did not run');
+  // Unique ids have no final reads that a restart could be checked with.
+  expect(stdout).not.toMatch(/checks did not run|not checked: (?!fault final-restart)/);
 }
 
 function history(read: number): string {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { builtForm } from '../../../src/cluster/go/build.ts';
 import { packageRoot } from '../../../src/core/package.ts';
-import { nemesisRecord } from '../../../src/history/nemesis-record.ts';
+import { finalRestartShape, nemesisRecord } from '../../../src/history/nemesis-record.ts';
 import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
 import { readRun } from '../../../src/store/read.ts';
 import * as servers from '../../../systems/servers/index.ts';
@@ -53,5 +53,6 @@ it.for(names)('%s is valid in a short test with a fault', { timeout: 1_200_000 }
   const [run] = runs;
   expect(run?.valid, JSON.stringify(run)).toBe(true);
   const { history } = await readRun(run?.directory ?? '');
-  expect(nemesisRecord(history).faults.map(({ effect }) => effect)).toContain('observed');
+  const underLoad = nemesisRecord(history).faults.filter(({ shape }) => shape !== finalRestartShape);
+  expect(underLoad.map(({ effect }) => effect)).toContain('observed');
 });

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { missingProgram } from '../../../src/cluster/servers/programs.ts';
-import { nemesisRecord } from '../../../src/history/nemesis-record.ts';
+import { finalRestartShape, nemesisRecord } from '../../../src/history/nemesis-record.ts';
 import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
 import { readRun } from '../../../src/store/read.ts';
 import { etcdLocks, valkeyCluster } from '../../../systems/servers/index.ts';
@@ -25,7 +25,8 @@ async function validRun(system: string, more: Partial<TestOptions>) {
   const { results, history } = await readRun(runs.at(-1)?.directory ?? '');
   expect(results?.reason).toBeUndefined();
   const starts = history.filter(({ f, type }) => f.startsWith('start-') && type !== 'invoke');
-  expect(nemesisRecord(history).faults.map(({ effect }) => effect)).toContain('observed');
+  const underLoad = nemesisRecord(history).faults.filter(({ shape }) => shape !== finalRestartShape);
+  expect(underLoad.map(({ effect }) => effect)).toContain('observed');
   return starts.map(({ value }) => (value as { readonly done: { readonly nodes: readonly string[] } }).done.nodes);
 }
 
