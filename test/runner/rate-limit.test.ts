@@ -8,11 +8,12 @@ const busy: HarnessLoad = {
   idleMs: { control: 1000, clients: null },
 };
 
-it('a note names the rate and the busier process, and the run stays valid', () => {
+it('a note names the rate and the load of each process, and the run stays valid', () => {
   expect(rateVerdict(busy)?.valid).toBe(true);
   expect(rateVerdict(busy)?.warning).toContain('5,000 operations a second: its main process was busy 90 %');
   const inClients = rateVerdict({ ...busy, requestedRate: 8000, idleMs: { control: 6000, clients: 500 } });
-  expect(inClients?.warning).toContain('clients was busy 95 %');
+  expect(inClients?.warning).toContain('clients 95 %');
+  expect(rateVerdict({ ...busy, idleMs: { control: 4500, clients: 4500 } })?.warning).toContain('clients 55 %');
 });
 
 it.each([

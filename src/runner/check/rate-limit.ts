@@ -22,11 +22,12 @@ const elapsedMinMs = 2000;
 export function rateVerdict({ requestedRate, operations, elapsedMs, idleMs }: HarnessLoad): Verdict | null {
   const rate = (1000 * operations) / elapsedMs;
   if (elapsedMs < elapsedMinMs || (requestedRate > 0 && rate >= reachedShare * requestedRate)) return null;
-  const leastIdleMs = Math.min(idleMs.control, idleMs.clients ?? Infinity);
-  const busyShare = 1 - leastIdleMs / elapsedMs;
-  if (busyShare < saturatedShare) return null;
-  const process = leastIdleMs === idleMs.control ? 'its main process' : "its process for the definition's clients";
-  const summary = `Clew limited the rate to ${number(Math.round(rate))} operations a second: ${process} was busy ${Math.round(100 * busyShare)} % of the time.`;
+  const control = 1 - idleMs.control / elapsedMs;
+  const clients = 1 - (idleMs.clients ?? elapsedMs) / elapsedMs;
+  // With few calls in flight the two take turns, and their times add up.
+  if (Math.max(control, clients) < saturatedShare && control + clients < 1) return null;
+  const ofClients = idleMs.clients === null ? '' : `, and that of the clients ${Math.round(100 * clients)} %`;
+  const summary = `Clew limited the rate to ${number(Math.round(rate))} operations a second: its main process was busy ${Math.round(100 * control)} % of the time${ofClients}.`;
   return {
     valid: true,
     summary,
