@@ -57,7 +57,7 @@ async function connectDriver(
 ): Promise<Driver> {
   const socket = await untilConnected(socketPath, startTimeout(realClock, timeoutMs), hasEnded);
   return new DriverChannel<Call, Order>(socket, 'the client process', (order) =>
-    order.what === 'run' ? orders.run(order.node, order.command) : orders.operate(order.step),
+    order.what === 'run' ? orders.run(order.node, order.command, order.isQuiet) : orders.operate(order.step),
   );
 }
 

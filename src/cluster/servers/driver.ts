@@ -21,7 +21,7 @@ export interface DriverConfig extends ClientsConfig {
 
 /** A call of one of the control process's `Orders`. */
 export type Order =
-  | { readonly what: 'run'; readonly node: string; readonly command: readonly string[] }
+  | { readonly what: 'run'; readonly node: string; readonly command: readonly string[]; readonly isQuiet: boolean }
   | { readonly what: 'operate'; readonly step: OperatorStep };
 
 /** Serves calls until the process is ended. */
@@ -43,7 +43,8 @@ export async function runDriver(config: DriverConfig): Promise<void> {
     system,
     { places, settings, module },
     {
-      run: async (node, command) => (await control.call({ what: 'run', node, command })) as string,
+      run: async (node, command, isQuiet = false) =>
+        (await control.call({ what: 'run', node, command, isQuiet })) as string,
       operate: (step) => control.call({ what: 'operate', step }).then(() => undefined),
     },
   );

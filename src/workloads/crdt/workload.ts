@@ -3,7 +3,7 @@
 import { settlesWithinS } from '../../../checkers/eventual/plain-reads.ts';
 import { reportedState, strongEventual } from '../../../checkers/eventual/strong-eventual.ts';
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
-import { checkWith, notApplicable, readsAny, type Checker } from '../../../checkers/verdict.ts';
+import { checkWith, readsAny, type Checker } from '../../../checkers/verdict.ts';
 import type { DataTypes, Json, NodeId } from '../../../systems/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { replicatedTypes, updateArguments, updateFields, type ReplicatedType } from '../../history/data-types.ts';
@@ -108,14 +108,19 @@ function finalReadsOfServers(options: WorkloadOptions, keys: readonly string[]):
 
 const sameUpdates = strongEventual({ settlesWithinS });
 
-const sameUpdatesIfReported: Checker = {
-  ...sameUpdates,
-  check: readsAny((history) =>
-    history.some(({ value }) => reportedState(value) !== null)
-      ? checkWith(sameUpdates, history)
-      : notApplicable('reads do not report which updates their replica has seen'),
-  ),
-};
+/**
+ * The rules take the updates that a response reports on trust, so those are checked too. A checker of its own would be
+ * listed as not checked for every client that returns plain values.
+ */
+const withReportedUpdates = (ofRules: Checker): Checker => ({
+  ...ofRules,
+  check: readsAny((history) => {
+    const verdict = checkWith(ofRules, history);
+    if (verdict.valid === false || !history.some(({ value }) => reportedState(value) !== null)) return verdict;
+    const ofUpdates = checkWith(sameUpdates, history);
+    return ofUpdates.valid === false ? ofUpdates : verdict;
+  }),
+});
 
 interface CrdtOptions {
   /** The system is a server whose client has the methods of `DataTypeClient`. Other systems get each update as one request. */
@@ -144,7 +149,7 @@ export function crdtWorkload(
     promise: passes(checkerOf('crdt', crdtKind, { mayLose })),
     // Reports begin with the first checker that fails. If two replicas differ, only the type's definition says which is
     // wrong.
-    checkers: () => [...ofRules, hasPlainClient ? sameUpdatesIfReported : sameUpdates],
+    checkers: () => [...ofRules, sameUpdates],
   };
   if (!hasPlainClient) return workload;
   return {
@@ -157,6 +162,7 @@ export function crdtWorkload(
     finalGenerator: finalReadsOfServers,
     canRepeatFinalPhase: true,
     open: plainClient,
+    checkers: () => (mayLose ? ofRules : ofRules.map(withReportedUpdates)),
   };
 }
 

@@ -3,6 +3,8 @@ import type { Json } from '../../../src/history/operation.ts';
 import { dataChecker } from '../../../src/workloads/index.ts';
 import { did, history, type Line } from '../../checkers/build.ts';
 import { judges } from '../judges.ts';
+import { crdtWorkload } from '../../../src/workloads/crdt/workload.ts';
+import { nodeHistory, read } from '../../checkers/eventual/node-history.ts';
 
 type Done = readonly [f: string, value: Json, seen: readonly number[], state: Json];
 
@@ -56,4 +58,22 @@ it('the checker skips states that depend on an update whose context is unknown',
     ...did(1, 'read', null, { seen: [1], state: [] }),
   ].map(([process, type, f, value]) => [process, type, f, value ?? null, { key: 'or-set:x' }] as Line);
   expect(dataChecker('crdt').check(history(...lines))).toMatchObject({ valid: 'unknown', counts: { undecided: 1 } });
+});
+
+it('a server that reports its updates has to pick one winner at all replicas', () => {
+  const key = 'lww-register:0';
+  const writes = [1, 2].map((id) => ({
+    at: `n${id}`,
+    f: 'write',
+    key,
+    input: { id, value: id },
+    output: { seen: [id], state: id },
+  }));
+  const verdictsOn = (...winners: readonly number[]) => {
+    const reads = winners.map((state, i) => read(`n${i + 1}`, key, { seen: [1, 2], state }));
+    const checkers = crdtWorkload({ register: 'last-write-wins' }, { hasPlainClient: true }).checkers(0);
+    return checkers.map((checker) => checker.check(nodeHistory(...writes, ...reads)).valid);
+  };
+  expect(verdictsOn(2, 2)).toEqual([true]);
+  expect(verdictsOn(1, 2)).toEqual([false]);
 });
