@@ -48,6 +48,8 @@ export function secretsOfEnvFile(text: string): readonly Setting[] {
 /** The value is a secret whatever it looks like. With the wider `secretVariable`, it has to look random. */
 const certainName =
   /(?:pass(?:w(?:or)?d|phrase|code)|(?<!by|proxy_)pass|[_-]pwd?|secret|token|salt|(?:master|cli_)auth|(?:api|secret|access|private|encryption|signing|master|license)[_-]?key(?:_base)?)(?:_?\d+)?$/i;
+/** `DB_PASSWORD_PROD` has a secret, and `PASSWORD_MIN_LENGTH` a short word or a number. */
+const probableName = /(?:^|[_-])(?:pass(?:w(?:or)?d|phrase)?|secret|token)[_-]|[_-]auth$/i;
 /** These say where or what a secret is, or only contain a word of `secretVariable`. */
 const publicName =
   /^(?:old)?pwd$|^npm_package_|author(?!iz)|keyspace|ping|seeds|(?:file|path|dir|name|user|host|address|type|method|mode|prefix|algorithm|version)s?$/i;
@@ -68,6 +70,9 @@ function secretsOf(name: string, value: string): readonly string[] {
     .filter((password) => !isPlaceholder(password))
     .flatMap((password) => [password, attempt(() => decodeURIComponent(password), password)]);
   const isLocation = isPath(value) || /^\w+:\/\/|^[\w.-]+:\d{2,5}(?:,|$)/.test(value);
-  const isLikely = secretVariable.test(name) && !publicName.test(name) && value.length >= 8 && looksRandom(value);
+  const isSuspect =
+    (secretVariable.test(name) && value.length >= 8 && looksRandom(value)) ||
+    (probableName.test(name) && value.length >= 12 && /\D/.test(value));
+  const isLikely = isSuspect && !publicName.test(name);
   return certainName.test(name) || (isLikely && !isLocation) ? [...passwords, value] : passwords;
 }
