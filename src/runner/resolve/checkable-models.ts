@@ -7,7 +7,7 @@ import type { SystemFace } from '../../../systems/protocol.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import { modelsDemanded } from './demands.ts';
+import { modelsDemanded, promisedBy } from './demands.ts';
 
 /** These need no knowledge of the data type, or are left to the workload's own checkers. */
 const general: readonly SpectrumModel[] = ['linearizable', 'convergence', 'strong-eventual'];
@@ -28,6 +28,8 @@ export function checkModels(
 ): void {
   const { name, operatesOn: data } = workload;
   if (data === undefined) return;
+  // A linearizable history decides every weaker model, so `--consistency` may ask such a system for any.
+  if (['collections', 'queues'].includes(data) && promisedBy(system, workload, plan.settings).length === 0) return;
   const of = data === 'transactions' ? data : 'operations';
   // A workload with a default model has no checker of its own for linearizability.
   const known = models[data].filter(
