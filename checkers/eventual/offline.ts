@@ -1,6 +1,6 @@
 /** When replicas were offline, and when they may have restarted. Times are in ns since the test started. */
 
-import { addTo } from '../../src/core/arrays.ts';
+import { addTo, firstWhere } from '../../src/core/arrays.ts';
 import { isConnectionChange } from '../../src/history/data-types.ts';
 import { baseName, nodesHit, type RecordedFault } from '../../src/history/nemesis-record.ts';
 import type { Pair } from '../../src/history/pairs.ts';
@@ -12,13 +12,7 @@ export interface Period {
 
 /** Of periods in the order of their starts, the last that starts before `timeNs`. */
 export function lastBefore(periods: readonly Period[], timeNs: number): Period | undefined {
-  let [low, high] = [0, periods.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((periods[middle] as Period).fromNs < timeNs) low = middle + 1;
-    else high = middle;
-  }
-  return periods[low - 1];
+  return periods[firstWhere(0, periods.length, (i) => (periods[i] as Period).fromNs >= timeNs) - 1];
 }
 
 /** Joins the periods that overlap. */

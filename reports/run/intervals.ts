@@ -1,16 +1,11 @@
 /** Finds the intervals at a moment. A night has tens of thousands of faults, so a scan for each would take minutes. */
 
+import { firstWhere } from '../../src/core/arrays.ts';
 import type { Interval } from '../html/axis.ts';
 
 /** How many items match. Those that do must come first. */
 export function countLeading<Item>(items: readonly Item[], matches: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (matches(items[middle] as Item)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstWhere(0, items.length, (i) => !matches(items[i] as Item));
 }
 
 /** Returns a function that gives the intervals that contain a time, both ends included, in the order of their starts. */
