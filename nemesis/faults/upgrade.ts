@@ -38,7 +38,7 @@ const sizes: Readonly<Record<string, (nodes: number) => number>> = {
   all: (nodes) => nodes,
 };
 
-export type Upgradable = Pick<ServerSystem, 'upgrade' | 'roles' | 'needs' | 'recoversWithinS'>;
+export type Upgradable = Pick<ServerSystem, 'upgrade' | 'roles' | 'needs' | 'recoversWithinS' | 'startsWithinS'>;
 
 export const canUpgrade = (system: Upgradable): boolean =>
   definitionsOf(system).some((definition) => definition.upgrade !== undefined);
@@ -183,7 +183,7 @@ function changeForGood(rollout: Rollout, nodes: readonly NodeId[], to: Version):
 }
 
 export function upgrade(system: Upgradable): FaultKind {
-  const timeoutMs = 1000 * Math.max(readyWithinS, system.recoversWithinS ?? 0);
+  const timeoutMs = 1000 * Math.max(readyWithinS, system.recoversWithinS ?? 0, system.startsWithinS ?? 0);
   const isOnlyImage = definitionsOf(system).some(
     (one) => one.upgrade?.image !== undefined && one.upgrade.run === undefined,
   );

@@ -64,8 +64,7 @@ export async function playVersionPhases(stage: Stage, options: DriverOptions & P
     if (!goesOn) return;
     // Without other faults there are no scenarios, and clients still have to meet these versions.
     await stage.load.run('any', fromMs + lengthMs - nowMs());
-    // The checks have their own timeouts. Those of the last phase are the run's.
-    stage.wait.deadlineMs = Infinity;
+    // The checks of the last phase are those of the run.
     if (isLast || !(await options.checkPhase())) return;
   }
 }

@@ -14,6 +14,7 @@ import type { RunPlan } from '../../src/store/plan.ts';
 import { crdt } from '../../src/workloads/crdt/workload.ts';
 import type { Invocation } from '../../src/workloads/generator/generator.ts';
 import { workloads } from '../../src/workloads/index.ts';
+import { kafka } from '../../src/workloads/kafka/workload.ts';
 import { transactionReads } from '../../src/workloads/reads.ts';
 import { register } from '../../src/workloads/register.ts';
 import { txnListAppend } from '../../src/workloads/txn-list-append.ts';
@@ -117,6 +118,7 @@ describe.each(Object.entries(plans))('in a %s', (_, plan) => {
     ['one of three active nodes stops', 'not served (any call at one node)', stops()],
     ['it stops only its reads', 'not served (read at one node)', stops('read')],
     ['the definition allows that', 'valid', stops(), { everyNodeRecovers: false }],
+    ['two of them stop their updates', 'at one node', (call, node) => call.time > 1.5e9 && isStandby(call, node)],
     ['it recovers in time', 'valid', (call, node) => stops()(call, node) && call.time < 4e9],
     ['replicas only read', 'valid', isStandby],
     ['one of them stops', 'everyNodeRecovers', replicaStops],
@@ -133,6 +135,15 @@ describe.each(Object.entries(plans))('in a %s', (_, plan) => {
     const replayed = await run(register, outcome.listed(), refuses, 'broken', fields);
     expect(replayed.failures.map(classOf)).toEqual(classes);
   });
+});
+
+it('a log that takes no more messages is a violation, although the others do', async () => {
+  const { failures } = await run(
+    kafka,
+    plans.test,
+    ({ f, value, time }) => f === 'send' && time > 1e9 && JSON.stringify(value).includes('log3'),
+  );
+  expect(failures[0]?.reason).toMatch(/^"send" is not served in log3/);
 });
 
 it('a CRDT that has nothing to remove still serves that operation', async () => {

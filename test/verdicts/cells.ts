@@ -84,8 +84,6 @@ type Field = keyof typeof declarations;
 const limits: Partial<Record<Field, string>> = {
   // It needs a real cluster and a place in `survives`.
   damage: 'claim damage',
-  // It is for campaigns.
-  everyNodeRecovers: 'claim everyNodeRecovers',
 };
 
 export const fieldCells: readonly Cell[] = (Object.keys(declarations) as Field[]).flatMap((field) => {

@@ -11,7 +11,9 @@ import { startTimeout } from '../../cluster/timeouts.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { finalRestartShape } from '../../history/nemesis-record.ts';
 import type { Generator } from '../../workloads/generator/generator.ts';
-import { clients, eachThread, lift } from '../../workloads/generator/index.ts';
+import type { Pair } from '../../history/pairs.ts';
+import { gated } from '../../workloads/generator/gate.ts';
+import { clients, eachThread, lift, stagger } from '../../workloads/generator/index.ts';
 import type { What } from '../../workloads/mix.ts';
 import { isFinalReadOf, retryReads } from '../../workloads/read-retries.ts';
 import { keysOf } from '../../workloads/reads.ts';
@@ -30,6 +32,8 @@ import type { Run } from './run.ts';
 export const stepPauseMs = 1;
 /** The pause between two steps of a rolling restart, which is repeated while a replica lags. */
 const catchUpMs = 1000;
+/** Long enough for several calls at each node. */
+const repeatMs = 600;
 /** Beyond the ids of the nemesis and of scenarios. */
 const firstFaultId = 1_000_000;
 const alreadyFailed = 'an earlier check did not pass';
@@ -47,7 +51,9 @@ export async function finalRestart(run: Run, { follow, options }: FinalClients):
   const { reads, isRepeatable } = finalCalls(run);
   const obstacle =
     whyNoRestart(run) ??
-    (reads.length === 0 && !isRepeatable ? 'the workload has no final reads to repeat' : null) ??
+    (reads.length + missingReads(run).reads.length === 0 && !isRepeatable
+      ? 'the workload has no final reads to repeat'
+      : null) ??
     (hasFailed(run) || !(await areNodesHealthy(run)) ? alreadyFailed : null);
   notes.end.restart.obstacle = obstacle ?? 'another node had not come back';
   if (obstacle !== null) return;
@@ -68,6 +74,24 @@ export async function finalRestart(run: Run, { follow, options }: FinalClients):
       : lift(reads),
   );
   await call(finalRetries(run, options));
+  await repeatFailedRead(run, call);
+}
+
+/** A read that another node has served may still keep failing at one that owes it. */
+async function repeatFailedRead({ can, subject, notes, time }: Run, call: FinalClients['follow']): Promise<void> {
+  const { operations, hasStalled } = notes.service;
+  const { history } = notes.log;
+  const isFailedRead = ({ invocation, completion }: Pair): boolean =>
+    completion?.type !== 'ok' && subject.workload.reads?.isRead(invocation) === true;
+  const failed = [...history.calls(notes.end.finalPhaseIndex ?? history.length)].find(isFailedRead);
+  if (!can.runPrograms || failed === undefined || hasStalled()) return;
+  const { f, key, value } = failed.invocation;
+  const reads = lift(() => omitUndefined({ f, key, value }));
+  const repeatUntil = (isOver: () => boolean, gapS: number) =>
+    call(gated(() => (isOver() ? 'over' : 'open'), stagger(gapS, reads)));
+  const endMs = time.nowMs() + repeatMs;
+  await repeatUntil(() => time.nowMs() >= endMs, 0.02);
+  await repeatUntil(operations.watchSuspects(time.nowMs), 0.2);
 }
 
 /** One of each read that has succeeded in the final phase, and whether that whole phase can run again. */

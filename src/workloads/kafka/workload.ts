@@ -46,6 +46,7 @@ export const kafka: Workload = {
   contention: {
     keysOf: ({ value }) => messagesOf(listOf(value), SEND).map((message) => message.key),
   },
+  partitionOf: ({ f, value }) => (f === 'send' ? messagesOf(listOf(value), SEND)[0]?.key : undefined),
   generator: ({ seed }) => unfolded(1, (ordinal) => [drawn(seed, ordinal), ordinal + 1]),
   finalGenerator: (options) => drain(logs, options),
   canRepeatFinalPhase: true,

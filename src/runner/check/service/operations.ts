@@ -32,6 +32,8 @@ export interface Calm extends Demand {
 }
 
 interface OperationsOptions {
+  /** The nodes with clients of their own. */
+  readonly servers: readonly NodeId[];
   /** Null while nothing is owed. */
   readonly calm: () => Calm | null;
   readonly isExcused: (completion: Operation) => boolean;
@@ -40,7 +42,6 @@ interface OperationsOptions {
 export class OperationsWatch {
   /** The first one, since one cause often stops several rows. */
   violation: (Verdict & { readonly findings: readonly Finding[] }) | undefined;
-  readonly #system: Definition;
   readonly #table: ServiceTable;
   readonly #options: OperationsOptions;
   readonly #standbys: ReturnType<typeof standbyWatch>;
@@ -52,13 +53,14 @@ export class OperationsWatch {
   #final: Verdict | undefined;
 
   constructor(system: Definition, table: ServiceTable, options: OperationsOptions) {
-    this.#system = system;
     this.#table = table;
     this.#options = options;
-    this.#standbys = standbyWatch(system, table);
+    this.#standbys = standbyWatch(system, table, options.servers);
   }
 
-  onFailure(attempt: Attempt, nowMs: number): void {
+  onCompletion(attempt: Attempt, nowMs: number): void {
+    this.#standbys.onCompletion(attempt);
+    if (attempt.isServed === true) return;
     for (const row of [...attempt.rows, ...this.#table.keyRowsOf(attempt)]) this.#failing.add(row);
     if (nowMs - this.#judgedMs < judgeEveryMs) return;
     this.#judgedMs = nowMs;
@@ -89,7 +91,9 @@ export class OperationsWatch {
     if (calm?.isDue !== true) return () => true;
     const isSuspect = (row: Row): boolean => {
       const hangs = ({ atMs, completion }: Attempt): boolean => calm.isStrict && !completion && nowMs() - atMs >= 2000;
-      const failures = row.attempts.filter((one) => this.#hasFailed(one) || hangs(one));
+      // A response since the faults leaves only the later failures suspect.
+      const fromMs = row.attempts.some(({ isServed, atMs }) => isServed && atMs >= calm.sinceMs) ? calm.sinceMs : 0;
+      const failures = row.attempts.filter((one) => one.atMs >= fromMs && (this.#hasFailed(one) || hangs(one)));
       const isEnough =
         failures.length >= (row.hasServedSince(calm.sinceMs) ? failuresToSuspect : 1) || failures.some(hangs);
       const sinceMs = failures[0]?.atMs ?? 0;
@@ -119,16 +123,14 @@ export class OperationsWatch {
 
   /** Undefined if the check did not apply. */
   verdict(): Verdict | undefined {
-    const standby = [...this.#tolerated].find(([{ scope }]) => scope.node !== undefined)?.[1];
+    const [row, standby] = [...this.#tolerated].find(([{ scope }]) => scope.node !== undefined) ?? [];
     if (this.violation !== undefined || this.#final?.valid !== true || standby === undefined)
       return this.violation ?? this.#final;
-    const field = this.#system.everyNodeRecovers
-      ? ''
-      : ' "everyNodeRecovers: true" in the definition demands that each node serves, and false hides this.';
+    const demand = row?.scope.operation === undefined ? ', and true makes it a violation' : '';
     return {
       valid: true,
       summary: 'Some node served each operation.',
-      warning: `${standby.reason}. It may be a standby.${field}`,
+      warning: `${standby.reason}. It may be a standby: "everyNodeRecovers: false" in the definition hides this${demand}.`,
     };
   }
 
@@ -137,7 +139,9 @@ export class OperationsWatch {
     const { all, nodes, operations } = this.#table;
     const anywhere = [...operations.values()].filter(({ scope }) => scope.node === undefined);
     const atNodes = [...nodes.values(), ...operations.values()].filter(({ scope }) => tried.includes(scope.node ?? ''));
-    return isStrict ? [...keys, all, ...anywhere, ...atNodes] : anywhere;
+    return isStrict
+      ? [...keys, all, ...anywhere, ...atNodes]
+      : anywhere.filter(({ scope }) => scope.acceptsRefusals && scope.partition === undefined);
   }
 
   /** Whether the row is owed service, if it has failed since `sinceMs`. Of rows that fail together, only the widest is. */
@@ -171,7 +175,7 @@ export class OperationsWatch {
     const owes = this.#owes(row, calm, atMs - calm.limitMs / 2);
     if (owes === false) return;
     // Nobody may have asked for a key, or a rare operation, since the faults.
-    const sinceMs = Math.max(calm.sinceMs, row.attempts.findLast(({ isServed }) => isServed)?.atMs ?? 0);
+    const sinceMs = Math.max(calm.sinceMs, row.attempts.findLast(({ isServed }) => isServed && !operation)?.atMs ?? 0);
     const fromMs = row.attempts.find((one) => one.atMs >= sinceMs)?.atMs ?? atMs;
     const outage = row.outage(
       { ...calm, fromMs: Math.max(fromMs, calm.fromMs), counts, ...(node && { tried: [] }) },
@@ -215,12 +219,13 @@ export class OperationsWatch {
   }
 }
 
-function subjectOf({ scope: { node, operation, key } }: Row): string {
+function subjectOf({ scope: { node, operation, key, partition } }: Row): string {
   if (key !== undefined) return `the key ${key} can't be read`;
+  if (partition !== undefined) return `"${operation ?? ''}" is not served in ${partition}`;
   return `${operation === undefined ? 'no call is' : `"${operation}" is not`} served${node === undefined ? '' : ` at ${node}`}`;
 }
 
 const advice =
   'If the system needs longer to recover, raise "recoversWithinS". If the operation never works again, the system or its client has a bug.';
 const noStandby =
-  'several nodes accepted all updates at the same time, so this one is no standby; if it is, write "everyNodeRecovers: false"';
+  'several nodes accepted updates side by side, so this one is no standby; if it is, write "everyNodeRecovers: false"';

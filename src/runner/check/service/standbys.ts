@@ -3,12 +3,17 @@
 import type { Definition } from '../../../../systems/definition.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { roleOf } from '../../../../systems/roles.ts';
-import type { Row, ServiceTable } from './table.ts';
+import { keysOf } from '../../../workloads/reads.ts';
+import type { Attempt, Row, ServiceTable } from './table.ts';
 
 /** The leaders of different shards serve only their share of the updates. */
 const active = { updates: 5, share: 0.9 } as const;
 
-export function standbyWatch(system: Definition, table: ServiceTable) {
+export function standbyWatch(system: Definition, table: ServiceTable, servers: readonly NodeId[]) {
+  /** By key: the nodes that have acknowledged an update, since the last fault or failed update. */
+  const writers = new Map<string, Set<NodeId>>();
+  /** All servers have done so for one key. Two alone may be an old primary and its successor. */
+  let areAllActive = false;
   /** The counts of each row at the latest fault. */
   let atFault = new Map<Row, Pick<Row, 'served' | 'failed'>>();
   let beforeFaults: { readonly active: readonly Row[]; readonly serving: readonly Row[] } | undefined;
@@ -29,7 +34,17 @@ export function standbyWatch(system: Definition, table: ServiceTable) {
         roleOf(system, scope.node) === roleOf(system, node),
     ).length;
   return {
+    onCompletion({ call, rows, isServed }: Attempt): void {
+      if (areAllActive || servers.length < 3 || !rows.includes(table.updates)) return;
+      const [key] = keysOf(call);
+      if (isServed !== true) writers.clear();
+      else if (key !== undefined && table.hasKeys) {
+        writers.set(key, (writers.get(key) ?? new Set<NodeId>()).add(call.node ?? ''));
+        areAllActive = writers.get(key)?.size === servers.length;
+      }
+    },
     onFault(): void {
+      writers.clear();
       beforeFaults ??= {
         active: activeNodes(),
         serving: serving(0).filter(({ attempts }) => !attempts.some((one) => one.isServed === false)),
@@ -47,9 +62,9 @@ export function standbyWatch(system: Definition, table: ServiceTable) {
       if (system.everyNodeRecovers === true && operation === undefined) return 'declared';
       // A role in which two nodes accept all updates at the same time has no standbys. It may have a witness.
       const hasNone = [activeNodes(), beforeFaults?.active ?? []].some((rows) => countPeers(rows, node) >= 2);
-      if (hasNone) return served > 0 ? 'observed' : 'possibly';
+      if (hasNone || areAllActive) return served > 0 ? 'observed' : 'possibly';
       const now = countPeers(serving(sinceMs), node, operation);
-      return served > 0 && (now >= 2 || now < countPeers(beforeFaults?.serving ?? [], node, operation)) && 'possibly';
+      return (now >= 2 || now < countPeers(beforeFaults?.serving ?? [], node, operation)) && 'possibly';
     },
   };
 }

@@ -48,6 +48,8 @@ export interface Scope {
   readonly node?: NodeId;
   readonly operation?: string;
   readonly key?: string;
+  /** See `Workload.partitionOf`. */
+  readonly partition?: string;
   /** A response such as `mismatch` counts as a success. */
   readonly acceptsRefusals?: true;
 }
@@ -113,7 +115,10 @@ export interface Phase {
 }
 
 export interface TableOptions {
-  readonly workload: Pick<Workload, 'updates' | 'conditionalUpdates' | 'background' | 'refusals' | 'reads'>;
+  readonly workload: Pick<
+    Workload,
+    'updates' | 'conditionalUpdates' | 'background' | 'refusals' | 'reads' | 'partitionOf'
+  >;
   /** In a workload of the user's, a failure may mean "sold out". */
   readonly isUsersWorkload?: boolean;
   readonly isUpdate: (call: Operation) => boolean;
@@ -143,6 +148,11 @@ export class ServiceTable {
 
   constructor(options: TableOptions) {
     this.#options = options;
+  }
+
+  /** Whether a call's key names its data. In other workloads, one key may stand for several shards. */
+  get hasKeys(): boolean {
+    return this.#options.workload.reads !== undefined;
   }
 
   enterPhase(name: PhaseName, fromMs: number): void {
@@ -206,10 +216,17 @@ export class ServiceTable {
     const operation = transactionReads.isRead(call) ? 'read-only txn' : f;
     const isUpdate = this.#options.isUpdate(call);
     const ofNode = entryOf(this.#cells, node, () => new Map<string, (readonly Row[])[]>());
-    const cell = entryOf(ofNode, operation, () => []);
+    const partition = this.#options.workload.partitionOf?.(call);
+    const name = partition === undefined ? operation : `${operation} in ${partition}`;
+    const cell = entryOf(ofNode, name, () => []);
     return (cell[Number(isUpdate)] ??= [
       rowOf(this.operations, operation, { operation, acceptsRefusals: true }),
       rowOf(this.operations, `${operation} at ${node}`, { operation, node, acceptsRefusals: true }),
+      ...(partition === undefined
+        ? []
+        : [rowOf(this.operations, name, { operation, partition, acceptsRefusals: true })]),
+      // A comparison may still be refused while each swap fails.
+      ...(f === 'cas' ? [rowOf(this.operations, 'matching cas', { operation })] : []),
       ...(background.includes(f) ? [] : [this.all, rowOf(this.nodes, node, { node })]),
       ...(isUpdate ? [this.updates, rowOf(this.updatesByNode, node, { node })] : []),
       ...(isAmong(updates, call) ? [rowOf(this.updatesByKind, f, { operation })] : []),

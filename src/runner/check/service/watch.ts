@@ -83,29 +83,34 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
     });
   if (plan.course.kind !== 'drawn') progress?.begin(plan.progress?.fromMs ?? 0);
 
+  const servers = can.runPrograms ? plan.nodes.slice(0, plan.concurrency) : [];
   const calm = (): Calm | null => {
     // The history lacks the slow networks before a liveness phase, and the faults that last through it.
     const sinceMs = Math.max(timeline.calmSinceMs(), servesUnderFaults ? 0 : (progress?.phase()?.fromMs ?? Infinity));
     const hasLasting =
       timeline.healings.length === 1 && (!isWhole || (plan.course.kind === 'drawn' && plan.course.lasting.length > 0));
     if (sinceMs === Infinity || hasLasting || system.availability?.(plan.settings) !== undefined) return null;
+    // A node that serves some calls may still be starting, but only the definition can ask for time for that.
+    const isSlow = system.startsWithinS !== undefined;
     const startsMs = [...restarts.silentSinceMs].flatMap(([node, atMs]) =>
-      table.nodes.get(node)?.hasServedSince(atMs) ? [] : atMs,
+      !isSlow && table.nodes.get(node)?.hasServedSince(atMs) ? [] : atMs,
     );
     const startedMs = Math.max(...startsMs) + restarts.limitMs(system.startsWithinS);
     const isDamaged =
       timeline.lastingKind() !== undefined || timeline.nodes.some((node) => timeline.isOut(node)) || hasCrashed();
     return {
       sinceMs,
-      fromMs: Math.max(sinceMs + timeline.backoffMs(sinceMs), startedMs - timeouts.unservedMs),
+      fromMs: Math.max(sinceMs + timeline.backoffMs(sinceMs), startedMs - (isSlow ? 0 : timeouts.unservedMs)),
       limitMs: timeouts.unservedMs,
-      tried: can.runPrograms ? plan.nodes.slice(0, plan.concurrency).filter((node) => !timeline.isOut(node)) : [],
-      isDue: system.recoversWithinS !== undefined || table.all.hasServedSince(sinceMs),
+      tried: servers.filter((node) => !timeline.isOut(node)),
+      isDue:
+        system.recoversWithinS !== undefined || (isSlow && startsMs.length > 0) || table.all.hasServedSince(sinceMs),
       isStrict: rules.checks.includes('service') && !isDamaged,
     };
   };
   const operations = new OperationsWatch(system, table, {
     calm,
+    servers,
     isExcused: (one) => workload.isExcused?.(one) === true,
   });
 
@@ -123,7 +128,7 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
     const attempt = table.onOperation(operation);
     majority?.onCall(nowMs);
     if (attempt?.completion?.type === 'ok') progress?.onSuccess(attempt);
-    else if (attempt?.isServed === false) operations.onFailure(attempt, nowMs);
+    if (attempt?.completion !== undefined) operations.onCompletion(attempt, nowMs);
   };
   return {
     timeline,

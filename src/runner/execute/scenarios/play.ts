@@ -184,16 +184,24 @@ function phaseOptions(
   const { versions } = cluster.faults;
   const { hasStalled } = run.notes.service;
   const prng = random(plan.seed, 'version phases');
+  const isStrict = run.rules.checks.includes('service');
+  const checkService = async (): Promise<void> => {
+    // The checks have their own timeouts.
+    wait.deadlineMs = Infinity;
+    if (await wait.recovery()) await wait.updates(2 * plan.nodes.length);
+    await untilAllServed();
+  };
   return {
     phases: versionPhases(subject.system, prng.shuffle(machinesOf(plan)), (nodes) => 1 + prng.int(nodes - 1)),
     hasVersion: async (node, version) => versions?.of(node) === version && (await versions.serving(node)) !== null,
     retireKeys: readBack.retireKeys,
-    readEarlierData: ({ leavesSome }) => readBack.readRetired(leavesSome, (isDone) => wait.until(isDone, Infinity)),
+    async readEarlierData({ leavesSome }) {
+      await readBack.readRetired(leavesSome, (isDone) => wait.until(isDone, Infinity));
+      if (isStrict && !leavesSome && !wait.isOver()) await readBack.updatingOldKey(checkService);
+    },
     async checkPhase() {
-      if (!run.rules.checks.includes('service')) return true;
-      await wait.recovery();
-      await wait.updates(2 * plan.nodes.length);
-      await untilAllServed();
+      if (!isStrict) return true;
+      await checkService();
       if (!hasStalled()) await readBack.readAll((isDone) => wait.until(() => isDone() || hasStalled(), Infinity));
       return !hasStalled();
     },

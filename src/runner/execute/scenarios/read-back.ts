@@ -4,7 +4,7 @@
  */
 
 import type { Operation, Process } from '../../../history/operation.ts';
-import type { Generator } from '../../../workloads/generator/index.ts';
+import type { Generator, Step } from '../../../workloads/generator/generator.ts';
 import { retryReads } from '../../../workloads/read-retries.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 import type { WorkloadOptions } from '../../../workloads/workload.ts';
@@ -34,6 +34,9 @@ function updatedKeys({ notes }: Run, count: number): readonly string[] {
 /** Whether an update can hide the loss of an earlier one. The invariants of a protocol show such a loss anyway. */
 const mayHideLoss = ({ can, subject: { workload } }: Run): boolean =>
   can.runPrograms && workload.reads !== undefined && workload.reads.showsAllUpdates !== true;
+
+/** The updates that may go to any key. */
+const movableUpdates = ({ subject }: Run): readonly string[] => subject.workload.finalConflicts?.updates ?? [];
 
 export function readBack(run: Run, options: WorkloadOptions) {
   const { writtenMs } = run.notes.service.table;
@@ -66,14 +69,23 @@ export function readBack(run: Run, options: WorkloadOptions) {
   });
   /** The keys of the earlier phases of an upgrade. */
   let retired: readonly string[] = [];
+  /** While it is set, all updates go to this key. */
+  let oldKey: string | undefined;
+  const redirected = (step: Step): Step =>
+    oldKey !== undefined && step.kind === 'operation' && movableUpdates(run).includes(step.operation.f)
+      ? { ...step, operation: { ...step.operation, key: oldKey } }
+      : step;
   const retiring = (load: Generator, known: readonly string[]): Generator => ({
     next(context) {
-      const step = load.next(context);
+      const step = redirected(load.next(context));
       return step.kind === 'done' || step.rest === null ? step : { ...step, rest: retiring(step.rest, known) };
     },
     update(context, event) {
       const rest = load.update(context, event);
-      return retiring(known === retired ? rest : beyondKeys(rest, context, new Set(retired)), retired);
+      return retiring(
+        known === retired || !mayHideLoss(run) ? rest : beyondKeys(rest, context, new Set(retired)),
+        retired,
+      );
     },
   });
   const read = async (keys: readonly string[], during: During, retries = options): Promise<void> => {
@@ -90,10 +102,17 @@ export function readBack(run: Run, options: WorkloadOptions) {
     within: (load: Generator): Generator => interrupt(load, null, []),
     /** The operations of the workload, which moves on to other keys at each call of `retireKeys`. */
     withoutRetired: (load: Generator): Generator =>
-      run.scenarios?.hasVersionPhases === true && mayHideLoss(run) ? retiring(load, retired) : load,
+      run.scenarios?.hasVersionPhases === true ? retiring(load, retired) : load,
     /** Calls `during`, and makes no other call until each of the latest keys has been read or that has ended. */
     run: (during: During): Promise<void> => read(mayHideLoss(run) ? updatedKeys(run, updatesMax) : [], during),
     retireKeys: (): void => void (retired = [...writtenMs.keys()]),
+    /** Sends all updates to the oldest key during `work`, unless that would repair a key which can't be read. */
+    async updatingOldKey(work: () => Promise<unknown>): Promise<void> {
+      const isSafe = run.subject.workload.reads !== undefined && !run.notes.service.table.keys.has(retired[0] ?? '');
+      oldKey = isSafe ? retired[0] : undefined;
+      await work();
+      oldKey = undefined;
+    },
     /** The final reads of a phase. Half of the old keys stay unread while versions are mixed, since a read may repair its key. */
     readAll(during: During): Promise<void> {
       const isMixed = run.notes.service.table.phase.name === 'mixed';
