@@ -156,8 +156,8 @@ describe('the world of a simulated run', () => {
     async () => {
       const more = {
         world: 'drawn',
-        faults: ['kill'],
-        // Those runs had timed faults.
+        // Those runs had timed faults, and no final restart, which a kill would bring.
+        faults: ['pause'],
         faultIntervalS: 4,
         mix: { reads: 0.7 },
         failFast: true,
