@@ -393,6 +393,13 @@ export const isSiteHold = (trouble: AnyTrouble): boolean => trouble.kind === 'ho
 export const harmsDisk = (trouble: AnyTrouble): trouble is AnyTrouble & { readonly node: NodeId } =>
   trouble.kind === 'disk' || trouble.kind === 'damage' || 'fails' in trouble;
 
+/** The same, except for a disk that was only slow, after which its node has to start as usual. */
+export function breaksDisk(trouble: AnyTrouble): trouble is AnyTrouble & { readonly node: NodeId } {
+  if (trouble.kind !== 'disk' || !('trouble' in trouble)) return harmsDisk(trouble);
+  const { trouble: how } = trouble;
+  return how.kind !== 'slow' && (how.kind !== 'stall' || how.mayExit === true);
+}
+
 /** In the order in which they begin. */
 export const siteHoldsIn = (faults: readonly FaultRecord[]): readonly SiteRecord[] =>
   faults.filter(isSiteHold).sort((a, b) => a.atMs - b.atMs) as readonly AnyTrouble[] as readonly SiteRecord[];

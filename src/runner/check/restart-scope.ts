@@ -3,7 +3,7 @@
 import type { Check } from '../../../checkers/checks.ts';
 import { shutdownGraceMs } from '../../../nemesis/faults/victim.ts';
 import { namedFault } from '../../../nemesis/index.ts';
-import { harmsDisk } from '../../../nemesis/target/troubles.ts';
+import { breaksDisk } from '../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import { neededBy } from '../../../systems/server.ts';
 import { baseName } from '../../history/nemesis-record.ts';
@@ -69,8 +69,7 @@ export function whyNoRestart(run: Run): string | null {
   if (run.cutoff.record !== null) return 'the run was cut short at a limit';
   if (restartSteps(run).length === 0) return 'the chosen faults crash only leaders or dependencies';
   if (!can.runPrograms) return null;
-  if (faults.target.records().some((one) => harmsDisk(one) && !('trouble' in one && one.trouble.kind === 'slow')))
-    return 'a node has had a bad disk, and need not start again';
+  if (faults.target.records().some(breaksDisk)) return 'a node has had a bad disk, and need not start again';
   return cluster.faults.areAllMembers?.() === false ? 'a node is not known to be a member' : null;
 }
 

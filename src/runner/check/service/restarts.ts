@@ -3,7 +3,7 @@
  * counts as crashed and ends the run: further faults would only take the majority down, and get the blame.
  */
 
-import { harmsDisk } from '../../../../nemesis/target/troubles.ts';
+import { breaksDisk } from '../../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { definitionAt } from '../../../../systems/roles.ts';
 import { untilNodesAreBack } from '../../../cluster/nodes-back.ts';
@@ -18,9 +18,7 @@ const suspectStartMs = 30_000;
 
 /** A node need not start on a disk that has failed, nor without its peers. */
 function mustStart({ cluster, faults, notes, ending }: Run, node: NodeId): boolean {
-  const isHarmed = faults.target
-    .records()
-    .some((one) => harmsDisk(one) && one.node === node && !('trouble' in one && one.trouble.kind === 'slow'));
+  const isHarmed = faults.target.records().some((one) => breaksDisk(one) && one.node === node);
   const areAllUp = cluster.nodes.every((one) => cluster.faults.isUp?.(one) !== false);
   return (
     !isHarmed &&
