@@ -3,7 +3,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { ServerClient, ServerSystem } from '../../systems/server.ts';
 import { listOf, type Json } from '../../src/core/json.ts';
-import { defineSystem } from '../../src/public/system.ts';
+import { defineSystem } from '../../systems/define.ts';
 
 const values = new Map<string, Json>();
 let staleAfterMs = Number(process.env['STALE_AFTER_MS'] ?? Infinity);

@@ -7,7 +7,6 @@ import { summarise, type Summarised } from '../../reports/run/summary.ts';
 import type { SequenceSubject } from '../../reports/sequence/evidence.ts';
 import { sequenceOf } from '../../reports/sequence/sequence.ts';
 import type { Json, Operation } from '../../src/history/operation.ts';
-import type { RunData } from '../../src/store/read.ts';
 import type { TestRecord, TraceRecord } from '../../src/store/run.ts';
 import { logExcerpts } from '../../reports/run/log-excerpts.ts';
 import { describeReceived, noFocus } from '../../reports/sequence/step-text.ts';
@@ -297,7 +296,7 @@ it('the events of a stall end when it was found, and not with the run', () => {
   const checkers = summary.checkers.map((line) => ({ ...line, verdict: { ...line.verdict, atMs: 11_000 } }));
   expect(sequenceOf(subject, { ...summary, checkers }, null)?.map(({ ns }) => ns / 1e9)).toEqual([1, 11]);
   const results = { valid: false, checkers: { stall: { valid: false, atMs: 11_000 } } };
-  expect(forReport.wrongAt({ history: [], results } as unknown as RunData)).toBe(11e9);
+  expect(forReport.wrongAt({ history: [], results })).toBe(11e9);
 });
 
 it('a part of a dotted id is not taken for the subject of a violation', () => {
