@@ -69,11 +69,13 @@ export const outageCells: readonly Cell[] = [
     dataShapes.flatMap((shape): readonly Cell[] => [
       ...partialOutages
         // A standby refuses anyway, and without its primary nothing is left.
-        .filter((bug) => bug !== 'stops-node' || shape !== 'standbys')
+        .filter((bug) => bug !== 'stops-node' || shape === 'equal')
         .map((bug) => ({ workload, shape, bug, hasUpgrade: bug === 'stops-phase' })),
       { workload, shape, bug: 'none', hasUpgrade: true },
     ]),
   ),
+  // One of two nodes that stops early looks like a standby, so without the field it gets only a warning.
+  { workload: 'register', shape: 'gateways', bug: 'stops-node', field: 'everyNodeRecovers' },
   { workload: 'unique-ids', shape: 'independent', bug: 'stops-node' },
   { workload: 'unique-ids', shape: 'independent', bug: 'stops-phase', hasUpgrade: true },
 ];

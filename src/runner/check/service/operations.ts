@@ -8,7 +8,7 @@ import type { NodeId } from '../../../../systems/protocol.ts';
 import { count, duration } from '../../../history/format.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { outageStart } from './outage-start.ts';
-import { standbyWatch } from './standbys.ts';
+import { standbyWatch, type StandbyOptions } from './standbys.ts';
 import { errorsOf, type Attempt, type Demand, type Outage, type Row, type ServiceTable } from './table.ts';
 
 /** A row that has been served since the faults is suspect again after this many failures in a row. */
@@ -31,9 +31,7 @@ export interface Calm extends Demand {
   readonly isDue: boolean;
 }
 
-interface OperationsOptions {
-  /** The nodes with clients of their own. */
-  readonly servers: readonly NodeId[];
+interface OperationsOptions extends StandbyOptions {
   /** Null while nothing is owed. */
   readonly calm: () => Calm | null;
   readonly isExcused: (completion: Operation) => boolean;
@@ -55,7 +53,7 @@ export class OperationsWatch {
   constructor(system: Definition, table: ServiceTable, options: OperationsOptions) {
     this.#table = table;
     this.#options = options;
-    this.#standbys = standbyWatch(system, table, options.servers);
+    this.#standbys = standbyWatch(system, table, options);
   }
 
   onCompletion(attempt: Attempt, nowMs: number): void {

@@ -77,11 +77,13 @@ function failRestart(
 }
 
 function owesReadiness(
-  { rules, subject: { system }, can, notes, cluster }: Run,
+  { rules, subject: { system }, can, notes, cluster, time }: Run,
   node: NodeId,
   sinceMs: number,
 ): boolean {
-  const { table, timeline, restarts } = notes.service;
+  const { table, timeline, restarts, majority, progress } = notes.service;
+  // Nodes may rightly not be ready in an outage of the whole cluster, which is a failure already.
+  if (majority?.hasStalled() === true || progress?.failure(time.nowMs())) return false;
   // A function `ready` may accept only the role that its node had at first.
   const hasOtherRole =
     'ready' in definitionAt(system, node) &&

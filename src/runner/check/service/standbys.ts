@@ -9,10 +9,17 @@ import type { Attempt, Row, ServiceTable } from './table.ts';
 /** The leaders of different shards serve only their share of the updates. */
 const active = { updates: 5, share: 0.9 } as const;
 
-export function standbyWatch(system: Definition, table: ServiceTable, servers: readonly NodeId[]) {
-  /** By key: the nodes that have acknowledged an update, since the last fault or failed update. */
-  const writers = new Map<string, Set<NodeId>>();
-  /** All servers have done so for one key. Two alone may be an old primary and its successor. */
+export interface StandbyOptions {
+  /** The nodes with clients of their own. */
+  readonly servers: readonly NodeId[];
+  /** Otherwise two nodes that take turns may be an old primary and its successor. */
+  readonly isLinearizable: boolean;
+}
+
+export function standbyWatch(system: Definition, table: ServiceTable, { servers, isLinearizable }: StandbyOptions) {
+  /** By key: the nodes that have acknowledged its updates in turn, since the last fault or failed update. */
+  const writers = new Map<string, readonly NodeId[]>();
+  /** All servers have done so for one key. */
   let areAllActive = false;
   /** The counts of each row at the latest fault. */
   let atFault = new Map<Row, Pick<Row, 'served' | 'failed'>>();
@@ -35,12 +42,15 @@ export function standbyWatch(system: Definition, table: ServiceTable, servers: r
     ).length;
   return {
     onCompletion({ call, rows, isServed }: Attempt): void {
-      if (areAllActive || servers.length < 3 || !rows.includes(table.updates)) return;
+      if (areAllActive || servers.length < (isLinearizable ? 2 : 3) || !rows.includes(table.updates)) return;
       const [key] = keysOf(call);
       if (isServed !== true) writers.clear();
       else if (key !== undefined && table.hasKeys) {
-        writers.set(key, (writers.get(key) ?? new Set<NodeId>()).add(call.node ?? ''));
-        areAllActive = writers.get(key)?.size === servers.length;
+        const earlier = writers.get(key) ?? [];
+        if (earlier.at(-1) === call.node) return;
+        const turns = [...earlier.slice(-3 * servers.length), call.node ?? ''];
+        writers.set(key, turns);
+        areAllActive = turns.length >= 3 && servers.every((node) => turns.includes(node));
       }
     },
     onFault(): void {

@@ -27,6 +27,7 @@ interface Parts {
   readonly subject: Subject;
   readonly cluster: Cluster;
   readonly rules: RunRules;
+  readonly demands: { readonly isLess: boolean };
   readonly timeouts: Timeouts;
   readonly can: Pick<Abilities, 'runPrograms' | 'observeService'>;
   readonly faults: { readonly target: NemesisTarget };
@@ -104,13 +105,17 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
       limitMs: timeouts.unservedMs,
       tried: servers.filter((node) => !timeline.isOut(node)),
       isDue:
-        system.recoversWithinS !== undefined || (isSlow && startsMs.length > 0) || table.all.hasServedSince(sinceMs),
+        system.recoversWithinS !== undefined ||
+        (isSlow && startsMs.length > 0) ||
+        table.phase.name !== 'old' ||
+        table.all.hasServedSince(sinceMs),
       isStrict: rules.checks.includes('service') && !isDamaged,
     };
   };
   const operations = new OperationsWatch(system, table, {
     calm,
     servers,
+    isLinearizable: !run.demands.isLess,
     isExcused: (one) => workload.isExcused?.(one) === true,
   });
 
