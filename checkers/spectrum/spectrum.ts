@@ -452,9 +452,10 @@ function placeCausal(columns: HistoryColumns, options: Resolved, budget: Budget,
     return;
   }
   const accesses = accessesOf(columns, options.init);
-  if ('kind' in accesses) {
-    const type = isEmptyInit(options.init) ? collectionTypeOf(columns) : null;
-    const isOfCollections = type === 'set' || (type === 'list' && hasListAppends(columns));
+  const type = isEmptyInit(options.init) ? collectionTypeOf(columns) : null;
+  const isOfCollections = type === 'set' || (type === 'list' && hasListAppends(columns));
+  // Reads alone would also pass for those of registers, in which nobody has written an empty list.
+  if ('kind' in accesses || isOfCollections) {
     if (isOfCollections) {
       const check = collectionChecks(columns, type, Math.max(budget.bytesMax, clockBytesMax));
       // The models without a check of their own may follow from these.
@@ -465,9 +466,10 @@ function placeCausal(columns: HistoryColumns, options: Resolved, budget: Budget,
         board.set(model, verdict, explanations && { explanations });
       }
     }
-    const reason = isOfCollections
-      ? `this model is checked for registers, not for ${type}s`
-      : `operation ${columns.invoked[accesses.row] ?? '?'}: ${accesses.objection}`;
+    const reason =
+      isOfCollections || !('kind' in accesses)
+        ? `this model is checked for registers, not for ${type ?? 'set'}s`
+        : `operation ${columns.invoked[accesses.row] ?? '?'}: ${accesses.objection}`;
     for (const model of [...causalFamily, ...strict, ...graded].filter(board.isOpen))
       board.set(model, { valid: 'unknown', reason });
     return;

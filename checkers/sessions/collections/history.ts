@@ -36,16 +36,18 @@ export interface Collections {
   indexIn(read: number, element: number): number;
 }
 
-/** Null unless the history has only reads of lists, and either `add` or `append`. */
+/** Null unless the history has only reads of lists, and either `add` or `append`. Lists without any update count as sets. */
 export function collectionTypeOf({ names, f, output, outcome, values }: HistoryColumns): CollectionType | null {
   const [update, ...others] = names.filter((name, i) => accessCalls.of(name) !== 'read' && f.includes(i));
-  if ((update !== 'add' && update !== 'append') || others.length > 0) return null;
+  const isCollection =
+    update === undefined ? output.some((result) => isList(values[result] ?? null)) : ['add', 'append'].includes(update);
+  if (!isCollection || others.length > 0) return null;
   const isFitting = (result: number, row: number): boolean => {
     const value = values[result] ?? null;
     return names[f[row] as number] === update || outcome[row] !== outcomes.ok || value === null || isList(value);
   };
   if (!output.every(isFitting)) return null;
-  return update === 'add' ? 'set' : 'list';
+  return update === 'append' ? 'list' : 'set';
 }
 
 const idOf = (value: Json): number | string => (typeof value === 'number' ? value : canonical(value));

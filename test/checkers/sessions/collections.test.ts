@@ -140,6 +140,20 @@ describe.each(['set', 'list'] as const)('the models of a %s', (type) => {
     expect(others.map(({ valid }) => valid)).toEqual([true, true, true, true]);
   });
 
+  it('allow only empty reads if nothing was added, as in a shrunk run', () => {
+    const verdicts = (value: readonly number[]) =>
+      checkSpectrum(columnsFor(type, [{ process: 0, key: 'x', value }]), { only: ['linearizable', 'CC'] }).models.map(
+        ({ valid }) => valid,
+      );
+    expect([verdicts([]), verdicts([1])]).toEqual([
+      [true, true],
+      [false, false],
+    ]);
+    expect(
+      checkSpectrum(columnsFor(type, [{ process: 0, key: 'x', value: [] }]), { only: ['CC'] }).models[0]?.valid,
+    ).toBe(true);
+  });
+
   it('are undecided where an element was added twice, or memory is short', () => {
     const add = { process: 0, key: 'x', value: 1 };
     expect(collectionChecks(columnsFor(type, [add, add]), type, Infinity)('MR').valid).toBe('unknown');
