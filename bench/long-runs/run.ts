@@ -24,7 +24,7 @@ import { launcher } from '../lib/process-cost.ts';
 import { positiveInteger } from '../lib/sides.ts';
 
 const checkFlags: Readonly<Record<string, string>> = {
-  register: '--model register',
+  register: '--model cas-register',
   set: '--model set',
   'txn-list-append': '--consistency strict-serializable',
   'kv-sessions': '--consistency CCv',
@@ -56,6 +56,10 @@ const memoryMb = (pid: number, field: string): number =>
 async function clew(args: readonly string[], env: Readonly<Record<string, string>> = {}) {
   const child = execa(process.execPath, [launcher, ...args], { env, all: true, reject: false });
   let peakMb = 0;
+  let beganAtMs = NaN;
+  child.stderr.on('data', (text) => {
+    if (/^running/m.test(String(text))) beganAtMs = Date.now();
+  });
   const sampler = setInterval(() => {
     const pids = [...treeOf([child.pid ?? 0])];
     const total = pids.reduce((sum, pid) => sum + memoryMb(pid, 'VmRSS'), 0);
@@ -63,7 +67,13 @@ async function clew(args: readonly string[], env: Readonly<Record<string, string
   }, 200);
   const { all: output, durationMs, exitCode } = await child;
   clearInterval(sampler);
-  return { output, durationMs, exitCode, peakMb, endedAtMs: Date.now() };
+  return { output, durationMs, exitCode, peakMb, beganAtMs, endedAtMs: Date.now() };
+}
+
+/** Since the test began. The file's own time is later, since its last lines are written after the check. */
+async function lastEventMs(history: string): Promise<number> {
+  const { stdout } = await execa('tail', ['-n', '1', history]);
+  return (JSON.parse(stdout) as { readonly time: number }).time / 1e6;
 }
 
 interface Results extends Verdict {
@@ -97,7 +107,7 @@ try {
   const run = await test(values.store ?? temporary, rate, Math.ceil(operations / rate), values.stale);
   const history = join(run.folder, 'history.jsonl');
   const check = await clew(['check', history, ...flags.split(' ')]);
-  const afterMs = run.endedAtMs - statSync(history).mtimeMs;
+  const afterMs = run.endedAtMs - run.beganAtMs - (await lastEventMs(history));
   const bytes = globSync(`${run.folder}/**`).reduce((sum, path) => sum + statSync(path).size, 0);
   const hasReport = existsSync(join(run.folder, 'report.html'));
   const slowest = Object.entries(run.tookMs)
