@@ -112,10 +112,22 @@ it('the secrets of a .env file are known, and its other settings are not', () =>
     'AUTH_METHOD=scram-sha-256',
     'KEY_DISTRIBUTION=read-heavy',
     'SEED=740001',
+    'DB_PASSWORD_PROD=winter-garden-lamp',
+    'REDIS_AUTH=mango-river-stone',
+    'PASSWORD_MIN_LENGTH=12',
     'API_TOKEN=${OTHER}',
   ];
   expect(new Set(secretsOfEnvFile(lines.join('\n')).map(([, secret]) => secret))).toEqual(
-    new Set(['two words', 'before', 'before#after', 'p%40ss-word', 'p@ss-word', value]),
+    new Set([
+      'two words',
+      'before',
+      'before#after',
+      'p%40ss-word',
+      'p@ss-word',
+      value,
+      'winter-garden-lamp',
+      'mango-river-stone',
+    ]),
   );
 });
 

@@ -66,10 +66,10 @@ describe('a drain', () => {
     ['waits for a slow queue', 'queue', slowDequeues, 'valid'],
     ['waits for a queue only as long as the definition says', 'queue', `settlesWithinS: 4, ${slowDequeues}`, 'invalid'],
     [
-      'that only gets errors gives no verdict',
+      'that only gets errors is a violation',
       'kafka',
       withMethod('poll', "age > 1500 ? Promise.reject(new Error('busy')) : right.poll()"),
-      'unknown',
+      'invalid',
     ],
   ])('%s', async (_, workload, changes, verdict) => {
     expect((await runDefinition(define(workload, changes), { ...brief, rate: 60 })).verdict).toBe(verdict);

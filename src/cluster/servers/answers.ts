@@ -31,6 +31,9 @@ const depthMax = 4;
 export function mistakeIn(f: string, answer: unknown): string | null {
   // Drivers often return the number of changed rows, and any result but `false` would count as a success.
   if ((f === 'cas' || f === 'transfer') && answer === 0) return `"${f}" returned 0, expected true or false`;
+  // The server would get the blame for a session without its token.
+  if (f === 'sessionToken' && answer === undefined)
+    return `"${f}" returned undefined, expected a token or null: ${isMissing}`;
   const wanted = answering[f];
   if (wanted === undefined) return null;
   if (wanted !== null && (answer === undefined || answer === null || Number.isNaN(answer))) {

@@ -125,6 +125,8 @@ function judgeAgain(run: Parts, checker: Checker): Verdict {
 
 /** A run may have been killed during its final reads, when a message or a stale replica's update was only late. */
 function markUnsettled({ subject, demands }: Parts, { name }: Checker, verdict: WithFindings): WithFindings {
+  // Its only doubts are about final reads.
+  if (name === 'updates' && verdict.valid === 'unknown') return notChecked('the run did not complete its final reads');
   if (findingsIn(verdict).length === 0) return verdict;
   const mayBeLate = (kind: string): boolean =>
     (demands.isLess && kind === 'lost') || (subject.workload.settledFor?.(name, kind) ?? null) !== null;

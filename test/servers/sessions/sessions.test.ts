@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { guarantees, patterns } from '../../../checkers/sessions/sessions.ts';
 import { consistency } from '../../../checkers/spectrum/spectrum.ts';
 import { capabilitiesOn, clusterOf } from '../../../src/runner/build/create-cluster.ts';
+import { mistakeIn } from '../../../src/cluster/servers/answers.ts';
 import { executePlan } from '../../../src/runner/execute/execute-plan.ts';
 import { planTest } from '../../../src/runner/plan/test-plan.ts';
 import { checkModels } from '../../../src/runner/resolve/checkable-models.ts';
@@ -61,6 +62,13 @@ describe.each(['register-sessions', 'set-sessions'])('%s', { tags: ['long', 'exh
 it('a client without tokens fails the second claim of a list', async () => {
   const { failures } = await run({ settings: { tokens: false, claims: ['eventual', 'read-your-writes'] } });
   expect(failures).toMatchObject([{ check: 'consistency' }]);
+});
+
+it('a token may be null, but a missing one is a mistake of the client', () => {
+  expect([null, undefined].map((token) => mistakeIn('sessionToken', token))).toEqual([
+    null,
+    expect.stringContaining('"return"'),
+  ]);
 });
 
 it('the claim of linearizability is checked too', async () => {
