@@ -105,8 +105,8 @@ describe('a check that did not run', () => {
     const { checks } = JSON.parse(file('results.json')) as { checks: { kind: string }[] };
     expect(checks.filter(({ kind }) => kind === 'fault')).toMatchObject([
       { name: 'kill', status: 'passed' },
-      { name: 'compact', status: 'not-checked' },
       { name: 'final-restart', status: 'not-checked' },
+      { name: 'compact', status: 'not-checked' },
     ]);
     expect(file('report.html')).toContain('Not checked: fault compact: missing in');
     expect(file('junit.xml')).toContain('name="fault compact" time="0"><skipped');
