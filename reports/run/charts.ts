@@ -6,7 +6,7 @@ import { inSeconds, overTime, type TimeFrame } from '../charts/over-time.ts';
 import { colourBy, type ChartSpec, type Series } from '../charts/page-charts.ts';
 import { totalOffset, type ClockChange } from './clocks.ts';
 import { callOutcomes } from './operations.ts';
-import { OPEN, type CallTimes, type Slice } from './statistics.ts';
+import { OPEN, type CallTimes, type LatencyPoint, type Slice } from './statistics.ts';
 import { intervalsAt } from './intervals.ts';
 
 /** The most points in a chart. */
@@ -42,12 +42,6 @@ const latencyEncoding = {
   scale: { type: 'log' as const, nice: true },
   axis: { values: [0.001, 0.01, 0.1, 1, 10, 100, 1e3, 1e4, 1e5, 1e6], labelExpr: durationLabel },
 };
-
-export interface LatencyPoint {
-  readonly seconds: number;
-  readonly ms: number;
-  readonly outcome: string;
-}
 
 /** At most `pointsMax`: one of each outcome in each cell of a grid. Unlike a sample, that keeps every outlier. */
 export function latencyPoints({ outcome, invokedAt, completedAt }: CallTimes, endNs: number): readonly LatencyPoint[] {

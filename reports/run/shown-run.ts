@@ -2,11 +2,20 @@
 
 import type { CompactHistory } from '../../src/history/compact-history.ts';
 import { readCompactRun, type CompactRun, type RunData } from '../../src/store/read.ts';
-import { latencyPoints, type LatencyPoint } from './charts.ts';
+import { latencyPoints } from './charts.ts';
 import { forReport } from './evidence.ts';
 import { excerptOf, type Excerpt } from './excerpt.ts';
 import { endOf, type CallOutcome, type OutcomeCounts } from './operations.ts';
-import { rows, sliceLength, slices, timesOfColumns, type CallTimes, type Row, type Slice } from './statistics.ts';
+import {
+  rows,
+  sliceLength,
+  slices,
+  timesOfColumns,
+  type CallTimes,
+  type LatencyPoint,
+  type Row,
+  type Slice,
+} from './statistics.ts';
 
 export interface Statistics {
   readonly rows: readonly Row[];

@@ -112,3 +112,9 @@ export function slices(times: CallTimes, endNs: number, lengthNs: number): reado
     outcome[row] === OPEN ? -1 : Math.min(total - 1, Math.floor((completedAt[row] as number) / lengthNs));
   return figuresBy(times, total, sliceOf).map((one, i) => ({ fromNs: i * lengthNs, toNs: (i + 1) * lengthNs, ...one }));
 }
+
+export interface LatencyPoint {
+  readonly seconds: number;
+  readonly ms: number;
+  readonly outcome: string;
+}

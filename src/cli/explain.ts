@@ -136,7 +136,7 @@ async function keep(
   const directory = kept?.directory ?? runDirectory;
   const lost = losses(kept?.lost?.problem);
   await lost.attempt(() => writeJson(runFile(directory, 'explanation'), record));
-  await lost.attempt(async () => void (await report(directory, silentObserver)));
+  await lost.attempt(() => report(directory, silentObserver).then(() => undefined));
   return { directory, problem: lost.first() };
 }
 
