@@ -7,7 +7,8 @@ import type { Json, Operation, Process } from '../../src/history/operation.ts';
 import type { Pair } from '../../src/history/pairs.ts';
 import { accessCalls } from '../dependencies/accesses.ts';
 import { earliestStarts, hasConcurrentTies } from '../../src/history/ties.ts';
-import { nemesisOf, callsOf, sharedColumns, type AnyHistory } from '../../src/history/compact-history.ts';
+import { callsOf, sharedColumns, type AnyHistory } from '../../src/history/compact-history.ts';
+import { nemesisOf } from '../../src/history/nemesis-record.ts';
 import { isConnectionChange } from '../../src/history/data-types.ts';
 
 interface Call {

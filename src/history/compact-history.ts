@@ -256,9 +256,6 @@ export function compactOf(history: AnyHistory): CompactHistory {
 export const arrayOf = (history: AnyHistory): History =>
   history instanceof CompactHistory ? history.toArray() : history;
 
-export const nemesisOf = (history: AnyHistory): readonly Operation[] =>
-  history instanceof CompactHistory ? history.nemesis : history.filter(({ process }) => process === 'nemesis');
-
 /** For an invocation, that is its completion. */
 export function nextOfProcess(history: AnyHistory, { index, process }: Operation): Operation | undefined {
   for (let at = index + 1; at < history.length; at++) if (history.at(at)?.process === process) return history.at(at);

@@ -4,7 +4,7 @@ import { fieldsOf, listOf, type Fields } from '../core/json.ts';
 import { INTERRUPTED, type History, type Json, type Operation } from './operation.ts';
 import type { Pair } from './pairs.ts';
 import { number } from './format.ts';
-import { nemesisOf, type AnyHistory } from './compact-history.ts';
+import type { AnyHistory } from './compact-history.ts';
 
 /** `observed`: it was measured. `absent`: it was measured, and there was none. `unknown`: nothing could be measured. */
 export type FaultEffect = 'observed' | 'absent' | 'unknown';
@@ -84,6 +84,10 @@ export const baseName = (kind: string): string => kind.split(':')[0] ?? kind;
 
 /** The shape of the crashes that follow the final checks. They meet no load, so they don't stand in for a requested fault. */
 export const finalRestartShape = 'final-restart';
+
+/** Without `instanceof`, since browsers load this module, and the compact history needs Node.js. */
+export const nemesisOf = (history: AnyHistory): readonly Operation[] =>
+  'nemesis' in history ? history.nemesis : history.filter(({ process }) => process === 'nemesis');
 
 type Writable<Fields> = { -readonly [Name in keyof Fields]: Fields[Name] };
 
