@@ -108,7 +108,7 @@ export function existingPlatform(
         async startClients(...given) {
           const driver = await clients.startClients(...given);
           return {
-            ...driver,
+            close: () => driver.close(),
             call(call, timeoutMs) {
               // The cluster has been formed already.
               if (call.what === 'role-setup') return Promise.resolve(null);
