@@ -63,7 +63,7 @@ function operations(options: WorkloadOptions, update: string, moves: (drawn: Dra
   );
 }
 
-/** A client that has only one of the two methods is told so at its first call. */
+/** If a client has only one of the two methods, Clew reports the missing one when it calls that. */
 const callOf = ({ clients }: Cluster, otherwise: SessionCall): SessionCall =>
   ['sessionToken', 'resumeSession'].some((name) => clients?.methods.has(name) === true) ? byMethods : otherwise;
 

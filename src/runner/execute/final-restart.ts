@@ -116,7 +116,7 @@ function hasFailed(run: Run): boolean {
   if (watched.crashes.length + watched.broken.length > 0 || service.hasStalled()) return true;
   if (service.progress?.failure(time.nowMs()) || (service.operations.verdict()?.valid ?? true) !== true) return true;
   if (missingReads(run).reads.length > 0) return true;
-  // A simulated run must be the same whether or not somebody watches it.
+  // The incremental check depends on an observer, which must not change a simulated run.
   if (cluster.kind !== 'sim' && live?.look(time.nowMs() / 1000) === true) return true;
   const names = [...demands.checkers.map(({ name }) => name), ...(demands.isLess ? ['consistency'] : [])];
   // No later call can undo a violation that an incremental checker finds, so its costly verdict can wait.
