@@ -6,6 +6,7 @@
 import type { FaultRecord, Trouble } from '../../nemesis/target/troubles.ts';
 import type { DiskTrouble } from '../cluster/faults.ts';
 import type { DrawnCourse, ListedCourse, OriginalPlan, RunPlan } from './plan.ts';
+import type { OptionalCheck, RunRules } from './rules.ts';
 
 const firstTroubles = ['partition', 'packet', 'kill', 'pause', 'clock', 'disk', 'client', 'move', 'byzantine'] as const;
 const laterDiskTroubles = ['write-error', 'full'] as const;
@@ -38,11 +39,20 @@ export function isFirstPlan(plan: RunPlan): plan is FirstPlan {
   return !(course.kind === 'drawn' ? course.lasting : course.faults).some(isLater);
 }
 
+/** Like the version, the checks keep the type that 0.8.0 gave them. A later plan has further names. */
+interface ReleasedRules extends RunRules {
+  readonly checks: readonly Exclude<OptionalCheck, 'service' | 'final-restart'>[];
+}
+
 /** A plan as programs for Clew 0.2.0 and 0.3.0 know it. */
 export interface LaterPlan extends RunPlan {
   readonly version: 1 | 2;
+  readonly rules?: ReleasedRules;
   /** Like `planVersion`, its version keeps the type that was released, and may be higher. */
-  readonly scenario?: Omit<OriginalPlan, 'version'> & { readonly version: 1 | 2 | 3 | 4 | 5 };
+  readonly scenario?: Omit<OriginalPlan, 'version' | 'rules'> & {
+    readonly rules?: ReleasedRules;
+    readonly version: 1 | 2 | 3 | 4 | 5;
+  };
 }
 
 /**

@@ -1,10 +1,11 @@
 /** Turns a definition with `operations` into one with a client and a workload. */
 
-import type { ServerDefinition } from '../server.ts';
+import type { ServerDefinition, ServerSystem } from '../server.ts';
 import { callingClient, type Jars } from './client.ts';
 import type { AnyPromises, ModelFree, Promises } from './promises.ts';
 
-type Service = Omit<ServerDefinition, 'promise' | 'client' | 'workloads'> &
+type Service = Omit<ServerDefinition, 'promise' | 'client' | 'workloads' | 'consistency'> &
+  Pick<ServerSystem, 'consistency'> &
   Partial<Pick<ServerDefinition, 'client' | 'workloads'>> & {
     /** Whether the HTTP helpers keep cookies for each client. Default: only if the service is its own specification. */
     readonly cookies?: boolean;

@@ -94,7 +94,7 @@ function recordedRun(limit?: number) {
     n2: start('n2', 0),
     kill: (node: string, atMs: number) =>
       collector.onEvent({ node, at: performance.timeOrigin + atMs, kind: 'exit', name: 'SIGKILL' }),
-    verdict: () => checkInvariants({ system, cluster: { inputs }, startMs: performance.timeOrigin }),
+    verdict: () => checkInvariants({ system, cluster: { inputStreams: inputs }, startMs: performance.timeOrigin }),
   };
 }
 const take: Input = { kind: 'request', id: 0, request: { f: 'take' }, call: null };

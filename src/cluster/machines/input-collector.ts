@@ -1,6 +1,6 @@
 /** Collects the inputs that protocol hosts print, and the calls of their clients, in the control node's memory. */
 
-import type { NodeId, Request, Response } from '../../../systems/protocol.ts';
+import type { NodeId, Response } from '../../../systems/protocol.ts';
 import { attempt } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
 import { NoAnswer, type NodeEvent } from '../cluster.ts';
@@ -13,8 +13,8 @@ import { CompressedLines } from './compressed-lines.ts';
 
 /** About ten million inputs. It bounds both the memory and the time of the re-execution. */
 const bytesMax = 500e6;
-/** The memory that a `CallRecord` takes. */
-const callBytes = 130;
+/** An estimate of the memory for a `CallRecord` with its request. */
+const callBytes = 300;
 const arrivesWithinMs = 10_000;
 
 /** A line of a node's record. `ending` marks the end of the run. */
@@ -95,17 +95,18 @@ export function inputCollector(nodes: readonly NodeId[], limit = bytesMax) {
     onEvent: (event: NodeEvent): void => store(event.node, event),
     /** Records a request. `send` gets the number by which the host refers to it. */
     async call(
-      { client, node, request }: Pick<CallRecord, 'client' | 'node'> & { readonly request: Request },
+      { client, node, request }: Pick<CallRecord, 'client' | 'node' | 'request'>,
       send: (call?: number) => Promise<Response>,
     ): Promise<Response> {
       if (phase === 'closed') return send();
       const call: CallRecord = {
         client,
         node,
+        request,
         sentAt: realClock.now(),
         responsesBefore: responses.length,
         respondedAt: null,
-        refused: null,
+        isRefused: false,
       };
       const index = calls.push(call) - 1;
       try {
@@ -114,7 +115,7 @@ export function inputCollector(nodes: readonly NodeId[], limit = bytesMax) {
         responses.push(index);
         return response;
       } catch (thrown) {
-        if (thrown instanceof NoAnswer && !thrown.sent) call.refused = request;
+        call.isRefused = thrown instanceof NoAnswer && !thrown.sent;
         throw thrown;
       }
     },

@@ -12,6 +12,7 @@ import { parseNodeLog } from '../node-log.ts';
 import type { HostMachine, HostMachines } from './platform.ts';
 import type { Site, Software } from './software.ts';
 import { withHostFaults } from './host-faults.ts';
+import { wholeLog } from '../input-log.ts';
 import { inputCollector } from './input-collector.ts';
 import { watchProgress, withRetries } from './slow-nodes.ts';
 
@@ -68,7 +69,8 @@ export function protocolHosts(options: ClusterOptions): Software<HostMachines> {
     onEvent: collector.onEvent,
     own: {
       settle: () => collector.close(statusOf),
-      inputs: () => ({ ...collector.log, configs: [...configs.values()] }),
+      inputs: () => wholeLog({ ...collector.log, configs: [...configs.values()] }),
+      inputStreams: () => ({ ...collector.log, configs: [...configs.values()] }),
     },
   };
 

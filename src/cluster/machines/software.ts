@@ -18,6 +18,7 @@ export interface Software<Own extends Machines = Machines> {
     | 'runsServers'
     | 'clients'
     | 'inputs'
+    | 'inputStreams'
     | 'settle'
     | 'callDefinition'
     | 'outputOf'

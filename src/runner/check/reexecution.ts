@@ -10,7 +10,7 @@ import type { EarlyEnd } from '../../sim/reexecution/reexecute.ts';
 /** `startMs` is the start of the test on the cluster's clock. */
 export interface RecordedRun {
   readonly system: Definition;
-  readonly cluster: Pick<Cluster, 'inputs'>;
+  readonly cluster: Pick<Cluster, 'inputStreams'>;
   readonly startMs: number;
 }
 
@@ -23,9 +23,10 @@ const advice: Readonly<Record<Exclude<EarlyEnd['cause'], 'limit'>, string>> = {
 
 /** Null if the system has no invariants, or the cluster has recorded no inputs. */
 export async function checkInvariants({ system, cluster, startMs }: RecordedRun): Promise<Verdict | null> {
-  if (cluster.inputs === undefined || system.systemKind !== 'protocol' || system.invariants.length === 0) return null;
+  if (cluster.inputStreams === undefined || system.systemKind !== 'protocol' || system.invariants.length === 0)
+    return null;
   const { reexecute } = await import('../../sim/reexecution/reexecute.ts');
-  const { inputs, until, violations, earlyEnd } = await reexecute(system, cluster.inputs());
+  const { inputs, until, violations, earlyEnd } = await reexecute(system, cluster.inputStreams());
   const broken = violations.map(({ at, ...violation }) => ({ ...violation, atMs: at - startMs }));
   const verdict = { ...invariants(broken).check([]), inputs };
   const summary = `Every invariant held after each of the ${count(inputs, 'input')} that the nodes recorded.`;

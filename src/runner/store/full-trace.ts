@@ -15,14 +15,14 @@ export async function writeFullTrace(
   directory: string,
   warn: (text: string) => void,
 ): Promise<void> {
-  if (cluster.inputs === undefined || system.systemKind !== 'protocol') return;
+  if (cluster.inputStreams === undefined || system.systemKind !== 'protocol') return;
   const { reexecute } = await import('../../sim/reexecution/reexecute.ts');
   await rm(runFile(directory, 'trace'), { force: true });
   const trace = openTrace(directory, { violationNs });
   try {
     // Invariants are checked again only to mark their violations.
     const traced = verdict?.valid === false ? system : { ...system, invariants: [] };
-    const { earlyEnd } = await reexecute(traced, cluster.inputs(), (state) => {
+    const { earlyEnd } = await reexecute(traced, cluster.inputStreams(), (state) => {
       const recordsOf = traceRecords(system, () => state, violationNs);
       return (event) => {
         for (const record of recordsOf(event, event.at - startMs)) trace.write(record);

@@ -51,7 +51,7 @@ export async function recordRun(run: OpenedRun) {
     checkBudgetMs,
     ...omitUndefined({ signal, confirms }),
     onOperation: recording.operation,
-    shortage: limitWatch(gaugesOf(run.directory, cluster.inputs !== undefined)),
+    shortage: limitWatch(gaugesOf(run.directory, cluster.inputStreams !== undefined)),
     onStall: stuck.onStall,
     onEvent(event, atMs) {
       if (!isRecording) return;

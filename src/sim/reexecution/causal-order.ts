@@ -6,7 +6,7 @@
 
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
-import type { CutEntry, InputEntry, InputLog } from '../../cluster/input-log.ts';
+import type { CutEntry, InputEntry, InputStreams } from '../../cluster/input-log.ts';
 import { senderOf } from '../../cluster/protocol-host/process.ts';
 
 type Entry = InputEntry | CutEntry | NodeEvent;
@@ -57,7 +57,7 @@ class Cursor {
   }
 }
 
-export function causalOrder({ entries, calls, responses }: InputLog<NodeEvent>, effects: Effects) {
+export function causalOrder({ entries, calls, responses }: InputStreams<NodeEvent>, effects: Effects) {
   const cursors = Array.from(entries, ([node, own]) => new Cursor(node, own));
   /** How many of `responses` have been produced without a gap. */
   let produced = 0;

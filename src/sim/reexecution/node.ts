@@ -2,7 +2,7 @@
 
 import type { DiskImage, Json, NodeId, Request, RequestId, Response, System } from '../../../systems/protocol.ts';
 import { isGauge, type NodeEvent } from '../../cluster/cluster.ts';
-import type { InputEntry, InputLog } from '../../cluster/input-log.ts';
+import type { InputEntry, InputStreams } from '../../cluster/input-log.ts';
 import { creatorOf } from '../../cluster/protocol-host/creator.ts';
 import { imageOf } from '../../cluster/protocol-host/disk-image.ts';
 import { signatures } from '../../cluster/protocol-host/keys.ts';
@@ -15,7 +15,7 @@ import type { Effects } from './causal-order.ts';
 
 export interface ReexecutedWorld {
   readonly system: System;
-  readonly log: InputLog<NodeEvent>;
+  readonly log: InputStreams<NodeEvent>;
   readonly effects: Effects;
   readonly checks: InvariantChecks;
   /** The time of the current step. */
@@ -36,7 +36,7 @@ export interface ReexecutedNode {
 /** `first` is the incarnation's start. */
 export function reexecutedNode(
   world: ReexecutedWorld,
-  config: InputLog<NodeEvent>['configs'][number],
+  config: InputStreams<NodeEvent>['configs'][number],
   first: InputEntry,
 ): ReexecutedNode {
   const { system, log, effects, emit } = world;

@@ -6,7 +6,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { ClusterState, Json, NodeId, System } from '../../../systems/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
-import type { InputEntry, InputLog } from '../../cluster/input-log.ts';
+import type { InputEntry, InputStreams } from '../../cluster/input-log.ts';
 import { emptyImage } from '../../cluster/protocol-host/disk-image.ts';
 import type { Input } from '../../cluster/protocol-host/process.ts';
 import { messageWithPlace } from '../../core/user-code.ts';
@@ -41,7 +41,7 @@ export type Tracer = (state: ClusterState) => (event: NodeEvent) => void;
 /** Signals and the progress display get a turn this often. */
 const stepsPerTurn = 5000;
 
-export async function reexecute(system: System, log: InputLog<NodeEvent>, tracer?: Tracer): Promise<Reexecution> {
+export async function reexecute(system: System, log: InputStreams<NodeEvent>, tracer?: Tracer): Promise<Reexecution> {
   const nodes = new Map<NodeId, ReexecutedNode>();
   const blank = emptyImage();
   const state: ClusterState = {
@@ -122,12 +122,12 @@ export async function reexecute(system: System, log: InputLog<NodeEvent>, tracer
 const inFlightMs = 100;
 
 /** Inserts the requests that reached no process, which only their clients know of. */
-function withRefusals({ calls }: InputLog<NodeEvent>, listener: (event: NodeEvent) => void): typeof listener {
-  const refused = calls.filter((call) => call.refused !== null);
+function withRefusals({ calls }: InputStreams<NodeEvent>, listener: (event: NodeEvent) => void): typeof listener {
+  const refused = calls.filter((call) => call.isRefused);
   let next = 0;
   return (event) => {
     for (let call = refused[next]; call !== undefined && call.sentAt < event.at; call = refused[++next]) {
-      const detail = { body: { ...call.refused }, latencyMs: 0 };
+      const detail = { body: { ...call.request }, latencyMs: 0 };
       listener({ node: call.node, at: call.sentAt, kind: 'refuse', name: call.client, detail });
     }
     listener(event);

@@ -5,7 +5,7 @@ import { defineSystem, type Json, type ServerNode } from '../../../src/public/sy
 const server = `
 const [bug, ...peers] = process.argv.slice(2);
 const updates = {};
-/** What it has to send and to merge when it is online again. */
+/** The sends and merges that an offline replica has queued. */
 let postponed = null;
 const whenOnline = (work) => void (postponed?.push(work) ?? work());
 const merge = (key, update) => (updates[key] ??= []).push(update);
@@ -57,8 +57,10 @@ export const system = defineSystem({
     ],
   }),
   port: 8080,
-  status: async ({ directory, settings }, { run }) =>
-    settings['hasStatus'] === true ? { role: await run(['node', `${directory}/role.mjs`]) } : {},
+  status: async ({ directory, settings }, commands) =>
+    settings['hasStatus'] === true && commands !== undefined
+      ? { role: await commands.run(['node', `${directory}/role.mjs`]) }
+      : {},
   client: (node) => ({
     read: (key) => call(node, 'read', key),
     write: (key, value) => call(node, 'update', key, value),
