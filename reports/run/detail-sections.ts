@@ -1,0 +1,150 @@
+/** The sections that describe a run, whatever its verdict. */
+
+import { isTestCommand } from '../../src/core/tests-workload.ts';
+import { bothWidths, periodsMax } from '../html/axis.ts';
+import { consistencyBody } from './findings.ts';
+import { isValidRun } from './banner.ts';
+import { firstViolationNs } from './evidence.ts';
+import type { ColouredFault } from './fault-intervals.ts';
+import type { Section } from '../html/document.ts';
+import { html, type Html } from '../html/html.ts';
+import { standingKey } from '../protocols/members.ts';
+import { keptFilesView } from './kept-files.ts';
+import { spectrumIn } from './spectrum.ts';
+import { describeFaults } from './summary.ts';
+import { checkersTable, faultsTable, legend, latencyTable, settingsTable } from './tables.ts';
+import { hasRoles, roleKey, timeline } from '../protocols/timeline.ts';
+import { number } from '../format/values.ts';
+import { runFiles } from '../../src/store/run.ts';
+import { coverageTable, rolesTable } from './coverage.ts';
+import { hasScenarios } from './fault-lanes.ts';
+import { swatch } from '../html/swatch.ts';
+import { versionKey } from '../protocols/versions.ts';
+import { type View, contextOf } from './page-view.ts';
+
+export function checkersSection({ subject, summary }: View): Section | null {
+  if (summary.checkers.length === 0) return null;
+  return { id: 'checkers', title: 'Verdict of each checker', body: checkersTable(summary.checkers, subject.lineOf) };
+}
+
+export function faultsByRoleSection({ summary: { roles }, faults }: View): Section | null {
+  if (roles.length === 0 || faults.length === 0) return null;
+  return { id: 'faults-by-role', title: 'Faults by role', body: rolesTable(roles) };
+}
+
+export function coverageSection({ summary: { coverage } }: View): Section | null {
+  return coverage === null ? null : { id: 'coverage', title: 'What the run covered', body: coverageTable(coverage) };
+}
+
+export function consistencySection(view: View): Section | null {
+  const verdict = spectrumIn(view.subject.results?.checkers ?? {});
+  if (verdict === null) return null;
+  return { id: 'consistency', title: 'Consistency', body: consistencyBody(verdict, contextOf(view)) };
+}
+
+/** A legend with the colour of each fault kind, and its description if `descriptions` has one. */
+function kindsLegend(
+  faults: readonly ColouredFault[],
+  descriptions: Readonly<Record<string, string>> = {},
+): Html | null {
+  const kinds = new Map(faults.map((fault) => [fault.kind, fault.colour]));
+  if (kinds.size === 0) return null;
+  return html`<ul class="legend">
+    ${[...kinds].map(([kind, fill]) => html`<li>${swatch(fill)}${kind}${kind in descriptions && `: ${descriptions[kind] ?? ''}`}</li>`)}
+  </ul>`;
+}
+
+export function nodesSection({ subject, summary, faults, marks }: View): Section | null {
+  const { stories, standings } = summary;
+  if (stories.length === 0 || !(hasRoles(stories) || faults.length > 0 || isValidRun(subject, summary))) return null;
+  const { term } = subject;
+  const paused = stories.some((story) => story.paused.length > 0) ? [['paused', 'paused'] as const] : [];
+  const periods = stories.flatMap(({ stretches }) => stretches);
+  const roles = roleKey(periods);
+  const hasNamedRoles = periods.some(({ role }) => role !== null);
+  const unnamed =
+    hasNamedRoles && periods.some(({ up, role }) => up && role === null) ? [['other', 'no role known'] as const] : [];
+  const meaning = periods.some((period) => period.term !== null) ? `The number in a bar is the node’s ${term}.` : '';
+  const belongs = standings === null ? '' : 'The band below a node shows when it is a cluster member.';
+  const isCrowded = stories.some(({ stretches }) => stretches.length > periodsMax);
+  const thinning = isCrowded && ' Of periods that are too short to tell apart, only some are drawn.';
+  const isPolled = stories.some(({ polled = [] }) => polled.length > 0);
+  const body = html`${legend([...roles, ...unnamed, ...paused, ...standingKey(standings ?? []), ...versionKey(summary.versions)])}
+    <figure class="chart">
+      ${bothWidths((width) => timeline(stories, faults, marks, summary.endNs, width, term, summary))}
+      <figcaption>
+        ${hasScenarios(faults) && kindsLegend(faults)} ${meaning}
+        ${isPolled && 'Roles are polled, so a bar lasts until a poll has shown a change.'} ${belongs}${thinning}
+        ${faults.length > 0 && html`The <a href="#faults">faults</a> have a lane for each ${hasScenarios(faults) ? 'scenario' : 'kind'}.`}
+        ${marks.length > 0 && 'A dashed line is a violation.'}
+      </figcaption>
+    </figure>`;
+  return {
+    id: 'nodes',
+    title: subject.nodes.length === 1 ? 'The node over time' : `The ${number(subject.nodes.length)} nodes over time`,
+    body,
+  };
+}
+
+const faultRowsMax = 1000;
+
+/** Of too many faults, the table has those around the first violation, or else the first ones. */
+function faultRows({ subject, faults }: View): Html {
+  if (faults.length <= faultRowsMax) return faultsTable(faults);
+  const violationNs = firstViolationNs(subject) ?? 0;
+  const middle = faults.findLastIndex(({ fromNs }) => fromNs <= violationNs);
+  const start = Math.max(0, Math.min(middle - faultRowsMax / 2, faults.length - faultRowsMax));
+  return html`<p class="note">
+      The table has faults ${number(start + 1)} to ${number(start + faultRowsMax)}. The history has all of them.
+    </p>
+    ${faultsTable(faults.slice(start, start + faultRowsMax))}`;
+}
+
+export function faultsSection(view: View): Section | null {
+  const { subject, faults } = view;
+  if (subject.faults === null && faults.length === 0) return null;
+  const nothing = subject.faults?.length === 0 ? 'No faults were requested.' : 'The run ended before the first fault.';
+  const note = html`<p class="note">
+    A fault counts only when its effect was measured while it was active: ${describeFaults(faults)}.
+  </p>`;
+  const body =
+    faults.length === 0
+      ? html`<p class="note">${nothing}</p>`
+      : html`${note}${kindsLegend(faults, subject.descriptions)}${faultRows(view)}`;
+  return { id: 'faults', title: 'Faults', body };
+}
+
+/** Links to files in the run's directory. `clew ui` finds them by their class, and points them to its own pages. */
+export const filesBeside = (text: string, files: readonly (readonly [file: string, label: string])[]): Html =>
+  html`<p class="files">
+    ${text} ${files.map(([file, label]) => html`<a class="file" href="${file}">${label}</a> `)}
+  </p>`;
+
+export function operationsSection({ subject, summary, statistics }: View): Section | null {
+  if (summary.calls.length === 0) return null;
+  const legend = summary.calls.some(({ invocation }) => isTestCommand(invocation))
+    ? html`ok: the command exited with 0. Failed: it did not, but may have changed data. Unknown: it was killed or
+      skipped. An assertion may fail in a command that exits with 0.`
+    : html`ok: it happened. Failed: it did not happen. Unknown (‘info’ in the history): there was no definite response,
+      so it may have happened, or may happen later.`;
+  const note = html`<p class="note">${legend}</p>`;
+  const table = latencyTable(statistics.rows, subject.hasTimes);
+  const listing =
+    subject.long === undefined
+      ? 'All of them, client by client:'
+      : `Counts and charts cover all operations, but this run is too long for pictures of its whole history. Those ${summary.answer === 'invalid' ? 'around the first violation' : 'at its start'}, client by client:`;
+  return {
+    id: 'operations',
+    title: 'Operations',
+    body: html`${note}${table}${subject.workload !== null && filesBeside(listing, [[runFiles.timeline, 'timeline']])}`,
+  };
+}
+
+export function keptFilesSection({ subject: { kept } }: View): Section | null {
+  const body = kept === undefined ? null : keptFilesView(kept);
+  return body === null ? null : { id: 'files', title: 'Files of the nodes', body };
+}
+
+export function settingsSection({ subject }: View): Section {
+  return { id: 'settings', title: 'Settings', body: settingsTable(subject.settings) };
+}

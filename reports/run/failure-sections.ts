@@ -1,0 +1,197 @@
+/** The sections of a run's page that show a violation and its causes. */
+
+import { causalityBody, transcriptBody } from './causality.ts';
+import { isCharted } from './chart-sections.ts';
+import { asQuotedBy, asShownBy, findingsIn } from './evidence.ts';
+import type { Section } from '../html/document.ts';
+import { heldTable } from '../protocols/node-state.ts';
+import { anomaliesTable, lossPlot } from './lead-view.ts';
+import { html, type Html } from '../html/html.ts';
+import { narrativeView } from '../protocols/narrative-view.ts';
+import { pictureBody } from './picture.ts';
+import { cutOf } from '../space-time/cut.ts';
+import { cutView } from '../space-time/cut-view.ts';
+import { leadersCard } from '../protocols/leaders.ts';
+import { recordsOf } from '../program/focus.ts';
+import { programView } from '../program/section.ts';
+import { spansView } from '../program/spans.ts';
+import { faultSpans } from '../space-time/fault-spans.ts';
+import { spaceTime } from '../space-time/section.ts';
+import { clientNaming } from '../protocols/removals.ts';
+import { sideBySideView } from '../transactions/view.ts';
+import { listed } from '../format/values.ts';
+import { wentWrong } from './violations.ts';
+import { sequenceOf } from '../sequence/sequence.ts';
+import { sequenceView } from '../sequence/view.ts';
+import { crashStack } from '../stacks/crash.ts';
+import { stacksView } from '../stacks/view.ts';
+import { type View, contextOf } from './page-view.ts';
+
+/** If nodes change roles endlessly, no operation shows the problem, so the leaders are listed instead. */
+function leaders({ subject: { recording, term }, summary: { checkers } }: View): Html | null {
+  const isUnstable = checkers.some(
+    ({ name, answer, verdict }) => name === 'progress' && answer === 'invalid' && findingsIn(verdict).length === 0,
+  );
+  return isUnstable && recording !== null ? leadersCard(recording.records, term) : null;
+}
+
+export function failureSection(view: View): Section | null {
+  const { summary } = view;
+  const [body, led] = [wentWrong(summary, contextOf(view)), leaders(view)];
+  const table = anomaliesTable(summary.lead.anomalies);
+  // With a trace, the cause follows, and the banner has the counts already.
+  const anomalies =
+    table === null || view.subject.recording === null
+      ? table
+      : html`<details>
+          <summary>What the anomalies mean</summary>
+          ${table}
+        </details>`;
+  const title = summary.answer === 'invalid' ? 'What went wrong' : 'Why there is no verdict';
+  return body === null && led === null ? null : { id: 'failure', title, body: html`${led} ${body} ${anomalies}` };
+}
+
+export function lostWritesSection({ subject, summary, faults, charts }: View): Section | null {
+  const { lead, endNs } = summary;
+  if (lead.loss === null || !isCharted({ subject, summary })) return null;
+  const body = lossPlot(lead.loss, faults, endNs, charts);
+  return body === null ? null : { id: 'lost', title: 'When the lost writes were acknowledged', body };
+}
+
+export function sequenceSection({ subject, summary, quoted, timelines }: View): Section | null {
+  const diagnosis = timelines.find(([id]) => id === 'dependencies')?.[1].legend ?? '';
+  const found = sequenceOf({ ...subject, diagnosis }, summary, quoted);
+  const hasOthers = summary.checkers.filter(({ answer }) => answer === 'invalid').length > 1;
+  return found === null
+    ? null
+    : {
+        id: 'sequence',
+        title: 'What led to it',
+        body: sequenceView(found, hasOthers, subject.recording?.test.settings),
+      };
+}
+
+export function stacksSection({ subject }: View): Section | null {
+  if (subject.stacks === undefined) return null;
+  return { id: 'stacks', title: 'Where the nodes were stuck', body: stacksView(subject.stacks) };
+}
+
+export function crashSection({ subject }: View): Section | null {
+  const stack = crashStack(subject.results, subject.trace);
+  return stack && { id: 'crash', title: `Where ${stack.node} crashed`, body: stack.body };
+}
+
+export function transactionsSection({ overlapping }: View): Section | null {
+  if (overlapping === null) return null;
+  return { id: 'transactions', title: 'Transactions side by side', body: sideBySideView(overlapping) };
+}
+
+export function causalitySection({ subject: { explanation }, charts }: View): Section | null {
+  if (explanation === null) return null;
+  return { id: 'cause', title: 'Where the failure was caused', body: causalityBody(explanation, charts) };
+}
+
+export function transcriptSection({ subject: { explanation } }: View): Section | null {
+  if (explanation === null) return null;
+  return { id: 'events', title: 'The run, event by event', body: transcriptBody(explanation) };
+}
+
+/** Two sections about the same operations of a simulated run: the program's actions line by line, and the messages. */
+export function courseSections({
+  subject: { recording },
+  summary,
+  violation,
+  focused,
+  taken,
+  rows,
+  quoted,
+}: View): readonly [lines: Section | null, messages: Section | null] {
+  if (recording === null || violation === null) return [null, null];
+  const { faults } = summary;
+  const calls = asShownBy(quoted, summary.calls);
+  const { test, records } = recording;
+  const chosen = focused === null ? null : recordsOf(focused);
+  const note =
+    taken === null
+      ? null
+      : { node: taken.node, at: taken.at, kind: 'taken' as const, text: taken.brief, title: taken.sentence };
+  const messages = spaceTime({ ...recording, calls, faults, rows, ...violation, chosen, taken: note });
+  return [
+    focused === null
+      ? null
+      : {
+          id: 'program',
+          title: 'What the program did, line by line',
+          body: programView({
+            records,
+            faults: faultSpans(test, faults),
+            isLoss: violation.lostBy !== null,
+            ...violation,
+            ...focused,
+          }),
+        },
+    messages === null ? null : { id: 'messages', title: 'Messages between clients and nodes', body: messages },
+  ];
+}
+
+export function spansSection({ subject: { recording }, focused }: View): Section | null {
+  const body = recording === null || focused === null ? null : spansView(recording.records, focused.actions);
+  return body === null ? null : { id: 'spans', title: 'Spans of these requests', body };
+}
+
+export function narrativeSection({
+  subject: { recording },
+  summary,
+  narrative,
+  violation,
+  quoted,
+}: View): Section | null {
+  if (recording === null || narrative === null || violation === null) return null;
+  const faults = faultSpans(recording.test, summary.faults);
+  const body = narrativeView(narrative, {
+    records: recording.records,
+    faults,
+    ...violation,
+    shownBy: quoted === null ? violation.shownBy : asQuotedBy(quoted, violation.shownBy),
+  });
+  return { id: 'narrative', title: `What happened to ${listed(narrative.subjects)}`, body };
+}
+
+export function cutSection({
+  subject: { recording, ending, nodes },
+  quoted,
+  summary: { byIndex },
+}: View): Section | null {
+  const found = cutOf(recording?.records ?? ending, nodes, byIndex.get(quoted?.operation ?? -1) ?? null);
+  return found === null ? null : { id: 'cut', title: `The cut of snapshot ${found.snapshot}`, body: cutView(found) };
+}
+
+export function nodeStateSection({ subject: { recording }, summary, violation, faults }: View): Section | null {
+  const words = recording?.test.holdings;
+  if (recording === null || violation === null || words === undefined) return null;
+  const { test, records } = recording;
+  const { violated } = violation;
+  const traitors = new Set(faults.flatMap(({ kind, nodes: among }) => (kind === 'byzantine' ? among : [])));
+  const body = heldTable({
+    nodes: test.nodes,
+    records,
+    words,
+    violated,
+    traitors,
+    named: clientNaming(records, summary.calls),
+  });
+  return body === null ? null : { id: 'held', title: 'State of each node', body };
+}
+
+export function pictureSections({
+  subject,
+  summary: { byIndex, endNs },
+  faults,
+  rows,
+  timelines,
+}: View): readonly (Section | null)[] {
+  return timelines.map(([id, picture]) => {
+    const body = pictureBody(picture, { faults, endNs, byIndex, rows, lineOf: subject.lineOf });
+    return body === null ? null : { id, title: picture.title, body };
+  });
+}

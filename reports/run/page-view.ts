@@ -1,0 +1,188 @@
+/** Works out, once, what several sections of a run's page need. */
+
+import type { Finding } from '../../checkers/finding.ts';
+import { dataKinds } from '../../src/workloads/index.ts';
+import { statisticsOf, type Statistics } from './shown-run.ts';
+import { timesOfCalls } from './statistics.ts';
+import type { PageCharts } from '../charts/page-charts.ts';
+import { asShownBy, findingsIn, quotedFinding } from './evidence.ts';
+import type { FailureContext } from './failures.ts';
+import { faultLabel, type ColouredFault } from './fault-intervals.ts';
+import type { Rows } from './links.ts';
+import { colour } from '../html/html.ts';
+import { narrativeOf, type Narrative } from '../protocols/narrative.ts';
+import { clientOf, type Call } from './operations.ts';
+import { picturesOf } from './pictures.ts';
+import { focusOn, type Focused } from '../program/focus.ts';
+import type { Action } from '../program/actions.ts';
+import { violationOf, type Violation } from '../space-time/section.ts';
+import type { ReportSubject } from './subject.ts';
+import { summarise, type Summary } from './summary.ts';
+import { takenFrom, type Taken } from '../protocols/removals.ts';
+import { answeredBy } from '../protocols/responder.ts';
+import { sideBySide, type SideBySide } from '../transactions/side-by-side.ts';
+import { inLines } from '../format/values.ts';
+import type { TraceRecord } from '../../src/store/run.ts';
+import { shortReason } from './short-reason.ts';
+import { scenarioAt } from './fault-lanes.ts';
+import { omitUndefined } from '../../src/core/omit-undefined.ts';
+
+/** Everything that several sections of the page need. */
+export interface View {
+  readonly subject: ReportSubject;
+  readonly summary: Summary;
+  readonly statistics: Statistics;
+  /** The findings of all failing checkers. */
+  readonly findings: readonly Finding[];
+  /** The finding that the page leads with; null if the violation concerns nodes. */
+  readonly quoted: Finding | null;
+  /** The first violation, if the run's messages were recorded. */
+  readonly violation: Violation | null;
+  /** What removed the data that the wrong result lacks; null if unknown. */
+  readonly taken: Taken | null;
+  /** What programs did before the violation; null if the trace has no source lines. */
+  readonly focused: Focused | null;
+  /** The overlapping PostgreSQL transactions involved; null if there are none. */
+  readonly overlapping: SideBySide | null;
+  /** The nodes' steps for the affected transaction, saga or object; null if they report none. */
+  readonly narrative: Narrative | null;
+  readonly faults: readonly ColouredFault[];
+  /** The operations that have a table row to link to. Grows while the page is built. */
+  readonly rows: Rows;
+  /** The times of wrong responses and crashes. */
+  readonly marks: readonly number[];
+  readonly charts: PageCharts;
+  /** The system's and the workload's own pictures. */
+  readonly timelines: ReturnType<typeof picturesOf>;
+}
+
+const marksMax = 12;
+const quietGrey = '#8a8f98';
+
+export function viewOf(subject: ReportSubject, charts: PageCharts): View {
+  const { colours } = subject;
+  const summary = summarise(subject);
+  const findings = summary.checkers.flatMap(({ answer, verdict }) =>
+    answer === 'invalid'
+      ? findingsIn(verdict).map((finding) => ({ ...finding, reason: inLines(finding.reason, subject.lineOf) }))
+      : [],
+  );
+  const { byIndex } = summary;
+  const ends = findings.flatMap(({ operation: index }) => byIndex.get(index)?.completion ?? []);
+  const wrong = [...new Set(ends)].sort((a, b) => a.index - b.index);
+  const { recording } = subject;
+  const first = quotedFinding(summary.checkers.map(({ verdict }) => verdict));
+  const quoted = first === null ? null : { ...first, reason: inLines(first.reason, subject.lineOf) };
+  const crashed = summary.stories.flatMap(({ crashes }) => crashes.map(({ atNs }) => atNs));
+  const otherwise = summary.answer === 'invalid' ? summary.reason : null;
+  const taken =
+    recording === null || first === null ? null : takenFrom(first, recording.records, summary.calls, byIndex);
+  const found = recording === null ? null : violationOf(quoted, findings, byIndex, recording.records, otherwise);
+  const violation = found === null || taken === null ? found : withTaken(found, taken);
+  const focused =
+    recording === null || violation === null || summary.answer !== 'invalid'
+      ? null
+      : focusOn(recording.records, { calls: asShownBy(quoted, summary.calls), ...violation });
+  return {
+    subject,
+    summary,
+    statistics: subject.long?.statistics ?? statisticsOf(timesOfCalls(summary.calls), summary.endNs),
+    findings,
+    quoted,
+    violation,
+    taken,
+    focused,
+    overlapping:
+      recording === null || violation === null || focused === null
+        ? null
+        : sideBySide(recording.records, violation.shownBy, violation.violated?.at.ns ?? Infinity),
+    narrative: recording === null || violation === null ? null : narrativeIn(recording.records, summary, violation),
+    faults: summary.faults.map((fault) => ({
+      ...fault,
+      colour: colour(colours[fault.kind], quietGrey),
+      ...omitUndefined({ scenario: scenarioAt(subject.scenarios, fault.fromNs) }),
+    })),
+    rows: new Set(),
+    charts,
+    timelines: picturesOf(subject, summary.endNs),
+    marks: [...wrong.map(({ time }) => time), ...crashed].sort((a, b) => a - b).slice(0, marksMax),
+  };
+}
+
+function narrativeIn(
+  records: readonly TraceRecord[],
+  { calls, callCount, checkers }: Summary,
+  violation: Violation,
+): Narrative | null {
+  const kind = Object.entries(dataKinds).find(([name]) => checkers.some((line) => line.name === name))?.[1];
+  // An excerpt may lack the write that explains a read.
+  const judge = calls.length === callCount ? kind : undefined;
+  return narrativeOf({
+    records,
+    calls,
+    ...violation,
+    objectionsOf: (key) =>
+      judge?.judgeOfReads?.(calls.filter(({ invocation }) => invocation.key === key)) ?? (() => null),
+  });
+}
+
+/** Inserts the operation that removed the data before the one with the wrong result. */
+function withTaken(violation: Violation, { by }: Taken): Violation {
+  const { shownBy } = violation;
+  const others = shownBy.slice(0, -1).filter((call) => call !== by);
+  return by === null || shownBy.length === 0 || shownBy.at(-1) === by
+    ? violation
+    : { ...violation, shownBy: [...others, by, ...shownBy.slice(-1)] };
+}
+
+export function contextOf({
+  subject: { history, hasTimes, lineOf, term, rules },
+  summary,
+  faults,
+  rows,
+  quoted,
+  focused,
+  taken,
+}: View): FailureContext {
+  const { calls, byIndex, answered, stories } = summary;
+  return {
+    history,
+    hasTimes,
+    lineOf,
+    calls,
+    byIndex,
+    faults: inLanes(faults),
+    answeredBy: (call) => answeredBy(call, stories, term),
+    rows,
+    rules,
+    alreadyShown: `${shortReason(summary)} ${answered ?? ''}`,
+    behind(finding) {
+      if (finding.operation !== quoted?.operation) return { calls: [], moments: [], gone: [] };
+      const by = taken?.by ?? callOf(focused?.cause?.by ?? null, calls);
+      return {
+        calls: by === null ? [] : [by],
+        moments: taken === null ? [] : [{ ns: taken.at.ns, text: taken.brief }],
+        gone: taken?.gone ?? [],
+      };
+    },
+  };
+}
+
+/** The client operation that an action belongs to; null if there is none, or it is unknown. */
+const callOf = (action: Action | null, calls: readonly Call[]): Call | null =>
+  action === null
+    ? null
+    : (calls.findLast((call) => clientOf(call) === action.client && call.invocation.time <= action.at.ns) ?? null);
+
+/** Faults of one kind that start and end together share a lane. */
+function inLanes(faults: readonly ColouredFault[]): FailureContext['faults'] {
+  const spanOf = ({ kind, shape, cut, fromNs, toNs }: ColouredFault): string =>
+    JSON.stringify([kind, shape, cut, Math.round(fromNs / 1e6), Math.round(toNs / 1e6)]);
+  return [...Map.groupBy(faults, spanOf).values()].flatMap((some) => {
+    const [fault] = some;
+    const nodes = [...new Set(some.flatMap(({ nodes: on }) => on))];
+    return fault === undefined
+      ? []
+      : [{ ...fault, label: faultLabel(some.length === 1 ? fault : { ...fault, nodes }) }];
+  });
+}
