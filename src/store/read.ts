@@ -24,6 +24,7 @@ import {
   wentWrong,
 } from './trace.ts';
 import { describeGaps, gapKind } from './trace-bound.ts';
+import { valuePathFrom, type ValuePath } from './value-path.ts';
 
 /** Everything that a report is made of. */
 export interface RunData {
@@ -48,6 +49,8 @@ export interface RunData {
   readonly explanation: ExplanationRecord | null;
   /** Absent unless the run got stuck. */
   readonly stacks?: StacksRecord;
+  /** Absent unless servers have returned wrong data. */
+  readonly valuePath?: ValuePath;
   readonly logs: readonly NodeLog[];
   /** What is missing or cut off in the directory, one sentence each. */
   readonly notes: readonly string[];
@@ -277,6 +280,7 @@ async function readFiles<Form extends AnyHistory>(
   notes.push(...describeGaps(gaps));
   if (trace.unreadable > 0) notes.push(`trace.jsonl: ${String(trace.unreadable)} unreadable lines left out.`);
   const stacks = await readRecord<{ readonly version: 1 }>(directory, 'stacks', []);
+  const valuePath = await readRecord<{ readonly version: 1 }>(directory, 'valuePath', []);
 
   return {
     directory,
@@ -288,6 +292,7 @@ async function readFiles<Form extends AnyHistory>(
     results,
     explanation: await readRecord<ExplanationRecord>(directory, 'explanation', ['likelihoods', 'transcript']),
     ...(stacks !== null && { stacks: stacksFrom(stacks) }),
+    ...(valuePath !== null && { valuePath: valuePathFrom(valuePath) }),
     logs: await readLogs(directory, test.nodes),
     notes,
   };

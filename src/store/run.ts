@@ -28,6 +28,7 @@ export const runFiles = {
   failing: 'failing.jsonl',
   explanation: 'explanation.json',
   stacks: 'stacks.json',
+  valuePath: 'value-path.json',
   report: 'report.html',
   timeline: 'timeline.html',
   junit: 'junit.xml',
