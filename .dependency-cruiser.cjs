@@ -197,7 +197,7 @@ module.exports = {
         '^src/history/',
         '^src/core/(json|numeric|omit-undefined|arrays|components|tuples|delta-debugging)\\.ts$',
       ],
-      ['^src/core/(assertion-results|crash-output)\\.ts$', '^systems/(sql-statement|test-suite)\\.ts$'],
+      ['^src/core/(assertion-results|crash-output|violation-subject)\\.ts$', '^systems/(sql-statement|test-suite)\\.ts$'],
     ),
     {
       name: 'dependencies-below-properties',

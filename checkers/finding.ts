@@ -7,6 +7,7 @@ import type { SqlStatement } from '../systems/sql-statement.ts';
 import { renumberedWindow, type FailureWindow } from './explanation/linearization.ts';
 import type { SubHistory } from './explanation/sub-history.ts';
 import { firstWithEveryKind } from '../src/core/arrays.ts';
+import type { ViolationSubject } from '../src/core/violation-subject.ts';
 
 /** One contradiction. Operations are named by the indices of their invocations. */
 export interface Finding {
@@ -39,6 +40,8 @@ export interface Finding {
   readonly smallest?: FindingPart | null;
   /** The key that it is about, where that is not the key of the operation. */
   readonly key?: string | null;
+  /** What it is about. Without it, reports derive that from `key`, the operations and `reason`. */
+  readonly subject?: ViolationSubject;
   /** The consistency model that is violated, if the history was checked against several. */
   readonly breaks?: string;
   /** The argument, a sentence for each step. */
@@ -125,7 +128,7 @@ export const listedFindings = <Found extends Pick<Finding, 'kind' | 'about'>>(
 
 /** The same finding with all history indices mapped through `at`. */
 export const renumbered = (finding: Finding, at: (index: number) => number): Finding => {
-  const { arrows, smallest, orders, around, sql, window } = finding;
+  const { arrows, smallest, orders, around, sql, window, subject } = finding;
   return {
     ...finding,
     operation: at(finding.operation),
@@ -134,6 +137,7 @@ export const renumbered = (finding: Finding, at: (index: number) => number): Fin
     ...(smallest && { smallest: { ...smallest, positions: smallest.positions.map(at) } }),
     ...(orders && { orders: orders.map(({ order, state }) => ({ order: order.map(at), state })) }),
     ...(window && { window: renumberedWindow(window, at) }),
+    ...(subject?.operations && { subject: { ...subject, operations: subject.operations.map(at) } }),
     ...(around && { around: around.map(at) }),
     ...(sql && { sql: sql.map((one) => ({ ...one, operation: at(one.operation) })) }),
   };

@@ -7,6 +7,7 @@ import type { History, Operation } from '../src/history/operation.ts';
 import type { Reading } from '../src/history/written.ts';
 import type { Check } from './checks.ts';
 import { compactOf, arrayOf, type AnyHistory, type CompactHistory } from '../src/history/compact-history.ts';
+import type { ViolationSubject } from '../src/core/violation-subject.ts';
 
 export type Valid = true | false | 'unknown';
 
@@ -21,6 +22,8 @@ export interface Verdict {
   readonly subclass?: string;
   /** For an invalid verdict without findings: when the violation showed, in ms after the test started. */
   readonly atMs?: number;
+  /** For an invalid verdict without findings: what the violation is about. */
+  readonly subject?: ViolationSubject;
   /** For an invalid verdict: the nodes that have stopped serving or catching up, while others go on. */
   readonly stuckNodes?: readonly string[];
   /**

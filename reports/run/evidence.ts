@@ -19,6 +19,7 @@ import type { ReadOptions } from '../../src/store/read.ts';
 import { callsByIndex } from './operations.ts';
 import { withEarlierBrief } from '../../src/store/earlier-sentences.ts';
 import { countLeading } from './intervals.ts';
+import { validSubject } from '../../src/core/violation-subject.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -61,6 +62,7 @@ const usable: { readonly [Name in Exclude<keyof Finding, Needed>]-?: (value: unk
   arrows: (value) => (Array.isArray(value) ? value.filter(isArrow) : undefined),
   smallest: partOf,
   key: (value) => (isText(value) ? value : null),
+  subject: validSubject,
   about: only(isText),
   brief: only(isText),
   needsFinalState: only((value) => value === true),
@@ -301,6 +303,6 @@ export function failingHistory({ checkers }: Composed): History | null {
 export function evidenceOf(verdict: Verdict): readonly (readonly [name: string, value: Json])[] {
   const common = ['valid', 'reason', 'summary', 'advice', 'warning', 'checks', 'isChecked', 'isApplicable'];
   return Object.entries(verdict as unknown as Readonly<Record<string, Json>>).filter(
-    ([name]) => !common.includes(name),
+    ([name, value]) => !common.includes(name) && (name !== 'subject' || validSubject(value) === undefined),
   );
 }

@@ -15,6 +15,7 @@ import type { DrawnCourse, RunPlan } from './plan.ts';
 import type { Coverage, RoleFaults } from './coverage.ts';
 import type { Check } from '../../checkers/checks.ts';
 import type { PolledRole } from '../core/roles.ts';
+import type { ViolationSubject } from '../core/violation-subject.ts';
 
 /** The names of the files in a run directory. */
 export const runFiles = {
@@ -188,6 +189,8 @@ export interface TraceRecord {
   readonly kind: string;
   readonly name: string;
   readonly detail?: Json;
+  /** What a violation or a failed assertion is about, if it states that. */
+  readonly subject?: ViolationSubject;
   /** A message in a few words, as its system shows it. */
   readonly brief?: string;
   /** The source line of a simulated program that caused the record. */
