@@ -13,6 +13,7 @@ import { requestClient } from './request-client.ts';
 import type { Workload } from './workload.ts';
 import { plainReads } from './reads.ts';
 import { contentionOf } from './contention.ts';
+import { plainAccesses } from './accesses.ts';
 
 const appends: ReadsAndUpdates = {
   name: 'append',
@@ -33,6 +34,7 @@ export const append: Workload = {
   finalConflicts: { updates: ['append'] },
   generator: (options) => readsAndUpdates(appends, options),
   reads: { ...plainReads, showsAllUpdates: true },
+  accessesOf: plainAccesses({ read: 'read', append: 'add' }),
   finalGenerator: (options, keys) => finalReads(options, keys, 'list'),
   open: requestClient,
   promise: linearizableKeys,

@@ -20,6 +20,7 @@ import { causallyConsistent, notRefuted } from './promises.ts';
 import { byDialect, byMethods, sessionClient, withoutToken, type SessionCall } from './session-client.ts';
 import type { Workload, WorkloadOptions } from './workload.ts';
 import { typesByUpdate } from '../../checkers/eventual/values.ts';
+import { plainAccesses, registerAccesses } from './accesses.ts';
 
 /** Keys are replaced often: reading a key as still empty is as informative as reading an old value. */
 const own = { name: 'kv-sessions', keys: { active: 3, operations: 100 }, reads: 0.55 };
@@ -85,6 +86,7 @@ export const sessionWorkloads = (dialect?: Dialect): readonly Workload[] =>
     defaultConsistency: ['causal', 'eventual'],
     mixes: mixesOfKeys,
     generator: (options) => operations(options, update, movesAtTimes),
+    accessesOf: plainAccesses({ read: 'read', [update]: update === 'write' ? 'write' : 'add' }),
     finalGenerator: (options, keys) =>
       options.isServer === true
         ? finalReadsByAll(options, keys, typesByUpdate.get(update))
@@ -111,6 +113,7 @@ function sessions(name: string, description: string, moves: boolean): Workload {
     needs: ['read', 'write'],
     operatesOn: 'registers',
     comparesNodes: true,
+    accessesOf: registerAccesses,
     mixes: mixesOfKeys,
     generator: (options) => operations(options, 'write', () => moves),
     finalGenerator: ({ nodes, lost }, used) => finalReadsEverywhere(nodes, used, lost),

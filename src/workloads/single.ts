@@ -18,6 +18,7 @@ import type { Client, Workload } from './workload.ts';
 import { noReads, plainReads } from './reads.ts';
 import { contentionOf } from './contention.ts';
 import { typesByUpdate } from '../../checkers/eventual/values.ts';
+import { plainAccesses } from './accesses.ts';
 
 /** Removes the key from operations, for systems without keys. */
 export const unnamed = (client: Client): Client => ({
@@ -42,6 +43,7 @@ function single(name: string, description: string, update: (ordinal: number) => 
       return readsAndUpdates({ name, keys, reads: 0.5, read: { f: 'read' }, update }, { ...options, mix: others });
     },
     reads: plainReads,
+    accessesOf: plainAccesses({ read: 'read', [f]: f === 'increment' ? 'increment' : 'add' }),
     finalGenerator: (options, keys) => finalReadsByAll(options, keys, typesByUpdate.get(f)),
     open: (cluster, node, process) => unnamed(requestClient(cluster, node, process)),
   } satisfies Partial<Workload>;

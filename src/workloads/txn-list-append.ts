@@ -18,6 +18,7 @@ import { requestClient } from './request-client.ts';
 import type { Workload, WorkloadOptions } from './workload.ts';
 import { transactionReads } from './reads.ts';
 import { transactionContention } from './contention.ts';
+import { transactionAccesses } from './accesses.ts';
 
 const ownKeys = 10;
 const ownSkew = 2;
@@ -101,6 +102,7 @@ export const txnListAppend: Workload = {
     });
   },
   reads: transactionReads,
+  accessesOf: transactionAccesses,
   finalGenerator: (options, keys) => finalTransactions(options, keys, finalReads),
   open: requestClient,
   promise: passes(checker, { mayLackReads: true }),

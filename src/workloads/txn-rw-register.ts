@@ -19,6 +19,7 @@ import type { Finding } from '../../checkers/finding.ts';
 import type { LinearizableVerdict } from '../../checkers/linearizability/verdict.ts';
 import type { Checker } from '../../checkers/verdict.ts';
 import { count } from '../history/format.ts';
+import { transactionAccesses } from './accesses.ts';
 
 const ownKeys = 3;
 const ownTransactions = 60;
@@ -93,6 +94,7 @@ export const txnRwRegister: Workload = {
   mixes: ['reads', 'activeKeys', 'operationsPerKey', 'transactionLength'],
   generator: ({ seed, mix }) => lift((_context, ordinal) => ({ f: 'txn', value: transaction(seed, ordinal, mix) })),
   reads: transactionReads,
+  accessesOf: transactionAccesses,
   finalGenerator: (options, keys) => finalTransactions(options, keys, 1),
   open: requestClient,
   promise: linearizableAs(model),

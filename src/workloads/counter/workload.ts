@@ -9,6 +9,7 @@ import type { Workload } from '../workload.ts';
 import { counterKind, pnCounterKind, settledCounter } from './checker.ts';
 import { plainReads } from '../reads.ts';
 import { contentionOf } from '../contention.ts';
+import { plainAccesses } from '../accesses.ts';
 
 /** Powers of two, so that the difference in a wrong sum shows which increment is missing, as long as few are. */
 const amounts = [1, 2, 4, 8, 16, 32];
@@ -33,6 +34,7 @@ export const counter: Workload = {
   finalConflicts: { updates: ['increment'] },
   generator: (options) => readsAndUpdates(increments, options),
   reads: plainReads,
+  accessesOf: plainAccesses({ read: 'read', increment: 'increment' }),
   finalGenerator: (options, keys) => finalReadsByAll(options, keys, 'counter'),
   open: requestClient,
   promise: passes(checkerOf('counter', counterKind)),

@@ -19,6 +19,7 @@ import { transactionCoverage } from './coverage.ts';
 import { drain } from './drain.ts';
 import { groupDrain } from './group-drain.ts';
 import { phases } from '../generator/index.ts';
+import { logAccesses } from '../accesses.ts';
 
 const logs = Array.from({ length: 8 }, (_, i) => `log${i}`);
 /** Shares of the operations outside transactions; the rest are polls. */
@@ -48,6 +49,7 @@ export const kafka: Workload = {
   },
   partitionOf: ({ f, value }) => (f === 'send' ? messagesOf(listOf(value), SEND)[0]?.key : undefined),
   generator: ({ seed }) => unfolded(1, (ordinal) => [drawn(seed, ordinal), ordinal + 1]),
+  accessesOf: logAccesses,
   finalGenerator: (options) => drain(logs, options),
   canRepeatFinalPhase: true,
   settledFor: (check, failure) =>

@@ -12,6 +12,7 @@ import { passes } from '../promises.ts';
 import { requestClient } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { longForkKind } from './checker.ts';
+import { transactionAccesses } from '../accesses.ts';
 
 const keysOfGroup = 3;
 /** One in this many operations is a write. */
@@ -41,6 +42,7 @@ export const longFork: Workload = {
       const keys = Array.from({ length: keysOfGroup }, (_, i) => keyOf(group * keysOfGroup + i));
       return { f: 'txn', value: keys.map((key) => ['r', key, null]) };
     }),
+  accessesOf: transactionAccesses,
   finalGenerator: (options, keys) => finalTransactions({ ...options, isLess: true }, keys, finalReads),
   open: requestClient,
   promise: passes(checker),

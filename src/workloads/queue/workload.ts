@@ -15,6 +15,7 @@ import { totalQueueKind } from './checker.ts';
 import { noReads } from '../reads.ts';
 import { contentionOf } from '../contention.ts';
 import { pairs, type Pair } from '../../history/pairs.ts';
+import { plainAccesses } from '../accesses.ts';
 
 const enqueues: ReadsAndUpdates = {
   name: 'queue',
@@ -91,6 +92,7 @@ const queues = (name: string, description: string, checker: Checker, mayComeBack
   contention: contentionOf('enqueue', 'dequeue'),
   generator: (options) => readsAndUpdates(enqueues, options),
   reads: { ...noReads, needsFinalReads: true },
+  accessesOf: plainAccesses({ enqueue: 'add', dequeue: 'take' }),
   finalGenerator: emptied(mayComeBack),
   canRepeatFinalPhase: true,
   open: requestClient,

@@ -12,6 +12,7 @@ import type { Workload } from '../workload.ts';
 import { setFullKind } from './checker.ts';
 import { plainReads } from '../reads.ts';
 import { contentionOf } from '../contention.ts';
+import { plainAccesses } from '../accesses.ts';
 
 const adds: ReadsAndUpdates = {
   name: 'set',
@@ -33,6 +34,7 @@ export const set: Workload = {
   finalConflicts: { updates: ['add'] },
   generator: (options) => readsAndUpdates(adds, options),
   reads: { ...plainReads, showsAllUpdates: true },
+  accessesOf: plainAccesses({ read: 'read', add: 'add' }),
   finalGenerator: (options, keys) => finalReadsByAll(options, keys, 'set'),
   open: requestClient,
   promise: linearizableAs(model),

@@ -17,6 +17,7 @@ import type { Workload, WorkloadOptions } from '../workload.ts';
 import { tasksKind } from './checker.ts';
 import { TaskQueue, type Task } from './client.ts';
 import { contentionOf } from '../contention.ts';
+import { taskAccesses } from '../accesses.ts';
 
 const ownKeys: KeyOptions = { active: 3, operations: 200, prefix: 'queue' };
 const leasesMs = [300, 600, 1200] as const;
@@ -174,6 +175,7 @@ export const tasks: Workload = {
   updates: ['enqueue', 'done'],
   contention: { ...contentionOf('enqueue', 'take', 'done'), hasSessions: true },
   generator: operations,
+  accessesOf: taskAccesses,
   finalGenerator: emptied,
   open: (cluster, home, process) => typedClient(cluster, home, process, doing, results),
   promise: passes(checker),

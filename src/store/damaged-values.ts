@@ -1,0 +1,219 @@
+/**
+ * Works out which update of which key a finding is about. A weak model allows stale reads, so only the operations that
+ * the finding cites can make an update suspect.
+ */
+
+import type { Finding } from '../../checkers/finding.ts';
+import { canonical, equal, listOf, type Json } from '../core/json.ts';
+import { callsOf, compactOf, type AnyHistory } from '../history/compact-history.ts';
+import type { Pair } from '../history/pairs.ts';
+import type { AccessesOf, KeyAccess } from '../workloads/accesses.ts';
+
+export interface Access extends KeyAccess {
+  readonly call: Pair;
+}
+
+export interface KeyAnomaly {
+  /**
+   * `missing`: a result lacks the update, or no consumer got it. `diverged`: only some nodes end with it. `duplicate`: it
+   * shows twice. `rejected`: it shows although it failed. `conflict`: it overlaps `other`, and both started from one state.
+   */
+  readonly kind: 'missing' | 'diverged' | 'duplicate' | 'rejected' | 'conflict';
+  readonly update: Access;
+  /** The update that shows in its place. */
+  readonly other?: Access | undefined;
+  /** The wrong result, if there is one. */
+  readonly result?: Access | undefined;
+}
+
+export const isUpdate = ({ kind }: KeyAccess): boolean => kind === 'write' || kind === 'add' || kind === 'increment';
+export const isAcknowledged = ({ call }: Access): boolean => call.completion?.type === 'ok';
+export const hasFailed = ({ call }: Access): boolean => call.completion?.type === 'fail';
+
+/** A call of unknown outcome precedes nothing. */
+export const precedes = ({ call: { completion } }: Access, later: Access): boolean =>
+  completion !== null && completion.type !== 'info' && completion.index < later.call.invocation.index;
+
+export const overlap = (a: Access, b: Access): boolean => !precedes(a, b) && !precedes(b, a);
+
+const isSameCall = (a: Access, b: Access): boolean => a.call.invocation.index === b.call.invocation.index;
+
+/** How often a result has the value of an update. */
+export function occurrences(result: Access, update: Access): number {
+  if (isUpdate(result) || result.kind === 'mismatch') return 0;
+  const values = result.kind === 'read' && update.kind === 'add' ? listOf(result.value) : [result.value];
+  return values.filter((value) => equal(value, update.value)).length;
+}
+
+export const accessesIn = (call: Pair, accessesOf: AccessesOf): readonly Access[] =>
+  accessesOf(call).map((access) => ({ ...access, call }));
+
+/** The indices of a finding's operations, the wrong one first. */
+export const citedIndices = ({ operation, others, arrows = [], smallest }: Finding): readonly number[] => [
+  ...new Set([operation, ...others, ...arrows.flatMap(({ from, to }) => [from, to]), ...(smallest?.positions ?? [])]),
+];
+
+/** What is known of one key. */
+interface KeyEvidence {
+  readonly finding: Finding;
+  readonly cited: readonly Access[];
+  readonly updates: readonly Access[];
+  readonly deliveries: readonly Access[];
+  /** Undefined unless exactly one update has this value. */
+  readonly writerOf: (value: Json) => Access | undefined;
+}
+
+/** The updates that cited operations had made or seen before `result` began; those that they had made come first. */
+function knownBefore(result: Access, { finding, cited, writerOf }: KeyEvidence): readonly Access[] {
+  const earlier = cited.filter((one) => isAcknowledged(one) && (finding.kind === 'diverged' || precedes(one, result)));
+  const seen = earlier
+    .filter(({ kind }) => kind === 'read')
+    .flatMap(({ value }) => [value, ...listOf(value)].flatMap((one) => writerOf(one) ?? []));
+  return [...earlier.filter(isUpdate), ...seen];
+}
+
+const absenceIn = ({ finding }: KeyEvidence) => (finding.kind === 'diverged' ? 'diverged' : 'missing');
+
+function ofCollection(result: Access, evidence: KeyEvidence): KeyAnomaly | undefined {
+  const present = new Set<string>();
+  for (const element of listOf(result.value)) {
+    const update = evidence.writerOf(element);
+    if (update !== undefined && hasFailed(update)) return { kind: 'rejected', update, result };
+    if (update !== undefined && present.has(canonical(element))) return { kind: 'duplicate', update, result };
+    present.add(canonical(element));
+  }
+  const update = knownBefore(result, evidence).find(({ value }) => !present.has(canonical(value)));
+  return update && { kind: absenceIn(evidence), update, result };
+}
+
+function ofRegister(result: Access, evidence: KeyEvidence): KeyAnomaly | undefined {
+  const other = evidence.writerOf(result.value);
+  if (result.kind === 'mismatch') {
+    const isReplaced = (update: Access): boolean =>
+      evidence.updates.some(
+        (one) => one !== update && !hasFailed(one) && !precedes(one, update) && !precedes(result, one),
+      );
+    return other && precedes(other, result) && !isReplaced(other)
+      ? { kind: 'missing', update: other, result }
+      : undefined;
+  }
+  if (other !== undefined && hasFailed(other)) return { kind: 'rejected', update: other, result };
+  if (other === undefined && result.value !== null) return undefined;
+  const kind = absenceIn(evidence);
+  const known = knownBefore(result, evidence).filter(({ value }) => !equal(value, result.value));
+  const update =
+    known.find((one) => other === undefined || precedes(other, one)) ??
+    known.find((one) => other !== undefined && overlap(other, one));
+  return update && { kind, update, other, result };
+}
+
+/** The kinds of findings about an element that no consumer got. */
+const undelivered: ReadonlySet<string> = new Set(['lost', 'lost-write', 'unseen']);
+
+function ofElement(access: Access, { finding, cited, deliveries, writerOf }: KeyEvidence): KeyAnomaly | undefined {
+  const update = writerOf(access.value);
+  if (update === undefined) return undefined;
+  if (undelivered.has(finding.kind)) {
+    const isLost = access.kind === 'add' && !deliveries.some(({ value }) => equal(value, access.value));
+    const result = cited.find((one) => one.kind === 'take' && one.value === null);
+    return isLost && !cited.some(({ kind }) => kind === 'read') ? { kind: 'missing', update, result } : undefined;
+  }
+  if (access.kind !== 'add' && hasFailed(update)) return { kind: 'rejected', update, result: access };
+  for (const one of cited) {
+    const haveOffsets = one.offset !== undefined && access.offset !== undefined;
+    if (equal(one.value, access.value)) {
+      const isTakenTwice = one.kind === 'take' && access.kind === 'take' && one !== access;
+      if (isTakenTwice || (haveOffsets && one.offset !== access.offset))
+        return { kind: 'duplicate', update, result: isUpdate(access) ? one : access };
+    } else if (haveOffsets && one.offset === access.offset) {
+      const other = writerOf(one.value);
+      if (other === undefined) continue;
+      if (overlap(update, other)) return { kind: 'conflict', update, other };
+      return precedes(update, other)
+        ? { kind: 'missing', update, other }
+        : { kind: 'missing', update: other, other: update };
+    }
+  }
+  return undefined;
+}
+
+function ofAccess(access: Access, evidence: KeyEvidence): KeyAnomaly | undefined {
+  const type = evidence.updates[0]?.kind;
+  if (type === 'add') return access.kind === 'read' ? ofCollection(access, evidence) : ofElement(access, evidence);
+  return type === 'write' && !isUpdate(access) ? ofRegister(access, evidence) : undefined;
+}
+
+/** Two calls that read the same state of a key, and then both updated it. */
+function conflictOf(read: Access, { cited }: KeyEvidence): KeyAnomaly | undefined {
+  const updateAfter = (one: Access) =>
+    one.kind === 'read' ? cited.find((access) => isUpdate(access) && isSameCall(access, one)) : undefined;
+  const update = updateAfter(read);
+  if (update === undefined) return undefined;
+  const [other] = cited
+    .filter((one) => !isSameCall(one, read) && overlap(one, read) && equal(one.value, read.value))
+    .flatMap((one) => updateAfter(one) ?? []);
+  return other && { kind: 'conflict', update, other };
+}
+
+/** Each cited access is compared with the others, and one poll may have any number. */
+const citedMax = 2000;
+
+/** Null if no single update explains the finding, as in a cycle of transactions. `cited` has the wrong call first. */
+export function anomalyOf(
+  finding: Finding,
+  citedCalls: readonly Pair[],
+  calls: Iterable<Pair>,
+  accessesOf: AccessesOf,
+): KeyAnomaly | null {
+  if (finding.unmet !== undefined || finding.kind === 'no-progress') return null;
+  const cited = citedCalls.flatMap((call) => accessesIn(call, accessesOf));
+  const byKey = new Map<string, Access[]>(cited.map(({ key }) => [key, []]));
+  for (const call of calls)
+    for (const access of accessesOf(call)) if (access.kind !== 'read') byKey.get(access.key)?.push({ ...access, call });
+  const evidence = new Map(
+    [...byKey].map(([key, accesses]): [string, KeyEvidence] => {
+      const updates = accesses.filter(isUpdate);
+      const byValue = Map.groupBy(updates, ({ value }) => canonical(value));
+      const writerOf = (value: Json): Access | undefined => {
+        const writers = byValue.get(canonical(value));
+        return writers?.length === 1 ? writers[0] : undefined;
+      };
+      const deliveries = accesses.filter(({ kind }) => kind === 'take' || kind === 'poll');
+      return [key, { finding, cited: cited.filter((one) => one.key === key), updates, deliveries, writerOf }];
+    }),
+  );
+  for (const examine of [conflictOf, ofAccess])
+    for (const access of cited.slice(0, citedMax)) {
+      const anomaly = examine(access, evidence.get(access.key) as KeyEvidence);
+      if (anomaly !== undefined) return anomaly;
+    }
+  return null;
+}
+
+export interface DamagedValues {
+  readonly key: string;
+  /** The value of the update at issue, and then that which shows in its place. */
+  readonly values: readonly Json[];
+  /** When the first of their updates began, in ns. Earlier bytes can't be those values. */
+  readonly fromNs: number;
+}
+
+/** The key and the values whose bytes are worth following. Null if there are none, as for a counter. */
+export function damagedValues(
+  finding: Finding,
+  history: AnyHistory,
+  { accessesOf }: { readonly accessesOf?: AccessesOf },
+): DamagedValues | null {
+  if (accessesOf === undefined) return null;
+  const compact = compactOf(history);
+  const rows = new Set(citedIndices(finding).map((index) => compact.rowAt(index)));
+  const cited = [...rows].filter((row) => row >= 0).map((row) => compact.call(row));
+  const anomaly = anomalyOf(finding, cited, callsOf(compact), accessesOf);
+  if (anomaly === null) return null;
+  const updates = [anomaly.update, anomaly.other].filter((update) => update !== undefined);
+  return {
+    key: anomaly.update.key,
+    values: updates.map(({ value }) => value),
+    fromNs: Math.min(...updates.map(({ call }) => call.invocation.time)),
+  };
+}
