@@ -1,0 +1,145 @@
+/** The lanes of an explanation's diagram, each with its node's faults, downtimes and terms as leader. */
+
+import { fieldsOf, listOf } from '../../../src/core/json.ts';
+import { baseName, idleFate } from '../../../src/history/nemesis-record.ts';
+import type { Interval } from '../../html/axis.ts';
+import { roleClass, type NodeStory } from '../../protocols/timeline.ts';
+import { clockChanges, describeChange } from '../../run/clocks.ts';
+import { faultAction, type ColouredFault } from '../../run/fault-intervals.ts';
+import type { Explanation, ExplanationStep } from '../explanation.ts';
+
+/** What the diagram needs to know of the run. */
+export interface LaneContext {
+  readonly nodes: readonly string[];
+  readonly faults: readonly ColouredFault[];
+  readonly stories: readonly NodeStory[];
+  /** What the system calls a term. */
+  readonly term: string;
+  /** Each fault of a shrunk run is drawn. */
+  readonly isShrunk: boolean;
+}
+
+export interface Period extends Interval {
+  readonly label: string;
+  readonly colour: string;
+}
+
+export interface Lane {
+  /** Null for the lane of steps and faults that have no single node. */
+  readonly node: string | null;
+  readonly name: string;
+  /** Sorted by start. */
+  readonly periods: readonly Period[];
+  /** Whether its node had further faults between the first step and the last. */
+  readonly hasMoreFaults: boolean;
+}
+
+/** In a larger cluster, a node gets a lane only if it takes part. */
+const smallClusterMax = 5;
+const periodsMax = 4;
+const peersMax = 4;
+const downColour = '#70747c';
+const leaderColour = '#3aa564';
+
+/** When the bar of a step ends; null for a step without one. The strips of a lane show how long faults last. */
+export const barEndOf = ({ kind, ns, untilNs }: ExplanationStep): number | null =>
+  untilNs === undefined || kind === 'fault' || kind === 'down' ? null : Math.max(ns, untilNs);
+
+function describeLinks({ done }: ColouredFault, node: string, nodes: readonly string[]): readonly string[] {
+  const { clogged, edges } = fieldsOf(done);
+  const links = listOf(clogged ?? edges).map((edge) => listOf(edge).map(String));
+  const outgoing = new Set(links.flatMap(([from, to = '']) => (from === node ? [to] : [])));
+  const incoming = new Set(links.flatMap(([from = '', to]) => (to === node ? [from] : [])));
+  const clauses = [
+    ['cut off from', [...outgoing].filter((peer) => incoming.has(peer))],
+    ['can’t send to', [...outgoing].filter((peer) => !incoming.has(peer))],
+    ['can’t hear', [...incoming].filter((peer) => !outgoing.has(peer))],
+  ] as const;
+  const describe = (peers: readonly string[]): string => {
+    if (peers.length > 1 && nodes.every((other) => other === node || peers.includes(other))) return 'all others';
+    return peers.length > peersMax ? `${peers.length} nodes` : peers.toSorted().join(' ');
+  };
+  return clauses.filter(([, peers]) => peers.length > 0).map(([verb, peers]) => `${verb} ${describe(peers)}`);
+}
+
+/** What a fault does to one node; empty if nothing. */
+function describeFault(fault: ColouredFault, node: string | null, nodes: readonly string[]): string {
+  if (node === null) return fault.cut === undefined && fault.nodes.length === 0 ? faultAction(fault) : '';
+  if (fault.cut !== undefined) return describeLinks(fault, node, nodes).join(', ');
+  if (!fault.nodes.includes(node)) return '';
+  const change = clockChanges(fault).find((one) => one.node === node);
+  // How a fault moves between nodes, which follows a comma, makes no difference to one node.
+  return change === undefined ? faultAction(fault).replace(/, .*/, '') : `clock ${describeChange(change)}`;
+}
+
+const overlap = (a: Interval, b: Interval): boolean => a.fromNs <= b.toNs && b.fromNs <= a.toNs;
+
+/** Sorts the periods, and joins those that overlap and read the same. */
+function joined(periods: readonly Period[]): readonly Period[] {
+  const all: Period[] = [];
+  const lastIndices = new Map<string, number>();
+  for (const period of periods.toSorted((a, b) => a.fromNs - b.fromNs)) {
+    const i = lastIndices.get(period.label) ?? -1;
+    const last = all[i];
+    if (last !== undefined && overlap(last, period)) all[i] = { ...last, toNs: Math.max(last.toNs, period.toNs) };
+    else lastIndices.set(period.label, all.push(period) - 1);
+  }
+  return all;
+}
+
+function faultPeriods(node: string | null, { faults, nodes, stories }: LaneContext): readonly Period[] {
+  const downtimes = (stories.find((story) => story.node === node)?.stretches ?? []).filter(({ up }) => !up);
+  const own = faults.flatMap((fault) => {
+    const { kind, colour, fromNs, toNs, ended, effect } = fault;
+    // A node may restart long before its fault ends, so its downtimes are more exact.
+    const isDowntime = downtimes.length > 0 && ['kill', 'power'].includes(baseName(kind));
+    if (isDowntime || idleFate(fault) !== undefined || effect === 'absent') return [];
+    const label = describeFault(fault, node, nodes);
+    return label === '' ? [] : [{ label, colour, fromNs, toNs: ended ? toNs : Infinity }];
+  });
+  return joined([
+    ...own,
+    ...downtimes.map(({ fromNs, toNs }) => ({ label: 'down', colour: downColour, fromNs, toNs })),
+  ]);
+}
+
+function leaderPeriods(node: string | null, { stories, term }: LaneContext): readonly Period[] {
+  const story = stories.find((one) => one.node === node);
+  if (story === undefined || stories.length === 1) return [];
+  const periods = (story.polled ?? story.stretches).filter((period) => roleClass(period) === 'leader');
+  return joined(
+    periods.map(({ role, term: number, fromNs, toNs }) => {
+      const label = `${role ?? ''}${number === null ? '' : `, ${term} ${number}`}`;
+      return { label, colour: leaderColour, fromNs, toNs };
+    }),
+  );
+}
+
+const intervalOf = (step: ExplanationStep): Interval => ({ fromNs: step.ns, toNs: barEndOf(step) ?? step.ns });
+
+export function lanesOf({ steps, links }: Explanation, context: LaneContext): readonly Lane[] {
+  const { nodes, isShrunk } = context;
+  const whole = { fromNs: steps[0]?.ns ?? 0, toNs: Math.max(...steps.map((step) => intervalOf(step).toNs)) };
+  const losses = links.flatMap(({ from, to }) => (typeof to === 'number' ? [] : [{ from, node: to.lostAt }]));
+  const named = [...steps, ...losses].flatMap(({ node }) => node ?? []);
+  return [...new Set([...nodes, ...named]), null].flatMap((node) => {
+    const own = steps.filter(
+      (step, i) => step.node === node || losses.some((one) => one.from === i && one.node === node),
+    );
+    const stepsDuring = (period: Period): number =>
+      (node === null ? steps : own).filter((step) => overlap(period, intervalOf(step))).length +
+      steps.filter(({ kind, ns }) => (kind === 'fault' || kind === 'down') && ns === period.fromNs).length;
+    const busiest = (periods: readonly Period[]): readonly Period[] =>
+      periods
+        .filter((period) => stepsDuring(period) > 0)
+        .sort((a, b) => stepsDuring(b) - stepsDuring(a))
+        .slice(0, periodsMax);
+    const faults = faultPeriods(node, context).filter((period) => overlap(period, whole));
+    const drawn = isShrunk || faults.length === 1 ? faults : busiest(faults);
+    const isWanted =
+      node === null ? drawn.length > 0 : nodes.length <= smallClusterMax || (isShrunk && drawn.length > 0);
+    if (own.length === 0 && !isWanted) return [];
+    const periods = joined([...drawn, ...busiest(leaderPeriods(node, context))]);
+    return [{ node, name: node ?? 'cluster', periods, hasMoreFaults: drawn.length < faults.length }];
+  });
+}

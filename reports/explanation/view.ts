@@ -1,0 +1,48 @@
+/** The section "What led to it": the diagram of an explanation, and a row for each of its steps. */
+
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import { value } from '../format/values.ts';
+import { html, type Html, type HtmlContent } from '../html/html.ts';
+import type { LaneContext } from './diagram/lanes.ts';
+import { diagramView } from './diagram/svg.ts';
+import type { Explanation } from './explanation.ts';
+import { damageLabel, resolutionOf, timeOf } from './text.ts';
+
+/** Marks the subject's keys, values and slots where they are whole words: `1` is neither in `n1` nor in `1.5`. */
+function highlighted(text: string, { keys = [], values = [], slots = [] }: ViolationSubject): HtmlContent {
+  const words = [...keys, ...values.map(value), ...slots.map(String)]
+    .filter((word) => word !== '' && text.includes(word))
+    .sort((a, b) => b.length - a.length)
+    .map((word) => word.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+  if (words.length === 0) return text;
+  const pattern = new RegExp(`(?<![\\w-]|\\d[.,])(${words.join('|')})(?![\\w-]|[.,]\\d)`);
+  return text.split(pattern).map((part, i) => (i % 2 === 0 ? part : html`<mark>${part}</mark>`));
+}
+
+function rowsOf({ steps, subject, damage }: Explanation): readonly Html[] {
+  const resolutionNs = resolutionOf(steps);
+  return steps.map((step, i) => {
+    const { kind, node, text, details } = step;
+    const sentence = html`${kind === 'violation' && '✗ '}${highlighted(text, subject)}${i === damage && html` <strong>← ${damageLabel}</strong>`}`;
+    return html`<li class="is-${kind}${i === damage && ' is-damage'}">
+      <span class="ordinal">${i + 1}</span> <small>${timeOf(step, resolutionNs)}</small> <b>${node}</b>
+      ${
+        details.length === 0
+          ? html`<p>${sentence}</p>`
+          : html`<details>
+              <summary>${sentence}</summary>
+              ${details.map((detail) => html`<samp>${highlighted(detail, subject)}</samp>`)}
+            </details>`
+      }
+    </li>`;
+  });
+}
+
+export function explanationView(explanation: Explanation, context: LaneContext): Html {
+  const { steps, notes } = explanation;
+  return html`${steps.length > 0 && diagramView(explanation, context)}
+    <ol class="step-rows">
+      ${rowsOf(explanation)}
+    </ol>
+    ${notes.length > 0 && html`<p class="note">${notes.join(' ')}</p>`}`;
+}
