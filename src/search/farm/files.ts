@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import { followLatest } from '../../store/latest.ts';
 
@@ -62,6 +62,3 @@ export async function linksTo(paths: readonly string[]): Promise<readonly (reado
   );
   return all.flat().filter(([, to]) => folders.has(to));
 }
-
-/** The relative target of a symbolic link. */
-export const targetOf = (link: string, to: string): string => relative(dirname(link), to).split(sep).join('/');
