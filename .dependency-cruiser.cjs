@@ -197,7 +197,10 @@ module.exports = {
         '^src/history/',
         '^src/core/(json|numeric|omit-undefined|arrays|components|tuples|delta-debugging)\\.ts$',
       ],
-      ['^src/core/(assertion-results|crash-output|violation-subject)\\.ts$', '^systems/(sql-statement|test-suite)\\.ts$'],
+      [
+        '^src/core/(assertion-results|crash-output|violation-subject)\\.ts$',
+        '^systems/(sql-statement|test-suite)\\.ts$',
+      ],
     ),
     {
       name: 'dependencies-below-properties',
@@ -415,9 +418,9 @@ module.exports = {
     },
     {
       name: 'fuzz-below-cli',
-      comment: 'Only the farm and the command line import campaigns.',
+      comment: 'Campaigns are imported only by the command line, and by what runs their plans elsewhere.',
       severity: 'error',
-      from: { pathNot: ['^src/search/fuzz/', '^src/search/farm/', '^src/(cli|public)/', '^test/', '^bench/'] },
+      from: { pathNot: ['^src/search/(fuzz|farm|revisions)/', '^src/(cli|public)/', '^test/', '^bench/'] },
       to: { path: '^src/search/fuzz/' },
     },
     {
@@ -432,7 +435,8 @@ module.exports = {
       comment: 'Nothing needs other machines but the commands that ask for them.',
       severity: 'error',
       from: { pathNot: ['^src/search/farm/', '^src/cli/', '^src/public/config\\.ts$', '^test/', '^bench/'] },
-      to: { path: '^src/search/farm/' },
+      // It lists the files that a module imports, which also identify a revision.
+      to: { path: '^src/search/farm/', pathNot: '^src/search/farm/project\\.ts$' },
     },
     ...only(
       'ui',

@@ -9,13 +9,14 @@ import { definitionsOf } from '../../systems/roles.ts';
 import { UsageError } from '../core/errors.ts';
 import { fieldsOf } from '../core/json.ts';
 import { packageRoot } from '../core/package.ts';
+import { managerOf } from '../core/package-managers.ts';
 import { quote } from '../core/shell.ts';
 import { manifestIn } from '../core/workspaces.ts';
 import { loadAnySystem } from '../runner/resolve/extensions.ts';
 import { isModulePath } from '../runner/resolve/module-path.ts';
 import { whyNotSimulated } from '../sim/programs/kinds.ts';
 import { fileName } from '../store/layout.ts';
-import { adaptJob, managerOf, pathFrom, surroundingsOf, upFrom, type Surroundings } from './init-workflow.ts';
+import { adaptJob, pathFrom, surroundingsOf, upFrom, type Surroundings } from './init-workflow.ts';
 
 export interface NightlyOptions {
   readonly definition: string;

@@ -7,49 +7,8 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { execa } from 'execa';
 import { parseDocument, type Document, type YAMLMap, type YAMLSeq } from 'yaml';
-import { isWorkspace, manifestIn } from '../core/workspaces.ts';
-
-/** The commands of a package manager. */
-interface Manager {
-  readonly name: string;
-  readonly lockfiles: readonly string[];
-  /** Installs the package manager on a machine that has only Node. */
-  readonly setUp?: string;
-  /** Installs what the lockfile says. */
-  readonly install: string;
-  /** Runs a program of a package. */
-  readonly exec: string;
-}
-
-const npm: Manager = {
-  name: 'npm',
-  lockfiles: ['package-lock.json', 'npm-shrinkwrap.json'],
-  install: 'npm ci',
-  exec: 'npx',
-};
-const pnpm: Manager = {
-  name: 'pnpm',
-  lockfiles: ['pnpm-lock.yaml'],
-  setUp: 'corepack enable',
-  install: 'pnpm install --frozen-lockfile',
-  exec: 'pnpm exec',
-};
-const yarn: Manager = {
-  name: 'yarn',
-  lockfiles: ['yarn.lock'],
-  setUp: 'corepack enable',
-  // Later versions call it --immutable, and still take this name.
-  install: 'yarn install --frozen-lockfile',
-  exec: 'yarn run',
-};
-const bun: Manager = {
-  name: 'bun',
-  lockfiles: ['bun.lock', 'bun.lockb'],
-  setUp: 'npm install --global bun',
-  install: 'bun install --frozen-lockfile',
-  exec: 'bun run',
-};
-const managers = [pnpm, yarn, bun, npm];
+import { managerOf, npm, type Manager } from '../core/package-managers.ts';
+import { isWorkspace } from '../core/workspaces.ts';
 
 /** The location of a project. All paths have their symbolic links resolved. */
 export interface Surroundings {
@@ -83,16 +42,6 @@ export const pathFrom = (folder: string, path: string): string => relative(folde
 async function isIgnored(project: string, repository: string): Promise<boolean> {
   const words = ['check-ignore', '--quiet', '--', join(project, 'package.json')];
   return project !== repository && (await execa('git', words, { cwd: repository, reject: false })).exitCode === 0;
-}
-
-export function managerOf(folder: string): Manager {
-  const { packageManager } = manifestIn(folder);
-  const has = (file: string): boolean => existsSync(join(folder, file));
-  return (
-    managers.find(({ name }) => typeof packageManager === 'string' && packageManager.startsWith(`${name}@`)) ??
-    (has('pnpm-workspace.yaml') ? pnpm : managers.find(({ lockfiles }) => lockfiles.some(has))) ??
-    npm
-  );
 }
 
 /** A path that no other workflow has. */

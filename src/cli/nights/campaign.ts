@@ -14,9 +14,15 @@ import { ratesOf } from '../../search/fuzz/fixes/failure-rate.ts';
 import { saveRegression, type Regression } from '../../search/fuzz/fixes/regressions.ts';
 import { attributedRuns, occurrenceOf, triedSitesOf } from '../../search/fuzz/nights/campaign-results.ts';
 import { checkFailures, occurrenceIn } from '../../search/fuzz/nights/check-failures.ts';
-import { GitBaselines } from './baselines.ts';
-import { bisectLine, commitsSince, countLaterNights, readHistory, type GitHistory } from './git.ts';
-import { currentRevision } from './revision.ts';
+import { GitBaselines } from '../../search/revisions/baselines.ts';
+import {
+  bisectLine,
+  commitsSince,
+  countLaterNights,
+  readHistory,
+  type GitHistory,
+} from '../../search/revisions/git.ts';
+import { currentRevision } from '../../search/revisions/revision.ts';
 import { planOfSchedule } from '../../search/fuzz/nights/schedules.ts';
 import {
   addOccurrence,
@@ -149,7 +155,7 @@ async function finishNight(
   const accept = acceptedFor(campaign.accept ?? [], before.system);
   const history = await readHistory();
   const { bisectBuild: build, matchesByName } = options;
-  const baselines = new GitBaselines({ asked, revision, history, build, matchesByName, signal });
+  const baselines = new GitBaselines({ asked, revision, history, build, matchesByName, say, signal });
   await checkFailures(states, 1000 * checkBudgetS, {
     asked,
     before,

@@ -5,8 +5,8 @@ import { exitCodes } from '../../core/errors.ts';
 import type { RunObserver } from '../../runner/execute/run-events.ts';
 import { defaults, type TestOptions } from '../../runner/resolve/test-options.ts';
 import type { RunResult } from '../../runner/run-test.ts';
-import { commitsSince, countLaterNights, readHistory } from './git.ts';
-import { currentRevision } from './revision.ts';
+import { commitsSince, countLaterNights, readHistory } from '../../search/revisions/git.ts';
+import { currentRevision } from '../../search/revisions/revision.ts';
 import {
   addOccurrence,
   nextNumber,

@@ -7,11 +7,10 @@ import { shortHash } from '../../../reports/nights/summary.ts';
 import { modulePath } from '../../core/package.ts';
 import { loadAnySystem } from '../../runner/resolve/extensions.ts';
 import { isModulePath } from '../../runner/resolve/module-path.ts';
-import type { BaselineRequest, BaselineResult, Baselines } from '../../search/fuzz/nights/baseline.ts';
+import type { BaselineRequest, BaselineResult, Baselines } from '../fuzz/nights/baseline.ts';
 import type { CampaignAsked } from '../../store/campaign.ts';
 import { isSameCode, type Night, type Revision } from '../../store/nights.ts';
 import type { RunPlan } from '../../store/plan.ts';
-import { say } from '../terminal.ts';
 import type { BaselineInput, BaselineOutput } from './baseline-process.ts';
 import { buildCommit, BuildError, type Checkout } from './checkout.ts';
 import { gitList, type GitHistory } from './git.ts';
@@ -23,6 +22,7 @@ interface BaselineOptions {
   readonly history: GitHistory;
   readonly build: string | undefined;
   readonly matchesByName: boolean;
+  readonly say: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -111,7 +111,7 @@ export class GitBaselines implements Baselines {
   }
 
   async #checkoutOf(repository: string, hash: string): Promise<Checkout> {
-    const { build, signal } = this.#options;
+    const { build, say, signal } = this.#options;
     const existing = this.#checkouts.get(hash);
     if (existing !== undefined) return existing;
     await this.#requireOwnPrograms(repository);

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { beforeAll, expect, it } from 'vitest';
-import { checkOut } from '../../../src/cli/nights/checkout.ts';
+import { checkOut } from '../../../src/search/revisions/checkout.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 
 const root = temporaryFolder('checkout');

@@ -4,8 +4,8 @@ import { getOneMessage, sendMessage } from 'execa';
 import { messageOf } from '../../core/errors.ts';
 import { buildForCampaign } from '../../runner/build/programs.ts';
 import { loadSimulated } from '../../runner/resolve/extensions.ts';
-import { tryAtBaseline, type BaselineRequest, type BaselineResult } from '../../search/fuzz/nights/baseline.ts';
-import { threadCpuMs } from '../../search/fuzz/shrink/shrink-listed.ts';
+import { tryAtBaseline, type BaselineRequest, type BaselineResult } from '../fuzz/nights/baseline.ts';
+import { threadCpuMs } from '../fuzz/shrink/shrink-listed.ts';
 import type { CampaignAsked } from '../../store/campaign.ts';
 import { filesOfPrograms, isProjectFile } from './revision.ts';
 

@@ -30,7 +30,7 @@ export async function filesOfPrograms(reference: string, settings: Settings): Pr
   const programs = system.systemKind === 'servers' ? await namedFiles(system, module, settings) : [];
   const named = [...(isModulePath(reference) ? [module] : []), ...programs].filter(isFile);
   const scripts = named.filter((path) => /\.[cm]?[jt]s$/.test(path));
-  const { projectFiles } = await import('../../search/farm/project.ts');
+  const { projectFiles } = await import('../farm/project.ts');
   // A script that can't be parsed is for its run to report.
   const imported = scripts.length === 0 ? [] : await projectFiles(scripts).catch(() => []);
   return [...new Set([...named, ...imported])];

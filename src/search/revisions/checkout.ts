@@ -6,7 +6,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { execa } from 'execa';
 import { shorten } from '../../../reports/format/values.ts';
 import { temporaryFolder } from '../../runner/pack/unpack.ts';
-import { managerOf } from '../init-workflow.ts';
+import { managerOf } from '../../core/package-managers.ts';
 import { git, gitList } from './git.ts';
 
 /** The user's build command, or the install of the packages, has failed. */
