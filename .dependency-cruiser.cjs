@@ -420,7 +420,7 @@ module.exports = {
       name: 'fuzz-below-cli',
       comment: 'Campaigns are imported only by the command line, and by what runs their plans elsewhere.',
       severity: 'error',
-      from: { pathNot: ['^src/search/(fuzz|farm|revisions)/', '^src/(cli|public)/', '^test/', '^bench/'] },
+      from: { pathNot: ['^src/search/(fuzz|farm|revisions|reproduce)/', '^src/(cli|public)/', '^test/', '^bench/'] },
       to: { path: '^src/search/fuzz/' },
     },
     {

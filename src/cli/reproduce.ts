@@ -1,33 +1,21 @@
 /** `clew reproduce <failure>`: writes a standalone script that reproduces a library's failure, and verifies it. */
 
-import { execFile, spawnSync } from 'node:child_process';
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
-import { dirname, relative, resolve, sep } from 'node:path';
 import { Command } from 'commander';
-import { exitCodes, RunError, UsageError } from '../core/errors.ts';
-import { planOfRun, toExplain } from '../search/fuzz/explain/explain.ts';
-import { shrinkListed } from '../search/fuzz/shrink/shrink-listed.ts';
-import { CannotForce, libraryOf, playOf, shownFor, withoutUnsupportedFaults } from './reproduce/play.ts';
-import { endedText, scriptOf } from './reproduce/script.ts';
-import { subjectOf } from '../runner/resolve/extensions.ts';
-import type { NamedExtensions } from '../runner/resolve/modules.ts';
+import { exitCodes } from '../core/errors.ts';
+import { CannotForce } from '../search/reproduce/play.ts';
+import { writeReproducer, type ReproducerOptions } from '../search/reproduce/write.ts';
 import { interruptible } from './interrupt.ts';
 import { parseSeconds, withExtensions } from './option-values.ts';
 import { say, stdout } from './terminal.ts';
-
-interface Flags extends NamedExtensions {
-  readonly out: string;
-  readonly shrinkBudget: number;
-}
 
 export function reproduceCommand(): Command {
   return withExtensions(new Command('reproduce'))
     .argument('<failure>', 'the directory of a failure of a campaign, or its schedule file')
     .option('--out <file>', 'path of the script to write', 'reproduce.mjs')
     .option('--shrink-budget <time>', 'CPU time to shrink the failure first', parseSeconds, 60)
-    .action(async (failure: string, flags: Flags) => {
+    .action(async (failure: string, flags: ReproducerOptions) => {
       try {
-        const verdict = await interruptible((signal) => reproduce(failure, flags, signal), say);
+        const verdict = await interruptible((signal) => writeReproducer(failure, flags, say, signal), say);
         stdout.write(`${verdict}\n  script  node ${flags.out}\n`);
       } catch (thrown) {
         if (!(thrown instanceof CannotForce)) throw thrown;
@@ -36,70 +24,3 @@ export function reproduceCommand(): Command {
       }
     });
 }
-
-/** Extra duration of faults in each attempt, in ms. Real TCP waits before it retransmits after a partition. */
-const margins = [0, 500, 1000, 2000, 5000];
-/** Added to the script's own waiting time to get its timeout. */
-const spareMs = 120_000;
-
-/** Resolves to the script's verdict. The script is kept only if it reproduced the failure. */
-async function reproduce(path: string, flags: Flags, signal: AbortSignal): Promise<string> {
-  const given = await planOfRun(path, flags);
-  const subject = await subjectOf(given);
-  const { system, module } = subject;
-  const library = libraryOf(system.systemKind === 'servers' ? system : null, given);
-  if (library.servers.length > 0 && spawnSync('redis-server', ['--version']).error !== undefined)
-    throw new RunError('the script needs the program redis-server (apt install redis-server)');
-  const out = resolve(flags.out);
-  if (!out.endsWith('.mjs'))
-    throw new UsageError(`--out ${flags.out}: the script is a module, so its name ends with .mjs`);
-  const [budgetMs, quiet] = [1000 * flags.shrinkBudget, (): void => undefined];
-  const { plan, failure, isShrunk, run } = await toExplain(given, subject, budgetMs, quiet, signal);
-  const shows = shownFor(failure);
-  // A plan that is short enough to be explained may still have steps that the script does not need.
-  const isSmallest = isShrunk || plan.course.kind !== 'listed';
-  const { nodes, course } = isSmallest
-    ? plan
-    : (await shrinkListed(run, subject, failure, { budgetMs, onProgress: quiet, signal })).plan;
-  signal.throwIfAborted();
-  if (course.kind !== 'listed') throw new CannotForce('the failure has no list of operations and faults');
-  // Shrinking keeps a fault even if it only changes a crash message. The real processes show whether it is needed.
-  const { course: forced, refusal } = withoutUnsupportedFaults(course);
-  const attempt = `${out}.${process.pid}.mjs`;
-  await mkdir(dirname(out), { recursive: true });
-  try {
-    for (const longerMs of margins) {
-      const play = playOf(library, module, { nodes, course: forced, shows }, longerMs);
-      const adapter = `./${relative(dirname(out), play.adapter).replaceAll(sep, '/')}`;
-      await writeFile(attempt, scriptOf({ ...play, adapter }));
-      if (longerMs === 0) say('running the script on real processes; this may take minutes');
-      const verdict = await verdictOf(
-        attempt,
-        Math.ceil((play.steps.at(-1)?.atMs ?? 0) + 1000 * play.withinS + spareMs),
-        signal,
-      );
-      signal.throwIfAborted();
-      if (verdict.startsWith('broken') && verdict.includes(endedText) === (shows === 'crash')) {
-        await rename(attempt, out);
-        return verdict;
-      }
-      say(`real processes${longerMs === 0 ? '' : `, with faults that last ${longerMs / 1000} s longer`}: ${verdict}`);
-    }
-  } finally {
-    await rm(attempt, { force: true });
-  }
-  if (refusal !== null) throw refusal;
-  throw new CannotForce(
-    `real processes did not show the failure in ${margins.length} attempts; it may need more precise timing than timers give`,
-  );
-}
-
-const verdictOf = (script: string, timeout: number, signal: AbortSignal): Promise<string> =>
-  new Promise((answer) => {
-    execFile(process.execPath, [script], { timeout, signal, maxBuffer: 2 ** 28 }, (_error, printed, errors) => {
-      answer(
-        /^(?:broken: .*|holds)$/m.exec(printed)?.[0] ??
-          `no verdict: ${errors.trim().split('\n').slice(-5).join(' | ')}`,
-      );
-    });
-  });

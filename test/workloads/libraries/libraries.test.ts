@@ -2,8 +2,8 @@ import { parse } from 'acorn';
 import { expect, it } from 'vitest';
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { Claims } from '../../../src/workloads/libraries/claims.ts';
-import { libraryOf, playOf, shownFor, withoutUnsupportedFaults } from '../../../src/cli/reproduce/play.ts';
-import { scriptOf } from '../../../src/cli/reproduce/script.ts';
+import { libraryOf, playOf, shownFor, withoutUnsupportedFaults } from '../../../src/search/reproduce/play.ts';
+import { scriptOf } from '../../../src/search/reproduce/script.ts';
 import {
   cachesAgree,
   defineSystem,
