@@ -446,6 +446,13 @@ module.exports = {
       ['^checkers/', systemApi],
     ),
     {
+      name: 'init-below-cli',
+      comment: 'Only the command line sets up projects.',
+      severity: 'error',
+      from: { pathNot: ['^src/(init|cli)/', '^test/', '^bench/'] },
+      to: { path: '^src/init/' },
+    },
+    {
       name: 'ui-below-cli',
       comment: 'Nothing but the command line needs it.',
       severity: 'error',

@@ -12,9 +12,9 @@ import { messageOf, RunError, UsageError } from '../core/errors.ts';
 import { isCheckout, leastNode, packageRoot, packageVersion } from '../core/package.ts';
 import { clewCommand, quote } from '../core/shell.ts';
 import { seenFromHere } from './config-defaults.ts';
-import { writeDefinition } from './init-existing/definition.ts';
-import { isProject } from './init-existing/find-service.ts';
-import { surroundingsOf, workflowFor, workflowPath } from './init-workflow.ts';
+import { writeDefinition } from '../init/existing/definition.ts';
+import { isProject } from '../init/existing/find-service.ts';
+import { surroundingsOf, workflowFor, workflowPath } from '../init/workflow.ts';
 import { joinLines, stderr, stdout } from './terminal.ts';
 
 /** Files of a new project, and where they are among the examples. */
@@ -78,7 +78,7 @@ export function initCommand(): Command {
 
 async function writeNightly(directory: string, definition: string, { build, real, ...flags }: Flags): Promise<void> {
   if ((flags.cluster ?? flags.service) === true) throw new UsageError('--ci does not go with --cluster or --service');
-  const { nightlyWorkflow } = await import('./init-nightly.ts');
+  const { nightlyWorkflow } = await import('../init/nightly.ts');
   const { path, text, notes } = await nightlyWorkflow(directory, {
     definition,
     build,

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { writeDefinition } from '../../src/cli/init-existing/definition.ts';
+import { writeDefinition } from '../../src/init/existing/definition.ts';
 import { fromHar } from '../../src/workloads/requests/from-har.ts';
 import { clew } from './clew.ts';
 

@@ -55,6 +55,7 @@ const forbidden: readonly (readonly [arrow: string, rule: string])[] = [
   ['src/workloads/a -> src/runner/z', 'workloads'],
   ['src/core/errors -> src/history/z', 'core'],
   ['src/runner/a -> src/cli/z', 'runner-below-cli'],
+  ['src/runner/n -> src/init/z', 'init-below-cli'],
   ['src/runner/b -> src/public/index', 'nothing-imports-public'],
   ['src/runner/c -> test/z', 'nothing-imports-tests'],
   ['src/runner/d -> src/runner/missing', 'no-unresolvable'],

@@ -6,7 +6,7 @@
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { nightlyWorkflow } from '../../../src/cli/init-nightly.ts';
+import { nightlyWorkflow } from '../../../src/init/nightly.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { clew, clewAlone, clewInterrupted } from '../clew.ts';
 import { createProject, readNights } from './project.ts';

@@ -3,8 +3,8 @@
 import { globSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { writeDefinition } from '../../src/cli/init-existing/definition.ts';
-import { isProject } from '../../src/cli/init-existing/find-service.ts';
+import { writeDefinition } from '../../src/init/existing/definition.ts';
+import { isProject } from '../../src/init/existing/find-service.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const folder = temporaryFolder('stacks');

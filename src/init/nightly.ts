@@ -16,7 +16,7 @@ import { loadAnySystem } from '../runner/resolve/extensions.ts';
 import { isModulePath } from '../runner/resolve/module-path.ts';
 import { whyNotSimulated } from '../sim/programs/kinds.ts';
 import { fileName } from '../store/layout.ts';
-import { adaptJob, pathFrom, surroundingsOf, upFrom, type Surroundings } from './init-workflow.ts';
+import { adaptJob, pathFrom, surroundingsOf, upFrom, type Surroundings } from './workflow.ts';
 
 export interface NightlyOptions {
   readonly definition: string;
