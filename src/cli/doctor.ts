@@ -4,7 +4,7 @@ import { Command } from 'commander';
 import { messageOf, UsageError } from '../core/errors.ts';
 import { clewCommand } from '../core/shell.ts';
 import { coloursOf, type Colours } from './colours.ts';
-import type { MachineFinding } from './machine.ts';
+import type { MachineFinding } from '../runner/doctor/machine.ts';
 import { joinLines, stderr, stdout } from './terminal.ts';
 import { optionsOf, type TestFlags } from './test.ts';
 
@@ -75,7 +75,7 @@ export function doctorCommand(): Command {
         await clean();
         return;
       }
-      const { inspect, leftBehind, runProgram } = await import('./machine.ts');
+      const { inspect, leftBehind, runProgram } = await import('../runner/doctor/machine.ts');
       // Before the engine's probe, whose images would be listed.
       const left = await leftBehind();
       const findings = [...(await inspect(runProgram, process.getuid?.() === 0))];

@@ -3,7 +3,7 @@
 import type { EngineFeatures } from '../cluster/docker/features.ts';
 import { probeEngine } from '../cluster/docker/probe.ts';
 import { messageOf } from '../core/errors.ts';
-import type { MachineFinding } from './machine.ts';
+import type { MachineFinding } from '../runner/doctor/machine.ts';
 
 type Feature = Exclude<keyof EngineFeatures, 'nft' | 'enteredBy' | 'delayedBy'>;
 

@@ -7,7 +7,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { describeFindings } from '../../src/cli/doctor.ts';
 import { printError } from '../../src/cli/error-line.ts';
 import { interruptible } from '../../src/cli/interrupt.ts';
-import { inspect, runProgram, type RunProgram } from '../../src/cli/machine.ts';
+import { inspect, runProgram, type RunProgram } from '../../src/runner/doctor/machine.ts';
 import { describeSeries } from '../../src/cli/run-output.ts';
 import { coloursOf } from '../../src/cli/colours.ts';
 import { RunError, UsageError } from '../../src/core/errors.ts';

@@ -3,11 +3,11 @@
 import { release, type } from 'node:os';
 import { isAbsolute } from 'node:path';
 import { execa } from 'execa';
-import { isTimeout } from '../cluster/settled.ts';
-import { findTool, probeEnvironment } from '../cluster/tools.ts';
-import { messageOf } from '../core/errors.ts';
-import { whyNoLinux } from '../core/linux-support.ts';
-import { leastNode } from '../core/package.ts';
+import { isTimeout } from '../../cluster/settled.ts';
+import { findTool, probeEnvironment } from '../../cluster/tools.ts';
+import { messageOf } from '../../core/errors.ts';
+import { whyNoLinux } from '../../core/linux-support.ts';
+import { leastNode } from '../../core/package.ts';
 
 /** The result of probing one tool or feature. */
 export interface MachineFinding {
@@ -72,7 +72,7 @@ const missing = (why: string, isTimedOut = false): Pick<MachineFinding, 'there' 
 });
 
 async function docker(isLinux: boolean): Promise<MachineFinding> {
-  const { withinSeconds, openEngine } = await import('../cluster/docker/engine.ts');
+  const { withinSeconds, openEngine } = await import('../../cluster/docker/engine.ts');
   const about = {
     name: 'docker',
     neededFor: 'the docker cluster: real nodes in containers',
@@ -90,7 +90,7 @@ async function docker(isLinux: boolean): Promise<MachineFinding> {
 }
 
 async function netns(root: boolean): Promise<MachineFinding> {
-  const { features } = await import('../cluster/namespaces.ts');
+  const { features } = await import('../../cluster/namespaces.ts');
   const { network: support, isTimedOut } = features();
   return {
     name: 'netns',
@@ -103,7 +103,7 @@ async function netns(root: boolean): Promise<MachineFinding> {
 }
 
 async function clocks(): Promise<MachineFinding> {
-  const { clockSupportInNamespace } = await import('../cluster/process-clock.ts');
+  const { clockSupportInNamespace } = await import('../../cluster/process-clock.ts');
   const support = clockSupportInNamespace();
   return {
     name: 'clocks',
@@ -114,7 +114,7 @@ async function clocks(): Promise<MachineFinding> {
 }
 
 async function disks(): Promise<MachineFinding> {
-  const { diskFaultsOf } = await import('../cluster/disks.ts');
+  const { diskFaultsOf } = await import('../../cluster/disks.ts');
   const support = diskFaultsOf(['disk']);
   return {
     name: 'disks',
@@ -125,7 +125,7 @@ async function disks(): Promise<MachineFinding> {
 }
 
 async function servers(): Promise<readonly MachineFinding[]> {
-  const { bundledServers } = await import('../sim/servers/index.ts');
+  const { bundledServers } = await import('../../sim/servers/index.ts');
   return bundledServers.map(({ doctor }) => doctor());
 }
 
@@ -148,10 +148,10 @@ async function chromium(run: RunProgram, isLinux: boolean): Promise<MachineFindi
 export async function leftBehind(): Promise<readonly string[]> {
   const [{ leftInEngine, leftTables }, { withinSeconds, openEngine }, { thisMachine }, { leftovers }] =
     await Promise.all([
-      import('../cluster/docker/clean.ts'),
-      import('../cluster/docker/engine.ts'),
-      import('../cluster/owner.ts'),
-      import('../cluster/workspace.ts'),
+      import('../../cluster/docker/clean.ts'),
+      import('../../cluster/docker/engine.ts'),
+      import('../../cluster/owner.ts'),
+      import('../../cluster/workspace.ts'),
     ]);
   const machine = thisMachine();
   const inEngine = async (): Promise<readonly string[]> =>
