@@ -12,7 +12,7 @@ import { execa } from 'execa';
 import { attempt, exitCodes, messageOf, RunError, UsageError } from '../core/errors.ts';
 import { packageVersion } from '../core/package.ts';
 import { count } from '../history/format.ts';
-import { recordRequests, type RecordedLine } from './record-hook.ts';
+import { recordRequests, type RecordedLine } from '../workloads/requests/record-hook.ts';
 import { stdout } from './terminal.ts';
 
 interface Flags {
