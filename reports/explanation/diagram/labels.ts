@@ -55,7 +55,7 @@ function placesNearStrip({ period, strip }: PeriodShape): readonly Label[] {
   const end = strip.x + strip.width;
   return [
     ...placesIn(strip, label),
-    ...[strip.x + 3, end + 3, end - 3 - label.width, strip.x - 3 - label.width].map((x) => ({ ...label, x })),
+    ...[end + 3, strip.x - 3 - label.width, strip.x + 3, end - 3 - label.width].map((x) => ({ ...label, x })),
   ];
 }
 
@@ -95,7 +95,13 @@ export function labelsBesideShapes({ steps, periods, arrows, lanes }: Layout): L
   };
   for (const shape of steps)
     if (shape.bar !== null) place(shape, placesIn(shape.bar, labelOf(shape.step.label)), shape.bar);
-  for (const shape of steps) place(shape, placesNearStep(shape));
+  // The last steps matter most, so they choose first.
+  for (const shape of steps.toReversed()) {
+    const others = steps.filter((other) => other !== shape && other.band === shape.band);
+    const isUnambiguous = (label: Label): boolean =>
+      !others.some(({ centre, reach }) => intersect(label, around(centre, reach + 6)));
+    place(shape, placesNearStep(shape).filter(isUnambiguous));
+  }
   for (const shape of periods) place(shape, placesNearStrip(shape), shape.strip);
   for (const shape of arrows) {
     // One label is enough for a broadcast.

@@ -152,12 +152,14 @@ export function layoutOf(explanation: Explanation, lanes: readonly Lane[], scree
   const axis = timeAxisOf(explanation, lanes, direction);
   const contents = lanes.map((lane) => contentsOf(lane, explanation, axis));
 
+  const labelWidths = explanation.steps.map(({ label }) => labelOf(label, labelColumnWidth).width);
+  const labelsWidth = isWide ? 0 : 6 + Math.max(...labelWidths);
   const stripSize = isWide ? lineHeight + 2 : 5;
   const leastSizeOf = ({ steps, periods }: (typeof contents)[number]): number =>
     Math.max(steps.count * trackSize + periods.count * stripSize, lineHeight + 5);
   const spare = contents.reduce(
     (room, lane) => room - leastSizeOf(lane) - laneGap,
-    isWide ? heightWanted : phoneWidth - labelColumnWidth - 8,
+    isWide ? heightWanted : phoneWidth - labelsWidth,
   );
   const busyCount = contents.filter(({ steps }) => steps.count > 0).length;
   // The room on both sides of a lane's steps, for labels and arrows.
@@ -204,9 +206,6 @@ export function layoutOf(explanation: Explanation, lanes: readonly Lane[], scree
     return { lane, band, middle: point(0, start + (own.steps.count > 0 ? padding + trackSize / 2 : size / 2)) };
   });
   const plot = box(0, axis.length, 0, offset - laneGap);
-  const labelsWidth = isWide
-    ? 0
-    : 6 + Math.max(...steps.map(({ step }) => labelOf(step.label, labelColumnWidth).width));
   const shapes = { steps, lanes: bands, plot };
   return {
     ...shapes,

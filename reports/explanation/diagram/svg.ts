@@ -1,7 +1,7 @@
 /** Draws an explanation: a lane for each node, numbered steps, bars for operations, arrows for messages and strips for faults. */
 
 import { count, moment } from '../../format/values.ts';
-import { bothWidths, px, type Width } from '../../html/axis.ts';
+import { bothWidths, px, widths, type Width } from '../../html/axis.ts';
 import { html, type Html } from '../../html/html.ts';
 import { swatch } from '../../html/swatch.ts';
 import type { Explanation } from '../explanation.ts';
@@ -91,6 +91,7 @@ function drawing(explanation: Explanation, lanes: readonly Lane[], screen: Width
   const ticks = screen === 'wide' ? ticksOf(layout) : [];
   return html`<div class="scroll" tabindex="0" role="group" aria-label="Diagram of the steps">
       <svg
+        class="${width <= widths.wide && 'whole'}"
         width="${width}"
         height="${height}"
         viewBox="0 0 ${width} ${height}"

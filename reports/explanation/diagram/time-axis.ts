@@ -86,6 +86,8 @@ export function timeAxisOf(explanation: Explanation, lanes: readonly Lane[], dir
     if (direction.kind === 'down') separate(from, later[0]?.from ?? end, direction.heightOf(step.label) + 12);
     else {
       const width = direction.widthOf(step.label) + radius + 12;
+      // Arrows leave to the right, so a sender's label may need the room to its left.
+      if (from === to && explanation.links.some((link) => link.from === i)) separate(start, from, 0, width);
       separate(from, later[0]?.from, 12, circleGap);
       separate(from, from === to ? next : to, 0, from === to ? width + radius : width);
     }
