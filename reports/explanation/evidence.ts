@@ -1,0 +1,30 @@
+/** What the sources of an explanation offer to its selection. */
+
+import type { Message } from '../space-time/messages.ts';
+import type { ExplanationStep } from './explanation.ts';
+
+export interface Candidate extends ExplanationStep {
+  /** The position in the trace, which orders simultaneous steps. Of several candidates with the same, the first is taken. */
+  readonly seq?: number;
+  /** The evidence shows that it went wrong here. */
+  readonly isDamage?: boolean;
+  /** The invocation index of the operation that it describes. */
+  readonly operation?: number;
+  /** A message that one selected step sends and another receives becomes a link. */
+  readonly sent?: readonly Message[];
+  readonly received?: readonly Message[];
+  /** A step that is linked to this one, where the trace has no `Message`. */
+  readonly sender?: Candidate;
+}
+
+export interface Evidence {
+  /** The violation, and the operations that prove it. */
+  readonly required: readonly Candidate[];
+  /** The most relevant first. They are shown as far as the limits allow. */
+  readonly optional: readonly Candidate[];
+  /** Whether the steps show which nodes took part. Then faults at other nodes are left out. */
+  readonly isTraced: boolean;
+  /** Nothing later can have caused the violation. */
+  readonly untilNs: number;
+  readonly notes: readonly string[];
+}

@@ -1,0 +1,78 @@
+/** The operations of a history as steps of an explanation. */
+
+import type { Finding } from '../../checkers/finding.ts';
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import { operationAbout } from '../format/truncate.ts';
+import { operation, shorten, value } from '../format/values.ts';
+import { clientOf, isLostUpdate, type Call } from '../run/operations.ts';
+import type { Summary } from '../run/summary.ts';
+import type { Candidate } from './evidence.ts';
+import { firstWords } from './wording.ts';
+
+const operationMax = 60;
+const detailMax = 400;
+const errorWordsMax = 6;
+const othersMax = 3;
+
+export const endOf = ({ invocation, completion }: Call): number => (completion ?? invocation).time;
+export const isUpdate = ({ invocation }: Call): boolean => invocation.value !== null && invocation.f !== 'read';
+
+/** The operation that `finding` blames is the violation. */
+export function operationStep(
+  call: Call,
+  { keys = [], values = [] }: ViolationSubject,
+  finding: Finding | null,
+): Candidate {
+  const { invocation, completion } = call;
+  const isWrong =
+    finding !== null &&
+    finding.unmet === undefined &&
+    [invocation.index, completion?.index].includes(finding.operation);
+  const label = operationAbout(call, [...keys, ...values.map(value)].join(' '), operationMax, true);
+  const whole = operation(invocation, completion, true);
+  const error = completion?.error === undefined ? '' : ` (${firstWords(completion.error, errorWordsMax)})`;
+  const success = isWrong && isLostUpdate(call, finding.kind) ? ', acknowledged and later lost' : '';
+  const outcome =
+    completion?.type === 'ok' ? success : completion?.type === 'fail' ? ` fails${error}` : ', outcome unknown';
+  return {
+    kind: isWrong ? 'violation' : 'operation',
+    operation: invocation.index,
+    ns: invocation.time,
+    ...(completion !== null && { untilNs: completion.time }),
+    node: completion?.node ?? invocation.node ?? null,
+    label: invocation.f,
+    text: `${clientOf(call)}: ${label}${outcome}`,
+    details: [whole === label ? [] : whole, completion?.error ?? []].flat().map((text) => shorten(text, detailMax)),
+  };
+}
+
+/** The finding's other operations, and the updates of the values at issue. Updates come before reads. */
+export function callsBehind(
+  finding: Finding,
+  wrong: Call,
+  subject: ViolationSubject,
+  { byIndex, calls }: Summary,
+): readonly Call[] {
+  const values = new Set(subject.values?.map(value));
+  const ofKey = calls.filter(
+    (call) => isUpdate(call) && call.invocation.key === wrong.invocation.key && call.invocation.time <= endOf(wrong),
+  );
+  const writers = [...Map.groupBy(ofKey, ({ invocation }) => value(invocation.value))].flatMap(([text, same]) =>
+    values.has(text) && same.length === 1 ? same : [],
+  );
+  const inProof = (finding.arrows ?? []).flatMap(({ from, to }) => [from, to]);
+  const others = (subject.operations ?? [])
+    .flatMap((index) => byIndex.get(index) ?? [])
+    .filter((call) => call !== wrong)
+    .reverse();
+  const updates = others.filter(isUpdate);
+  const named = updates.filter((call) => writers.includes(call));
+  // A proof about a list needs the append of each element, but only one is at issue.
+  const atIssue = updates.length > othersMax && named.length > 0 ? named : updates;
+  const ranked = new Set([
+    ...(updates.length > 0 ? atIssue : writers.slice(-2)),
+    ...others.filter((call) => !isUpdate(call)),
+    ...inProof.flatMap((index) => byIndex.get(index) ?? []),
+  ]);
+  return [...ranked].filter((call) => call !== wrong).slice(0, othersMax);
+}

@@ -1,0 +1,187 @@
+/** Selects the steps that explain a run's first violation. Sources rank their candidates, and only this file limits them. */
+
+import type { Finding } from '../../checkers/finding.ts';
+import { healingOf } from '../../src/history/nemesis-record.ts';
+import { moment } from '../format/values.ts';
+import type { Summary } from '../run/summary.ts';
+import { logLines, type LogLine } from '../sequence/logs.ts';
+import { rankByNodes, rankByTime } from './cluster-ranking.ts';
+import { faultSteps, lateFailovers, leaderSteps, outageSteps, type ClusterStep } from './cluster-steps.ts';
+import type { Candidate, Evidence } from './evidence.ts';
+import type { Explanation, ExplanationLink, ExplanationStep } from './explanation.ts';
+import { operationStep } from './operation-steps.ts';
+import { protocolEvidence } from './protocol/evidence.ts';
+import { symptomOf, type ExplainedRun, type Symptom } from './symptom.ts';
+import { plainSentence, wordCount } from './wording.ts';
+
+interface Size {
+  readonly steps: number;
+  readonly words: number;
+}
+
+/** What a person reads in two minutes. The words are those of the sentences and notes. */
+export const limit: Size = { steps: 13, words: 185 };
+/** The part of it that the evidence may take before exits, failovers and faults get their turn. */
+const evidenceLimit: Size = { steps: 9, words: 135 };
+/** What a minimal run leaves for the nodes' steps, however many operations and faults it has. */
+const minimalRoom: Size = { steps: 6, words: 90 };
+/** A shrunk run with more operations and faults than this is far from minimal. */
+const minimalMax = 24;
+
+type Choice = Candidate & Partial<ClusterStep>;
+
+const wordsOf = (steps: readonly Candidate[]): number =>
+  steps.reduce((sum, { text }) => sum + wordCount(plainSentence(text)), 0);
+
+/** Faults that begin together, such as one for each link, may read the same. */
+const isSame = (a: Candidate, b: Candidate): boolean =>
+  a.operation !== undefined || b.operation !== undefined
+    ? a.operation === b.operation
+    : (a.seq !== undefined && a.seq === b.seq) ||
+      (a.text === b.text && a.node === b.node && Math.abs(a.ns - b.ns) < 1e6);
+
+/** Adds the candidates that fit, in their order. */
+function filled(chosen: readonly Choice[], candidates: readonly Choice[], size: Size): readonly Choice[] {
+  return candidates.reduce((steps, candidate) => {
+    if (steps.length >= size.steps || steps.some((step) => isSame(step, candidate))) return steps;
+    const more = [...steps, candidate, ...(candidate.restarts ?? [])];
+    return more.length <= size.steps && wordsOf(more) <= size.words ? more : steps;
+  }, chosen);
+}
+
+/** In order of time. */
+function clusterStepsOf(
+  run: ExplainedRun,
+  summary: Summary,
+  { subject, record }: Symptom,
+  evidence: Evidence,
+): readonly ClusterStep[] {
+  const { trace, recording, term } = run;
+  const { faults, stories, crashes = [] } = summary;
+  const { untilNs, required, optional } = evidence;
+  const recorded = recording?.records ?? [];
+  const recordedNs = recorded.at(-1)?.time ?? -Infinity;
+  const records = [...recorded, ...trace.filter(({ time }) => time > recordedNs)].filter(({ time }) => time <= untilNs);
+  const nodes = [...required, ...optional].flatMap(({ node }) => node ?? []);
+  const outages = outageSteps(records, {
+    faults,
+    crashes,
+    nodes,
+    keys: subject.keys ?? [],
+    isProtocol: isProtocol(run),
+  });
+  const all = [
+    ...faultSteps(faults, run.nodes),
+    // The crash that is the violation has its step already.
+    ...outages.filter(({ node, endNs }) => record?.kind !== 'crash' || node !== record.node || endNs <= record.time),
+    ...leaderSteps(stories, trace, term),
+  ];
+  return [...all.filter(({ ns }) => ns <= untilNs), ...lateFailovers(stories, untilNs, term)].sort(
+    (a, b) => a.ns - b.ns,
+  );
+}
+
+/** Only servers have a `promise`. */
+const isProtocol = ({ recording }: ExplainedRun): boolean => recording !== null && recording.test.promise === undefined;
+
+function evidenceOf(run: ExplainedRun, summary: Summary, finding: Finding | null, symptom: Symptom): Evidence {
+  if (isProtocol(run)) return protocolEvidence(run, summary, finding, symptom);
+  return { required: symptom.steps, optional: [], isTraced: false, untilNs: symptom.untilNs, notes: [] };
+}
+
+/** The operations and faults of a shrunk schedule. Those that the proof does not need are the ones that trigger the bug. */
+function scheduleOf(
+  { history = [] }: ExplainedRun,
+  { calls }: Summary,
+  symptom: Symptom,
+  cluster: readonly ClusterStep[],
+): readonly Choice[] {
+  // The final reads are not part of the schedule.
+  const endNs = Math.min(symptom.untilNs, (healingOf(history)?.time ?? Infinity) - 1);
+  return [
+    ...calls
+      .filter(({ invocation }) => invocation.time <= endNs)
+      .map((call) => operationStep(call, symptom.subject, null)),
+    ...cluster.filter(({ kind }) => kind !== 'leader'),
+  ];
+}
+
+function choose(evidence: Evidence, cluster: readonly ClusterStep[], schedule: readonly Choice[]): readonly Choice[] {
+  const { optional, isTraced, untilNs, notes } = evidence;
+  const required = filled(evidence.required, schedule, { steps: Infinity, words: Infinity });
+  const size = { ...limit, words: limit.words - wordCount(notes.join(' ')) };
+  const room = {
+    steps: Math.max(size.steps, required.length + minimalRoom.steps),
+    words: Math.max(size.words, wordsOf(required) + minimalRoom.words),
+  };
+  const first = filled(required, optional, schedule.length > 0 ? room : evidenceLimit);
+  const context = isTraced ? rankByNodes(cluster, first) : rankByTime(cluster, evidence.required, untilNs);
+  return filled(first, [...context, ...optional], size);
+}
+
+/** Within one instant, a node restarts before it acts, and acts before an invariant is checked. */
+const orderOf = ({ kind, seq, operation }: Candidate): number =>
+  kind === 'up' || operation !== undefined ? -1 : (seq ?? Number.MAX_SAFE_INTEGER - Number(kind !== 'violation'));
+
+function linksBetween(steps: readonly Candidate[]): readonly ExplanationLink[] {
+  return steps.flatMap((step, from) => {
+    const { sent = [] } = step;
+    const isReceiver = ({ sender, received = [] }: Candidate): boolean =>
+      sender === step || received.some((message) => sent.includes(message));
+    const reached = new Set(
+      sent.filter(({ lost, arrivals }) => lost === null || arrivals.length > 0).map(({ to }) => to),
+    );
+    const missed = new Set(sent.map(({ to }) => to).filter((node) => !reached.has(node)));
+    return [
+      ...steps.flatMap((other, to) => (to > from && isReceiver(other) ? [{ from, to }] : [])),
+      ...[...missed].map((lostAt) => ({ from, to: { lostAt } })),
+    ];
+  });
+}
+
+function finished(steps: readonly Choice[], { trace }: ExplainedRun, endNs: number): readonly ExplanationStep[] {
+  const quoted: LogLine[] = [];
+  return steps.map(({ kind, ns, untilNs, node, label, text, details, logs }) => {
+    // What a node logs after its next restart belongs to that one.
+    const next = logs && trace.find((one) => one.kind === 'exit' && one.time > ns && logs.nodes.includes(one.node));
+    const lines =
+      logs === undefined
+        ? []
+        : logLines(
+            trace,
+            { ...logs, toNs: Math.min(logs.toNs, Math.max(ns, endNs), next?.time ?? Infinity) },
+            ns,
+            quoted,
+          );
+    quoted.push(...lines);
+    return {
+      kind,
+      ns,
+      ...(untilNs !== undefined && { untilNs }),
+      node,
+      label,
+      text: plainSentence(text),
+      details: [...details, ...lines.map((line) => `${line.node} logs at ${moment(line.ns)}: ${line.text}`)],
+    };
+  });
+}
+
+/** Null unless a run failed, and more is known than its symptom. `finding` is the one that the page leads with. */
+export function explanationOf(run: ExplainedRun, summary: Summary, finding: Finding | null): Explanation | null {
+  if (summary.answer !== 'invalid' || run.nodes.length === 0) return null;
+  const symptom = symptomOf(run, summary, finding);
+  const evidence = evidenceOf(run, summary, finding, symptom);
+  const cluster = clusterStepsOf(run, summary, symptom, evidence);
+  const schedule = run.isShrunk === true ? scheduleOf(run, summary, symptom, cluster) : [];
+  const chosen = choose(evidence, cluster, schedule.length <= minimalMax ? schedule : []);
+  if (schedule.length === 0 && chosen.every((step) => symptom.steps.includes(step))) return null;
+  const steps = chosen.toSorted((a, b) => a.ns - b.ns || orderOf(a) - orderOf(b));
+  const damage = steps.findIndex(({ isDamage }) => isDamage);
+  return {
+    subject: symptom.subject,
+    steps: finished(steps, run, evidence.untilNs),
+    links: linksBetween(steps),
+    notes: evidence.notes,
+    ...(damage >= 0 && { damage }),
+  };
+}

@@ -1,0 +1,84 @@
+/** How a run's first violation showed: its subject, its time, and the operations or the record that prove it. */
+
+import type { Finding } from '../../checkers/finding.ts';
+import { textOf } from '../../src/core/json.ts';
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { TraceRecord } from '../../src/store/run.ts';
+import { wentWrong } from '../../src/store/trace.ts';
+import {
+  subjectOfFinding,
+  subjectOfVerdict,
+  subjectOfViolation,
+  vocabularyOf,
+} from '../../src/store/violation-subject.ts';
+import { foundAtNs } from '../run/evidence.ts';
+import { isLostUpdate, type Call } from '../run/operations.ts';
+import { outageStartIn } from '../run/outage-start.ts';
+import type { ReportSubject } from '../run/subject.ts';
+import type { Summary } from '../run/summary.ts';
+import type { Candidate } from './evidence.ts';
+import { callsBehind, endOf, operationStep } from './operation-steps.ts';
+
+export type ExplainedRun = Pick<ReportSubject, 'nodes' | 'trace' | 'recording' | 'term'> & Partial<ReportSubject>;
+
+export interface Symptom {
+  readonly subject: ViolationSubject;
+  /** The wrong operation comes last. Empty if no single operation is wrong. */
+  readonly calls: readonly Call[];
+  /** A node's crash or violation of an invariant, if that is the symptom. */
+  readonly record?: TraceRecord;
+  readonly steps: readonly Candidate[];
+  /** Nothing later can have caused it. */
+  readonly untilNs: number;
+}
+
+/** An outage is explained by what happened at its start. Later faults only met a cluster that was down already. */
+function outageStart({ checkers }: Summary): readonly Candidate[] {
+  const { fromMs = 0 } = outageStartIn(checkers.slice(0, 1).map(({ verdict }) => verdict)) ?? {};
+  const text = 'a client sends the last update that succeeds before the outage';
+  return fromMs === 0
+    ? []
+    : [{ kind: 'operation', ns: fromMs * 1e6, node: null, label: 'last success', text, details: [] }];
+}
+
+/** No step quotes the violation's sentence, which the page's headline has. */
+export function symptomOf(run: ExplainedRun, summary: Summary, finding: Finding | null): Symptom {
+  const { nodes, trace, recording, term, rules } = run;
+  const vocabulary = {
+    ...vocabularyOf(recording?.records ?? []),
+    termName: term,
+    slotName: recording?.test.holdings?.place ?? 'slot',
+    promises: rules?.promises ?? {},
+  };
+  const wrong = summary.byIndex.get(finding?.operation ?? -1);
+  if (finding !== null && wrong !== undefined && finding.unmet === undefined) {
+    const subject = subjectOfFinding(finding, summary.byIndex, vocabulary);
+    const calls = [...callsBehind(finding, wrong, subject, summary), wrong];
+    const lastNs = Math.max(...calls.map(endOf));
+    const untilNs = isLostUpdate(wrong, finding.kind) && lastNs === endOf(wrong) ? summary.endNs : lastNs;
+    const steps = [...calls.map((call) => operationStep(call, subject, finding)), ...outageStart(summary)];
+    return { subject, calls, steps, untilNs };
+  }
+  const violation = { kind: 'violation', label: 'violation', details: [] } as const;
+  const record = trace.find(wentWrong);
+  if (record !== undefined) {
+    const { kind, node, name, time: ns, detail } = record;
+    const step =
+      kind === 'crash'
+        ? { ...violation, ns, node, label: 'crashes', text: 'crashes', details: [`${name} ${textOf(detail)}`] }
+        : { ...violation, ns, node, text: `the invariant “${name}” is violated` };
+    return { subject: subjectOfViolation(record, nodes, vocabulary), calls: [], record, steps: [step], untilNs: ns };
+  }
+  const { name = '', verdict = { valid: false } } = summary.checkers[0] ?? {};
+  // A stall may be over long before the run is.
+  const ns = foundAtNs(summary.checkers.map((line) => line.verdict)) ?? summary.endNs;
+  return {
+    subject:
+      finding === null
+        ? subjectOfVerdict(verdict, nodes, vocabulary)
+        : subjectOfFinding(finding, summary.byIndex, vocabulary),
+    calls: [],
+    steps: [{ ...violation, ns, node: null, text: `the check “${name}” fails` }, ...outageStart(summary)],
+    untilNs: ns,
+  };
+}
