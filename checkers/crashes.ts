@@ -8,12 +8,15 @@ import { notApplicable, readsAny, type Checker, type Verdict } from './verdict.t
 import { andMoreViolations, count } from '../src/history/format.ts';
 import { serverInvariantName } from '../src/history/server-invariant.ts';
 import type { ProgramFailure } from '../src/core/crash-output.ts';
+import type { ViolationSubject } from '../src/core/violation-subject.ts';
 
 /** An exception in a node's protocol. `atMs` is the time since the test started. */
 export interface Crash {
   readonly node: string;
   readonly atMs: number;
   readonly message: string;
+  /** What it is about, if the failed assertion states that. */
+  readonly subject?: ViolationSubject;
   /** For a program: the parts of `message`. Absent in runs up to release 0.7. */
   readonly program?: ProgramFailure;
   /** The server had not become ready yet. */
@@ -70,6 +73,8 @@ export interface BrokenInvariant {
   readonly node: string;
   readonly atMs: number;
   readonly message: string;
+  /** What it is about, if the invariant states that. */
+  readonly subject?: ViolationSubject;
   /** A forbidden line of a log, without what varies between runs. */
   readonly subclass?: string;
 }

@@ -1,12 +1,15 @@
 /** Compares what the nodes hold after healing: each has to catch up, and have the same data as the others. */
 
-import { canonical, type Json } from '../src/core/json.ts';
+import { canonical, type Json, isList, listOf } from '../src/core/json.ts';
+import type { ViolationSubject } from '../src/core/violation-subject.ts';
 
 /** What one node holds of something that several nodes replicate. */
 export interface Replica {
   readonly node: string;
   /** Replicas of one group have to agree. It names them in messages: `the key k1`, `the data`. */
   readonly group: string;
+  /** The key, if the group is one. */
+  readonly key?: string;
   /** How many entries of the log it has applied. */
   readonly applied?: number;
   /** Its data, or a digest of that. */
@@ -17,11 +20,14 @@ export interface Disagreement {
   readonly group: string;
   /** A clause. */
   readonly problem: string;
+  /** The nodes that lag, or that the fewest others agree with, come first. */
+  readonly subject: ViolationSubject;
   /** The nodes that have not caught up, if that is the problem. */
   readonly lagging?: readonly string[];
 }
 
 const valueLengthMax = 80;
+const valuesMax = 10;
 
 /**
  * Returns a function that compares one round of observations. A replica has caught up once it has applied what any had
@@ -33,17 +39,13 @@ export function replicaComparison(): (replicas: readonly Replica[]) => readonly 
     [...Map.groupBy(replicas, ({ group }) => group)].flatMap(([group, members]) => {
       const target = targets.get(group) ?? members.reduce((a, b) => ((b.applied ?? 0) > (a.applied ?? 0) ? b : a));
       targets.set(group, target);
-      const problem = differenceIn(group, members);
-      return problem === null ? lagIn(group, members, target) : [{ group, problem }];
+      return differenceIn(group, members) ?? lagIn(group, members, target);
     });
 }
 
 /** Only the replicas that differ although they have applied equally much. */
 export const divergences = (replicas: readonly Replica[]): readonly Disagreement[] =>
-  [...Map.groupBy(replicas, ({ group }) => group)].flatMap(([group, members]) => {
-    const problem = differenceIn(group, members);
-    return problem === null ? [] : [{ group, problem }];
-  });
+  [...Map.groupBy(replicas, ({ group }) => group)].flatMap(([group, members]) => differenceIn(group, members) ?? []);
 
 function lagIn(
   group: string,
@@ -54,10 +56,11 @@ function lagIn(
   const [first] = behind;
   if (first === undefined) return [];
   const problem = `${first.node} has not caught up: it has applied ${group} up to ${first.applied ?? 0}, and ${node} up to ${target}`;
-  return [{ group, problem, lagging: behind.map((replica) => replica.node) }];
+  const lagging = behind.map((replica) => replica.node);
+  return [{ group, problem, lagging, subject: { nodes: [...lagging, node], slots: [(first.applied ?? 0) + 1] } }];
 }
 
-function differenceIn(group: string, members: readonly Replica[]): string | null {
+function differenceIn(group: string, members: readonly Replica[]): Disagreement | null {
   for (const [applied, peers] of Map.groupBy(members, (replica) => replica.applied)) {
     const byValue = Map.groupBy(peers, ({ value = null }) => canonical(value));
     if (byValue.size === 1) continue;
@@ -65,9 +68,29 @@ function differenceIn(group: string, members: readonly Replica[]): string | null
     const sides = [...byValue].map(
       ([text, side]) => `${excerpt(text, from)} at ${side.map(({ node }) => node).join(', ')}`,
     );
-    return `the nodes disagree on ${group}${applied === undefined ? '' : ` up to ${applied}`}: ${sides.join('; ')}`;
+    const problem = `the nodes disagree on ${group}${applied === undefined ? '' : ` up to ${applied}`}: ${sides.join('; ')}`;
+    return { group, problem, subject: subjectOf([...byValue.values()]) };
   }
   return null;
+}
+
+/** The replicas of each side agree with each other. A digest is no value that a client has written. */
+function subjectOf(sides: readonly (readonly Replica[])[]): ViolationSubject {
+  const sorted = sides.toSorted((a, b) => a.length - b.length);
+  const { key, applied } = sorted[0]?.[0] ?? {};
+  return {
+    nodes: sorted.flat().map(({ node }) => node),
+    ...(key !== undefined && { keys: [key], values: differingValues(sorted.map(([one]) => one?.value ?? null)) }),
+    ...(applied !== undefined && { slots: [applied] }),
+  };
+}
+
+/** Of lists, only the elements that some of them lack. */
+function differingValues(values: readonly Json[]): readonly Json[] {
+  if (!values.some(isList)) return values;
+  const lists = values.map((value) => new Map(listOf(value).map((element) => [canonical(element), element])));
+  const differing = lists.flatMap((list) => [...list].filter(([text]) => lists.some((other) => !other.has(text))));
+  return [...new Map(differing).values()].slice(0, valuesMax);
 }
 
 /** Long values are quoted from shortly before their first difference. */

@@ -6,6 +6,7 @@ import type { Json, NodeId } from '../../systems/protocol.ts';
 import { attempt } from '../core/errors.ts';
 import { realClock } from './clock.ts';
 import type { NodeEvent, ClusterOptions } from './cluster.ts';
+import { validSubject } from '../core/violation-subject.ts';
 
 const kinds: ReadonlySet<string> = new Set<NodeEvent['kind']>([
   'probe',
@@ -21,7 +22,7 @@ const kinds: ReadonlySet<string> = new Set<NodeEvent['kind']>([
 ]);
 
 /**
- * Parses one line of a node's output. The host prints JSON lines `{at, kind, name, detail?}`, where `at` is `realClock`
+ * Parses one line of a node's output. The host prints JSON lines `{at, kind, name, detail?, subject?}`, where `at` is `realClock`
  * time: fractional ms since the epoch. Any other line becomes a `log` event at `now()`, with the line as its name.
  */
 export function parseNodeLog(node: NodeId, line: string, now: () => number = realClock.now): NodeEvent {
@@ -30,9 +31,16 @@ export function parseNodeLog(node: NodeId, line: string, now: () => number = rea
 
 function parseHostLine(node: NodeId, line: string): NodeEvent | null {
   if (!line.startsWith('{')) return null;
-  const { at, kind, name, detail } = attempt(() => JSON.parse(line) as Readonly<Record<string, unknown>>, {});
+  const {
+    at,
+    kind,
+    name,
+    detail,
+    subject: stated,
+  } = attempt(() => JSON.parse(line) as Readonly<Record<string, unknown>>, {});
   if (typeof at !== 'number' || typeof kind !== 'string' || !kinds.has(kind) || typeof name !== 'string') return null;
-  const event = { node, at, kind: kind as NodeEvent['kind'], name };
+  const subject = validSubject(stated);
+  const event = { node, at, kind: kind as NodeEvent['kind'], name, ...(subject && { subject }) };
   return detail === undefined ? event : { ...event, detail: detail as Json };
 }
 

@@ -3,7 +3,7 @@
 import type { ViolationSubject as SubjectWith } from '../../systems/protocol.ts';
 import { isObject, jsonText, parseExact, type Json } from './json.ts';
 
-/** With the values of histories, which may be bigints. */
+/** What a violation is about: its nodes, keys, values, slots and more. The values are those of histories, which may be bigints. */
 export type ViolationSubject = SubjectWith<Json>;
 
 const isString = (item: Json): boolean => typeof item === 'string';

@@ -54,11 +54,13 @@ export type {
   SyncTicket,
   System,
   Traitor,
+  ViolationReport,
 } from '../../systems/protocol.ts';
+export type { ViolationSubject } from '../core/violation-subject.ts';
 export { invariant, InvariantViolation } from '../../systems/protocol.ts';
 export { isSignedByClient } from '../../systems/parts/signed.ts';
 export { silent, twins } from '../../systems/parts/traitors.ts';
-export { systems } from '../../systems/index.ts';
+export { systems } from './systems.ts';
 
 export type { Composed, Checker, Valid, Verdict } from '../../checkers/verdict.ts';
 export { compose, mergeValid } from '../../checkers/verdict.ts';

@@ -97,8 +97,14 @@ const termNouns = [...termProbes, 'round'];
 /** Other words before a number are more likely verbs, as in `read 5`. */
 const otherNouns = ['transaction', 'saga', 'token', 'height', 'step', 'version', 'revision', 'offset', 'generation'];
 
+const escaped = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`);
+
 /** `slot 1`, `Slot #1`, `slot=1`, `slot no. 1` and `saga s10`, but not `prepared 6.1`. */
-const numbered = /\b([a-z]{2,})(?: (?:no\.|number) ?| ?[#=:] ?| )#?([a-z]?\d+)\b(?!\.\d)/gi;
+const numbered = (nouns: ReadonlySet<string>): RegExp =>
+  new RegExp(
+    String.raw`\b(${[...nouns].map(escaped).join('|')})(?: (?:no\.|number) ?| ?[#=:] ?| )#?([a-z]?\d+)\b(?!\.\d)`,
+    'gi',
+  );
 const afterSlotVerb = /(?<=\b(?:at|up to|committed|delivered|applied) #?)\d+\b(?!\.\d)/g;
 /** Such as `n2.7`, a node's seventh command. */
 const commandId = /\b[a-z]+\d+\.\d+\b/g;
@@ -118,10 +124,11 @@ export function subjectOfSentence(
   const { slotName = 'slot', termName = 'term' } = vocabulary;
   const knownNouns = (vocabulary.topics ?? []).flatMap((topic) => /^\S+(?= )/.exec(topic) ?? []);
   const nouns = new Set([slotName, termName, 'session', ...slotNouns, ...termNouns, ...otherNouns, ...knownNouns]);
+  nouns.delete('');
   const text = sentence.replaceAll(irrelevant, '…');
   const pairs: { readonly noun: string; readonly id: string }[] = [];
-  const rest = text.replaceAll(numbered, (whole, word: string, id: string) => {
-    if (!nouns.has(word.toLowerCase()) || nodes.includes(id)) return whole;
+  const rest = text.replaceAll(numbered(nouns), (whole, word: string, id: string) => {
+    if (nodes.includes(id)) return whole;
     pairs.push({ noun: word.toLowerCase(), id });
     return '…';
   });
@@ -155,9 +162,7 @@ const knownTopicsIn = (text: string, { topics = [] }: Vocabulary): readonly stri
 
 /** The names that occur as whole words, in the order of the text. */
 function namesIn(text: string, names: readonly string[]): readonly string[] {
-  const placeOf = (name: string): number => {
-    const escaped = name.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`);
-    return text.search(new RegExp(String.raw`(?<![\w.-])${escaped}(?![\w-]|\.\w)`));
-  };
+  const placeOf = (name: string): number =>
+    text.search(new RegExp(String.raw`(?<![\w.-])${escaped(name)}(?![\w-]|\.\w)`));
   return names.filter((name) => text.includes(name) && placeOf(name) >= 0).sort((a, b) => placeOf(a) - placeOf(b));
 }

@@ -52,7 +52,12 @@ const answersKept = (isTotal: boolean): Invariant<Pick<ReplicaState, 'deliveries
           const mayWait = !isTotal || (state?.deliveries.count ?? 0) < count;
           if (again === null ? mayWait : text(again) === answer) continue;
           const instead = again === null ? 'nothing' : text(again);
-          return `${other} would return ${instead} for command ${command.sequence} of session ${command.session}, whose response was ${answer}`;
+          return {
+            reason: `${other} would return ${instead} for command ${command.sequence} of session ${command.session}, whose response was ${answer}`,
+            nodes: [other],
+            sessions: [command.session],
+            topics: ['snapshot', 'retry'],
+          };
         }
         return null;
       },

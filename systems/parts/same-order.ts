@@ -135,7 +135,10 @@ export const sameOrder: Invariant<Pick<ReplicaState, 'deliveries'>> = {
         for (const step of deliveries.after(from)) {
           if (!isOther(step)) continue;
           const which = step.name === '' ? '' : ` that touches ${step.name}`;
-          return `up to command ${step.length}${which}, ${id} and another replica have applied different commands, or in a different order`;
+          return {
+            reason: `up to command ${step.length}${which}, ${id} and another replica have applied different commands, or in a different order`,
+            ...(step.name === '' ? { slots: [step.length] } : { keys: [step.name] }),
+          };
         }
         return null;
       },

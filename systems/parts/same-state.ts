@@ -34,6 +34,14 @@ function excerptsOf(one: string, other: string): readonly string[] {
   );
 }
 
+/** The key of the first row that only one of the states has, if the machine's rows begin with their keys. */
+function differingKeys(one: string, other: string): readonly string[] {
+  const [rows, otherRows] = [new Set(one.split('\n')), new Set(other.split('\n'))];
+  const row = [...rows, ...otherRows].find((text) => rows.has(text) !== otherRows.has(text)) ?? 'null';
+  const cells = JSON.parse(row) as Json;
+  return Array.isArray(cells) && typeof cells[0] === 'string' ? [cells[0]] : [];
+}
+
 export const sameState: Invariant<Pick<ReplicaState, 'deliveries' | 'saved'>> = {
   name: 'same-state',
   promise:
@@ -55,9 +63,17 @@ export const sameState: Invariant<Pick<ReplicaState, 'deliveries' | 'saved'>> = 
         if (first === undefined) known.set(key, { text, by: id });
         if (first === undefined || first.text === text) return null;
         const [own, other] = excerptsOf(text, first.text);
+        // States are only sampled, so the last command need not be the one after which they differ.
+        const subject = { nodes: [first.by], keys: differingKeys(text, first.text), topics: ['snapshot'] };
         if (first.by === id)
-          return `${id} has reached a different state than before after the same ${count} commands: it has ${own} where it had ${other}`;
-        return `${id} and ${first.by} have applied the same ${count} commands, and are in different states: ${id} has ${own} where ${first.by} has ${other}`;
+          return {
+            reason: `${id} has reached a different state than before after the same ${count} commands: it has ${own} where it had ${other}`,
+            ...subject,
+          };
+        return {
+          reason: `${id} and ${first.by} have applied the same ${count} commands, and are in different states: ${id} has ${own} where ${first.by} has ${other}`,
+          ...subject,
+        };
       },
     };
   },

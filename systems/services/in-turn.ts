@@ -41,7 +41,11 @@ export const inTurn: Invariant<ReplicaState> = {
           if (earlier === undefined || earlier === state) continue;
           const [first, later] = overtaken(earlier, state) ?? [];
           if (first === undefined || later === undefined) continue;
-          return `at ${id}, session ${later.session} got permits of ${key}, and session ${first.session}, which had asked before, still waits`;
+          return {
+            reason: `at ${id}, session ${later.session} got permits of ${key}, and session ${first.session}, which had asked before, still waits`,
+            keys: [key],
+            sessions: [later.session, first.session],
+          };
         }
         return null;
       },
@@ -60,7 +64,12 @@ export const placesEnd: Invariant<ReplicaState> = {
       if (replica === null) return null;
       for (const [key, { waiting }] of statesOf(replica)) {
         const gone = waiting.find(({ session }) => !replica.isOpen(session));
-        if (gone !== undefined) return `at ${id}, session ${gone.session} has ended and still waits for ${key}`;
+        if (gone !== undefined)
+          return {
+            reason: `at ${id}, session ${gone.session} has ended and still waits for ${key}`,
+            keys: [key],
+            sessions: [gone.session],
+          };
       }
       return null;
     },

@@ -217,3 +217,8 @@ it('g2: in some serial order, each insert that happened found its key empty', ()
     return { input: inserts, holds, valid: dataChecker('g2').check(nodeHistory(...inserts)).valid };
   });
 });
+
+it('replicas that differ state the key, the elements at issue, and first the node in the minority', () => {
+  const replicas = [[1, 2], [1], [1, 2]].map((value, i) => ({ node: `n${i + 1}`, group: 'g', key: 'k', value }));
+  expect(replicaComparison()(replicas)[0]?.subject).toEqual({ nodes: ['n2', 'n1', 'n3'], keys: ['k'], values: [2] });
+});

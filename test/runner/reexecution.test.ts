@@ -39,7 +39,9 @@ const create: CreateProtocol = (env) => {
 const oneHolder: Invariant<{ holds: boolean }> = {
   name: 'one-holder',
   promise: 'at most one node holds the token',
-  watch: (state) => ({ onEvent: () => (nodes.every((id) => state.node(id)?.holds === true) ? 'both hold it' : null) }),
+  watch: (state) => ({
+    onEvent: () => (nodes.every((id) => state.node(id)?.holds === true) ? { reason: 'both hold it', nodes } : null),
+  }),
 };
 const system = normalize({
   name: 'token',
@@ -99,10 +101,13 @@ function recordedRun(limit?: number) {
 }
 const take: Input = { kind: 'request', id: 0, request: { f: 'take' }, call: null };
 
-it('a violation has its node and its time', async () => {
+it('a violation has its node, its time and its subject', async () => {
   const { n2, verdict } = recordedRun();
   n2(50, take);
-  expect(await verdict()).toMatchObject({ valid: false, broken: [{ name: 'one-holder', node: 'n2', atMs: 50 }] });
+  expect(await verdict()).toMatchObject({
+    valid: false,
+    broken: [{ name: 'one-holder', node: 'n2', atMs: 50, message: 'both hold it', subject: { nodes } }],
+  });
 });
 
 it('the clock of an idle node goes on', async () => {

@@ -40,3 +40,8 @@ it('a claim about something that no node reports is not checked', () => {
     reason: 'no node reported a number as "commit" in its status',
   });
 });
+
+it('a violation states its nodes and its term', () => {
+  const verdicts = verdictsOf('n1 term 3, n1 role leader, n2 term 3, n2 role leader');
+  expect(verdicts['one-leader-per-term'].subject).toEqual({ nodes: ['n2', 'n1'], terms: [3] });
+});

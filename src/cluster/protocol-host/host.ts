@@ -16,12 +16,14 @@ import { writesOf } from './disk-image.ts';
 import { protocolProcess, type Input } from './process.ts';
 import type { ClockReading, Recorder } from './recorder.ts';
 import { replicaProbes } from './replica-probes.ts';
+import type { ViolationSubject } from '../../core/violation-subject.ts';
 
 /** One line of the node's log. */
 export interface LogLine {
   readonly kind: 'probe' | 'start' | 'crash' | 'log';
   readonly name: string;
   readonly detail?: Json;
+  readonly subject?: ViolationSubject | undefined;
 }
 
 export interface HostOptions {

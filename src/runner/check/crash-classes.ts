@@ -10,9 +10,9 @@ import { omitUndefined } from '../../core/omit-undefined.ts';
 import { earlierProgramFailure } from '../../store/earlier-sentences.ts';
 
 export function crashOf(event: NodeEvent, atMs: number): Crash {
-  const { node, name, output, subclass, isStarting } = event;
+  const { node, name, output, subclass, isStarting, subject } = event;
   const program = output && { problem: name, output };
-  return { node, atMs, message: wordsOf(event), ...omitUndefined({ program, subclass, isStarting }) };
+  return { node, atMs, message: wordsOf(event), ...omitUndefined({ program, subclass, isStarting, subject }) };
 }
 
 /** The class of a crash, without its checker and subclass. */

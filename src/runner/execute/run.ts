@@ -315,7 +315,7 @@ function watchRun({ observer = silentObserver, place = { number: 1, total: 1 } }
     /** `atMs` since the test started. */
     onNodeEvent(event: NodeEvent, atMs: number): void {
       const { node, kind, name, detail } = event;
-      const { subclass } = event;
+      const { subclass, subject } = event;
       if (kind === 'crash') {
         const native = cluster.native?.();
         const stack = {
@@ -330,7 +330,7 @@ function watchRun({ observer = silentObserver, place = { number: 1, total: 1 } }
           node,
           atMs,
           message: typeof detail === 'string' ? detail : name,
-          ...omitUndefined({ subclass }),
+          ...omitUndefined({ subclass, subject }),
         });
       if (kind === 'log' && lastLogs.push(event) > logLinesMax) lastLogs.shift();
       if (kind === 'exit') leading.delete(node);

@@ -140,8 +140,8 @@ function markUnsettled({ subject, demands }: Parts, { name }: Checker, verdict: 
 function verdictsOfTrace(trace: readonly TraceRecord[]): Verdicts {
   const ofKind = (kind: NodeEvent['kind']): readonly NodeEvent[] =>
     trace.filter((one) => one.kind === kind).map(({ time, ...one }) => ({ ...one, at: time / 1e6 }) as NodeEvent);
-  const broken = ofKind('violation').map(({ name, node, at, detail }) => {
-    return { name, node, atMs: at, message: typeof detail === 'string' ? detail : name };
+  const broken = ofKind('violation').map(({ name, node, at, detail, subject }) => {
+    return { name, node, atMs: at, message: typeof detail === 'string' ? detail : name, ...(subject && { subject }) };
   });
   const crashed = ofKind('crash').map((event) => crashOf(event, event.at));
   const unseen = notChecked('the trace shows no failure, but may lack the end of the run');

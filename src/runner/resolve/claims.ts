@@ -18,7 +18,7 @@ export function failedClaim(
   system: Claimant,
   claim: Claim,
   problem: string,
-  details: Pick<Verdict, 'subclass' | 'atMs' | 'stuckNodes'> = {},
+  details: Pick<Verdict, 'subclass' | 'atMs' | 'stuckNodes' | 'subject'> = {},
 ): Verdict {
   if (isClaimed(system, claim)) return { valid: false, reason: problem, ...details };
   return {

@@ -58,14 +58,14 @@ export function traceRecords(
   };
   const changes = thingsWatch();
   return (event, atMs) => {
-    const { node, kind, name, detail, origin } = event;
+    const { node, kind, name, detail, origin, subject } = event;
     const time = Math.round(atMs * 1e6);
     if (kind === 'send') messages++;
     isDescribed = messages <= describedMax || Math.abs(time - (violationNs ?? Infinity)) < describedAroundNs;
     const changed = changes.news();
     changes.watch(node, isDescribed ? (nodes()?.node(node) ?? null) : null, time);
     const known = { ...(detail === undefined ? {} : { detail }), ...(origin === undefined ? {} : { origin }) };
-    const record = { time, node, kind, name, ...known, ...briefOf(event) };
+    const record = { time, node, kind, name, ...known, ...briefOf(event), ...(subject && { subject }) };
     return [...changed, ...held(event, time), record];
   };
 }

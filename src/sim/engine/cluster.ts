@@ -111,8 +111,8 @@ export function simulatedCluster(options: SimulatedClusterOptions): SimulatedClu
   const receipts = lastReceived(time, net, nodes, knobs.pingEveryUs);
 
   const state: ClusterState = { nodes: ids, node: (id) => nodeOf(id).inspect(), disk: (id) => nodeOf(id).durable() };
-  const checks = invariantChecks(system.invariants ?? [], state, (node, invariant, why) => {
-    emit(node, 'violation', invariant, why);
+  const checks = invariantChecks(system.invariants ?? [], state, (node, invariant, why, subject) => {
+    emit(node, 'violation', invariant, why, subject);
   });
 
   const { process } = knobs;
@@ -214,10 +214,16 @@ function eventPublisher(time: Timeline) {
   const listeners: ((event: NodeEvent) => void)[] = [];
   return {
     onEvent: (listener: (event: NodeEvent) => void): void => void listeners.push(listener),
-    emit(node: NodeId, kind: NodeEvent['kind'], name: string, detail?: NodeEvent['detail']): void {
+    emit(
+      node: NodeId,
+      kind: NodeEvent['kind'],
+      name: string,
+      detail?: NodeEvent['detail'],
+      subject?: NodeEvent['subject'],
+    ): void {
       if (listeners.length === 0) return;
       const event = { node, at: time.nowUs() / 1000, kind, name, ...(detail === undefined ? {} : { detail }) };
-      for (const listener of listeners) listener(event);
+      for (const listener of listeners) listener(subject === undefined ? event : { ...event, subject });
     },
   };
 }

@@ -1,7 +1,16 @@
 /** Evaluates a system's invariants after every event. */
 
-import type { ClusterState, DiskImage, Invariant, NodeId, Request, Response } from '../../../systems/protocol.ts';
+import type {
+  ClusterState,
+  DiskImage,
+  Invariant,
+  NodeId,
+  Request,
+  Response,
+  ViolationReport,
+} from '../../../systems/protocol.ts';
 import { messageOf } from '../../core/errors.ts';
+import { validSubject, type ViolationSubject } from '../../core/violation-subject.ts';
 
 export interface InvariantChecks {
   /** Called before `node` handles a request. */
@@ -24,8 +33,8 @@ interface Watched {
   readonly onRequest: (node: NodeId, request: Request) => void;
   readonly detector: Detector;
   readonly reads: number;
-  readonly onEvent: (node: NodeId) => string | null;
-  readonly onReply: (node: NodeId, request: Request, response: Response) => string | null;
+  readonly onEvent: (node: NodeId) => ViolationReport | string | null;
+  readonly onReply: (node: NodeId, request: Request, response: Response) => ViolationReport | string | null;
 }
 
 interface Answer {
@@ -43,7 +52,7 @@ const always: Detector = { detect: () => everything, changed: everything };
 export function invariantChecks(
   invariants: readonly Invariant[],
   state: ClusterState,
-  onViolation: (node: NodeId, invariant: string, why: string) => void,
+  onViolation: (node: NodeId, invariant: string, why: string, subject?: ViolationSubject) => void,
 ): InvariantChecks {
   // All invariants see one event before the next, so they share one inspection of the event's node.
   let current: NodeId | null = null;
@@ -83,14 +92,15 @@ export function invariantChecks(
     inspected = itsState;
     stored = disk;
   };
-  const broken = (each: Watched, node: NodeId, why: string): void => {
+  const broken = (each: Watched, node: NodeId, why: ViolationReport | string): void => {
     onEvents = onEvents.filter((other) => other !== each);
     onReplies = onReplies.filter((other) => other !== each);
-    onViolation(node, each.name, why);
+    if (typeof why === 'object') onViolation(node, each.name, why.reason, validSubject(why));
+    else onViolation(node, each.name, why);
   };
   /** Checks one invariant against a response or, without one, against an event at `node`. */
   const check = (each: Watched, node: NodeId, answer: Answer | null): void => {
-    let why: string | null;
+    let why: ViolationReport | string | null;
     try {
       why = answer === null ? each.onEvent(node) : each.onReply(node, answer.request, answer.response);
     } catch (thrown) {

@@ -23,7 +23,7 @@ export interface NodeWorld {
   readonly early: Set<string>;
   /** Puts a message on the network. */
   transmit(from: number, to: NodeId, message: Json): void;
-  emit(node: NodeId, kind: NodeEvent['kind'], name: string, detail?: Json): void;
+  emit(node: NodeId, kind: NodeEvent['kind'], name: string, detail?: Json, subject?: NodeEvent['subject']): void;
   /** Called after a handler of the node has returned. */
   happened(node: NodeId, state: object | null, disk: DiskImage): void;
   asked(node: NodeId, request: Request): void;

@@ -11,6 +11,7 @@ import { observationOf, simulatedMachine, type Machine } from './machine.ts';
 import type { NodeWorld } from './node-world.ts';
 import { simulatedProcess, type SimulatedProcess } from './process.ts';
 import { traceLoss, traceRecovery } from './disk-trace.ts';
+import { subjectOfError } from '../../core/violation-subject.ts';
 
 type Synced = Extract<NodeInput, { readonly kind: 'synced' }>;
 
@@ -66,7 +67,7 @@ export function simulatedNode(world: NodeWorld, id: NodeId, position: number, fo
   const powerFails = (): void => end(true);
   /** An exception in a handler crashes the node and is reported as a finding. */
   const crashed = (thrown: unknown): void => {
-    world.emit(id, 'crash', thrown instanceof Error ? thrown.name : 'Error', messageWithPlace(thrown));
+    emitCrash(world, id, thrown);
     end(false);
   };
 
@@ -166,4 +167,9 @@ function recover(world: NodeWorld, { id, incarnation, storage }: Machine) {
     world.emit(id, 'log', 'recovery dropped an unfinished write', { bytes: recovery.droppedBytes });
   }
   return recovery;
+}
+
+function emitCrash(world: NodeWorld, id: NodeId, thrown: unknown): void {
+  const name = thrown instanceof Error ? thrown.name : 'Error';
+  world.emit(id, 'crash', name, messageWithPlace(thrown), subjectOfError(thrown));
 }

@@ -13,6 +13,7 @@ import { messageWithPlace } from '../../core/user-code.ts';
 import { invariantChecks } from '../engine/invariants.ts';
 import { causalOrder, type Effects, type Step } from './causal-order.ts';
 import { reexecutedNode, type ReexecutedNode, type ReexecutedWorld } from './node.ts';
+import type { ViolationSubject } from '../../core/violation-subject.ts';
 
 /** Why a re-execution ended before the run did. */
 export interface EarlyEnd {
@@ -25,6 +26,7 @@ interface Violation {
   readonly node: NodeId;
   readonly at: number;
   readonly message: string;
+  readonly subject?: ViolationSubject;
 }
 
 export interface Reexecution {
@@ -63,9 +65,9 @@ export async function reexecute(system: System, log: InputStreams<NodeEvent>, tr
     now: () => now,
     emit: (node, kind, name, detail) =>
       trace?.({ node, at: now, kind, name, ...(detail === undefined ? {} : { detail }) }),
-    checks: invariantChecks(system.invariants ?? [], state, (node, name, detail) => {
-      violations.push({ name, node, at: now, message: detail });
-      world.emit(node, 'violation', name, detail);
+    checks: invariantChecks(system.invariants ?? [], state, (node, name, detail, subject) => {
+      violations.push({ name, node, at: now, message: detail, ...(subject && { subject }) });
+      trace?.({ node, at: now, kind: 'violation', name, detail, ...(subject && { subject }) });
     }),
     send(from, to, id, text) {
       const deliveriesLeft = log.deliveries(id);

@@ -19,7 +19,13 @@ const oneProposal: Invariant<BenOrState> = {
             type === 'decided' ? `the decision on ${key}` : `the proposal of round ${message.round} on ${key}`;
           const before = known.get(what) ?? value;
           known.set(what, value);
-          if (before !== value) return `${node} takes ${value} for ${what}, but another node has taken ${before}`;
+          if (before !== value)
+            return {
+              reason: `${node} takes ${value} for ${what}, but another node has taken ${before}`,
+              keys: [key],
+              values: [value, before],
+              topics: type === 'decided' ? [] : [`round ${message.round}`],
+            };
         }
         return null;
       },
@@ -45,7 +51,9 @@ const endsSoon: Invariant<BenOrState> = {
         const { news, isCoinCommon } = nodes.node(node) ?? { news: [], isCoinCommon: false };
         const most = maxRounds(nodes.nodes.length, isCoinCommon);
         const late = news.find((message) => message.type !== 'decided' && message.round > most);
-        return late === undefined ? null : `${node} has no decision on ${late.key} after ${most} rounds`;
+        return late === undefined
+          ? null
+          : { reason: `${node} has no decision on ${late.key} after ${most} rounds`, keys: [late.key] };
       },
     };
   },

@@ -18,7 +18,10 @@ const mostWork: Invariant<ChainState> = {
       const [own, most] = [tree.workOf(tip), tree.mostWork];
       return own >= most
         ? null
-        : `${id} works on a chain with ${own.toFixed(2)} blocks of work, and has one with ${most.toFixed(2)}`;
+        : {
+            reason: `${id} works on a chain with ${own.toFixed(2)} blocks of work, and has one with ${most.toFixed(2)}`,
+            topics: ['chain'],
+          };
     },
   }),
 };
@@ -34,7 +37,11 @@ const takenAgain: Invariant<ChainState> = {
       const refusal = state?.refusal(transfer) ?? null;
       return refusal === null
         ? null
-        : `${id} has accepted transfer ${transfer.id}, and would reject it now: ${refusal}`;
+        : {
+            reason: `${id} has accepted transfer ${transfer.id}, and would reject it now: ${refusal}`,
+            keys: [key],
+            values: [transfer.id],
+          };
     },
   }),
 };

@@ -18,7 +18,11 @@ const oneValue: Invariant<PaxosState> = {
         const known = chosen.get(state.latest);
         if (known === undefined) chosen.set(state.latest, value);
         if (known === undefined || JSON.stringify(known) === JSON.stringify(value)) return null;
-        return `${id} learned ${JSON.stringify(value)} for ${state.latest}, and ${JSON.stringify(known)} was chosen before`;
+        return {
+          reason: `${id} learned ${JSON.stringify(value)} for ${state.latest}, and ${JSON.stringify(known)} was chosen before`,
+          keys: [state.latest],
+          values: [value, known],
+        };
       },
     };
   },
@@ -44,7 +48,12 @@ const chosenDurable: Invariant<PaxosState> = {
         });
         if (having.length >= state.quorum || state.latest === '') return null;
         const where = having.length === 0 ? 'no node' : `only ${having.join(', ')}`;
-        return `${id} learned ${value} for ${state.latest}, which ${where} has accepted on disk`;
+        return {
+          reason: `${id} learned ${value} for ${state.latest}, which ${where} has accepted on disk`,
+          nodes: having,
+          keys: [state.latest],
+          values: [state.chosen.get(state.latest) ?? null],
+        };
       },
     };
   },
@@ -107,7 +116,12 @@ const proposalsAgree: Invariant<PaxosState> = {
             );
             if (other === undefined) continue;
             const why = other.ballot === ballot ? `as ${value} is` : `though ${value} was chosen in ballot ${ballot}`;
-            return `${other.value} is proposed for ${key} in ballot ${other.ballot}, ${why}`;
+            return {
+              reason: `${other.value} is proposed for ${key} in ballot ${other.ballot}, ${why}`,
+              keys: [key],
+              values: [other.value, value].map((text) => JSON.parse(text) as Json),
+              terms: [other.ballot, ballot],
+            };
           }
         }
         return null;
@@ -143,7 +157,7 @@ const ballotsOnce: Invariant<PaxosState> = {
           looked.set(id, begun);
           const { key, ballot } = begun;
           if (ballot <= (kept.get(`${id} ${key}`) ?? -1))
-            return `${id} begins ballot ${ballot} for ${key} a second time`;
+            return { reason: `${id} begins ballot ${ballot} for ${key} a second time`, keys: [key], terms: [ballot] };
           own.set(key, ballot);
         }
         for (const [key, ballot] of own) {
@@ -154,7 +168,12 @@ const ballotsOnce: Invariant<PaxosState> = {
         const promised = acceptors.get(touched)?.promised ?? -1;
         const proposer = inOrder[promised % inOrder.length] ?? id;
         if (promised <= 0 || proposer === id || onDisk(proposer, touched) >= promised) return null;
-        return `${id} has promised ballot ${promised} for ${touched}, which is not on the disk of ${proposer}, its proposer`;
+        return {
+          reason: `${id} has promised ballot ${promised} for ${touched}, which is not on the disk of ${proposer}, its proposer`,
+          nodes: [proposer],
+          keys: [touched],
+          terms: [promised],
+        };
       },
     };
   },

@@ -31,7 +31,7 @@ function inOrderOfSending(deliveredAt: (id: NodeId) => readonly Letter[] | null)
       }
       if (delivered === null) return null;
       for (; known.count < delivered.length; known.count++) {
-        const { name } = delivered[known.count] as Letter;
+        const { name, topic } = delivered[known.count] as Letter;
         const dot = name.lastIndexOf('.');
         const sender = name.slice(0, dot);
         const number = Number(name.slice(dot + 1));
@@ -40,7 +40,13 @@ function inOrderOfSending(deliveredAt: (id: NodeId) => readonly Letter[] | null)
         let last = known.last.get(sender);
         if (last === undefined) known.last.set(sender, (last = new Map<number, number>()));
         const before = last.get(start) ?? 0;
-        if (number < before) return `${id} delivered ${name} after ${sender}.${before}, which was sent later`;
+        if (number < before)
+          return {
+            reason: `${id} delivered ${name} after ${sender}.${before}, which was sent later`,
+            nodes: [sender],
+            keys: [topic],
+            topics: [name, `${sender}.${before}`],
+          };
         last.set(start, number);
       }
       return null;
@@ -91,7 +97,12 @@ export const answersHelp: Invariant<BroadcastState> = {
         const lacked = firstLacked(requester, responder);
         if (lacked === undefined || responder.lacking(requester.has()).some((letter) => !requester.isDelivered(letter)))
           return null;
-        return `${id} lacks ${lacked.name}, and ${other}, which has it, would send only what ${id} has already`;
+        return {
+          reason: `${id} lacks ${lacked.name}, and ${other}, which has it, would send only what ${id} has already`,
+          nodes: [other],
+          keys: [lacked.topic],
+          topics: [lacked.name],
+        };
       },
     };
   },

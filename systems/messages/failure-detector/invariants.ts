@@ -32,7 +32,11 @@ const mistakesEnd: Invariant<DetectorState> = {
             const mistakes = (known.mistakes.get(node) ?? 0) + 1;
             known.mistakes.set(node, mistakes);
             if (mistakes > Math.ceil(mostMs / timeoutMs))
-              return `${id} has suspected ${node} ${mistakes} times for silences of less than ${mostMs} ms`;
+              return {
+                reason: `${id} has suspected ${node} ${mistakes} times for silences of less than ${mostMs} ms`,
+                nodes: [node],
+                topics: [node],
+              };
           }
         }
         return null;
@@ -59,7 +63,11 @@ const silentSuspected: Invariant<DetectorState> = {
         for (const [node, { isSuspected, lastHeartbeatAt }] of state.peers) {
           const silentMs = state.now() - lastHeartbeatAt;
           if (!isSuspected && silentMs > mostMs) {
-            return `${id} does not suspect ${node}, which has been silent for ${Math.floor(silentMs)} ms`;
+            return {
+              reason: `${id} does not suspect ${node}, which has been silent for ${Math.floor(silentMs)} ms`,
+              nodes: [node],
+              topics: [node],
+            };
           }
         }
         return null;

@@ -23,8 +23,10 @@ const inTurn: Invariant<ReadonlyMap<Timestamp, Client>> = {
           if (!isHolder || request === last) continue;
           latest.set(lock, request);
           const other = nodes.nodes.find((one) => one !== node && holds(one, lock));
-          if (other !== undefined) return `${node} was granted ${lock}, which ${other} holds`;
-          if (request < last) return `${node} was granted ${lock} for ${named(request)}, after ${named(last)}`;
+          if (other !== undefined)
+            return { reason: `${node} was granted ${lock}, which ${other} holds`, nodes: [other], keys: [lock] };
+          if (request < last)
+            return { reason: `${node} was granted ${lock} for ${named(request)}, after ${named(last)}`, keys: [lock] };
         }
         return null;
       },

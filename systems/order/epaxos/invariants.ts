@@ -35,7 +35,10 @@ const oneDecision: Invariant = {
           const other = decided.get(id);
           if (other === undefined) decided.set(id, { instance, json });
           else if (other.json !== json) {
-            return `${node} has committed ${id} as ${decisionText(instance)}, another replica as ${decisionText(other.instance)}`;
+            return {
+              reason: `${node} has committed ${id} as ${decisionText(instance)}, another replica as ${decisionText(other.instance)}`,
+              topics: [id],
+            };
           }
         }
         return null;
@@ -64,14 +67,19 @@ const answeredDurable: Invariant = {
         }
         return null;
       },
-      onReply(node, { f, session, sequence }, { type }) {
+      onReply(node, { f, key, session, sequence }, { type }) {
         if (type !== 'ok' || session === undefined || sequence === undefined) return null;
         const known = held.get(session);
         if (known !== undefined && known.sequence > sequence) return null;
         const by = known?.sequence === sequence ? known.by : new Set<NodeId>();
         return isMajority(replicas.nodes, by)
           ? null
-          : `${node} answered ${f}, command ${sequence} of session ${session}, which is on the disk of ${[...by].join(', ') || 'no node'} only`;
+          : {
+              reason: `${node} answered ${f}, command ${sequence} of session ${session}, which is on the disk of ${[...by].join(', ') || 'no node'} only`,
+              nodes: [...by],
+              sessions: [session],
+              ...(key !== undefined && { keys: [key] }),
+            };
       },
     };
   },

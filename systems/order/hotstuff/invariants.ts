@@ -23,7 +23,10 @@ const oneCertificate: Invariant<HotStuffState> = {
         if (height > 0) known.set(height, other);
         return height === 0 || other === block
           ? null
-          : `${id} has a certificate for a second block of height ${height}`;
+          : {
+              reason: `${id} has a certificate for a second block of height ${height}`,
+              topics: [`height ${height}`, 'vote'],
+            };
       },
     };
   },
@@ -46,7 +49,10 @@ const oneBranch: Invariant<HotStuffState> = {
           const known = next.get(parent.block);
           if (known === at.block) return null;
           if (known !== undefined) {
-            return `${id} has committed the block of height ${at.height}, and another replica a different one after height ${parent.height}`;
+            return {
+              reason: `${id} has committed the block of height ${at.height}, and another replica a different one after height ${parent.height}`,
+              topics: [`height ${at.height}`, `height ${parent.height}`, 'commit'],
+            };
           }
           next.set(parent.block, at.block);
           at = parent;
@@ -69,11 +75,18 @@ const trueCertificates: Invariant<HotStuffState> = {
       if (qc === undefined || qc.height === 0) return null;
       const { height = qc.height } = tree?.at(qc) ?? {};
       if (height !== qc.height) {
-        return `${id} accepts a certificate of height ${qc.height} for a block of height ${height}`;
+        return {
+          reason: `${id} accepts a certificate of height ${qc.height} for a block of height ${height}`,
+          topics: [`height ${qc.height}`, `height ${height}`, 'vote'],
+        };
       }
       const voters = qc.sigs.map(({ i }) => i);
       if (isTrustlessQuorum(replicas.nodes, new Set(voters))) return null;
-      return `${id} accepts a certificate of height ${qc.height} that ${voters.length === 0 ? 'no replica has' : `only ${voters.join(', ')} have`} voted for`;
+      return {
+        reason: `${id} accepts a certificate of height ${qc.height} that ${voters.length === 0 ? 'no replica has' : `only ${voters.join(', ')} have`} voted for`,
+        nodes: voters,
+        topics: [`height ${height}`, 'vote'],
+      };
     },
   }),
 };
@@ -96,7 +109,11 @@ const noHiddenLock: Invariant<HotStuffState> = {
         const ignorant = new Set(replicas.nodes.filter((other) => highest(other) < height));
         const isHidden = isTrustlessQuorum(replicas.nodes, ignorant);
         return isHidden
-          ? `${id} is locked at height ${height}, of which ${[...ignorant].join(', ')} know nothing`
+          ? {
+              reason: `${id} is locked at height ${height}, of which ${[...ignorant].join(', ')} know nothing`,
+              nodes: [...ignorant],
+              topics: [`height ${height}`, 'vote'],
+            }
           : null;
       },
     };
@@ -115,7 +132,10 @@ const trueStates: Invariant<HotStuffState> = {
       const named = state?.voted?.state ?? null;
       const own = named === null ? undefined : state?.digestAt(named.height);
       if (named === null || own === undefined || own === named.d) return null;
-      return `${id} has voted for a state after height ${named.height} that differs from its own`;
+      return {
+        reason: `${id} has voted for a state after height ${named.height} that differs from its own`,
+        topics: [`height ${named.height}`, 'vote'],
+      };
     },
   }),
 };

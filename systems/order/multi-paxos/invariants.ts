@@ -34,7 +34,12 @@ export const oneValueABallot: Invariant<PaxosState> = {
           const other = known.get(name);
           if (other === undefined) known.set(name, value);
           else if (!isSame(other, value))
-            return `${id} accepted a value that differs from another acceptor’s for ${name}`;
+            return {
+              reason: `${id} accepted a value that differs from another acceptor’s for ${name}`,
+              nodes: [ballot[1]],
+              slots: [slot],
+              terms: [ballot[0]],
+            };
         }
         return null;
       },
@@ -62,7 +67,12 @@ export const appliedIsChosen: Invariant<PaxosState> = {
           if (!isMajority(replicas.nodes, having)) continue;
           const other = chosen.get(slot);
           if (other === undefined) chosen.set(slot, value);
-          else if (!isSame(other, value)) return `a second value is chosen for slot ${slot}, in ballot ${ballot[0]}`;
+          else if (!isSame(other, value))
+            return {
+              reason: `a second value is chosen for slot ${slot}, in ballot ${ballot[0]}`,
+              slots: [slot],
+              terms: [ballot[0]],
+            };
         }
         const replica = replicas.node(id);
         if (replica === null) return null;
@@ -74,7 +84,7 @@ export const appliedIsChosen: Invariant<PaxosState> = {
         for (let slot = before + 1; slot <= upTo; slot++) {
           const value = chosen.get(slot);
           if (value === undefined || !isSame(value, accepted.get(slot)?.value ?? null)) {
-            return `${id} applied a value in slot ${slot} that no majority had accepted`;
+            return { reason: `${id} applied a value in slot ${slot} that no majority had accepted`, slots: [slot] };
           }
         }
         return null;
@@ -103,8 +113,16 @@ export const promisesDurable: Invariant<PaxosState> = {
         looked.set(id, { ballot, count: promises.size });
         for (const acceptor of promises.keys()) {
           if (compare(promisedBy(replicas, acceptor), ballot) >= 0) continue;
-          if (acceptor === id) return `${id} counts its own promise for round ${ballot[0]}, which is not on its disk`;
-          return `${id} counts a promise of ${acceptor} for round ${ballot[0]} that is not on ${acceptor}'s disk`;
+          if (acceptor === id)
+            return {
+              reason: `${id} counts its own promise for round ${ballot[0]}, which is not on its disk`,
+              terms: [ballot[0]],
+            };
+          return {
+            reason: `${id} counts a promise of ${acceptor} for round ${ballot[0]} that is not on ${acceptor}'s disk`,
+            nodes: [acceptor],
+            terms: [ballot[0]],
+          };
         }
         return null;
       },
@@ -125,7 +143,11 @@ export const promisesKept: Invariant<PaxosState> = {
         promised.set(id, promisedBy(replicas, id));
         const broken = newOf(id).find(({ ballot }) => compare(ballot, before) < 0);
         if (broken === undefined) return null;
-        return `${id} accepted a value of round ${broken.ballot[0]} after it had promised round ${before[0]}`;
+        return {
+          reason: `${id} accepted a value of round ${broken.ballot[0]} after it had promised round ${before[0]}`,
+          slots: [broken.slot],
+          terms: [broken.ballot[0], before[0]],
+        };
       },
     };
   },

@@ -390,7 +390,10 @@ export class MultiPaxos extends Order<PaxosMessage, PaxosSettings> {
   #learn(): void {
     const slot = this.delivered + 1;
     const chosen = this.#accepted.get(slot);
-    invariant(chosen !== undefined, () => `slot ${slot} is chosen, and nothing is accepted here`);
+    invariant(chosen !== undefined, () => ({
+      reason: `slot ${slot} is chosen, and nothing is accepted here`,
+      slots: [slot],
+    }));
     this.deliver(chosen.value);
     this.env.probe('commit', this.delivered);
     if (this.delivered - this.#snapshot.slot < this.settings.snapshotEvery) return;

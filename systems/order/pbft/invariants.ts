@@ -31,7 +31,11 @@ const oneCertificate: Invariant<PbftState> = {
           const other = known.get(viewAndNumber) ?? requests;
           known.set(viewAndNumber, other);
           if (other !== requests) {
-            return `${id} has prepared ${requests} as number ${n} of view ${v}, and another replica ${other}`;
+            return {
+              reason: `${id} has prepared ${requests} as number ${n} of view ${v}, and another replica ${other}`,
+              slots: [n],
+              terms: [v],
+            };
           }
         }
         return null;
@@ -53,7 +57,13 @@ const sameCheckpoints: Invariant<PbftState> = {
         const text = JSON.stringify(state);
         const other = known.get(n) ?? text;
         known.set(n, other);
-        return other === text ? null : `the stable checkpoint ${n} of ${id} differs from that of another replica`;
+        return other === text
+          ? null
+          : {
+              reason: `the stable checkpoint ${n} of ${id} differs from that of another replica`,
+              slots: [n],
+              topics: ['snapshot'],
+            };
       },
     };
   },
@@ -69,7 +79,12 @@ const silentWhileChanging: Invariant<PbftState> = {
       const state = replicas.node(id);
       if (state?.isChanging !== true) return null;
       for (const { n, proposal } of state.slots.values()) {
-        if (proposal !== null) return `${id} has accepted number ${n} of view ${state.view}, which has not begun there`;
+        if (proposal !== null)
+          return {
+            reason: `${id} has accepted number ${n} of view ${state.view}, which has not begun there`,
+            slots: [n],
+            terms: [state.view],
+          };
       }
       return null;
     },
@@ -101,7 +116,11 @@ const changesTogether: Invariant<PbftState> = {
         const rest = new Set(replicas.nodes.filter((node) => !behind.includes(node)));
         return isTrustlessQuorum(replicas.nodes, rest)
           ? null
-          : `${id} leaves view ${before.view} for view ${view}, though ${behind.join(', ')} never wanted the first`;
+          : {
+              reason: `${id} leaves view ${before.view} for view ${view}, though ${behind.join(', ')} never wanted the first`,
+              nodes: behind,
+              terms: [before.view, view],
+            };
       },
     };
   },
@@ -136,7 +155,12 @@ const proposalsKept: Invariant<PbftState> = {
         const kept = values.get(state.keptAs(n)) as Kept | undefined;
         const own = kept?.proposal?.vote;
         if (last === v && kept !== undefined && (kept.n > n || (own?.v === v && own.d === d))) return null;
-        return `${id} has accepted number ${n} of view ${v}, which ${i} has proposed but not persisted`;
+        return {
+          reason: `${id} has accepted number ${n} of view ${v}, which ${i} has proposed but not persisted`,
+          nodes: [i],
+          slots: [n],
+          terms: [v],
+        };
       },
     };
   },
@@ -155,7 +179,11 @@ const latestPrepared: Invariant<PbftState> = {
       for (const { n, d } of votes) {
         const [latest] = prepared.filter((certificate) => certificate.n === n).sort((a, b) => b.v - a.v);
         if (latest === undefined || latest.votes.some((vote) => vote.d === d)) continue;
-        return `${id} begins view ${v} with something else as number ${n} than what was prepared there in view ${latest.v}`;
+        return {
+          reason: `${id} begins view ${v} with something else as number ${n} than what was prepared there in view ${latest.v}`,
+          slots: [n],
+          terms: [v, latest.v],
+        };
       }
       return null;
     },

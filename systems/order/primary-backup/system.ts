@@ -23,7 +23,11 @@ const storedEverywhere: Invariant<ReplicaState> = {
         return first + records.length < answered;
       });
       if (type !== 'ok' || lacking.length === 0) return null;
-      return `${id} answered ${f}, command ${answered}, which is not on the disk of ${lacking.join(', ')}`;
+      return {
+        reason: `${id} answered ${f}, command ${answered}, which is not on the disk of ${lacking.join(', ')}`,
+        nodes: lacking,
+        slots: [answered],
+      };
     },
   }),
 };

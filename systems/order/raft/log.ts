@@ -36,7 +36,11 @@ export class Log {
       return;
     }
     const covered = snapshot?.lastIndex ?? 0;
-    invariant(found.first <= covered, () => `the log starts at ${found.first}, but the snapshot ends at ${covered}`);
+    invariant(found.first <= covered, () => ({
+      reason: `the log starts at ${found.first}, but the snapshot ends at ${covered}`,
+      slots: [found.first, covered],
+      topics: ['snapshot'],
+    }));
     this.#first = found.first;
     this.#entries = found.records.map(entryFrom);
     this.#durableIndex = this.lastIndex;
@@ -65,7 +69,10 @@ export class Log {
 
   entry(index: number): Entry {
     const entry = this.#entries[index - this.#first];
-    invariant(entry !== undefined, () => `entry ${index} is outside the log [${this.#first}, ${this.lastIndex}]`);
+    invariant(entry !== undefined, () => ({
+      reason: `entry ${index} is outside the log [${this.#first}, ${this.lastIndex}]`,
+      slots: [index],
+    }));
     return entry;
   }
 
@@ -75,18 +82,27 @@ export class Log {
 
   /** Entries `from` (after the base) up to `to`, exclusive. */
   slice(from: number, to: number): readonly Entry[] {
-    invariant(from > this.#first, () => `entry ${from} is not after the base ${this.#first}`);
+    invariant(from > this.#first, () => ({
+      reason: `entry ${from} is not after the base ${this.#first}`,
+      slots: [from],
+    }));
     return this.#entries.slice(from - this.#first, to - this.#first);
   }
 
   append(entry: Entry): void {
-    invariant(entry.term >= this.lastTerm, () => `appending term ${entry.term} after term ${this.lastTerm}`);
+    invariant(entry.term >= this.lastTerm, () => ({
+      reason: `appending term ${entry.term} after term ${this.lastTerm}`,
+      terms: [entry.term, this.lastTerm],
+    }));
     this.#push(entry);
   }
 
   /** Drops the entries from `index` on. */
   truncate(index: number): void {
-    invariant(index > this.#first, () => `truncating at ${index}, not after the base ${this.#first}`);
+    invariant(index > this.#first, () => ({
+      reason: `truncating at ${index}, not after the base ${this.#first}`,
+      slots: [index],
+    }));
     this.#entries.length = index - this.#first;
     this.#disk.truncate(NAME, index);
     this.lost(index - 1);

@@ -30,10 +30,18 @@ export const committedKept: Invariant<VrState> = {
           if (inView >= view) break;
           const here = log.at(op)?.command;
           if (here === undefined)
-            return `${id} leads view ${view} without operation ${op}, which view ${inView} committed`;
+            return {
+              reason: `${id} leads view ${view} without operation ${op}, which view ${inView} committed`,
+              slots: [op],
+              terms: [view, inView],
+            };
           if (command === undefined || (here.session === command.session && here.sequence === command.sequence))
             continue;
-          return `${id} leads view ${view} with an operation ${op} that differs from the one committed in view ${inView}`;
+          return {
+            reason: `${id} leads view ${view} with an operation ${op} that differs from the one committed in view ${inView}`,
+            slots: [op],
+            terms: [view, inView],
+          };
         }
         return null;
       },
@@ -62,7 +70,11 @@ export const viewLogKept: Invariant<VrState> = {
         if (isPrimary && !began.has(view)) began.set(view, op);
         const least = Math.max(began.get(view) ?? 0, before?.view === view ? before.op : 0);
         return op < least
-          ? `${id} takes part in view ${view} with the log up to ${op}, which must go up to ${least}`
+          ? {
+              reason: `${id} takes part in view ${view} with the log up to ${op}, which must go up to ${least}`,
+              slots: [least],
+              terms: [view],
+            }
           : null;
       },
     };
@@ -79,7 +91,8 @@ export const answersThisRecovery: Invariant<VrState> = {
     onEvent(id) {
       const { nonce, responses } = replicas.node(id) ?? {};
       for (const [from, response] of responses ?? []) {
-        if (response.nonce !== nonce) return `${id} counts a response from ${from} to an earlier recovery`;
+        if (response.nonce !== nonce)
+          return { reason: `${id} counts a response from ${from} to an earlier recovery`, nodes: [from] };
       }
       return null;
     },
@@ -119,7 +132,12 @@ export const preparedByMajority: Invariant<VrState> = {
         const having = replicas.nodes.filter((node) => (inView.get(node) ?? -1) >= count);
         return isMajority(replicas.nodes, new Set(having))
           ? null
-          : `${id} has committed operation ${count} in view ${view}, where only ${having.join(', ')} had it`;
+          : {
+              reason: `${id} has committed operation ${count} in view ${view}, where only ${having.join(', ')} had it`,
+              nodes: having,
+              slots: [count],
+              terms: [view],
+            };
       },
     };
   },

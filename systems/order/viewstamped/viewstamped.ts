@@ -345,7 +345,11 @@ export class Viewstamped extends Order<VrMessage, VrSettings> {
   }
 
   #adopt({ view, log, commit }: ViewState): void {
-    invariant(lastOp(log) >= this.delivered, () => `view ${view} lacks operations that are committed`);
+    invariant(lastOp(log) >= this.delivered, () => ({
+      reason: `view ${view} lacks operations that are committed`,
+      slots: [this.delivered],
+      terms: [view],
+    }));
     this.log.replace(log);
     if (log.checkpoint.op > this.delivered) {
       this.restore(log.checkpoint.state);

@@ -117,7 +117,10 @@ export abstract class Broadcast extends Synchronization {
     if (upTo <= this.delivered) return;
     while (this.delivered < upTo) {
       const next = this.history.at(this.delivered + 1);
-      invariant(next !== undefined, () => `transaction ${this.delivered + 1} is committed, and not in the history`);
+      invariant(next !== undefined, () => ({
+        reason: `transaction ${this.delivered + 1} is committed, and not in the history`,
+        slots: [this.delivered + 1],
+      }));
       this.deliver(next.command);
     }
     this.env.probe('commit', upTo);

@@ -30,7 +30,11 @@ export class History {
     this.#forgotten = first;
     this.#transactions = [...records] as Transaction[];
     const [, covered] = this.#snapshot.zxid;
-    invariant(first <= covered, () => `the history begins after ${first}, but its snapshot ends at ${covered}`);
+    invariant(first <= covered, () => ({
+      reason: `the history begins after ${first}, but its snapshot ends at ${covered}`,
+      slots: [first, covered],
+      topics: ['snapshot'],
+    }));
     if (!this.#has(this.#snapshot.zxid)) this.#beginAfter(covered);
   }
 

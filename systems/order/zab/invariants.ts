@@ -2,11 +2,15 @@
 
 import { applied, changed } from '../../parts/changed.ts';
 import { isMajority } from '../../parts/quorum.ts';
-import type { ClusterState, DiskImage, Invariant, NodeId } from '../../protocol.ts';
+import type { ClusterState, DiskImage, Invariant, NodeId, ViolationSubject } from '../../protocol.ts';
 import type { Promised, Snapshot, Transaction, Zxid } from './messages.ts';
 import type { ZabState } from './process.ts';
 
 const toText = ([epoch, counter]: Zxid): string => `transaction ${counter} of epoch ${epoch}`;
+const subjectOf = ([epoch, counter]: Zxid, ...otherEpochs: readonly number[]): ViolationSubject => ({
+  slots: [counter],
+  terms: [epoch, ...otherEpochs],
+});
 
 /** Whether the transaction is on the disk: in its history, or covered by its snapshot. */
 function holds({ values, logs }: DiskImage, [epoch, counter]: Zxid): boolean {
@@ -47,7 +51,9 @@ const oneLeader: Invariant<ZabState> = {
         const { currentEpoch: epoch } = process;
         const known = leaders.get(epoch) ?? id;
         leaders.set(epoch, known);
-        return known === id ? null : `${known} and ${id} both lead epoch ${epoch}`;
+        return known === id
+          ? null
+          : { reason: `${known} and ${id} both lead epoch ${epoch}`, nodes: [known], terms: [epoch] };
       },
     };
   },
@@ -79,7 +85,10 @@ const integrity: Invariant<ZabState> = {
         for (const [zxid, { command }] of newOf(id)) {
           const sent = broadcast.get(zxid.join(' '));
           if (sent?.session === command.session && sent.sequence === command.sequence) continue;
-          return `${id} has delivered ${toText(zxid)}, and no leader has broadcast ${sent === undefined ? 'one' : 'that'}`;
+          return {
+            reason: `${id} has delivered ${toText(zxid)}, and no leader has broadcast ${sent === undefined ? 'one' : 'that'}`,
+            ...subjectOf(zxid),
+          };
         }
         return null;
       },
@@ -101,7 +110,10 @@ const primaryOrder: Invariant<ZabState> = {
           const [, counter] = zxid;
           const before = processes.node(id)?.history.at(counter - 1);
           if (before === undefined || before.epoch <= zxid[0]) continue;
-          return `${id} has delivered ${toText(zxid)} after one of epoch ${before.epoch}`;
+          return {
+            reason: `${id} has delivered ${toText(zxid)} after one of epoch ${before.epoch}`,
+            ...subjectOf(zxid, before.epoch),
+          };
         }
         return null;
       },
@@ -129,7 +141,11 @@ const deliveredKept: Invariant<ZabState> = {
         const lacks = deliveredIn.findIndex((inEpoch, counter) => counter > deliveries.count && inEpoch < epoch);
         return lacks < 0
           ? null
-          : `${id} leads epoch ${epoch} without transaction ${lacks}, which was delivered in epoch ${deliveredIn[lacks] ?? 0}`;
+          : {
+              reason: `${id} leads epoch ${epoch} without transaction ${lacks}, which was delivered in epoch ${deliveredIn[lacks] ?? 0}`,
+              slots: [lacks],
+              terms: [epoch, deliveredIn[lacks] ?? 0],
+            };
       },
     };
   },
@@ -151,7 +167,7 @@ const deliveredDurable: Invariant<ZabState> = {
         const having = processes.nodes.filter((node) => holds(processes.disk(node), zxid));
         if (isMajority(processes.nodes, new Set(having))) return null;
         const where = having.length === 0 ? 'on no disk' : `on the disk of ${having.join(', ')} only`;
-        return `${id} has delivered ${toText(zxid)}, which is ${where}`;
+        return { reason: `${id} has delivered ${toText(zxid)}, which is ${where}`, nodes: having, ...subjectOf(zxid) };
       },
     };
   },
@@ -172,9 +188,18 @@ const epochsInOrder: Invariant<ZabState> = {
         const [promisedBefore, currentBefore] = known.get(id) ?? [0, 0];
         if (epoch === promisedBefore && current === currentBefore) return null;
         known.set(id, [epoch, current]);
-        if (current > epoch) return `${id} follows epoch ${current}, and has promised epoch ${epoch} only`;
+        if (current > epoch)
+          return {
+            reason: `${id} follows epoch ${current}, and has promised epoch ${epoch} only`,
+            terms: [current, epoch],
+          };
         const isBack = epoch < promisedBefore || current < currentBefore;
-        return isBack ? `${id} went back from epoch ${Math.max(promisedBefore, currentBefore)} to ${epoch}` : null;
+        return isBack
+          ? {
+              reason: `${id} went back from epoch ${Math.max(promisedBefore, currentBefore)} to ${epoch}`,
+              terms: [Math.max(promisedBefore, currentBefore), epoch],
+            }
+          : null;
       },
     };
   },
@@ -202,7 +227,10 @@ const historyFirst: Invariant<ZabState> = {
         known.set(id, current);
         const last = initial.get(current);
         if (last === undefined || last[1] === 0 || holds(disk, last)) return null;
-        return `the disk of ${id} says that it follows epoch ${current}, and lacks ${toText(last)}, with which that began`;
+        return {
+          reason: `the disk of ${id} says that it follows epoch ${current}, and lacks ${toText(last)}, with which that began`,
+          ...subjectOf(last, current),
+        };
       },
     };
   },
@@ -224,7 +252,10 @@ const promisesKept: Invariant<ZabState> = {
         const before = known.get(id) ?? history.length;
         known.set(id, history.length);
         return promised.epoch > currentEpoch && history.length > before
-          ? `${id} has accepted ${toText(history.last)} after it had promised epoch ${promised.epoch}`
+          ? {
+              reason: `${id} has accepted ${toText(history.last)} after it had promised epoch ${promised.epoch}`,
+              ...subjectOf(history.last, promised.epoch),
+            }
           : null;
       },
     };

@@ -18,7 +18,7 @@ const leaseWithinVote: Invariant<QuorumLockState> = {
         .find(({ until, voteEnds }) => until > voteEnds);
       if (late === undefined) return null;
       const ms = Math.ceil(late.until - late.voteEnds);
-      return `${id} holds ${late.key} for ${ms} ms longer than its own vote lasts`;
+      return { reason: `${id} holds ${late.key} for ${ms} ms longer than its own vote lasts`, keys: [late.key] };
     },
   }),
 };
@@ -45,7 +45,11 @@ const writtenOnce: Invariant<QuorumLockState> = {
         if (before.at(-1) === written) return null;
         done.set(state, [...before.slice(1 - maxWrites), written]);
         return before.some((other) => other.id === written.id && other.guarded.token === written.guarded.token)
-          ? `${id} has executed a write with token ${written.guarded.token} twice`
+          ? {
+              reason: `${id} has executed a write with token ${written.guarded.token} twice`,
+              values: [written.guarded.value],
+              topics: [`token ${written.guarded.token}`],
+            }
           : null;
       },
     };

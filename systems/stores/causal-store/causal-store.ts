@@ -186,7 +186,7 @@ export class CausalStore implements Protocol<CausalMessage> {
   protected timeFor(key: string): number {
     const time = this.#time + 1;
     const present = this.#versions.get(key)?.time ?? 0;
-    invariant(time > present, () => `a write of ${key} at ${time}, after one at ${present}`);
+    invariant(time > present, () => ({ reason: `a write of ${key} at ${time}, after one at ${present}`, keys: [key] }));
     return time;
   }
 
@@ -294,11 +294,14 @@ export class CausalStore implements Protocol<CausalMessage> {
   #count(write: Write): void {
     const { sender, time } = write;
     const before = entry(this.#logged, sender);
-    invariant(
-      numberOf(write) === before + 1,
-      () => `write ${numberOf(write)} of ${sender} follows its write ${before}`,
-    );
-    invariant(this.mayDeliver(write, this.#logged), () => `write ${numberOf(write)} of ${sender} is here too early`);
+    invariant(numberOf(write) === before + 1, () => ({
+      reason: `write ${numberOf(write)} of ${sender} follows its write ${before}`,
+      nodes: [sender],
+    }));
+    invariant(this.mayDeliver(write, this.#logged), () => ({
+      reason: `write ${numberOf(write)} of ${sender} is here too early`,
+      nodes: [sender],
+    }));
     this.#logged = withEntry(this.#logged, sender, numberOf(write));
     this.#time = Math.max(this.#time, time);
   }
@@ -345,7 +348,10 @@ export class CausalStore implements Protocol<CausalMessage> {
   #onHave(from: NodeId, vt: VectorTime): void {
     const own = entry(this.vt, this.env.self);
     const theirs = entry(vt, this.env.self);
-    invariant(theirs <= own, () => `${from} has ${theirs} writes of this node, which has sent ${own}`);
+    invariant(theirs <= own, () => ({
+      reason: `${from} has ${theirs} writes of this node, which has sent ${own}`,
+      nodes: [from],
+    }));
     // A node's clock never decreases, but messages can be reordered.
     const known = this.#known.get(from) ?? {};
     if (within(known, vt)) this.#known.set(from, vt);

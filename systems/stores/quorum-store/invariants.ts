@@ -36,7 +36,13 @@ const onQuorum: Invariant<QuorumState> = {
       );
       const answer = `${key} is ${value === null ? 'deleted' : JSON.stringify(value)}`;
       const did = f === 'read' ? 'told a client' : 'confirmed to a client';
-      return `${id} ${did} at level ${JSON.stringify(level)} that ${answer}, but on disk ${disks.join(', and ')}`;
+      return {
+        reason: `${id} ${did} at level ${JSON.stringify(level)} that ${answer}, but on disk ${disks.join(', and ')}`,
+        nodes: [...lacking.values()].flat(),
+        keys: [key],
+        values: [value],
+        slots: [key],
+      };
     },
   }),
 };

@@ -1,6 +1,6 @@
 /** The global invariants of sagas and their services, checked after every event. */
 
-import type { Invariant } from '../../protocol.ts';
+import type { Invariant, ViolationReport } from '../../protocol.ts';
 import { ofPart, type Parts } from '../../parts/nest.ts';
 import { sameOrder } from '../../parts/same-order.ts';
 import { sameState } from '../../parts/same-state.ts';
@@ -19,7 +19,7 @@ const inOrder: Invariant<Parts> = {
     const done = new Map<string, Set<string>>();
     /** The number of changes already checked, for each incarnation of a service. */
     const seen = new WeakMap<ServiceState, number>();
-    const change = ({ call, amount }: Change): string | null => {
+    const change = ({ call, amount }: Change): ViolationReport | null => {
       const [saga = '', step = ''] = call.split('/');
       const steps = done.get(saga) ?? new Set();
       done.set(saga, steps);
@@ -28,7 +28,10 @@ const inOrder: Invariant<Parts> = {
       const missing = Array.from(steps, (_, at) => String(at)).find((at) => !steps.has(at));
       return missing === undefined
         ? null
-        : `of saga ${saga}, step ${[...steps].join(' and ')} is done, and step ${missing} is not`;
+        : {
+            reason: `of saga ${saga}, step ${[...steps].join(' and ')} is done, and step ${missing} is not`,
+            topics: [`saga ${saga}`],
+          };
     };
     return {
       onEvent(id) {

@@ -32,7 +32,8 @@ const oneServer: Invariant<Parts> = {
               const shardAndEpoch = `${key} since ${JSON.stringify(epoch)}`;
               const first = known.get(shardAndEpoch);
               if (first === undefined) known.set(shardAndEpoch, group);
-              else if (first !== group) return `${first} and ${group} both serve ${shardAndEpoch}`;
+              else if (first !== group)
+                return { reason: `${first} and ${group} both serve ${shardAndEpoch}`, keys: [key] };
             }
           }
         }

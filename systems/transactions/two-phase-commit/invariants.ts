@@ -27,7 +27,10 @@ export const oneOutcome: Invariant<Parts> = {
             if (first === undefined) known.set(transaction, { commits, by: part });
             else if (first.commits !== commits) {
               const [yes, no] = commits ? [part, first.by] : [first.by, part];
-              return `${yes} has committed transaction ${transaction}, and ${no} has aborted it`;
+              return {
+                reason: `${yes} has committed transaction ${transaction}, and ${no} has aborted it`,
+                topics: [`transaction ${transaction}`],
+              };
             }
           }
         }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Command } from '../../../systems/machines/machine.ts';
 import { Deliveries, sameOrder } from '../../../systems/parts/same-order.ts';
+import { reasonOf } from '../reason.ts';
 
 const command = (session: number): Command => ({ f: 'write', session, sequence: 1 });
 
@@ -15,7 +16,7 @@ function said(names: readonly string[], ...replicas: readonly (readonly number[]
   return replicas.map((sessions, i) => {
     const id = `n${i + 1}`;
     for (const session of sessions) deliveries.get(id)?.add(command(session), names);
-    return watch.onEvent?.(id) ?? null;
+    return reasonOf(watch.onEvent?.(id));
   });
 }
 

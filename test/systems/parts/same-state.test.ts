@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { Json } from '../../../systems/protocol.ts';
 import { Deliveries, type ReplicaState } from '../../../systems/parts/same-order.ts';
 import { sameState } from '../../../systems/parts/same-state.ts';
+import { reasonOf } from '../reason.ts';
 
 /** What the invariant says of a second replica that has applied the same `count` commands as the first. */
 function said(count: number, first: Json, second: Json): string | null {
@@ -19,7 +20,7 @@ function said(count: number, first: Json, second: Json): string | null {
     node: (id) => nodes.get(id) ?? null,
     disk: () => ({ values: new Map(), logs: new Map() }),
   });
-  return watch.onEvent?.('n1') ?? watch.onEvent?.('n2') ?? null;
+  return reasonOf(watch.onEvent?.('n1')) ?? reasonOf(watch.onEvent?.('n2'));
 }
 
 it('same-state catches replicas that diverge at some command, whatever the order of their keys', () => {
@@ -43,6 +44,6 @@ it('same-state does not compare states after different numbers of commands, whos
   for (const count of [540, 727]) {
     deliveries.restore([count, [['', count, count]]]);
     expect(deliveries.place).toBe(0);
-    expect(watch.onEvent?.('n1')).toBeNull();
+    expect(reasonOf(watch.onEvent?.('n1'))).toBeNull();
   }
 });

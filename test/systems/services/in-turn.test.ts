@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { Semaphores } from '../../../systems/machines/semaphores.ts';
 import type { ReplicaState } from '../../../systems/parts/same-order.ts';
 import { inTurn, placesEnd } from '../../../systems/services/in-turn.ts';
+import { reasonOf } from '../reason.ts';
 
 /** What the invariant says when sessions have asked for so many permits of 3 each, one after the other. */
 function said(machine: Semaphores, asked: readonly number[]): string | null {
@@ -17,7 +18,7 @@ function said(machine: Semaphores, asked: readonly number[]): string | null {
     const value = { permits, of: 3, leaseMs: 1000 };
     machine.apply({ f: 'acquire', key: 'x', value, session: i + 1, sequence: 1 }, () => undefined);
     deliveries.count++;
-    found ??= watch.onEvent?.('n1') ?? null;
+    found ??= reasonOf(watch.onEvent?.('n1'));
   });
   return found;
 }
@@ -46,8 +47,8 @@ it('places-end catches a waiter whose session has ended', () => {
   const replica = { machine, deliveries, isOpen: (session: number) => open.has(session) } as unknown as ReplicaState;
   const disk = () => ({ values: new Map(), logs: new Map() });
   const watch = placesEnd.watch({ nodes: ['n1'], node: () => replica, disk });
-  expect(watch.onEvent?.('n1')).toBeNull();
+  expect(reasonOf(watch.onEvent?.('n1'))).toBeNull();
   open.delete(2);
   deliveries.count++;
-  expect(watch.onEvent?.('n1')).toBe('at n1, session 2 has ended and still waits for x');
+  expect(reasonOf(watch.onEvent?.('n1'))).toBe('at n1, session 2 has ended and still waits for x');
 });

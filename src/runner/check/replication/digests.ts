@@ -8,6 +8,7 @@ import type { Definition } from '../../../../systems/definition.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { canonical, type Fields } from '../../../core/json.ts';
 import { positionsIn } from './positions.ts';
+import type { ViolationSubject } from '../../../core/violation-subject.ts';
 
 interface Report extends Replica {
   readonly atomic: unknown;
@@ -16,6 +17,7 @@ interface Report extends Replica {
 export interface DigestConflict {
   /** A clause. */
   readonly problem: string;
+  readonly subject: ViolationSubject;
   readonly atMs: number;
   readonly reports: readonly [Report, Report];
 }
@@ -23,7 +25,8 @@ export interface DigestConflict {
 const differ = (a: Report, b: Report): boolean => canonical(a.value ?? null) !== canonical(b.value ?? null);
 
 function conflictOf(reports: DigestConflict['reports'], atMs: number): DigestConflict {
-  return { problem: divergences(reports)[0]?.problem ?? '', atMs, reports };
+  const { problem = '', subject = {} } = divergences(reports)[0] ?? {};
+  return { problem, subject, atMs, reports };
 }
 
 export class DigestWatch {

@@ -115,7 +115,7 @@ function reads({ cluster, plan, notes, ending, subject: { system } }: Run, keysM
         const response = await read(key);
         // A client that went to another node has learnt nothing about this one.
         if ((response.node ?? node) !== node) break;
-        replicas.push({ node, group, value: normalized(response.value ?? null) });
+        replicas.push({ node, group, key, value: normalized(response.value ?? null) });
       }
     } catch (thrown) {
       if (mustAnswer || !(thrown instanceof NoAnswer)) throw thrown;

@@ -83,7 +83,7 @@ export async function checkMembers(run: Run): Promise<Verdict | null> {
 
 function disagreement(
   run: Run,
-  { problems, lag, subclass, shortenedBy, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>,
+  { problems, lag, subject, subclass, shortenedBy, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>,
   since = 'the last operation',
 ): Verdict {
   if (run.ending.signal.aborted) return notChecked('the run ended early');
@@ -92,7 +92,11 @@ function disagreement(
   // A lag decides the subclass, and may explain why the data differs.
   const quoted = [...new Set([lag ?? problems[0], problems[0]])];
   const reason = `${when}, ${quoted.join('; ')}${andMore(problems.length - quoted.length + 1)}`;
-  return failedClaim(run.subject.system, claim, reason, { subclass, ...(stuckNodes.length > 0 && { stuckNodes }) });
+  return failedClaim(run.subject.system, claim, reason, {
+    subclass,
+    subject,
+    ...(stuckNodes.length > 0 && { stuckNodes }),
+  });
 }
 
 /** A replica that lags also has other data, so a lag goes first. */
@@ -243,10 +247,11 @@ async function untilAgreed(
     const shortenedBy = isOverdue ? whyShortWait(subclass) : null;
     if (problems.length === 0 || isLast || shortenedBy !== null) {
       const stuckNodes = [...new Set([...disagreements.flatMap(({ lagging = [] }) => lagging), ...silent])];
-      const lag = disagreements.find(({ lagging }) => lagging !== undefined)?.problem;
+      const lag = disagreements.find(({ lagging }) => lagging !== undefined);
       return {
         problems,
-        lag,
+        lag: lag?.problem,
+        subject: { nodes: silent, ...disagreements[0]?.subject, ...lag?.subject },
         subclass,
         shortenedBy,
         stuckNodes,

@@ -7,6 +7,7 @@ import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { isLeading } from '../../../core/roles.ts';
 import { count, duration } from '../../../history/format.ts';
 import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';
+import type { ViolationSubject } from '../../../core/violation-subject.ts';
 
 interface Counters {
   term?: number;
@@ -17,8 +18,8 @@ interface Counters {
 type Process = Readonly<Record<'status' | 'log', Counters>>;
 
 const counters = {
-  term: { claim: 'monotonic-terms', label: 'term' },
-  commit: { claim: 'monotonic-commits', label: 'commit index' },
+  term: { claim: 'monotonic-terms', label: 'term', field: 'terms' },
+  commit: { claim: 'monotonic-commits', label: 'commit index', field: 'slots' },
 } as const;
 
 /**
@@ -34,15 +35,18 @@ export function termsWatch(
   const patterns = (system.logStatus ?? []).map((one) => new RegExp(one, one.flags.replaceAll(/[gy]/g, '')));
   const processes = new Map<NodeId, Process>();
   const leaders = new Map<string, NodeId>();
-  const problems = new Map<Claim, { readonly text: string; readonly atMs: number }>();
+  const problems = new Map<
+    Claim,
+    { readonly text: string; readonly atMs: number; readonly subject: ViolationSubject }
+  >();
   const reported = new Set<Claim>();
   const lastLed = new Map<NodeId, number>();
   /** Each shard has its own terms. */
   let isSharded = false;
 
-  const fail = (claim: Claim, problem: string, atMs: number): void => {
+  const fail = (claim: Claim, problem: string, atMs: number, subject: ViolationSubject): void => {
     if (!problems.has(claim))
-      problems.set(claim, { text: `${problem}, at ${duration(Math.max(0, atMs) * 1e6)}`, atMs });
+      problems.set(claim, { text: `${problem}, at ${duration(Math.max(0, atMs) * 1e6)}`, atMs, subject });
   };
   const onLeader = (node: NodeId, { term }: Counters, atMs: number): void => {
     if (term === undefined) return;
@@ -50,16 +54,27 @@ export function termsWatch(
     const key = `${groups.findIndex((group) => group.includes(node))} ${term}`;
     const other = leaders.get(key) ?? node;
     if (other !== node)
-      fail('one-leader-per-term', `${node} became leader of term ${term}, which ${other} had led`, atMs);
+      fail('one-leader-per-term', `${node} became leader of term ${term}, which ${other} had led`, atMs, {
+        nodes: [node, other],
+        terms: [term],
+      });
     const ledBefore = lastLed.get(node) ?? term;
-    if (term < ledBefore) fail('monotonic-terms', `${node} led term ${ledBefore}, and later term ${term}`, atMs);
+    if (term < ledBefore)
+      fail('monotonic-terms', `${node} led term ${ledBefore}, and later term ${term}`, atMs, {
+        nodes: [node],
+        terms: [term, ledBefore],
+      });
     leaders.set(key, node);
     lastLed.set(node, term);
   };
   const onCounter = (node: NodeId, known: Counters, name: keyof Counters, value: number, atMs: number): void => {
-    const { claim, label } = counters[name];
+    const { claim, label, field } = counters[name];
     const before = known[name] ?? value;
-    if (value < before) fail(claim, `the ${label} of ${node} fell from ${before} to ${value}`, atMs);
+    if (value < before)
+      fail(claim, `the ${label} of ${node} fell from ${before} to ${value}`, atMs, {
+        nodes: [node],
+        [field]: [value, before],
+      });
     reported.add(claim);
     known[name] = value;
   };
@@ -67,7 +82,8 @@ export function termsWatch(
     const problem = problems.get(claim);
     const warns = isChecked(system, claim) && !isSharded && problem !== undefined;
     if (!isClaimed(system, claim) && !warns) return notApplicable('it is not claimed');
-    if (problem !== undefined) return failedClaim(system, claim, problem.text, { atMs: problem.atMs });
+    if (problem !== undefined)
+      return failedClaim(system, claim, problem.text, { atMs: problem.atMs, subject: problem.subject });
     return reported.has(claim) ? { valid: true, summary } : notChecked(`no node reported ${needs}`);
   };
 

@@ -35,6 +35,7 @@ function replicasVerdict({ notes, subject: { system } }: Run): Verdict {
     return failedClaim(system, 'replicas-agree', describeConflict(proven), {
       subclass: differentData,
       atMs: proven.atMs,
+      subject: proven.subject,
     });
   if (final.subclass === differentData && unresolved !== null) {
     const { atMs } = unresolved;

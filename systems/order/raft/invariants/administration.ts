@@ -76,7 +76,13 @@ export const membersAsLogged = invariant(
         const current = servers.node(id)?.membership.current;
         if (holds === null || current === undefined || holds === current) return null;
         const [logged, believed] = [configurationText(holds), configurationText(current)];
-        return logged === believed ? null : `${id} uses the configuration ${believed}, but its log says ${logged}`;
+        return logged === believed
+          ? null
+          : {
+              reason: `${id} uses the configuration ${believed}, but its log says ${logged}`,
+              nodes: [id],
+              topics: ['snapshot'],
+            };
       },
     };
   },
@@ -104,7 +110,10 @@ export const membersTold = invariant(
         const reported = JSON.stringify(response.value);
         const possible = configurations.committed.slice(since).map(({ configuration }) => votersOf(configuration));
         if (possible.some((voters) => JSON.stringify(voters) === reported)) return null;
-        return `${id} reports the voters ${reported}, expected one of: ${possible.map((voters) => voters.join(' ')).join(', ')}`;
+        return {
+          reason: `${id} reports the voters ${reported}, expected one of: ${possible.map((voters) => voters.join(' ')).join(', ')}`,
+          slots: configurations.committed.slice(since).map(({ index }) => index),
+        };
       },
     };
   },
@@ -138,7 +147,10 @@ export const leaderTold = invariant(
         const reported = response.value as NodeId;
         return reported === before.leader || (led.get(reported) ?? 0) > before.term
           ? null
-          : `${id} reports ${reported} as leader, but ${before.leader} had taken over before the request`;
+          : {
+              reason: `${id} reports ${reported} as leader, but ${before.leader} had taken over before the request`,
+              nodes: [reported, before.leader],
+            };
       },
     };
   },
@@ -188,7 +200,10 @@ export const takesOver = invariant(
           if (one.since === null || state.leaderTime < one.since + transferGraceMs) continue;
           pending.delete(request);
           if (++missed > maxMissed)
-            return `${id} was told to take over in term ${term}, and has repeatedly stayed a follower`;
+            return {
+              reason: `${id} was told to take over in term ${term}, and has repeatedly stayed a follower`,
+              terms: [term],
+            };
         }
         return null;
       },

@@ -44,7 +44,11 @@ export const acknowledgedDurable = invariant(
       const having = servers.nodes.filter((node) => holds(servers.disk(node), index, term));
       if (wasQuorum(server, new Set(having))) return null;
       const where = having.length === 0 ? 'nowhere' : `only at ${having.join(', ')}`;
-      return `${id} acknowledged entry ${index} of term ${term}, which is on disk ${where}`;
+      return {
+        reason: `${id} acknowledged entry ${index} of term ${term}, which is on disk ${where}`,
+        slots: [index],
+        terms: [term],
+      };
     },
   }),
 );
@@ -66,7 +70,7 @@ export const termsAdvance = invariant(
         known.set(id, term);
         // A term that was not yet durable at the crash may be forgotten.
         return term < before && isDurable(servers.disk(id), before)
-          ? `${id} went back from term ${before} to term ${term}`
+          ? { reason: `${id} went back from term ${before} to term ${term}`, terms: [before, term] }
           : null;
       },
     };
@@ -93,7 +97,11 @@ export const votesKept = invariant(
         known.set(id, stored);
         if (before?.term !== stored.term || before.votedFor === null || before.votedFor === stored.votedFor)
           return null;
-        return `${id} has voted for ${before.votedFor} in term ${stored.term}, and now its disk says ${stored.votedFor ?? 'no vote'}`;
+        return {
+          reason: `${id} has voted for ${before.votedFor} in term ${stored.term}, and now its disk says ${stored.votedFor ?? 'no vote'}`,
+          nodes: [before.votedFor],
+          terms: [stored.term],
+        };
       },
     };
   },
@@ -126,8 +134,13 @@ export const votesDurable = invariant(
         looked.set(id, { term, count: voters.size });
         for (const voter of voters) {
           if (onDisk.get(voter)?.votes.get(term) === id) continue;
-          if (voter === id) return `${id} counts its own vote in term ${term}, which was never on its disk`;
-          return `${id} counts the vote of ${voter} in term ${term}, which was never on ${voter}'s disk`;
+          if (voter === id)
+            return { reason: `${id} counts its own vote in term ${term}, which was never on its disk`, terms: [term] };
+          return {
+            reason: `${id} counts the vote of ${voter} in term ${term}, which was never on ${voter}'s disk`,
+            nodes: [voter],
+            terms: [term],
+          };
         }
         return null;
       },
@@ -156,7 +169,11 @@ export const countedDurable = invariant(
           const disk = servers.disk(peer);
           // A later leader may have truncated the entry since the follower acknowledged it.
           if (isDurable(disk, term + 1) || holds(disk, matchIndex, log.entry(matchIndex).term)) continue;
-          return `${id} counts entry ${matchIndex} as stored by ${peer}, which does not have it on disk`;
+          return {
+            reason: `${id} counts entry ${matchIndex} as stored by ${peer}, which does not have it on disk`,
+            nodes: [peer],
+            slots: [matchIndex],
+          };
         }
         return null;
       },
@@ -177,13 +194,20 @@ export const knownDurable = invariant(
         if (log === undefined || log.durableIndex <= log.first) return null;
         const index = log.durableIndex;
         if (index > log.lastIndex)
-          return `${id} considers entry ${index} durable, but its log ends at ${log.lastIndex}`;
+          return {
+            reason: `${id} considers entry ${index} durable, but its log ends at ${log.lastIndex}`,
+            slots: [index],
+          };
         const entry = log.entry(index);
         if (looked.get(id) === entry) return null;
         looked.set(id, entry);
         return holds(servers.disk(id), index, entry.term)
           ? null
-          : `${id} considers entry ${index} of term ${entry.term} durable, but it is not on its disk`;
+          : {
+              reason: `${id} considers entry ${index} of term ${entry.term} durable, but it is not on its disk`,
+              slots: [index],
+              terms: [entry.term],
+            };
       },
     };
   },

@@ -2,7 +2,7 @@
  * The five safety properties of figure 3 of the paper. Each checks only what changed at the server that had the event.
  */
 
-import type { NodeId } from '../../../protocol.ts';
+import type { NodeId, ViolationReport } from '../../../protocol.ts';
 import type { LogView, RaftState } from '../inspection.ts';
 import type { Entry, Snapshot } from '../messages.ts';
 import { invariant } from './invariant.ts';
@@ -21,7 +21,8 @@ export const electionSafety = invariant(
         const { term } = server;
         const known = leaders.get(term);
         if (known === id) return null;
-        if (known !== undefined) return `two leaders in term ${term}: ${known} and ${id}`;
+        if (known !== undefined)
+          return { reason: `two leaders in term ${term}: ${known} and ${id}`, nodes: [known], terms: [term] };
         leaders.set(term, id);
         return null;
       },
@@ -49,10 +50,19 @@ export const leaderAppendOnly = invariant(
         if (before?.term === term) {
           if (before.lastIndex === lastIndex && before.last === log.entry(lastIndex)) return null;
           if (lastIndex < before.lastIndex) {
-            return `${id}, leader of term ${term}, has cut its log from ${before.lastIndex} to ${lastIndex}`;
+            return {
+              reason: `${id}, leader of term ${term}, has cut its log from ${before.lastIndex} to ${lastIndex}`,
+              slots: [lastIndex + 1],
+              terms: [term],
+            };
           }
           const there = before.lastIndex > log.first ? log.entry(before.lastIndex) : before.last;
-          if (there !== before.last) return `${id}, leader of term ${term}, has overwritten entry ${before.lastIndex}`;
+          if (there !== before.last)
+            return {
+              reason: `${id}, leader of term ${term}, has overwritten entry ${before.lastIndex}`,
+              slots: [before.lastIndex],
+              terms: [term],
+            };
         }
         seen.set(id, { term, lastIndex, last: log.entry(lastIndex) });
         return null;
@@ -128,10 +138,15 @@ export const logMatching = invariant(
             if (previousTerm !== term) termsBefore.set(entry, previousTerm);
             continue;
           }
-          if (!sameCommand(other, entry)) return `entry ${index} of term ${term} is different at ${id}`;
+          if (!sameCommand(other, entry))
+            return { reason: `entry ${index} of term ${term} is different at ${id}`, slots: [index], terms: [term] };
           const elsewhere = termsBefore.get(other) ?? term;
           if (elsewhere !== previousTerm) {
-            return `entry ${index} of term ${term} follows one of term ${previousTerm} at ${id}, elsewhere one of term ${elsewhere}`;
+            return {
+              reason: `entry ${index} of term ${term} follows one of term ${previousTerm} at ${id}, elsewhere one of term ${elsewhere}`,
+              slots: [index, index - 1],
+              terms: [term, previousTerm, elsewhere],
+            };
           }
         }
         return null;
@@ -155,10 +170,15 @@ export const leaderCompleteness = invariant(
      */
     let committed = { index: 0, entryTerm: 0, inTerm: 0 };
     const leads = new Map<NodeId, number>();
-    const lacks = (id: NodeId, { term, log }: RaftState): string | null => {
+    const lacks = (id: NodeId, { term, log }: RaftState): ViolationReport | null => {
       const { index, entryTerm, inTerm } = committed;
       if (term <= inTerm || index < log.first || log.matches(index, entryTerm)) return null;
-      return `${id} leads term ${term} without entry ${index} of term ${entryTerm}, which was committed in term ${inTerm}`;
+      return {
+        reason: `${id} leads term ${term} without entry ${index} of term ${entryTerm}, which was committed in term ${inTerm}`,
+        nodes: [id],
+        slots: [index],
+        terms: [term, entryTerm, inTerm],
+      };
     };
     return {
       onEvent(id) {
@@ -198,22 +218,33 @@ export const stateMachineSafety = invariant(
     const upTo = new Map<NodeId, number>();
     const snapshots = new Map<number, Snapshot>();
     const looked = new Map<NodeId, Snapshot | null>();
-    const differs = (id: NodeId, { snapshot, log }: RaftState): string | null => {
+    const differs = (id: NodeId, { snapshot, log }: RaftState): ViolationReport | null => {
       if (snapshot === null || looked.get(id) === snapshot) return null;
       looked.set(id, snapshot);
       const { lastIndex, lastTerm, data } = snapshot;
+      const subject = { slots: [lastIndex], topics: ['snapshot'] };
       const isInLog = lastIndex >= log.first && lastIndex <= log.lastIndex;
       if (isInLog && !log.matches(lastIndex, lastTerm)) {
-        return `the snapshot of ${id} ends with entry ${lastIndex} of term ${lastTerm}, and in its log that is of term ${log.entry(lastIndex).term}`;
+        return {
+          reason: `the snapshot of ${id} ends with entry ${lastIndex} of term ${lastTerm}, and in its log that is of term ${log.entry(lastIndex).term}`,
+          ...subject,
+        };
       }
       const other = snapshots.get(lastIndex);
       if (other === undefined) snapshots.set(lastIndex, snapshot);
       else if (other.lastTerm !== lastTerm) {
-        return `the snapshot up to ${lastIndex} ends in term ${lastTerm} at ${id}, elsewhere in term ${other.lastTerm}`;
-      } else if (other.data !== data) return `the state after entry ${lastIndex} is different at ${id}`;
+        return {
+          reason: `the snapshot up to ${lastIndex} ends in term ${lastTerm} at ${id}, elsewhere in term ${other.lastTerm}`,
+          ...subject,
+        };
+      } else if (other.data !== data)
+        return { reason: `the state after entry ${lastIndex} is different at ${id}`, ...subject };
       const entry = applied[lastIndex];
       if (entry === undefined || entry.term === lastTerm) return null;
-      return `the snapshot of ${id} says that entry ${lastIndex} is of term ${lastTerm}, and it is of term ${entry.term}`;
+      return {
+        reason: `the snapshot of ${id} says that entry ${lastIndex} is of term ${lastTerm}, and it is of term ${entry.term}`,
+        ...subject,
+      };
     };
     return {
       onEvent(id) {
@@ -227,7 +258,11 @@ export const stateMachineSafety = invariant(
           const other = applied[index];
           if (other === undefined) applied[index] = entry;
           else if (other.term !== entry.term || !sameCommand(other, entry)) {
-            return `${id} applied a different entry at ${index}: of term ${entry.term}, elsewhere of term ${other.term}`;
+            return {
+              reason: `${id} applied a different entry at ${index}: of term ${entry.term}, elsewhere of term ${other.term}`,
+              slots: [index],
+              terms: [entry.term, other.term],
+            };
           }
         }
         upTo.set(id, lastApplied);

@@ -13,7 +13,7 @@ export const boundedPipeline = invariant(
     onEvent(id) {
       for (const [peer, { inflight }] of servers.node(id)?.followers ?? []) {
         if (inflight > raftDefaults.maxInflight)
-          return `${id} has ${inflight} messages with entries in flight to ${peer}`;
+          return { reason: `${id} has ${inflight} messages with entries in flight to ${peer}`, nodes: [peer] };
       }
       return null;
     },
@@ -29,7 +29,9 @@ export const boundedLog = invariant(
       const { commitIndex, log, logMax } = servers.node(id) ?? {};
       if (commitIndex === undefined || log === undefined || logMax === undefined) return null;
       const length = commitIndex - log.first;
-      return length > logMax ? `${id} keeps ${length} committed entries, and its settings allow ${logMax}` : null;
+      return length > logMax
+        ? { reason: `${id} keeps ${length} committed entries, and its settings allow ${logMax}`, topics: ['snapshot'] }
+        : null;
     },
   }),
 );
@@ -77,7 +79,11 @@ export const readsConfirmed = invariant(
         looked.set(id, readTime);
         const having = servers.nodes.filter((other) => other === id || timeOf(other, term) >= readTime);
         if (wasQuorum(server, new Set(having))) return null;
-        return `${id}, leader of term ${term}, serves reads though only ${having.join(', ')} confirmed its leadership after they arrived, which is no majority`;
+        return {
+          reason: `${id}, leader of term ${term}, serves reads though only ${having.join(', ')} confirmed its leadership after they arrived, which is no majority`,
+          nodes: having,
+          terms: [term],
+        };
       },
     };
   },
@@ -104,7 +110,12 @@ export const leaseAlone = invariant(
           if (rival?.role !== 'leader') continue;
           const [old, next] = rival.term < term ? [other, id] : [id, other];
           if (rival.term < term ? rival.hasLease : hasLease)
-            return `${old} has a lease, and ${next} leads a later term`;
+            return {
+              reason: `${old} has a lease, and ${next} leads a later term`,
+              nodes: [old, next],
+              terms: [term, rival.term],
+              topics: ['lease'],
+            };
         }
         return null;
       },

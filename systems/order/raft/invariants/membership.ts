@@ -1,6 +1,6 @@
 /** The invariants of membership changes (Raft thesis, chapter 4). They check nothing before the first change. */
 
-import type { ClusterState, NodeId } from '../../../protocol.ts';
+import type { ClusterState, NodeId, ViolationReport } from '../../../protocol.ts';
 import { configurationText, doQuorumsMeet, isQuorumOf, isVoterOf, type Configuration } from '../configuration.ts';
 import type { RaftState } from '../inspection.ts';
 import { holds, isDurable } from './durability.ts';
@@ -15,11 +15,11 @@ function leading(servers: ClusterState<RaftState>, id: NodeId): RaftState | null
 /** Calls `look` when a leader has appended a configuration, passing the previous one. */
 const onChange = (
   servers: ClusterState<RaftState>,
-  look: (id: NodeId, leader: RaftState, before: Configuration) => string | null,
+  look: (id: NodeId, leader: RaftState, before: Configuration) => ViolationReport | null,
 ) => {
   const seen = new Map<NodeId, { readonly term: number; readonly configuration: Configuration }>();
   return {
-    onEvent(id: NodeId): string | null {
+    onEvent(id: NodeId): ViolationReport | null {
       const server = servers.node(id);
       if (server?.role !== 'leader') {
         seen.delete(id);
@@ -39,10 +39,13 @@ export const quorumsMeet = invariant(
   'any quorum of a configuration has a server in common with any of the one before it (Raft thesis, sections 4.1 and 4.3)',
   'two majorities decide without each other, and an acknowledged write is lost',
   (servers) =>
-    onChange(servers, (id, { membership: { current } }, before) =>
+    onChange(servers, (id, { log, membership: { current } }, before) =>
       doQuorumsMeet(before, current)
         ? null
-        : `${id} goes from ${configurationText(before)} to ${configurationText(current)}, which can decide without each other`,
+        : {
+            reason: `${id} goes from ${configurationText(before)} to ${configurationText(current)}, which can decide without each other`,
+            slots: [log.lastIndex],
+          },
     ),
 );
 
@@ -53,10 +56,18 @@ export const changesInTurn = invariant(
   (servers) =>
     onChange(servers, (id, { term, log, commitIndex, membership: { committed } }, before) => {
       if (committed !== before)
-        return `${id} changes the members again before ${configurationText(before)} is committed`;
+        return {
+          reason: `${id} changes the members again before ${configurationText(before)} is committed`,
+          slots: [log.lastIndex],
+          terms: [term],
+        };
       return commitIndex >= log.first && log.entry(commitIndex).term === term
         ? null
-        : `${id} changes the members, and has committed nothing in its term ${term}`;
+        : {
+            reason: `${id} changes the members, and has committed nothing in its term ${term}`,
+            slots: [log.lastIndex],
+            terms: [term],
+          };
     }),
 );
 
@@ -68,11 +79,20 @@ export const votersCaughtUp = invariant(
     onChange(servers, (id, { term, log, membership: { current, committedAt: index } }, before) => {
       for (const node of current.voters) {
         if (isVoterOf(before, node)) continue;
-        if (!before.learners.includes(node)) return `${id} makes ${node} a voter, though it was not a learner`;
+        if (!before.learners.includes(node))
+          return {
+            reason: `${id} makes ${node} a voter, though it was not a learner`,
+            nodes: [node],
+            slots: [log.lastIndex],
+          };
         const disk = servers.disk(node);
         // A later leader may have truncated the entry since the server acknowledged it.
         if (isDurable(disk, term + 1) || index <= log.first || holds(disk, index, log.entry(index).term)) continue;
-        return `${id} makes ${node} a voter, though it does not have entry ${index} on disk`;
+        return {
+          reason: `${id} makes ${node} a voter, though it does not have entry ${index} on disk`,
+          nodes: [node],
+          slots: [index],
+        };
       }
       return null;
     }),
@@ -91,7 +111,11 @@ export const electedByMembers = invariant(
         const { term, voters, membership } = server;
         looked.set(id, term);
         if (isQuorumOf(membership.current, voters)) return null;
-        return `${id} leads term ${term} by the votes of ${[...voters].join(', ')}, no quorum of ${configurationText(membership.current)}`;
+        return {
+          reason: `${id} leads term ${term} by the votes of ${[...voters].join(', ')}, no quorum of ${configurationText(membership.current)}`,
+          nodes: [...voters],
+          terms: [term],
+        };
       },
     };
   },
@@ -115,7 +139,11 @@ export const committedByMembers = invariant(
         if (term !== leader.term) return null;
         const having = servers.nodes.filter((node) => holds(servers.disk(node), index, term));
         if (wasQuorum(leader, new Set(having))) return null;
-        return `${id} considers entry ${index} committed, which only ${having.join(', ')} has on disk, no quorum of ${configurationText(membership.current)}`;
+        return {
+          reason: `${id} considers entry ${index} committed, which only ${having.join(', ')} has on disk, no quorum of ${configurationText(membership.current)}`,
+          nodes: having,
+          slots: [index],
+        };
       },
     };
   },
@@ -127,9 +155,12 @@ export const removedStepsDown = invariant(
   'clients keep using a leader that is no longer a member, and their requests never commit',
   (servers) => ({
     onEvent(id) {
-      const { current, committed } = leading(servers, id)?.membership ?? {};
+      const { current, committed, committedAt = 0 } = leading(servers, id)?.membership ?? {};
       if (current === undefined || current !== committed || isVoterOf(current, id)) return null;
-      return `${id} is still leader, though ${configurationText(current)} is committed`;
+      return {
+        reason: `${id} is still leader, though ${configurationText(current)} is committed`,
+        slots: [committedAt],
+      };
     },
   }),
 );

@@ -7,6 +7,7 @@ import type { Configuration } from '../../../../systems/order/raft/configuration
 import type { LogView, RaftState } from '../../../../systems/order/raft/inspection.ts';
 import { invariants } from '../../../../systems/order/raft/invariants/index.ts';
 import type { Entry, HardState } from '../../../../systems/order/raft/messages.ts';
+import { reasonOf } from '../../reason.ts';
 
 export const write = (value: Json): Request => ({ f: 'write', key: 'x', value });
 export const entry = (term: number, value: Json = term): Entry => ({
@@ -89,7 +90,7 @@ export function watched(name: string, nodes: readonly NodeId[] = ['a', 'b', 'c']
   /** The node has become so. */
   const is = (id: NodeId, state: Some): string | null => {
     states.set(id, server(state));
-    return watch.onEvent?.(id) ?? null;
+    return reasonOf(watch.onEvent?.(id));
   };
   /** The same, and then it changes without a restart. */
   is.same = (id: NodeId, first: Some): ((change: Some) => string | null) => {
@@ -97,20 +98,20 @@ export function watched(name: string, nodes: readonly NodeId[] = ['a', 'b', 'c']
     states.set(id, state);
     return (change) => {
       Object.assign(state, change);
-      return watch.onEvent?.(id) ?? null;
+      return reasonOf(watch.onEvent?.(id));
     };
   };
   return {
     is,
     stores: (id: NodeId, stored: Stored): string | null => {
       disks.set(id, diskOf(stored));
-      return watch.onEvent?.(id) ?? null;
+      return reasonOf(watch.onEvent?.(id));
     },
     falls: (id: NodeId): void => {
       states.delete(id);
     },
     isAsked: (id: NodeId, request: Request): void => watch.onRequest?.(id, request),
     answers: (id: NodeId, request: Request, response: Response): string | null =>
-      watch.onReply?.(id, request, response) ?? null,
+      reasonOf(watch.onReply?.(id, request, response)),
   };
 }

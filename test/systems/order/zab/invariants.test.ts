@@ -7,6 +7,7 @@ import { Deliveries } from '../../../../systems/parts/same-order.ts';
 import { invariants } from '../../../../systems/order/zab/invariants.ts';
 import type { Snapshot, Transaction } from '../../../../systems/order/zab/messages.ts';
 import type { ZabState } from '../../../../systems/order/zab/process.ts';
+import { reasonOf } from '../../reason.ts';
 
 const transaction = (epoch: number, session = epoch): Transaction => {
   return { epoch, command: { f: 'write', key: 'x', value: 1, session, sequence: 1 } };
@@ -75,11 +76,11 @@ function watched(name: string) {
   return {
     is(id: NodeId, state: Some): string | null {
       states.set(id, processOf(id, state));
-      return watch.onEvent?.(id) ?? null;
+      return reasonOf(watch.onEvent?.(id));
     },
     stores(id: NodeId, stored: Stored): string | null {
       disks.set(id, diskOf(stored));
-      return watch.onEvent?.(id) ?? null;
+      return reasonOf(watch.onEvent?.(id));
     },
   };
 }
