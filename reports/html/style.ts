@@ -163,8 +163,8 @@ dl.evidence { display: grid; grid-template-columns: minmax(6rem, max-content) 1f
 }
 .beside { margin-top: 8px; max-width: 62rem; } .beside > * { display: inline; margin: 0 .4em 0 0; } .beside h4 { font-size: .92rem; }
 .story { display: none; margin: 10px 0 0; padding: 0; list-style: none; font-size: .9rem; } .story li { display: flex; gap: 10px; padding: 4px 0 4px 8px; border-left: 3px solid var(--rule); overflow-wrap: anywhere; }
-.story li > small { flex: 0 0 5.6rem; text-align: right; font-variant-numeric: tabular-nums; } .story li > span { min-width: 0; } .story .trouble { border-color: var(--info); color: var(--muted); } .story .request, .story .reply { border-color: var(--ok); }
-.story .failed { border-color: var(--invalid); color: var(--invalid); font-weight: 650; } .story .failed small { color: var(--invalid); } .story .lost { color: var(--invalid); }
+.story li > small { flex: 0 0 5.6rem; text-align: right; font-variant-numeric: tabular-nums; } .story li > span { min-width: 0; } .story .trouble { border-color: var(--info); color: var(--muted); }
+.story .failed { border-color: var(--invalid); color: var(--invalid); font-weight: 650; } .story .failed small { color: var(--invalid); }
 .listed > .story { display: block; } .listed > .story li { padding-block: 1px; }
 .lanes figcaption { margin-top: 8px; max-width: 56rem; }
 .key { font-weight: 600; } .key.failed { color: var(--invalid); } .key.info { color: var(--info); } .key.fail { color: var(--fail); }
@@ -253,7 +253,7 @@ ${spaceTimeStyle}${heldStyle}${sideBySideStyle}${sequenceStyle}${explanationStyl
 @media (max-width: 640px) {
   html { font-size: 15px; } main, .banner > div, footer { padding: 0 16px; } .banner { padding: 22px 0; }
   h1 { font-size: 2rem; } h1 .headline { font-size: 1.1rem; } .facts { gap: 8px 22px; } h2 { margin-top: 40px; }
-  .wide { display: none; } .narrow { display: block; } .told > .story { display: block; } .told > .frame, .told > .box { display: none; } .failure-card { padding: 16px 14px; }
+  .wide { display: none; } .narrow { display: block; } .told > .story { display: block; } .told > .frame { display: none; } .failure-card { padding: 16px 14px; }
   .scroll > table { min-width: 36rem; }
   th, td { padding-right: 12px; } .stuck { white-space: normal; }
 }

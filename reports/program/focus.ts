@@ -255,7 +255,3 @@ function withoutRepeats(actions: readonly Action[]): readonly Action[] {
     return !logged.has(key) && logged.add(key);
   });
 }
-
-/** The trace indices of the messages that these actions sent, and of their responses. */
-export const recordsOf = ({ actions }: Focused): ReadonlySet<number> =>
-  new Set(actions.flatMap(({ at, answer }) => [at.seq, ...(answer === null ? [] : [answer.seq])]));

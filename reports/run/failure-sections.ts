@@ -12,7 +12,6 @@ import { pictureBody } from './picture.ts';
 import { cutOf } from '../space-time/cut.ts';
 import { cutView } from '../space-time/cut-view.ts';
 import { leadersCard } from '../protocols/leaders.ts';
-import { recordsOf } from '../program/focus.ts';
 import { programView } from '../program/section.ts';
 import { spansView } from '../program/spans.ts';
 import { faultSpans } from '../space-time/fault-spans.ts';
@@ -110,12 +109,11 @@ export function courseSections({
   const { faults } = summary;
   const calls = asShownBy(quoted, summary.calls);
   const { test, records } = recording;
-  const chosen = focused === null ? null : recordsOf(focused);
   const note =
     taken === null
       ? null
       : { node: taken.node, at: taken.at, kind: 'taken' as const, text: taken.brief, title: taken.sentence };
-  const messages = spaceTime({ ...recording, calls, faults, rows, ...violation, chosen, taken: note });
+  const messages = spaceTime({ ...recording, calls, faults, rows, ...violation, taken: note });
   return [
     focused === null
       ? null

@@ -48,6 +48,8 @@ export interface FailureContext {
   readonly rows: Rows;
   /** The protocol's invariants and the guarantee that they protect; null if unknown. */
   readonly rules: Rules | null;
+  /** In a shrunk run, the operations that a proof does not need are those that trigger the bug. */
+  readonly isShrunk: boolean;
   /** Text that the page shows already: an explanation in it is not repeated. */
   readonly alreadyShown: string;
   /** The operations and events that caused a finding's wrong result, besides those that its checker names. */

@@ -136,7 +136,7 @@ function withTaken(violation: Violation, { by }: Taken): Violation {
 }
 
 export function contextOf({
-  subject: { history, hasTimes, lineOf, term, rules },
+  subject: { history, hasTimes, lineOf, term, rules, isShrunk },
   summary,
   faults,
   rows,
@@ -155,6 +155,7 @@ export function contextOf({
     answeredBy: (call) => answeredBy(call, stories, term),
     rows,
     rules,
+    isShrunk,
     alreadyShown: `${shortReason(summary)} ${answered ?? ''}`,
     behind(finding) {
       if (finding.operation !== quoted?.operation) return { calls: [], moments: [], gone: [] };

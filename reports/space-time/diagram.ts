@@ -1,7 +1,6 @@
 /** Builds the contents of a space-time diagram from a trace: lanes, arrows, operation bars, and the time range. */
 
 import { isTestCommand } from '../../src/core/tests-workload.ts';
-import { baseName } from '../../src/history/nemesis-record.ts';
 import { fieldsOf, textOf, type Fields } from '../../src/core/json.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import { plain } from '../../src/store/transcript/idiom.ts';
@@ -9,10 +8,8 @@ import { operationAbout } from '../format/truncate.ts';
 import { clientOf, type Call } from '../run/operations.ts';
 import { operation, outcome } from '../format/values.ts';
 import type { FaultSpan } from './fault-spans.ts';
-import { coneOf, type Cone, type ConeInput } from './cone.ts';
 import { compare, messagesOf, type Message, type Moment, uneventful, vainRequests } from './messages.ts';
 import { followSessions } from './no-sessions.ts';
-import { messagesAbout, wordsIn } from './named.ts';
 import { lostReplies } from './replies.ts';
 import { changesIn, wholeText, withoutExpiry } from './payloads.ts';
 import { notesOf, nodePeriods, type Note, type NodePeriod } from './nodes.ts';
@@ -68,10 +65,6 @@ export interface Diagram {
   readonly faultEnds: readonly { readonly kind: string; readonly ns: number }[];
   readonly violated: Violated | null;
   readonly leftOut: {
-    /** Whether earlier messages also led to the violation. */
-    readonly earlier: boolean;
-    /** Whether faults and restarts are omitted, because the cause is known. */
-    readonly faults: boolean;
     /** Messages that repeat the one before and change nothing. */
     readonly repeats: number;
     /** Messages that were sent before the diagram begins. */
@@ -100,10 +93,6 @@ export interface DiagramInput {
   readonly faults: readonly FaultSpan[];
   readonly violated: Violated | null;
   readonly arrowsMax?: number;
-  /** Draws only the messages that led to the responses to these calls, or to a node's violation. */
-  readonly ledTo?: readonly Call[];
-  /** The trace indices of those messages, if already known. */
-  readonly chosen?: ReadonlySet<number> | null;
   /** An event at a node without a message, such as the end of a lease. */
   readonly taken?: Note | null;
 }
@@ -159,7 +148,6 @@ function replyLabel(body: Fields): string {
 /** The arrows between clients and nodes. `busyWith` gives the `f` of a client's operation at a given time. */
 function clientArrows(
   records: readonly TraceRecord[],
-  isWanted: (seq: number) => boolean,
   silent: ReadonlySet<number>,
   lostReplySeqs: ReadonlySet<number>,
   busyWith: (client: string, ns: number) => string | undefined,
@@ -168,7 +156,7 @@ function clientArrows(
   const before = new Set<string>();
   const noSessions = records.map(followSessions());
   return records.flatMap(({ time: ns, node, kind, name: client, detail }, seq): readonly MessageArrow[] => {
-    if ((kind !== 'request' && kind !== 'reply' && kind !== 'refuse') || silent.has(seq) || !isWanted(seq)) return [];
+    if ((kind !== 'request' && kind !== 'reply' && kind !== 'refuse') || silent.has(seq)) return [];
     const { body, latencyMs } = fieldsOf(detail);
     const way = typeof latencyMs === 'number' ? Math.round(latencyMs * 1e6) : 0;
     const title = cut(JSON.stringify(body ?? null));
@@ -310,35 +298,6 @@ function barsOf(input: DiagramInput, laneOf: Lane): readonly Bar[] {
   });
 }
 
-/**
- * The faults that affected these arrows, or kept the nodes that responded from reaching each other. Others would distract.
- * The diagram shows kills beside their nodes anyway.
- */
-function relevantFaults(faults: readonly FaultSpan[], arrows: readonly MessageArrow[], messages: readonly Message[]) {
-  const responding = new Set(arrows.flatMap(({ kind, from }) => (kind === 'reply' ? from : [])));
-  const affected = [
-    ...arrows.filter(({ fate }) => fate !== 'delivered'),
-    ...messages.filter(({ lost, from, to }) => lost !== null && responding.has(from) && responding.has(to)),
-  ];
-  return faults.filter(
-    ({ kind, fromNs, toNs }) =>
-      baseName(kind) !== 'kill' &&
-      (!['partition', 'packet'].includes(baseName(kind)) ||
-        affected.some(({ sent }) => sent.ns >= fromNs && sent.ns <= (toNs ?? Infinity))),
-  );
-}
-
-/** Only the last period of a node, without its earlier restarts. */
-const inTheEnd = (periods: readonly NodePeriod[], from: Moment): readonly NodePeriod[] =>
-  periods
-    .filter(({ up }) => up)
-    .slice(-1)
-    .map((period) => ({ ...period, from, to: null }));
-
-/** Whether a note is relevant to these messages. The last argument says whether the cause is known. */
-const isRelevantNote = ({ kind, at }: Note, cone: Cone, isCauseKnown: boolean): boolean =>
-  kind === 'note' ? cone.changes.has(at.seq) : !isCauseKnown || (kind !== 'stop' && kind !== 'restart');
-
 /** When messages were sent that only repeat earlier ones. */
 const repeatsIn = (
   records: readonly TraceRecord[],
@@ -355,57 +314,36 @@ export function brokenIn(records: readonly TraceRecord[], violated: Violated | n
   return violated !== null && (kind === 'crash' || kind === 'violation') ? violated.at.seq : null;
 }
 
-/** The messages that led to the operations of the diagram; null if it is about the whole run. */
-function coneFor(
-  { nodes, calls, violated, ledTo, chosen = null }: DiagramInput,
-  found: Pick<ConeInput, 'records' | 'messages' | 'broken' | 'untilNs' | 'about'>,
-): Cone | null {
-  if (ledTo === undefined) return null;
-  const blamed = found.records[found.broken ?? -1]?.node;
-  const named = wordsIn(violated?.text ?? '');
-  const concerned = nodes.filter((node) => node !== blamed && named.includes(node));
-  return coneOf({ ...found, all: calls, calls: ledTo, chosen, concerned });
-}
-
 /**
  * The diagram of a run, which ends at the violation, or else at the end of the run. Shows at most the last `arrowsMax`
  * arrows. Null if no message was recorded.
  */
 export function diagramOf(input: DiagramInput): Diagram | null {
-  const { nodes, calls, violated } = input;
+  const { nodes, calls, faults, violated } = input;
   const records = withProcesses(input.records, calls);
   const messages = messagesOf(records);
   const silent = uneventful(messages, records);
-  // With only a few operations, each process gets its own lane, named as in the report's sentences.
-  const laneOf = input.ledTo === undefined ? lanesOf(input) : (name: string): string => name;
+  const laneOf = lanesOf(input);
   const bars = barsOf(input, laneOf);
   const until = violated?.at ?? {
     seq: last,
     ns: Math.max(records.at(-1)?.time ?? 0, calls.at(-1)?.invocation.time ?? 0),
   };
   const processes = new Set(bars.map(({ lane }) => lane));
-  const isCrowded = input.ledTo === undefined && processes.size > clientsMax;
+  const isCrowded = processes.size > clientsMax;
   const isWrong = ({ failed: hasNoPlace, to }: Bar): boolean => hasNoPlace && to !== null && compare(to, until) <= 0;
   const clients = isCrowded ? new Set(bars.filter(isWrong).map(({ lane }) => lane)) : processes;
   const vain = vainRequests(records);
-  const broken = brokenIn(records, violated);
-  // Without the messages that only repeat earlier ones.
-  const once = messages.filter((message) => !silent.has(message));
   const changes = changesIn(messages, violated?.text ?? '');
-  const about: ReadonlyMap<Message, string> =
-    input.ledTo === undefined || broken === null ? new Map() : messagesAbout(violated?.text ?? '', once);
-  const cone = coneFor(input, { records, messages, broken, untilNs: until.ns, about: new Set(about.keys()) });
-  if (input.ledTo !== undefined && cone === null) return null;
-  const isWanted = (seq: number): boolean => cone === null || cone.records.has(seq);
   const busy = Map.groupBy(calls, clientOf);
   const lastCall = (client: string, ns: number): Call | undefined =>
     busy.get(client)?.findLast(({ invocation }) => invocation.time <= ns);
   const all = [
-    ...messages
-      .filter((message) => (cone === null ? !silent.has(message) : isWanted(message.sent.seq)))
-      .flatMap((message) => arrowsOf(message, about.get(message) ?? changes.get(message))),
+    ...messages.filter((message) => !silent.has(message)).flatMap((message) => arrowsOf(message, changes.get(message))),
     ...clientArrows(
-      ...([records, isWanted, vain, lostReplies(records, calls)] as const),
+      records,
+      vain,
+      lostReplies(records, calls),
       (client, ns) => lastCall(client, ns)?.invocation.f,
       (client, ns) => (lastCall(client, ns)?.completion?.time ?? Infinity) < ns,
     )
@@ -421,7 +359,7 @@ export function diagramOf(input: DiagramInput): Diagram | null {
   const shown = soon
     .filter(({ sent }) => sent.ns >= (input.fromNs ?? -Infinity))
     .slice(-(input.arrowsMax ?? (isCrowded ? crowdedArrowsMax : arrowsMax)));
-  const isWhole = cone === null && shown.length === soon.length;
+  const isWhole = shown.length === soon.length;
   const start = { seq: first, ns: Math.min(records[0]?.time ?? 0, calls[0]?.invocation.time ?? 0) };
   const from = isWhole ? start : (shown[0]?.sent ?? start);
   const ended = (at: Moment | null): Moment | null => (at === null || compare(at, until) > 0 ? null : at);
@@ -431,41 +369,27 @@ export function diagramOf(input: DiagramInput): Diagram | null {
 
   const arrows = shown.map((arrow) => ({ ...arrow, arrived: ended(arrow.arrived) }));
   const drawn = bars
-    .filter((bar, i) => (cone === null ? clients.has(bar.lane) : cone.calls.has(calls[i] as Call)))
+    .filter((bar) => clients.has(bar.lane))
     .filter((bar) => overlaps(bar.from, bar.to))
     .map((bar) => ({ ...bar, to: ended(bar.to) }));
   const lanes = new Set([
     ...drawn.map(({ lane }) => lane),
     ...arrows.flatMap(({ kind, from: a, to: b }) => (kind === 'request' ? [a] : kind === 'reply' ? [b] : [])),
   ]);
-  const isCauseKnown = cone !== null && (input.taken ?? null) !== null;
-  const faults = cone === null ? input.faults : isCauseKnown ? [] : relevantFaults(input.faults, arrows, messages);
-  const brokenNode = records[broken ?? -1]?.node;
-  const involved = nodes.filter(
-    (node) => cone === null || node === brokenNode || arrows.some(({ from: a, to: b }) => node === a || node === b),
-  );
   return {
     term: input.term ?? 'term',
     clients: [...lanes].sort((a, b) => a.localeCompare(b, 'en', { numeric: true })),
-    nodes: involved,
+    nodes,
     from,
     until,
     arrows,
     bars: drawn,
-    stretches: involved.flatMap((node) => {
-      const periods = nodePeriods(node, records).filter((period) => overlaps(period.from, period.to));
-      return isCauseKnown ? inTheEnd(periods, from) : periods;
-    }),
-    notes: [...notesOf(records), ...(input.taken ? [input.taken] : [])].filter(
-      (note) =>
-        isIn(note.at) && (cone === null || (involved.includes(note.node) && isRelevantNote(note, cone, isCauseKnown))),
-    ),
+    stretches: nodes.flatMap((node) => nodePeriods(node, records).filter((period) => overlaps(period.from, period.to))),
+    notes: [...notesOf(records), ...(input.taken ? [input.taken] : [])].filter((note) => isIn(note.at)),
     faults: faults.filter(({ fromNs, toNs }) => overlaps(startOf(fromNs), toNs === null ? null : startOf(toNs))),
     faultEnds: faults.flatMap(({ kind, toNs }) => (toNs !== null && isIn(startOf(toNs)) ? [{ kind, ns: toNs }] : [])),
     violated,
     leftOut: {
-      earlier: cone?.isCut ?? false,
-      faults: isCauseKnown && input.faults.length > 0,
       repeats: repeatsIn(records, silent, vain).filter(isIn).length,
       before: soon.length - shown.length,
       after: messages.filter((message) => !isSoon(message)).length,

@@ -5,7 +5,6 @@
 
 import { isFields, isList } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
-import type { Message } from './messages.ts';
 
 interface Thing {
   /** The name of the field in messages. */
@@ -41,31 +40,6 @@ export function statementAbout({ name, number }: Thing, json: Json, f = ''): str
       : [named, ...plain.map(([field, held]) => `${field} ${held === true ? 'yes' : 'no'}`)].join(', ');
   }
   return statementAbout({ name, number }, Object.values(json), named);
-}
-
-/** Fewer matches explain nothing, and more are about something else, such as a term. */
-const [leastMessages, mostMessages] = [2, 60];
-
-/**
- * The messages about the first subject in a sentence that has a usable number of them, each with its label. Empty if
- * there is none.
- */
-export function messagesAbout(text: string, messages: readonly Message[]): ReadonlyMap<Message, string> {
-  for (const thing of thingsIn(text)) {
-    const before = new Set<string>();
-    const about = messages.flatMap((message) => {
-      const { from, to, body, content, lost } = message;
-      const statement = content.includes(String(thing.number)) ? statementAbout(thing, body) : null;
-      // Of a message that is repeated until a reply comes, one copy is shown, or two: a lost one and a delivered one.
-      const same = JSON.stringify([from, to, lost === null, content]);
-      if (statement === null || before.has(same)) return [];
-      before.add(same);
-      const part = isFields(body) && typeof body['part'] === 'string' && statement !== '' ? `${body['part']}: ` : '';
-      return [[message, `${part}${statement}`] as const];
-    });
-    if (about.length >= leastMessages && about.length <= mostMessages) return new Map(about);
-  }
-  return new Map();
 }
 
 export const wordsIn = (text: string): readonly string[] => text.match(/[\p{L}\p{N}_-]+/gu) ?? [];

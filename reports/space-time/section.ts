@@ -13,8 +13,6 @@ import { compare } from './messages.ts';
 import { draw, seconds } from './svg.ts';
 import { lostAt } from './lost.ts';
 import type { Note } from './nodes.ts';
-import { peerTraffic } from './peer-traffic.ts';
-import { storyOf } from './story.ts';
 import { faultSpans } from './fault-spans.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { testsWorkload } from '../../src/core/tests-workload.ts';
@@ -31,10 +29,6 @@ export interface SpaceTime {
   readonly violated: Violated | null;
   /** The operations that show the violation. */
   readonly shownBy: readonly Call[];
-  /**
-   * The trace indices of the messages that led to the violation, if a better source than message order identifies them.
-   */
-  readonly chosen: ReadonlySet<number> | null;
   /** A contributing event at a node that no message shows. */
   readonly taken: Note | null;
   /** Which operations have a row that can be linked to. */
@@ -61,22 +55,9 @@ function describeLeftOut({ leftOut: { repeats, before, after, clients }, from, a
 /** Null for a run whose messages are not known. */
 export function spaceTime(run: SpaceTime): Html | null {
   const diagram = diagramOf(inputOf(run));
-  if (diagram === null) return null;
-  const byTime = run.chosen === null ? [] : peerTraffic(run).filter((seq) => !run.chosen?.has(seq));
-  const chosen = run.chosen && new Set([...run.chosen, ...byTime]);
-  const cone = diagram.violated === null ? null : diagramOf({ ...inputOf(run), ledTo: run.shownBy, chosen });
-  const whole = wholeView(diagram, run);
-  if (cone === null || cone.arrows.length === 0) return whole;
-  // After a node's violation, a few messages may not explain enough, so the full diagram starts expanded.
-  const isOpen = run.chosen === null && cone.arrows.length < informativeMin;
-  return html`${coneView(cone, run, byTime.length > 0)}
-    <details ${isOpen && 'open'}>
-      <summary>All messages of that time</summary>
-      ${whole}
-    </details>`;
+  return diagram === null ? null : diagramView(diagram, run);
 }
 
-const informativeMin = 6;
 /** For a run that just stopped making progress, more arrows than this add nothing. */
 const endlessArrowsMax = 120;
 
@@ -101,19 +82,7 @@ const inputOf = ({ test, records, calls, faults, failed, violated, shownBy, take
   ...(violated?.at.seq === last && shownBy.length === 0 ? { arrowsMax: endlessArrowsMax } : {}),
 });
 
-/** Only the messages that led to the violation. */
-function coneView(diagram: Diagram, run: SpaceTime, hasPeerTraffic: boolean): Html {
-  const { arrows, leftOut } = diagram;
-  const these = arrows.length === 1 ? 'This message' : `These ${count(arrows.length, 'message')}`;
-  return html`<p class="note">
-      ${these} led to the violation${leftOut.earlier && ', and others before them'}. Time runs downward, not to scale;
-      an arrow that ends in ✗ was lost. ${leftOut.faults && 'Faults and restarts are not drawn here.'}
-      ${hasPeerTraffic && 'Other traffic between nodes is chosen by time, and may belong to other work: the first message on each link during an operation, and the last deliveries before its response or before a crash. What Clew can’t decode has its size in bytes.'}
-    </p>
-    ${figure(diagram, run, null, storyOf(diagram))}`;
-}
-
-function wholeView(diagram: Diagram, run: SpaceTime): Html {
+function diagramView(diagram: Diagram, run: SpaceTime): Html {
   const hasRoles = diagram.stretches.some(({ role }) => role !== null);
   return html`<p class="note">
       Time runs downward, not to scale. Each arrow is a message, from its sender to its receiver; one that ends in ✗ was
@@ -122,14 +91,12 @@ function wholeView(diagram: Diagram, run: SpaceTime): Html {
       ${run.test.legend} Hover over anything for details. ${describeLeftOut(diagram).join(' ')}
       ${diagram.violated !== null && html`<a href="#violated">Jump to the violation.</a>`}
     </p>
-    ${hasRoles && legend(roleKey(diagram.stretches))} ${figure(diagram, run, html`<div id="violated"></div>`)}`;
+    ${hasRoles && legend(roleKey(diagram.stretches))} ${figure(diagram, run)}`;
 }
 
-/** `end` goes at the end of the scrolling area. `narrow` replaces the diagram on narrow screens. */
-function figure(diagram: Diagram, run: SpaceTime, end: Html | null = null, narrow: Html | null = null): Html {
+function figure(diagram: Diagram, run: SpaceTime): Html {
   const { width, names, picture } = draw(diagram, (kind) => colour(run.test.colours[kind], quietGrey), run.rows);
-  return html`<figure class="${narrow === null ? 'space-time' : 'space-time told'}">
-    ${narrow}
+  return html`<figure class="space-time">
     <div
       class="${width <= fitsMax ? 'box fits' : width <= spreadsMax ? 'box spreads' : 'box'}"
       tabindex="0"
@@ -137,7 +104,8 @@ function figure(diagram: Diagram, run: SpaceTime, end: Html | null = null, narro
       aria-label="Space-time diagram"
     >
       <div class="heads">${names}</div>
-      ${picture} ${end}
+      ${picture}
+      <div id="violated"></div>
     </div>
     ${
       diagram.violated !== null &&

@@ -134,22 +134,10 @@ describe('the space-time diagram of a small run', () => {
     drawn = await readFile(join(directoryOfRun, 'report.html'), 'utf8');
   });
 
-  /** The diagram of all messages, below that of those which led to the violation. */
   const whole = async (page: Page) => {
     await unfold(page, 'messages');
-    const below = page.locator('#messages details');
-    if ((await below.getAttribute('open')) === null) await below.locator('summary').click();
-    return below.locator('.space-time');
+    return page.locator('#messages .space-time');
   };
-
-  it('begins with the messages that led to the violation', async () => {
-    const { page } = await open(drawn, { javaScript: false });
-    await unfold(page, 'messages');
-    const few = page.locator('#messages > figure.space-time');
-    expect(await few.locator('.arrow').count()).toBeLessThanOrEqual(20);
-    expect(await few.locator('figcaption').innerText()).toContain('n1 leads term 6 without entry 1 of term 1');
-    await page.context().close();
-  });
 
   it('has a lane for each client and node, arrows between them, and a line at the violation', async () => {
     const { page, noise, requests } = await open(drawn, { javaScript: false });

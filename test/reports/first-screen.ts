@@ -2,10 +2,7 @@
 
 import { expect } from 'vitest';
 
-/** More arrows than this nobody takes in. */
-const arrowsMax = 30;
-
-/** Expects the sentence, the answer (or the node) that is wrong in red, and the messages that led to it. */
+/** Expects the sentence, the answer (or the node) that is wrong in red, and the steps that led to it. */
 export function expectToTell(page: string): void {
   expect(/<p class="reason[^"]*">\s*(.+)<\/p>/.exec(page)?.[1]?.length).toBeGreaterThan(20);
   // Where nothing gets on any more, no single answer is wrong: then the last messages are there.
@@ -15,7 +12,5 @@ export function expectToTell(page: string): void {
   }
   // A node that breaks a rule has no answer that could be red.
   expect(page).toMatch(/<g class="(?:bar failed|operation failed|happened (?:violation|crash))"/);
-  const [, arrows = '1'] = /(?:These (\d+) messages|This message) led to the violation/.exec(page) ?? ['', '0'];
-  expect(Number(arrows)).toBeGreaterThan(0);
-  expect(Number(arrows)).toBeLessThanOrEqual(arrowsMax);
+  expect(page).toMatch(/<section id="sequence">/);
 }

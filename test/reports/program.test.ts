@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { actionsIn } from '../../reports/program/actions.ts';
-import { focusOn, recordsOf, type Focus } from '../../reports/program/focus.ts';
+import { focusOn, type Focus } from '../../reports/program/focus.ts';
 import { informativeLines } from '../../reports/program/origins.ts';
 import { programView } from '../../reports/program/section.ts';
 import type { Origin } from '../../src/cluster/cluster.ts';
@@ -63,7 +63,6 @@ function shown(records: readonly TraceRecord[], lines: readonly Line[], reason: 
   if (focused === null) throw new Error('nothing is shown');
   return {
     rows: wordsOf(programView({ records, faults: [], ...focus, ...focused }).markup).slice(1),
-    records: recordsOf(focused),
   };
 }
 

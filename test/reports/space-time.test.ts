@@ -6,13 +6,10 @@ import { wrap } from '../../reports/space-time/labels.ts';
 import { gap, layoutOf } from '../../reports/space-time/layout.ts';
 import { messagesOf, uneventful, vainRequests } from '../../reports/space-time/messages.ts';
 import { notesOf, nodePeriods } from '../../reports/space-time/nodes.ts';
-import { peerTraffic } from '../../reports/space-time/peer-traffic.ts';
-import { spaceTime, violationOf } from '../../reports/space-time/section.ts';
-import type { Call } from '../../reports/run/operations.ts';
-import { fieldsOf } from '../../src/core/json.ts';
+import { violationOf } from '../../reports/space-time/section.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { pairs } from '../../src/history/pairs.ts';
-import type { TestRecord, TraceRecord } from '../../src/store/run.ts';
+import type { TraceRecord } from '../../src/store/run.ts';
 import { did, history } from '../checkers/build.ts';
 
 /** `at` in ms. */
@@ -383,7 +380,7 @@ describe('a diagram', () => {
       ['6', 6.5e6],
       ['7', 7.5e6],
     ]);
-    expect(diagram?.leftOut).toEqual({ earlier: false, faults: false, repeats: 0, before: 5, after: 2, clients: 0 });
+    expect(diagram?.leftOut).toEqual({ repeats: 0, before: 5, after: 2, clients: 0 });
     expect(diagram?.from.ns).toBe(5e6);
   });
 
@@ -540,124 +537,6 @@ describe('the layout', () => {
   });
 });
 
-describe('the messages that led to a wrong response', () => {
-  const call = (index: number, process: number, f: string, from: number, to: number): Call => {
-    const common = { process, f, key: 'x', value: 1 } as const;
-    return {
-      invocation: { ...common, index, type: 'invoke', time: from * 1e6 },
-      completion: { ...common, index: index + 1, type: 'ok', time: to * 1e6 },
-    };
-  };
-  const client = (at: number, node: string, kind: 'request' | 'reply', process: number): TraceRecord =>
-    record(at, node, kind, `process ${String(process)}`, { body: { f: 'x', type: 'ok' }, latencyMs: 0 });
-  const write = call(0, 0, 'write', 10, 16);
-  const other = call(2, 1, 'write', 11, 15);
-  const read = call(4, 2, 'read', 20, 21);
-  const records = [
-    send(5, 'a', 'b', 'heartbeat'),
-    deliver(6, 'a', 'b', 'heartbeat'),
-    client(10, 'a', 'request', 0),
-    client(11, 'a', 'request', 1),
-    record(12, 'a', 'sync', '1'),
-    send(12, 'a', 'b', 'both'),
-    send(12, 'a', 'c', 'both'),
-    drop(12, 'a', 'c', 'both'),
-    deliver(13, 'a', 'b', 'both'),
-    send(13, 'b', 'a', 'has both'),
-    deliver(14, 'b', 'a', 'has both'),
-    client(15, 'a', 'reply', 1),
-    client(16, 'a', 'reply', 0),
-    client(20, 'c', 'request', 2),
-    client(21, 'c', 'reply', 2),
-  ];
-  const violated = { at: { seq: Number.MAX_SAFE_INTEGER, ns: 21e6 }, text: 'it was overwritten' };
-  const drawn = (calls: readonly Call[], ledTo: readonly Call[]) =>
-    diagramOf(told(records, { calls, violated, ledTo }));
-  const said = (diagram: ReturnType<typeof drawn>) =>
-    diagram?.arrows.map(({ from, to, kind }) => `${kind} ${from} ${to}`);
-
-  it('go back from the responses to the requests, and forward to their effects', () => {
-    const diagram = drawn([write, other, read], [write, read]);
-    expect(said(diagram)).toEqual([
-      'request process 0 a',
-      'message a b',
-      'message a c',
-      'message b a',
-      'reply a process 0',
-      'request process 2 c',
-      'reply c process 2',
-    ]);
-    expect(diagram?.bars.map(({ words }) => words.split(' ')[0])).toHaveLength(2);
-  });
-
-  it('are drawn with the partition that dropped one of them, and without faults if the cause is known', () => {
-    const cut = (fromMs: number, toMs: number) => {
-      return { kind: 'partition', words: 'cut a | c', fromNs: fromMs * 1e6, toNs: toMs * 1e6, paused: [] };
-    };
-    const input = { calls: [write, other, read], violated, ledTo: [write, read], faults: [cut(11.5, 13), cut(14, 18)] };
-    expect(diagramOf(told(records, input))?.faults.map(({ fromNs }) => fromNs / 1e6)).toEqual([11.5]);
-    const note = { node: 'a', at: { seq: 6, ns: 14e6 }, kind: 'taken', text: 'lease ends', title: '' } as const;
-    const known = diagramOf(told(records, { ...input, taken: note }));
-    expect([known?.faults, known?.leftOut.faults]).toEqual([[], true]);
-    expect(known?.notes).toContain(note);
-  });
-
-  it('are drawn with a partition between the nodes that responded, though it dropped none of them', () => {
-    const partition = { kind: 'partition', words: 'cut c', fromNs: 17e6, toNs: null, paused: [] };
-    const input = { calls: [write, other, read], violated, ledTo: [write, read], faults: [partition] };
-    const faultsIfLostTo = (node: string) => {
-      const more = records.toSpliced(-2, 0, send(18, 'c', node, 'heartbeat'), drop(18, 'c', node, 'heartbeat'));
-      const diagram = diagramOf(told(more, input));
-      expect(said(diagram)).not.toContain(`message c ${node}`);
-      return diagram?.faults;
-    };
-    expect([faultsIfLostTo('a'), faultsIfLostTo('b')]).toEqual([[partition], []]);
-  });
-
-  it('cover fewer operations if there are too many, and are absent if no message was recorded', () => {
-    const many = Array.from({ length: 40 }, (_, i) => send(12, 'a', 'b', `more ${String(i)}`));
-    const crowded = [...records.slice(0, 5), ...many, ...records.slice(5)];
-    const diagram = diagramOf(told(crowded, { calls: [write, read], violated, ledTo: [write, read] }));
-    expect(diagram?.arrows.length).toBeLessThanOrEqual(20);
-    expect(drawn([read], [{ ...read, invocation: { ...read.invocation, process: 9 } }])).toBeNull();
-  });
-});
-
-it('the causal cone includes the last change at each node that a violated invariant names, with its probes', () => {
-  const records = [
-    ...[send(1, 'b', 'a', 'has 13'), send(2, 'c', 'b', 'snapshot'), deliver(3, 'c', 'b', 'snapshot')],
-    ...[record(3, 'b', 'probe', 'snapshot-installed', 10), send(4, 'c', 'b', 'beat'), deliver(5, 'c', 'b', 'beat')],
-    ...[deliver(6, 'b', 'a', 'has 13'), record(6, 'a', 'violation', 'durable', 'a counts 13 as stored by b')],
-  ];
-  const violated = { at: { seq: 7, ns: 6e6 }, text: 'durable: a counts 13 as stored by b' };
-  const diagram = diagramOf(told(records, { violated, ledTo: [] }));
-  expect(diagram?.arrows.map(({ title }) => title)).toEqual(['"has 13"', '"snapshot"']);
-  expect(diagram?.notes.map(({ text }) => text)).toContain('snapshot installed 10');
-});
-
-it('the section has only the whole diagram if no message of the causal cone precedes the violation', () => {
-  const calls = pairs(history([0, 'invoke', 'read', null, { time: 10e6 }], [0, 'ok', 'read', 40, { time: 12e6 }]));
-  const asked = { body: { f: 'read' }, latencyMs: 0.5 };
-  const records = [
-    ...[send(1, 'a', 'c', 'beat'), deliver(2, 'a', 'c', 'beat')],
-    ...[record(11, 'b', 'request', 'process 0', asked), record(11, 'b', 'reply', 'process 0', asked)],
-  ];
-  const section = spaceTime({
-    records,
-    calls,
-    faults: [],
-    failed: new Set(),
-    test: { nodes: ['a', 'b', 'c'], concurrency: 2, colours: {} } as unknown as TestRecord,
-    violated: { at: { seq: 1, ns: 3e6 }, text: 'out of order' },
-    shownBy: calls,
-    chosen: null,
-    taken: null,
-    rows: new Set(),
-  });
-  expect(JSON.stringify(section)).toContain('Each arrow is a message');
-  expect(JSON.stringify(section)).not.toContain('led to the violation');
-});
-
 it('a connection belongs to its process, although a retry on it coincides with the operation of another', () => {
   const calls = pairs(
     history(
@@ -672,103 +551,9 @@ it('a connection belongs to its process, although a retry on it coincides with t
   expect(names).toEqual(['process 0', 'process 0', 'process 0']);
 });
 
-it('the causal cone includes the message that brought the returned value to the responding node', () => {
-  const [read] = pairs(history([0, 'invoke', 'read', null, { time: 10e6 }], [0, 'ok', 'read', 40, { time: 12e6 }]));
-  if (read === undefined) throw new Error('there is no operation');
-  const asked = { body: { f: 'read' }, latencyMs: 0.5 };
-  const records = [
-    ...[send(1, 'c', 'b', { key: 'x', value: 40 }), deliver(2, 'c', 'b', { key: 'x', value: 40 })],
-    ...[send(3, 'a', 'b', { key: 'x', value: 7 }), deliver(4, 'a', 'b', { key: 'x', value: 7 })],
-    ...[record(11, 'b', 'request', 'process 0', asked), record(11, 'b', 'reply', 'process 0', asked)],
-  ];
-  const violated = { at: { seq: 99, ns: 12e6 }, text: 'process 0 read x = 40' };
-  const diagram = diagramOf(told(records, { calls: [read], violated, ledTo: [read] }));
-  expect(diagram?.arrows.map(({ kind, from, to }) => `${kind} ${from} ${to}`)).toEqual([
-    'message c b',
-    'request process 0 b',
-    'reply b process 0',
-  ]);
-});
-
-describe('the messages about the subject of a violated invariant', () => {
-  const about = (transaction: number, commits: boolean): Json => ({
-    part: 'a',
-    request: { f: 'finish', value: { transaction, commits } },
-  });
-  const records = [
-    send(1, 'a', 'b', about(80, true)),
-    deliver(2, 'a', 'b', about(80, true)),
-    send(3, 'a', 'b', { open: [79, 80] }),
-    deliver(4, 'a', 'b', { open: [79, 80] }),
-    send(5, 'a', 'c', about(80, false)),
-    deliver(6, 'a', 'c', about(80, false)),
-    send(7, 'a', 'b', about(81, true)),
-    deliver(8, 'a', 'b', about(81, true)),
-    record(9, 'b', 'violation', 'one-outcome', 'a has committed transaction 80, and b has aborted it'),
-  ];
-  const rule = 'one-outcome: a has committed transaction 80, and b has aborted it';
-
-  it('are drawn with what they say about it', () => {
-    const violated = { at: { seq: records.length - 1, ns: 9e6 }, text: rule };
-    const diagram = diagramOf(told(records, { violated, ledTo: [] }));
-    expect(diagram?.arrows.map(({ to, label }) => `${to} ${label}`)).toEqual([
-      'b a: finish, commits yes',
-      'c a: finish, commits no',
-    ]);
-  });
-
-  it('leave room for the message that caused the violation, if there are too many', () => {
-    const many = Array.from({ length: 22 }, (_, round) => send(0, 'a', 'c', { transaction: 80, round }));
-    const crowded = [...many, ...records];
-    const violated = { at: { seq: crowded.length - 1, ns: 9e6 }, text: rule };
-    const arrows = diagramOf(told(crowded, { violated, ledTo: [] }))?.arrows;
-    expect(arrows).toHaveLength(20);
-    expect(arrows?.at(-1)?.title).toContain('81');
-  });
-
-  it('name a fault that is already active when the diagram begins', () => {
-    const violated = { at: { seq: records.length - 1, ns: 9e6 }, text: rule };
-    const fault = { kind: 'cut', words: 'cut a | b', fromNs: 0, toNs: null, paused: [] };
-    const diagram = diagramOf(told(records, { violated, ledTo: [], faults: [fault] }));
-    if (diagram === null) throw new Error('no diagram');
-    expect(layoutOf(diagram).words.get(fault)?.lines).toEqual(['cut a | b']);
-  });
-});
-
-describe('undecoded traffic between nodes', () => {
-  const message = (at: number, from: string, to: string, words: string): readonly TraceRecord[] => {
-    const body = { undecodedBytes: 9, words };
-    return [send(at, from, to, body), deliver(at + 1, from, to, body)];
-  };
-  const traffic = [
-    ...message(0, 'n3', 'n1', 'earlier'),
-    ...message(12, 'n2', 'n1', 'handshake'),
-    ...message(14, 'n3', 'n1', 'hello'),
-    ...message(16, 'n3', 'n1', 'vote'),
-    ...['ping 1', 'ping 2', 'ping 3', 'commit'].flatMap((words, i) => message(20 + 2 * i, 'n2', 'n1', words)),
-  ];
-  const drawn = (records: readonly TraceRecord[], shownBy: readonly Call[], seq: number) =>
-    peerTraffic({ records, calls: shownBy, shownBy, violated: { at: { seq, ns: 30e6 }, text: '' } })
-      .toSorted((a, b) => a - b)
-      .map((at) => fieldsOf(records[at]?.detail)['words']);
-
-  it('is drawn with the first message on each link, and the last deliveries before the response', () => {
-    const invocation = {
-      index: 0,
-      process: 0,
-      type: 'invoke',
-      f: 'read',
-      value: null,
-      node: 'n1',
-      time: 10e6,
-    } as const;
-    const call = { invocation, completion: { ...invocation, index: 1, type: 'ok', time: 40e6 } } as Call;
-    const records = [...traffic, record(30, 'n1', 'reply', 'process 0'), ...message(31, 'n2', 'n1', 'too late')];
-    expect(drawn(records, [call], -1)).toEqual(['handshake', 'hello', 'vote', 'ping 2', 'ping 3', 'commit']);
-  });
-
-  it('is drawn with the last deliveries before a crash', () => {
-    const records = [...traffic, record(30, 'n1', 'crash', 'code 2')];
-    expect(drawn(records, [], traffic.length)).toEqual(['vote', 'ping 2', 'ping 3', 'commit']);
-  });
+it('a diagram names a fault that is already active when it begins', () => {
+  const fault = { kind: 'cut', words: 'cut a | b', fromNs: 0, toNs: null, paused: [] };
+  const diagram = diagramOf(told(chatter(10), { arrowsMax: 3, faults: [fault] }));
+  if (diagram === null) throw new Error('no diagram');
+  expect(layoutOf(diagram).words.get(fault)?.lines).toEqual(['cut a | b']);
 });
