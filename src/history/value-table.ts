@@ -3,12 +3,13 @@
  *
  * `all[number]` is the value. Dense integers need no hashing: the number of integer `n` is `dense[n]`, or 0 if it has
  * none (0 is the number of null). Other integers are in a hash table with linear probing, `keys[slot]` with
- * `numbers[slot]`, where 0 marks a free slot. All other values are looked up by their text.
+ * `numbers[slot]`, where 0 marks a free slot. Pairs of integers have a table of their own, and all other values are looked
+ * up by their text.
  */
 
 import { ABSENT } from './columns.ts';
 import { placeIn } from '../core/arrays.ts';
-import { canonical } from '../core/json.ts';
+import { canonical, isList } from '../core/json.ts';
 import type { Json } from './operation.ts';
 
 export interface ValueTable {
@@ -31,6 +32,7 @@ export function valueTable(): ValueTable {
   const all: Json[] = [null];
   const fractions = new Map<number, number>();
   const byText = new Map<string, number>();
+  const numberOfPair = pairTable(all);
   let integers = 0;
   let dense = new Int32Array(denseAtFirst);
   let keys = new Float64Array(slotsAtFirst);
@@ -91,7 +93,8 @@ export function valueTable(): ValueTable {
   };
   const numberOf = (value: Json): number => {
     if (value === null) return ABSENT;
-    if (typeof value !== 'number') return placeIn(byText, all, canonical(value), value);
+    if (typeof value !== 'number')
+      return isIntegerPair(value) ? numberOfPair(value) : placeIn(byText, all, canonical(value), value);
     if (Number.isSafeInteger(value)) return integer(value);
     return placeIn(fractions, all, value, value);
   };
@@ -107,6 +110,37 @@ export function valueTable(): ValueTable {
       byText.set(text, number);
       return number;
     },
+  };
+}
+
+type IntegerPair = readonly [number, number];
+
+const isIntegerPair = (value: Json): value is IntegerPair =>
+  isList(value) && value.length === 2 && Number.isSafeInteger(value[0]) && Number.isSafeInteger(value[1]);
+
+/** Nearly every compare-and-set has a new pair, and their texts would take more memory than the rest of a history's values. */
+function pairTable(all: Json[]): (pair: IntegerPair) => number {
+  let numbers = new Int32Array(16);
+  let taken = 0;
+  const slotOf = (pair: IntegerPair): number => {
+    const mask = numbers.length - 1;
+    for (let slot = hash(hash(pair[0]) + pair[1]) & mask; ; slot = (slot + 1) & mask) {
+      const other = all[numbers[slot] as number] as IntegerPair | null;
+      if (other === null || (other[0] === pair[0] && other[1] === pair[1])) return slot;
+    }
+  };
+  return (pair) => {
+    if (taken * 2 >= numbers.length) {
+      const old = numbers;
+      numbers = new Int32Array(old.length * 4);
+      for (const number of old) if (number !== 0) numbers[slotOf(all[number] as IntegerPair)] = number;
+    }
+    const slot = slotOf(pair);
+    if (numbers[slot] === 0) {
+      numbers[slot] = all.push(pair) - 1;
+      taken++;
+    }
+    return numbers[slot] as number;
   };
 }
 

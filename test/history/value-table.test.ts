@@ -9,8 +9,9 @@ import { values } from './generated.ts';
 describe('interned value numbers', () => {
   test('are equal exactly for equal values, and assigned in order of first appearance', () => {
     const integers = fc.oneof(fc.nat(50), fc.nat(100_000), fc.integer(), fc.maxSafeInteger());
+    const pairs = fc.tuple(integers, fc.oneof(fc.nat(2), integers));
     fc.assert(
-      fc.property(fc.array(fc.oneof(integers, integers, values), { maxLength: 300 }), (all) => {
+      fc.property(fc.array(fc.oneof(integers, integers, pairs, values), { maxLength: 300 }), (all) => {
         const table = valueTable();
         const known: Json[] = [null];
         for (const value of [...all, ...all]) {
@@ -35,6 +36,13 @@ describe('interned value numbers', () => {
     expect(table.integer(50_001)).toBe(40_002);
     expect(table.integer(50_000)).toBe(far);
     expect(table.all.length).toBe(40_003);
+  });
+
+  test('stay the same for pairs of integers when their table grows', () => {
+    const table = valueTable();
+    const numbers = () => Array.from({ length: 900 }, (_, i) => table.numberOf([i % 30, Math.floor(i / 30)]));
+    const expected = Array.from({ length: 900 }, (_, i) => i + 1);
+    expect([numbers(), numbers()]).toEqual([expected, expected]);
   });
 
   test('zero has no sign', () => {
