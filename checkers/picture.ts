@@ -16,13 +16,16 @@ export interface Mark {
   readonly after?: string;
   /** One of the picture's `states`. */
   readonly state: string;
-  /** As `time` of operations: ns since the test started. */
+  /** Its start in ns since the test started, like an operation's `time`; or a number in the picture's `unit`. */
   readonly from: number;
-  /** Null if the mark lasts until the end. Absent: the mark is a dot. */
+  /** Where the mark ends, or null if it lasts until the end. Absent: the mark is a dot. */
   readonly to?: number | null;
   /** Shown inside the bar if there is room, or instead of the dot. */
   readonly label?: string;
-  /** The operations that the mark shows, by the indices of their invocations. */
+  /**
+   * The operations that the mark shows, by the indices of their invocations. The report names their lines in the
+   * history.
+   */
   readonly operations: readonly number[];
   /**
    * The names of the marks that it came from. A picture with such marks is drawn as a graph: one column for each lane,
@@ -35,11 +38,15 @@ export interface Mark {
 
 /** The marks of one thing, such as a key. */
 export interface Lane {
+  /** The label of the lane. */
   readonly name: string;
+  /** Its bars and dots. */
   readonly marks: readonly Mark[];
 }
 
+/** A timeline that a workload or a checker adds to the report. */
 export interface Picture {
+  /** The heading of its section. */
   readonly title: string;
   /** What a lane and a bar are, in a sentence or two. */
   readonly legend: string;

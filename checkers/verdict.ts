@@ -9,6 +9,7 @@ import type { Check } from './checks.ts';
 import { compactOf, arrayOf, type AnyHistory, type CompactHistory } from '../src/history/compact-history.ts';
 import type { ViolationSubject } from '../src/core/violation-subject.ts';
 
+/** Whether a history passes a check. `'unknown'` means that the check could not decide, and is no pass. */
 export type Valid = true | false | 'unknown';
 
 /** A checker's result. All fields besides `valid`, `reason` and `advice` are evidence, and must be JSON. */
@@ -60,6 +61,7 @@ export const notApplicable = (reason: string): Verdict => ({ ...notChecked(reaso
 
 /** A pure function from a history to a verdict, with its name and descriptions. */
 export interface Checker<Evidence extends Verdict = Verdict> {
+  /** The name of its verdict in results and reports. */
   readonly name: string;
   /** What it looks for, in one line. */
   readonly description?: string;
@@ -72,6 +74,7 @@ export interface Checker<Evidence extends Verdict = Verdict> {
   ofLess?(promise: LesserPromise): Checker;
   /** It judges only the settled state, so a run without one lists it as not checked. See `Finding.needsFinalState`. */
   readonly needsFinalState?: boolean;
+  /** Judges a history, and returns the verdict. */
   check(history: History): Evidence;
   /** One sentence for a verdict without a reason: `612 tickets were taken, none of them twice.` */
   summary?(verdict: Evidence): string;

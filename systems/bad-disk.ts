@@ -14,10 +14,21 @@ export const diskFaultClasses = {
   loss: 'damage',
 } as const;
 
+/**
+ * The name of a class of disk faults.
+ * @inline
+ */
 export type DiskFaultClass = keyof typeof diskFaultClasses;
 
+/**
+ * What a system guarantees when the disk of one node goes bad.
+ * @see docs/guides/disks.md
+ */
 export interface BadDisk {
-  /** The node with such a fault may stop. It must not serve wrong data, spread a loss, or block the other nodes. */
+  /**
+   * The classes of faults that the system survives. The node with such a fault may stop. It must not serve wrong data,
+   * spread a loss, or block the other nodes.
+   */
   readonly survives: readonly DiskFaultClass[];
   /** Glob patterns of the files in which a node can't detect wrong bytes, relative to its directory or volume. */
   readonly withoutChecksums?: readonly string[];

@@ -14,11 +14,18 @@ export const isViolation = (thrown: unknown): thrown is Violation =>
 
 type Place = Pick<ServerNode, 'name' | 'host' | 'directory'>;
 
-/** The node that the fault hits, and all nodes. */
+/**
+ * The node that the fault hits, and all nodes.
+ * @interface
+ */
 export type FaultedNode = Place & { readonly nodes: readonly Place[] };
 
-/** A command is a program and its arguments; no shell. It runs on the node, or with `--cluster existing` where Clew runs. */
+/**
+ * An entry of `faultCommands`. A command is a program and its arguments; no shell. It runs on the node, or with
+ * `--cluster existing` where Clew runs.
+ */
 export interface FaultCommands {
+  /** What the action does, for the report. */
   readonly description?: string;
   /** Whom it hits; by default one node or the leader. */
   readonly shapes?: readonly ('one' | 'minority' | 'majority' | 'all' | 'leader')[];
@@ -45,7 +52,11 @@ export interface FaultRequest extends Omit<FaultCommands, 'start'> {
 }
 
 export interface HasFaultCommands {
-  /** An administrator's actions, such as a snapshot or a transfer of leadership, as faults with these names. */
+  /**
+   * An administrator's actions, such as a snapshot or a transfer of leadership, as faults with these names.
+   * @defaultValue none
+   * @see docs/reference/definitions.md#faults-as-commands
+   */
   readonly faultCommands?: Readonly<Record<string, FaultCommands | FaultRequest>>;
 }
 

@@ -9,6 +9,7 @@ export type WideFeedPosition = number | string | readonly (number | string)[];
 /** A null value deletes the key. */
 export type FeedChange<Position = FeedPosition> = readonly [position: Position, key: string, value: number | null];
 
+/** The changes that a `FeedClient` has to make in one atomic update. */
 export interface FeedUpdate {
   readonly changes: readonly (readonly [key: string, value: number | null])[];
   /** Pad each value to this size, so that slow watchers fill their buffers. */
@@ -23,6 +24,7 @@ type FeedRead<Position> = {
   readonly upTo?: Position;
 };
 
+/** Which changes a new watch has to deliver. */
 export interface FeedWatch<Position = FeedPosition> {
   /** Null: from the beginning. */
   readonly after: Position | null;
@@ -34,6 +36,7 @@ export interface FeedWatch<Position = FeedPosition> {
   readonly signal: AbortSignal;
 }
 
+/** One message of a watch's stream. */
 export type FeedMessage<Position = FeedPosition> =
   /** Whole updates. */
   | { readonly changes: readonly FeedChange<Position>[] }
@@ -42,6 +45,10 @@ export type FeedMessage<Position = FeedPosition> =
   /** Ends the stream. It is the oldest `after` that is still possible. */
   | { readonly compacted: Position };
 
+/**
+ * A server's client for the workload `feed`, which changes keys and watches the changes.
+ * @see docs/guides/feeds.md
+ */
 export interface FeedClient<Position extends WideFeedPosition = FeedPosition> {
   /** Makes the changes atomically. Returns those that the feed will have, or null if the server gives no position. */
   change(update: FeedUpdate): Promise<readonly FeedChange<Position>[] | null>;
@@ -59,7 +66,7 @@ export interface FeedClient<Position extends WideFeedPosition = FeedPosition> {
   close?(): unknown;
 }
 
-/** The flags are false by default. */
+/** What a server's change feed can do, and where it guarantees less than the default. The flags are false by default. */
 export interface FeedOptions {
   /** An update can change only one key. */
   readonly singleKey?: boolean;

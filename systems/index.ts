@@ -27,6 +27,10 @@ export const chapters: readonly Chapter[] = [
   { folder: 'transactions', title: 'Distributed transactions', systems: Object.values(transactions) },
 ];
 
+/**
+ * The bundled protocols.
+ * @see docs/reference/systems.md
+ */
 export const systems: readonly System[] = chapters.flatMap((chapter) => chapter.systems);
 
 /** Third-party servers, defined in `servers/`. */

@@ -12,21 +12,28 @@ export interface Operator {
    * command of its first program. A container always restarts with its original command, so it takes none.
    */
   readonly start: (node: ServerNode, extraArguments?: readonly string[]) => Promise<void>;
-  /** Runs a program on the node's machine; no shell. Resolves to its output, and rejects if it fails. */
+  /**
+   * Runs a program on the node's machine; no shell. Resolves to its output, and rejects if it fails. A container has to
+   * be running for that.
+   */
   readonly run: (command: readonly string[], node: ServerNode) => Promise<string>;
 }
 
 /** With `roles`, each field applies to the nodes of each role separately. */
 export interface OperatorFields {
   /**
-   * How many nodes may be down at once after kills, shutdowns and power cuts; by default all. A node counts as down until
-   * it is ready again. Of one or two nodes, `minority` is one.
+   * How many nodes may be down at once after kills, shutdowns and power cuts. A node counts as down until it is ready
+   * again. Of one or two nodes, `minority` is one.
+   * @defaultValue all nodes
+   * @see docs/reference/definitions.md#clusters-that-need-an-operator
    */
   readonly crashesAtOnce?: number | 'minority';
   /**
    * Does what an operator does after a full outage. Clew calls it if crashes have left no connected majority, once the
-   * nodes run again and are connected. The cluster may have recovered by itself. If it throws, Clew calls it again after a
-   * second. Its time counts towards `recoversWithinS`.
+   * nodes run again and are connected. The cluster may have recovered by itself. If it throws, Clew calls it again
+   * after a second. Its time counts towards `recoversWithinS`.
+   * @defaultValue the cluster has to come back by itself
+   * @see docs/reference/definitions.md#clusters-that-need-an-operator
    */
   restartGroup?(nodes: readonly ServerNode[], operator: Operator): Promise<unknown>;
 }

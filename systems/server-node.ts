@@ -4,8 +4,9 @@ import type { Json } from './protocol.ts';
 
 /** One of the machines that servers run on. */
 export interface ServerNode {
+  /** Its name, such as `n1`. That is also its host name, which all nodes resolve. */
   readonly name: string;
-  /** 0 for the first. */
+  /** Its position in `nodes`, from 0. */
   readonly index: number;
   /** Its role, in a definition with `roles`. */
   readonly role?: string;

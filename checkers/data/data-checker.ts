@@ -90,6 +90,7 @@ export interface DataKind<Counted extends string = string, Own extends Options =
 /** Which operations a kind knows. */
 export type KnownOperations = Pick<DataKind, 'operations' | 'knows'>;
 
+/** The verdict of a data checker, with its counts and findings. */
 export interface DataVerdict extends Verdict {
   readonly counts: Readonly<Record<string, number>>;
   /** The number of violations of each kind. */

@@ -12,6 +12,7 @@ import { accessCalls } from '../dependencies/accesses.ts';
 import { withoutOrphans } from './minimise.ts';
 import { keyText, microOperations, type MicroOperation, isTransaction } from '../models/micro-operations.ts';
 
+/** Some operations of a history that show a violation by themselves. */
 export interface SubHistory {
   readonly operations: History;
   /** `positions[i]` is where `operations[i]` was in the whole history. */

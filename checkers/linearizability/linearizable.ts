@@ -16,6 +16,10 @@ import { requireObservation } from '../observed.ts';
 import { coarseClockWarning } from '../../src/history/ties.ts';
 import { sharedColumns } from '../../src/history/compact-history.ts';
 
+/**
+ * The options of a check of linearizability, such as its budgets of time and memory.
+ * @interface
+ */
 export type CheckOptions = Partial<PartsOptions> & {
   /** Like `--ignore update-results`: an update that is `ok` has happened, unless it returned false to refuse. */
   readonly ignoresUpdateResults?: boolean;
@@ -60,6 +64,7 @@ function checkColumns<State>(
   return warning === '' ? verdict : { ...verdict, warning };
 }
 
+/** The options of the checker that `linearizable` returns. */
 export interface LinearizableOptions extends Omit<CheckOptions, 'timeBudgetMs'> {
   /** The time limit for all parts together. Parts that are undecided by then are unknown. */
   readonly budgetMs: number;

@@ -20,6 +20,7 @@ import type { Failure } from './verdict.ts';
 import { completionInterpreter } from '../models/results.ts';
 import { wholeTicks } from '../../src/history/ties.ts';
 
+/** The options of `streaming`, which limit the time that it spends. */
 export interface StreamingOptions {
   /** The share of the time that checks may take. */
   readonly share?: number;
@@ -31,6 +32,7 @@ export interface StreamingOptions {
   readonly evidenceNow?: () => number;
 }
 
+/** A check of linearizability that takes the operations as they happen. `streaming` makes one. */
 export interface StreamingCheck {
   /**
    * Takes the next operation of the history, including those of the nemesis. Throws a RangeError for a completion
@@ -85,6 +87,10 @@ function workClock(clock: () => number) {
   return { now, stopAfter };
 }
 
+/**
+ * Starts a check of linearizability for a history that is still growing. Open operations count as having an unknown
+ * outcome.
+ */
 export function streaming<State>(model: OwnModel<State>, options: StreamingOptions = {}): StreamingCheck {
   const { share = defaultShare, evidenceMs = defaultEvidenceMs } = options;
   const { now, stopAfter } = workClock(options.now ?? (() => performance.now()));

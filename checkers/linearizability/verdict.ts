@@ -7,6 +7,7 @@ import type { SubHistory } from '../explanation/sub-history.ts';
 import type { Finding } from '../finding.ts';
 import type { Verdict } from '../verdict.ts';
 
+/** Whether a history is linearizable, with the parts that fail and those that stay undecided. */
 export interface LinearizableVerdict extends Verdict {
   readonly model: string;
   /** How it was decided, e.g. `wing-gong-lowe`; several, the most used first, with commas. */
@@ -41,6 +42,7 @@ export interface LinearizableVerdict extends Verdict {
   readonly linearizations?: readonly Linearization[];
 }
 
+/** A part of a history whose check ran out of time or memory. */
 export interface Undecided {
   readonly key: string | null;
   readonly reason: string;

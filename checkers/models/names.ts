@@ -21,4 +21,5 @@ export const modelDescriptions = {
   semaphore: 'acquire, release of permits; init: the number of permits (default 1)',
 } as const;
 
+/** The name of a bundled model, which is a key of `models`. */
 export type ModelName = keyof typeof modelDescriptions;

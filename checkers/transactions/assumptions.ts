@@ -26,14 +26,17 @@ export const keyAssumptions = {
   'linearizable-keys': 'the versions of a key come in the order in which they were seen and written, by real time',
 } as const;
 
+/** The name of a guarantee for each single key, from which the checker infers the order of its versions. */
 export type KeyAssumption = keyof typeof keyAssumptions;
 
+/** What is known about the order of a key's versions, beyond what the transactions have read. */
 export interface Assumptions {
   readonly keys?: readonly KeyAssumption[];
   /** Written versions, in the order in which the database committed them. The list may be incomplete. */
   readonly order?: readonly CommittedVersion[];
 }
 
+/** A value that a committed transaction has written to a key. */
 export interface CommittedVersion {
   readonly key: Json;
   readonly value: Json;

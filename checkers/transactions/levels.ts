@@ -124,6 +124,7 @@ export type ReadAnomaly =
   | 'lost-update'
   | 'internal';
 
+/** The name of an anomaly of transactions, such as `G1c`. */
 export type AnomalyName = Tagged | ReadAnomaly;
 
 /** Anomalies of predicate reads. `G2` is a cycle like G2-item, with an rw edge from a row that a read did not return. */

@@ -31,7 +31,9 @@ export interface CommandNode extends NodePlace {
   readonly random: Random;
 }
 
+/** The argument of `commandFault`. */
 export interface CommandFaultDefinition extends Pick<FaultKind, 'name' | 'description' | 'changesQuorum'> {
+  /** The colour of its bars in the report, as `#rrggbb`; blue-grey by default. */
   readonly colour?: string;
   /** Whom it hits; by default one node or the leader. */
   readonly shapes?: readonly ('one' | 'minority' | 'majority' | 'all' | 'leader')[];

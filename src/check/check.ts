@@ -16,6 +16,7 @@ import type { Model } from './typed-model.ts';
 
 const unitNs = { ns: 1, us: 1e3, ms: 1e6, s: 1e9 } as const;
 
+/** The options for the HTML page of a checked history. */
 export interface PageOptions {
   readonly title?: string;
   /** The unit of `start` and `end`. Default: `ns` for bigints, and `ms` for numbers. */

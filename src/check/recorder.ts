@@ -3,6 +3,7 @@
 import type { Call, CallResult, OperationRecord } from './records.ts';
 import { snapshot } from './values.ts';
 
+/** The options of `recorder`. */
 export interface RecorderOptions<Input, Output> {
   /**
    * What it means that a call threw. `fail`: it certainly had no effect. `{ output }`: the error is a result for the model
@@ -11,6 +12,7 @@ export interface RecorderOptions<Input, Output> {
   readonly onError?: (thrown: unknown, call: Call<Input>) => 'info' | 'fail' | { readonly output: Output } | undefined;
 }
 
+/** Records concurrent calls with their times, for `checkOperations`. */
 export interface Recorder<Input, Output> {
   /** Runs `action` at once, and returns or throws what it does. Copies the input before that, and the output after. */
   readonly record: <Result extends Output>(

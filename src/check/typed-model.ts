@@ -35,6 +35,7 @@ interface TypedFields<State, Input, Output> {
 export interface Model<State, Input = Json, Output = Json>
   extends TypedFields<State, Input, Output>, Omit<OwnModel<State>, keyof TypedFields<State, Input, Output>> {}
 
+/** A model in which an operation may lead to several states. `nondeterministic` turns it into a `Model`. */
 export interface NondeterministicModel<State, Input = Json, Output = Json> extends Omit<
   Model<State, Input, Output>,
   'step' | 'ofKey' | 'from' | 'admits' | 'among' | 'keyAmong'

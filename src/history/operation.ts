@@ -10,6 +10,7 @@ export type Process = number | 'nemesis';
 /** `invoke` begins; `ok` happened; `fail` definitely did not happen; `info` is unknown. */
 export type OperationType = 'invoke' | 'ok' | 'fail' | 'info';
 
+/** One line of a history: the invocation or the completion of a client's call, or an action of the nemesis. */
 export interface Operation {
   /** Position in the history, from 0. */
   readonly index: number;

@@ -2,6 +2,7 @@
 
 import type { Operation, Process } from './operation.ts';
 
+/** An invocation and its completion. */
 export interface Pair {
   readonly invocation: Operation;
   /** Null if the history ends before the operation completes. */

@@ -28,6 +28,7 @@ import { NoStatement } from './statement-table.ts';
 export type { ReadRecord, RecordedOperation } from './readers/own-records.ts';
 export { formatNamed, formats, type Format } from './readers/formats.ts';
 
+/** The options of `readColumns`: the format of the history, and how to interpret its records. */
 export interface ReadColumnsOptions extends FormOptions {
   /** What `-` reads. */
   readonly stdin?: AsyncIterable<Uint8Array>;
@@ -47,6 +48,7 @@ export interface ReadProgress {
 /** The formats known to programs written for 0.2.0. The others were added later, and can occur at run time. */
 type ReleasedFormat = Exclude<Format, 'sessions' | 'schedule' | 'elle-explanation'>;
 
+/** The result of `readColumns`: the history, and how it was read. */
 export interface ColumnsRead {
   readonly columns: HistoryColumns;
   /** The closest format family: `clew` for everything except EDN and Jepsen logs. */

@@ -6,13 +6,16 @@
 import type { Json } from '../core/json.ts';
 import type { Disk as OwnDisk, Env as OwnEnv, RequestId, Response as OwnResponse } from '../../systems/protocol.ts';
 
+/** A node's response. It is the `Response` of `clew/system`, but takes the `Json` of `clew`. */
 export type Response = OwnResponse | { readonly type: 'ok'; readonly value?: Json };
 
+/** A node's durable storage. It is the `Disk` of `clew/system`, but takes the `Json` of `clew`. */
 export interface Disk extends OwnDisk {
   put(name: string, value: Json): void;
   append(log: string, record: Json): void;
 }
 
+/** A node's environment. It is the `Env` of `clew/system`, but takes the `Json` of `clew`. */
 export interface Env<Message> extends OwnEnv<Message> {
   readonly disk: Disk;
   sign(value: Json): string;

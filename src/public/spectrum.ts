@@ -18,13 +18,16 @@ import type { History } from '../history/operation.ts';
 const laterModels = ['read-after-write', 'monotonic-atomic-view', ...boundedLevels.map(({ model }) => model)] as const;
 type LaterModel = (typeof laterModels)[number];
 
+/** The name of a consistency model or an isolation level. */
 export type SpectrumModel = Exclude<lattice.SpectrumModel, LaterModel>;
+/** The name of an isolation level of transactions. */
 export type IsolationLevel = Exclude<levels.IsolationLevel, LaterModel>;
 
 interface ReleasedExplanation extends ViolationExplanation {
   readonly model: Exclude<ViolationExplanation['model'], LaterModel>;
 }
 
+/** Whether a history satisfies one consistency model. */
 export interface SpectrumResult extends spectrum.SpectrumResult {
   readonly model: SpectrumModel;
   readonly follows?: SpectrumModel;
@@ -32,12 +35,14 @@ export interface SpectrumResult extends spectrum.SpectrumResult {
   readonly evidence?: LinearizableVerdict | ConvergenceVerdict | StrongEventualVerdict;
 }
 
+/** The result for each consistency model, and the strongest models that hold. */
 export interface SpectrumVerdict extends spectrum.SpectrumVerdict {
   readonly models: readonly SpectrumResult[];
   readonly strongest: readonly SpectrumModel[];
   readonly promised: SpectrumModel | null;
 }
 
+/** The options of `checkSpectrum`, such as its budgets and the models to check. */
 export interface SpectrumOptions extends spectrum.SpectrumOptions {
   readonly history?: History;
   readonly only?: readonly SpectrumModel[];
@@ -50,6 +55,7 @@ export function spectrumModelNamed(name: string): SpectrumModel | null {
   return laterModels.some((later) => later === model) ? null : (model as SpectrumModel | null);
 }
 
+/** Finds the consistency models or isolation levels that a history satisfies, as `--consistency spectrum` does. */
 export const checkSpectrum = spectrum.checkSpectrum as (
   columns: HistoryColumns,
   options?: SpectrumOptions,

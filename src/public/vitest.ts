@@ -100,7 +100,10 @@ export interface MatcherResult {
   readonly message: () => string;
 }
 
-/** The matcher itself, for `expect.extend({ toBeLinearizable })`. Throws a UsageError if the value is not a history. */
+/**
+ * The matcher that passes if a history is linearizable for a model, for `expect.extend({ toBeLinearizable })`. Throws a
+ * UsageError if the value is not a history.
+ */
 export function toBeLinearizable<State>(
   this: { readonly isNot?: boolean },
   received: unknown,
@@ -132,6 +135,7 @@ export function toBeLinearizable<State>(
   }
 }
 
+/** The matcher that passes if a history of transactions is serializable, as `toBeConsistent('serializable')` does. */
 export function toBeSerializable(
   this: { readonly isNot?: boolean },
   received: unknown,
@@ -140,7 +144,10 @@ export function toBeSerializable(
   return judgedAs('serializable', received, options, this.isNot === true);
 }
 
-/** Throws a UsageError if the model is unknown or the value is not a history. */
+/**
+ * The matcher that passes if a history satisfies a consistency model or an isolation level. Throws a UsageError if the
+ * model is unknown or the value is not a history.
+ */
 export function toBeConsistent(
   this: { readonly isNot?: boolean },
   received: unknown,
@@ -187,7 +194,7 @@ function judgedAs(
   }
 }
 
-/** The matcher itself. Throws a UsageError if the value is not a history. */
+/** The matcher that passes if a checker finds nothing wrong. Throws a UsageError if the value is not a history. */
 export function toPass(
   this: { readonly isNot?: boolean },
   received: unknown,

@@ -22,6 +22,7 @@ import { buildPrograms } from './build/programs.ts';
 import { reactions, withRules } from './plan/rules.ts';
 import { declaredDiskFaults } from './plan/test-disks.ts';
 
+/** The result of `runTest`: the verdict of all runs together, and a summary of each. */
 export interface RunResult {
   readonly valid: Valid;
   /** The exit code of the worst run: crash, then invalid, unknown, valid. A failure to save a run's files counts as a crash. */

@@ -31,6 +31,7 @@ export interface Answered extends Completion {
   readonly value: Json;
 }
 
+/** A client that sends requests to the nodes of a protocol. `protocolClient` makes one. */
 export interface ProtocolClient {
   /** For requests without effect, which need no session. */
   query(request: Request): Promise<Answered>;

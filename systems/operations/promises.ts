@@ -9,6 +9,7 @@ import type { ServerNode } from '../server-node.ts';
 
 /** Options of one request. */
 export interface RequestOptions {
+  /** Headers to add to the request. */
   readonly headers?: Readonly<Record<string, string>>;
   /** Resolve to `{ status, headers, body }` in place of the body, and follow no redirect. `headers` is a `Headers` object. */
   readonly full?: boolean;
@@ -29,19 +30,26 @@ export interface RequestOptions {
 }
 
 /**
- * Requests to the client's node. Each resolves to the response body, parsed if it is JSON. A status of 400 or more ends the call; see
- * `httpClient`.
+ * Requests to the client's node. Each resolves to the response body, parsed if it is JSON. A status of 400 or more ends
+ * the call.
+ * @see docs/reference/operations.md#http-helpers
  */
 export interface Http {
+  /** The node that gets the requests. */
   readonly node: ServerNode;
   /** The name of this client. It is unique in the run, and never changes. */
   readonly user: string;
   // The compiler can't know what a service returns.
   /* eslint-disable @typescript-eslint/no-explicit-any */
+  /** Sends a GET request. */
   get(path: string, options?: RequestOptions): Promise<any>;
+  /** Sends a POST request. The body is sent as JSON, unless it is `URLSearchParams`, `FormData` or bytes. */
   post(path: string, body?: unknown, options?: RequestOptions): Promise<any>;
+  /** Sends a PUT request, with a body as for `post`. */
   put(path: string, body?: unknown, options?: RequestOptions): Promise<any>;
+  /** Sends a PATCH request, with a body as for `post`. */
   patch(path: string, body?: unknown, options?: RequestOptions): Promise<any>;
+  /** Sends a DELETE request. */
   del(path: string, options?: RequestOptions): Promise<any>;
   /* eslint-enable @typescript-eslint/no-explicit-any */
 }
@@ -54,7 +62,10 @@ export type AnswerOf<Call> = Call extends (...given: never[]) => infer Answer ? 
 
 type Arguments<Given extends readonly unknown[]> = { readonly [Index in keyof Given]: Arbitrary<Given[Index]> };
 
-/** One operation of a service. `Given` are the types of its arguments, taken from the class's method. */
+/**
+ * One operation of a service. `Given` are the types of its arguments, taken from the class's method.
+ * @interface
+ */
 export type ServiceOperation<Given extends readonly unknown[] = readonly unknown[], Each extends string = string> = {
   /**
    * Calls the service, and returns or resolves to the result. If it throws a `Refused`, the operation did not happen
@@ -80,7 +91,10 @@ export type ServiceOperation<Given extends readonly unknown[] = readonly unknown
    */
   readonly rateLimited?: boolean;
 } & ([] extends Given
-  ? { readonly arguments?: Arguments<Given> }
+  ? {
+      /** A fast-check arbitrary for each argument, or `resultOf(…)`. Required if the method has parameters. */
+      readonly arguments?: Arguments<Given>;
+    }
   : {
       /** A fast-check arbitrary for each argument, or `resultOf(…)`. */
       readonly arguments: Arguments<Given>;
@@ -88,15 +102,19 @@ export type ServiceOperation<Given extends readonly unknown[] = readonly unknown
 
 /** One call as its client saw it, for `inTheEnd` and `sometimes`. */
 export interface Seen {
+  /** The name of the operation. */
   readonly name: string;
+  /** The arguments of the call. */
   readonly given: readonly Json[];
   /** The result; undefined if the call was refused or got no response. */
   readonly answer: Json | undefined;
+  /** Whether the service refused the call. */
   readonly refused: boolean;
   /** The call got no response: it may have happened, or may happen later. */
   readonly isUnknown: boolean;
   /** The call was made after the faults, once background work had had time to finish. */
   readonly atTheEnd: boolean;
+  /** The name of the client that made the call. */
   readonly user: string;
 }
 
@@ -105,6 +123,10 @@ export const holdings = ['one at a time', 'own changes', 'in the end'] as const;
 
 /** The fields of a definition that say what a service does and what it guarantees. */
 export interface Promises<Model = object, Each extends string = string> {
+  /**
+   * How clients call the service, by the names of the model's methods.
+   * @see docs/guides/models.md#operations
+   */
   readonly operations: { readonly [Name in MethodsOf<Model>]?: ServiceOperation<GivenTo<Model[Name]>, Each> };
   /**
    * The model: a class that behaves as the service should when called one client at a time. A method refuses by
@@ -114,16 +136,21 @@ export interface Promises<Model = object, Each extends string = string> {
   /**
    * What one instance of the model represents, if the service has many: `'show'`, say. Clew generates names for them,
    * starts a fresh one now and then, and passes the name to `call` in a field of this name.
+   * @defaultValue one instance represents the whole service
    */
   readonly each?: Each;
   /**
    * How closely the service follows the model:
-   * - `one at a time` (default): linearizable; all results are as if clients had called the model one at a time.
+   * - `one at a time`: linearizable; all results are as if clients had called the model one at a time.
    * - `own changes`: each client sees its own changes, and may or may not see those of others.
    * - `in the end`: read-only operations may return stale results until all faults are over.
+   * @defaultValue `one at a time`
    */
   readonly holds?: (typeof holdings)[number];
-  /** Named properties of every result, with a predicate for each operation. */
+  /**
+   * Named properties of every result, with a predicate for each operation.
+   * @defaultValue none
+   */
   readonly always?: Readonly<
     Record<
       string,
@@ -136,11 +163,15 @@ export interface Promises<Model = object, Each extends string = string> {
     >
   >;
   /**
-   * Named properties of all calls to one object, checked after the faults. Return a string to say what is wrong: `order 7 was never
-   * packed`.
+   * Named properties of all calls to one object, checked after the faults. Return a string to say what is wrong:
+   * `order 7 was never packed`.
+   * @defaultValue none
    */
   readonly inTheEnd?: Readonly<Record<string, (seen: readonly Seen[]) => boolean | string>>;
-  /** Named situations that some run of a campaign should reach. The campaign lists those that no run reached. */
+  /**
+   * Named situations that some run of a campaign should reach. The campaign lists those that no run reached.
+   * @defaultValue none
+   */
   readonly sometimes?: Readonly<Record<string, (seen: readonly Seen[]) => boolean>>;
 }
 
@@ -151,18 +182,34 @@ export interface ModelFree<Each extends string = string> extends Pick<
 > {
   // Without a class, the compiler can't know the arguments and results.
   /* eslint-disable @typescript-eslint/no-explicit-any */
+  /** How clients call the service, by the names of its operations. */
   readonly operations: Readonly<Record<string, ServiceOperation<any[], Each>>>;
+  /**
+   * Named properties of every result, with a predicate for each operation.
+   * @defaultValue none
+   */
   readonly always?: Readonly<Record<string, Readonly<Record<string, (answer: any, ...given: any[]) => boolean>>>>;
   /**
    * Whether a result reports an error although its status is below 400. After a fault, such a call may or may not have
-   * happened. A request's result is `{ status, body }` or `{ status, location }`. By default Clew guesses, and reports it.
+   * happened. A request's result is `{ status, body }` or `{ status, location }`.
+   * @defaultValue Clew guesses, and reports its guess
    */
   readonly isError?: (result: any, operation: string) => boolean;
   /* eslint-enable @typescript-eslint/no-explicit-any */
+  /**
+   * Leave it out: a definition with a model class is a `ServiceDefinition`.
+   * @defaultValue none
+   */
   readonly promise?: undefined;
-  /** `in the end`: reads may be stale while updates are in progress, and for a second after them. */
+  /**
+   * `in the end`: reads may be stale while updates are in progress, and for a second after them.
+   * @defaultValue `one at a time`
+   */
   readonly holds?: 'one at a time' | 'in the end';
-  /** Whether Clew compares overlapping calls with sequential ones. Default: true, unless the definition has `always`. */
+  /**
+   * Whether Clew compares overlapping calls with sequential ones.
+   * @defaultValue `true`, unless the definition has `always`
+   */
   readonly races?: boolean;
 }
 

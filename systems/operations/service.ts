@@ -7,14 +7,25 @@ import type { AnyPromises, ModelFree, Promises } from './promises.ts';
 type Service = Omit<ServerDefinition, 'promise' | 'client' | 'workloads' | 'consistency'> &
   Pick<ServerSystem, 'consistency'> &
   Partial<Pick<ServerDefinition, 'client' | 'workloads'>> & {
-    /** Whether the HTTP helpers keep cookies for each client. Default: only if the service is its own specification. */
+    /**
+     * Whether the HTTP helpers keep cookies for each client.
+     * @defaultValue only if the service is its own specification
+     */
     readonly cookies?: boolean;
   };
 
-/** The argument of `defineSystem` for a service with `operations`. Clew makes the client and the workload from them. */
+/**
+ * The argument of `defineSystem` for a service with `operations`. Clew makes the client and the workload from them.
+ * @see docs/guides/models.md
+ * @interface
+ */
 export type ServiceDefinition<Model, Each extends string> = Service & Promises<Model, Each>;
 
-/** The same without a model class. */
+/**
+ * The argument of `defineSystem` for a service with `operations` and without a model class.
+ * @see docs/guides/races.md
+ * @interface
+ */
 export type ModelFreeDefinition<Each extends string = string> = Service & ModelFree<Each>;
 
 type WithoutModel<Model, Fields> = [keyof Model] extends [never] ? Fields : unknown;

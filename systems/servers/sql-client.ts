@@ -11,6 +11,7 @@ import { kvSchema, KvTable } from './sql-kv.ts';
 import { Session, type SqlConnection } from './sql-session.ts';
 import { variantsWithout, type SqlVariant } from './sql-variants.ts';
 
+/** The options of `sqlClient`. */
 export interface SqlClientOptions {
   /** The level of transactions, as the server's SQL names it. Default: `serializable`. */
   readonly isolation?: string;
@@ -20,6 +21,7 @@ export interface SqlClientOptions {
   readonly random?: () => number;
 }
 
+/** The client that `sqlClient` returns, for registers, lists and transactions. */
 export type SqlClient = Required<Pick<ServerClient, SqlMethod>> & {
   txn(operations: readonly RowOperation[]): Promise<Json>;
 };

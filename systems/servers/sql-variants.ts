@@ -16,6 +16,10 @@ const probabilities = {
   aborts: 0.05,
 };
 
+/**
+ * The name of one of the ways in which `sqlClient` varies its statements.
+ * @see docs/reference/transactions.md
+ */
 export type SqlVariant = keyof typeof probabilities;
 export const sqlVariants = Object.keys(probabilities) as readonly SqlVariant[];
 

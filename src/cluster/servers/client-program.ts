@@ -10,6 +10,7 @@ import { attempt } from '../../core/errors.ts';
 import { fieldsOf, isFields, isList, parseExact, type Json } from '../../core/json.ts';
 import { ClientMistake } from './answers.ts';
 
+/** The command of a client in another language, for `clientProgram`. */
 export interface ClientProgram {
   /** The program and its arguments; no shell. */
   readonly command: readonly string[];

@@ -39,6 +39,10 @@ export const formats = [
   'elle-explanation',
 ] as const;
 
+/**
+ * The name of a format of history files.
+ * @see docs/reference/history-formats.md
+ */
 export type Format = (typeof formats)[number];
 
 /** The format called `name`, or `auto`. Throws a UsageError for another name. */

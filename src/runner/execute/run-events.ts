@@ -41,6 +41,7 @@ export interface Tick {
   readonly total: number;
 }
 
+/** A report of a test's progress, as a `RunObserver` gets it. */
 export type RunEvent =
   /** One run of several begins (`number` counts from 1). */
   | { readonly kind: 'run'; readonly number: number; readonly total: number; readonly seed: number }
@@ -70,6 +71,7 @@ export type RunEvent =
       readonly directory: string | null;
     };
 
+/** Gets the progress of `runTest` or `replay`. */
 export interface RunObserver {
   onEvent(event: RunEvent): void;
 }

@@ -50,6 +50,7 @@ export interface OpenedRun {
   readonly notes: readonly string[];
 }
 
+/** The options of `replay`. Only `run` is required. */
 export interface ReplayOptions extends Partial<NamedHosts> {
   /** The directory of the run, or its pack. */
   readonly run: string;
@@ -61,6 +62,7 @@ export interface ReplayOptions extends Partial<NamedHosts> {
   readonly storeDirectory?: string;
 }
 
+/** The result of `replay`, with the stored run that it has repeated. */
 export interface ReplayResult extends RunResult {
   readonly original: RunData;
 }

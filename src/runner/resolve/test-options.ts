@@ -26,52 +26,138 @@ export const randomSeed = (): number => Math.floor(Math.random() * 2 ** 32);
 export interface TestOptions {
   /** The name of a bundled system, or the path of a module that exports `system`. */
   readonly system: string;
-  /** The name of a workload that the system serves, or the path of a module that exports `workload`. */
+  /**
+   * The name of a workload that the system serves, or the path of a module that exports `workload`. Flag: `--workload`.
+   * @defaultValue the first that the system serves
+   */
   readonly workload?: string;
   /**
-   * Names of bundled faults, paths of modules that export `fault`, `['all']` or `['none']`. The default is all, for a
-   * mutant those that it needs.
+   * Names of bundled faults, such as `['kill', 'partition:leader']`, paths of modules that export `fault`, `['all']` or
+   * `['none']`. Flag: `--faults`.
+   * @defaultValue all; for a mutant, those that it needs
    */
   readonly faults?: readonly string[];
-  /** Injects timed faults, this many seconds apart on average. Absent: the faults of a cluster react to it. */
+  /**
+   * Injects timed faults, this many seconds apart on average. Flag: `--fault-interval`.
+   * @defaultValue the faults of a cluster react to it; 4 for a service
+   */
   readonly faultIntervalS?: number;
+  /**
+   * Where the nodes run. Flag: `--cluster`.
+   * @defaultValue `auto`
+   * @see docs/reference/commands.md#clusters
+   */
   readonly cluster?: ClusterKind | 'auto';
-  /** For the clusters `ssh` and `existing`: a host for each node. */
+  /**
+   * For the clusters `ssh` and `existing`: a host for each node. Flag: `--hosts`.
+   * @defaultValue none
+   */
   readonly hosts?: readonly string[];
-  /** The configuration file of `ssh`, in place of the user's own. */
+  /**
+   * The configuration file of `ssh`. Flag: `--ssh-config`.
+   * @defaultValue the user's own
+   */
   readonly sshConfig?: string;
-  /** For simulated runs. The default is a plain world, for a mutant the one that it needs. */
+  /**
+   * The network, disks and clocks of a simulated run: `plain`, or `drawn` from the seed. Flag: `--world`.
+   * @defaultValue `plain`; for a mutant, the one that it needs
+   */
   readonly world?: WorldKind;
+  /**
+   * The number of nodes. Flag: `--nodes`.
+   * @defaultValue the first of the system's `sizes`, or 5
+   */
   readonly nodes?: number;
-  /** A number of client threads, or `'3n'` for three per node. */
+  /**
+   * A number of client threads, or `'3n'` for three per node. Flag: `--concurrency`.
+   * @defaultValue `'2n'`
+   */
   readonly concurrency?: number | string;
-  /** Operations per second over all clients; 0 is as fast as they can. */
+  /**
+   * Operations per second over all clients; 0 is as fast as they can. Flag: `--rate`.
+   * @defaultValue 100
+   */
   readonly rate?: number;
-  /** How the workload mixes its operations. */
+  /**
+   * How the workload mixes its operations, such as `{ reads: 0.9 }`. Flag: `--mix`.
+   * @defaultValue set by the workload
+   */
   readonly mix?: WorkloadMix;
+  /**
+   * For how many seconds clients and faults run. Flag: `--time-limit`.
+   * @defaultValue 50, and longer for servers with slow failovers or several roles
+   */
   readonly timeLimitS?: number;
+  /**
+   * The seed of all random choices. Flag: `--seed`.
+   * @defaultValue a random one
+   */
   readonly seed?: number;
+  /**
+   * The name of a known bug to plant. Flag: `--mutant`.
+   * @defaultValue none
+   */
   readonly mutant?: string;
-  /** False: a mutant does not choose the workload, faults, world or settings that expose it. */
+  /**
+   * False: a mutant does not choose the workload, faults, world or settings that expose it. Flag: `--no-hints`.
+   * @defaultValue `true`
+   */
   readonly hints?: boolean;
+  /**
+   * The number of runs, each with the next seed. Flag: `--runs`.
+   * @defaultValue 1
+   */
   readonly runs?: number;
+  /**
+   * Stops at the first violation, and starts no more runs. Flag: `--fail-fast`.
+   * @defaultValue `false`
+   */
   readonly failFast?: boolean;
-  /** Known failures, as in `clew.config.ts`. They are reported, but do not make the result invalid. */
+  /**
+   * Known failures, as in `clew.config.ts`. They are reported, but do not make the result invalid.
+   * @defaultValue none
+   * @see docs/reference/commands.md#known-failures
+   */
   readonly accept?: readonly Acceptance[] | undefined;
-  /** Sends each line that a node prints to the observer. */
+  /**
+   * Sends each line that a node prints to the observer. Flag: `--logs`.
+   * @defaultValue `false`
+   */
   readonly logs?: boolean;
-  /** How many MB of log files and data an invalid run keeps of its real servers; 0 keeps none. */
+  /**
+   * How many MB of log files and data an invalid run keeps of its real servers; 0 keeps none. Flag: `--keep-files`.
+   * @defaultValue 1,000
+   */
   readonly keepFilesMb?: number;
-  /** Records the packets of a real cluster in `packets.pcap`. */
+  /**
+   * Records the packets of a real cluster in `packets.pcap`. Flag: `--capture`.
+   * @defaultValue `false`
+   */
   readonly capture?: boolean;
-  /** `invariants`: check only the client history. Real nodes of a protocol then record no inputs. */
+  /**
+   * `invariants`: check only the client history. Real nodes of a protocol then record no inputs. Flag: `--without`.
+   * @defaultValue none
+   */
   readonly without?: Omission;
+  /**
+   * The directory for the files of runs. Flag: `--store`.
+   * @defaultValue `store`
+   */
   readonly storeDirectory?: string;
-  /** Also finds the consistency models that the history satisfies, as `--consistency spectrum` does. */
+  /**
+   * Also finds the consistency models that the history satisfies, as `--consistency spectrum` does.
+   * @defaultValue `false`
+   */
   readonly consistency?: boolean;
-  /** The model of consistency that must hold. */
+  /**
+   * The model of consistency that must hold. Flag: `--at-least`.
+   * @defaultValue none
+   */
   readonly atLeast?: string;
-  /** Overrides the protocol's own settings. */
+  /**
+   * Overrides the system's own settings. Flag: `--set`.
+   * @defaultValue none
+   */
   readonly settings?: Readonly<Record<string, Json>>;
 }
 

@@ -17,6 +17,7 @@ import { failuresToAccept } from '../causes/accepted-causes.ts';
 import type { FailureNames } from '../../core/subclass.ts';
 import { broadEntryWarnings } from '../../store/acceptance.ts';
 
+/** The verdict of one run, and where its files are. */
 export interface RunSummary {
   readonly seed: number;
   readonly directory: string;

@@ -48,6 +48,7 @@ export interface ConcurrentOperation<Subject, Args extends readonly unknown[] = 
   readonly weight?: number;
 }
 
+/** The object to test, its operations and its model, for `checkConcurrent` and `assertConcurrent`. */
 export interface ConcurrencyOptions<Subject, State, Arguments extends Record<string, readonly unknown[]>> {
   /**
    * Creates a fresh object to test, for each run. Everything that it awaits must come from `schedule` (fakes of a

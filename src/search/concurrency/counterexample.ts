@@ -10,6 +10,7 @@ import type { FailureKind } from './judgement.ts';
 import type { Scenario } from './scenario.ts';
 import { callText } from './value-text.ts';
 
+/** The verdict of `checkConcurrent`, with a counterexample if it is invalid. */
 export interface ConcurrencyResult extends Verdict {
   /** Scenarios that were run until a counterexample was found, that of the counterexample included. */
   readonly runs: number;
@@ -21,6 +22,7 @@ export interface ConcurrencyResult extends Verdict {
   readonly counterexample: Counterexample | null;
 }
 
+/** The calls and the interleaving with which a concurrent object fails. */
 export interface Counterexample {
   readonly failure: FailureKind;
   /** What is wrong, in one sentence. */

@@ -44,6 +44,7 @@ export type Ending =
   /** An operation threw what is a bug. */
   | { readonly kind: 'thrown'; readonly process: number; readonly call: Call; readonly thrown: unknown };
 
+/** One run of concurrent calls: its history, the scheduler's choices, and how it ended. */
 export interface Execution {
   readonly history: History;
   readonly choices: readonly Choice[];

@@ -21,6 +21,7 @@ export type PromisedObject<Model> = {
   ) => AnswerOf<Model[Name]> | Promise<AnswerOf<Model[Name]>>;
 };
 
+/** The operations and the model that `promised` derives from a model class. */
 export interface Promised<Subject> {
   readonly operations: Readonly<Record<string, ConcurrentOperation<Subject>>>;
   readonly model: Model<unknown>;

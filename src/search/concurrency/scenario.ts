@@ -3,6 +3,7 @@
 import * as fc from 'fast-check';
 import type { ConcurrentOperation, Settings } from './concurrency-options.ts';
 
+/** One call that a process makes on the tested object. */
 export interface Call {
   /** Stays the same when shrinking removes other calls. */
   readonly id: string;

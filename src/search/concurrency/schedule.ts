@@ -13,6 +13,7 @@ import { callText, valueText } from './value-text.ts';
  */
 export type Delays = 'request' | 'response' | 'both';
 
+/** How a `Schedule` names and delays a function that it wraps. */
 export interface WrapOptions {
   /** What the function is called in a counterexample. Default: its own name. */
   readonly name?: string;

@@ -16,6 +16,7 @@ export interface Asking {
   ask(f: string, key?: string, value?: Json): ScenarioOperation;
 }
 
+/** A named client in a scripted test. */
 export interface ScenarioClient extends Asking {
   readonly name: string;
   /** The same client, sending only to this node. A redirect counts as a refusal. */

@@ -4,6 +4,7 @@ import type { DiskImage, Json, NodeId } from '../../../systems/protocol.ts';
 import type { Entry, HardState } from '../../../systems/order/raft/messages.ts';
 import { UsageError } from '../../core/errors.ts';
 
+/** The options of `raftDisk`: what a node of Raft has stored besides its log. */
 export interface RaftDisk {
   /** The server's current term; by default that of its last entry. */
   readonly term?: number;

@@ -6,6 +6,7 @@ import type { Duration } from './duration.ts';
 import type { Stage } from './stage.ts';
 import { logText } from '../../store/transcript/idiom.ts';
 
+/** A node, as a scripted test inspects it. */
 export interface ScenarioNode {
   readonly id: NodeId;
   /** The node's current state. */

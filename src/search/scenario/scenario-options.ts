@@ -38,6 +38,7 @@ interface CommonOptions {
   readonly accept?: readonly Acceptance[] | undefined;
 }
 
+/** The options of a scripted test of a protocol. */
 export interface ScenarioOptions extends CommonOptions {
   readonly system: System;
   /** The bug planted in all nodes. */

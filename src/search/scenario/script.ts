@@ -30,6 +30,7 @@ export interface MessageChoice {
   readonly where?: (message: Json) => boolean;
 }
 
+/** The `t` of a scripted test, which makes calls, injects faults and lets time pass. */
 export interface Scenario extends Asking {
   /** Ms of virtual time since the start. */
   now(): number;

@@ -19,6 +19,7 @@ import { waiting } from './waiting.ts';
 
 /** A node: by its number from 1, its name, or what `t.node` gives. */
 export type NodeChoice = number | NodeId | { readonly id: NodeId };
+/** One node or several. */
 export type NodeChoices = NodeChoice | readonly NodeChoice[];
 
 export type Condition = 'up' | 'paused' | 'down';

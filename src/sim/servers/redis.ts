@@ -7,6 +7,7 @@ import type { ServerDescription } from './description.ts';
 import { findNative, installedOrStandIn } from './native.ts';
 import { respDecoder } from './redis/decoder.ts';
 
+/** The options of the dependency `redis()`. */
 export interface RedisOptions {
   /**
    * When writes become durable: before the reply (the default), within a second, or when the OS writes them back.

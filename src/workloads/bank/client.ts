@@ -21,6 +21,7 @@ export interface Scope {
 /** Errors after which a retry may succeed. */
 const passing: readonly string[] = ['mismatch', 'conflict', 'moved'];
 
+/** A client for transactions over several keys. */
 export class Transactions {
   readonly #client: ServiceClient;
   readonly #attempts: number;

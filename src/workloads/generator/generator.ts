@@ -53,6 +53,7 @@ export type Step =
 
 export type OperationStep = Extract<Step, { kind: 'operation' }>;
 
+/** An immutable source of operations, which decides what each client calls next. */
 export interface Generator {
   /** The next step. Pure: the same context gives the same step. */
   next(context: Context): Step;

@@ -38,6 +38,7 @@ export function withRest({ operation, isUrgent }: OperationStep, rest: Generator
 /** The empty generator. */
 export const nothing: Generator = { next: () => done, update: () => nothing };
 
+/** Turns a template of an operation, a function, a list or null into a generator. A generator is returned as it is. */
 export function lift(like: GeneratorLike): Generator {
   if (like === null) return nothing;
   if (typeof like === 'function') return called(like, 0, null);

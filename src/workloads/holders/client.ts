@@ -4,6 +4,7 @@ import type { Json } from '../../../systems/protocol.ts';
 import { Refused } from '../../../systems/server.ts';
 import { Face, type ServiceClient } from '../service-client.ts';
 
+/** The options of a client that holds a lease, such as `Lock` or `Semaphore`. */
 export interface LeaseOptions {
   /** How long a lease lasts without renewal. Default: 2000. */
   readonly leaseMs?: number;
@@ -11,6 +12,7 @@ export interface LeaseOptions {
   readonly now?: () => number;
 }
 
+/** The base class of the clients that hold a lease. */
 export abstract class Leased extends Face {
   readonly #leaseMs: number;
   readonly #now: () => number;

@@ -14,6 +14,10 @@ import type { HostConfig, PromiseKind } from './adapters.ts';
 import { call, firstPort, witness, type Address } from './calls.ts';
 import { rivalsFor } from './claims.ts';
 
+/**
+ * The options that all ready-made guarantees of libraries take.
+ * @see docs/guides/libraries.md
+ */
 export interface LibraryOptions extends Pick<
   ServerDefinition,
   'name' | 'description' | 'sizes' | 'survives' | 'outageS'
@@ -28,6 +32,7 @@ export interface LibraryOptions extends Pick<
   readonly withinS?: number;
 }
 
+/** The options of `oneHolder`. */
 export interface LockOptions extends LibraryOptions {
   /** The lease that is passed to the adapter; 2,000 by default. */
   readonly leaseMs?: number;
@@ -35,6 +40,7 @@ export interface LockOptions extends LibraryOptions {
   readonly toldWithinMs?: number;
 }
 
+/** The options of `cachesAgree` and `fileStaysWhole`. */
 export interface OrderOptions extends LibraryOptions {
   /** Whether the library promises that the later of two writes wins. False by default. */
   readonly keepsOrder?: boolean;

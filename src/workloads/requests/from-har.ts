@@ -31,6 +31,7 @@ import {
   type Selection,
 } from './request.ts';
 
+/** The options of `fromHar`. */
 export interface HarOptions extends Selection {
   /** The service in the recording, such as `http://localhost:3000`. Default: the one that got the most updates. */
   readonly origin?: string;

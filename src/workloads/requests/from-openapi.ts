@@ -20,6 +20,7 @@ import {
 } from './request.ts';
 import { sampleOf, variants } from './samples.ts';
 
+/** The options of `fromOpenApi`. */
 export interface OpenApiOptions extends Selection {
   /** What comes before each path, such as `/api`. Default: the path of the document's first server. */
   readonly base?: string;

@@ -3,6 +3,7 @@
 import type { Json } from '../../../systems/protocol.ts';
 import { Face, type ServiceClient } from '../service-client.ts';
 
+/** The options of a `TaskQueue`. */
 export interface TaskQueueOptions {
   /** How long a worker has a task to itself. After that, another worker may get it. Default: 30,000. */
   readonly leaseMs?: number;

@@ -20,6 +20,7 @@ export interface ConfigChange {
   readonly revision: number;
 }
 
+/** What a watcher of the configuration store receives. */
 export type ConfigNews =
   /** What a watcher begins with: all entries, as they were at a revision. */
   | {
@@ -35,6 +36,7 @@ export type ConfigNews =
   /** Changes between revision `from` and revision `compacted` were missed: the store has forgotten them. */
   | { readonly from: number; readonly compacted: number };
 
+/** A client of the bundled configuration store, `config`. */
 export class ConfigStore extends Face {
   constructor(client: ServiceClient) {
     super(client, '');

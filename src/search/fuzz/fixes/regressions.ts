@@ -71,6 +71,7 @@ export async function checkOriginal(plan: RunPlan, path: string, named: NamedExt
   await checkPlan(scenario, source);
 }
 
+/** The options of `checkRegressions`. */
 export interface RegressionOptions extends CheckFixOptions {
   /** They replace the stored settings of the same names. */
   readonly settings?: Settings | undefined;
