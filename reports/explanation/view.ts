@@ -8,14 +8,19 @@ import { diagramView } from './diagram/svg.ts';
 import type { Explanation } from './explanation.ts';
 import { damageLabel, resolutionOf, timeOf } from './text.ts';
 
-/** Marks the subject's keys, values and slots where they are whole words: `1` is neither in `n1` nor in `1.5`. */
+/**
+ * Marks the subject's keys, values and slots where they are whole words. Small numbers are common, so `1` is not marked
+ * in `n1`, `1.5`, `1 ms`, `process 1` or `term 1`.
+ */
 function highlighted(text: string, { keys = [], values = [], slots = [] }: ViolationSubject): HtmlContent {
   const words = [...keys, ...values.map(value), ...slots.map(String)]
     .filter((word) => word !== '' && text.includes(word))
     .sort((a, b) => b.length - a.length)
     .map((word) => word.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
   if (words.length === 0) return text;
-  const pattern = new RegExp(`(?<![\\w-]|\\d[.,])(${words.join('|')})(?![\\w-]|[.,]\\d)`);
+  const pattern = new RegExp(
+    `(?<![\\w-]|\\d[.,]|(?:process|term|ballot|view|epoch) )(${words.join('|')})(?![\\w-]|[.,]\\d| (?:[mµ]?s|bytes)\\b)`,
+  );
   return text.split(pattern).map((part, i) => (i % 2 === 0 ? part : html`<mark>${part}</mark>`));
 }
 

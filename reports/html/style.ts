@@ -1,7 +1,6 @@
 /** The style sheet of a report: light and dark by the reader's preference, for large screens, phones and paper. */
 
 import { sideBySideStyle } from '../transactions/view.ts';
-import { sequenceStyle } from '../sequence/view.ts';
 import { explanationStyle } from '../explanation/style.ts';
 import { chartStyle } from '../charts/colours.ts';
 
@@ -249,7 +248,7 @@ h3.node { margin-top: 18px; }
 .program .lost { color: var(--invalid); } .program .trouble td { color: var(--info); } .program .failed td div, .program .failed td div code { color: var(--invalid); }
 footer { overflow-wrap: anywhere; margin-top: 24px; padding-top: 18px; padding-bottom: 24px; font-size: .84rem; color: var(--muted); border-top: 1px solid var(--rule); }
 
-${spaceTimeStyle}${heldStyle}${sideBySideStyle}${sequenceStyle}${explanationStyle}${chartStyle}
+${spaceTimeStyle}${heldStyle}${sideBySideStyle}${explanationStyle}${chartStyle}
 @media (max-width: 640px) {
   html { font-size: 15px; } main, .banner > div, footer { padding: 0 16px; } .banner { padding: 22px 0; }
   h1 { font-size: 2rem; } h1 .headline { font-size: 1.1rem; } .facts { gap: 8px 22px; } h2 { margin-top: 40px; }

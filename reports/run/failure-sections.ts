@@ -20,8 +20,7 @@ import { clientNaming } from '../protocols/removals.ts';
 import { sideBySideView } from '../transactions/view.ts';
 import { listed } from '../format/values.ts';
 import { wentWrong } from './violations.ts';
-import { sequenceOf } from '../sequence/sequence.ts';
-import { sequenceView } from '../sequence/view.ts';
+import { explanationView } from '../explanation/view.ts';
 import { crashStack } from '../stacks/crash.ts';
 import { stacksView } from '../stacks/view.ts';
 import { type View, contextOf } from './page-view.ts';
@@ -34,9 +33,9 @@ function leaders({ subject: { recording, term }, summary: { checkers } }: View):
   return isUnstable && recording !== null ? leadersCard(recording.records, term) : null;
 }
 
-export function failureSection(view: View): Section | null {
+export function failureSection(view: View, isCompact: boolean): Section | null {
   const { summary } = view;
-  const [body, led] = [wentWrong(summary, contextOf(view)), leaders(view)];
+  const [body, led] = [wentWrong(summary, { ...contextOf(view), isCompact }), leaders(view)];
   const table = anomaliesTable(summary.lead.anomalies);
   // With a trace, the cause follows, and the banner has the counts already.
   const anomalies =
@@ -57,17 +56,10 @@ export function lostWritesSection({ subject, summary, faults, charts }: View): S
   return body === null ? null : { id: 'lost', title: 'When the lost writes were acknowledged', body };
 }
 
-export function sequenceSection({ subject, summary, quoted, timelines }: View): Section | null {
-  const diagnosis = timelines.find(([id]) => id === 'dependencies')?.[1].legend ?? '';
-  const found = sequenceOf({ ...subject, diagnosis }, summary, quoted);
-  const hasOthers = summary.checkers.filter(({ answer }) => answer === 'invalid').length > 1;
-  return found === null
-    ? null
-    : {
-        id: 'sequence',
-        title: 'What led to it',
-        body: sequenceView(found, hasOthers, subject.recording?.test.settings),
-      };
+export function explanationSection({ subject, summary: { stories }, faults, explanation }: View): Section | null {
+  if (explanation === null) return null;
+  const body = explanationView(explanation, { ...subject, faults, stories });
+  return { id: 'sequence', title: 'What led to it', body };
 }
 
 export function stacksSection({ subject }: View): Section | null {

@@ -50,6 +50,10 @@ export interface FailureContext {
   readonly rules: Rules | null;
   /** In a shrunk run, the operations that a proof does not need are those that trigger the bug. */
   readonly isShrunk: boolean;
+  /** Whether the page lacks the room for timelines, and for more than its first violation. */
+  readonly isCompact: boolean;
+  /** Whether the diagram of "What led to it" is nearly the same as a timeline of these operations. */
+  readonly isRepeated: (calls: readonly Call[]) => boolean;
   /** Text that the page shows already: an explanation in it is not repeated. */
   readonly alreadyShown: string;
   /** The operations and events that caused a finding's wrong result, besides those that its checker names. */

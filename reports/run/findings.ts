@@ -121,8 +121,21 @@ function describePart(
   </div>`;
 }
 
+/** Null unless the run is shrunk, and has more operations than `shown`, but few enough to draw. */
+function wholeRun(shown: Shown, { operation }: Finding, { isShrunk, calls, byIndex }: FailureContext): Shown | null {
+  const failed = byIndex.get(operation);
+  const isWanted = isShrunk && calls.length > shown.calls.length && calls.length <= drawnMax;
+  return isWanted && failed !== undefined ? { calls, failed, indexOf: (index) => index } : null;
+}
+
+const folded = (title: string, body: Html | null): Html =>
+  html`<details>
+    <summary>${title}</summary>
+    ${body}
+  </details>`;
+
 /**
- * The timeline and table of a finding: its minimal history if it has one, else the operations it names. Null if the
+ * The timeline and table of a finding: all of a shrunk run, else its minimal history, else the operations it names. Null if the
  * history lacks them.
  */
 function operationsOf(finding: Finding, context: FailureContext, isDrawn: boolean): Html | null {
@@ -140,22 +153,26 @@ function operationsOf(finding: Finding, context: FailureContext, isDrawn: boolea
     const behind = minimalPart === null ? context.behind(finding) : { moments: [], gone: [] };
     return picture(calls, failed, context, note, { links, indexOf, about: finding.reason, behind });
   };
+  const whole = wholeRun(main, finding, context);
   // Build the table first, because timelines link only to operations that already have a row.
-  const listed = finding.around === undefined ? main : (inContext ?? main);
+  const listed = whole ?? (finding.around === undefined ? main : (inContext ?? main));
   const table = operationsTable(listed.calls, listed.failed, note, context, listed.indexOf);
-  return html`${isDrawn && minimalPart !== null && finding.smallest && describePart(finding.smallest, minimalPart, finding.kind)}
-  ${isDrawn && drawn(main)}
-  ${
-    isDrawn &&
-    minimalPart !== null &&
-    inContext !== null &&
-    finding.around !== undefined &&
-    html`<details>
-      <summary>With the surrounding operations</summary>
-      ${drawn(inContext)}
-    </details>`
-  }
-  ${table}`;
+  if (!isDrawn) return table;
+  const proof = html`${minimalPart !== null && finding.smallest && describePart(finding.smallest, minimalPart, finding.kind)}
+  ${drawn(main)}`;
+  const first =
+    whole === null
+      ? proof
+      : html`<div class="beside"><h4>All operations of the shrunk run</h4></div>
+          ${drawn(whole)}`;
+  const second =
+    listed.calls.length <= main.calls.length || minimalPart === null
+      ? null
+      : whole === null
+        ? folded('With the surrounding operations', drawn(listed))
+        : folded('Only the operations that prove it', proof);
+  const isFolded = context.isCompact || context.isRepeated(main.calls);
+  return html`${isFolded ? folded('Timeline by client', first) : first} ${second} ${table}`;
 }
 
 /** The shorter of a window and a failing history is shown, and the other is folded. */
@@ -166,7 +183,7 @@ function withWindow(
   context: FailureContext,
 ): Html {
   const length = smallest?.operations.filter(({ type }) => type === 'invoke').length ?? Infinity;
-  const [shown, title, folded] =
+  const [shown, title, other] =
     length <= Math.min(drawnMax, window.order.steps.length)
       ? [timeline, 'The states that lead to it', windowView(window, context)]
       : [
@@ -174,11 +191,7 @@ function withWindow(
           length <= drawnMax ? 'A history that fails by itself' : 'The surrounding operations',
           timeline,
         ];
-  return html`${shown}
-    <details>
-      <summary>${title}</summary>
-      ${folded}
-    </details>`;
+  return html`${shown} ${folded(title, other)}`;
 }
 
 /** Proof steps beyond this number are collapsed. */

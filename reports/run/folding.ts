@@ -1,25 +1,34 @@
-/** Decides which sections of a failing page are open, so that it takes at most five screens. */
+/** Estimates the heights of a failing page's sections, so that its first two screens explain the failure, and it takes at most five. */
 
 import type { Section } from '../html/document.ts';
+import type { Html } from '../html/html.ts';
 
 /** In pixels: five screens of 800, less the banner, the titles of folded sections and the footer. */
 const openHeightMax = 2700;
+/** Two screens, less what the estimates miss: the banner's larger font, and the margins of sections. */
+const leadingHeightMax = 1420;
 const lineHeight = 24;
 const lineLength = 115;
 
-/** What a wide screen does not show. Folds may be nested, so the innermost go first. */
+/** What a wide screen shows. Of a closed fold that is its summary. Folds may be nested, so the innermost go first. */
 function visiblePart(markup: string): string {
-  const rest = markup.replaceAll(/<details\s*>(?:(?!<details)[^])*?<\/details>/g, '<p>fold</p>');
-  return rest === markup ? rest.replaceAll(/<div class="(?:narrow|names)">[^]*?<\/div>/g, '') : visiblePart(rest);
+  const rest = markup.replaceAll(
+    /<details(?:\s+class="\w+")?\s*>(?:(?!<details)[^])*?<\/details>/g,
+    (fold) => `<p>${fold.slice(0, fold.indexOf('</summary>')).replaceAll(/<[^>]*>/g, '')}</p>`,
+  );
+  if (rest !== markup) return visiblePart(rest);
+  return rest.replaceAll(/<div class="(?:narrow|names)">[^]*?<\/div>(?:\s*<ul class="legend">[^]*?<\/ul>)?/g, '');
 }
 
 /** About how many pixels a section takes: its drawings, and its lines of text. The page has no script that could measure it. */
-function heightOf({ body }: Section): number {
+function heightOf({ body }: Pick<Section, 'body'>): number {
   const markup = visiblePart(body.markup);
   const drawings = [...markup.matchAll(/viewBox="\S+ \S+ \S+ ([\d.]+)"/g)].map(([, height]) => Number(height));
   const blocks = markup
     .replaceAll(/<pre[^]*?<\/pre>/g, (text) => text.replaceAll('\n', '<br>'))
     .replaceAll(/(?<=told">\s*)<ol class="story">[^]*?<\/ol>/g, '')
+    // A step's number, time and node are on the line of its sentence.
+    .replaceAll(/(?<=<\/b>\s*)<p>/g, '')
     .replaceAll(/<svg[^]*?<\/svg\s*>/g, '')
     .split(/<(?:p|li|tr|div|br|h\d|samp|dt|figcaption)\b[^>]*>/)
     .map(
@@ -34,10 +43,19 @@ function heightOf({ body }: Section): number {
   return drawings.reduce((sum, height) => sum + height, lines * lineHeight + rowPadding);
 }
 
-/** The violation, and those of the `candidates` that still fit. The most important come first. */
-export function openSections(violation: Section | null, candidates: readonly (Section | null)[]): readonly Section[] {
-  const open = violation === null ? [] : [violation];
-  let room = openHeightMax - (violation === null ? 0 : heightOf(violation));
+const totalHeight = (sections: readonly Pick<Section, 'body'>[]): number =>
+  sections.reduce((sum, section) => sum + heightOf(section), 0);
+
+export const fitTwoScreens = (banner: Html, sections: readonly (Section | null)[]): boolean =>
+  totalHeight([{ body: banner }, ...sections.filter((section) => section !== null)]) <= leadingHeightMax;
+
+/** The `required` sections, and those of the `candidates` that still fit. The most important come first. */
+export function openSections(
+  required: readonly (Section | null)[],
+  candidates: readonly (Section | null)[],
+): readonly Section[] {
+  const open = required.filter((section) => section !== null);
+  let room = openHeightMax - totalHeight(open);
   for (const section of candidates.filter((one) => one !== null)) {
     const height = heightOf(section);
     if (height > room) continue;

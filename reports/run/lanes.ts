@@ -445,6 +445,7 @@ function draw(
     ${moments.map(({ ns, text }, i) => momentMark(text, places.at(ns), momentsY + i * faultHeight, height, places.width))}
     ${rows.map((_, i) => laneOf(top + i * spacing, places.width))} ${links.map((each) => link(each, places, yOf))}
     ${order?.back}
+    ${isBlamed && links.length === 0 && moments.every(({ ns }) => ns < (failed.completion?.time ?? Infinity)) && html`<path class="failure" d="M${failedAt.toFixed(1)} ${hasAxis ? 18 : 0}V${bottom}" />`}
     ${rows.map((some, i) => {
       const y = top + i * spacing;
       return some.map((call) =>
@@ -460,7 +461,6 @@ function draw(
         ),
       );
     })}
-    ${isBlamed && links.length === 0 && moments.every(({ ns }) => ns < (failed.completion?.time ?? Infinity)) && html`<path class="failure" d="M${failedAt.toFixed(1)} ${hasAxis ? 18 : 0}V${bottom}" />`}
     ${order?.front}
   </svg>`;
   return { names, drawing, width: namesWidth + Math.ceil(places.width) };

@@ -23,6 +23,8 @@ import { answeredBy } from '../protocols/responder.ts';
 import { sideBySide, type SideBySide } from '../transactions/side-by-side.ts';
 import { inLines } from '../format/values.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
+import type { Explanation } from '../explanation/explanation.ts';
+import { explanationOf } from '../explanation/select.ts';
 import { shortReason } from './short-reason.ts';
 import { scenarioAt } from './fault-lanes.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
@@ -36,6 +38,8 @@ export interface View {
   readonly findings: readonly Finding[];
   /** The finding that the page leads with; null if the violation concerns nodes. */
   readonly quoted: Finding | null;
+  /** The steps that led to the violation; null if no more is known than its symptom. */
+  readonly explanation: Explanation | null;
   /** The first violation, if the run's messages were recorded. */
   readonly violation: Violation | null;
   /** What removed the data that the wrong result lacks; null if unknown. */
@@ -89,6 +93,7 @@ export function viewOf(subject: ReportSubject, charts: PageCharts): View {
     statistics: subject.long?.statistics ?? statisticsOf(timesOfCalls(summary.calls), summary.endNs),
     findings,
     quoted,
+    explanation: explanationOf(subject, summary, quoted),
     violation,
     taken,
     focused,
@@ -143,6 +148,7 @@ export function contextOf({
   quoted,
   focused,
   taken,
+  explanation,
 }: View): FailureContext {
   const { calls, byIndex, answered, stories } = summary;
   return {
@@ -156,6 +162,8 @@ export function contextOf({
     rows,
     rules,
     isShrunk,
+    isCompact: false,
+    isRepeated: (shown) => explanation !== null && isTimelineOf(explanation, shown),
     alreadyShown: `${shortReason(summary)} ${answered ?? ''}`,
     behind(finding) {
       if (finding.operation !== quoted?.operation) return { calls: [], moments: [], gone: [] };
@@ -167,6 +175,12 @@ export function contextOf({
       };
     },
   };
+}
+
+/** Whether an explanation has all of these operations, and nothing from inside the nodes. */
+function isTimelineOf({ steps }: Explanation, calls: readonly Call[]): boolean {
+  const times = new Set(steps.map(({ ns }) => ns));
+  return steps.every(({ kind }) => kind !== 'step') && calls.every(({ invocation }) => times.has(invocation.time));
 }
 
 /** The client operation that an action belongs to; null if there is none, or it is unknown. */

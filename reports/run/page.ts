@@ -5,18 +5,19 @@ import { pageWithClients } from './client-names.ts';
 import { banner, isValidRun } from './banner.ts';
 import { PageCharts } from '../charts/page-charts.ts';
 import { agreementSection, clockSection, performanceSection } from './chart-sections.ts';
-import { document } from '../html/document.ts';
+import { document, type Section } from '../html/document.ts';
+import type { Html } from '../html/html.ts';
 import { linearizationSection } from './linearization.ts';
 import { shareableHistory, shareableRun } from './shareable.ts';
 import { subjectOfHistory, subjectOfRun, type CheckedHistory, type ReportSubject } from './subject.ts';
 import { sessionNaming } from '../protocols/removals.ts';
 import { checksSection } from './checks.ts';
-import { openSections } from './folding.ts';
-import { viewOf, contextOf } from './page-view.ts';
+import { fitTwoScreens, openSections } from './folding.ts';
+import { viewOf, contextOf, type View } from './page-view.ts';
 import {
   failureSection,
   lostWritesSection,
-  sequenceSection,
+  explanationSection,
   stacksSection,
   crashSection,
   transactionsSection,
@@ -54,15 +55,36 @@ export function renderHistoryReport(checked: CheckedHistory): Promise<string> {
   return charts.drawInto(pageWithClients(render(subjectOfHistory(shareableHistory(checked)), charts), checked.clients));
 }
 
+function headerOf(view: View): Html {
+  const { subject, summary } = view;
+  const reason = sessionNaming(subject.recording?.records ?? [], summary.calls)(summary.reason);
+  return banner(subject, { ...summary, reason, answered: describeCause(view) }, view.rows);
+}
+
+/**
+ * The symptom and its explanation. To keep the explanation within two screens, parts of the symptom are folded. If that
+ * is not enough, the explanation comes first, since the banner states the symptom too.
+ */
+function leadingSections(view: View, explained: Section | null): readonly (Section | null)[] {
+  const whole = failureSection(view, false);
+  if (explained === null) return [whole];
+  const header = headerOf(view);
+  if (fitTwoScreens(header, [whole, explained])) return [whole, explained];
+  // Both forms have the same rows, and only one of them gets onto the page.
+  const compact = failureSection({ ...view, rows: new Set() }, true);
+  return fitTwoScreens(header, [compact, explained]) ? [compact, explained] : [explained, whole];
+}
+
 function render(subject: ReportSubject, charts: PageCharts): string {
   const view = viewOf(subject, charts);
   const { summary, quoted } = view;
-  // This comes first, since other sections link to its rows.
-  const wrong = failureSection(view);
+  const explained = explanationSection(view);
+  // These come first, since other sections link to their rows.
+  const leading = leadingSections(view, explained);
   const [lines, sent] = courseSections(view);
   const [own, logged, overview] = [pictureSections(view), logsSection(view), nodesSection(view)];
   // A stream's violation shows best beside its log.
-  const symptoms = [...(quoted?.feedStream === undefined ? [] : own), wrong];
+  const feeds = quoted?.feedStream === undefined ? [] : own;
   const lost = lostWritesSection(view);
   const ordered = linearizationSection(Object.values(subject.results?.checkers ?? {}), contextOf(view));
   const causes = [
@@ -70,7 +92,6 @@ function render(subject: ReportSubject, charts: PageCharts): string {
     stacksSection(view),
     narrativeSection(view),
     cutSection(view),
-    sequenceSection(view),
     transactionsSection(view),
     lines,
     causalitySection(view),
@@ -96,20 +117,33 @@ function render(subject: ReportSubject, charts: PageCharts): string {
     keptFilesSection(view),
     settingsSection(view),
   ];
-  const all = [...new Set([...symptoms, ordered, ...causes, ...own, lost, ...states, ...details])].filter(
-    (section) => section !== null,
-  );
-  // The nodes' own account of a transaction says more than its messages.
-  const explanations = causes.filter(({ id }) => id !== 'sequence' || view.narrative === null);
+  const all = [
+    ...new Set([
+      ...(explained === null ? feeds : []),
+      ...leading,
+      ...feeds,
+      ordered,
+      ...causes,
+      ...own,
+      lost,
+      ...states,
+      ...details,
+    ]),
+  ].filter((section) => section !== null);
   const open = isValidRun(subject, summary)
     ? [overview]
     : summary.answer === 'invalid'
-      ? openSections(wrong, [ordered, ...explanations, ...own, lost, causes.length === 0 ? sent : null])
+      ? openSections(leading, [
+          ordered,
+          ...causes,
+          ...own,
+          lost,
+          explained === null && causes.length === 0 ? sent : null,
+        ])
       : all;
-  const reason = sessionNaming(subject.recording?.records ?? [], summary.calls)(summary.reason);
   return document({
     title: `${summary.answer}: ${subject.title}`,
-    header: banner(subject, { ...summary, reason, answered: describeCause(view) }, view.rows),
+    header: headerOf(view),
     sections: all.filter((section) => open.includes(section)),
     folded: all.filter((section) => !open.includes(section)),
     footer: subject.footer,

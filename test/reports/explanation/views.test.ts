@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest';
+import { lanesOf } from '../../../reports/explanation/diagram/lanes.ts';
+import { layoutOf } from '../../../reports/explanation/diagram/layout.ts';
+import { explanationLines } from '../../../reports/explanation/text.ts';
+import { explanationView } from '../../../reports/explanation/view.ts';
+import { contextWith, explanationWith, faultOn, randomExplanation, stepAt } from './sample-explanation.ts';
+
+const nodes = ['n1', 'n2', 'n3'];
+
+describe('the plain text', () => {
+  const steps = [
+    stepAt(1e9, 'n1', { kind: 'operation', untilNs: 2e9, text: 'write 7' }),
+    stepAt(1.0002e9, 'n10', { text: 'drops 7', details: ['a\u001b[2J'] }),
+    stepAt(90e9, null, { kind: 'violation', text: '7 is lost' }),
+  ];
+  const explanation = explanationWith(steps, { damage: 1, notes: ['No file has it.'] });
+
+  it('has aligned rows, with enough digits to tell their times apart', () => {
+    expect(explanationLines(explanation)).toEqual([
+      '1. 1.0000–2.0000 s  n1   write 7',
+      '2. 1.0002 s         n10  drops 7  ← goes wrong here',
+      '3. 90.0000 s             ✗ 7 is lost',
+      'No file has it.',
+    ]);
+  });
+
+  it('escapes control characters in details', () => {
+    expect(explanationLines(explanation, { withDetails: true })[2]?.trim()).toBe('a\\u001b[2J');
+  });
+});
+
+it('a row highlights its subject, but no name, client or duration with the same digits', () => {
+  const text = 'process 1 at n1 sets <k(> to 1 in term 1, after 1 ms, not to 1.5 or 11.';
+  const explanation = explanationWith([stepAt(0, 'n1', { text })], { subject: { keys: ['<k(>'], values: [1] } });
+  expect(explanationView(explanation, contextWith(nodes)).markup).toContain(
+    'process 1 at n1 sets <mark>&lt;k(&gt;</mark> to <mark>1</mark> in term 1, after 1 ms, not to 1.5 or 11.',
+  );
+});
+
+describe('the lanes', () => {
+  const explanation = explanationWith([stepAt(10, 'n1'), stepAt(20, 'n2'), stepAt(90, 'n1')]);
+
+  it('say what a partition does to each node', () => {
+    const done = {
+      edges: [
+        ['n1', 'n2'],
+        ['n2', 'n1'],
+        ['n1', 'n3'],
+      ],
+    };
+    const faults = [faultOn(nodes, 0, 50, { kind: 'partition', cut: '', done })];
+    expect(lanesOf(explanation, contextWith(nodes, { faults })).map(({ periods }) => periods[0]?.label)).toEqual([
+      'cut off from n2, can’t send to n3',
+      'cut off from n1',
+      'can’t hear n1',
+    ]);
+  });
+
+  it('have the faults that were active at a step, and all faults of a shrunk run', () => {
+    const faults = [faultOn(['n1'], 5, 15), faultOn(['n1'], 30, 40), faultOn(['n1'], 80, 95, { effect: 'absent' })];
+    const laneOf = (isShrunk: boolean) => lanesOf(explanation, contextWith(nodes, { faults, isShrunk }))[0];
+    expect(laneOf(false)).toMatchObject({ periods: [{ fromNs: 5 }], hasMoreFaults: true });
+    expect(laneOf(true)).toMatchObject({ periods: [{ fromNs: 5 }, { fromNs: 30 }], hasMoreFaults: false });
+  });
+
+  it('of a large cluster are those of the nodes that take part', () => {
+    const context = contextWith(Array.from({ length: 15 }, (_, i) => `n${i + 1}`));
+    const withLoss = { ...explanation, links: [{ from: 0, to: { lostAt: 'n9' } }] };
+    expect(lanesOf(withLoss, context).map(({ name }) => name)).toEqual(['n1', 'n2', 'n9']);
+    expect(explanationView(withLoss, context).markup).toContain('Not drawn: 12 other nodes.');
+  });
+});
+
+it.each([
+  ['wide', 'x'],
+  ['narrow', 'y'],
+] as const)('a %s diagram keeps the order of all steps and completions', (screen, axis) => {
+  for (let seed = 0; seed < 20; seed++) {
+    const [explanation, context] = randomExplanation(seed, nodes, 12);
+    const times = layoutOf(explanation, lanesOf(explanation, context), screen)
+      .steps.flatMap(({ step, centre, end }) => [
+        { ns: step.ns, position: centre[axis] },
+        { ns: step.untilNs ?? step.ns, position: end[axis] },
+      ])
+      .sort((a, b) => a.position - b.position || b.ns - a.ns)
+      .map(({ ns }) => ns);
+    expect(times).toEqual(times.toSorted((a, b) => a - b));
+  }
+});
