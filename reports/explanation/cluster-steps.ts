@@ -10,7 +10,7 @@ import { duration, listed, moment, shorten } from '../format/values.ts';
 import { type NodeStory, type RolePeriod, describeRole, groupOf, isHalfReported } from '../protocols/timeline.ts';
 import { faultAction, faultLabel, faultName, type FaultInterval } from '../run/fault-intervals.ts';
 import { shortCrash } from '../run/short-reason.ts';
-import { announcesLeader, type LogQuery } from '../sequence/logs.ts';
+import { announcesLeader, type LogQuery } from './logs.ts';
 import type { Candidate } from './evidence.ts';
 import { firstWords, nodeList } from './wording.ts';
 import { naming } from '../space-time/named.ts';

@@ -6,6 +6,8 @@ import type { ExplanationStep } from './explanation.ts';
 export interface Candidate extends ExplanationStep {
   /** The position in the trace, which orders simultaneous steps. Of several candidates with the same, the first is taken. */
   readonly seq?: number;
+  /** Replaces the text if there is room. */
+  readonly longer?: string;
   /** The evidence shows that it went wrong here. */
   readonly isDamage?: boolean;
   /** The invocation index of the operation that it describes. */

@@ -4,7 +4,7 @@ import type { Finding } from '../../checkers/finding.ts';
 import { healingOf } from '../../src/history/nemesis-record.ts';
 import { moment } from '../format/values.ts';
 import type { Summary } from '../run/summary.ts';
-import { logLines, type LogLine } from '../sequence/logs.ts';
+import { logLines, type LogLine } from './logs.ts';
 import { rankByNodes, rankByTime } from './cluster-ranking.ts';
 import { faultSteps, lateFailovers, leaderSteps, outageSteps, type ClusterStep } from './cluster-steps.ts';
 import type { Candidate, Evidence } from './evidence.ts';
@@ -40,14 +40,22 @@ const isSame = (a: Candidate, b: Candidate): boolean =>
     : (a.seq !== undefined && a.seq === b.seq) ||
       (a.text === b.text && a.node === b.node && Math.abs(a.ns - b.ns) < 1e6);
 
-/** Adds the candidates that fit, in their order. */
+/** Adds the candidates that fit, in their order. An operation from the trace replaces the same one from the history. */
 function filled(chosen: readonly Choice[], candidates: readonly Choice[], size: Size): readonly Choice[] {
   return candidates.reduce((steps, candidate) => {
-    if (steps.length >= size.steps || steps.some((step) => isSame(step, candidate))) return steps;
-    const more = [...steps, candidate, ...(candidate.restarts ?? [])];
+    const same = steps.find((step) => isSame(step, candidate));
+    if (same !== undefined && (same.seq !== undefined || candidate.seq === undefined)) return steps;
+    const more = [...steps.filter((step) => step !== same), candidate, ...(candidate.restarts ?? [])];
     return more.length <= size.steps && wordsOf(more) <= size.words ? more : steps;
   }, chosen);
 }
+
+/** Gives the steps their longer texts as far as those fit. */
+const lengthened = (chosen: readonly Choice[], { words }: Size): readonly Choice[] =>
+  chosen.reduce((steps, step, i) => {
+    const more = steps.with(i, { ...step, text: step.longer ?? step.text });
+    return step.longer !== undefined && wordsOf(more) <= words ? more : steps;
+  }, chosen);
 
 /** In order of time. */
 function clusterStepsOf(
@@ -116,12 +124,14 @@ function choose(evidence: Evidence, cluster: readonly ClusterStep[], schedule: r
   };
   const first = filled(required, optional, schedule.length > 0 ? room : evidenceLimit);
   const context = isTraced ? rankByNodes(cluster, first) : rankByTime(cluster, evidence.required, untilNs);
-  return filled(first, [...context, ...optional], size);
+  return filled(lengthened(filled(first, context, size), size), optional, size);
 }
 
 /** Within one instant, a node restarts before it acts, and acts before an invariant is checked. */
 const orderOf = ({ kind, seq, operation }: Candidate): number =>
-  kind === 'up' || operation !== undefined ? -1 : (seq ?? Number.MAX_SAFE_INTEGER - Number(kind !== 'violation'));
+  kind === 'up' || (operation !== undefined && seq === undefined)
+    ? -1
+    : (seq ?? Number.MAX_SAFE_INTEGER - Number(kind !== 'violation'));
 
 function linksBetween(steps: readonly Candidate[]): readonly ExplanationLink[] {
   return steps.flatMap((step, from) => {

@@ -117,32 +117,6 @@ function changesAt(place: string, records: readonly TraceRecord[]): readonly str
 const inOneText = ({ detail }: TraceRecord): string =>
   (detail as unknown as readonly Holding[]).map(({ what }) => what).join(', ');
 
-/** The node behaves as if it had never stored the key. Traces up to release 0.4 say so only in words. */
-const isForgotten = ({ detail }: TraceRecord): boolean =>
-  (detail as unknown as readonly Holding[]).every((one) => one.isForgotten ?? one.what.endsWith('nothing in memory'));
-
-/**
- * A sentence about a node that had forgotten a key and then received it again from others. Null unless that happened to
- * a key named in the violated invariant.
- */
-export function cameBack(records: readonly TraceRecord[], violated: Violated): string | null {
-  const isNamed = (place: string): boolean => /\D/.test(place) && naming(place)(violated.text);
-  const forgottenNs = new Map<string, number>();
-  let found: string | null = null;
-  for (const [seq, record] of records.entries()) {
-    const { kind, node, name, time: ns } = record;
-    if (kind !== 'held' || !isNamed(name) || compare({ ns, seq }, violated.at) > 0) continue;
-    const [what, key] = [inOneText(record), JSON.stringify([node, name])];
-    const sinceNs = forgottenNs.get(key);
-    if (isForgotten(record)) forgottenNs.set(key, sinceNs ?? ns);
-    else if (sinceNs !== undefined) {
-      found = `${node} had forgotten ${name} at ${seconds(sinceNs)} s, and took ${what} from others at ${seconds(ns)} s.`;
-      forgottenNs.delete(key);
-    }
-  }
-  return found;
-}
-
 interface HeldInput {
   readonly nodes: readonly string[];
   /** The trace of the run, and the system's labels for the table. */

@@ -1,6 +1,6 @@
 /** The sentence in a page's banner that follows the reason. */
 
-import { cameBack } from '../protocols/node-state.ts';
+import { isNarrated } from '../../src/store/trace.ts';
 import { moment } from '../format/values.ts';
 import type { View } from './page-view.ts';
 
@@ -14,10 +14,9 @@ export function describeCause(view: View): string | null {
     taken,
     quoted,
     overlapping,
-    narrative,
   } = view;
-  // Naming the responding node and the leader would suggest a replication bug, which this is not.
-  if (narrative !== null) return narrative.cause ?? (quoted === null ? summary.answered : null);
+  // Naming the responding node and the leader would suggest a replication bug, where the nodes' own account shows more.
+  if (recording?.records.some(isNarrated) === true) return quoted === null ? summary.answered : null;
   const { violated = null, lostBy = null } = violation ?? {};
   // For lost data, how it was lost matters more than which node acknowledged it.
   if (violated !== null && lostBy !== null)
@@ -28,7 +27,6 @@ export function describeCause(view: View): string | null {
   const mayBeFault = summary.faults.length > 0 && quoted?.kind === 'wrong answer' && overlapping?.isShown !== true;
   const race = mayBeFault ? null : (overlapping?.race ?? null);
   if (race !== null) return `${race.name}: ${race.sentence}`;
-  const back = quoted === null && violated !== null ? cameBack(recording?.records ?? [], violated) : null;
-  const sentences = [back, focused?.cause?.sentence ?? null, ...(focused?.circumstances ?? []), summary.answered];
+  const sentences = [focused?.cause?.sentence ?? null, ...(focused?.circumstances ?? []), summary.answered];
   return sentences.filter((text) => text !== null).join(' ') || null;
 }

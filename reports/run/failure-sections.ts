@@ -2,12 +2,11 @@
 
 import { causalityBody, transcriptBody } from './causality.ts';
 import { isCharted } from './chart-sections.ts';
-import { asQuotedBy, asShownBy, findingsIn } from './evidence.ts';
+import { asShownBy, findingsIn } from './evidence.ts';
 import type { Section } from '../html/document.ts';
 import { heldTable } from '../protocols/node-state.ts';
 import { anomaliesTable, lossPlot } from './lead-view.ts';
 import { html, type Html } from '../html/html.ts';
-import { narrativeView } from '../protocols/narrative-view.ts';
 import { pictureBody } from './picture.ts';
 import { cutOf } from '../space-time/cut.ts';
 import { cutView } from '../space-time/cut-view.ts';
@@ -18,7 +17,6 @@ import { faultSpans } from '../space-time/fault-spans.ts';
 import { spaceTime } from '../space-time/section.ts';
 import { clientNaming } from '../protocols/removals.ts';
 import { sideBySideView } from '../transactions/view.ts';
-import { listed } from '../format/values.ts';
 import { wentWrong } from './violations.ts';
 import { explanationView } from '../explanation/view.ts';
 import { crashStack } from '../stacks/crash.ts';
@@ -127,24 +125,6 @@ export function courseSections({
 export function spansSection({ subject: { recording }, focused }: View): Section | null {
   const body = recording === null || focused === null ? null : spansView(recording.records, focused.actions);
   return body === null ? null : { id: 'spans', title: 'Spans of these requests', body };
-}
-
-export function narrativeSection({
-  subject: { recording },
-  summary,
-  narrative,
-  violation,
-  quoted,
-}: View): Section | null {
-  if (recording === null || narrative === null || violation === null) return null;
-  const faults = faultSpans(recording.test, summary.faults);
-  const body = narrativeView(narrative, {
-    records: recording.records,
-    faults,
-    ...violation,
-    shownBy: quoted === null ? violation.shownBy : asQuotedBy(quoted, violation.shownBy),
-  });
-  return { id: 'narrative', title: `What happened to ${listed(narrative.subjects)}`, body };
 }
 
 export function cutSection({

@@ -1,7 +1,6 @@
 /** Works out, once, what several sections of a run's page need. */
 
 import type { Finding } from '../../checkers/finding.ts';
-import { dataKinds } from '../../src/workloads/index.ts';
 import { statisticsOf, type Statistics } from './shown-run.ts';
 import { timesOfCalls } from './statistics.ts';
 import type { PageCharts } from '../charts/page-charts.ts';
@@ -10,7 +9,6 @@ import type { FailureContext } from './failures.ts';
 import { faultLabel, type ColouredFault } from './fault-intervals.ts';
 import type { Rows } from './links.ts';
 import { colour } from '../html/html.ts';
-import { narrativeOf, type Narrative } from '../protocols/narrative.ts';
 import { clientOf, type Call } from './operations.ts';
 import { picturesOf } from './pictures.ts';
 import { focusOn, type Focused } from '../program/focus.ts';
@@ -22,7 +20,6 @@ import { takenFrom, type Taken } from '../protocols/removals.ts';
 import { answeredBy } from '../protocols/responder.ts';
 import { sideBySide, type SideBySide } from '../transactions/side-by-side.ts';
 import { inLines } from '../format/values.ts';
-import type { TraceRecord } from '../../src/store/run.ts';
 import type { Explanation } from '../explanation/explanation.ts';
 import { explanationOf } from '../explanation/select.ts';
 import { shortReason } from './short-reason.ts';
@@ -48,8 +45,6 @@ export interface View {
   readonly focused: Focused | null;
   /** The overlapping PostgreSQL transactions involved; null if there are none. */
   readonly overlapping: SideBySide | null;
-  /** The nodes' steps for the affected transaction, saga or object; null if they report none. */
-  readonly narrative: Narrative | null;
   readonly faults: readonly ColouredFault[];
   /** The operations that have a table row to link to. Grows while the page is built. */
   readonly rows: Rows;
@@ -101,7 +96,6 @@ export function viewOf(subject: ReportSubject, charts: PageCharts): View {
       recording === null || violation === null || focused === null
         ? null
         : sideBySide(recording.records, violation.shownBy, violation.violated?.at.ns ?? Infinity),
-    narrative: recording === null || violation === null ? null : narrativeIn(recording.records, summary, violation),
     faults: summary.faults.map((fault) => ({
       ...fault,
       colour: colour(colours[fault.kind], quietGrey),
@@ -112,23 +106,6 @@ export function viewOf(subject: ReportSubject, charts: PageCharts): View {
     timelines: picturesOf(subject, summary.endNs),
     marks: [...wrong.map(({ time }) => time), ...crashed].sort((a, b) => a - b).slice(0, marksMax),
   };
-}
-
-function narrativeIn(
-  records: readonly TraceRecord[],
-  { calls, callCount, checkers }: Summary,
-  violation: Violation,
-): Narrative | null {
-  const kind = Object.entries(dataKinds).find(([name]) => checkers.some((line) => line.name === name))?.[1];
-  // An excerpt may lack the write that explains a read.
-  const judge = calls.length === callCount ? kind : undefined;
-  return narrativeOf({
-    records,
-    calls,
-    ...violation,
-    objectionsOf: (key) =>
-      judge?.judgeOfReads?.(calls.filter(({ invocation }) => invocation.key === key)) ?? (() => null),
-  });
 }
 
 /** Inserts the operation that removed the data before the one with the wrong result. */

@@ -25,7 +25,6 @@ import {
   transcriptSection,
   courseSections,
   spansSection,
-  narrativeSection,
   cutSection,
   nodeStateSection,
   pictureSections,
@@ -90,7 +89,6 @@ function render(subject: ReportSubject, charts: PageCharts): string {
   const causes = [
     crashSection(view),
     stacksSection(view),
-    narrativeSection(view),
     cutSection(view),
     transactionsSection(view),
     lines,

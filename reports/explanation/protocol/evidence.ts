@@ -1,11 +1,119 @@
-/** The steps of a protocol's nodes that bear on a violation. */
+/** Ranks what the trace of a protocol says about a violation: the nodes' own accounts, their commands, states and messages. */
 
 import type { Finding } from '../../../checkers/finding.ts';
+import { fieldsOf } from '../../../src/core/json.ts';
+import { wentWrong } from '../../../src/store/trace.ts';
+import { clientsIn, sessionNaming } from '../../protocols/removals.ts';
+import { answeringNode, clientOf, isLostUpdate, type Call } from '../../run/operations.ts';
 import type { Summary } from '../../run/summary.ts';
-import { evidenceOf } from '../../sequence/evidence.ts';
+import { withProcesses } from '../../space-time/diagram.ts';
 import type { Candidate, Evidence } from '../evidence.ts';
+import { bodyOf, stepsOf, type NodeStep } from '../graph.ts';
+import { endOf, isUpdate, operationStep } from '../operation-steps.ts';
 import type { ExplainedRun, Symptom } from '../symptom.ts';
-import { firstWords } from '../wording.ts';
+import { followCall, originOf } from './calls.ts';
+import { commandSteps } from './commands.ts';
+import { focusOf, type ProtocolTrace } from './focus.ts';
+import { narratedSteps } from './narrated.ts';
+import { decisionsAbout, electionBefore, rankBySubject, rareSteps, sharedVotes } from './ranking.ts';
+import { describeState, stepCandidate } from './step-text.ts';
+
+function protocolTrace({ recording, nodes, term }: ExplainedRun, { calls }: Summary, untilNs: number): ProtocolTrace {
+  const all = recording?.records ?? [];
+  const broken = all.findIndex((record) => wentWrong(record) && record.time === untilNs);
+  const records = withProcesses(
+    all.filter(({ time }, seq) => (broken < 0 ? time <= untilNs : seq <= broken)),
+    calls,
+  );
+  return {
+    steps: stepsOf(records),
+    nodes,
+    hasDisk: all.some(({ kind }) => kind === 'sync' || kind === 'file'),
+    termName: term,
+    placeName: recording?.test.holdings?.place ?? 'place',
+    labels: recording?.test.holdings?.labels ?? { decided: 'decided', undecided: '' },
+    keys: new Set(records.filter(({ kind }) => kind === 'request').map((record) => fieldsOf(bodyOf(record))['key'])),
+    clients: clientsIn(records),
+  };
+}
+
+type Ranking = Pick<Evidence, 'required' | 'optional' | 'notes'>;
+
+function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, symptom: Symptom): Ranking {
+  const { subject, calls, untilNs } = symptom;
+  const narrated = narratedSteps(trace, summary, symptom);
+  // The nodes' own account of a transaction says more than its messages.
+  if (narrated.optional.length > 0) return { required: symptom.steps, ...narrated };
+
+  const focus = focusOf(subject, trace);
+  const described = (steps: readonly (NodeStep | undefined)[]) =>
+    steps.flatMap((step) => (step === undefined ? [] : stepCandidate(step, trace, focus)));
+  const plainStep = (call: Call): Candidate => operationStep(call, subject, finding);
+  const commandsWith = (stepOf: typeof plainStep) =>
+    commandSteps(subject, trace, { calls: summary.calls, shown: calls, missing: finding?.misses ?? [] }, stepOf);
+  const wrong = calls.at(-1);
+  const decisions = decisionsAbout(subject, trace, focus);
+  if (wrong === undefined) {
+    const state = trace.steps
+      .slice(-1)
+      .flatMap((last) => [...focus.places].flatMap((place) => describeState(place, last, trace)));
+    const commands = focus.places.size > 0 ? [] : commandsWith(plainStep);
+    return {
+      required: symptom.steps.map((step) => ({ ...step, details: [...step.details, ...state] })),
+      optional: [
+        ...commands.slice(0, 4),
+        ...described(rankBySubject(subject, trace, focus).slice(0, commands.length > 0 ? 3 : Infinity)),
+        ...commands,
+      ],
+      notes: [],
+    };
+  }
+
+  const reader = answeringNode(
+    calls.find((call) => isLostUpdate(wrong, finding?.kind ?? '') && endOf(call) === untilNs) ?? wrong,
+  );
+  const byCall = new Map(
+    calls.toReversed().map((call) => [call, followCall(call, plainStep(call), trace, focus, reader)]),
+  );
+  const followed = [...byCall.values()].filter((one) => one !== null);
+  const commands = commandsWith((call) => byCall.get(call)?.step ?? plainStep(call));
+  const handling = followed.flatMap((one) => one.handling);
+  const handlers = [...new Set([reader ?? [], ...handling.map(({ node }) => node)].flat())];
+  const fromNs = Math.min(...calls.map(({ invocation }) => invocation.time));
+  const isAlone = calls.every((call) => call === wrong || !isUpdate(call));
+  const elections = new Set(handling.flatMap((step) => electionBefore(step, trace) ?? []));
+  const optional = [
+    ...commands.slice(0, 4),
+    ...(calls.length === 1 && !isUpdate(wrong) && commands.length === 0 ? originOf(wrong, trace, focus) : []),
+    ...described(handlers.flatMap(decisions.valuesAt).slice(0, 3)),
+    ...followed.flatMap(({ fate }) => fate),
+    ...described([
+      ...decisions.at().filter((step) => handling.includes(step)),
+      ...decisions.kindsAt(handlers[0]).slice(0, 2),
+      ...(elections.size > 1 ? elections : []),
+      ...rareSteps(trace, handlers[0], fromNs).slice(0, 1),
+    ]),
+    ...commands,
+    ...(commands.length > 0
+      ? []
+      : [
+          ...described(sharedVotes(handling)),
+          ...(followed[0]?.exchange ?? []),
+          ...described(isAlone ? rankBySubject(subject, trace, focus) : decisions.kindsAt().slice(0, 3)),
+        ]),
+  ];
+  const traced = [...commands, ...followed.map(({ step }) => step)];
+  return {
+    required: symptom.steps.map(
+      (step) => traced.find(({ operation }) => operation !== undefined && operation === step.operation) ?? step,
+    ),
+    optional,
+    notes: calls
+      .filter((call) => byCall.get(call)?.missesReader)
+      .slice(0, 1)
+      .map((call) => `No message that names the ${call.invocation.f} of ${clientOf(call)} reached ${reader}.`),
+  };
+}
 
 export function protocolEvidence(
   run: ExplainedRun,
@@ -13,17 +121,16 @@ export function protocolEvidence(
   finding: Finding | null,
   symptom: Symptom,
 ): Evidence {
-  const { steps, nodes } = evidenceOf(finding, summary, run);
-  const optional = steps.map(({ ns, at, text }): Candidate => {
-    const words = text.split(' ').slice(1);
-    return {
-      kind: 'step',
-      ns,
-      node: at?.node ?? null,
-      label: words[0] ?? '',
-      text: firstWords(words.join(' '), 14),
-      details: [text],
-    };
+  const { untilNs, calls, record } = symptom;
+  const { required, optional, notes } = rank(protocolTrace(run, summary, untilNs), summary, finding, symptom);
+  const withClients = sessionNaming(run.recording?.records ?? [], summary.calls);
+  const named = (step: Candidate): Candidate => ({
+    ...step,
+    text: withClients(step.text),
+    ...(step.longer !== undefined && { longer: withClients(step.longer) }),
+    details: step.details.map(withClients),
   });
-  return { required: symptom.steps, optional, isTraced: nodes !== null, untilNs: symptom.untilNs, notes: [] };
+  // Any node may be the reason for a stall.
+  const isTraced = record !== undefined || (calls.length > 0 && finding?.kind !== 'no-progress');
+  return { required: required.map(named), optional: optional.map(named), isTraced, untilNs, notes };
 }

@@ -1,0 +1,134 @@
+/** The commands that a replicated service applied to the keys at issue, such as the grants and expiries of a lock. */
+
+import { fieldsOf, jsonText, listOf, textOf, type Json } from '../../../src/core/json.ts';
+import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
+import { isOfThings } from '../../../src/store/trace.ts';
+import { listed, value } from '../../format/values.ts';
+import { clientOf, type Call } from '../../run/operations.ts';
+import type { Candidate } from '../evidence.ts';
+import { firstWords } from '../wording.ts';
+import type { ProtocolTrace } from './focus.ts';
+
+interface Command {
+  readonly step: Candidate;
+  /** Undefined for one that a node has proposed, such as an expiry. */
+  readonly client: string | undefined;
+  /** The names and owners of what it adds or removes. */
+  readonly concerns: readonly string[];
+  readonly removed: readonly string[];
+}
+
+const effectWordsMax = 10;
+const stateWordsMax = 18;
+const aftermathNs = 0.5e9;
+
+/** Every replica applies every command, and again after a restart. So each is listed once, unless its effects differ. */
+function commandsOn(
+  keys: readonly string[],
+  { steps, clients }: ProtocolTrace,
+  calls: readonly Call[],
+  stepOf: (call: Call) => Candidate,
+): readonly Command[] {
+  const all = steps.flatMap((step) =>
+    step.records
+      .filter((one) => isOfThings(one) && (one.name === '' || keys.includes(one.name)))
+      .map((record) => ({ step, record })),
+  );
+  const byClient = Map.groupBy(calls, clientOf);
+  const described = new Set<Call>();
+  const thingsOf = (things: Json | undefined) =>
+    listOf(things)
+      .map(fieldsOf)
+      .map(({ name, session = null }) => ({ name: textOf(name), owner: clients.get(session) }));
+  return [...Map.groupBy(all, ({ record }) => jsonText(record.detail)).values()]
+    .flatMap((same) => same.slice(0, 1))
+    .map(({ step: { node, ns, seq, records }, record }) => {
+      const { f, value: argument = null, session = null, came, went, state } = fieldsOf(record.detail);
+      const client = clients.get(session);
+      const [before = [], after = []] = [went, came].map((things) =>
+        thingsOf(things).map(({ name, owner = client }) => (owner === client ? name : `${name} of ${owner}`)),
+      );
+      const effects = Object.entries({
+        removes: before.filter((one) => !after.includes(one)),
+        adds: after.filter((one) => !before.includes(one)),
+      }).flatMap(([verb, names]) => (names.length === 0 ? [] : `${verb} ${firstWords(listed(names), effectWordsMax)}`));
+      const call = byClient
+        .get(client ?? '')
+        ?.find(
+          ({ invocation, completion }) =>
+            invocation.f === f && invocation.time <= ns && ns <= (completion?.time ?? Infinity),
+        );
+      const command = [value(f), record.name, f === 'expire' && 'lease', argument !== null && value(argument)]
+        .filter(Boolean)
+        .join(' ');
+      const base: Candidate =
+        call === undefined || described.has(call)
+          ? {
+              kind: 'step',
+              node,
+              ns,
+              label: value(f),
+              text: `applies “${firstWords(command, effectWordsMax)}”${client === undefined ? '' : ` of ${client}`}`,
+              details: [],
+            }
+          : stepOf(call);
+      if (call !== undefined) described.add(call);
+      const text = [base.text, ...effects].join('; ');
+      const hasState = typeof state === 'string';
+      return {
+        client,
+        concerns: [...thingsOf(went), ...thingsOf(came)].flatMap(({ name, owner = [] }) => [name, owner].flat()),
+        removed: thingsOf(went)
+          .map(({ name }) => name)
+          .filter((name) => !thingsOf(came).some((one) => one.name === name)),
+        step: {
+          ...base,
+          ns,
+          // One step may apply several commands.
+          seq: seq + (1 + records.indexOf(record)) / (1 + records.length),
+          text,
+          ...(hasState && { longer: `${text}; then ${firstWords(state, stateWordsMax)}` }),
+          details: [...base.details, ...(hasState ? [`${record.name || 'The store'} after it: ${state}`] : [])],
+        },
+      };
+    });
+}
+
+/**
+ * The most relevant first: those that remove or otherwise concern the subject, those of the `shown` operations and of the
+ * nodes themselves, and then the latest. Empty unless the nodes report the effects of their commands.
+ */
+export function commandSteps(
+  { keys = [], topics = [], values = [], sessions = [] }: ViolationSubject,
+  trace: ProtocolTrace,
+  {
+    calls,
+    shown,
+    missing,
+  }: { readonly calls: readonly Call[]; readonly shown: readonly Call[]; readonly missing: readonly string[] },
+  stepOf: (call: Call) => Candidate,
+): readonly Candidate[] {
+  const every = commandsOn(keys, trace, calls, stepOf).toReversed();
+  const removal = every.find(({ removed }) => removed.some((name) => missing.includes(name)));
+  // A loss may be noticed much later, and the commands in between say nothing about it.
+  const all = every.filter(({ step }) => step.ns <= (removal?.step.ns ?? Infinity) + aftermathNs);
+  const isAtIssue = (name: string): boolean =>
+    topics.includes(name) || values.some((one) => name.endsWith(` ${value(one)}`) && !name.startsWith('process '));
+  const clients = [
+    ...shown.map(clientOf).reverse(),
+    ...sessions.flatMap((session) => trace.clients.get(session) ?? []),
+  ];
+  const ranked = [
+    ...(removal === undefined ? [] : [removal]),
+    ...every.filter(({ step }) => shown.some(({ invocation }) => invocation.index === step.operation)),
+    ...all.filter(({ concerns }) => concerns.some(isAtIssue)).slice(0, 5),
+    ...all.slice(0, 1),
+    ...clients.flatMap((one) =>
+      all.filter(({ client, concerns }) => client === one || concerns.includes(one)).slice(0, 2),
+    ),
+    ...all.slice(0, 3),
+    ...all.filter(({ client }) => client === undefined).slice(0, 1),
+    ...all.slice(0, 6),
+  ];
+  return [...new Set(ranked)].map(({ step }) => step);
+}

@@ -1,0 +1,223 @@
+/** Ranks the steps of a protocol by what they say about the subject of a violation. */
+
+import { fieldsOf, type Json } from '../../../src/core/json.ts';
+import { isLeading } from '../../../src/core/roles.ts';
+import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
+import { wentWrong } from '../../../src/store/trace.ts';
+import { value } from '../../format/values.ts';
+import { naming, wordsIn } from '../../space-time/named.ts';
+import { chainTo, quorumOf, removedBy, typeOf, type NodeStep } from '../graph.ts';
+import { isOfOtherKey, type Focus, type ProtocolTrace } from './focus.ts';
+import { isEventProbe, probeOf } from './step-text.ts';
+
+type Steps = readonly NodeStep[];
+
+const recentNs = 2e9;
+const rareMax = 6;
+
+const distinct = (steps: readonly (NodeStep | null | undefined)[]): Steps => [
+  ...new Set(steps.flatMap((step) => step ?? [])),
+];
+
+/** The first step of each kind. */
+const onePer = (steps: Steps, kindOf: (step: NodeStep) => unknown): Steps =>
+  distinct([...Map.groupBy(steps, kindOf).values()].map(([first]) => first));
+
+/** A node's texts of one kind differ only in their values. */
+export const kindOfText = (text: string): string =>
+  wordsIn(text.replaceAll(/\([^)]*\)|“[^”]*”|\[[^\]]*\]|\{[^}]*\}/g, ''))
+    .filter((word) => /^\D{2,}$/.test(word))
+    .join(' ');
+
+const hasReply = ({ records }: NodeStep): boolean => records.some(({ kind }) => kind === 'reply');
+
+/** Leaves out the steps that only waited for a sync. */
+const activeChain = (last: NodeStep | undefined, most: number): Steps =>
+  chainTo(last, most).filter(
+    ({ sent, changes, decisions }, i) => i < 2 || sent.length + changes.length + decisions.length > 0,
+  );
+
+/** Where each value at the places was first decided, first appeared and was first dropped. The latest come first. */
+function milestonesOf({ steps }: ProtocolTrace, { places }: Focus): Steps {
+  const first = new Map<string, NodeStep>();
+  for (const step of steps) {
+    for (const change of step.changes.filter(({ place }) => places.has(place))) {
+      const facts = [
+        ...change.after.map(({ what, isDecided }) => `${what} ${isDecided}`),
+        ...removedBy(change).map(({ what }) => `${what} dropped`),
+      ];
+      for (const fact of facts) if (!first.has(fact)) first.set(fact, step);
+    }
+  }
+  return distinct([...first.values()].reverse());
+}
+
+/** The same node's previous message of a type that this step sends, which it may contradict or repeat. One of an earlier term can't. */
+function previousAlike(
+  { node, seq, sent }: NodeStep,
+  { steps, termName }: ProtocolTrace,
+  { keys }: Focus,
+): NodeStep | undefined {
+  const kindOf = (body: Json): string => JSON.stringify([typeOf(body), fieldsOf(body)['key']]);
+  const kinds = new Set(sent.filter(({ body }) => !isOfOtherKey(body, keys)).map(({ body }) => kindOf(body)));
+  const termOf = (body: Json = null): number => Number(fieldsOf(body)[termName] ?? 0);
+  return steps.findLast(
+    (step) =>
+      step.seq < seq &&
+      step.node === node &&
+      step.sent.some(({ body }) => kinds.has(kindOf(body)) && !(termOf(body) < termOf(sent[0]?.body))),
+  );
+}
+
+/**
+ * Two quorums share a node, which should have prevented a conflict between their decisions. Returns what such a node sent
+ * to each, and prefers one that restarted in between.
+ */
+export function sharedVotes(decisive: Steps): Steps {
+  const quorums = distinct(decisive)
+    .toSorted((a, b) => a.seq - b.seq)
+    .map((step) => ({ step, votes: distinct(quorumOf(step).map(({ sender }) => sender)) }));
+  const pairs = quorums.flatMap((early, i) =>
+    quorums
+      .slice(i + 1)
+      .flatMap((late) =>
+        early.votes.flatMap((first) =>
+          late.votes
+            .filter(
+              ({ node, seq, starts }) =>
+                node === first.node &&
+                seq !== first.seq &&
+                (starts !== first.starts || early.step.node !== late.step.node),
+            )
+            .map((second) => [first, second] as const),
+        ),
+      ),
+  );
+  return pairs.find(([first, second]) => first.starts !== second.starts) ?? pairs.at(-1) ?? [];
+}
+
+/** The steps with the probes that a node reported least often, such as the installation of a snapshot. */
+export function rareSteps({ steps }: ProtocolTrace, node: string | undefined, fromNs: number): Steps {
+  const probes = steps
+    .filter((step) => step.node === node && step.ns > fromNs && step.input !== null && step.input.kind !== 'start')
+    .flatMap((step) => step.records.filter(isEventProbe).map(({ name }) => ({ name, step })));
+  const kinds = [...Map.groupBy(probes.reverse(), ({ name }) => name).values()].filter(
+    ({ length }) => length <= rareMax,
+  );
+  return distinct(kinds.sort((a, b) => a.length - b.length).map(([last]) => last?.step));
+}
+
+/** The steps with a decision about the subject, the latest first. */
+export function decisionsAbout(
+  { keys = [], values = [] }: ViolationSubject,
+  { steps }: ProtocolTrace,
+  { topics }: Focus,
+) {
+  const textOf = ({ decisions }: NodeStep): string =>
+    decisions.flatMap(({ about, text }) => (topics.has(about) ? text : [])).join('; ');
+  const all = steps.filter((step) => step.ns >= 0 && textOf(step) !== '').reverse();
+  const counters = /\{[^}]*\}|(?:time|snapshot|number|version) \d+|\d+ ms/g;
+  // A small number occurs everywhere, so it must be beside a key.
+  const tests = values
+    .slice(0, 4)
+    .map(value)
+    .map((text) =>
+      (text.length > 1
+        ? [text]
+        : keys.flatMap((key) => [`${key} ${text}`, `${key} = ${text}`, `${text} on ${key}`, `${text} for ${key}`])
+      ).map(naming),
+    );
+  const at = (node?: string): Steps => all.filter((step) => node === undefined || step.node === node);
+  return {
+    at,
+    /** The last of each kind. */
+    kindsAt: (node?: string): Steps => onePer(at(node), (step) => kindOfText(textOf(step))),
+    /** The first with each value. */
+    valuesAt: (node?: string): Steps =>
+      distinct(
+        tests.map((some) =>
+          at(node).findLast((step) => some.some((isIn) => isIn(textOf(step).replaceAll(counters, '')))),
+        ),
+      ),
+  };
+}
+
+/** A node's last steps that had an effect, apart from serving clients, and without repetitions. */
+function lastActivity(steps: Steps, node: string | undefined): Steps {
+  const active = steps.filter(
+    (step) =>
+      (node === undefined || step.node === node) &&
+      step.input?.kind !== 'request' &&
+      (step.isDuplicate || step.sent.length + step.records.length + step.decisions.length > 0),
+  );
+  return onePer(active.slice(-200).reverse(), ({ received, isDuplicate, sent, decisions }) =>
+    JSON.stringify([
+      isDuplicate,
+      ...[received?.brief, sent[0]?.brief, decisions[0]?.text].map((text) => kindOfText(text ?? '')),
+    ]),
+  );
+}
+
+/** The step by which the node of `step` had come to lead. */
+export function electionBefore(step: NodeStep | undefined, { steps }: ProtocolTrace): NodeStep | undefined {
+  const last = steps.findLast(
+    (one) => one.node === step?.node && one.seq <= step.seq && probeOf(one, 'role') !== undefined,
+  );
+  return last !== undefined && last.ns > 0 && isLeading(probeOf(last, 'role')) ? last : undefined;
+}
+
+/** For a violation that no update of a client explains, such as that of an invariant. The most relevant come first. */
+export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, focus: Focus): Steps {
+  const { steps } = trace;
+  const named = subject.nodes?.slice(0, 3) ?? [];
+  const [node, ...others] = named;
+  const broken = steps.findLast(({ records }) => records.some(wentWrong));
+  const lastAt = (at: string | undefined, test: (step: NodeStep) => boolean) =>
+    steps.findLast((step) => step.node === at && test(step));
+  const chain = activeChain(broken, 6);
+  const milestones = milestonesOf(trace, focus).slice(0, 4);
+  const decisions = decisionsAbout(subject, trace, focus);
+  const relevant = steps.filter(
+    ({ input, sent }) => focus.isRelevant(input?.detail ?? null) || sent.some(({ body }) => focus.isRelevant(body)),
+  );
+  const roles = distinct(
+    named.map((at) =>
+      lastAt(at, (step) => step.ns > 0 && step.input?.kind !== 'start' && probeOf(step, 'role') !== undefined),
+    ),
+  );
+  const elections = distinct([...milestones, ...chain, ...roles].map((step) => electionBefore(step, trace)));
+  const firstReply =
+    focus.keys.length === 0 || broken === undefined
+      ? undefined
+      : relevant.find((step) => hasReply(step) && step.input?.kind !== 'request');
+  const previous = chain.slice(0, 3).map((step) => ({ step, before: previousAlike(step, trace, focus) }));
+  const sinceNs = (steps.at(-1)?.ns ?? 0) - recentNs;
+  return distinct([
+    ...chain.slice(0, broken?.input?.kind === 'sync' ? 2 : 1),
+    ...milestones,
+    firstReply,
+    ...previous
+      .flatMap(({ step, before }) => (before !== undefined && before.starts !== step.starts ? [before, step] : []))
+      .slice(0, 2),
+    ...decisions.kindsAt(node).slice(0, 2),
+    ...others.flatMap((other) => decisions.kindsAt(other).slice(0, 1)),
+    ...elections.slice(0, 2),
+    ...sharedVotes(distinct([...elections, ...milestones.filter((step) => step.decisions.length > 0), firstReply])),
+    ...chain.slice(1, 3),
+    ...decisions.kindsAt().slice(0, 4),
+    ...decisions.valuesAt().slice(0, 2),
+    ...others.flatMap((other) => [
+      lastAt(node, ({ received }) => received?.from === other),
+      relevant.findLast((step) => step.node === other && hasReply(step)),
+    ]),
+    ...(focus.keys.length > 0 ? [] : named.map((at) => rareSteps(trace, at, sinceNs)[0])),
+    ...relevant.filter((step) => step.isDuplicate && step.sent.length > 0).slice(0, 1),
+    ...roles,
+    // A series of decisions shows what does not change, such as a timeout.
+    ...decisions.at(node).slice(0, 4),
+    ...previous.slice(0, 2).map(({ before }) => before),
+    ...chain,
+    ...named.flatMap((at) => lastActivity(relevant, at).slice(0, 3)).filter(({ ns }) => ns >= sinceNs),
+    ...(broken === undefined ? lastActivity(steps, node).slice(0, 8) : []),
+  ]);
+}

@@ -1,0 +1,220 @@
+/** Describes a step of a protocol in one sentence. It knows no protocol, and so uses the system's own words for messages and states. */
+
+import { fieldsOf, isFields, jsonText, listOf, textOf, type Json } from '../../../src/core/json.ts';
+import type { Holding, TraceRecord } from '../../../src/store/run.ts';
+import { duration, shorten, value } from '../../format/values.ts';
+import type { Message } from '../../space-time/messages.ts';
+import { naming, wordsIn } from '../../space-time/named.ts';
+import type { Candidate } from '../evidence.ts';
+import { bodyOf, causeOf, quorumOf, removedBy, typeOf, type NodeStep, type StateChange } from '../graph.ts';
+import { firstWords, nodeList, plainText, wordCount } from '../wording.ts';
+import type { Focus, ProtocolTrace } from './focus.ts';
+
+/** Clauses are added while the sentence stays within this. */
+const wordsMax = 20;
+const quoteWordsMax = 8;
+const payloadMax = 300;
+const detailsMax = 8;
+/** A message that took longer is worth a remark. */
+const lateNs = 100e6;
+
+const quote = (text: string): string => `“${firstWords(plainText(text), quoteWordsMax)}”`;
+
+/** The fields of a payload that are plain values, at any depth: `term 3`. */
+function plainFields(json: Json): readonly string[] {
+  return Object.entries(fieldsOf(json)).flatMap(([name, part]) => {
+    if (['type', 'session', 'sequence'].includes(name)) return [];
+    if (isFields(part)) return plainFields(part);
+    return listOf(part).some((item) => typeof item === 'object')
+      ? []
+      : `${name === 'key' || name === 'f' ? '' : `${name} `}${value(part)}`;
+  });
+}
+
+/** A system without its own summaries gets the type of a message as one, which says too little. */
+function summaryOf({ body, brief = null }: Pick<Message, 'body'> & Partial<Message>): string {
+  const type = typeOf(body);
+  if (brief !== null && brief !== type && !brief.startsWith('{')) return brief;
+  return `${type} ${plainFields(body).join(', ')}`.trim() || value(body);
+}
+
+/** `vote` for `vote? 5:2, t3`. */
+const nameOf = (message: Message): string => typeOf(message.body) || (wordsIn(summaryOf(message))[0] ?? 'message');
+
+export const messageDetails = (received: readonly NodeStep[], sent: readonly Message[]): readonly string[] =>
+  [
+    ...received.slice(-detailsMax).map(({ input }) => `from ${input?.name}: ${jsonText(input?.detail ?? null)}`),
+    ...[...Map.groupBy(sent, ({ content }) => content)]
+      .slice(0, detailsMax)
+      .map(([content, same]) => `to ${nodeList(same.map(({ to }) => to))}: ${content}`),
+  ].map((line) => shorten(line, payloadMax));
+
+function describeHeld(held: readonly Holding[], { termName }: ProtocolTrace): string {
+  const texts = Map.groupBy(held, ({ what, round }) => {
+    const command = quote(what.replace(/ \(\d+\.\d+\)$/, ''));
+    return what === round || round === '' ? command : `${command} (${/^\d/.test(round) ? `${termName} ` : ''}${round})`;
+  });
+  const withVoters = [...texts].map(([text, same]) => {
+    const voters = same.flatMap(({ by }) => by ?? []);
+    return voters.length === 0 ? text : `${text} from ${nodeList(voters)}`;
+  });
+  return withVoters.join(', ') || 'nothing';
+}
+
+/** What each node last reported for a place, up to a step. */
+export function describeState(place: string, last: NodeStep, trace: ProtocolTrace): readonly string[] {
+  const state = new Map(
+    trace.steps.flatMap(({ seq, node, changes }) =>
+      changes.filter((one) => one.place === place && seq <= last.seq).map(({ after }) => [node, after] as const),
+    ),
+  );
+  return [...Map.groupBy(state.keys(), (node) => describeHeld(state.get(node) ?? [], trace))].map(
+    ([text, nodes]) => `${trace.placeName} ${place} at ${nodeList(nodes)}: ${text}`,
+  );
+}
+
+function describeChange(change: StateChange, trace: ProtocolTrace): string {
+  const { after } = change;
+  const [place, removed] = [`${trace.placeName} ${change.place}`, removedBy(change)];
+  if (after.length === 0)
+    return removed.length === 0 ? '' : `drops ${place}, which was ${describeHeld(removed, trace)}`;
+  const status = after.some(({ isDecided }) => isDecided) ? trace.labels.decided : trace.labels.undecided;
+  const now = `${describeHeld(after, trace)}${status && `, ${status}`}`;
+  return removed.length === 0
+    ? `has ${place} as ${now}`
+    : `replaces ${place}, ${describeHeld(removed, trace)}, with ${now}`;
+}
+
+/** Other probes report a state, or only feed pictures. */
+export const isEventProbe = ({ kind, name }: TraceRecord): boolean =>
+  kind === 'probe' && !/(?:^|\/)(?:role|term|leader|activities|block)$/.test(name);
+
+export const probeOf = ({ records }: NodeStep, wanted: string): Json | undefined =>
+  records.findLast(({ kind, name }) => kind === 'probe' && name === wanted)?.detail;
+
+function describeRole(step: NodeStep, { termName }: ProtocolTrace): string {
+  const [role, term] = [probeOf(step, 'role'), probeOf(step, 'term')];
+  if (role === undefined) return term === undefined ? '' : `enters ${termName} ${value(term)}`;
+  return `becomes ${value(role)}${term === undefined ? '' : ` in ${termName} ${value(term)}`}`;
+}
+
+function describeReports({ records }: NodeStep): string {
+  const reports = records.filter(
+    (record) => isEventProbe(record) || (record.kind === 'gauge' && typeof record.detail === 'number'),
+  );
+  const texts = new Map(
+    reports.map(({ name, detail = null }) => [name, quote(detail === null ? name : `${name} ${value(detail)}`)]),
+  );
+  return texts.size === 0 ? '' : `reports ${[...texts.values()].slice(0, 2).join(', ')}`;
+}
+
+function remarkOn({ received, ns, isDuplicate, isOvertaken }: NodeStep): string {
+  const ageNs = ns - (received?.sent.ns ?? ns);
+  const remarks = [
+    isDuplicate ? 'a duplicate' : isOvertaken && 'out of order',
+    ageNs > lateNs && `${duration(ageNs)} old`,
+  ].filter(Boolean);
+  return remarks.length === 0 ? '' : ` (${remarks.join(', ')})`;
+}
+
+function describeInput(step: NodeStep, { keys }: Focus): string {
+  const { input, received } = step;
+  if (input?.kind === 'deliver')
+    return `gets ${quote(summaryOf(received ?? { body: input.detail ?? null }))} from ${input.name}${remarkOn(step)}`;
+  if (input?.kind === 'request')
+    return `gets ${quote(summaryOf({ body: bodyOf(input) }).replaceAll(/,(?: value)?/g, ''))} from ${input.name}`;
+  if (input?.kind === 'timer') return `timer ${quote(input.name)} fires`;
+  if (input?.kind !== 'sync') return input?.kind === 'start' ? 'starts' : '';
+  const writes = listOf(input.detail).map((write) => textOf(write));
+  const ofKeys = writes.filter((write) => keys.some((key) => naming(key)(write)));
+  return `syncs ${firstWords((ofKeys.length > 0 ? ofKeys.slice(-1) : writes).join(', '), wordsMax / 2) || 'its disk'}`;
+}
+
+/** `sent` are copies of one message. */
+function describeOutput({ input, records }: NodeStep, sent: readonly Message[], { nodes }: ProtocolTrace): string {
+  const [message] = sent;
+  const reply = records.find(({ kind }) => kind === 'reply');
+  if (message === undefined)
+    return reply === undefined ? '' : `responds ${quote(summaryOf({ body: bodyOf(reply) }))} to ${reply.name}`;
+  const receivers = new Set(sent.map(({ to }) => to));
+  const text = `${quote(summaryOf(message))}${sent.every(({ lost, arrivals }) => lost !== null && arrivals.length === 0) ? ' (lost)' : ''}`;
+  if (receivers.size === 1 && receivers.has(input?.name ?? '')) return `replies ${text} at once`;
+  return `sends ${text} to ${receivers.size > 1 && receivers.size >= nodes.length - 1 ? 'all' : nodeList(receivers)}`;
+}
+
+/** Those about the subject, or else the first that concerns no other key. */
+function decisionsOf({ decisions }: NodeStep, trace: ProtocolTrace, { topics, keys }: Focus): readonly string[] {
+  const own = decisions.filter(({ about }) => topics.has(about));
+  const others = decisions.filter(({ about }) => keys.length === 0 || !trace.keys.has(about)).slice(0, 1);
+  return [...new Set((own.length > 0 ? own : others).map(({ text }) => text))];
+}
+
+/** The verb of a clause, with its object if that has a number: `wins term 3`. */
+export const labelOf = (clause: string): string =>
+  /^\S+ [a-z]+ \d+\b|^[\p{L}-]+(?: \w*\d\b)?/u.exec(clause)?.[0] ?? 'acts';
+
+/** A node's decision comes first. Without one, the sentence goes from the input to the output. Empty if the step did nothing. */
+export function stepCandidate(step: NodeStep, trace: ProtocolTrace, focus: Focus): readonly Candidate[] {
+  const { node, ns, seq, changes } = step;
+  const typed = step.sent.filter(({ body }) => typeOf(body) !== '');
+  const message = step.sent.find(({ body }) => focus.isRelevant(body)) ?? typed[0] ?? step.sent[0];
+  const sent = step.sent.filter((one) => message !== undefined && summaryOf(one) === summaryOf(message));
+  const decisions = decisionsOf(step, trace, focus);
+  const decision = (decisions.length > 2 ? [decisions[0], decisions.at(-1)] : decisions).join('; ');
+  const change =
+    changes
+      .filter(({ place }) => focus.places.has(place))
+      .map((one) => describeChange(one, trace))
+      .findLast(Boolean) ?? '';
+  const [input, output] = [describeInput(step, focus), describeOutput(step, sent, trace)];
+  const [role, reports] = decision === '' ? [describeRole(step, trace), describeReports(step)] : ['', ''];
+  const trigger =
+    step.input?.kind === 'deliver'
+      ? input.replace('gets', 'on')
+      : step.input?.kind === 'timer'
+        ? `on its timer ${quote(step.input.name)}`
+        : '';
+  const isUnusual = remarkOn(step) !== '' || step.input?.kind === 'timer';
+  const [inOrder, byRelevance] =
+    decision === ''
+      ? [
+          [input, role, change, reports, output],
+          [change, input, role, output, reports],
+        ]
+      : [
+          [decision, trigger, change, output],
+          [decision, change, isUnusual ? trigger : '', output],
+        ];
+  const kept = byRelevance.filter(Boolean).reduce<readonly string[]>((some, clause) => {
+    const isNeeded = some.length === 0 || clause === change || clause === input;
+    return isNeeded || wordCount([...some, clause].join(' ')) <= wordsMax ? [...some, clause] : some;
+  }, []);
+  if (kept.length === 0) return [];
+  const cause = step.input?.kind === 'sync' ? causeOf(step, message?.to) : null;
+  const quorum =
+    decision === '' && role === '' ? [step].filter(({ received }) => received !== null) : quorumOf(step).toReversed();
+  const action =
+    message === undefined
+      ? step.received === null
+        ? labelOf(input)
+        : `gets ${nameOf(step.received)}`
+      : `sends ${nameOf(message)}`;
+  return [
+    {
+      kind: 'step',
+      node,
+      ns,
+      seq,
+      label: decision || change ? labelOf(decision || change) : role.split(' in ')[0] || action,
+      text: inOrder.filter((clause) => kept.includes(clause)).join('; '),
+      sent,
+      received: [...quorum, cause].flatMap((one) => one?.received ?? []),
+      details: [
+        ...[...decisions.slice(0, detailsMax), input, role, reports].filter(
+          (clause) => clause !== '' && (!kept.includes(clause) || wordCount(clause) > wordsMax),
+        ),
+        ...messageDetails(quorum, step.sent),
+      ],
+    },
+  ];
+}
