@@ -41,7 +41,7 @@ const simLayer = (name, comment, below, types = []) =>
   );
 
 /** The stages of the runner, lowest first. Its other files are commands, which combine the stages. */
-const stages = ['resolve', 'plan', 'build', 'check', 'execute', 'causes', 'store'];
+const stages = ['resolve', 'plan', 'build', 'check', 'execute', 'causes', 'secrets', 'store'];
 
 const stageRules = stages.map((stage, i) => ({
   name: `runner-${stage}`,

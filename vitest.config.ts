@@ -61,8 +61,13 @@ const anywhere = {
   isolate: false,
   setupFiles: ['test/setup.ts'],
   globalSetup: ['test/no-store.ts'],
-  // Tests of checkers judge this share of their random histories; the release suite judges all of them.
-  env: { ...env, CLEW_ROUNDS: process.env['CLEW_ROUNDS'] ?? '0.25' },
+  env: {
+    ...env,
+    // Tests of checkers judge this share of their random histories; the release suite judges all of them.
+    CLEW_ROUNDS: process.env['CLEW_ROUNDS'] ?? '0.25',
+    // Otherwise each failing run of a server would be made twice. The tests of that replay unset it.
+    CLEW_FOLLOW_VALUES: '0',
+  },
 };
 
 /** The file in which .ci/run counts the tests. */

@@ -10,7 +10,7 @@ import { clewCommand, quote } from '../core/shell.ts';
 import type { NamedExtensions } from '../runner/resolve/modules.ts';
 import type { PackIndex } from '../runner/pack/format.ts';
 import { isPack, packExtension } from '../runner/pack/name.ts';
-import type { Secret } from '../runner/pack/secrets.ts';
+import type { Secret } from '../runner/secrets/secrets.ts';
 import { runFile } from '../store/layout.ts';
 import { runFiles } from '../store/run.ts';
 import { printError } from './error-line.ts';
@@ -149,7 +149,7 @@ function summaryOf(index: PackIndex): readonly string[] {
 async function listPack(file: string, signal: AbortSignal): Promise<void> {
   const [{ readPack, membersOf }, { secretFinder }] = await Promise.all([
     import('../runner/pack/format.ts'),
-    import('../runner/pack/secrets.ts'),
+    import('../runner/secrets/secrets.ts'),
   ]);
   const secrets: Secret[] = [];
   let secretIn = secretFinder({ project: '/', entries: {} });

@@ -13,7 +13,7 @@ import type { RunResult } from '../runner/run-test.ts';
 import { describeUnmatched } from '../store/acceptance.ts';
 import type { ShownRun } from '../../reports/run/shown-run.ts';
 import { runFiles } from '../store/run.ts';
-import type { SummarySource } from '../runner/pack/project-secrets.ts';
+import type { SummarySource } from '../runner/secrets/project-secrets.ts';
 import { coloursOf } from './colours.ts';
 import { describeError, printError } from './error-line.ts';
 import { interruptible } from './interrupt.ts';
@@ -256,7 +256,7 @@ export async function addToStepSummary(
 ): Promise<void> {
   const file = process.env['GITHUB_STEP_SUMMARY'];
   if (file === undefined || file === '') return;
-  const { summaryMasker } = await import('../runner/pack/project-secrets.ts');
+  const { summaryMasker } = await import('../runner/secrets/project-secrets.ts');
   const text = await render();
   const masked = (await summaryMasker(text, source)).mask(text);
   await appendFile(file, `${masked}\n${masked === text ? '' : '\nClew has masked a secret in this summary.\n\n'}`);

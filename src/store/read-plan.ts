@@ -225,6 +225,7 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     hasFinalConflicts: optional(oneOf([true])),
     hasConflictingUpdates: optional(oneOf([true])),
     pairsDifferentKeys: optional(oneOf([true])),
+    valueOffset: optional(whole(0, 2 ** 30)),
     lastCallMs: optional(moment),
     cutoff: optional(object({ atMs: moment, resource: oneOf(limitedResources) })),
     knownStalls: optional(texts),

@@ -20,7 +20,7 @@ const appends: ReadsAndUpdates = {
   keys: { active: 5, operations: 120 },
   reads: 0.4,
   read: { f: 'read' },
-  update: (ordinal) => ({ f: 'append', value: ordinal }),
+  update: (_ordinal, value) => ({ f: 'append', value }),
 };
 
 export const append: Workload = {

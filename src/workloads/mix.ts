@@ -57,6 +57,10 @@ export function isReader({ seed, concurrency, mix, firstReader }: WorkloadOption
   return thread !== writer && uniform(key(seed, 'reader'), thread) < share;
 }
 
+/** The value with this number, which no other update of the run may have. */
+export const uniqueValue = ({ valueOffset = 0 }: Pick<WorkloadOptions, 'valueOffset'>, ordinal: number): number =>
+  valueOffset + ordinal;
+
 /** The mix settings that `readsAndUpdates` uses. */
 export const mixesOfKeys = ['reads', 'readers', 'activeKeys', 'operationsPerKey'] as const;
 
@@ -68,8 +72,8 @@ export interface ReadsAndUpdates {
   /** Share of reads, in [0, 1]. */
   readonly reads: number;
   readonly read: Template | ((ordinal: number) => Template);
-  /** The `ordinal`-th operation of the run, from 1, if it is no read. */
-  update(ordinal: number): Template;
+  /** The `ordinal`-th operation of the run, from 1, if it is no read. `value` is its unique value. */
+  update(ordinal: number, value: number): Template;
 }
 
 /** An operation that is not yet assigned to a process. */
@@ -151,6 +155,6 @@ export function underKeys(
 export const readsAndUpdates = (what: ReadsAndUpdates, options: WorkloadOptions): Generator =>
   underKeys(what, options, ({ ordinal, isRead }) => {
     const read = typeof what.read === 'function' ? what.read(ordinal) : what.read;
-    const { f, value = null } = isRead ? read : what.update(ordinal);
+    const { f, value = null } = isRead ? read : what.update(ordinal, uniqueValue(options, ordinal));
     return { f, value };
   });

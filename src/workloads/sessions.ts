@@ -15,7 +15,7 @@ import type { Context, Generator } from './generator/generator.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { key, uniform } from '../core/random.ts';
 import { finalReadsByAll, finalReadsEverywhere } from './final-reads.ts';
-import { mixesOfKeys, underKeys, type Drawn } from './mix.ts';
+import { mixesOfKeys, underKeys, type Drawn, uniqueValue } from './mix.ts';
 import { causallyConsistent, notRefuted } from './promises.ts';
 import { byDialect, byMethods, sessionClient, withoutToken, type SessionCall } from './session-client.ts';
 import type { Workload, WorkloadOptions } from './workload.ts';
@@ -58,7 +58,11 @@ function operations(options: WorkloadOptions, update: string, moves: (drawn: Dra
       const sample = uniform(key(seed, 'move'), ordinal) / moveShare;
       const away = moves(drawn) && sample < 1 ? 1 + Math.floor(sample * (nodes.length - 1)) : 0;
       const node = nodes[(Number(thread) + away) % nodes.length];
-      return { f: isRead ? 'read' : update, value: isRead ? null : ordinal, ...omitUndefined({ node }) };
+      return {
+        f: isRead ? 'read' : update,
+        value: isRead ? null : uniqueValue(options, ordinal),
+        ...omitUndefined({ node }),
+      };
     },
     { choose: (context, { ordinal }) => threadFor(context, uniform(key(seed, 'burst'), Math.floor(ordinal / burst))) },
   );

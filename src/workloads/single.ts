@@ -27,8 +27,12 @@ export const unnamed = (client: Client): Client => ({
 });
 
 /** A workload of reads and updates on a single object. */
-function single(name: string, description: string, update: (ordinal: number) => Template & { readonly f: string }) {
-  const { f } = update(1);
+function single(
+  name: string,
+  description: string,
+  update: (ordinal: number, value: number) => Template & { readonly f: string },
+) {
+  const { f } = update(1, 1);
   return {
     name,
     description,
@@ -52,10 +56,14 @@ function single(name: string, description: string, update: (ordinal: number) => 
 const elements = checkerOf('set-full', setFullKind);
 const ofElements = { promise: passes(elements), checkers: () => [{ ...elements, ofLess: updates }] };
 
-const broadcasts = single('broadcast', 'broadcasts messages; every node must eventually have all of them', (value) => ({
-  f: 'broadcast',
-  value,
-}));
+const broadcasts = single(
+  'broadcast',
+  'broadcasts messages; every node must eventually have all of them',
+  (_ordinal, value) => ({
+    f: 'broadcast',
+    value,
+  }),
+);
 
 export const broadcast: Workload = {
   ...broadcasts,
@@ -74,7 +82,7 @@ export const broadcast: Workload = {
 };
 
 export const growingSet: Workload = {
-  ...single('g-set', 'one set that only grows', (value) => ({ f: 'add', value })),
+  ...single('g-set', 'one set that only grows', (_ordinal, value) => ({ f: 'add', value })),
   ...ofElements,
 };
 

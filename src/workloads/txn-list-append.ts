@@ -12,7 +12,7 @@ import { isolation } from '../../checkers/spectrum/isolation.ts';
 import { random, type Random } from '../core/random.ts';
 import type { Json } from '../history/operation.ts';
 import { finalTransactions } from './final-reads.ts';
-import { isReader, unfolded } from './mix.ts';
+import { isReader, unfolded, uniqueValue } from './mix.ts';
 import { passes } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload, WorkloadOptions } from './workload.ts';
@@ -57,13 +57,18 @@ interface State {
   readonly ordinal: number;
   readonly slots: readonly Slot[];
   readonly nextKey: number;
+  readonly appends: number;
 }
 
 /** The transaction that comes next, and the state after it. Pure. */
-function transaction({ seed, mix }: WorkloadOptions, state: State, readsOnly: boolean): readonly [Json, State] {
+function transaction(
+  { seed, mix, valueOffset }: WorkloadOptions,
+  state: State,
+  readsOnly: boolean,
+): readonly [Json, State] {
   const draw = random(seed, 'txn-list-append', state.ordinal);
   const slots = [...state.slots];
-  let { nextKey } = state;
+  let { nextKey, appends } = state;
   const least = mix?.transactionLengthMin ?? 1;
   const most = Math.max(least, mix?.transactionLength ?? ownLength);
   const micros = Array.from({ length: least + draw.int(most - least + 1) }, (): Json => {
@@ -73,9 +78,15 @@ function transaction({ seed, mix }: WorkloadOptions, state: State, readsOnly: bo
     const isFull = slot.appends >= slot.most;
     const used = isFull ? { key: nextKey++, appends: 0, most: zipf(draw, mix?.operationsPerKey ?? ownAppends) } : slot;
     slots[at] = { ...used, appends: used.appends + 1 };
-    return ['append', `k${used.key}`, used.appends + 1];
+    appends++;
+    // The checker needs elements that are unique in their list, but a search for bytes knows no lists.
+    return [
+      'append',
+      `k${used.key}`,
+      valueOffset === undefined ? used.appends + 1 : uniqueValue({ valueOffset }, appends),
+    ];
   });
-  return [micros, { ordinal: state.ordinal + 1, slots, nextKey }];
+  return [micros, { ordinal: state.ordinal + 1, slots, nextKey, appends }];
 }
 
 export const txnListAppend: Workload = {
@@ -96,7 +107,7 @@ export const txnListAppend: Workload = {
     const slots = Array.from({ length: mix?.activeKeys ?? ownKeys }, (_, key): Slot => {
       return { key, appends: 0, most: zipf(draw, mix?.operationsPerKey ?? ownAppends) };
     });
-    return unfolded<State>({ ordinal: 0, slots, nextKey: slots.length }, (state, thread) => {
+    return unfolded<State>({ ordinal: 0, slots, nextKey: slots.length, appends: 0 }, (state, thread) => {
       const [value, after] = transaction(options, state, isReader(options, thread));
       return [{ f: 'txn', value }, after];
     });

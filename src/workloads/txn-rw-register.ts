@@ -12,7 +12,7 @@ import type { History, Json, Process } from '../history/operation.ts';
 import { finalTransactions } from './final-reads.ts';
 import { linearizableAs } from './promises.ts';
 import { requestClient } from './request-client.ts';
-import type { Workload, WorkloadMix } from './workload.ts';
+import type { Workload, WorkloadOptions } from './workload.ts';
 import { keysOf, transactionReads } from './reads.ts';
 import { transactionContention } from './contention.ts';
 import type { Finding } from '../../checkers/finding.ts';
@@ -27,7 +27,7 @@ const ownReads = 0.5;
 const ownLength = 2;
 
 /** The `ordinal`-th transaction, which touches no key twice in a row. Pure. */
-function transaction(seed: number, ordinal: number, mix: WorkloadMix = {}): Json {
+function transaction({ seed, mix = {}, valueOffset = 0 }: WorkloadOptions, ordinal: number): Json {
   const { reads = ownReads, activeKeys = ownKeys, transactionLength = ownLength, operationsPerKey } = mix;
   const transactions =
     operationsPerKey === undefined ? ownTransactions : Math.ceil((operationsPerKey * activeKeys) / transactionLength);
@@ -38,7 +38,9 @@ function transaction(seed: number, ordinal: number, mix: WorkloadMix = {}): Json
     keys.push(((keys.at(-1) ?? 0) + 1 + draw.int(activeKeys - 1)) % activeKeys);
   }
   return keys.map((key, i) =>
-    draw.next() < reads ? ['r', `k${group + key}`, null] : ['w', `k${group + key}`, transactionLength * ordinal + i],
+    draw.next() < reads
+      ? ['r', `k${group + key}`, null]
+      : ['w', `k${group + key}`, valueOffset + transactionLength * ordinal + i],
   );
 }
 
@@ -92,7 +94,7 @@ export const txnRwRegister: Workload = {
   updates: ['txn'],
   contention: transactionContention,
   mixes: ['reads', 'activeKeys', 'operationsPerKey', 'transactionLength'],
-  generator: ({ seed, mix }) => lift((_context, ordinal) => ({ f: 'txn', value: transaction(seed, ordinal, mix) })),
+  generator: (options) => lift((_context, ordinal) => ({ f: 'txn', value: transaction(options, ordinal) })),
   reads: transactionReads,
   accessesOf: transactionAccesses,
   finalGenerator: (options, keys) => finalTransactions(options, keys, 1),

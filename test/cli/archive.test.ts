@@ -13,9 +13,9 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { escape } from '../../reports/html/html.ts';
 import { plainMarkdown } from '../../reports/text/github.ts';
 import { writeArchive } from '../../src/runner/pack/archive.ts';
-import { secretsOfEnvFile } from '../../src/runner/pack/known-secrets.ts';
-import { projectMasker } from '../../src/runner/pack/project-secrets.ts';
-import { SecretMasker } from '../../src/runner/pack/secret-masker.ts';
+import { secretsOfEnvFile } from '../../src/runner/secrets/known-secrets.ts';
+import { projectMasker } from '../../src/runner/secrets/project-secrets.ts';
+import { SecretMasker } from '../../src/runner/secrets/secret-masker.ts';
 import { dataFile } from '../../src/store/page-data.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

@@ -4,7 +4,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { plainDirectory } from '../../src/cluster/real-files/source.ts';
-import { secretFinder } from '../../src/runner/pack/secrets.ts';
+import { secretFinder } from '../../src/runner/secrets/secrets.ts';
 
 const linkTo = (target: string) => ({ ...plainDirectory, kind: 'link', target }) as const;
 const find = secretFinder({

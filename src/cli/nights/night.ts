@@ -20,7 +20,7 @@ import {
   type WorkflowRun,
 } from '../../store/nights.ts';
 import { writePage } from '../../runner/store/write-page.ts';
-import { summaryMasker, type SummarySource } from '../../runner/pack/project-secrets.ts';
+import { summaryMasker, type SummarySource } from '../../runner/secrets/project-secrets.ts';
 import { coloursOf } from '../colours.ts';
 import { addToStepSummary, shortPath } from '../run-output.ts';
 import { joinLines, stdout } from '../terminal.ts';

@@ -78,6 +78,7 @@ export function optionsOf(
     nodes,
     mix,
     hostile,
+    valueOffset: plan.course.kind === 'drawn' ? plan.course.valueOffset : undefined,
     drainsGroups: rules.checks.includes('service'),
     methods: cluster.clients?.methods,
     ...promised,

@@ -15,9 +15,9 @@ import { runFile, storeError } from '../../store/layout.ts';
 import { dataIn, isDataFile } from '../../store/page-data.ts';
 import { contentOf, readPack } from './format.ts';
 import { isPack } from './name.ts';
-import { filesBelow, projectMasker } from './project-secrets.ts';
-import type { SecretMasker } from './secret-masker.ts';
-import { secretFinder } from './secrets.ts';
+import { filesBelow, projectMasker } from '../secrets/project-secrets.ts';
+import type { SecretMasker } from '../secrets/secret-masker.ts';
+import { secretFinder } from '../secrets/secrets.ts';
 
 export interface ArchiveOptions {
   readonly store: string;

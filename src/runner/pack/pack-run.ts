@@ -27,7 +27,7 @@ import { openRun, toItsEnd } from '../replay/replay.ts';
 import { exactCluster, simulatorOf } from '../build/create-cluster.ts';
 import { contentOf, packedRunFiles, writePack, type Content, type PackIndex } from './format.ts';
 import { packExtension } from './name.ts';
-import { secretFinder, type Secret } from './secrets.ts';
+import { secretFinder, type Secret } from '../secrets/secrets.ts';
 import { temporaryFolder } from './unpack.ts';
 
 export interface PackOptions {

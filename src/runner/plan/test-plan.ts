@@ -34,6 +34,7 @@ import { recoveryMs } from './timeouts.ts';
 import { omittedPacketEffects } from '../resolve/omitted-packets.ts';
 import { unusedDeclarations } from '../resolve/declarations.ts';
 import { declaredDiskFaults, planDisks } from './test-disks.ts';
+import { valueOffsetFor } from './value-offset.ts';
 
 /** Permanent disk damage is limited to this last part of a run, and to at most half of it. */
 const damagedMs = 60_000;
@@ -196,7 +197,14 @@ export function planTest(
   const schedule = drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS);
   // The clients of a protocol all go to its leader, where they meet anyway.
   const conflicts = can.runPrograms && overlappingUpdates;
-  const course = { ...common.course, asked: kinds, schedule, ...conflicts, ...scenarios };
+  const course = {
+    ...common.course,
+    asked: kinds,
+    schedule,
+    ...conflicts,
+    ...valueOffsetFor(options.system),
+    ...scenarios,
+  };
 
   // For servers, TCP discards duplicates.
   const hasLateCopies = hasScenarios && !can.runPrograms && kinds.includes('packet');

@@ -108,6 +108,7 @@ export const declarations = {
   firstNode: passive,
   isCarried: passive,
   client: passive,
+  smallValues: passive,
   status: passive,
   time: passive,
 

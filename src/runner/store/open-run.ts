@@ -30,6 +30,8 @@ export interface KeepOptions extends Pick<RunHooks, 'confirms'> {
   readonly place?: { readonly number: number; readonly total: number };
   /** The checks of the series so far. Its last run has no verdict if a required one has run in none. */
   readonly earlierChecks?: () => readonly Check[];
+  /** False skips the search for the damaged values of a failure, which may repeat the run. */
+  readonly followsValues?: boolean;
   readonly signal?: AbortSignal;
   readonly evidence?: EvidenceOptions;
 }

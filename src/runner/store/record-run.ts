@@ -85,30 +85,45 @@ export async function recordRun(run: OpenedRun) {
   };
 }
 
+export interface Repetition {
+  readonly signal?: AbortSignal | undefined;
+  /** Called before the cluster starts. */
+  readonly onCluster?: (cluster: Cluster) => void;
+}
+
+/** Repeats a simulated run without a trace, and returns its hash. */
+export async function repeatRun(run: OpenedRun, { signal, onCluster }: Repetition): Promise<string | null> {
+  const cluster = await createCluster(run, 'state');
+  onCluster?.(cluster);
+  return (await executePlan(run.plan, run.subject, cluster, { races: 'skip', ...omitUndefined({ signal }) })).hash;
+}
+
 /**
  * Repeats a simulated run to rewrite its trace with the messages before a violation. The runs of a series record none,
- * and a long run may have left them out. An interrupt keeps the earlier trace.
+ * and a long run may have left them out. An interrupt keeps the earlier trace. Returns the hash.
  */
-export async function recordMessages(run: OpenedRun, violationNs: number | null): Promise<void> {
-  const { plan, subject, directory, signal } = run;
+export async function recordMessages(
+  run: OpenedRun,
+  violationNs: number | null,
+  { signal, onCluster }: Repetition,
+): Promise<string | null> {
+  const { plan, subject, directory } = run;
   const cluster = await createCluster(run, 'full');
+  onCluster?.(cluster);
   const temporary = await mkdtemp(join(directory, 'trace-'));
   await using cleanUp = new AsyncDisposableStack();
   cleanUp.defer(() => rm(temporary, { recursive: true, force: true }));
   const trace = openTrace(temporary, { violationNs });
   const recordsOf = traceRecords(subject.system, () => cluster.state ?? null, violationNs);
-  try {
-    await executePlan(plan, subject, cluster, {
-      races: 'skip',
-      ...omitUndefined({ signal }),
-      onEvent(event, atMs) {
-        for (const record of recordsOf(event, atMs)) trace.write(record);
-      },
-    });
-  } finally {
-    trace.close();
-  }
+  const { hash } = await executePlan(plan, subject, cluster, {
+    races: 'skip',
+    ...omitUndefined({ signal }),
+    onEvent(event, atMs) {
+      for (const record of recordsOf(event, atMs)) trace.write(record);
+    },
+  }).finally(() => trace.close());
   if (signal?.aborted !== true) await rename(runFile(temporary, 'trace'), runFile(directory, 'trace'));
+  return hash;
 }
 
 function createCluster(

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { compose } from '../../../checkers/verdict.ts';
-import { failingHistory, firstViolationNs } from '../../../reports/run/evidence.ts';
+import { failingHistory } from '../../../reports/run/evidence.ts';
 import type { ShownRun } from '../../../reports/run/shown-run.ts';
 import type { CompactHistory } from '../../history/compact-history.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
@@ -12,7 +12,6 @@ import { runFile } from '../../store/layout.ts';
 import { planPieces, reactiveOf, type Cutoff, type RunPlan } from '../../store/plan.ts';
 import type { ResultsRecord, KeptFiles } from '../../store/run.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
-import { hasGapBefore } from '../../store/trace-bound.ts';
 import { writeAtomically, writeJson, writePieces, writePlan } from '../../store/write.ts';
 import type { Outcome } from '../execute/execute-plan.ts';
 import { withRules } from '../plan/rules.ts';
@@ -22,9 +21,9 @@ import { type RunFailure, namedFailure } from '../check/failures.ts';
 import { withContainers, withInstallation } from '../build/native-programs.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import type { OpenedRun } from './open-run.ts';
-import { type Execution, recordMessages } from './record-run.ts';
+import type { Execution } from './record-run.ts';
 import type { FinalVerdict } from '../check/final-verdict.ts';
-import { writeFullTrace } from './full-trace.ts';
+import { completeRun } from './complete-run.ts';
 import { writePage } from './write-page.ts';
 
 /** `kept` lists the files that were copied from real nodes. Errors are collected in `run.writes`. */
@@ -46,30 +45,11 @@ export async function writeRun(
   await writes.attempt(() => writeEvidence(directory, results, stacks));
 
   if (run.place.total > 1 && cluster.kind === 'sim' && results.valid === true) return { results };
-  await writes.attempt(() => completeTrace(run, execution, results));
+  await writes.attempt(() => completeRun(run, execution, results));
   if (outcome !== null) await writes.attempt(() => writeListed(run, plan, outcome));
   let shown: ShownRun | undefined;
   await writes.attempt(async () => void (shown = await report(directory, observer, outcome?.compactHistory)));
   return { results, shown };
-}
-
-/** Adds the messages that were not recorded while the run went on. */
-async function completeTrace(run: OpenedRun, execution: Execution, results: ResultsRecord): Promise<void> {
-  const { subject, place, observer, directory, warn } = run;
-  const { cluster, outcome, traceGaps } = execution;
-  const isOfSeries = place.total > 1;
-  if (outcome === null || (isOfSeries && results.valid !== false)) return;
-  const violationNs = firstViolationNs({ history: outcome.compactHistory, results });
-  // A run that was cut short at a limit has no room for a second history or trace.
-  const mayRepeat = outcome.cutoff === null && run.signal?.aborted !== true;
-  if (cluster.kind !== 'sim') {
-    const recorded = { system: subject.system, cluster, startMs: outcome.startMs };
-    await writeFullTrace(recorded, outcome.verdicts['invariants'], violationNs, directory, warn);
-  } else if (mayRepeat && isOfSeries) await recordMessages(run, violationNs);
-  else if (mayRepeat && violationNs !== null && hasGapBefore(traceGaps, violationNs)) {
-    observer.onEvent({ kind: 'message', level: 'info', text: 'repeating the run to trace what led to its violation' });
-    await recordMessages(run, violationNs);
-  }
 }
 
 function resultsOf(

@@ -29,6 +29,8 @@ export interface SimulatedHost extends Host, Peer {
   ends(): void;
   /** The oldest queued task, if a process can run it now. */
   waited(backlog: number): Task | null;
+  /** True time for the running process, which is ahead after a blocking call. */
+  processUs(): number;
   /** Kills all of its processes. */
   kill(): void;
   pause(): void;
@@ -94,7 +96,7 @@ export function makeHost(options: HostOptions): SimulatedHost {
     if (clock.rate() !== 1) rescheduleTimers();
   });
 
-  return {
+  const host: SimulatedHost = {
     id: name,
     name,
     position,
@@ -124,6 +126,7 @@ export function makeHost(options: HostOptions): SimulatedHost {
     begins: disk.settle,
     ends: turn.ends,
     block: (us) => turn.addBlockedTime(Math.ceil(us / clock.rate())),
+    processUs: turn.nowUs,
     later: turn.later,
     waited: waiting.next,
     running: () => processes.size > 0,
@@ -133,6 +136,7 @@ export function makeHost(options: HostOptions): SimulatedHost {
       turn.cancel();
       disk.interrupt();
       for (const process of [...processes]) process.end('SIGKILL');
+      host.observer?.killed();
     },
     pause: waiting.pause,
     resume: waiting.resume,
@@ -146,6 +150,7 @@ export function makeHost(options: HostOptions): SimulatedHost {
     losePower(onTear) {
       power.isOn = false;
       disk.losePower({ ...drawPowerCut(rng, name, power.cuts++, knobs.disk.tornPerMille), onTear });
+      host.observer?.lostPower();
     },
     boot() {
       if (!power.isOn) {
@@ -154,11 +159,13 @@ export function makeHost(options: HostOptions): SimulatedHost {
       }
       power.isOn = true;
       storage.forget();
+      host.observer?.booted();
     },
     hasFailed: storage.hasFailed,
     noteDiskFailure: storage.noteFailure,
     observation: () => observationOf({ clock, waiting, storage }),
   };
+  return host;
 }
 
 const drawClockRate = ({ knobs, rng, name }: HostOptions): number =>

@@ -69,6 +69,15 @@ export interface World {
   readonly announced: Set<string>;
 }
 
+/** Sees a machine's traffic and restarts, and must not affect them. */
+export interface HostObserver {
+  /** A datagram has no `connection`. */
+  transferred(action: 'send' | 'receive', peer: Host, bytes: Buffer, connection?: object): void;
+  killed(): void;
+  lostPower(): void;
+  booted(): void;
+}
+
 /** A machine. It outlives its processes, and so do its disk and its clock. */
 export interface Host extends Station {
   readonly name: string;
@@ -78,6 +87,8 @@ export interface Host extends Station {
   noteDiskFailure(): void;
   /** Set if the machine is a container. */
   container?: Container;
+  /** Set in a replay that follows values. */
+  observer?: HostObserver;
   /** Its TCP listeners. */
   readonly ports: PortTable<Listening>;
   readonly processes: Set<Owner>;

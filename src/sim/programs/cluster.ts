@@ -13,6 +13,9 @@ import { servicePlatform, type ServiceRun } from './platform.ts';
 import { runsScripts } from './scripts.ts';
 import type { ServicePlatformOptions, Simulation } from './simulation.ts';
 import type { FunctionCoverage } from '../../cluster/sites.ts';
+import type { ValueSearch } from '../../core/value-search.ts';
+import { followOn } from '../os/values/follower.ts';
+import { nodeDirectory } from './machine.ts';
 
 /** The fields of a plan that decide which real files its programs see. */
 interface FileChoices {
@@ -59,6 +62,7 @@ export function simulatedServices(options: ServicePlatformOptions): ServiceClust
     native,
     nameRestoredMs: () => Math.min(...simulation.machines.map(({ disk }) => disk.nameRestoredUs() ?? Infinity)) / 1000,
     stacks: (mayRun: boolean) => Promise.all(simulation.machines.map((host) => stacksAt(host, mayRun))),
+    followValues: (search: ValueSearch) => followOn(simulation.machines, nodeDirectory, search),
     simulation,
     measureFunctions: (coverage: FunctionCoverage) =>
       void (platform.simulation.world.holds.sites.functionCoverage = coverage),

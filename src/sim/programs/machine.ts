@@ -30,6 +30,8 @@ function cutPower({ world }: Simulation, host: SimulatedHost, directory: string,
   else for (const loss of lossesOf(host.disk, directory, host.losePower)) tell?.(host.name, recordOf(loss));
 }
 
+export const nodeDirectory = (name: string): string => `/nodes/${name}`;
+
 export const assertionsAt = (host: SimulatedHost): AssertionSource => ({
   pathOf: () => assertionsDevice,
   onLine: (read) => listenToAssertions(host, read),
@@ -67,7 +69,7 @@ export function serverMachine(
   const { world, module, knobs, pathsAt } = simulation;
   const { time, rng, causes } = world;
   const { name, address, disk } = host;
-  const directory = `/nodes/${name}`;
+  const directory = nodeDirectory(name);
   const { sidecar, end } = sidecarServer(host, rng);
   let starts = 0;
   let boots = 0;

@@ -1,11 +1,11 @@
 /** Describes what a power cut takes from a simulated disk, by comparing its files before and after. It never affects a run. */
 
-import { join } from 'node:path';
 import type { FileLoss } from '../../core/program-event.ts';
 import { pageBytes } from '../os/fs/contents.ts';
 import type { Disk } from '../os/fs/disk.ts';
 import type { OnTear, Tear } from '../os/fs/durability.ts';
-import { isInMemory, type Entry, type File } from '../os/fs/entries.ts';
+import { filesIn } from '../os/fs/data-files.ts';
+import type { File } from '../os/fs/entries.ts';
 import { fileName } from '../os/fs/describe.ts';
 
 /** A database may lose parts of hundreds of files. */
@@ -13,13 +13,6 @@ const linesMax = 4;
 const quotedMax = 48;
 const renameRemark =
   'POSIX allows this after a rename over another file; ext4 prevents it by default, with auto_da_alloc';
-
-/** The files that programs have written, by path. It looks up no name, since a lookup may load a real file. */
-export function filesIn(entry: Entry | null, path: string): readonly (readonly [string, File])[] {
-  if (entry?.kind === 'file') return entry.realChangedMs === undefined ? [[path, entry]] : [];
-  if (entry?.kind !== 'directory' || isInMemory(entry)) return [];
-  return [...entry.entries].flatMap(([name, child]) => filesIn(child, join(path, name)));
-}
 
 const contentOf = ({ data, size }: File): Buffer => data.subarray(0, size);
 

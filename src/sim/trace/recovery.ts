@@ -5,7 +5,7 @@ import { describeEvent, type ProgramEvent } from '../../core/program-event.ts';
 import { fileName } from '../os/fs/describe.ts';
 import type { Disk } from '../os/fs/disk.ts';
 import type { Entry } from '../os/fs/entries.ts';
-import { filesIn } from './power-cut.ts';
+import { filesIn } from '../os/fs/data-files.ts';
 
 export interface RecoveryTracer {
   /** Call it before a node's programs start. File names are relative to `directory` if they are inside it. */

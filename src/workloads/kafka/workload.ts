@@ -9,11 +9,11 @@ import { messagesOf, SEND } from '../../../checkers/data/kafka/messages.ts';
 import { listOf, type Json } from '../../core/json.ts';
 import { family, key as keyOf, random } from '../../core/random.ts';
 import { isOfDrain } from '../../history/drain-keys.ts';
-import { unfolded, type What } from '../mix.ts';
+import { unfolded, type What, uniqueValue } from '../mix.ts';
 import { passes } from '../promises.ts';
 import { requestClient } from '../request-client.ts';
 import { unnamed } from '../single.ts';
-import type { Workload } from '../workload.ts';
+import type { Workload, WorkloadOptions } from '../workload.ts';
 import { intendedFailures, transactionalClient } from './transactions.ts';
 import { transactionCoverage } from './coverage.ts';
 import { drain } from './drain.ts';
@@ -29,10 +29,10 @@ const key = 'logs';
 
 const choices = family('kafka');
 
-function drawn(seed: number, ordinal: number, shares = plainShares): What {
-  const rng = random(keyOf(choices(seed), ordinal));
+function drawn(options: WorkloadOptions, ordinal: number, shares = plainShares): What {
+  const rng = random(keyOf(choices(options.seed), ordinal));
   const share = rng.next();
-  if (share < shares.send) return { f: 'send', key, value: [['send', rng.pick(logs), ordinal]] };
+  if (share < shares.send) return { f: 'send', key, value: [['send', rng.pick(logs), uniqueValue(options, ordinal)]] };
   if (share >= shares.send + shares.assign) return { f: 'poll', key, value: [['poll']] };
   return { f: 'assign', key, value: logs.filter(() => rng.next() < 0.5) };
 }
@@ -48,7 +48,7 @@ export const kafka: Workload = {
     keysOf: ({ value }) => messagesOf(listOf(value), SEND).map((message) => message.key),
   },
   partitionOf: ({ f, value }) => (f === 'send' ? messagesOf(listOf(value), SEND)[0]?.key : undefined),
-  generator: ({ seed }) => unfolded(1, (ordinal) => [drawn(seed, ordinal), ordinal + 1]),
+  generator: (options) => unfolded(1, (ordinal) => [drawn(options, ordinal), ordinal + 1]),
   accessesOf: logAccesses,
   finalGenerator: (options) => drain(logs, options),
   canRepeatFinalPhase: true,
@@ -67,10 +67,14 @@ const waitMsMax = 300;
 const transactionChoices = family('kafka-txn');
 
 /** The operation may send the `sendsMax` values from `firstValue` on. */
-function drawWithTransactions(seed: number, firstValue: number): What {
-  const rng = random(keyOf(transactionChoices(seed), firstValue));
-  if (rng.next() >= probabilities.transaction) return drawn(seed, firstValue, sharesBesideTransactions);
-  const steps = Array.from({ length: 1 + rng.int(sendsMax) }, (_, i): Json => ['send', rng.pick(logs), firstValue + i]);
+function drawWithTransactions(options: WorkloadOptions, firstValue: number): What {
+  const rng = random(keyOf(transactionChoices(options.seed), firstValue));
+  if (rng.next() >= probabilities.transaction) return drawn(options, firstValue, sharesBesideTransactions);
+  const steps = Array.from({ length: 1 + rng.int(sendsMax) }, (_, i): Json => [
+    'send',
+    rng.pick(logs),
+    uniqueValue(options, firstValue + i),
+  ]);
   const ending = rng.next();
   // The first send registers a transaction with the broker, so the fence is never the first step.
   if (ending < probabilities.fence) steps.splice(1 + rng.int(steps.length), 0, ['fence']);
@@ -91,7 +95,7 @@ export const kafkaTransactions: Workload = {
   needs: ['assign', ...transactionMethods],
   compoundOperations: { txn: transactionMethods },
   isExcused: ({ error }) => error === intendedFailures.aborted || error === intendedFailures.fenced,
-  generator: ({ seed }) => unfolded(1, (value) => [drawWithTransactions(seed, value), value + sendsMax]),
+  generator: (options) => unfolded(1, (value) => [drawWithTransactions(options, value), value + sendsMax]),
   finalGenerator: (options) =>
     options.drainsGroups === true ? phases(drain(logs, options), groupDrain(options)) : drain(logs, options),
   open: (cluster, node, process) => transactionalClient(cluster, node, process, logs),

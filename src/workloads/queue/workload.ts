@@ -22,7 +22,7 @@ const enqueues: ReadsAndUpdates = {
   keys: { active: 3, operations: 120, prefix: 'queue' },
   reads: 0.45,
   read: { f: 'dequeue' },
-  update: (ordinal) => ({ f: 'enqueue', value: ordinal }),
+  update: (_ordinal, value) => ({ f: 'enqueue', value }),
 };
 
 /** Draining stops if a queue returns nothing new for this long. */

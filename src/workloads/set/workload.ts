@@ -19,7 +19,7 @@ const adds: ReadsAndUpdates = {
   keys: { active: 3, operations: 120, prefix: 'set' },
   reads: 0.3,
   read: { f: 'read' },
-  update: (ordinal) => ({ f: 'add', value: ordinal }),
+  update: (_ordinal, value) => ({ f: 'add', value }),
 };
 
 export const set: Workload = {

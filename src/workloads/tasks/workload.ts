@@ -41,8 +41,8 @@ interface State extends Progress {
   readonly work: ReadonlyMap<Process, Work>;
 }
 
-function wanted(choice: number, ordinal: number): What {
-  if (choice < shares.enqueue) return { f: 'enqueue', value: ordinal };
+function wanted(choice: number, value: number): What {
+  if (choice < shares.enqueue) return { f: 'enqueue', value };
   if (choice < shares.count) return { f: 'count', value: null };
   const share = (choice - shares.count) / (1 - shares.count);
   return { f: 'take', value: { leaseMs: leasesMs[Math.floor(share * leasesMs.length)] ?? leasesMs[0] } };
@@ -50,7 +50,7 @@ function wanted(choice: number, ordinal: number): What {
 
 const leaseMsOf = (value: Json): number => (value as { readonly leaseMs: number }).leaseMs;
 
-function operations({ seed, mix }: WorkloadOptions): Generator {
+function operations({ seed, mix, valueOffset = 0 }: WorkloadOptions): Generator {
   const keys = mixedKeys(ownKeys, mix);
   const next = (state: State, _thread: Thread, process: Process): readonly [What, State] => {
     const { ordinal, used, work } = state;
@@ -64,7 +64,7 @@ function operations({ seed, mix }: WorkloadOptions): Generator {
     }
     const { slot, name: key } = keyOf(seed, ordinal, used, keys);
     const after = { ...state, ordinal: ordinal + 1, used: useSlot(used, slot, keys.active) };
-    return [{ key, ...wanted(uniform(choices(seed), ordinal), ordinal) }, after];
+    return [{ key, ...wanted(uniform(choices(seed), ordinal), valueOffset + ordinal) }, after];
   };
   return unfolded<State>({ ordinal: 1, used: [], work: new Map() }, next, {
     choose: ({ free, processOf, time }, { work }) =>

@@ -8,7 +8,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { filesBelow } from '../../../src/runner/pack/project-secrets.ts';
+import { filesBelow } from '../../../src/runner/secrets/project-secrets.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { clew } from '../clew.ts';
 import { createRepository } from './project.ts';

@@ -27,6 +27,7 @@ import { isEnabled, kindsNamed, type Setup } from './draw-setup.ts';
 import { swarm } from './swarm.ts';
 import { isClaimed } from '../../../runner/resolve/claims.ts';
 import { currentPlanVersion } from '../../../store/plan-version.ts';
+import { valueOffsetFor } from '../../../runner/plan/value-offset.ts';
 
 /** What a profile fixes. The rest is drawn. */
 export interface Choices {
@@ -88,6 +89,7 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
       schedule: faults,
       lasting,
       ...(setup.can.runPrograms && overlappingUpdates),
+      ...valueOffsetFor(system),
       ...(faultModules.length === 0 ? {} : { faultModules }),
     },
   };

@@ -7,6 +7,7 @@ import { drawPlan } from './draw-plan.ts';
 import { isEnabled, type Setup } from './draw-setup.ts';
 import { swarm } from './swarm.ts';
 import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
+import { valueOffsetFor } from '../../../runner/plan/value-offset.ts';
 
 export type Moves = Trials['moves'];
 
@@ -65,6 +66,7 @@ export function drawTrials(setup: Setup, isOpening: boolean, choices: TrialChoic
       mix: { activeKeys, operationsPerKey },
       schedule: [],
       lasting: [],
+      ...valueOffsetFor(setup.system),
       trials,
       ...omitUndefined({ scenarios }),
     },

@@ -119,7 +119,7 @@ export async function storeRun(
     if (isInterrupted()) return { problem: 'it was interrupted', failures: [] };
   }
   // After any trouble the run is stored from here, where errors keep their details.
-  const kept = await (await import('../store/keep-smallest.ts')).keepSmallest(plan, directory);
+  const kept = await (await import('../store/keep-smallest.ts')).keepSmallest(plan, directory, !isInterrupted());
   if (kept.lost !== undefined) lost.note(kept.lost.problem);
   return kept;
 }

@@ -15,13 +15,13 @@ export interface KeptSmallest {
 }
 
 /** Repeats the run in order to store it. */
-export async function keepSmallest(plan: RunPlan, directory: string): Promise<KeptSmallest> {
+export async function keepSmallest(plan: RunPlan, directory: string, followsValues = true): Promise<KeptSmallest> {
   const {
     lost,
     broke,
     valid,
     failures = [],
-  } = await keepRun(plan, await subjectOf(plan), { directory }, silentObserver, { confirms: true });
+  } = await keepRun(plan, await subjectOf(plan), { directory }, silentObserver, { confirms: true, followsValues });
   const what = plan.course.kind === 'drawn' ? 'its first seed' : 'its minimal schedule';
   const problem =
     broke !== null

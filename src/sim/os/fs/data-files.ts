@@ -1,4 +1,4 @@
-/** The files of a simulated disk, as the fault `damage` sees them. */
+/** The files of a simulated disk, as the fault `damage` and observers see them. */
 
 import { posix } from 'node:path';
 import type { DataFile } from '../../../cluster/storage/data-file.ts';
@@ -7,6 +7,13 @@ import { isInMemory, type Entry, type File } from './entries.ts';
 
 /** A container without a volume has no data in these. */
 const systemFolders = /^(?:etc|proc|sys|dev|run|tmp|var\/(?:log|run|tmp))\//;
+
+/** The files that programs have written, by path. It looks up no name, since a lookup may load a real file. */
+export function filesIn(entry: Entry | null, path: string): readonly (readonly [string, File])[] {
+  if (entry?.kind === 'file') return entry.realChangedMs === undefined ? [[path, entry]] : [];
+  if (entry?.kind !== 'directory' || isInMemory(entry)) return [];
+  return [...entry.entries].flatMap(([name, child]) => filesIn(child, posix.join(path, name)));
+}
 
 /** `written` leaves out the files of an image or a real folder that no program has changed. */
 function dataFilesBelow(disk: Disk, root: string, which: 'all' | 'written'): readonly DataFile[] {

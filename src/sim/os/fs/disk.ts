@@ -51,6 +51,15 @@ export type Change =
   | { readonly kind: 'name'; readonly directory: Directory; readonly name: string; readonly entry: Entry | null }
   | { readonly kind: 'content'; readonly entry: Entry };
 
+/** Unlike a program's watcher, it is called after each change, and also sees those of faults. */
+export interface DiskObserver {
+  written(file: File, from: number, to: number): void;
+  truncated(file: File): void;
+  /** See `PageCache.onStored`. */
+  stored(file: File, doneUs: number | undefined): void;
+  named(changes: readonly NameChange[], renamedFrom?: string): void;
+}
+
 /** An open file, as far as a sync needs it. */
 export interface SyncTarget {
   readonly entry: Entry;
@@ -93,6 +102,7 @@ export interface Disk extends View, Pick<PageCache, 'syncAll' | 'interrupt' | 's
   truncate(file: File, size: number): void;
   /** Calls `listener` for each change, until the returned function is called. */
   watch(listener: (change: Change) => void): () => void;
+  observe(observer: DiskObserver): void;
   /** Notifies watchers that an entry's mode, owner or times were set. */
   touched(entry: Entry): void;
   /** A sync that blocks the whole process. */
@@ -166,7 +176,12 @@ type PageCaches = ReturnType<typeof pageCaches>;
 
 type Writing = Pick<Disk, 'write' | 'overwrite' | 'truncate'>;
 
-function writing(options: DiskOptions, caches: PageCaches, touched: Disk['touched']): Writing {
+function writing(
+  options: DiskOptions,
+  caches: PageCaches,
+  touched: Disk['touched'],
+  observer: () => DiskObserver | undefined,
+): Writing {
   const { nowMs, isFull, onWrite } = options;
   const changed = (file: File): void => {
     file.changedMs = file.statusMs = nowMs();
@@ -187,6 +202,7 @@ function writing(options: DiskOptions, caches: PageCaches, touched: Disk['touche
       file.data.set(chunk, at);
       remapBlocks(file, at, to);
       cache?.written(file, from, to);
+      observer()?.written(file, at, to);
       changed(file);
       touched(file);
       return chunk.length;
@@ -195,6 +211,7 @@ function writing(options: DiskOptions, caches: PageCaches, touched: Disk['touche
       resize(file, file.size);
       file.data.set(chunk, at);
       caches.of(file)?.written(file, at, at + chunk.length);
+      observer()?.written(file, at, at + chunk.length);
     },
     truncate(file, size) {
       const before = file.size;
@@ -204,6 +221,7 @@ function writing(options: DiskOptions, caches: PageCaches, touched: Disk['touche
         resize(file, size);
         if (size < before) file.replacingSize = 0;
         cache?.resized(file, before);
+        observer()?.truncated(file);
         changed(file);
       }
       touched(file);
@@ -268,6 +286,7 @@ export function makeDisk(options: DiskOptions): Disk {
   const { newDirectory, newFile, newLink, root, child, list, ...showing } = makeEntries(options, () => numbers.fresh());
   const durability = new PageCache(nowUs, os.syncScope);
   let nameRestoredUs: number | null = null;
+  let observer: DiskObserver | undefined;
   const { notify, ...watching } = makeWatchers();
 
   const inMemory: Directory[] = [];
@@ -300,9 +319,10 @@ export function makeDisk(options: DiskOptions): Disk {
     slot.directory.changedMs = slot.directory.statusMs = nowMs();
     return { ...slot, before, after };
   };
-  const record = (changes: readonly NameChange[]): void => {
+  const record = (changes: readonly NameChange[], renamedFrom?: string): void => {
     const affected = changes.map(({ directory }) => caches.forChange(directory));
     if (!affected.includes(null)) affected[0]?.named(changes);
+    observer?.named(changes, renamedFrom);
   };
   const put = <Target extends Entry | null | undefined>(path: string, syscall: string, entry: Target): Target => {
     record([change(path, syscall, entry)]);
@@ -316,8 +336,12 @@ export function makeDisk(options: DiskOptions): Disk {
     takesUs,
     ...showing,
     ...watching,
-    ...writing(options, caches, watching.touched),
+    ...writing(options, caches, watching.touched, () => observer),
     ...syncing(options, caches),
+    observe(given) {
+      observer = given;
+      durability.onStored = (file, doneUs) => given.stored(file, doneUs);
+    },
     joinVolume: (entry) => void caches.of(entry),
     leaveVolumes() {
       for (const { shared } of view.mounts?.all ?? []) shared?.removeWriter(durability);
@@ -332,7 +356,7 @@ export function makeDisk(options: DiskOptions): Disk {
     rename(from, to) {
       const entry = find(from, 'rename', false);
       if (entry.kind === 'file' && exists(to, false)) entry.replacingSize = entry.size;
-      record([change(to, 'rename', entry), change(from, 'rename', null)]);
+      record([change(to, 'rename', entry), change(from, 'rename', null)], from);
     },
     remove: (path, syscall) => void put(path, syscall, null),
     startSyncAll() {

@@ -135,6 +135,8 @@ function torn(flush: Flush, draw: PowerCut['draw']): Flush {
  * power cut undoes what the turn did after the sync in progress.
  */
 export class PageCache {
+  /** Called when pages have become durable. A blocking sync has ended at `doneUs`. */
+  onStored: ((file: File, doneUs: number | undefined) => void) | undefined;
   readonly #nowUs: () => number;
   readonly #scope: OsOptions['syncScope'];
   readonly #dirty = new Map<File, Dirty>();
@@ -243,12 +245,14 @@ export class PageCache {
     if (range === undefined || dirty.pages.size === 0) this.#dirty.delete(file);
     return flush;
   }
-  #complete({ ordinal, entry, isDataOnly, flush, commitsAll = false }: Sync): void {
+  #complete({ ordinal, entry, isDataOnly, flush, doneUs, commitsAll = false }: Sync): void {
     this.finish({ ordinal });
     const earlier = this.#journal.filter((transaction) => transaction.ordinal < ordinal);
     const grows = flush !== null && flush.size > flush.file.durableSize;
     this.#commit(commitsAll ? new Set(earlier) : this.#committedBy(entry, isDataOnly && !grows, earlier));
-    if (flush !== null) store(flush);
+    if (flush === null) return;
+    store(flush);
+    this.onStored?.(flush.file, doneUs > 0 && doneUs < Infinity ? doneUs : undefined);
   }
   #commit(transactions: ReadonlySet<Transaction>): void {
     if (transactions.size === 0) return;

@@ -59,6 +59,8 @@ export interface File extends Common {
   durableSize: number;
   /** The offsets of the blocks whose reads fail. */
   unreadable?: readonly number[];
+  /** Observes the reads of programs, once the file has had a value that is being followed. */
+  onRead?: (from: number, to: number) => void;
   /** Its size when a rename made it replace another file, unless it was truncated since. */
   replacingSize?: number;
   /** For a file of the real machine: its path there. */

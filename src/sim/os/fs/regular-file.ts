@@ -31,7 +31,10 @@ export class RegularFile<Contents extends FileContents = FileContents> extends O
     return this.entry.kind === 'file' ? this.entry.size : 0;
   }
   readAt(offset: number, length: number): Buffer {
-    return this.contents.read(this.file, offset, readableLength(this.file, offset, length));
+    const { file } = this;
+    const bytes = this.contents.read(file, offset, readableLength(file, offset, length));
+    file.onRead?.(offset, offset + bytes.length);
+    return bytes;
   }
   /** With `O_APPEND` Linux ignores the offset of `pwrite`. */
   startOfWrite(offset: number | null): number {

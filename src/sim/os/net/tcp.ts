@@ -288,6 +288,7 @@ export class TcpSocket implements Connection {
       this.owner.after(0, 'reset', () => this.#reportError(this.#error ?? 'EPIPE'), 0, this.context);
       return true;
     }
+    this.owner.host.observer?.transferred('send', this.#remote, chunk, this);
     const messages = this.tracer?.wrote(this.owner.host, chunk) ?? [];
     if (this.#isServer && this.#world.answers.isLost(this.owner.host, this.#remote)) {
       this.#loseResponse({ chunk, messages });
@@ -573,6 +574,7 @@ export class TcpSocket implements Connection {
     }
     while (this.#handler !== null && this.#takesData && this.#receiveQueue.length > 0) {
       const chunk = this.#read();
+      this.owner.host.observer?.transferred('receive', this.#remote, chunk, this);
       if (this.peer !== null) this.peer.#consumed(chunk.length);
       this.#isReading = this.#handler.data(chunk);
     }

@@ -109,6 +109,7 @@ export class UdpSocket {
     const { host, world } = this.#process;
     const from = { address: this.#sourceAddress(remote, to), port: this.#binding?.port ?? 0 };
     const cause = world.causes.next();
+    host.observer?.transferred('send', remote, bytes);
     const tracer = world.tracer?.listen(host, remote, this.#process.user()) ?? null;
     const messages = tracer === null ? [] : [...tracer.wrote(host, bytes), ...tracer.ended(host)];
     const trace = (fate: 'delivered' | 'lost'): void => {
@@ -144,6 +145,11 @@ export class UdpSocket {
       if (latencyUs >= 0) world.time.control(latencyUs, () => world.causes.during(cause, arrive));
     });
   }
+  #deliver(bytes: Buffer, from: Endpoint, to: Endpoint): void {
+    const { host, world } = this.#process;
+    host.observer?.transferred('receive', world.find(from.address) ?? host, bytes);
+    this.#onDatagram(bytes, from, to);
+  }
   #receive(bytes: Buffer, from: Endpoint, to: Endpoint): void {
     if (this.peer !== null && this.peer.port !== from.port) return;
     const { container } = this.#process.host;
@@ -151,7 +157,7 @@ export class UdpSocket {
     const read = (): void => {
       // If this socket was closed meanwhile, another one may share its port.
       const successor = this.#binding === null ? this.#receiverAt(this.#process.host, to) : undefined;
-      if (this.isReceiving) this.#onDatagram(bytes, from, to);
+      if (this.isReceiving) this.#deliver(bytes, from, to);
       else if (successor !== undefined) successor.#receive(bytes, from, to);
     };
     this.#process.after(0, 'datagram', read, bytes.length, this.#context);

@@ -12,8 +12,11 @@ import { SecretMasker } from './secret-masker.ts';
 
 /** `reference` is the system, whose module is loaded. */
 export async function projectMasker(reference?: string): Promise<SecretMasker> {
+  return maskerOf(reference === undefined ? null : await loadAnySystem(reference));
+}
+
+export async function maskerOf(loaded: Awaited<ReturnType<typeof loadAnySystem>> | null): Promise<SecretMasker> {
   const masker = new SecretMasker();
-  const loaded = reference === undefined ? null : await loadAnySystem(reference);
   const folder = loaded === null ? '.' : dirname(loaded.module);
   const definition = loaded?.system.systemKind === 'servers' ? await sourcesOf(loaded.system, folder) : null;
   const { programs = [], files = [], envFiles = [] } = definition ?? {};

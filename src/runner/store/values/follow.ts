@@ -1,0 +1,97 @@
+/** Follows the damaged values of a failed run of servers: in a replay if it was simulated, and otherwise in its kept files. */
+
+import { secretsOf } from '../../../../systems/operations/secrets.ts';
+import { messageOf } from '../../../core/errors.ts';
+import { isRecognizable, ValueSearch, type RawSightings } from '../../../core/value-search.ts';
+import type { DamagedValues } from '../../../store/damaged-values.ts';
+import { machinesOf } from '../../../store/plan.ts';
+import type { KeptFiles } from '../../../store/run.ts';
+import type { ValuePath } from '../../../store/value-path.ts';
+import type { Outcome } from '../../execute/execute-plan.ts';
+import { maskerOf } from '../../secrets/project-secrets.ts';
+import type { OpenedRun } from '../open-run.ts';
+import type { Repetition } from '../record-run.ts';
+import { searchKeptFiles } from './kept-files.ts';
+import { storedSightings, withinLimit } from './sightings.ts';
+
+/** A run that took longer is not repeated for its values alone. */
+const runMsMax = 120_000;
+const replayMsMax = 2 * runMsMax;
+const filesMsMax = 20_000;
+
+export interface FailedRun extends Pick<OpenedRun, 'plan' | 'subject' | 'directory' | 'observer' | 'signal'> {
+  readonly outcome: Pick<Outcome, 'hash' | 'startMs' | 'cutoff' | 'tookMs'>;
+  readonly kept: KeptFiles | undefined;
+  /** Repeats a simulated run, and returns its hash. Null for a real one. */
+  readonly repeat: ((repetition: Repetition) => Promise<string | null>) | null;
+  /** The run has to be repeated for its trace, however long that takes. */
+  readonly isRepeatedAnyway: boolean;
+}
+
+type Result = RawSightings & Pick<ValuePath, 'problem'>;
+
+const nothing = { sightings: [], omitted: 0 };
+
+/** Never rejects: the result says what went wrong. */
+export async function followValues(run: FailedRun, { key, values: all, fromNs }: DamagedValues): Promise<ValuePath> {
+  const values = all.filter(isRecognizable);
+  const search = new ValueSearch(values, key);
+  const path: ValuePath = {
+    version: 1,
+    source: run.repeat === null ? 'files' : 'replay',
+    key,
+    values,
+    skipped: all
+      .filter((value) => !isRecognizable(value))
+      .map((value) => ({ value, why: 'it is too common to recognize' })),
+    encodings: search.encodings,
+    ...nothing,
+  };
+  if (values.length === 0) return { ...path, problem: 'the values are too common to recognize' };
+  const limitMs = run.repeat === null ? filesMsMax : replayMsMax;
+  const timeout = run.isRepeatedAnyway ? undefined : AbortSignal.timeout(limitMs);
+  const signal = AbortSignal.any([run.signal, timeout].filter((one) => one !== undefined));
+  try {
+    signal.throwIfAborted();
+    const { sightings, omitted, ...rest } = await find(run, search, signal);
+    const early = new Set(sightings.filter(({ ns = Infinity }) => ns < fromNs).map(({ value }) => value));
+    const trusted = sightings.filter(({ value }) => !early.has(value));
+    const kept = withinLimit(trusted);
+    const { system, module = '' } = run.subject;
+    return {
+      ...path,
+      ...rest,
+      values: values.filter((value) => !early.has(value)),
+      skipped: [
+        ...path.skipped,
+        ...Array.from(early, (value) => ({ value, why: 'its bytes occur before it was written' })),
+      ],
+      sightings: await storedSightings(kept, await maskerOf({ system, module }), secretsOf(system.promises).hide),
+      omitted: omitted + trusted.length - kept.length,
+    };
+  } catch (thrown) {
+    if (timeout?.aborted === true) return { ...path, problem: `the search took more than ${limitMs / 1000} s` };
+    return {
+      ...path,
+      problem: signal.aborted ? 'the search was interrupted' : `the search failed: ${messageOf(thrown)}`,
+    };
+  }
+}
+
+async function find(run: FailedRun, search: ValueSearch, signal: AbortSignal): Promise<Result> {
+  const { plan, directory, kept, outcome, observer, repeat } = run;
+  if (repeat === null) return searchKeptFiles({ directory, kept, nodes: machinesOf(plan) }, search, signal);
+  if (outcome.cutoff !== null || (outcome.tookMs.run > runMsMax && !run.isRepeatedAnyway))
+    return { ...nothing, problem: 'the run is too long to repeat; "explain" makes a shorter one' };
+  observer.onEvent({ kind: 'message', level: 'info', text: 'repeating the run to follow the damaged value' });
+  let result = (): RawSightings => nothing;
+  const hash = await repeat({
+    signal,
+    onCluster: (cluster) => void (result = cluster.followValues?.(search) ?? result),
+  });
+  signal.throwIfAborted();
+  if (hash !== outcome.hash) return { ...nothing, problem: 'the replay differed from the run' };
+  const { sightings, omitted } = result();
+  const startNs = Math.round(outcome.startMs * 1e6);
+  return { omitted, sightings: sightings.map(({ ns = 0, ...one }) => ({ ns: Math.round(ns) - startNs, ...one })) };
+}

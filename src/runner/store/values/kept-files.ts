@@ -1,0 +1,40 @@
+/** Searches the files and logs that were kept of real nodes. */
+
+import { createReadStream, existsSync } from 'node:fs';
+import { join, relative, sep } from 'node:path';
+import { StreamSearch, type RawSighting, type ValueSearch } from '../../../core/value-search.ts';
+import { nodeLogFile } from '../../../store/layout.ts';
+import type { KeptFiles } from '../../../store/run.ts';
+import { filesBelow } from '../../secrets/project-secrets.ts';
+
+export interface KeptRun {
+  readonly directory: string;
+  readonly nodes: readonly string[];
+  readonly kept: KeptFiles | undefined;
+}
+
+/** Returns the first match of each value in each file. Rejects when `signal` aborts. */
+export async function searchKeptFiles({ directory, nodes, kept }: KeptRun, search: ValueSearch, signal: AbortSignal) {
+  const sightings: RawSighting[] = [];
+  const searchFile = async (node: string, action: 'stored' | 'logged', path: string): Promise<void> => {
+    const file = relative(directory, path).replaceAll(sep, '/');
+    const stream = new StreamSearch(search);
+    const seen = new Set<RawSighting['value']>();
+    for await (const piece of createReadStream(path, { signal, highWaterMark: 2 ** 20 }))
+      for (const found of stream.next(piece as Buffer).filter(({ value }) => !seen.has(value))) {
+        seen.add(found.value);
+        sightings.push({ node, action, file, ...found });
+      }
+  };
+  const incomplete: string[] = [];
+  for (const node of nodes) {
+    const { data = null, logs = [], omitted = [], error } = kept?.nodes.find((one) => one.node === node) ?? {};
+    for (const path of data === null ? [] : filesBelow(join(directory, data.path)))
+      await searchFile(node, 'stored', path);
+    for (const path of [...logs.map((log) => join(directory, log.path)), nodeLogFile(directory, node)])
+      if (existsSync(path)) await searchFile(node, 'logged', path);
+    if (data === null || omitted.length > 0 || error !== undefined) incomplete.push(node);
+  }
+  const problem = `the run has no complete copy of the data of ${incomplete.join(', ')}`;
+  return { sightings, omitted: 0, ...(incomplete.length > 0 && { problem }) };
+}

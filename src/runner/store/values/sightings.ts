@@ -1,0 +1,53 @@
+/** Turns what a search has found into the sightings of a run's file: a limited number, as printable text, without secrets. */
+
+import type { Sighting } from '../../../core/sighting.ts';
+import type { Context, RawSighting } from '../../../core/value-search.ts';
+import type { SecretMasker } from '../../secrets/secret-masker.ts';
+
+const sightingsMax = 1000;
+/** On each side of the value. */
+const excerptLength = 80;
+
+/** Traffic is left out before the changes of files, and late sightings before early ones. */
+export function withinLimit(sightings: readonly RawSighting[]): readonly RawSighting[] {
+  const seen = new Set<string>();
+  const ranked = sightings.map((sighting) => {
+    const { node, action, peer, value } = sighting;
+    const name = JSON.stringify([node, action, peer, value]);
+    const rank = !seen.has(name) ? 0 : peer === undefined ? 1 : 2;
+    seen.add(name);
+    return { sighting, rank };
+  });
+  ranked.sort((a, b) => a.rank - b.rank);
+  const kept = new Set(ranked.slice(0, sightingsMax).map(({ sighting }) => sighting));
+  return sightings.filter((sighting) => kept.has(sighting));
+}
+
+/** Values that one call has moved share a sighting. `hide` replaces the secrets of a service's recording. */
+export async function storedSightings(
+  found: readonly RawSighting[],
+  masker: SecretMasker,
+  hide: (text: string) => string,
+): Promise<readonly Sighting[]> {
+  await masker.collect([...new Set(found.map(({ context }) => context?.join('')))].join('\n'));
+  const sightings: Sighting[] = [];
+  let lastPlace = '';
+  for (const { value, context, ...fields } of found) {
+    const place = JSON.stringify(fields);
+    const last = sightings.at(-1);
+    if (last !== undefined && place === lastPlace && !last.values.includes(value))
+      sightings[sightings.length - 1] = { ...last, values: [...last.values, value] };
+    else sightings.push({ ...fields, values: [value], ...(context && { excerpt: excerptOf(context, masker, hide) }) });
+    lastPlace = place;
+  }
+  return sightings;
+}
+
+/** The whole context is masked first, since a part of a secret, or one without its label, would be missed. */
+function excerptOf(context: Context, masker: SecretMasker, hide: (text: string) => string): string {
+  const masked = masker.mask(context.join(''));
+  const [start, end] = [context[0].length, masked.length - context[2].length];
+  const [before, after] = [hide(masked.slice(0, start)), hide(masked.slice(end))];
+  const text = before.slice(-excerptLength) + masked.slice(start, end) + after.slice(0, excerptLength);
+  return text.replaceAll(/[^ -~]+/g, '·').replaceAll(/ {2,}/g, ' ');
+}
