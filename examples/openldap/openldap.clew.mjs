@@ -81,6 +81,7 @@ export const system = defineSystem({
   excludedFaults: ['clock'],
   settlesWithinS: 20,
   install: 'apt-get install slapd',
+  versionCommand: () => ['slapd', '-VV'],
   files: (node) => ({ 'slapd.conf': `${configOf(node).join('\n')}\n` }),
   run: (node) => ({
     command: [`${root}/usr/sbin/slapd`, '-f', 'slapd.conf', '-h', urlOf(node), '-d', 'none'],

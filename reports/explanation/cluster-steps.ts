@@ -28,6 +28,8 @@ export interface ClusterStep extends Candidate {
   readonly restarts?: readonly ClusterStep[];
   /** The disk lost data. */
   readonly hasLoss?: boolean;
+  /** The text without that loss. */
+  readonly brief?: string;
   readonly logs?: LogQuery;
 }
 
@@ -348,6 +350,7 @@ function downStep(outages: readonly Outage[], fault: FaultInterval | undefined, 
     return {
       ...step,
       label: isPower ? 'power cut' : how,
+      brief: `${clause}${placeOfDeath(fault, context.faults)}`,
       text: `${clause}${placeOfDeath(fault, context.faults)}${loss}`,
     };
   }

@@ -1,15 +1,13 @@
 /** What the sources of an explanation offer to its selection. */
 
 import type { Message } from '../space-time/messages.ts';
-import type { ExplanationStep } from './explanation.ts';
+import type { Explanation, ExplanationStep } from './explanation.ts';
 
 export interface Candidate extends ExplanationStep {
   /** The position in the trace, which orders simultaneous steps. Of several candidates with the same, the first is taken. */
   readonly seq?: number;
   /** Replaces the text if there is room. */
   readonly longer?: string;
-  /** The evidence shows that it went wrong here. */
-  readonly isDamage?: boolean;
   /** The invocation index of the operation that it describes. */
   readonly operation?: number;
   /** A message that one selected step sends and another receives becomes a link. */
@@ -19,7 +17,21 @@ export interface Candidate extends ExplanationStep {
   readonly sender?: Candidate;
 }
 
-export interface Evidence {
+/** A message that is known from its bytes. It is drawn if its steps are selected. */
+export interface CandidateLink {
+  readonly from: Candidate;
+  readonly to: Candidate | { readonly lostAt: string };
+  readonly label: string;
+}
+
+export interface Evidence extends Pick<Explanation, 'focus'> {
+  /** Replaces these fields of the symptom's subject. */
+  readonly subject?: Explanation['subject'];
+  /** `optional` has the exits, failovers and faults that matter, so no others are added. */
+  readonly hasClusterSteps?: true;
+  readonly links?: readonly CandidateLink[];
+  /** The required step at which it went wrong, if the evidence shows that. */
+  readonly damage?: Candidate;
   /** The violation, and the operations that prove it. */
   readonly required: readonly Candidate[];
   /** The most relevant first. They are shown as far as the limits allow. */

@@ -34,4 +34,6 @@ export interface Explanation {
   readonly notes: readonly string[];
   /** The index of the step at which it went wrong; absent unless the evidence shows that. */
   readonly damage?: number;
+  /** Where to look inside a server: at the damage, or else where the value was last known to be right. */
+  readonly focus?: { readonly node: string; readonly ns: number };
 }

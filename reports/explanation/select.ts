@@ -13,6 +13,7 @@ import { operationStep } from './operation-steps.ts';
 import { protocolEvidence } from './protocol/evidence.ts';
 import { symptomOf, type ExplainedRun, type Symptom } from './symptom.ts';
 import { plainSentence, wordCount } from './wording.ts';
+import { keyStory } from './servers/key-story.ts';
 
 interface Size {
   readonly steps: number;
@@ -94,7 +95,9 @@ const isProtocol = ({ recording }: ExplainedRun): boolean => recording !== null 
 
 function evidenceOf(run: ExplainedRun, summary: Summary, finding: Finding | null, symptom: Symptom): Evidence {
   if (isProtocol(run)) return protocolEvidence(run, summary, finding, symptom);
-  return { required: symptom.steps, optional: [], isTraced: false, untilNs: symptom.untilNs, notes: [] };
+  const plain = { required: symptom.steps, optional: [], isTraced: false, untilNs: symptom.untilNs, notes: [] };
+  const eventsUntil = (untilNs: number) => clusterStepsOf(run, summary, symptom, { ...plain, untilNs });
+  return keyStory(run, summary, finding, symptom, eventsUntil) ?? plain;
 }
 
 /** The operations and faults of a shrunk schedule. Those that the proof does not need are the ones that trigger the bug. */
@@ -122,6 +125,7 @@ function choose(evidence: Evidence, cluster: readonly ClusterStep[], schedule: r
     steps: Math.max(size.steps, required.length + minimalRoom.steps),
     words: Math.max(size.words, wordsOf(required) + minimalRoom.words),
   };
+  if (evidence.hasClusterSteps === true) return filled(required, optional, schedule.length > 0 ? room : size);
   const first = filled(required, optional, schedule.length > 0 ? room : evidenceLimit);
   const context = isTraced ? rankByNodes(cluster, first) : rankByTime(cluster, evidence.required, untilNs);
   return filled(lengthened(filled(first, context, size), size), optional, size);
@@ -131,7 +135,7 @@ function choose(evidence: Evidence, cluster: readonly ClusterStep[], schedule: r
 const orderOf = ({ kind, seq, operation }: Candidate): number =>
   kind === 'up' || (operation !== undefined && seq === undefined)
     ? -1
-    : (seq ?? Number.MAX_SAFE_INTEGER - Number(kind !== 'violation'));
+    : (seq ?? Number.MAX_SAFE_INTEGER - Number(kind !== 'violation') - Number(kind === 'down'));
 
 function linksBetween(steps: readonly Candidate[]): readonly ExplanationLink[] {
   return steps.flatMap((step, from) => {
@@ -148,6 +152,11 @@ function linksBetween(steps: readonly Candidate[]): readonly ExplanationLink[] {
     ];
   });
 }
+
+const selectedLinks = ({ links = [] }: Evidence, steps: readonly Candidate[]): readonly ExplanationLink[] =>
+  links
+    .map(({ from, to, label }) => ({ from: steps.indexOf(from), to: 'lostAt' in to ? to : steps.indexOf(to), label }))
+    .filter(({ from, to }) => from >= 0 && to !== -1);
 
 function finished(steps: readonly Choice[], { trace }: ExplainedRun, endNs: number): readonly ExplanationStep[] {
   const quoted: LogLine[] = [];
@@ -186,11 +195,12 @@ export function explanationOf(run: ExplainedRun, summary: Summary, finding: Find
   const chosen = choose(evidence, cluster, schedule.length <= minimalMax ? schedule : []);
   if (schedule.length === 0 && chosen.every((step) => symptom.steps.includes(step))) return null;
   const steps = chosen.toSorted((a, b) => a.ns - b.ns || orderOf(a) - orderOf(b));
-  const damage = steps.findIndex(({ isDamage }) => isDamage);
+  const damage = steps.findIndex((step) => step === evidence.damage);
   return {
-    subject: symptom.subject,
+    subject: { ...symptom.subject, ...evidence.subject },
     steps: finished(steps, run, evidence.untilNs),
-    links: linksBetween(steps),
+    links: [...linksBetween(steps), ...selectedLinks(evidence, steps)],
+    ...(evidence.focus !== undefined && { focus: evidence.focus }),
     notes: evidence.notes,
     ...(damage >= 0 && { damage }),
   };

@@ -11,6 +11,7 @@ import { number } from '../format/values.ts';
 import { shortReason } from './short-reason.ts';
 import { describeSkipped } from '../format/checks.ts';
 import { untestedView } from './untested.ts';
+import type { Explanation } from '../explanation/explanation.ts';
 
 export const verdictLabels: Readonly<Record<VerdictStatus, string>> = {
   valid: 'Valid',
@@ -39,7 +40,12 @@ export const isValidRun = ({ workload }: ReportSubject, { answer }: Summary): bo
   answer === 'valid' && workload !== null;
 
 /** `rows`: which operations have a row on the page. */
-export function banner(subject: ReportSubject, summary: Summary, rows: ReadonlySet<number>): Html {
+export function banner(
+  subject: ReportSubject,
+  summary: Summary,
+  rows: ReadonlySet<number>,
+  explanation: Explanation | null,
+): Html {
   const { answer, counts, faults } = summary;
   const isBrief = isValidRun(subject, summary);
   // A run that was ended early on purpose is listed among the facts, not as a warning.
@@ -48,8 +54,8 @@ export function banner(subject: ReportSubject, summary: Summary, rows: ReadonlyS
     ...(answer === 'invalid' || isBrief ? [] : describeSkipped(summary.skipped).map((line) => `Not checked: ${line}.`)),
   ];
   const unsure = counts.info + counts.open;
-  const issue = issueText(subject, summary);
-  const debug = subject.debugCommand(summary);
+  const issue = issueText(subject, summary, explanation);
+  const debug = subject.debugCommand(summary, explanation);
   const found = summary.checkers.flatMap(({ verdict, answer: one }) =>
     one === 'invalid' ? findingsIn(verdict).slice(0, 1) : [],
   );

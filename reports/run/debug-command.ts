@@ -1,4 +1,4 @@
-/** The `clew debug` command that stops a simulated run of programs just before its violation. */
+/** The `clew debug` command that stops a simulated run of programs just before the damage, or else before its violation. */
 
 import { clewCommand, quote } from '../../src/core/shell.ts';
 import type { RunData } from '../../src/store/read.ts';
@@ -7,6 +7,7 @@ import { foldRecord } from '../stacks/text.ts';
 import { quotedFinding } from './evidence.ts';
 import { answeringNode } from './operations.ts';
 import type { Summary } from './summary.ts';
+import type { Explanation } from '../explanation/explanation.ts';
 
 type Run = Pick<RunData, 'test' | 'trace' | 'stacks'>;
 
@@ -34,10 +35,15 @@ function targetOf({ test, trace, stacks }: Run, { checkers, byIndex, endNs, answ
 }
 
 /** `place` is the run's directory, quoted for a command line. Null for other runs, and without a node and a moment. */
-export function debugCommand(run: Run, summary: Summary, place: string): string | null {
+export function debugCommand(
+  run: Run,
+  summary: Summary,
+  explanation: Explanation | null,
+  place: string,
+): string | null {
   const { cluster, promise, nodes } = run.test;
   if (cluster !== 'sim' || promise === undefined || summary.answer === 'valid') return null;
-  const { node = '', ns = -1 } = targetOf(run, summary) ?? {};
+  const { node = '', ns = -1 } = explanation?.focus ?? targetOf(run, summary) ?? {};
   const source = runArguments(run.test, place);
   if (source === null || !nodes.includes(node) || !(ns >= 0)) return null;
   return `${clewCommand()} debug ${source} --node ${quote(node)} --at ${Math.floor(ns / 1e6) / 1000}s`;

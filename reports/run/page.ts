@@ -57,7 +57,7 @@ export function renderHistoryReport(checked: CheckedHistory): Promise<string> {
 function headerOf(view: View): Html {
   const { subject, summary } = view;
   const reason = sessionNaming(subject.recording?.records ?? [], summary.calls)(summary.reason);
-  return banner(subject, { ...summary, reason, answered: describeCause(view) }, view.rows);
+  return banner(subject, { ...summary, reason, answered: describeCause(view) }, view.rows, view.explanation);
 }
 
 /**

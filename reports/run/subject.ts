@@ -28,6 +28,7 @@ import { html, type Html } from '../html/html.ts';
 import { endOf } from './operations.ts';
 import { count, duration, number, value } from '../format/values.ts';
 import { isObject } from '../../src/core/json.ts';
+import type { Explanation } from '../explanation/explanation.ts';
 
 type Line = readonly [name: string, text: string];
 /** `varies`: it differs between any two runs, so a comparison leaves it out. */
@@ -40,6 +41,9 @@ export interface ReportSubject extends Pick<Summarised, 'polledRoles' | 'long'> 
   /** As `results.json` has it, which may be damaged. */
   readonly kept?: ResultsRecord['kept'];
   readonly stacks?: RunData['stacks'];
+  readonly valuePath?: RunData['valuePath'];
+  /** Absent unless the nodes are servers. `records` may be damaged. */
+  readonly servers?: { readonly test: TestRecord; readonly records: ResultsRecord['servers'] };
   /** Null for an imported history. */
   readonly workload: string | null;
   /** Timelines drawn by a user's workload or checker. Not validated yet. */
@@ -91,7 +95,7 @@ export interface ReportSubject extends Pick<Summarised, 'polledRoles' | 'long'> 
   /** The `clew explain` command line; null if the run can't be explained, or already was. */
   readonly explainCommand: string | null;
   /** The `clew debug` command line; null unless a simulated run of programs has a node and a moment to look at. */
-  readonly debugCommand: (summary: Summary) => string | null;
+  readonly debugCommand: (summary: Summary, explanation: Explanation | null) => string | null;
   /** A command line that checks the same history against that model, to be followed by further options. */
   readonly checkCommand: (model: string) => string;
   /** A command line that searches for a run that triggers the planted bug; null without a mutant. */
@@ -128,6 +132,8 @@ export function subjectOfRun(run: ShownRun & { readonly place?: string }): Repor
     workload: test.workload,
     kept: results?.kept,
     stacks: run.stacks,
+    valuePath: run.valuePath,
+    ...(test.promise !== undefined && { servers: { test, records: results?.servers } }),
     pictures: results?.pictures ?? [],
     agreement: Array.isArray(results?.agreement) ? results.agreement.filter(isMeasured) : [],
     trace,
@@ -169,7 +175,7 @@ export function subjectOfRun(run: ShownRun & { readonly place?: string }): Repor
     ],
     command: test.command,
     explainCommand: explainCommand(run, place),
-    debugCommand: (summary) => debugCommand(run, summary, place),
+    debugCommand: (summary, steps) => debugCommand(run, summary, steps, place),
     checkCommand: (model) => `${clewCommand()} check ${place}/history.jsonl --model ${model}`,
     searchCommand:
       test.mutant === null ? null : `${clewCommand()} fuzz ${quote(test.system)} --mutant ${quote(test.mutant)}`,

@@ -1,7 +1,4 @@
-/**
- * Renders a violation as Markdown for a bug report: the reason, the operations involved, and the command to reproduce
- * it.
- */
+/** Renders a violation as Markdown for a bug report, which a maintainer can read without Clew. */
 
 import type { Finding } from '../../checkers/finding.ts';
 import { callsOf, findingsIn } from '../run/evidence.ts';
@@ -11,13 +8,41 @@ import { clientOf, describeWrong, type Call } from '../run/operations.ts';
 import type { ReportSubject } from '../run/subject.ts';
 import type { Summary } from '../run/summary.ts';
 import { ofSeveralKeys, operation, outcome, shorten, visibleLine } from '../format/values.ts';
+import type { Explanation } from '../explanation/explanation.ts';
+import { explanationLines } from '../explanation/text.ts';
+import { faultLines, serverLines } from './issue-setup.ts';
 
 const callsMax = 20;
 const lineMax = 160;
 
+const section = (heading: string, lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? [] : ['', heading, '', ...code(lines)];
+
 /** Null where nothing was violated. */
-export function issueText(subject: ReportSubject, summary: Summary): string | null {
+export function issueText(subject: ReportSubject, summary: Summary, explanation: Explanation | null): string | null {
   if (summary.answer !== 'invalid') return null;
+  const untilNs = explanation?.steps.at(-1)?.ns ?? summary.endNs;
+  const faults = subject.faults === null ? null : faultLines(subject, summary, untilNs);
+  return [
+    `**${plainMarkdown(subject.title)}**: ${[...leadSentences(summary.lead, subject.hasTimes), summary.reason].map(plainMarkdown).join(' ')}`,
+    ...section('The servers:', serverLines(subject)),
+    // The story of a key has its operations.
+    ...(explanation?.focus === undefined
+      ? section('The operations involved, in invocation order:', operationLines(subject, summary))
+      : []),
+    ...(explanation === null
+      ? []
+      : section(
+          'What happened, in seconds since the test started. A request has the times of its sending and of its response:',
+          explanationLines(explanation),
+        )),
+    ...(faults?.length === 0 ? ['', 'No fault was injected until then.'] : []),
+    ...section('The injected faults until then:', faults ?? []),
+    ...section('To run it again:', [subject.command]),
+  ].join('\n');
+}
+
+function operationLines(subject: ReportSubject, summary: Summary): readonly string[] {
   const { calls, wrong, finding } = shownBy(subject, summary);
   const width = Math.max(0, ...calls.map((call) => clientOf(call).length));
   const keyed = ofSeveralKeys(calls);
@@ -28,16 +53,7 @@ export function issueText(subject: ReportSubject, summary: Summary): string | nu
     return `${clientOf(call).padEnd(width)}  ${operation(invocation, completion, keyed)}${fate}${mark}`;
   });
   const more = calls.length > lines.length ? [`... and ${calls.length - lines.length} more`] : [];
-  return [
-    `**${plainMarkdown(subject.title)}**: ${[...leadSentences(summary.lead, subject.hasTimes), summary.reason].map(plainMarkdown).join(' ')}`,
-    ...(lines.length === 0
-      ? []
-      : ['', 'The operations involved, in invocation order:', '', ...code([...lines, ...more])]),
-    '',
-    'To run it again:',
-    '',
-    ...code([subject.command]),
-  ].join('\n');
+  return [...lines, ...more];
 }
 
 /** An indented code block, since the data could close a fenced one. */

@@ -18,6 +18,8 @@ import { leadLines } from './lead.ts';
 import { coverageLine } from '../run/coverage.ts';
 import { describeSkipped, describeSkippedCount } from '../format/checks.ts';
 import { shortCrash } from '../run/short-reason.ts';
+import { explanationOf } from '../explanation/select.ts';
+import { quotedFinding } from '../run/evidence.ts';
 
 /** Each function colours a text, or returns it unchanged if colours are off. */
 export type Colours = Readonly<Record<'bold' | 'dim' | 'green' | 'red' | 'yellow', (text: string) => string>>;
@@ -66,7 +68,10 @@ export function renderTerminal(
     unfinished: yellow,
     placed: bold,
   };
-  const summary = summarise(subjectOfRun(run));
+  const reported = subjectOfRun(run);
+  const summary = summarise(reported);
+  const finding = quotedFinding(summary.checkers.map((line) => line.verdict));
+  const explanation = reported.servers?.test.cluster === 'sim' ? explanationOf(reported, summary, finding) : null;
   const {
     answer,
     lead,
@@ -84,7 +89,7 @@ export function renderTerminal(
   } = summary;
   const traitors = describeTraitors(faults);
   const why = interrupted ? null : explainCommand(run, quote(dirname(historyFile)));
-  const debug = interrupted ? null : debugCommand(run, summary, quote(dirname(historyFile)));
+  const debug = interrupted ? null : debugCommand(run, summary, explanation, quote(dirname(historyFile)));
   const checkers = interrupted ? all.filter((one) => one.answer === 'invalid') : all;
   const names = checkers.map(({ name }) => visibleLine(shorten(name, nameMax)));
   const nameWidth = Math.max(0, ...names.map((name) => name.length));

@@ -8,6 +8,8 @@ import { canonical, equal, listOf, type Json } from '../core/json.ts';
 import { callsOf, compactOf, type AnyHistory } from '../history/compact-history.ts';
 import type { Pair } from '../history/pairs.ts';
 import type { AccessesOf, KeyAccess } from '../workloads/accesses.ts';
+import type { Verdict } from '../../checkers/verdict.ts';
+import { validSubject } from '../core/violation-subject.ts';
 
 export interface Access extends KeyAccess {
   readonly call: Pair;
@@ -22,8 +24,12 @@ export interface KeyAnomaly {
   readonly update: Access;
   /** The update that shows in its place. */
   readonly other?: Access | undefined;
+  /** Without `other`: a concurrent or earlier update that survived. Its bytes show where those of an update can be seen. */
+  readonly previous?: Access | undefined;
   /** The wrong result, if there is one. */
   readonly result?: Access | undefined;
+  /** In place of a result: the replica that differs from the others at the end. */
+  readonly node?: string;
 }
 
 export const isUpdate = ({ kind }: KeyAccess): boolean => kind === 'write' || kind === 'add' || kind === 'increment';
@@ -155,6 +161,15 @@ function conflictOf(read: Access, { cited }: KeyEvidence): KeyAnomaly | undefine
   return other && { kind: 'conflict', update, other };
 }
 
+function previousOf({ update, result }: KeyAnomaly, { updates, deliveries }: KeyEvidence): Access | undefined {
+  const survivors = result?.kind === 'read' ? listOf(result.value) : deliveries.map(({ value }) => value);
+  const survived = new Set(survivors.map(canonical));
+  const candidates = updates
+    .filter((one) => isAcknowledged(one) && !precedes(update, one) && !isSameCall(one, update))
+    .sort((a, b) => (a.call.completion?.index ?? 0) - (b.call.completion?.index ?? 0));
+  return candidates.findLast(({ value }) => survived.has(canonical(value))) ?? candidates.at(-1);
+}
+
 /** Each cited access is compared with the others, and one poll may have any number. */
 const citedMax = 2000;
 
@@ -184,15 +199,38 @@ export function anomalyOf(
   );
   for (const examine of [conflictOf, ofAccess])
     for (const access of cited.slice(0, citedMax)) {
-      const anomaly = examine(access, evidence.get(access.key) as KeyEvidence);
-      if (anomaly !== undefined) return anomaly;
+      const ofKey = evidence.get(access.key) as KeyEvidence;
+      const anomaly = examine(access, ofKey);
+      if (anomaly !== undefined) return anomaly.other ? anomaly : { ...anomaly, previous: previousOf(anomaly, ofKey) };
     }
   return null;
 }
 
+/** For the subject of a verdict on replicas, which has the odd node and its value first. */
+export function anomalyOfReplicas(
+  subject: Verdict['subject'],
+  calls: Iterable<Pair>,
+  accessesOf: AccessesOf,
+): KeyAnomaly | null {
+  const { keys: [key] = [], nodes: [node] = [], values = [] } = validSubject(subject) ?? {};
+  if (key === undefined || node === undefined) return null;
+  const updates: Access[] = [];
+  for (const call of calls)
+    updates.push(...accessesIn(call, accessesOf).filter((one) => one.key === key && isUpdate(one)));
+  const [first, second] = values.flatMap((value) => updates.find((one) => equal(one.value, value)) ?? []);
+  if (first === undefined || first.kind === 'increment') return null;
+  if (first.kind === 'write' && second !== undefined) return { kind: 'diverged', update: second, other: first, node };
+  return {
+    kind: 'diverged',
+    update: first,
+    previous: updates.findLast((one) => isAcknowledged(one) && precedes(one, first)),
+    node,
+  };
+}
+
 export interface DamagedValues {
   readonly key: string;
-  /** The value of the update at issue, and then that which shows in its place. */
+  /** The value of the update at issue, and then that which shows in its place, or else an earlier one. */
   readonly values: readonly Json[];
   /** When the first of their updates began, in ns. Earlier bytes can't be those values. */
   readonly fromNs: number;
@@ -200,17 +238,20 @@ export interface DamagedValues {
 
 /** The key and the values whose bytes are worth following. Null if there are none, as for a counter. */
 export function damagedValues(
-  finding: Finding,
+  failure: Finding | Verdict,
   history: AnyHistory,
   { accessesOf }: { readonly accessesOf?: AccessesOf },
 ): DamagedValues | null {
   if (accessesOf === undefined) return null;
   const compact = compactOf(history);
-  const rows = new Set(citedIndices(finding).map((index) => compact.rowAt(index)));
+  const rows = new Set(('valid' in failure ? [] : citedIndices(failure)).map((index) => compact.rowAt(index)));
   const cited = [...rows].filter((row) => row >= 0).map((row) => compact.call(row));
-  const anomaly = anomalyOf(finding, cited, callsOf(compact), accessesOf);
+  const anomaly =
+    'valid' in failure
+      ? anomalyOfReplicas(failure.subject, callsOf(compact), accessesOf)
+      : anomalyOf(failure, cited, callsOf(compact), accessesOf);
   if (anomaly === null) return null;
-  const updates = [anomaly.update, anomaly.other].filter((update) => update !== undefined);
+  const updates = [anomaly.update, anomaly.other ?? anomaly.previous].filter((update) => update !== undefined);
   return {
     key: anomaly.update.key,
     values: updates.map(({ value }) => value),

@@ -136,6 +136,17 @@ export interface ScenarioPeriod {
   readonly toMs: number | null;
 }
 
+/** How one node of a server was started. */
+export interface ServerRecord {
+  readonly node: string;
+  /** A command line for each program, with secrets masked. */
+  readonly commands: readonly string[];
+  /** The names of the definition's `files`. */
+  readonly files: readonly string[];
+  readonly image?: string;
+  readonly version?: string;
+}
+
 /** `results.json`: the verdicts and, for deterministic runs, the hash of all events. */
 export interface ResultsRecord extends Composed {
   readonly version: 1;
@@ -163,6 +174,8 @@ export interface ResultsRecord extends Composed {
   readonly accepted?: AcceptedFailures;
   /** The files of real nodes, and their packets, in the run's directory. Absent if there are none. */
   readonly kept?: KeptFiles;
+  /** The first node of each role. Only invalid runs of servers that Clew has started have it. */
+  readonly servers?: readonly ServerRecord[];
   /** The lines of the history, whether the clients made all their calls, and who had stopped on a bad disk. Absent in broken runs, and in those of earlier versions. */
   readonly end?: {
     readonly historyLength: number;

@@ -165,6 +165,7 @@ export const system = defineSystem({
   settingNames: ['bytes', 'reads', 'etcd'],
   sizes: [3, 5],
   install: 'apt-get install etcd-server',
+  versionCommand: () => ['etcd', '--version'],
   image: 'quay.io/coreos/etcd:v3.5.21',
   // Unless `catchUpEntries` is set, an installed etcd keeps 5,000 entries for followers, and sends no snapshot in a run.
   variations: { snapshotCount: [100, 10], catchUpEntries: [null, 5], batchLimit: [null, 3] },

@@ -85,6 +85,7 @@ export const system = defineSystem({
   sizes: [3],
   paths: ['/usr/sbin'],
   install: 'apt-get install mariadb-server galera-4 rsync lsof',
+  versionCommand: () => ['mariadbd', '--version'],
   startsInOrder: true,
   startsWithinS: 400,
   recoversWithinS: 90,

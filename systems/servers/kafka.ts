@@ -102,6 +102,7 @@ export const system = defineSystem({
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'reassign'],
   sizes: [3],
   install: 'apt-get install default-jre-headless',
+  versionCommand: () => java('kafka.Kafka', '--version').command,
   startsWithinS: 400,
   recoversWithinS: 30,
   files: (node) => ({ 'server.properties': properties(node) }),

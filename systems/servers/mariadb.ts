@@ -22,6 +22,7 @@ export const system = defineSystem({
   sizes: [1],
   paths: ['/usr/sbin'],
   install: 'apt-get install mariadb-server',
+  versionCommand: () => ['mariadbd', '--version'],
   prepare,
   run: (node) => ({ unprivileged: true, command: serverCommand(node) }),
   ready: (node) => execute(node, ['select 1']),

@@ -104,6 +104,7 @@ export const system = defineSystem({
   excludedFaults: ['clock'],
   sizes: [3],
   install: 'micromamba install -c conda-forge mongodb',
+  versionCommand: () => ['mongod', '--version'],
   // A secondary that has just chosen the lost primary as its sync source waits 30 s for it, and no setting shortens that.
   recoversWithinS: 45,
   port,

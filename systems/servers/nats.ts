@@ -125,6 +125,7 @@ export const system = defineSystem({
   // The manual's "Disaster Recovery" promises that a stream recovers from a quorum of intact servers.
   badDisk: { survives: ['errors', 'hangs', 'corruption', 'loss'], settings: largeValues, onRequest: true },
   install: 'apt-get install nats-server',
+  versionCommand: () => ['nats-server', '--version'],
   files: ({ name, host, nodes, settings: { sync } }) => ({
     'nats.conf': [
       ...[`server_name: ${name}`, `listen: "${host}:4222"`, `http: "${host}:8222"`],

@@ -124,6 +124,7 @@ export const system = defineSystem({
   sizes: [3],
   paths: ['/usr/lib/postgresql/*/bin'],
   install: "apt-get install etcd-server postgresql pipx && pipx install 'patroni[etcd3,psycopg2-binary]'",
+  versionCommand: ({ role }) => [role === 'pg' ? 'patroni' : 'etcd', '--version'],
   // The lease has to expire, and in synchronous mode the new primary then needs a standby.
   recoversWithinS: 60,
   roles: {

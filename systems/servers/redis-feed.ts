@@ -18,6 +18,7 @@ export const system = defineSystem({
   sizes: [1],
   port: 6379,
   install: 'apt-get install redis-server',
+  versionCommand: () => ['redis-server', '--version'],
   image: 'redis:7',
   run: ({ host, settings: { fsync = 'always' } }) => ({
     command: `redis-server --bind ${host} --protected-mode no --appendonly yes --appendfsync`

@@ -26,6 +26,7 @@ export const system = defineSystem({
   settingNames: ['minReplicas'],
   sizes: [3],
   install: 'apt-get install redis-server redis-sentinel',
+  versionCommand: () => ['redis-server', '--version'],
   image: 'redis:7',
   // Sentinels rest for 30 s after a clock jump or a long pause (TILT), and then leave an old primary alone for 8 s.
   recoversWithinS: 45,

@@ -142,6 +142,7 @@ export const system = defineSystem({
   settingNames: ['program'],
   sizes: [6],
   install: 'micromamba install -c conda-forge valkey-server',
+  versionCommand: () => ['valkey-server', '--version'],
   recoversWithinS: 15,
   port,
   run: ({ settings: { program = 'valkey-server' } }) => ({

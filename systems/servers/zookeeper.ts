@@ -93,6 +93,7 @@ export const system = defineSystem({
   sizes: [3, 5],
   paths: ['/usr/share/zookeeper/bin', '/opt/*zookeeper*/bin'],
   install: 'apt-get install zookeeper',
+  versionCommand: () => ['zkServer.sh', 'version'],
   variations: { catchUp: catchUpNames, snapCount: [200, 10, 50], maxBatchSize: [1000, 1, 4] },
   files: ({ directory, index, nodes, settings }) => ({
     myid: String(index + 1),

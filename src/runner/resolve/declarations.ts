@@ -81,6 +81,7 @@ export const declarations = {
   paper: passive,
   idiom: passive,
   install: passive,
+  versionCommand: passive,
 
   // Which runs there are. A test takes the first size, workload and variation, and a campaign draws them.
   family: passive,

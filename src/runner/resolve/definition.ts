@@ -102,6 +102,7 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
   needs: [object, '{ redis: redis() }'],
   paths: [texts, "['/usr/lib/postgresql/*/bin']"],
   install: [text, "'apt-get install redis-server'"],
+  versionCommand: [action, "() => ['redis-server', '--version']"],
   files: [action, "() => ({ 'my.conf': 'port 8080' })"],
   prepare: [action, "() => [{ command: ['initdb'] }]"],
   ready: [action, '({ host }) => fetch(`http://${host}:8080`)'],
@@ -142,7 +143,16 @@ const names = Object.keys(fields) as (keyof typeof fields)[];
 const required = ['name', 'workloads', 'client'] as const;
 
 /** These have always accepted any value, because it is only displayed or tested for truthiness, or was the user's own field. */
-const anyDoes: readonly string[] = ['promise', 'paper', 'install', 'startsInOrder', 'reset', 'family', 'dataTypes'];
+const anyDoes: readonly string[] = [
+  'promise',
+  'paper',
+  'install',
+  'versionCommand',
+  'startsInOrder',
+  'reset',
+  'family',
+  'dataTypes',
+];
 
 /** For these, null has always meant absent. */
 const nullable: readonly Kind[] = [action, number];

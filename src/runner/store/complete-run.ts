@@ -49,6 +49,7 @@ function valuesToFollow(
 ): DamagedValues | null {
   if (subject.system.systemKind !== 'servers' || !followsValues || process.env['CLEW_FOLLOW_VALUES'] === '0')
     return null;
-  const finding = quotedFinding(Object.values(checkers));
-  return finding && damagedValues(finding, outcome.compactHistory, subject.workload);
+  const verdicts = Object.values(checkers);
+  const failure = quotedFinding(verdicts) ?? verdicts.find(({ valid }) => valid === false) ?? null;
+  return failure && damagedValues(failure, outcome.compactHistory, subject.workload);
 }

@@ -25,6 +25,8 @@ import type { Execution } from './record-run.ts';
 import type { FinalVerdict } from '../check/final-verdict.ts';
 import { completeRun } from './complete-run.ts';
 import { writePage } from './write-page.ts';
+import { existingCluster } from '../../cluster/cluster.ts';
+import { messageOf } from '../../core/errors.ts';
 
 /** `kept` lists the files that were copied from real nodes. Errors are collected in `run.writes`. */
 export async function writeRun(
@@ -35,7 +37,9 @@ export async function writeRun(
 ): Promise<{ readonly results: ResultsRecord; readonly shown?: ShownRun | undefined }> {
   const { observer, directory, writes, warn } = run;
   const { cluster, outcome, stacks } = execution;
-  const results = { ...resultsOf(run, execution, verdict), ...omitUndefined({ kept }) };
+  const judged = resultsOf(run, execution, verdict);
+  const servers = judged.valid === false ? await serversOf(run) : undefined;
+  const results = { ...judged, ...omitUndefined({ kept, servers }) };
   const executed = withCutoff(run.plan, outcome?.cutoff ?? null);
   const finished = withOutcome(executed, outcome, verdict.firstFailure, run.signal?.aborted === true);
   const installed = withInstallation(finished, cluster.native?.(), warn);
@@ -50,6 +54,16 @@ export async function writeRun(
   let shown: ShownRun | undefined;
   await writes.attempt(async () => void (shown = await report(directory, observer, outcome?.compactHistory)));
   return { results, shown };
+}
+
+async function serversOf({ subject: { system, module }, test, warn }: OpenedRun): Promise<ResultsRecord['servers']> {
+  if (system.systemKind !== 'servers' || test.cluster === existingCluster) return undefined;
+  try {
+    return await (await import('./server-records.ts')).serverRecords({ system, module }, test);
+  } catch (thrown) {
+    warn(`the report lacks the commands of the servers: ${messageOf(thrown)}`);
+    return undefined;
+  }
 }
 
 function resultsOf(

@@ -1,0 +1,94 @@
+/** Condenses the sightings of a value into steps. */
+
+import type { Json } from '../../../src/core/json.ts';
+import type { Sighting, SightingAction } from '../../../src/core/sighting.ts';
+import { duration, listed, moment, sentence, shortenMiddle } from '../../format/values.ts';
+import type { Candidate, CandidateLink } from '../evidence.ts';
+import { isBetweenNodes, type ByteTrail, type TimedSighting } from './byte-trail.ts';
+import { present, shown } from './story.ts';
+
+const fileLengthMax = 28;
+/** What a node does this soon after it gets a value is one step. */
+const togetherNs = 0.1e9;
+
+export const fileOf = ({ file = '' }: Sighting): string => shortenMiddle(file.replace(/^.*\//, ''), fileLengthMax);
+const peerOf = ({ peer = '' }: Sighting): string => (peer === 'clients' ? 'a client' : peer);
+
+/** `what` names the value. */
+const phrases: Readonly<Record<SightingAction, (what: string, one: Sighting) => string>> = {
+  receive: (what, one) => `receives ${what} from ${peerOf(one)}`,
+  send: (what, one) => `sends ${what} to ${peerOf(one)}`,
+  write: (what, one) => `writes ${what} to ${fileOf(one)}`,
+  sync: (what) => `syncs ${what}`,
+  read: (what, one) => `reads ${what} from ${fileOf(one)}`,
+  rename: (what, one) => `moves ${what} to ${fileOf(one)}`,
+  overwrite: (what, one) => `overwrites ${what} in ${fileOf(one)}`,
+  truncate: (what, one) => `truncates ${fileOf(one)}, which drops ${what}`,
+  remove: (what, one) => `deletes ${fileOf(one)}, which has ${what}`,
+  replace: (what, one) => `replaces ${fileOf(one)} with a file in which ${what} was not found`,
+  lost: (what, one) => `loses ${what} from ${fileOf(one)} in the power cut`,
+  restored: (what, one) => `regains ${what} in ${fileOf(one)} by the power cut`,
+  stored: (what, one) => `has ${what} in ${fileOf(one)}`,
+  logged: (what) => `logs ${what}`,
+};
+
+export const describeSighting = (one: Sighting, what: string): string => phrases[one.action](what, one);
+
+const detailOf = ({ ns, action, peer, file, excerpt }: TimedSighting): string =>
+  present([moment(ns, 1e3), action, peer ?? file, excerpt]).join('  ');
+
+/** The first word of `clause` is its verb. */
+export const sightingStep = (one: TimedSighting, value: Json, clause: string): Candidate => ({
+  kind: 'step',
+  ns: one.ns,
+  node: one.node,
+  label: `${one.isLastCopy === true ? 'loses' : clause.replace(/ .*/s, '')} ${shown(value)}`,
+  text: sentence(clause),
+  details: [detailOf(one)],
+});
+
+export interface Arrival {
+  readonly step: Candidate;
+  readonly sightings: readonly TimedSighting[];
+}
+
+/** What a node did when it first got the value. The step of the client's call stands for its request. */
+export function arrivalAt(node: string, trail: ByteTrail): Arrival | undefined {
+  const own = trail.at(node);
+  const [first] = own;
+  const relevant = own.filter((one) => (one.action === 'receive' ? one === first : true) && one.peer !== 'clients');
+  const [start] = relevant;
+  if (start === undefined) return undefined;
+  const soon = relevant.filter(({ ns }) => ns <= start.ns + togetherNs);
+  // A response to the sender may quote the value.
+  const sends = soon.filter(({ action, peer }) => action === 'send' && peer !== first?.peer);
+  const firstOf = (action: SightingAction) => soon.find((one) => one.action === action);
+  const sync = firstOf('write') && own.find(({ action }) => action === 'sync');
+  const parts = own.filter((one) => [firstOf('receive'), firstOf('write'), sends[0], sync].includes(one));
+  const clauses = parts.map((one, i) => {
+    const what = i === 0 ? shown(trail.value) : 'it';
+    if (one === sends[0]) return `sends ${what} to ${listed([...new Set(sends.map(peerOf))].sort())}`;
+    return `${describeSighting(one, what)}${soon.includes(one) ? '' : ` ${duration(one.ns - start.ns)} later`}`;
+  });
+  if (parts[0] === undefined) return undefined;
+  const step = sightingStep(parts[0], trail.value, clauses.join(', '));
+  return { step: { ...step, details: parts.map(detailOf) }, sightings: [...parts, ...sends] };
+}
+
+/** The messages between the arrivals of one value. Only that to `reader` is drawn if it did not arrive. */
+export function linksBetween(
+  arrivals: readonly Arrival[],
+  trail: ByteTrail,
+  reader: string | null,
+): readonly CandidateLink[] {
+  return arrivals.flatMap(({ step: from, sightings }) => {
+    const peers = new Set(sightings.filter((one) => one.action === 'send' && isBetweenNodes(one)).map(peerOf));
+    return [...peers].flatMap((peer): readonly CandidateLink[] => {
+      const receipt = arrivals.find(
+        ({ sightings: [one] }) => one?.node === peer && one.peer === from.node && one.action === 'receive',
+      );
+      const to = receipt?.step ?? (peer === reader && trail.at(peer).length === 0 ? { lostAt: peer } : undefined);
+      return to === undefined ? [] : [{ from, to, label: shown(trail.value) }];
+    });
+  });
+}

@@ -1,0 +1,231 @@
+/**
+ * Finds the step at which a value went wrong, in the sightings of a replay. Bytes may be compressed or encrypted, so a
+ * missing sighting counts only where the same kind of sighting exists for another value of the key.
+ */
+
+import { isAcknowledged, occurrences, precedes, type KeyAnomaly } from '../../../src/store/damaged-values.ts';
+import type { Call } from '../../run/operations.ts';
+import type { Candidate } from '../evidence.ts';
+import { describeSighting, fileOf, sightingStep } from './byte-steps.ts';
+import { carries, isBetweenNodes, type ByteTrail, type TimedSighting } from './byte-trail.ts';
+import type { Observations } from './observations.ts';
+import { exitsOf, failoversIn } from './relevant-events.ts';
+import { endOf, nodeOf, present, shown, startOf, type Period } from './story.ts';
+import type { Wording } from './update-steps.ts';
+import type { ClusterStep } from '../cluster-steps.ts';
+
+export interface ByteEvidence {
+  readonly anomaly: KeyAnomaly;
+  readonly observations: Observations;
+  readonly period: Period;
+  readonly events: readonly ClusterStep[];
+  /** Of the update, until the first wrong result. */
+  readonly trail: ByteTrail;
+  /** Of the value in its place, or else of an earlier one. */
+  readonly control: ByteTrail;
+  /** The node whose data the wrong result came from: the one that answered, or the only store behind it. */
+  readonly source: string | null;
+}
+
+export interface Diagnosis extends Pick<Wording, 'ofUpdate' | 'ofResult'> {
+  readonly steps?: readonly Candidate[];
+  /** One of `steps`, or a call of the story. */
+  readonly damage?: Candidate | Call | undefined;
+  /** When a restart or a power cut took the value, which makes other faults irrelevant. */
+  readonly lossNs?: number | undefined;
+}
+
+const lossesMax = 2;
+
+const exitsAt = (
+  { events, anomaly, period }: ByteEvidence,
+  node: string | null,
+  fromNs = startOf(anomaly.update.call),
+) => exitsOf(events, present([node]), fromNs, period.badNs);
+
+export function lossSteps({ trail, source }: ByteEvidence): readonly Candidate[] {
+  return present(trail.writers.map((node) => trail.lossAt(node)))
+    .sort((a, b) => Number(b.node === source) - Number(a.node === source) || b.ns - a.ns)
+    .slice(0, lossesMax)
+    .map((loss) => {
+      const wasSynced = trail.of('sync', loss.node).some(({ file }) => file === loss.file);
+      const why =
+        loss.action !== 'lost' ? '; no other file is seen to have it' : wasSynced ? '' : ': it was not synced';
+      return sightingStep(loss, trail.value, describeSighting(loss, shown(trail.value)) + why);
+    });
+}
+
+/** The node that answered never got the value. */
+function notReplicated(evidence: ByteEvidence): Diagnosis | undefined {
+  const { trail, control, source, anomaly, observations, events, period } = evidence;
+  // With one store for both values, a node that has seen neither may be its gateway.
+  const isVisible = [trail, control].some(
+    ({ all, writers }) =>
+      all.some(isBetweenNodes) &&
+      (writers.length !== 1 || control.writers.length !== 1 || control.at(source).length > 0),
+  );
+  if (source === null || trail.at(source).length > 0 || !isVisible) return undefined;
+  // It has returned the value, so that came in another encoding.
+  if (observations.lastGood !== undefined && nodeOf(observations.lastGood.call) === source) return undefined;
+  const { update } = anomaly;
+  const ofResult = `; ${shown(trail.value)} is not seen to reach ${source}`;
+  const [holder, ...others] = new Set(trail.all.map(({ node }) => node));
+  if (anomaly.kind === 'diverged') return { ofResult };
+  if (observations.recovery !== undefined) return { ofResult, damage: observations.firstBad?.call };
+  const isReplaced = exitsAt(evidence, holder ?? null).length > 0 || failoversIn(events, period).length > 0;
+  if (others.length > 0 || !isAcknowledged(update)) return { ofResult };
+  const isSent = trail.of('send').some((one) => isBetweenNodes(one) && one.ns <= endOf(update.call));
+  const ofUpdate = isSent ? ', before any other node has received it' : ', before sending it to any other node';
+  return { ofUpdate, ofResult, damage: isReplaced ? update.call : undefined };
+}
+
+/** Every copy on a disk is gone, and the copies in memory went with a restart. */
+function lostFromDisk(evidence: ByteEvidence): Diagnosis | undefined {
+  const { trail, control, anomaly } = evidence;
+  const losses = present(trail.writers.map((node) => trail.lossAt(node)));
+  const steps = lossSteps(evidence);
+  if (losses.length === 0 || losses.some(({ node }) => exitsAt(evidence, node).length === 0)) return undefined;
+  const isPowerCut = losses.every(({ action }) => action === 'lost');
+  const isEarly = isAcknowledged(anomaly.update) && trail.of('sync').every(({ ns }) => ns > endOf(anomaly.update.call));
+  const ofUpdate = isPowerCut && isEarly ? ', before it is synced to any disk' : undefined;
+  // A compaction may have moved both values into a format that hides them.
+  const isLegible = isPowerCut || losses.every(({ node }) => control.writers.includes(node) && !control.lossAt(node));
+  if (losses.length < trail.writers.length || !isLegible) return { steps, ofUpdate };
+  return { steps, ofUpdate, damage: steps[0], lossNs: isPowerCut ? steps[0]?.ns : undefined };
+}
+
+/** The value was only in memory when its node went down. */
+function neverWritten(evidence: ByteEvidence): Diagnosis | undefined {
+  const { trail, control, source, anomaly } = evidence;
+  const [exit] = exitsAt(evidence, source, evidence.period.goodNs);
+  if (exit === undefined || trail.writers.length > 0 || !control.writers.includes(source ?? '')) return undefined;
+  if (!isAcknowledged(anomaly.update)) return undefined;
+  const ofUpdate = `, but unlike ${shown(control.value)} it reaches no file`;
+  return {
+    ofUpdate,
+    damage: nodeOf(anomaly.update.call) === source ? anomaly.update.call : undefined,
+    lossNs: exit.ns,
+  };
+}
+
+/** The value was on the disk when the node restarted. */
+function notRecovered(evidence: ByteEvidence): Diagnosis | undefined {
+  const { trail, control, source, period, observations } = evidence;
+  const written = trail.of('write', source).at(-1);
+  const exits = exitsAt(evidence, source, Math.max(period.goodNs, trail.of('send', source).at(-1)?.ns ?? 0));
+  const exitNs = exits.at(-1)?.ns;
+  if (written === undefined || exitNs === undefined || trail.lossAt(written.node) !== undefined) return undefined;
+  const readIn = (one: ByteTrail) => one.of('read', source).find(({ ns }) => ns >= exitNs);
+  const [read, otherRead] = [readIn(trail), readIn(control)];
+  const what = shown(trail.value);
+  const step = read
+    ? sightingStep(read, trail.value, `${describeSighting(read, what)} after the restart, so the disk still has it`)
+    : otherRead &&
+      sightingStep(
+        otherRead,
+        control.value,
+        `${describeSighting(otherRead, shown(control.value))} after the restart, but not ${what} from ${fileOf(written)}`,
+      );
+  if (step === undefined) return undefined;
+  // Otherwise a peer may have told it to drop the value, or an earlier restart may have dropped it.
+  const isAlone = trail.writers.length === 1 && control.writers.length <= 1;
+  const isCertain = isAlone && exits.length === 1 && observations.recovery === undefined;
+  return { steps: [step], damage: isCertain ? step : undefined, lossNs: isCertain ? step.ns : undefined };
+}
+
+/** The node that answered got or wrote the other value after this one. */
+function replacedByOther({
+  anomaly: { update, other, kind },
+  trail,
+  control,
+  source,
+}: ByteEvidence): Diagnosis | undefined {
+  const [arrival] = trail.at(source);
+  if (other === undefined || update.kind !== 'write' || arrival === undefined) return undefined;
+  const isOlder = precedes(other, update);
+  // A node that catches up gets both values in their order.
+  const isLast = (one: TimedSighting): boolean => {
+    const same = trail.of(one.action, source).filter(({ file }) => file === one.file);
+    return same.length > 0 && same.every(({ ns }) => ns < one.ns);
+  };
+  // A client's conditional write, which names the value that it expects, changes nothing by that.
+  const late = control
+    .at(source)
+    .filter((one) => (one.action === 'write' || isBetweenNodes(one)) && !carries(one, trail.value) && isLast(one));
+  const one = late.find(({ action }) => action === 'write') ?? late[0];
+  if (one === undefined || (!isOlder && kind === 'diverged')) return undefined;
+  const clause = `${describeSighting(one, `${isOlder ? 'the older ' : ''}${shown(control.value)}`)}, after ${shown(trail.value)}`;
+  const step = sightingStep(one, control.value, clause);
+  return { steps: [step], damage: isOlder && one.action !== 'receive' ? step : undefined };
+}
+
+/** The node wrote a concurrent element after this one, and has only that. A copy that is merely old would lack both. */
+function lostInRace(evidence: ByteEvidence): Diagnosis | undefined {
+  const { anomaly, observations, trail, control, source, events, period } = evidence;
+  const { concurrent, lastGood } = observations;
+  const [[own], [rival]] = [trail.of('write', source), control.of('write', source)];
+  if (concurrent === undefined || concurrent.call !== anomaly.previous?.call) return undefined;
+  if (own === undefined || rival === undefined || rival.ns < own.ns || carries(rival, trail.value)) return undefined;
+  if (lastGood !== undefined && startOf(lastGood.call) > rival.ns) return undefined;
+  const clause = `${describeSighting(rival, `the concurrent ${shown(control.value)}`)}; no client sees ${shown(trail.value)} after that`;
+  const step = sightingStep(rival, control.value, clause);
+  const isCalm = exitsAt(evidence, source).length + failoversIn(events, period).length === 0;
+  const isGone = observations.elsewhere.every((one) => occurrences(one, anomaly.update) === 0);
+  return isCalm && isGone ? { steps: [step], damage: step } : undefined;
+}
+
+/** The node that disagrees had both values, and kept the other one. */
+function keptOther(evidence: ByteEvidence): Diagnosis | undefined {
+  const { anomaly, trail, control, source, observations } = evidence;
+  const [own, others] = [trail.at(source)[0], control.at(source)[0]];
+  if (anomaly.kind !== 'diverged' || anomaly.other === undefined || own === undefined || others === undefined)
+    return undefined;
+  const [second, value, first] =
+    own.ns > others.ns ? [own, trail.value, anomaly.other] : [others, control.value, anomaly.update];
+  const isBusy = nodeOf(first.call) === source && isAcknowledged(first) && second.ns < endOf(first.call);
+  const when = `${isBusy ? 'during its own write of' : 'after'} ${shown(first.value)}`;
+  const step = sightingStep(
+    second,
+    value,
+    `${describeSighting(second, shown(value))} ${when}, and ends up with ${shown(control.value)}`,
+  );
+  // Of two nodes, either may be the wrong one.
+  const isOutvoted = observations.elsewhere.filter((one) => one.value === trail.value).length > 1;
+  const hadBoth = observations.lastGood === undefined || startOf(observations.lastGood.call) < second.ns + settleNs;
+  return { steps: [step], damage: isOutvoted && hadBoth ? step : undefined };
+}
+
+/** A node that still returns the right value this long after a conflict has resolved that correctly. */
+const settleNs = 0.5e9;
+
+/** The node got or wrote the element a second time. A store that rewrites a whole list also repeats the earlier element. */
+function repeated({ trail, control, source, anomaly }: ByteEvidence): Diagnosis | undefined {
+  if (control.all.length === 0 || anomaly.result?.kind === 'take') return undefined;
+  const [again] = (['receive', 'write'] as const).flatMap((action) => {
+    const alone = (one: ByteTrail, other: ByteTrail) =>
+      one.of(action, source).filter((seen) => !carries(seen, other.value));
+    const [own, usual] = [alone(trail, control), alone(control, trail).length];
+    return usual > 0 && own.length === 2 * usual ? own.slice(usual, usual + 1) : [];
+  });
+  if (again === undefined) return undefined;
+  const step = sightingStep(again, trail.value, `${describeSighting(again, shown(trail.value))} a second time`);
+  return { steps: [step], damage: step };
+}
+
+/** The first rule that fits decides. */
+export function diagnose(evidence: ByteEvidence): Diagnosis {
+  const rules = {
+    missing: [notReplicated, lostFromDisk, neverWritten, notRecovered, replacedByOther, lostInRace],
+    diverged: [notReplicated, keptOther, lostFromDisk, notRecovered],
+    duplicate: [repeated],
+    rejected: [],
+    conflict: [],
+  }[evidence.anomaly.kind];
+  for (const rule of rules) {
+    const diagnosis = rule(evidence);
+    // The comparison of replicas does not say which side lacks the value.
+    if (diagnosis !== undefined)
+      return evidence.anomaly.node === undefined ? diagnosis : { ...diagnosis, damage: undefined, lossNs: undefined };
+  }
+  return {};
+}

@@ -1,0 +1,227 @@
+/** The evidence of a server's wrong result: the story of its key, from the history and from the bytes of its value. */
+
+import type { Finding } from '../../../checkers/finding.ts';
+import {
+  accessesIn,
+  anomalyOf,
+  anomalyOfReplicas,
+  citedIndices,
+  type Access,
+  type KeyAnomaly,
+} from '../../../src/store/damaged-values.ts';
+import { workloads } from '../../../src/workloads/index.ts';
+import type { Call } from '../../run/operations.ts';
+import type { Summary } from '../../run/summary.ts';
+import type { ClusterStep } from '../cluster-steps.ts';
+import type { Candidate, Evidence } from '../evidence.ts';
+import type { ExplainedRun, Symptom } from '../symptom.ts';
+import { citedStep } from './cited-steps.ts';
+import { counterSteps } from './counter-steps.ts';
+import { logSteps } from './log-steps.ts';
+import { observationsOf, type Observations } from './observations.ts';
+import { exitsOf, relevantEvents } from './relevant-events.ts';
+import { endOf, nodeOf, present, shown, startOf, type Period } from './story.ts';
+import { updateSteps } from './update-steps.ts';
+import { valueStory } from './value-story.ts';
+
+interface Context {
+  readonly run: ExplainedRun;
+  readonly endNs: number;
+  /** The finding's calls, the wrong one first. */
+  readonly cited: ReadonlyMap<Call, Candidate>;
+  /** The finding rests on what one client had seen, not on the order in time. */
+  readonly namesClients: boolean;
+  /** The nodes that served no client. Any call may depend on them. */
+  readonly backends: readonly string[];
+  readonly accessesTo: (key: string) => readonly Access[];
+  readonly eventsUntil: (ns: number) => readonly ClusterStep[];
+}
+
+const citedMax = 8;
+const requiredMax = 4;
+
+const storyOf = (period: Period, focus: Pick<Candidate, 'node' | 'ns'> | undefined) =>
+  ({
+    isTraced: true,
+    hasClusterSteps: true,
+    untilNs: period.badNs,
+    ...(typeof focus?.node === 'string' && { focus: { node: focus.node, ns: focus.ns } }),
+  }) as const;
+
+function periodOf(
+  { update, other, kind, node }: KeyAnomaly,
+  { lastGood, firstBad }: Observations,
+  context: Context,
+): Period {
+  const last = firstBad ?? (node === undefined ? other : undefined);
+  const reader = node ?? (last && nodeOf(last.call));
+  const good = lastGood !== undefined && nodeOf(lastGood.call) === reader ? lastGood : update;
+  return {
+    first: update.call,
+    goodNs: startOf(good.call),
+    badNs:
+      last === undefined ? context.endNs : Math.max(endOf(last.call), kind === 'conflict' ? endOf(update.call) : 0),
+    nodes: [...new Set(present([reader, nodeOf(update.call), ...context.backends]))],
+  };
+}
+
+/** The call that the history alone shows to be wrong, whatever the nodes did before it. */
+function damagedCall(
+  { kind, update, other = update }: KeyAnomaly,
+  { recovery, firstBad }: Observations,
+  hasExits: boolean,
+) {
+  if (kind === 'rejected')
+    return recovery === undefined && firstBad !== undefined && endOf(update.call) < startOf(firstBad.call)
+      ? update.call
+      : undefined;
+  if (hasExits) return undefined;
+  if (kind === 'conflict') return endOf(other.call) > endOf(update.call) ? other.call : update.call;
+  return kind === 'missing' && recovery !== undefined ? firstBad?.call : undefined;
+}
+
+function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
+  const { run, cited, namesClients } = context;
+  const { update, other } = anomaly;
+  const accesses = context.accessesTo(update.key);
+  const seen = observationsOf(anomaly, accesses);
+  const whole = periodOf(anomaly, seen, context);
+  const events = context.eventsUntil(whole.badNs);
+  const bytes = valueStory(run.valuePath, { anomaly, observations: seen, period: whole, events });
+  const nodes = bytes.nodes ?? whole.nodes;
+  const hasExits = exitsOf(events, nodes, whole.goodNs, whole.badNs).length > 0;
+  const isRace = bytes.lossNs === undefined && bytes.ofUpdate === undefined && seen.lastGood === undefined;
+  const observations = { ...seen, concurrent: isRace || !hasExits ? seen.concurrent : undefined };
+  const calls = updateSteps(anomaly, observations, accesses, { ...bytes, namesClients });
+  const mayBeForwarded = context.backends.some((node) => (bytes.nodes?.slice(0, 1) ?? nodes).includes(node));
+  const found = bytes.damage ?? (mayBeForwarded ? undefined : damagedCall(anomaly, seen, hasExits));
+  const damage = found === undefined || 'text' in found ? found : calls.get(found);
+
+  // Nothing after a node's own wrong step has caused that step.
+  const period = {
+    ...whole,
+    nodes,
+    ...(damage?.kind === 'step' && bytes.lossNs === undefined && { badNs: damage.ns }),
+  };
+  const relevant = relevantEvents(events, period, bytes.lossNs);
+  // What a disk has lost of other data would look like the cause.
+  const faults = relevant.steps.map((step) =>
+    bytes.isWritten === true ? { ...step, text: step.brief ?? step.text } : step,
+  );
+  const values = present([update, other ?? observations.concurrent]).map(({ value }) => value);
+  const own = [...calls.values()];
+  const proof = [...cited].flatMap(([call, step]) => (namesClients && !calls.has(call) ? step : []));
+  // A debugger has to attach before an exit, to see the recovery.
+  const exit = damage?.kind === 'step' && bytes.lossNs !== undefined ? faults[0] : undefined;
+  const focus = {
+    node:
+      damage?.node ??
+      (mayBeForwarded || whole.goodNs > startOf(update.call) ? (nodes[0] ?? null) : nodeOf(update.call)),
+    ns: exit === undefined ? (damage?.ns ?? whole.goodNs) : exit.ns - 1,
+  };
+  return {
+    ...storyOf(whole, focus),
+    subject: { keys: [update.key], values },
+    required: [...new Set(present([...own.slice(0, requiredMax), damage]))],
+    optional: [
+      ...(bytes.steps ?? []),
+      ...proof,
+      ...faults.slice(0, 2),
+      ...(bytes.arrivals ?? []),
+      ...own,
+      ...faults,
+      ...logSteps(run.trace, update.key, values, period),
+    ],
+    links: bytes.links ?? [],
+    notes: [...bytes.notes, ...relevant.notes],
+    ...(damage !== undefined && { damage }),
+  };
+}
+
+/** For a counter, or where no single update is at issue, as in a cycle of transactions. */
+function storyOfCalls(
+  steps: readonly Candidate[],
+  period: Period,
+  notes: readonly string[],
+  context: Context,
+): Evidence {
+  const nodes = [...period.nodes, ...context.backends];
+  const relevant = relevantEvents(context.eventsUntil(period.badNs), { ...period, nodes });
+  return {
+    ...storyOf(
+      period,
+      steps.find(({ operation }) => operation === period.first.invocation.index),
+    ),
+    required: steps.slice(0, requiredMax),
+    optional: [...relevant.steps.slice(0, 1), ...steps, ...relevant.steps],
+    notes: [...notes, ...relevant.notes],
+  };
+}
+
+function storyOfCited(wrong: Call, context: Context): Evidence {
+  const calls = [...context.cited.keys()];
+  const first = calls.reduce((a, b) => (startOf(b) < startOf(a) ? b : a), wrong);
+  const period = {
+    first,
+    goodNs: startOf(first),
+    badNs: Math.max(...calls.map(endOf)),
+    nodes: present(calls.map(nodeOf)),
+  };
+  return storyOfCalls(
+    [...context.cited.values()],
+    period,
+    ['No single update is at issue, so no bytes were followed.'],
+    context,
+  );
+}
+
+/** Null unless a result is wrong, and the workload declares what its calls do. `eventsUntil` gives steps in the order of time. */
+export function keyStory(
+  run: ExplainedRun,
+  { calls, byIndex, endNs, checkers }: Summary,
+  finding: Finding | null,
+  symptom: Symptom,
+  eventsUntil: Context['eventsUntil'],
+): Evidence | null {
+  const accessesOf = workloads.find(({ name }) => name === run.workload)?.accessesOf;
+  const wrong = byIndex.get(finding?.operation ?? -1);
+  if (accessesOf === undefined) return null;
+  const citedCalls = [
+    ...new Set(present((finding === null ? [] : citedIndices(finding)).map((index) => byIndex.get(index)))),
+  ];
+  const shownCalls = citedCalls.slice(0, citedMax);
+  const accesses = shownCalls.flatMap((call) => accessesIn(call, accessesOf));
+  const namesClients = finding?.arrows?.some(({ edge = 'process' }) => edge === 'process') === true;
+  const serving = new Set(calls.map(({ invocation }) => invocation.node));
+  const context: Context = {
+    run,
+    endNs,
+    eventsUntil,
+    namesClients,
+    cited: new Map(shownCalls.map((call) => [call, citedStep(call, accesses, namesClients, call === wrong)])),
+    backends: run.nodes.filter((node) => !serving.has(node)),
+    accessesTo: (key) => calls.flatMap((call) => accessesIn(call, accessesOf).filter((one) => one.key === key)),
+  };
+  if (finding === null || wrong === undefined) {
+    const divergence = anomalyOfReplicas(checkers[0]?.verdict.subject, calls, accessesOf);
+    if (divergence === null) return null;
+    const story = storyOfUpdate(divergence, context);
+    const text = `disagrees with other replicas on ${shown(divergence.update.key)} in the end`;
+    const found = symptom.steps.slice(0, 1).map((step) => ({ ...step, node: divergence.node ?? null, text }));
+    return { ...story, required: [...story.required, ...found] };
+  }
+  const anomaly = anomalyOf(finding, citedCalls, calls, accessesOf);
+  if (anomaly !== null) return storyOfUpdate(anomaly, context);
+  const [read] = accessesIn(wrong, accessesOf);
+  if (
+    read === undefined ||
+    wrong.completion?.type !== 'ok' ||
+    finding.isTimeout === true ||
+    finding.unmet !== undefined
+  )
+    return null;
+  const counter = read.kind === 'read' ? counterSteps(read, context.accessesTo(read.key)) : null;
+  if (counter !== null) return storyOfCalls([...counter.steps.values()], counter.period, counter.notes, context);
+  // A poll has many messages, of which only the finding's sentence tells the wrong one.
+  return citedCalls.length < 2 || accesses.some(({ kind }) => kind === 'poll') ? null : storyOfCited(wrong, context);
+}

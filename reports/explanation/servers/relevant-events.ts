@@ -1,0 +1,59 @@
+/** Chooses the faults, restarts and failovers that can have touched a value between its update and its first wrong result. */
+
+import { count } from '../../format/values.ts';
+import type { ClusterStep } from '../cluster-steps.ts';
+import { endOf, present, startOf, type Period } from './story.ts';
+
+const faultsMax = 2;
+
+/** The exits of any of these nodes in a period. */
+export const exitsOf = (events: readonly ClusterStep[], nodes: readonly string[], fromNs: number, toNs: number) =>
+  events.filter(
+    ({ kind, ns, nodes: hit }) =>
+      kind === 'down' && ns >= fromNs && ns <= toNs && hit.some((node) => nodes.includes(node)),
+  );
+
+/** Roles are polled, so a failover may show only after the result that it has caused. */
+const pollLagNs = 2e9;
+
+export const failoversIn = (events: readonly ClusterStep[], { first, badNs }: Period): readonly ClusterStep[] =>
+  events.filter(({ failover, ns }) => failover !== undefined && ns >= startOf(first) && ns <= badNs + pollLagNs);
+
+/**
+ * The most telling first. `events` are in the order of time. `lossNs` is when a node's disk lost the value, or when the
+ * node restarted without it.
+ */
+export function relevantEvents(events: readonly ClusterStep[], period: Period, lossNs?: number) {
+  const { first, goodNs, badNs, nodes } = period;
+  const hits = ({ nodes: hit }: ClusterStep): boolean => hit.length === 0 || hit.some((node) => nodes.includes(node));
+  const during = (wanted: string, fromNs: number, toNs: number) =>
+    events.filter(({ kind, ns, endNs }) => kind === wanted && ns <= toNs && endNs >= fromNs);
+  const withRestarts = (event: ClusterStep): ClusterStep => ({
+    ...event,
+    restarts: event.restarts?.filter((up) => up.ns <= badNs && hits(up)).slice(0, 2) ?? [],
+  });
+  const exits = exitsOf(events, nodes, goodNs, badNs);
+  const loss = lossNs === undefined ? undefined : exitsOf(events, nodes.slice(0, 1), goodNs, lossNs).at(-1);
+  if (loss !== undefined) return { steps: [withRestarts(loss)], notes: [] };
+  const [failover] = failoversIn(events, period);
+  const inForce = ['fault', 'down'].flatMap((kind) => during(kind, startOf(first), endOf(first))).filter(hits);
+  const faults = during('fault', goodNs, badNs).filter(hits);
+  // A leader that was cut off and replaced before the update may still serve.
+  const cutNs = Math.min(...inForce.map(({ ns }) => ns));
+  const earlier = events.findLast((one) => one.failover !== undefined && one.ns >= cutNs && one.ns < startOf(first));
+  const cause = failover && during('down', failover.ns, failover.ns).at(-1);
+  const chosen = new Set(
+    present([
+      exits[0],
+      failover,
+      ...inForce.slice(-faultsMax),
+      earlier,
+      exits.length === 0 && (cause ?? faults[0]),
+      exitsOf(events, nodes.slice(0, 1), goodNs, badNs).at(-1),
+      faults.findLast(({ endNs }) => endNs >= badNs),
+    ]),
+  );
+  const omitted = [...exits, ...faults].filter((event) => !chosen.has(event)).length;
+  const notes = omitted === 0 ? [] : [`At least ${count(omitted, 'other fault')} hit these nodes in this period.`];
+  return { steps: [...chosen].map(withRestarts), notes };
+}

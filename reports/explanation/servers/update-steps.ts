@@ -1,0 +1,98 @@
+/** The story of one damaged update, as clients saw it. */
+
+import { equal, isList } from '../../../src/core/json.ts';
+import {
+  isAcknowledged,
+  isUpdate,
+  occurrences,
+  overlap,
+  precedes,
+  type Access,
+  type KeyAnomaly,
+} from '../../../src/store/damaged-values.ts';
+import { count, listed } from '../../format/values.ts';
+import { clientOf, type Call } from '../../run/operations.ts';
+import type { Candidate } from '../evidence.ts';
+import { callStep, describeResult, describeUpdate, resultLabel, updateLabel } from './call-steps.ts';
+import type { Observations } from './observations.ts';
+import { nodeOf, present, shown, startOf } from './story.ts';
+
+export interface Wording {
+  /** The guarantee is about sessions, so it matters who made a call. */
+  readonly namesClients: boolean;
+  /** What the bytes add to the sentences about the update and the first wrong result. */
+  readonly ofUpdate?: string | undefined;
+  readonly ofResult?: string | undefined;
+}
+
+const otherResultsMax = 2;
+
+/** `, which overlaps that of 17`, for the later of two concurrent updates. */
+function describeOverlap(one: Access, other: Access | undefined): string {
+  const isLater = other !== undefined && other.call.invocation.index < one.call.invocation.index;
+  if (!isLater || !isAcknowledged(other) || !overlap(one, other)) return '';
+  return `, overlapping the ${updateLabel(other).replace(' ', ' of ')}`;
+}
+
+/** What a conditional write or a transaction had read before its update. */
+function describeBasis(update: Access, accesses: readonly Access[]): string {
+  const read = accesses.find(({ call, kind }) => call === update.call && kind === 'read');
+  if (read === undefined) return '';
+  return `, which found ${isList(read.value) ? count(read.value.length, 'element') : shown(read.value)} there`;
+}
+
+/** Why a result is wrong, where its value alone does not say that. */
+function describeFlaw(result: Access, { kind, update, other }: KeyAnomaly, accesses: readonly Access[]): string {
+  if (kind === 'rejected') return ', although that update failed';
+  if (kind === 'duplicate') return result.kind === 'read' ? '' : ' again';
+  if (result.kind === 'take') return `; no client got ${shown(update.value)}`;
+  if (result.kind !== 'read') return '';
+  if (update.kind === 'write')
+    return `, not ${other !== undefined && precedes(other, update) ? 'the newer ' : ''}${shown(update.value)}`;
+  const elements = new Set(isList(result.value) ? result.value : []);
+  const others = accesses.filter(
+    (one) => isUpdate(one) && isAcknowledged(one) && precedes(one, result) && !equal(one.value, update.value),
+  );
+  const lacking = others.filter(({ value }) => !elements.has(value)).length;
+  return lacking === 0 || elements.size === 0 ? '' : `, and lacks ${count(lacking, 'other acknowledged element')}`;
+}
+
+/** The step of each call, the most telling first. `accesses` are those of the key. */
+export function updateSteps(
+  anomaly: KeyAnomaly,
+  { lastGood, firstBad, recovery, elsewhere, concurrent }: Observations,
+  accesses: readonly Access[],
+  { namesClients, ofUpdate = '', ofResult = '' }: Wording,
+): ReadonlyMap<Call, Candidate> {
+  const { kind, update, other = concurrent, result } = anomaly;
+  const steps = new Map<Call, Candidate>();
+  const add = (access: Access | undefined, more: (one: Access) => string, isWrong = false, adverb = ''): void => {
+    if (access === undefined || steps.has(access.call)) return;
+    const [label, clause] = isUpdate(access)
+      ? [updateLabel(access), describeUpdate(access)]
+      : [resultLabel(access, update), describeResult(access, present([update, other]))];
+    const client = namesClients ? ` for ${clientOf(access.call)}` : '';
+    steps.set(access.call, callStep(access.call, label, `${adverb}${clause}${client}${more(access)}`, isWrong));
+  };
+  const basis = (one: Access): string => (kind === 'conflict' ? describeBasis(one, accesses) : '');
+  const isUndelivered = kind === 'missing' && result === undefined && anomaly.other === undefined;
+  const fate = isUndelivered ? '; no consumer ever gets it' : '';
+  const isOfUpdates = result === undefined && kind !== 'diverged';
+  const isOtherWrong = isOfUpdates && !isUndelivered && startOf((other ?? update).call) >= startOf(update.call);
+  add(update, (one) => basis(one) + describeOverlap(one, other) + ofUpdate + fate, isOfUpdates && !isOtherWrong);
+  const isFirst = firstBad?.call === result?.call;
+  add(firstBad, (one) => describeFlaw(one, anomaly, accesses) + ofResult, isFirst);
+  add(result, () => (kind === 'diverged' ? ' in the end' : ''), true, 'still ');
+  add(other, (one) => basis(one) + describeOverlap(one, update), isOtherWrong);
+  add(lastGood, (one) => (result?.kind === 'take' && overlap(one, result) ? ', overlapping its other delivery' : ''));
+  add(recovery, () => '', false, 'now ');
+  const alike = Map.groupBy(elsewhere, (one) => resultLabel(one, update));
+  const differsFirst = (group: readonly Access[]): number => -Math.min(1, occurrences(group[0] ?? update, update));
+  for (const group of [...alike.values()].sort((a, b) => differsFirst(a) - differsFirst(b)).slice(0, otherResultsMax)) {
+    const [first, ...rest] = group.sort((a, b) => startOf(a.call) - startOf(b.call));
+    const nodes = present(rest.map(({ call }) => nodeOf(call)));
+    const also = nodes.length === 0 ? '' : `, as ${nodes.length === 1 ? 'does' : 'do'} ${listed(nodes)}`;
+    add(first, () => `${kind === 'diverged' ? ' in the end' : ''}${also}`);
+  }
+  return steps;
+}

@@ -1,0 +1,308 @@
+import { describe, expect, it } from 'vitest';
+import type { Finding } from '../../../checkers/finding.ts';
+import { explanationOf } from '../../../reports/explanation/select.ts';
+import { subjectOfRun } from '../../../reports/run/subject.ts';
+import { summarise } from '../../../reports/run/summary.ts';
+import { issueText } from '../../../reports/text/issue-text.ts';
+import type { Json } from '../../../src/core/json.ts';
+import type { Sighting } from '../../../src/core/sighting.ts';
+import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
+import type { Operation } from '../../../src/history/operation.ts';
+import { damagedValues } from '../../../src/store/damaged-values.ts';
+import type { TraceRecord } from '../../../src/store/run.ts';
+import { workloads } from '../../../src/workloads/index.ts';
+import { sampleRun } from '../sample-run.ts';
+
+/** It takes 10 ms. */
+type Call = readonly [ms: number, node: string, f: string, value: Json];
+type Seen = readonly [ms: number, node: string, action: Sighting['action'], value: number, where: string];
+
+interface Case {
+  readonly workload: string;
+  readonly calls: readonly Call[];
+  /** Places in `calls`, the wrong one first. */
+  readonly cited: readonly number[];
+  readonly kind?: string;
+  readonly replicas?: ViolationSubject;
+  readonly seen?: readonly Seen[];
+  readonly trace?: readonly TraceRecord[];
+}
+
+const base = sampleRun();
+const nodes = ['n1', 'n2', 'n3'];
+
+function explain({ workload, calls, cited, kind = 'not linearizable', replicas, seen, trace = [] }: Case) {
+  // Each node serves clients, so none is taken for a store behind the others.
+  const history = [...calls, ...nodes.map((node): Call => [9000, node, 'ping', null])]
+    .flatMap(([ms, node, f, value], process) => [
+      {
+        process,
+        node,
+        f,
+        key: 'k1',
+        type: 'invoke' as const,
+        time: ms * 1e6,
+        value: ['read', 'dequeue'].includes(f) ? null : value,
+      },
+      { process, node, f, key: 'k1', type: 'ok' as const, time: (ms + 10) * 1e6, value },
+    ])
+    .sort((a, b) => a.time - b.time)
+    .map((operation, index): Operation => ({ ...operation, index }));
+  const [operation = -1, ...others] = cited.map((place) => history.findIndex(({ process }) => process === place));
+  const finding: Finding | null = replicas ? null : { kind, reason: 'it is wrong', operation, others };
+  const verdict = {
+    valid: false,
+    reason: 'it is wrong',
+    ...(replicas ? { subject: replicas } : { findings: [finding] }),
+  };
+  const { values = [] } =
+    damagedValues(finding ?? verdict, history, workloads.find(({ name }) => name === workload) ?? {}) ?? {};
+  const sightings = seen?.map(([ms, node, action, value, where]): Sighting => ({
+    ns: ms * 1e6,
+    node,
+    action,
+    values: [value],
+    ...(action === 'send' || action === 'receive' ? { peer: where } : { file: where }),
+    ...(['lost', 'remove'].includes(action) && { isLastCopy: true }),
+  }));
+  const subject = subjectOfRun({
+    ...base,
+    history,
+    trace,
+    test: {
+      ...base.test,
+      workload,
+      nodes,
+      cluster: 'sim',
+      promise: { model: 'linearizable', words: null, source: null },
+    },
+    results: { version: 1, valid: false, hash: null, tookMs: {}, checkers: { check: verdict } },
+    ...(sightings && {
+      valuePath: { version: 1, source: 'replay', key: 'k1', values, skipped: [], encodings: [], omitted: 0, sightings },
+    }),
+  });
+  const summary = summarise(subject);
+  const explanation = explanationOf(subject, summary, finding);
+  const rows = explanation?.steps.map(({ ns, node, text }) => `${ns / 1e6} ${node} ${text}`) ?? [];
+  return {
+    values,
+    rows,
+    damage: rows[explanation?.damage ?? -1],
+    notes: explanation?.notes,
+    debug: subject.debugCommand(summary, explanation),
+    issue: issueText(subject, summary, explanation),
+  };
+}
+
+const restart = (ms: number, node: string): readonly TraceRecord[] => [
+  { time: ms * 1e6, node, kind: 'exit', name: '' },
+  { time: (ms + 20) * 1e6, node, kind: 'start', name: '' },
+];
+
+const lostElement: Case = {
+  workload: 'set',
+  calls: [
+    [100, 'n1', 'add', 1],
+    [200, 'n1', 'add', 2],
+    [300, 'n1', 'read', [1, 2]],
+    [500, 'n1', 'read', [1]],
+    [900, 'n1', 'read', [1]],
+  ],
+  cited: [4, 1],
+  trace: [...restart(30, 'n1'), ...restart(350, 'n2'), ...restart(400, 'n1'), ...restart(700, 'n1')],
+};
+
+describe('the story of a key, from the history', () => {
+  it('has the last good and the first bad read, and only the restart between them', () => {
+    const { rows, damage, debug, issue } = explain(lostElement);
+    expect(rows).toEqual([
+      '200 n1 Acknowledges the add of 2 to k1.',
+      '300 n1 Returns k1 with 2.',
+      '400 n1 Goes down.',
+      '420 n1 Restarts.',
+      '500 n1 Returns k1 without 2.',
+      '900 n1 Still returns k1 without 2.',
+    ]);
+    expect(damage).toBeUndefined();
+    expect(debug).toMatch(/--node n1 --at 0\.3s$/);
+    expect(issue).toMatch(/Version of n1: not known.*0\.200–0\.210 s +n1 +Acknowledges the add/s);
+  });
+
+  it('blames a read whose node returns the update later', () => {
+    const calls: Call[] = [
+      [100, 'n1', 'write', 1],
+      [200, 'n1', 'write', 2],
+      [300, 'n2', 'read', 1],
+      [400, 'n2', 'read', 2],
+    ];
+    expect(explain({ workload: 'register', calls, cited: [2, 0, 1] }).damage).toBe(
+      '300 n2 Returns k1 = 1, not the newer 2.',
+    );
+  });
+
+  it('shows two conditional writes that found the same value', () => {
+    const calls: Call[] = [
+      [100, 'n1', 'write', 1],
+      [200, 'n1', 'cas', [1, 2]],
+      [205, 'n2', 'cas', [1, 3]],
+    ];
+    expect(explain({ workload: 'register', calls, cited: [2, 1, 0] }).damage).toMatch(
+      /^205 n2 .* of 3 to k1, which found 1 there, overlapping/,
+    );
+  });
+
+  it('compares a counter with its increments', () => {
+    const calls: Call[] = [
+      [100, 'n1', 'increment', 2],
+      [105, 'n2', 'increment', 4],
+      [200, 'n1', 'read', 4],
+    ];
+    expect(explain({ workload: 'counter', calls, cited: [2] }).rows).toEqual([
+      '100 n1 Acknowledges the increment of k1 by 2, overlapping 1 other.',
+      '105 n2 Acknowledges the increment of k1 by 4, overlapping 1 other.',
+      '200 n1 Returns k1 = 4, 2 less than the sum of its increments.',
+    ]);
+  });
+
+  it('shows both deliveries of an element', () => {
+    const calls: Call[] = [
+      [100, 'n1', 'enqueue', 7],
+      [200, 'n1', 'dequeue', 7],
+      [300, 'n2', 'dequeue', 7],
+    ];
+    const { rows } = explain({ workload: 'queue', kind: 'duplicate', calls, cited: [2, 0, 1] });
+    expect(rows.slice(1)).toEqual(['200 n1 Delivers 7 from k1.', '300 n2 Delivers 7 from k1 again.']);
+  });
+
+  it('follows the first message of an offset that is used again', () => {
+    const calls: Call[] = [
+      [100, 'n1', 'send', [['send', 'k1', [5, 7]]]],
+      [200, 'n2', 'send', [['send', 'k1', [5, 8]]]],
+    ];
+    expect(explain({ workload: 'kafka', calls, cited: [1, 0] }).values).toEqual([7, 8]);
+  });
+
+  it('takes no update of a write skew for lost', () => {
+    const calls: Call[] = [
+      [
+        100,
+        'n1',
+        'txn',
+        [
+          ['r', 'x', []],
+          ['append', 'y', 1],
+        ],
+      ],
+      [
+        105,
+        'n2',
+        'txn',
+        [
+          ['r', 'y', []],
+          ['append', 'x', 2],
+        ],
+      ],
+    ];
+    const { values, rows, damage } = explain({ workload: 'txn-list-append', calls, cited: [1, 0] });
+    expect([values, damage]).toEqual([[], undefined]);
+    expect(rows[0]).toBe('100 n1 Commits a transaction that reads x without 2, appends 1 to y.');
+  });
+
+  it('has the writes on which replicas disagree', () => {
+    const calls: Call[] = [
+      [100, 'n1', 'write', 1],
+      [200, 'n1', 'write', 2],
+    ];
+    const { values, rows } = explain({
+      workload: 'register',
+      calls,
+      cited: [],
+      replicas: { keys: ['k1'], values: [1, 2], nodes: ['n3', 'n1'] },
+    });
+    expect(values).toEqual([2, 1]);
+    expect(rows.map((row) => row.split(' ', 3).join(' '))).toEqual([
+      '100 n1 Acknowledges',
+      '200 n1 Acknowledges',
+      '9010 n3 Disagrees',
+    ]);
+  });
+
+  it('quotes a log line for its key, and none for its keywords', () => {
+    const logs = ['rollback complete: 2 corrupt records', 'evicted k1', 'evicted k12'].map((name) => ({
+      time: 430e6,
+      node: 'n1',
+      kind: 'log',
+      name,
+    }));
+    const { rows } = explain({ ...lostElement, trace: [...restart(400, 'n1'), ...logs] });
+    expect(rows.filter((row) => row.startsWith('430'))).toEqual(['430 n1 Logs “evicted k1”.']);
+  });
+});
+
+describe('the story of a key, with the bytes of its value', () => {
+  const written: readonly Seen[] = [
+    [102, 'n1', 'write', 1, 'wal'],
+    [202, 'n1', 'write', 2, 'wal'],
+  ];
+  const received: Seen = [201, 'n1', 'receive', 2, 'clients'];
+
+  it('blames the power cut that took an unsynced write, and debugs the node before it', () => {
+    const { rows, damage, debug } = explain({ ...lostElement, seen: [...written, [400, 'n1', 'lost', 2, 'wal']] });
+    expect(rows[0]).toContain('before it is synced');
+    expect(damage).toMatch(/^400 n1 Loses 2 from wal/);
+    expect(debug).toMatch(/--node n1 --at 0\.399s$/);
+  });
+
+  it('blames the recovery that read the value', () => {
+    expect(explain({ ...lostElement, seen: [...written, [425, 'n1', 'read', 2, 'wal']] }).damage).toMatch(
+      /^425 n1 Reads 2/,
+    );
+  });
+
+  it('says that a value reached no file, if another one did', () => {
+    expect(explain({ ...lostElement, seen: [...written.slice(0, 1), received] }).damage).toMatch(/^200 n1 .* no file/);
+  });
+
+  it.each<[string, readonly Seen[]]>([
+    ['no bytes were found', []],
+    ['no value was found in a file', [received]],
+    ['another node still has the value', [...written, [204, 'n3', 'write', 2, 'wal'], [400, 'n1', 'lost', 2, 'wal']]],
+    ['a compaction hides all values', [...written, [320, 'n1', 'remove', 1, 'wal'], [320, 'n1', 'remove', 2, 'wal']]],
+  ])('concludes nothing if %s', (_, seen) => {
+    const { damage, notes } = explain({ ...lostElement, seen });
+    expect(damage).toBeUndefined();
+    expect(notes?.some((note) => note.includes('not found'))).toBe(seen.length < 2);
+  });
+
+  it('blames an acknowledgement that no other node knew of', () => {
+    const { damage } = explain({
+      workload: 'register',
+      calls: [
+        [100, 'n1', 'write', 1],
+        [200, 'n1', 'write', 2],
+        [500, 'n2', 'read', 1],
+      ],
+      cited: [2, 1, 0],
+      trace: restart(220, 'n1'),
+      seen: [[102, 'n1', 'send', 1, 'n2'], [103, 'n2', 'receive', 1, 'n1'], received],
+    });
+    expect(damage).toBe('200 n1 Acknowledges the write of 2 to k1, before sending it to any other node.');
+  });
+
+  it('shows where concurrent writes met at the node that disagrees', () => {
+    const { damage } = explain({
+      workload: 'register',
+      kind: 'diverged',
+      calls: [
+        [198, 'n2', 'write', 1],
+        [200, 'n1', 'write', 2],
+        [900, 'n1', 'read', 1],
+        [900, 'n2', 'read', 2],
+        [900, 'n3', 'read', 2],
+      ],
+      cited: [2, 3, 4],
+      seen: [received, [202, 'n2', 'send', 1, 'n1'], [203, 'n1', 'receive', 1, 'n2']],
+    });
+    expect(damage).toBe('203 n1 Receives 1 from n2 during its own write of 2, and ends up with 1.');
+  });
+});
