@@ -8,27 +8,43 @@ import { diagramView } from './diagram/svg.ts';
 import type { Explanation } from './explanation.ts';
 import { damageLabel, resolutionOf, timeOf } from './text.ts';
 
-/**
- * Marks the subject's keys, values and slots where they are whole words. Small numbers are common, so `1` is not marked
- * in `n1`, `1.5`, `1 ms`, `process 1` or `term 1`.
- */
-function highlighted(text: string, { keys = [], values = [], slots = [] }: ViolationSubject): HtmlContent {
-  const words = [...keys, ...values.map(value), ...slots.map(String)]
+export interface ExplanationContext extends LaneContext {
+  /** What the system calls a slot, such as `entry`. */
+  readonly slot?: string | undefined;
+}
+
+/** How sentences name the subject. */
+function phrasesOf(
+  { keys = [], values = [], slots = [], terms = [], topics = [] }: ViolationSubject,
+  { slot = 'slot', term }: ExplanationContext,
+): readonly string[] {
+  return [
+    ...keys,
+    ...values.map(value),
+    ...slots.map((one) => (typeof one === 'number' ? `${slot} ${one}` : one)),
+    ...terms.map((one) => `${term} ${one}`),
+    ...topics,
+  ];
+}
+
+/** Marks only whole words. Small values are common, so `1` is not marked in `n1`, `1.5`, `1 ms`, `process 1` or `term 1`. */
+function highlighted(text: string, phrases: readonly string[]): HtmlContent {
+  const words = phrases
     .filter((word) => word !== '' && text.includes(word))
     .sort((a, b) => b.length - a.length)
     .map((word) => word.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
   if (words.length === 0) return text;
   const pattern = new RegExp(
-    `(?<![\\w-]|\\d[.,]|(?:process|term|ballot|view|epoch) )(${words.join('|')})(?![\\w-]|[.,]\\d| (?:[mµ]?s|bytes)\\b)`,
+    `(?<![\\w-]|\\d[.,]|(?:process|term|ballot|view|epoch|entry|slot) )(${words.join('|')})(?![\\w-]|[.,]\\d| (?:[mµ]?s|bytes)\\b)`,
   );
   return text.split(pattern).map((part, i) => (i % 2 === 0 ? part : html`<mark>${part}</mark>`));
 }
 
-function rowsOf({ steps, subject, damage }: Explanation): readonly Html[] {
+function rowsOf({ steps, damage }: Explanation, phrases: readonly string[]): readonly Html[] {
   const resolutionNs = resolutionOf(steps);
   return steps.map((step, i) => {
     const { kind, node, text, details } = step;
-    const sentence = html`${kind === 'violation' && '✗ '}${highlighted(text, subject)}${i === damage && html` <strong>← ${damageLabel}</strong>`}`;
+    const sentence = html`${kind === 'violation' && '✗ '}${highlighted(text, phrases)}${i === damage && html` <strong>← ${damageLabel}</strong>`}`;
     return html`<li class="is-${kind}${i === damage && ' is-damage'}">
       <span class="ordinal">${i + 1}</span> <small>${timeOf(step, resolutionNs)}</small> <b>${node}</b>
       ${
@@ -36,18 +52,18 @@ function rowsOf({ steps, subject, damage }: Explanation): readonly Html[] {
           ? html`<p>${sentence}</p>`
           : html`<details>
               <summary>${sentence}</summary>
-              ${details.map((detail) => html`<samp>${highlighted(detail, subject)}</samp>`)}
+              ${details.map((detail) => html`<samp>${highlighted(detail, phrases)}</samp>`)}
             </details>`
       }
     </li>`;
   });
 }
 
-export function explanationView(explanation: Explanation, context: LaneContext): Html {
+export function explanationView(explanation: Explanation, context: ExplanationContext): Html {
   const { steps, notes } = explanation;
   return html`${steps.length > 0 && diagramView(explanation, context)}
     <ol class="step-rows">
-      ${rowsOf(explanation)}
+      ${rowsOf(explanation, phrasesOf(explanation.subject, context))}
     </ol>
     ${notes.length > 0 && html`<p class="note">${notes.join(' ')}</p>`}`;
 }

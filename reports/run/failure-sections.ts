@@ -56,7 +56,12 @@ export function lostWritesSection({ subject, summary, faults, charts }: View): S
 
 export function explanationSection({ subject, summary: { stories }, faults, explanation }: View): Section | null {
   if (explanation === null) return null;
-  const body = explanationView(explanation, { ...subject, faults, stories });
+  const body = explanationView(explanation, {
+    ...subject,
+    faults,
+    stories,
+    slot: subject.recording?.test.holdings?.place,
+  });
   return { id: 'sequence', title: 'What led to it', body };
 }
 

@@ -136,7 +136,12 @@ export function ticksOf({ steps, width }: Layout): readonly { readonly x: number
   for (const { ns, x } of moments.filter((one) => Number.isFinite(one.ns))) {
     const text = labelOf(moment(ns, resolutionNs));
     const label = { ...text, x: Math.max(0, Math.min(x - text.width / 2, width - text.width)), y: 1 };
-    if (ticks.every((tick) => Math.abs(tick.label.x - label.x) > label.width + 20)) ticks.push({ x, label });
+    if (
+      ticks.every(
+        (tick) => tick.label.lines[0] !== label.lines[0] && Math.abs(tick.label.x - label.x) > label.width + 20,
+      )
+    )
+      ticks.push({ x, label });
   }
   return ticks;
 }
