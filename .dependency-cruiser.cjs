@@ -30,13 +30,16 @@ function only(name, comment, from, allowed, types = []) {
 
 const sim = (path) => `^src/sim/${path}`;
 
+/** What every run may read of the simulator without loading it. */
+const simShared = sim('(capabilities|thread)\\.ts$');
+
 /** A layer of the simulator imports itself, the layers `below`, and the interface of clusters; types also from `types`. */
 const simLayer = (name, comment, below, types = []) =>
   only(
     `sim-${name}`,
     comment,
     sim(`${name}/`),
-    [sim(`${name}/`), ...below.map(sim), '^src/cluster/', '^src/history/', systemApi, core],
+    [sim(`${name}/`), simShared, ...below.map(sim), '^src/cluster/', '^src/history/', systemApi, core],
     types.map(sim),
   );
 
@@ -298,6 +301,11 @@ module.exports = {
       '^src/cluster/go/',
       systemApi,
       core,
+    ]),
+    ...only('sim-shared', 'Every run loads these files, so they import no runtime.', simShared, [
+      sim('engine/'),
+      '^src/cluster/',
+      systemApi,
     ]),
     ...simLayer('engine', 'The engine knows clocks, queues and protocols, but no programs.', []),
     ...simLayer(

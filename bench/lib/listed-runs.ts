@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import type * as extensions from '../../src/runner/resolve/extensions.ts';
 import type * as simulation from '../../src/search/fuzz/execute/simulate.ts';
-import type * as threads from '../../src/sim/os/isolation/thread.ts';
+import type * as threads from '../../src/sim/thread.ts';
 import type { OperationRecord, RunPlan } from '../../src/store/plan.ts';
 import { importFrom } from './checkout.ts';
 import { cpuS } from './stubs-time.ts';
@@ -59,7 +59,7 @@ const planFor = (system: string): RunPlan => ({
 async function measure(checkout: string, system: string, sharesStart = false): Promise<Measurement> {
   const { subjectOf } = (await importFrom(checkout, 'src/runner/resolve/extensions.ts')) as typeof extensions;
   const { simulate } = (await importFrom(checkout, 'src/search/fuzz/execute/simulate.ts')) as typeof simulation;
-  const { thread } = (await importFrom(checkout, 'src/sim/os/isolation/thread.ts')) as typeof threads;
+  const { thread } = (await importFrom(checkout, 'src/sim/thread.ts')) as typeof threads;
   thread.isForRuns = true;
   const plan = { ...planFor(system), ...(sharesStart && { startSeed: 1 }) };
   const subject = await subjectOf(plan);

@@ -7,7 +7,7 @@ import { nemesisRecord, nodesHit } from '../../src/history/nemesis-record.ts';
 import { loadAnySystem } from '../../src/runner/resolve/extensions.ts';
 import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
 import { planTest } from '../../src/runner/plan/test-plan.ts';
-import { simulatedCapabilities } from '../../src/sim/programs/capabilities.ts';
+import { simulatedCapabilities } from '../../src/sim/capabilities.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { chooseFaults } from '../../src/runner/resolve/extensions.ts';
 import { runTest } from '../../src/runner/run-test.ts';
-import { simulatedCapabilities } from '../../src/sim/programs/capabilities.ts';
+import { simulatedCapabilities } from '../../src/sim/capabilities.ts';
 import { readRun } from '../../src/store/read.ts';
 import { system as raft } from '../../systems/order/raft/system.ts';
 import { temporaryFolder } from '../temporary-folder.ts';

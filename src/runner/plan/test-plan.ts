@@ -7,7 +7,7 @@ import { capabilitiesWithin } from '../../../nemesis/selection/memory.ts';
 import { schedule, shortestLimitMs } from '../../../nemesis/schedule.ts';
 import type { Capabilities } from '../../cluster/faults.ts';
 import { lateCopiesUs } from '../../cluster/network-model/network.ts';
-import { simulatedWorld } from '../../sim/programs/capabilities.ts';
+import { simulatedWorld } from '../../sim/capabilities.ts';
 import { simulatorDefaults, type SimulatorKnobs } from '../../sim/engine/knobs.ts';
 import { knobsOf, traitsOf } from '../../sim/engine/draw-knobs.ts';
 import { mixedKind } from '../../core/roles.ts';

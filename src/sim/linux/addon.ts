@@ -9,7 +9,7 @@
 import { dirname, join } from 'node:path';
 import realProcess from 'node:process';
 import { attempt } from '../../core/errors.ts';
-import { thread } from '../os/isolation/thread.ts';
+import { thread } from '../thread.ts';
 import { stubFile } from './support.ts';
 
 interface Addon {

@@ -5,7 +5,7 @@ import { closeSync, existsSync, openSync, readFileSync, readSync, writeSync } fr
 import realProcess from 'node:process';
 import { getSystemErrorName } from 'node:util';
 import { attempt, messageOf, RunError } from '../../core/errors.ts';
-import { thread } from '../os/isolation/thread.ts';
+import { thread } from '../thread.ts';
 import { getLong, longs, padded } from './abi.ts';
 import { addon } from './addon.ts';
 import { Affinity } from './affinity.ts';

@@ -14,7 +14,7 @@ import { hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { RunError } from '../../core/errors.ts';
-import { thread } from '../os/isolation/thread.ts';
+import { thread } from '../thread.ts';
 import { noBytes } from './abi.ts';
 import { isSamePlace, reportBytesMax, type Channel, type RealProcess } from './real-process.ts';
 import { Recordings, type Recording, type Request, type Step } from './recordings.ts';

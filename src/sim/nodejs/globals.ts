@@ -38,7 +38,7 @@ import {
 } from '../os/isolation/replace.ts';
 import { onceEach } from '../../core/memoize.ts';
 import { forgetChanges, forgetLeftovers, shareLanguage } from '../os/isolation/shared.ts';
-import { thread } from '../os/isolation/thread.ts';
+import { thread } from '../thread.ts';
 
 /** An event's `timeStamp`: the time at which a program first read it. */
 const timeStamp = onceEach(() => performance.now());

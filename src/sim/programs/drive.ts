@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers';
 import type { Timeline } from '../engine/timeline.ts';
-import { thread } from '../os/isolation/thread.ts';
+import { thread } from '../thread.ts';
 import { runMicrotasks } from '../os/process.ts';
 
 /** Yields to the real event loop after this many events, so that Ctrl-C works during a long run. */

@@ -5,7 +5,7 @@ import { checkRules, type FaultControl } from '../../cluster/faults.ts';
 import type { NativeUsage } from '../../cluster/cluster.ts';
 import { usageIn } from '../linux/usage.ts';
 import type { Prng } from '../../core/prng.ts';
-import { capabilities, simulatedCapabilities } from './capabilities.ts';
+import { capabilities, simulatedCapabilities } from '../capabilities.ts';
 import { compileClients, startClients } from './clients.ts';
 import { replaceGlobals } from '../nodejs/globals.ts';
 import { whyNoCommands } from './kinds.ts';

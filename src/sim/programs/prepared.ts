@@ -12,7 +12,7 @@ import { recordUsage, type Usage } from '../linux/usage.ts';
 import type { Disk } from '../os/fs/disk.ts';
 import type { Directory, Entry } from '../os/fs/entries.ts';
 import { restoreSnapshot, takeSnapshot, type Snapshot } from '../os/fs/snapshot.ts';
-import { thread } from '../os/isolation/thread.ts';
+import { thread } from '../thread.ts';
 import type { World } from '../os/world.ts';
 import { compiled, launchLinux } from './launch.ts';
 import { makeSimulation, type Simulation } from './simulation.ts';

@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { thread } from '../../../src/sim/os/isolation/thread.ts';
+import { thread } from '../../../src/sim/thread.ts';
 import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { trialPlan } from '../../runner/races/runs.ts';

@@ -5,7 +5,7 @@ import type { Evidence } from '../../../nemesis/fault.ts';
 import { answer } from '../../../nemesis/faults/answer.ts';
 import { faultKinds } from '../../../nemesis/index.ts';
 import { nemesisTarget } from '../../../nemesis/target/target.ts';
-import { capabilities } from '../../../src/sim/programs/capabilities.ts';
+import { capabilities } from '../../../src/sim/capabilities.ts';
 import { random } from '../../../src/core/random.ts';
 import { nodes, withStore } from './store/with-store.ts';
 

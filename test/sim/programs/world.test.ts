@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { Cluster } from '../../../src/cluster/cluster.ts';
-import { simulatedWorld } from '../../../src/sim/programs/capabilities.ts';
+import { simulatedWorld } from '../../../src/sim/capabilities.ts';
 import type { SimulatorKnobs } from '../../../src/sim/engine/knobs.ts';
 import { drawKnobs, traitsOf } from '../../../src/sim/engine/draw-knobs.ts';
 import { system, withStore } from '../os/store/with-store.ts';

@@ -4,7 +4,7 @@
 
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { capabilities } from '../../../src/sim/programs/capabilities.ts';
+import { capabilities } from '../../../src/sim/capabilities.ts';
 import { random } from '../../../src/core/random.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { chooseFaults, loadSimulated, subjectOf } from '../../../src/runner/resolve/extensions.ts';

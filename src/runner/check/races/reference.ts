@@ -3,7 +3,7 @@
 import { canRestore, type ServerSystem } from '../../../../systems/server.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { canonical, type Json } from '../../../core/json.ts';
-import { thread } from '../../../sim/os/isolation/thread.ts';
+import { thread } from '../../../sim/thread.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { absent, withAnswers } from '../../../workloads/service/earlier-answers.ts';
 import type { Subject } from '../../resolve/extensions.ts';

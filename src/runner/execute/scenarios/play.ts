@@ -10,7 +10,7 @@ import type { Group, Injector, Stage } from '../../../../nemesis/scenarios/stage
 import { steadyLoad } from '../../../../nemesis/scenarios/steady-load.ts';
 import { Waits, type WaitOptions } from '../../../../nemesis/scenarios/waits.ts';
 import { random } from '../../../core/random.ts';
-import { thread } from '../../../sim/os/isolation/thread.ts';
+import { thread } from '../../../sim/thread.ts';
 import { machinesOf, reactiveOf, trialsOf, type DrawnCourse } from '../../../store/plan.ts';
 import { toleratesOneWayCuts } from '../../check/service/timeline.ts';
 import { statusAgreement } from '../../check/replication/replicas.ts';

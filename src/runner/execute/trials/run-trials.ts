@@ -6,7 +6,7 @@
 
 import { RunError } from '../../../core/errors.ts';
 import { random } from '../../../core/random.ts';
-import { thread } from '../../../sim/os/isolation/thread.ts';
+import { thread } from '../../../sim/thread.ts';
 import type { DrawnCourse, Trials } from '../../../store/plan.ts';
 import { onThreads } from '../../../workloads/generator/threads.ts';
 import { ownWorkload } from '../../../workloads/service/workload.ts';

@@ -6,7 +6,7 @@ import { whyImpossible } from '../../../../nemesis/schedule.ts';
 import { faultsOfClasses } from '../../../../systems/bad-disk.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { omittedFaults } from '../../../runner/resolve/fault-selection.ts';
-import { simulatedCapabilities } from '../../../sim/programs/capabilities.ts';
+import { simulatedCapabilities } from '../../../sim/capabilities.ts';
 import type { CampaignAsked, Unreached } from '../../../store/campaign.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
 import type { CampaignProgress } from '../campaign-api.ts';

@@ -7,7 +7,7 @@ import { anomalyOf, isWrongData } from '../../../runner/causes/wrong-data.ts';
 import { checkOf, classOf } from '../../../runner/check/failures.ts';
 import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 import { subjectOf, type Subject } from '../../../runner/resolve/extensions.ts';
-import { thread } from '../../../sim/os/isolation/thread.ts';
+import { thread } from '../../../sim/thread.ts';
 import { acceptanceOf, acceptedFor, type Acceptance } from '../../../store/acceptance.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';

@@ -1,7 +1,7 @@
 /** A worker thread of a campaign, which executes one assignment at a time. */
 
 import { parentPort } from 'node:worker_threads';
-import { thread } from '../../../sim/os/isolation/thread.ts';
+import { thread } from '../../../sim/thread.ts';
 import { messageOf } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Activity } from '../../../runner/execute/run-events.ts';

@@ -14,7 +14,7 @@ import { within } from '../../../../nemesis/selection/shares.ts';
 import { deaf, edgesOf, minorityOf, mute } from '../../../../nemesis/topology.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { defaultRecoveryS } from '../../../../systems/server.ts';
-import { simulatedCapabilities, simulatedWorld } from '../../../sim/programs/capabilities.ts';
+import { simulatedCapabilities, simulatedWorld } from '../../../sim/capabilities.ts';
 import type { SimulatorKnobs } from '../../../sim/engine/knobs.ts';
 import { drawKnobs } from '../../../sim/engine/draw-knobs.ts';
 import { packageVersion } from '../../../core/package.ts';

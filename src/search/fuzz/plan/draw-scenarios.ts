@@ -16,7 +16,7 @@ import { hasLayer } from '../../../runner/plan/policy.ts';
 import { resolveScenarios } from '../../../runner/plan/resolve-scenarios.ts';
 import type { ScenarioMix } from '../../../runner/plan/scenario-mixes.ts';
 import { drawKnobs } from '../../../sim/engine/draw-knobs.ts';
-import { simulatedWorld } from '../../../sim/programs/capabilities.ts';
+import { simulatedWorld } from '../../../sim/capabilities.ts';
 
 const { rates, lengthsMs } = swarm.scenarios;
 

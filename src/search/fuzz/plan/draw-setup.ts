@@ -9,7 +9,7 @@ import { UsageError } from '../../../core/errors.ts';
 import { random, type Random } from '../../../core/random.ts';
 import { systemUnder, type ChosenFaults } from '../../../runner/resolve/extensions.ts';
 import { drawVariations } from '../../../runner/plan/variations.ts';
-import { simulatedCapabilities } from '../../../sim/programs/capabilities.ts';
+import { simulatedCapabilities } from '../../../sim/capabilities.ts';
 import type { Omission, RunPlan } from '../../../store/plan.ts';
 import { campaignWorkloads, workloadOf } from '../../../workloads/index.ts';
 import type { Workload } from '../../../workloads/workload.ts';

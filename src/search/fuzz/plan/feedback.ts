@@ -10,7 +10,7 @@ import { pickWeighted, random } from '../../../core/random.ts';
 import { systemUnder } from '../../../runner/resolve/extensions.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { completePlan } from '../../../store/proposed-plan.ts';
-import { simulatedCapabilities } from '../../../sim/programs/capabilities.ts';
+import { simulatedCapabilities } from '../../../sim/capabilities.ts';
 import type { SwarmOptions } from './draw-setup.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';
 import { variation } from './swarm.ts';

@@ -9,7 +9,7 @@ import { isModelFree } from '../../../../systems/operations/promises.ts';
 import type { Settings } from '../../../../systems/protocol.ts';
 import { machinesWithoutClients, nodeNames } from '../../../../systems/server.ts';
 import type { Definition } from '../../../../systems/definition.ts';
-import { simulatedCapabilities } from '../../../sim/programs/capabilities.ts';
+import { simulatedCapabilities } from '../../../sim/capabilities.ts';
 import { modelNamed } from '../../../runner/resolve/demands.ts';
 import { parseDuration } from '../../../core/duration.ts';
 import { UsageError } from '../../../core/errors.ts';

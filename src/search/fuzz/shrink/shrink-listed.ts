@@ -11,7 +11,7 @@ import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { checkOf, kindOfClass, leadingWith, isOfClass } from '../../../runner/check/failures.ts';
 import { ReferenceInstance } from '../../../runner/check/races/instance.ts';
 import { lateAttemptsOf } from '../../../runner/check/service/majority-progress.ts';
-import { thread } from '../../../sim/os/isolation/thread.ts';
+import { thread } from '../../../sim/thread.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { isListed, type ListedPlan } from '../../shrink/edits.ts';
 import { evidenceOf, type Evidence } from '../../shrink/focus.ts';

@@ -5,7 +5,7 @@
 
 import realProcess from 'node:process';
 import type { Call } from './callable.ts';
-import { thread } from './thread.ts';
+import { thread } from '../../thread.ts';
 
 type Binding = Record<string, Call | { readonly prototype: Record<string, Call> }>;
 

@@ -6,7 +6,7 @@
 
 import { createRequire } from 'node:module';
 import { changeSettings, settingsNow, type Settings } from './settings.ts';
-import { thread } from './thread.ts';
+import { thread } from '../../thread.ts';
 
 // Programs may have replaced these, too.
 const { defineProperty, deleteProperty, ownKeys } = Reflect;

@@ -1,10 +1,10 @@
 /** Which faults the nemesis can inject into simulated services, and which simulator knobs apply to a system. */
 
-import type { SystemFace } from '../../../systems/protocol.ts';
-import { isServerSystem } from '../../../systems/server.ts';
-import type { Capabilities } from '../../cluster/faults.ts';
-import { simulatorCapabilities } from '../engine/fault-control.ts';
-import type { SimulatorKnobs } from '../engine/knobs.ts';
+import type { SystemFace } from '../../systems/protocol.ts';
+import { isServerSystem } from '../../systems/server.ts';
+import type { Capabilities } from '../cluster/faults.ts';
+import { simulatorCapabilities } from './engine/fault-control.ts';
+import type { SimulatorKnobs } from './engine/knobs.ts';
 
 export const capabilities: Capabilities = {
   cut: true,
