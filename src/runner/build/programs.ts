@@ -24,7 +24,7 @@ export async function buildPrograms(
   if (system.systemKind === 'protocol' || cluster === 'docker' || isRemote(cluster)) return;
   if (cluster === 'sim')
     await (await import('../../sim/programs/kinds.ts')).buildSimulated(system, module, settings, isNativeGo);
-  else await (await import('../../sim/programs/scripts.ts')).buildNative(system, module, settings);
+  else await (await import('../../cluster/servers/defined-programs.ts')).buildNative(system, module, settings);
 }
 
 /** Builds what the runs of a campaign need, and says how the programs run. */

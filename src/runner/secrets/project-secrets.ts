@@ -56,7 +56,7 @@ const textOf = (path: string): string =>
 
 /** A server may log a secret without the label that it has in these places. `folder` has the definition. */
 async function sourcesOf(system: ServerSystem, folder: string) {
-  const { configurationOf } = await import('../../sim/programs/scripts.ts');
+  const { configurationOf } = await import('../../cluster/servers/defined-programs.ts');
   const { programs, files } = configurationOf(system);
   const named = programs.flatMap(({ command, env = {}, cwd = '' }) =>
     [...command, ...Object.values(env)]

@@ -6,6 +6,7 @@ import { delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:pat
 import type { Settings } from '../../../systems/protocol.ts';
 import { neededBy, type ServerSystem } from '../../../systems/server.ts';
 import { goRunOf } from '../../cluster/go/command.ts';
+import { programsAt } from '../../cluster/servers/defined-programs.ts';
 import { findTool } from '../../cluster/tools.ts';
 import { clewCode } from '../../core/code.ts';
 import { attempt } from '../../core/errors.ts';
@@ -55,7 +56,7 @@ async function digestOf(path: string): Promise<string> {
 
 /** The executables, the sources of `go run`, and the files that arguments may name, such as scripts and jars. */
 export async function namedFiles(system: ServerSystem, module: string, settings: Settings): Promise<readonly string[]> {
-  const { programsAt, scriptsOf } = await import('../../sim/programs/scripts.ts');
+  const { scriptsOf } = await import('../../sim/programs/scripts.ts');
   const programs = attempt(() => programsAt(system, ['n1', ...neededBy(system)], settings, false), []);
   const files = programs.flatMap((program) => {
     const folder = resolve(dirname(module), program.cwd ?? '');

@@ -5,7 +5,7 @@ import type { Settings } from '../../../systems/protocol.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
 import { placed, scriptOf } from '../../cluster/nodejs/scripts.ts';
 import { envFilesIn } from '../../cluster/nodejs/options.ts';
-import { programsOfNodes } from './scripts.ts';
+import { programsOfNodes } from '../../cluster/servers/defined-programs.ts';
 
 /** The files that `--env-file` names under these settings. They may lie anywhere. */
 export const envFilesOf = (system: ServerSystem, module: string, settings: Settings): readonly string[] =>

@@ -6,6 +6,7 @@ import type { Settings } from '../../../systems/protocol.ts';
 import { definitionsOf } from '../../../systems/roles.ts';
 import { neededBy, type Program, type ServerSystem } from '../../../systems/server.ts';
 import { builtForm } from '../../cluster/go/build.ts';
+import { programsAt, programsOfNodes } from '../../cluster/servers/defined-programs.ts';
 import { missingProgram } from '../../cluster/servers/programs.ts';
 import { attempt, UsageError } from '../../core/errors.ts';
 import { scriptOf } from '../../cluster/nodejs/scripts.ts';
@@ -14,7 +15,7 @@ import { lackingScript, shellScript } from '../../cluster/nodejs/command-lines.t
 import { unsimulatedOption } from '../nodejs/node-options.ts';
 import { isGo, linuxForm } from './go.ts';
 import { launchGo, launchLinux, launchScript, launchWasi, type Launch, type LaunchContext } from './launch.ts';
-import { isNative, programsAt, programsOfNodes, wasmOf } from './scripts.ts';
+import { isNative, wasmOf } from './scripts.ts';
 import { programOfClient } from '../../cluster/servers/client-program.ts';
 
 interface ProgramKind {

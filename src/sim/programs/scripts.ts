@@ -2,22 +2,13 @@
 
 import { basename, dirname, resolve } from 'node:path';
 import type { Settings } from '../../../systems/protocol.ts';
-import { hasRoles } from '../../../systems/roles.ts';
-import {
-  neededBy,
-  partsOf,
-  programsOf,
-  sampleParts,
-  simulatedForm,
-  type Program,
-  type ServerSystem,
-} from '../../../systems/server.ts';
+import { neededBy, programsOf, type Program, type ServerSystem } from '../../../systems/server.ts';
 import { attempt, UsageError } from '../../core/errors.ts';
 import { readsTypeScript } from '../../core/typescript/registers.ts';
 import { isClews, scriptOf, type Script } from '../../cluster/nodejs/scripts.ts';
 import { preloadsIn, type NodeOptions } from '../../cluster/nodejs/options.ts';
 import { fileOf } from '../nodejs/loader/names.ts';
-import { builtForm } from '../../cluster/go/build.ts';
+import { allNodes, partsAt, programsAt } from '../../cluster/servers/defined-programs.ts';
 import { simulatedTool } from './tools.ts';
 
 /**
@@ -30,9 +21,6 @@ export const wasmOf = ({ command: [file = ''], cwd = '' }: Program, module: stri
 export const isNative = (program: Program, module: string): boolean =>
   !/^(?:node|npm|npx|yarn|pnpm|go|)$/.test(basename(program.command[0] ?? '')) &&
   (scriptOf(program, module) ?? wasmOf(program, module)) === null;
-
-/** The nodes whose programs are looked up, since each node may have its own. */
-const allNodes = Array.from({ length: 7 }, (_, i) => `n${i + 1}`);
 
 /** Skips a missing file, which the program reports itself when it starts. */
 const preloadedBy = (node: NodeOptions): readonly string[] =>
@@ -80,55 +68,6 @@ export const runsScripts = (system: ServerSystem, module: string, settings: Sett
     return script !== null && !isClews(script.path);
   });
 
-/** The programs that nodes run under these settings. */
-export const programsOfNodes = (system: ServerSystem, settings: Settings): readonly Program[] =>
-  programsAt(system, allNodes, settings);
-
-function partsAt(system: ServerSystem, names: readonly string[], settings: Settings, isSimulated = true) {
-  const machines = hasRoles(system)
-    ? [...sampleParts(system).map(({ server }) => server.name), ...neededBy(system)]
-    : names;
-  const nodes = machines.map((name) => ({ name, host: '10.0.0.1', directory: '/' }));
-  return partsOf(system, nodes, settings, (needed) =>
-    typeof needed === 'function' ? {} : isSimulated ? simulatedForm(needed) : needed,
-  );
-}
-
-export function programsAt(
-  system: ServerSystem,
-  names: readonly string[],
-  settings: Settings,
-  isSimulated = true,
-): readonly Program[] {
-  return partsAt(system, names, settings, isSimulated)
-    .flatMap(({ server, runs }) => [
-      ...(runs.prepare?.(server) ?? []),
-      ...(runs.run === undefined ? [] : programsOf(runs, server)),
-      ...(runs.upgrade?.run === undefined ? [] : programsOf(runs.upgrade, server)),
-    ])
-    .map((program) => (isSimulated ? (program.simulated ?? program) : program));
-}
-
-/** The programs and the contents of `files` that a definition gives its machines: by default, and with each variation. */
-export function configurationOf(system: ServerSystem) {
-  const variations = Object.entries(system.variations ?? {}).flatMap(([name, values]) =>
-    values.map((value) => ({ [name]: value })),
-  );
-  // A function may throw for a node that its cluster never has.
-  const collect = <Item>(itemsAt: (name: string, settings: Settings) => readonly Item[]): readonly Item[] =>
-    [{}, ...variations].flatMap((settings) =>
-      [...allNodes, ...neededBy(system)].flatMap((name) => attempt(() => itemsAt(name, settings), [])),
-    );
-  return {
-    programs: collect((name, settings) => programsAt(system, [name], settings, false)).flatMap((program) =>
-      program.simulated === undefined ? [program] : [program, program.simulated],
-    ),
-    files: collect((name, settings) =>
-      partsAt(system, [name], settings, false).flatMap(({ server, runs }) => Object.values(runs.files?.(server) ?? {})),
-    ),
-  };
-}
-
 /** How each machine with a native program starts under these settings, as text that can be compared. `isAlso` adds other programs. */
 export function nativeStartsOf(
   system: ServerSystem,
@@ -147,12 +86,6 @@ export function nativeStartsOf(
       .filter((program) => isNative(program, module) || isAlso(program, module));
     return native.length === 0 ? [] : [JSON.stringify([native, runs.files?.(server)])];
   });
-}
-
-/** Builds the Go programs for this machine before the first run, so that compile errors appear before anything starts. */
-export async function buildNative(system: ServerSystem, module: string, settings: Settings): Promise<void> {
-  for (const program of programsAt(system, ['n1', ...neededBy(system)], settings, false))
-    await builtForm(program, module, 'native');
 }
 
 /** Prepares on this machine what the system's needed servers require in simulated runs, such as a template database. */
