@@ -30,6 +30,8 @@ function only(name, comment, from, allowed, types = []) {
 
 const sim = (path) => `^src/sim/${path}`;
 
+/** The entry point of simulated programs. */
+const simPrograms = sim('programs/index\\.ts$');
 /** What every run may read of the simulator without loading it. */
 const simShared = sim('(capabilities|thread)\\.ts$');
 
@@ -86,6 +88,31 @@ module.exports = {
       severity: 'error',
       from: { path: '^src/runner/check/races/' },
       to: { path: '^src/runner/execute/trials/' },
+    },
+    {
+      name: 'programs-entry-point',
+      comment:
+        'Simulated programs have one entry point. The servers for `needs` have their own, since real clusters run them too.',
+      severity: 'error',
+      from: { pathNot: [sim(''), '^(test|bench)/'] },
+      to: {
+        path: sim(''),
+        pathNot: [simPrograms, simShared, sim('servers/index\\.ts$'), sim('(engine|reexecution)/')],
+      },
+    },
+    {
+      name: 'lazy-programs',
+      comment:
+        'Use import(), so that other runs pay nothing for simulated programs. The exceptions are themselves loaded on demand.',
+      severity: 'error',
+      from: {
+        pathNot: [
+          '^src/cli/debug/',
+          '^src/(init/nightly|runner/pack/pack-run|search/farm/code|search/scenario/service-cast)\\.ts$',
+          '^(test|bench)/',
+        ],
+      },
+      to: { path: simPrograms, dynamic: false, dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'lazy-linux-kernel',
@@ -387,7 +414,7 @@ module.exports = {
         '^src/store/transcript/',
         '^src/cluster/(cluster|clock|faults|node-log|sites|steps)\\.ts$',
         '^src/sim/engine/',
-        '^src/sim/programs/(cluster|kinds)\\.ts$',
+        simPrograms,
         '^src/runner/(resolve/demands|resolve/extensions|check/(crash-classes|failures)|execute/recorder)\\.ts$',
         '^src/runner/check/races/',
         '^src/store/acceptance\\.ts$',

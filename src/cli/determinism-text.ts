@@ -1,7 +1,7 @@
 /** The output of `clew fuzz --check-determinism`. */
 
 import { count } from '../../reports/format/values.ts';
-import type { Leak } from '../sim/os/isolation/leaks.ts';
+import type { Leak } from '../sim/programs/index.ts';
 import type { Divergence } from '../search/fuzz/execute/determinism.ts';
 
 export const divergenceText = (seed: number, { after, before, first, second }: Divergence): readonly string[] => [

@@ -1,7 +1,7 @@
 /** `clew fuzz --check-determinism`: checks that each seed produces the same run twice. */
 
 import { count } from '../../reports/format/values.ts';
-import type { Leak } from '../sim/os/isolation/leaks.ts';
+import type { Leak } from '../sim/programs/index.ts';
 import { exitCodes, messageOf } from '../core/errors.ts';
 import type { FuzzOptions } from '../search/fuzz/resolve/campaign-options.ts';
 import { interruptible } from './interrupt.ts';

@@ -14,7 +14,7 @@ import { quote } from '../core/shell.ts';
 import { manifestIn } from '../core/workspaces.ts';
 import { loadAnySystem } from '../runner/resolve/extensions.ts';
 import { isModulePath } from '../runner/resolve/module-path.ts';
-import { whyNotSimulated } from '../sim/programs/kinds.ts';
+import { whyNotSimulated } from '../sim/programs/index.ts';
 import { fileName } from '../store/layout.ts';
 import { adaptJob, pathFrom, surroundingsOf, upFrom, type Surroundings } from './workflow.ts';
 

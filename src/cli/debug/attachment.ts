@@ -1,7 +1,7 @@
 /** What all debuggers need of Clew's process while they are attached. */
 
 import { spawn } from 'node:child_process';
-import { setDebugged } from '../../sim/os/isolation/watchdog.ts';
+import { setDebugged } from '../../sim/programs/index.ts';
 
 export interface Attachment {
   /** Call it when the run is over. Resolves when the user has left the debugger. */

@@ -2,7 +2,7 @@
 
 import { close, open, url, waitForDebugger } from 'node:inspector';
 import { UsageError } from '../../core/errors.ts';
-import { running } from '../../sim/os/process.ts';
+import { running } from '../../sim/programs/index.ts';
 import { formatMoment, type StoppedRun } from '../../runner/replay/stopped-replay.ts';
 import { allowStops, startDebugger, type Attachment } from './attachment.ts';
 import { say } from '../terminal.ts';

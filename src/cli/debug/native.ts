@@ -8,9 +8,13 @@ import { findTool } from '../../cluster/tools.ts';
 import { attempt, RunError, unknownName, UsageError } from '../../core/errors.ts';
 import { quote } from '../../core/shell.ts';
 import { formatMoment, type StoppedRun } from '../../runner/replay/stopped-replay.ts';
-import type { Connection } from '../../sim/linux/debug/connection.ts';
-import type { Executable } from '../../sim/linux/debug/programs.ts';
-import type { Kernel, Thread } from '../../sim/linux/kernel.ts';
+import {
+  loadLinuxDebugger,
+  type Connection,
+  type Executable,
+  type Kernel,
+  type Thread,
+} from '../../sim/programs/index.ts';
 import { allowStops, startDebugger, type Attachment } from './attachment.ts';
 import { say } from '../terminal.ts';
 import type { DebugOptions } from './options.ts';
@@ -25,11 +29,10 @@ interface Client {
 const installDelve = 'go install github.com/go-delve/delve/cmd/dlv@latest';
 const pollMs = 10;
 
-const listen = async (port: number): Promise<Connection> =>
-  (await import('../../sim/linux/debug/connection.ts')).Connection.listen(port);
+const listen = async (port: number): Promise<Connection> => (await loadLinuxDebugger()).Connection.listen(port);
 
 async function chooseThread(kernel: Kernel, wanted: string | undefined): Promise<Thread> {
-  const { describeProcess, processesOf } = await import('../../sim/linux/debug/programs.ts');
+  const { describeProcess, processesOf } = await loadLinuxDebugger();
   const all = processesOf(kernel);
   const namesOf = ({ program, pid }: (typeof all)[number]): readonly string[] => [basename(program.path), String(pid)];
   const chosen = all.find((one) => wanted === undefined || namesOf(one).includes(wanted));
@@ -97,8 +100,7 @@ export async function attachNative(
   kernel: Kernel,
   options: DebugOptions,
 ): Promise<Attachment | null> {
-  const { checkSymbols, inspectExecutable } = await import('../../sim/linux/debug/programs.ts');
-  const { GdbServer } = await import('../../sim/linux/debug/gdb-server.ts');
+  const { checkSymbols, GdbServer, inspectExecutable } = await loadLinuxDebugger();
   const thread = await chooseThread(kernel, options.process);
   const executable = inspectExecutable(thread);
   if (executable.language === 'java' && options.debugger === undefined) return null;

@@ -21,9 +21,7 @@ import {
   type ReplayStop,
   type StoppedRun,
 } from '../../runner/replay/stopped-replay.ts';
-import { exportDisk } from '../../sim/os/fs/export.ts';
-import { Process } from '../../sim/os/process.ts';
-import type { ServiceCluster } from '../../sim/programs/cluster.ts';
+import { exportDisk, loadLinuxDebugger, Process, type ServiceCluster } from '../../sim/programs/index.ts';
 import { makeDirectories } from '../../store/layout.ts';
 import { machinesOf } from '../../store/plan.ts';
 import { readRun } from '../../store/read.ts';
@@ -197,7 +195,7 @@ class Visit {
   async #visitPrograms(run: StoppedRun, cluster: ServiceCluster): Promise<void> {
     const options = this.#options;
     const { machines, hostOf } = cluster.simulation;
-    const { kernelOf, readFile } = await import('../../sim/linux/start.ts');
+    const { kernelOf, readFile } = await loadLinuxDebugger();
     if (options.disk !== undefined) {
       for (const host of machines.filter(({ name }) => isChosen(options.node, name))) {
         const folder = join(options.disk, host.name);

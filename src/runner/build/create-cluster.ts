@@ -108,13 +108,11 @@ export async function exactCluster(
   const { mutant, settings, seed } = plan;
   const options = { ...own, nodes: machinesOf(plan), seed };
   if (system.systemKind === 'servers') {
-    const { realFilesFor, simulatedServices } = await import('../../sim/programs/cluster.ts');
-    const { loadNeeds } = await import('../../sim/programs/scripts.ts');
+    const { loadContainers, loadNeeds, realFilesFor, simulatedServices } = await import('../../sim/programs/index.ts');
     await loadNeeds(system, settings);
     if (own.simulator?.os?.nativeGo === true && plan.pack === undefined)
       await buildPrograms({ system, module }, 'sim', settings, { isNativeGo: true });
-    if (system.compose !== undefined)
-      await (await import('../../sim/programs/containers/load.ts')).loadContainers(system.compose, module);
+    if (system.compose !== undefined) await loadContainers(system.compose, module);
     return simulatedServices({
       ...options,
       startSeed: plan.startSeed,

@@ -133,8 +133,7 @@ export async function refuseChosenCommands(
   const isTrusted = ([name, value]: readonly [string, Json]): boolean =>
     isHarmless([name, value]) || variations.get(name)?.map(canonical).includes(canonical(value)) === true;
   if (system.systemKind === 'protocol' || given.every(isTrusted) || (!isSimulated && isModulePath(reference))) return;
-  const { nativeStartsOf } = await import('../../sim/programs/scripts.ts');
-  const { isGo, isLinuxGo } = await import('../../sim/programs/go.ts');
+  const { buildSimulated, isGo, isLinuxGo, nativeStartsOf } = await import('../../sim/programs/index.ts');
   const isUsual = (isAlso: typeof isGo): boolean => {
     const usual = nativeStartsOf(system, module, Object.fromEntries(given.filter(isTrusted)), isSimulated, isAlso);
     return nativeStartsOf(system, module, settings, isSimulated, isAlso).every((start) => usual.includes(start));
@@ -143,7 +142,6 @@ export async function refuseChosenCommands(
   if (isUsual(() => false)) {
     if (!isSimulated) return;
     // Only its build shows whether a Go program runs as machine code.
-    const { buildSimulated } = await import('../../sim/programs/kinds.ts');
     await buildSimulated(system, module, settings);
     if (simulator?.os?.nativeGo !== true && isUsual(isLinuxGo)) return;
   }

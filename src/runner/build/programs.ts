@@ -23,7 +23,7 @@ export async function buildPrograms(
 ): Promise<void> {
   if (system.systemKind === 'protocol' || cluster === 'docker' || isRemote(cluster)) return;
   if (cluster === 'sim')
-    await (await import('../../sim/programs/kinds.ts')).buildSimulated(system, module, settings, isNativeGo);
+    await (await import('../../sim/programs/index.ts')).buildSimulated(system, module, settings, isNativeGo);
   else await (await import('../../cluster/servers/defined-programs.ts')).buildNative(system, module, settings);
 }
 
@@ -34,7 +34,7 @@ export async function buildForCampaign(
 ) {
   const { system, module } = loaded;
   if (system.systemKind === 'protocol') return {};
-  const programs = await import('../../sim/programs/kinds.ts');
+  const programs = await import('../../sim/programs/index.ts');
   const hasSites = programs.hasSites(system, module, settings);
   // Most runs of a cluster in Go need its Linux build, so it gets no other unless `stall` is named.
   const needsWasm = trials === 'none' || (hasAllFaults !== true && faults?.map(baseName).includes('stall') === true);

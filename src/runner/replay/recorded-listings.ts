@@ -22,7 +22,7 @@ export async function withRecordedListings(
   const current = { plan: { ...plan, installation }, notes: [] };
   const { system, module } = await subjectOf(plan);
   if (isCurrent || plan.portable !== true || system.systemKind !== 'servers') return current;
-  const { realFilesFor } = await import('../../sim/programs/cluster.ts');
+  const { realFilesFor } = await import('../../sim/programs/index.ts');
   const realFiles = realFilesFor({ portable: true }, { system, module, settings: plan.settings });
   const added = Object.entries(listings).flatMap(([folder, names]) =>
     realFiles

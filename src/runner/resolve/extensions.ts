@@ -24,7 +24,6 @@ import type { CampaignAsked } from '../../store/campaign.ts';
 import { extensionsOf, type RunPlan } from '../../store/plan.ts';
 import { listedWorkloads, workloadOf, workloads } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import { checkDefinition, checkMaxClockSkew } from './definition.ts';
 import { exportsOf, isExported } from './exports.ts';
 import { importModule } from './load-module.ts';
 import { isModulePath } from './modules.ts';
@@ -135,6 +134,8 @@ export async function loadAnySystem(argument: string): Promise<LoadedSystem<Defi
     return { module, system: await definitionOfFile(module) };
   }
   if (isModulePath(argument)) {
+    // It loads the servers for `needs`, which a bundled system can do without.
+    const { checkDefinition, checkMaxClockSkew } = await import('./definition.ts');
     const { module, value } = await exportOf(argument, 'system', {});
     const system = value as System | ServerSystem;
     // A definition that lacks "client" does not look like a server yet.
@@ -198,8 +199,7 @@ export async function loadSystem(argument: string): Promise<LoadedSystem> {
 export async function loadSimulated(argument: string, settings: Settings = {}) {
   const { system, module } = await loadAnySystem(argument);
   if (system.systemKind === 'servers') {
-    const { checkPlatform, loadNeeds, scriptsOf } = await import('../../sim/programs/scripts.ts');
-    const { whyNotSimulated } = await import('../../sim/programs/kinds.ts');
+    const { checkPlatform, loadNeeds, scriptsOf, whyNotSimulated } = await import('../../sim/programs/index.ts');
     checkPlatform();
     const why = whyNotSimulated(system, module, settings);
     if (why !== null)

@@ -128,8 +128,7 @@ export async function clusterFor(
   }
   let why: string | null = null;
   if (asked === 'sim') {
-    const { checkPlatform, loadNeeds } = await import('../../sim/programs/scripts.ts');
-    const { whyNotSimulated } = await import('../../sim/programs/kinds.ts');
+    const { checkPlatform, loadNeeds, whyNotSimulated } = await import('../../sim/programs/index.ts');
     checkPlatform();
     why = whyNotSimulated(system, module, settings);
     if (why === null) {

@@ -56,7 +56,7 @@ async function digestOf(path: string): Promise<string> {
 
 /** The executables, the sources of `go run`, and the files that arguments may name, such as scripts and jars. */
 export async function namedFiles(system: ServerSystem, module: string, settings: Settings): Promise<readonly string[]> {
-  const { scriptsOf } = await import('../../sim/programs/scripts.ts');
+  const { scriptsOf } = await import('../../sim/programs/index.ts');
   const programs = attempt(() => programsAt(system, ['n1', ...neededBy(system)], settings, false), []);
   const files = programs.flatMap((program) => {
     const folder = resolve(dirname(module), program.cwd ?? '');
@@ -77,7 +77,7 @@ export async function filesReadBy(plan: RunPlan, signal: AbortSignal): Promise<r
   const subject = await subjectOf(plan);
   const { system, module } = subject;
   if (system.systemKind === 'protocol') return [];
-  const { realFilesFor } = await import('../../sim/programs/cluster.ts');
+  const { realFilesFor } = await import('../../sim/programs/index.ts');
   const realFiles = realFilesFor(plan, { system, module, settings: plan.settings }, true);
   const options = { runId: 'night', directory: null, simulator: simulatorOf(plan, 'state'), realFiles };
   await executePlan(plan, subject, await exactCluster(plan, subject, options), { signal });

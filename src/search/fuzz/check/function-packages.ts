@@ -3,7 +3,7 @@
 import { statSync } from 'node:fs';
 import type { FunctionEntries } from '../../../cluster/sites.ts';
 import { attempt } from '../../../core/errors.ts';
-import type { ProgramFunction } from '../../../sim/linux/sites/elf-symbols.ts';
+import type { ProgramFunction } from '../../../sim/programs/index.ts';
 import { topicOf, topics, type PackageCoverage, type ProgramCoverage } from '../../../store/function-coverage.ts';
 
 /** Closures, wrappers and initializers, which have no name in the source, and methods that only format. */
@@ -68,7 +68,8 @@ function packagesOf(functions: readonly ProgramFunction[], entered: Uint8Array):
 }
 
 export async function programCoverage({ program, path, table, entered }: FunctionEntries): Promise<ProgramCoverage> {
-  const { openCodeFile } = await import('../../../sim/linux/sites/code-file.ts');
+  const { loadSymbolReader } = await import('../../../sim/programs/index.ts');
+  const { openCodeFile } = await loadSymbolReader();
   // The path may come from another machine.
   const file = attempt(() => (statSync(path).isFile() ? openCodeFile(path) : null), null);
   if (file?.table() !== table) return { program, packages: null };

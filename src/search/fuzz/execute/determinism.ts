@@ -1,7 +1,7 @@
 /** Runs a plan twice to find the first divergence, and records where programs used the real machine. */
 
 import type { NodeEvent } from '../../../cluster/cluster.ts';
-import { watchLeaks, type Leak } from '../../../sim/os/isolation/leaks.ts';
+import type { Leak } from '../../../sim/programs/index.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
@@ -26,17 +26,16 @@ export async function runTwice(plan: RunPlan, subject: Subject) {
   /** One entry per call site. Protocols have none, since they can't reach the real machine. */
   const leaks: Leak[] = [];
   const { runPrograms } = abilitiesOfSystem(subject.system);
-  const stop = runPrograms ? watchLeaks((leak) => leaks.push(leak)) : () => undefined;
+  const programs = runPrograms ? await import('../../../sim/programs/index.ts') : null;
+  const stop = programs?.watchLeaks((leak) => leaks.push(leak));
   try {
     const first = await eventLogOf(plan, subject);
-    if (runPrograms) {
-      (await import('../../../sim/programs/prepared.ts')).prepareAgain();
-      (await import('../../../sim/programs/migrated.ts')).migrateAgain();
-    }
+    programs?.prepareAgain();
+    programs?.migrateAgain();
     const second = await eventLogOf(plan, subject);
     return { divergence: compare(first, second), leaks };
   } finally {
-    stop();
+    stop?.();
   }
 }
 
@@ -61,7 +60,7 @@ export function prefixCheck(plan: RunPlan, subject: Subject) {
     hooks: first.hooks,
     /** With the same `options` as the first run, later runs can still skip the start of their programs. */
     async isRepeatable(options: SimulateOptions = {}): Promise<boolean> {
-      (await import('../../../sim/programs/prepared.ts')).prepareAgain();
+      (await import('../../../sim/programs/index.ts')).prepareAgain();
       const end = new AbortController();
       const second = watch(() => end.abort());
       await simulate(plan, subject, { ...options, ...second.hooks, signal: end.signal, races: 'skip' });
