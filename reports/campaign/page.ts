@@ -42,6 +42,7 @@ import {
   describeVariants,
 } from './failure-text.ts';
 import { PageCharts } from '../charts/page-charts.ts';
+import { readable } from '../format/readable.ts';
 
 const seedsShown = 12;
 
@@ -194,7 +195,7 @@ function failureCard(found: FailureClass, record: CampaignRecord, reportAt: (dir
   const again = commandToRepeat(seeds[0] ?? record.asked.firstSeed, record, 'CAMPAIGN-DIRECTORY');
   return html`<article class="failure-card">
     <h3>${failure}: ${count(times, 'run')}</h3>
-    <p class="explanation">${reasonToShow({ reason, smallest })}</p>
+    <p class="explanation">${readable(reasonToShow({ reason, smallest }))}</p>
     ${
       smallest === null
         ? html`<p class="note">Not shrunk${problem !== undefined && `: ${problem}`}.</p>`

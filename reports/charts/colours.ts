@@ -3,7 +3,7 @@
 /** By the names of the page's CSS variables. */
 export const chartColours = {
   ok: '#2b6cb0',
-  fail: '#79639a',
+  fail: '#c01a9c',
   info: '#a35600',
   p95: '#6aa0d8',
   p99: '#d08a3c',

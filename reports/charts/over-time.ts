@@ -1,7 +1,7 @@
 /** The frame of a chart over the time of a run: its axis, the periods with faults, and the violations. */
 
 import type { TopLevelSpec } from 'vega-lite';
-import { spansOf, ticks, timeAxis, type Interval } from '../html/axis.ts';
+import { spansOf, ticks, timeAxis, type Interval, isShaded } from '../html/axis.ts';
 import { chartColours } from './colours.ts';
 import type { ChartSpec } from './page-charts.ts';
 
@@ -15,6 +15,13 @@ export interface TimeFrame {
 type Layer = Extract<TopLevelSpec, { layer: unknown }>['layer'][number];
 
 export const inSeconds = (ns: number): number => Math.round(ns / 1e3) / 1e6;
+
+/** Explains the shading and the lines, as far as a chart has them. */
+export const describeFrame = ({ endNs, faults, marks }: TimeFrame): string =>
+  [
+    ...(isShaded(faults, endNs) ? ['Shaded: a fault is active.'] : []),
+    ...(marks.length > 0 ? ['A dashed red line is a violation.'] : []),
+  ].join(' ');
 
 /** Each row of the layer's data has its time in the field `seconds`. */
 export function overTime(
@@ -50,7 +57,7 @@ export function overTime(
       },
     },
     layer: [
-      ...(periods.length > 0 ? [shades] : []),
+      ...(isShaded(faults, endNs) ? [shades] : []),
       ...(marks.length > 0 ? [violations] : []),
       { name: 'values', ...layer },
     ],

@@ -6,7 +6,7 @@ import { html, type Html } from './html.ts';
 export const widths = { wide: 1040, narrow: 400 } as const;
 export type Width = keyof typeof widths;
 
-export const margin = { left: 54, right: 12 } as const;
+export const margin = { left: 74, right: 12 } as const;
 
 /** Rounds a coordinate to a tenth of a pixel. */
 export const px = (n: number): string => String(Math.round(n * 10) / 10);
@@ -100,6 +100,20 @@ export function thinned<Period extends Interval>(
     return isFirst || x(period.toNs) - x(period.fromNs) >= 1;
   });
 }
+
+/** Shading that covers more of a chart marks nothing. */
+const shadedShareMax = 2 / 3;
+
+/** Whether the times with faults are worth shading. If not, only their lanes show them. */
+export function isShaded(faults: readonly Interval[], endNs: number): boolean {
+  const { x } = timeAxis('wide', endNs);
+  const covered = spansOf(faults, x).reduce((sum, { left, right }) => sum + right - left, 0);
+  return covered > 0 && covered <= shadedShareMax * (x(endNs) - x(0));
+}
+
+/** A line at each of these times, through a chart that ends at `bottom`. */
+export const violationLines = (marks: readonly number[], x: TimeAxis['x'], bottom: number): readonly Html[] =>
+  marks.map((ns) => html`<path class="failure" d="M${x(ns).toFixed(1)} 0V${bottom}" />`);
 
 /** Shades the times with any fault, behind a chart that ends at `bottom`. Overlapping colours could not be told apart. */
 export const faultShades = (faults: readonly Interval[], x: TimeAxis['x'], bottom: number): readonly Html[] =>

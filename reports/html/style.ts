@@ -64,14 +64,14 @@ const light = `
   --page: #fbfaf7; --card: #ffffff; --text: #1b1c1e; --muted: #5d6168; --rule: #dedcd5; --soft: #f1efe9;
   --valid: #1d7a43; --invalid: #b3261e; --unknown: #8a5a00; --unfinished: #5d6168;
   --valid-soft: #e8f4ea; --invalid-soft: #fcebe8; --unknown-soft: #fbf1dc; --unfinished-soft: #efede7;
-  --ok: #2b6cb0; --fail: #79639a; --info: #a35600; --p95: #6aa0d8; --p99: #d08a3c;
+  --ok: #2b6cb0; --fail: #c01a9c; --info: #a35600; --p95: #6aa0d8; --p99: #d08a3c;
   --leader: #2b6cb0; --leader-text: #ffffff; --candidate: #e0a93b; --follower: #dfe5ec; --down: #3a3b3f; --other: #c9d8c5;
 `;
 const dark = `
   --page: #141518; --card: #1c1e22; --text: #e9e8e4; --muted: #a2a6ae; --rule: #363940; --soft: #25282d;
   --valid: #67c98a; --invalid: #ff8a7e; --unknown: #efb94f; --unfinished: #a2a6ae;
   --valid-soft: #16291d; --invalid-soft: #341a18; --unknown-soft: #2f2511; --unfinished-soft: #25282d;
-  --ok: #6cb0f5; --fail: #b7a3d6; --info: #f0a040; --p95: #3f7cb8; --p99: #b9772f;
+  --ok: #6cb0f5; --fail: #f77fdc; --info: #f0a040; --p95: #3f7cb8; --p99: #b9772f;
   --leader: #4a90d9; --leader-text: #0e0f11; --candidate: #b98a28; --follower: #343b45; --down: #08090a; --other: #3d4c3a;
 `;
 

@@ -2,7 +2,16 @@
 
 import { termProbes, type PolledRole } from '../../src/core/roles.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
-import { axisMarks, margin, thinned, timeAxis, type TimeAxis, type Width, axisTicks } from '../html/axis.ts';
+import {
+  axisMarks,
+  margin,
+  thinned,
+  timeAxis,
+  type TimeAxis,
+  type Width,
+  axisTicks,
+  violationLines,
+} from '../html/axis.ts';
 import type { FaultInterval, ColouredFault } from '../run/fault-intervals.ts';
 import { html, type Html } from '../html/html.ts';
 import { band, bandHeight, type StandingPeriod } from './members.ts';
@@ -155,13 +164,21 @@ const labelOf = (stretch: RolePeriod, withRole: boolean): string => {
   return withRole ? [stretch.role ?? '', term].filter((part) => part !== '').join(' ') : term;
 };
 
-function bar(stretch: RolePeriod, axis: TimeAxis, y: number, term: string): Html {
+/** The first of the texts that fits between two of the `edges`, which are the ends of a bar and the lines across it. */
+function placeLabel(texts: readonly string[], edges: readonly number[]) {
+  for (const text of texts.filter((one) => one !== '')) {
+    const left = edges.find((x, i) => x + text.length * 6.4 + 8 <= (edges[i + 1] ?? x));
+    if (left !== undefined) return { text, x: left + 5 };
+  }
+  return undefined;
+}
+
+function bar(stretch: RolePeriod, axis: TimeAxis, y: number, term: string, lines: readonly number[]): Html {
   const [from, to] = [axis.x(stretch.fromNs), axis.x(stretch.toNs)];
   const width = to - from;
-  const fits = (text: string): boolean => text !== '' && text.length * 6.4 + 8 <= width;
   const kind = roleClass(stretch);
   const long = labelOf(stretch, kind !== 'follower');
-  const label = [long, labelOf(stretch, false)].find(fits);
+  const label = placeLabel([long, labelOf(stretch, false)], [from, ...lines.filter((x) => x > from && x < to), to]);
   const state = stretch.up
     ? `${stretch.role ?? 'no role known'}, ${term} ${String(stretch.term ?? 'unknown')}`
     : 'down';
@@ -172,17 +189,18 @@ function bar(stretch: RolePeriod, axis: TimeAxis, y: number, term: string): Html
       y="${y}"
       width="${Math.max(width, kind === 'leader' ? 1.5 : 0.6).toFixed(1)}"
       height="${barHeight}"
-    />${label !== undefined && html`<text x="${(from + 5).toFixed(1)}" y="${y + 14}">${label}</text>`}</g
+    />${label !== undefined && html`<text x="${label.x.toFixed(1)}" y="${y + 14}">${label.text}</text>`}</g
   >`;
 }
 
-function row(story: NodeStory, axis: TimeAxis, y: number, term: string): Html {
+function row(story: NodeStory, axis: TimeAxis, y: number, term: string, lines: readonly number[]): Html {
   return html`<text class="name" x="${axis.x(0) - 4}" y="${y + 14}" text-anchor="end"
       >${shorten(story.node, nameMax)}</text
     >
-    ${thinned(visible(story.stretches, axis), axis.x, roleClass).map((stretch) => bar(stretch, axis, y, term))}
+    ${thinned(visible(story.stretches, axis), axis.x, roleClass).map((stretch) => bar(stretch, axis, y, term, lines))}
     ${thinned(story.paused, axis.x).map(({ fromNs, toNs }) => {
       const [from, to] = [axis.x(fromNs), axis.x(toNs)];
+      const hasRoom = to - from > 46 && lines.every((x) => Math.abs(x - (from + to) / 2) > 23);
       return html`<g class="paused"
         ><title>paused, ${moment(fromNs)} to ${moment(toNs)}</title
         ><rect
@@ -190,7 +208,7 @@ function row(story: NodeStory, axis: TimeAxis, y: number, term: string): Html {
           y="${y + barHeight - 3}"
           width="${Math.max(1, to - from).toFixed(1)}"
           height="5"
-        />${to - from > 46 && html`<text x="${((from + to) / 2).toFixed(1)}" y="${y + 14}" text-anchor="middle">paused</text>`}</g
+        />${hasRoom && html`<text x="${((from + to) / 2).toFixed(1)}" y="${y + 14}" text-anchor="middle">paused</text>`}</g
       >`;
     })}
     ${story.crashes.map(({ atNs, message }) => {
@@ -213,7 +231,7 @@ interface Bands {
 }
 
 /**
- * Draws the timelines as SVG, above the faults. `marks` are the times of violations, drawn as vertical lines.
+ * Draws the timelines as SVG, above the faults. `marks` are the times of violations in ascending order, drawn as vertical lines.
  */
 export function timeline(
   stories: readonly NodeStory[],
@@ -242,7 +260,7 @@ export function timeline(
     aria-label="Role and term of each node, and the faults, over time"
   >
     <g class="axis"><path d="${grid.join('')}" /></g>
-    ${drawing} ${stories.map((story, i) => row(story, axis, top + i * height, term))}
+    ${drawing} ${stories.map((story, i) => row(story, axis, top + i * height, term, marks.map(axis.x)))}
     ${stories.map(({ node }, i) => versionBand(versions.get(node) ?? [], axis, top + i * height + barHeight + bandGap + ofStandings))}
     ${standings?.map((periods, i) =>
       band(
@@ -251,8 +269,7 @@ export function timeline(
         top + i * height + barHeight + bandGap,
       ),
     )}
-    ${marks.map((ns) => html`<path class="failure" d="M${axis.x(ns).toFixed(1)} 0V${bottom}" />`)}
-    ${axisMarks(axis, bottom)}
+    ${violationLines(marks, axis.x, bottom)} ${axisMarks(axis, bottom)}
   </svg>`;
 }
 

@@ -12,6 +12,7 @@ import { shortReason } from './short-reason.ts';
 import { describeSkipped } from '../format/checks.ts';
 import { untestedView } from './untested.ts';
 import type { Explanation } from '../explanation/explanation.ts';
+import { readable } from '../format/readable.ts';
 
 export const verdictLabels: Readonly<Record<VerdictStatus, string>> = {
   valid: 'Valid',
@@ -35,7 +36,7 @@ export const fact = (name: string, value: string): Html =>
 /** A name such as `k0` or `one-value` is not capitalised. */
 const beginsWithWord = (text: string): boolean => /^[a-z]+ /.test(text);
 
-/** Its report has no violation to explain, so it shows one screen and folds the rest. An imported history is no run. */
+/** Its report has no violation to explain, so it shows an overview and folds the rest. An imported history is no run. */
 export const isValidRun = ({ workload }: ReportSubject, { answer }: Summary): boolean =>
   answer === 'valid' && workload !== null;
 
@@ -75,8 +76,10 @@ export function banner(
         <span>${symbols[answer]} ${verdictLabels[answer]}</span> <span class="headline">${summary.headline}</span>
       </h1>
       ${leadSentences(summary.lead, subject.hasTimes).map((text) => html`<p class="lead">${text}</p>`)}
-      <p class="reason ${beginsWithWord(summary.reason) ? 'sentence' : ''}">${withLinks(shortReason(summary))}</p>
-      ${summary.answered !== null && html`<p class="answered">${withLinks(summary.answered)}</p>`}
+      <p class="reason ${beginsWithWord(summary.reason) ? 'sentence' : ''}">
+        ${withLinks(readable(shortReason(summary)))}
+      </p>
+      ${summary.answered !== null && html`<p class="answered">${withLinks(readable(summary.answered))}</p>`}
       ${summary.advice !== null && html`<p class="advice"><strong>What to do:</strong> ${summary.advice}</p>`}
       ${remarks.length > 0 && html`<div class="remarks">${remarks.map((remark) => html`<p>${remark}</p>`)}</div>`}
       ${isBrief && untestedView(summary)}

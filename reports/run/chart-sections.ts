@@ -1,7 +1,7 @@
 /** The sections of a run's page that consist of charts. */
 
 import { seriesColour } from '../charts/colours.ts';
-import type { TimeFrame } from '../charts/over-time.ts';
+import { type TimeFrame, describeFrame } from '../charts/over-time.ts';
 import type { PageCharts } from '../charts/page-charts.ts';
 import { count, duration, number } from '../format/values.ts';
 import type { Section } from '../html/document.ts';
@@ -22,6 +22,7 @@ import { measuredIn } from './findings.ts';
 import type { Statistics } from './shown-run.ts';
 import type { ReportSubject } from './subject.ts';
 import type { Summary } from './summary.ts';
+import { isValidRun } from './banner.ts';
 
 interface ChartInput {
   readonly subject: ReportSubject;
@@ -49,7 +50,7 @@ const figure = (title: string, note: string, chart: Html): Html =>
     ${chart}
   </figure>`;
 
-function operationFigures(input: ChartInput): Html {
+function operationFigures(input: ChartInput): readonly (Html | false | null)[] {
   const { summary, faults, charts } = input;
   const { callCount, counts, endNs } = summary;
   const frame = frameOf(input);
@@ -59,9 +60,9 @@ function operationFigures(input: ChartInput): Html {
   const total = callCount - counts.open;
   const reduced =
     points.length < total
-      ? ` ${number(points.length)} of ${count(total, 'operation')} are drawn: each stands for its neighbours with the same outcome. The quantiles below are exact.`
+      ? ` ${number(points.length)} of ${count(total, 'operation')} are drawn: each stands for its neighbours with the same outcome.`
       : '';
-  return html`${[
+  return [
     figure(
       'Latency of each operation',
       `From invocation to completion, by invocation time.${reduced}`,
@@ -71,7 +72,7 @@ function operationFigures(input: ChartInput): Html {
     windows.some((window) => window.counts.ok > 0) &&
       figure(
         'Latency quantiles',
-        `Successful operations, in windows of ${duration(length)}.`,
+        `All successful operations, in windows of ${duration(length)}.`,
         charts.add('quantiles', quantilesChart(windows, frame), quantileSeries),
       ),
     windows.length > 0 &&
@@ -80,7 +81,7 @@ function operationFigures(input: ChartInput): Html {
         `Completions per second, in windows of ${duration(length)}.`,
         charts.add('throughput', throughputChart(windows, frame), outcomeSeries),
       ),
-  ]}`;
+  ];
 }
 
 export function performanceSection(input: ChartInput): Section | null {
@@ -96,8 +97,18 @@ export function performanceSection(input: ChartInput): Section | null {
       ),
     );
   if (!isCharted(input) && measured.length === 0) return null;
-  const body = html`${subject.faults !== null && html`<p class="note">Shaded: a fault is active.</p>`}
-  ${isCharted(input) && operationFigures(input)}${measured}`;
+  const [first, ...others] = [...(isCharted(input) ? operationFigures(input) : []), ...measured];
+  const note = describeFrame(frameOf(input));
+  // This section is open on the page of a valid run, just below the lanes of the faults.
+  const isFolded = isValidRun(subject, summary) && isCharted(input);
+  const body = html`${note !== '' && html`<p class="note">${note}</p>`}${first}${
+    isFolded
+      ? html`<details>
+          <summary>Quantiles and throughput</summary>
+          ${others}
+        </details>`
+      : others
+  }`;
   return { id: 'latency', title: 'Latency and throughput', body };
 }
 
@@ -109,7 +120,7 @@ export function agreementSection(input: ChartInput): Section | null {
   const shares = all.map(({ time, value }) => ({ time, value: Math.min(100, Math.max(0, value)) }));
   const body = figure(
     'Percentage of keys on which all replicas agree',
-    'Counts keys written in the last second, and older keys whose replicas still differ. Shaded: a fault is active. Nodes that are down are left out.',
+    `Counts keys written in the last second, and older keys whose replicas still differ. Nodes that are down are left out. ${describeFrame(frameOf(input))}`,
     charts.add('agreement', measuredChart('Replica agreement', shares, frameOf(input))),
   );
   return { id: 'agreement', title: 'Replica agreement', body: html`${body}${kindLanesChart(faults, summary.endNs)}` };

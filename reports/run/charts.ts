@@ -73,8 +73,14 @@ export function latencyChart(points: readonly LatencyPoint[], frame: TimeFrame):
     'Latency of each operation over time',
     frame,
     {
-      data: { values: [...points] },
-      mark: { type: 'point', filled: true, size: 16, opacity: 1 },
+      // Most operations succeed, so they are lighter and lie below the others.
+      data: { values: points.toSorted((a, b) => Number(a.outcome !== 'ok') - Number(b.outcome !== 'ok')) },
+      mark: {
+        type: 'point',
+        filled: true,
+        size: { expr: "datum.outcome == 'ok' ? 14 : 30" },
+        opacity: { expr: "datum.outcome == 'ok' ? 0.6 : 1" },
+      },
       encoding: {
         y: latencyEncoding,
         color: colourBy('outcome', outcomeSeries),

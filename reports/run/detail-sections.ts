@@ -17,7 +17,6 @@ import { hasRoles, roleKey, timeline } from '../protocols/timeline.ts';
 import { number } from '../format/values.ts';
 import { runFiles } from '../../src/store/run.ts';
 import { coverageTable, rolesTable } from './coverage.ts';
-import { hasScenarios } from './fault-lanes.ts';
 import { swatch } from '../html/swatch.ts';
 import { versionKey } from '../protocols/versions.ts';
 import { type View, contextOf } from './page-view.ts';
@@ -43,10 +42,7 @@ export function consistencySection(view: View): Section | null {
 }
 
 /** A legend with the colour of each fault kind, and its description if `descriptions` has one. */
-function kindsLegend(
-  faults: readonly ColouredFault[],
-  descriptions: Readonly<Record<string, string>> = {},
-): Html | null {
+function kindsLegend(faults: readonly ColouredFault[], descriptions: Readonly<Record<string, string>>): Html | null {
   const kinds = new Map(faults.map((fault) => [fault.kind, fault.colour]));
   if (kinds.size === 0) return null;
   return html`<ul class="legend">
@@ -73,9 +69,8 @@ export function nodesSection({ subject, summary, faults, marks }: View): Section
     <figure class="chart">
       ${bothWidths((width) => timeline(stories, faults, marks, summary.endNs, width, term, summary))}
       <figcaption>
-        ${hasScenarios(faults) && kindsLegend(faults)} ${meaning}
-        ${isPolled && 'Roles are polled, so a bar lasts until a poll has shown a change.'} ${belongs}${thinning}
-        ${faults.length > 0 && html`The <a href="#faults">faults</a> have a lane for each ${hasScenarios(faults) ? 'scenario' : 'kind'}.`}
+        ${meaning} ${isPolled && 'Roles are polled, so a bar lasts until a poll has shown a change.'}
+        ${belongs}${thinning} ${faults.length > 0 && html`The <a href="#faults">faults</a> have a lane for each kind.`}
         ${marks.length > 0 && 'A dashed line is a violation.'}
       </figcaption>
     </figure>`;

@@ -162,11 +162,20 @@ export function pictureSections({
   subject,
   summary: { byIndex, endNs },
   faults,
+  marks,
   rows,
   timelines,
 }: View): readonly (Section | null)[] {
   return timelines.map(([id, picture]) => {
-    const body = pictureBody(picture, { faults, endNs, byIndex, rows, lineOf: subject.lineOf });
+    // A picture has its own red bars, which more lines would hide.
+    const body = pictureBody(picture, {
+      faults,
+      marks: marks.slice(0, 1),
+      endNs,
+      byIndex,
+      rows,
+      lineOf: subject.lineOf,
+    });
     return body === null ? null : { id, title: picture.title, body };
   });
 }

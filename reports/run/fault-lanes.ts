@@ -1,4 +1,4 @@
-/** Draws faults over time in lanes, one for each scenario or kind. No bar covers another, however many faults overlap. */
+/** Draws faults over time in lanes, one for each kind. No bar covers another, however many faults overlap. */
 
 import type { ScenarioPeriod } from '../../src/store/run.ts';
 import { count, moment, number, shorten, spacedName } from '../format/values.ts';
@@ -16,47 +16,29 @@ export function scenarioAt(scenarios: readonly ScenarioPeriod[], ns: number): st
   return last !== undefined && ns < Math.round((last.toMs ?? Infinity) * 1e6) ? spacedName(last.name) : undefined;
 }
 
-export const hasScenarios = (faults: readonly ColouredFault[]): boolean =>
-  faults.some(({ scenario }) => scenario !== undefined);
+export const faultLanes = (faults: readonly ColouredFault[]): FaultLanes => Map.groupBy(faults, faultName);
 
-export const faultLanes = (faults: readonly ColouredFault[]): FaultLanes =>
-  Map.groupBy(faults, hasScenarios(faults) ? ({ scenario }) => scenario ?? 'other faults' : faultName);
-
-type Bar = Span<ColouredFault>;
-
-const overlap = (a: Bar, b: Bar): boolean => a.left < b.right && b.left < a.right;
-
-/** Splits a lane into rows. Each kind stays in one row, so a lane has at most as many rows as there are kinds. */
-function rowsOf(faults: readonly ColouredFault[], axis: TimeAxis): readonly (readonly Bar[])[] {
-  const rows: Bar[][] = [];
-  for (const ofKind of Map.groupBy(faults, ({ kind }) => kind).values()) {
-    const bars = spansOf(ofKind, axis.x);
-    const free = rows.find((row) => !row.some((other) => bars.some((bar) => overlap(bar, other))));
-    if (free === undefined) rows.push([...bars]);
-    else free.push(...bars);
-  }
-  return rows;
-}
-
+const laneHeight = 12;
 const tooltipLinesMax = 6;
 
-function drawBar({ left, right, parts }: Bar, y: number, height: number): Html {
+function drawBar({ left, right, parts }: Span<ColouredFault>, y: number): Html {
   const lines = parts
     .slice(0, tooltipLinesMax)
-    .map((fault) => `${faultLabel(fault)}, ${moment(fault.fromNs)} to ${moment(fault.toNs)}`);
+    .map(
+      (fault) =>
+        `${faultLabel(fault)}, ${moment(fault.fromNs)} to ${moment(fault.toNs)}${fault.scenario === undefined ? '' : ` (${fault.scenario})`}`,
+    );
   const more = parts.length > lines.length ? [`and ${number(parts.length - lines.length)} more`] : [];
   return html`<rect
     x="${px(left)}"
     y="${px(y)}"
     width="${px(right - left)}"
-    height="${px(height)}"
+    height="${laneHeight}"
     fill="${parts[0].colour}"
     ><title>${[...lines, ...more].join('\n')}</title></rect
   >`;
 }
 
-const laneHeightMin = 12;
-const rowHeightMin = 4;
 const laneGap = 2;
 /** Of a lane's name, on average. */
 export const characterWidth = 6;
@@ -67,21 +49,18 @@ export function drawFaultLanes(lanes: FaultLanes, axis: TimeAxis, top: number) {
   const drawing: Html[] = [];
   let bottom = top;
   for (const [name, faults] of lanes) {
-    const rows = rowsOf(faults, axis);
-    const height = Math.max(laneHeightMin, rows.length * rowHeightMin);
-    const rowHeight = height / rows.length;
     const y = bottom + laneGap;
     drawing.push(
       html`<g class="fault-lane">
         <title>${name}: ${count(faults.length, 'fault')}</title>
-        <path d="M${left} ${y}H${px(axis.x(axis.endNs))}v${height}H${left}z" />
-        <text x="${left - 4}" y="${y + height / 2 + 4}" text-anchor="end"
-          >${shorten(name, Math.floor(left / characterWidth) + 1)}</text
+        <path d="M${left} ${y}H${px(axis.x(axis.endNs))}v${laneHeight}H${left}z" />
+        <text x="${left - 4}" y="${y + laneHeight / 2 + 4}" text-anchor="end"
+          >${shorten(name, Math.floor(left / characterWidth) - 1)}</text
         >
-        ${rows.map((bars, i) => bars.map((bar) => drawBar(bar, y + i * rowHeight, rowHeight)))}
+        ${spansOf(faults, axis.x).map((bar) => drawBar(bar, y))}
       </g>`,
     );
-    bottom = y + height;
+    bottom = y + laneHeight;
   }
   return { drawing, bottom };
 }
@@ -91,7 +70,7 @@ export function kindLanesChart(faults: readonly ColouredFault[], endNs: number):
   if (faults.length === 0) return null;
   return bothWidths((width) => {
     const axis = timeAxis(width, endNs);
-    const { drawing, bottom } = drawFaultLanes(Map.groupBy(faults, faultName), axis, 0);
+    const { drawing, bottom } = drawFaultLanes(faultLanes(faults), axis, 0);
     return html`<svg viewBox="0 0 ${axis.width} ${bottom}" role="img" aria-label="Faults over time">${drawing}</svg>`;
   });
 }

@@ -3,7 +3,7 @@
 import type { Loss, LossTimes } from '../../checkers/data/loss.ts';
 import { duration, number } from '../format/values.ts';
 import { chartColours } from '../charts/colours.ts';
-import { inSeconds, overTime, type TimeFrame } from '../charts/over-time.ts';
+import { inSeconds, overTime, type TimeFrame, describeFrame } from '../charts/over-time.ts';
 import { colourBy, type ChartSpec, type PageCharts, type Series } from '../charts/page-charts.ts';
 import { html, type Html } from '../html/html.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
@@ -54,14 +54,14 @@ export function lossPlot(
 ): Html | null {
   if (when === undefined) return null;
   const series = new Map([...lossSeries].filter(([name]) => unread > 0 || name !== 'no final read'));
+  const frame = { endNs, faults, marks: [] };
   const excused = when.missing.reduce((a, b) => a + b, 0) - lost;
   return html`<figure class="chart loss">
     <p class="note">
-      Acknowledged writes, in windows of
-      ${duration(when.windowNs)}.${faults.length > 0 && ' Shaded: a fault is active.'}
+      Acknowledged writes, in windows of ${duration(when.windowNs)}. ${describeFrame(frame)}
       ${excused > 0 && `Operations without a response may have taken ${number(excused)} of the red ones.`}
     </p>
-    ${charts.add('lost-writes', lossChart(when, { endNs, faults, marks: [] }), series)} ${kindLanesChart(faults, endNs)}
+    ${charts.add('lost-writes', lossChart(when, frame), series)} ${kindLanesChart(faults, endNs)}
   </figure>`;
 }
 

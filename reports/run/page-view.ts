@@ -15,7 +15,7 @@ import { focusOn, type Focused } from '../program/focus.ts';
 import type { Action } from '../program/actions.ts';
 import { violationOf, type Violation } from '../space-time/section.ts';
 import type { ReportSubject } from './subject.ts';
-import { summarise, type Summary } from './summary.ts';
+import { summarise, type Summary, timeOfViolation } from './summary.ts';
 import { takenFrom, type Taken } from '../protocols/removals.ts';
 import { answeredBy } from '../protocols/responder.ts';
 import { sideBySide, type SideBySide } from '../transactions/side-by-side.ts';
@@ -48,7 +48,7 @@ export interface View {
   readonly faults: readonly ColouredFault[];
   /** The operations that have a table row to link to. Grows while the page is built. */
   readonly rows: Rows;
-  /** The times of wrong responses and crashes. */
+  /** The times of wrong responses, broken invariants and crashes. */
   readonly marks: readonly number[];
   readonly charts: PageCharts;
   /** The system's and the workload's own pictures. */
@@ -104,7 +104,7 @@ export function viewOf(subject: ReportSubject, charts: PageCharts): View {
     rows: new Set(),
     charts,
     timelines: picturesOf(subject, summary.endNs),
-    marks: [...wrong.map(({ time }) => time), ...crashed].sort((a, b) => a - b).slice(0, marksMax),
+    marks: marksOf(summary, [...wrong.map(({ time }) => time), ...crashed]),
   };
 }
 
@@ -115,6 +115,16 @@ function withTaken(violation: Violation, { by }: Taken): Violation {
   return by === null || shownBy.length === 0 || shownBy.at(-1) === by
     ? violation
     : { ...violation, shownBy: [...others, by, ...shownBy.slice(-1)] };
+}
+
+/** The first violation of each checker, and the earliest of the `others`. */
+function marksOf({ checkers, byIndex }: Summary, others: readonly number[]): readonly number[] {
+  const first = checkers.flatMap(({ answer, verdict }) =>
+    answer === 'invalid' ? (timeOfViolation(verdict, byIndex) ?? []) : [],
+  );
+  // Verdicts have their times in ms, so the same moment may differ by rounding.
+  const times = [...first, ...others.toSorted((a, b) => a - b)].map((ns) => Math.round(ns / 1e3) * 1e3);
+  return [...new Set(times)].slice(0, marksMax).sort((a, b) => a - b);
 }
 
 export function contextOf({

@@ -95,6 +95,7 @@ function render(subject: ReportSubject, charts: PageCharts): string {
     causalitySection(view),
   ].filter((section) => section !== null);
   const states = quoted === null ? [nodeStateSection(view), sent] : [sent, nodeStateSection(view)];
+  const latency = performanceSection(view);
   const details = [
     spansSection(view),
     transcriptSection(view),
@@ -109,7 +110,7 @@ function render(subject: ReportSubject, charts: PageCharts): string {
     checkersSection(view),
     faultsSection(view),
     clockSection(view),
-    performanceSection(view),
+    latency,
     operationsSection(view),
     logged,
     keptFilesSection(view),
@@ -129,7 +130,7 @@ function render(subject: ReportSubject, charts: PageCharts): string {
     ]),
   ].filter((section) => section !== null);
   const open = isValidRun(subject, summary)
-    ? [overview]
+    ? [overview, latency]
     : summary.answer === 'invalid'
       ? openSections(leading, [
           ordered,

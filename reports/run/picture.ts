@@ -4,21 +4,34 @@
  */
 
 import type { Mark, Picture } from '../../checkers/picture.ts';
-import { axisMarks, bothWidths, faultShades, margin, timeAxis, type Width } from '../html/axis.ts';
+import {
+  axisMarks,
+  bothWidths,
+  faultShades,
+  margin,
+  timeAxis,
+  type Width,
+  isShaded,
+  violationLines,
+} from '../html/axis.ts';
 import type { FaultInterval } from './fault-intervals.ts';
 import { graph, isGraph } from './graph.ts';
 import { html, type Html } from '../html/html.ts';
 import { linkTo } from './links.ts';
 import type { Call } from './operations.ts';
-import { quantile } from './statistics.ts';
+import { quantile, quantilesFor } from './statistics.ts';
 import { legend } from './tables.ts';
 import { count, duration, moment, number, operation, outcome, shorten } from '../format/values.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
+import { describeFrame } from '../charts/over-time.ts';
+import { drawFaultLanes, faultLanes } from './fault-lanes.ts';
 
 /** The context of the run that a timeline is drawn in. */
 export interface Around {
   readonly faults: readonly (FaultInterval & { readonly colour: string })[];
   readonly endNs: number;
+  /** The times of violations. */
+  readonly marks: readonly number[];
   /** The calls by the index of their invocation or completion. */
   readonly byIndex: ReadonlyMap<number, Call>;
   /** Which operations have a row that can be linked to. */
@@ -246,8 +259,11 @@ function chart(picture: Picture, around: Around, width: Width): Html {
       .find((index) => rows.has(index));
     return linkTo(rows, rowed, drawnBar);
   };
-  return html`<svg viewBox="0 0 ${axis.width} ${bottom + 20}" role="group" aria-label="${title}">
-    ${unit === undefined && faultShades(faults, x, bottom)}
+  const hasFaultLanes = unit === undefined && !isShaded(faults, endNs);
+  const below = drawFaultLanes(faultLanes(hasFaultLanes ? faults : []), axis, bottom);
+  return html`<svg viewBox="0 0 ${axis.width} ${below.bottom + 20}" role="group" aria-label="${title}">
+    ${hasFaultLanes ? below.drawing : unit === undefined && faultShades(faults, x, bottom)}
+    ${unit === undefined && violationLines(around.marks, x, below.bottom)}
     ${drawn.map(
       ({ name, bars, top, height, joined }) =>
         html`<text
@@ -259,7 +275,7 @@ function chart(picture: Picture, around: Around, width: Width): Html {
           >${joined}${bars.map((one) => bar(one, top, height))}`,
     )}
     ${barsWithoutTooltip(silent)}
-    ${unit === undefined ? axisMarks(axis, bottom) : columnMarks(first, last, width === 'wide' ? 12 : 5, x, bottom)}
+    ${unit === undefined ? axisMarks(axis, below.bottom) : columnMarks(first, last, width === 'wide' ? 12 : 5, x, bottom)}
   </svg>`;
 }
 
@@ -279,8 +295,9 @@ function durations({ states, lanes }: Pick<Picture, 'states' | 'lanes'>, endNs: 
   );
   if (all.length === 0) return null;
   const byState = Map.groupBy(all, ({ state }) => state);
+  const columns = quantilesFor([...byState.values()].map(({ length }) => length));
   return wideTable(
-    ['State', ...['Times', 'Median', '99 %', 'Longest'].map(overNumbers), 'Which'],
+    ['State', ...['Times', ...columns.map(({ title }) => title), 'Longest'].map(overNumbers), 'Which'],
     Object.keys(states).flatMap((state) => {
       const some = (byState.get(state) ?? []).toSorted((a, b) => a.ns - b.ns);
       const longest = some.at(-1);
@@ -290,7 +307,8 @@ function durations({ states, lanes }: Pick<Picture, 'states' | 'lanes'>, endNs: 
       return html`<tr>
         <td>${state}</td>
         <td class="number">${number(some.length)}</td>
-        ${[0.5, 0.99, 1].map((share) => html`<td class="number">${duration(quantile(each, share))}</td>`)}
+        ${columns.map(({ share, samplesMin }) => html`<td class="number">${each.length < samplesMin ? '–' : duration(quantile(each, share))}</td>`)}
+        <td class="number">${duration(longest.ns)}</td>
         <td>${name === lane || lane === '' ? name : `${name} at ${lane}`}, from ${moment(from)}</td>
       </tr>`;
     }),
@@ -315,7 +333,7 @@ export function pictureBody(picture: Picture, around: Around): Html | null {
   }
   return html`<p class="note">
       ${picture.legend} ${unit === undefined && 'Intervals too short to draw appear only in the table.'}
-      ${unit === undefined && around.faults.length > 0 && 'Shaded: a fault is active.'}
+      ${unit === undefined && describeFrame(around)}
       ${left > 0 && `${count(left, 'more lane')} ${left === 1 ? 'is' : 'are'} not drawn.`}
     </p>
     ${legend(key)}

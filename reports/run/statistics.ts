@@ -43,6 +43,16 @@ export function quantile(sorted: ArrayLike<number>, q: number): number {
   return sorted[Math.max(0, Math.ceil(q * sorted.length) - 1)] ?? Number.NaN;
 }
 
+/** Of fewer than `samplesMin` values, a quantile is just the smallest or the largest. */
+const tableQuantiles = [
+  { title: 'Median', field: 'p50', share: 0.5, samplesMin: 3 },
+  { title: '99 %', field: 'p99', share: 0.99, samplesMin: 100 },
+] as const;
+
+/** The quantiles that get a column in a table whose rows have these numbers of samples. */
+export const quantilesFor = (samples: readonly number[]) =>
+  tableQuantiles.filter(({ samplesMin }) => samples.some((count) => count >= samplesMin));
+
 /** Latencies are those of `ok` operations, in ns; NaN when there are none. */
 interface Figures {
   readonly counts: OutcomeCounts;

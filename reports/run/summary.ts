@@ -282,7 +282,7 @@ function adviceOf({ verdict }: CheckerLine, checkCommand: Summarised['checkComma
 }
 
 /** When the verdict's first violation showed, in ns. Null if it names no time. */
-function timeOfViolation(verdict: Verdict | undefined, byIndex: ReadonlyMap<number, Call>): number | null {
+export function timeOfViolation(verdict: Verdict | undefined, byIndex: ReadonlyMap<number, Call>): number | null {
   if (verdict === undefined) return null;
   const call = byIndex.get(findingsIn(verdict)[0]?.operation ?? -1);
   if (call !== undefined) return (call.completion ?? call.invocation).time;

@@ -6,12 +6,11 @@ import { fateOf, faultAction, targetsOf, type ColouredFault } from './fault-inte
 import type { FaultFate } from '../../src/history/nemesis-record.ts';
 import { html, type Html } from '../html/html.ts';
 import { callOutcomes } from './operations.ts';
-import type { Row } from './statistics.ts';
+import { type Row, quantilesFor } from './statistics.ts';
 import { markOf, type CheckerLine } from './summary.ts';
 import { duration, moment, number, shorten } from '../format/values.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { truncateNames } from '../format/truncate.ts';
-import { hasScenarios } from './fault-lanes.ts';
 import type { Setting } from './subject.ts';
 import { swatch } from '../html/swatch.ts';
 
@@ -77,7 +76,7 @@ const fateMarks: Readonly<Record<FaultFate, Html>> = {
 };
 
 export function faultsTable(faults: readonly ColouredFault[]): Html {
-  const showsScenarios = hasScenarios(faults);
+  const showsScenarios = faults.some(({ scenario }) => scenario !== undefined);
   return wideTable(
     [
       overNumbers('From'),
@@ -129,13 +128,18 @@ export function latencyTable(rows: readonly Row[], hasTimes: boolean): Html {
     rows.map(({ f }) => f),
     60,
   );
+  const columns = quantilesFor(rows.map(({ counts }) => counts.ok));
+  const latenciesOf = (row: Row): readonly number[] => [
+    ...columns.map(({ field, samplesMin }) => (row.counts.ok < samplesMin ? Number.NaN : row[field])),
+    row.max,
+  ];
   const time = (ns: number): string => (Number.isNaN(ns) ? '–' : duration(ns));
   return wideTable(
     [
       'Operation',
       'Share',
       ...shown.map((outcome) => overNumbers(outcomeNames[outcome])),
-      ...(hasTimes ? ['median', '99 %', 'slowest ok'].map(overNumbers) : []),
+      ...(hasTimes ? [...columns.map(({ title }) => title.toLowerCase()), 'slowest ok'].map(overNumbers) : []),
     ],
     rows.map(
       (row, i) =>
@@ -143,7 +147,7 @@ export function latencyTable(rows: readonly Row[], hasTimes: boolean): Html {
           <td><code>${names[i]}</code></td>
           <td class="bars">${bars(row, most)}</td>
           ${shown.map((outcome) => html`<td class="number">${number(row.counts[outcome])}</td>`)}
-          ${hasTimes && [row.p50, row.p99, row.max].map((ns) => html`<td class="number">${time(ns)}</td>`)}
+          ${hasTimes && latenciesOf(row).map((ns) => html`<td class="number">${time(ns)}</td>`)}
         </tr>`,
     ),
   );

@@ -20,6 +20,7 @@ import { describeSkipped, describeSkippedCount } from '../format/checks.ts';
 import { shortCrash } from '../run/short-reason.ts';
 import { explanationOf } from '../explanation/select.ts';
 import { quotedFinding } from '../run/evidence.ts';
+import { readable } from '../format/readable.ts';
 
 /** Each function colours a text, or returns it unchanged if colours are off. */
 export type Colours = Readonly<Record<'bold' | 'dim' | 'green' | 'red' | 'yellow', (text: string) => string>>;
@@ -98,7 +99,7 @@ export function renderTerminal(
   const verdict = bold(paint[answer](`${symbols[answer]} ${verdictLabels[answer]}`));
   // A program's fatal error is usually at the end of its output, which would be cut off.
   const text = visibleLine(
-    shorten(reason.length > saysMax ? shortCrash(reason, summary.crashes ?? []) : reason, saysMax),
+    shorten(readable(reason.length > saysMax ? shortCrash(reason, summary.crashes ?? []) : reason), saysMax),
   );
   // These sentences may begin with a key, a client's name or a program's error, and input must not begin a line.
   const label = answer === 'valid' || answer === 'placed' ? '' : 'reason: ';
@@ -111,14 +112,14 @@ export function renderTerminal(
       ? [`${label}${text}`]
       : [answer === 'invalid' ? `${verdict} before that: ${text}` : 'No violation was found before that.']),
     ...(coverage === null || answer !== 'valid' ? [] : [`covered: ${coverageLine(coverage)}`]),
-    ...(answered === null ? [] : [`note: ${visibleLine(shorten(answered, saysMax))}`]),
+    ...(answered === null ? [] : [`note: ${visibleLine(shorten(readable(answered), saysMax))}`]),
     ...(interrupted ? [] : remarks.map((remark) => yellow(`note: ${visibleLine(remark)}`))),
     ...(advice === null || interrupted ? [] : [`${bold('What to do:')} ${visibleLine(advice)}`]),
     '',
     ...checkers.map((line, i) => {
       const { says } = line;
       const { symbol, colour } = markOf(line);
-      return `  ${paint[colour](symbol)} ${(names[i] ?? '').padEnd(nameWidth)}  ${says === reason ? 'see above' : visibleLine(shorten(says, saysMax))}`;
+      return `  ${paint[colour](symbol)} ${(names[i] ?? '').padEnd(nameWidth)}  ${says === reason ? 'see above' : visibleLine(shorten(readable(says), saysMax))}`;
     }),
     ...(interrupted ? [] : describeSkipped(skipped)).map(
       (line) => `  ${yellow('– not checked:')} ${visibleLine(line)}`,

@@ -6,6 +6,7 @@ import { clewCommand } from '../core/shell.ts';
 import { shareOf, type ExplanationRecord, type GoodRunLine, type Likelihood } from '../store/explanation.ts';
 import type { Colours } from './colours.ts';
 import { joinLines } from './terminal.ts';
+import { readable } from '../../reports/format/readable.ts';
 
 const barMax = 24;
 const reasonMax = 400;
@@ -24,7 +25,7 @@ export function explanationText(record: ExplanationRecord, shown: Shown, colours
   const { bold, dim, red } = colours;
   return joinLines([
     `${red(bold(`✗ ${failure}`))}  ${dim(shown.subject)}`,
-    `reason: ${shorten(reason, reasonMax)}`,
+    `reason: ${shorten(readable(reason), reasonMax)}`,
     '',
     ...(outline.length === 0 ? [] : [...outline.map((line) => `    ${line}`), '']),
     ...findings(record, colours),

@@ -3,6 +3,7 @@
 import type { Colours } from './colours.ts';
 import type { Phase, RunEvent, RunObserver, Tick } from '../runner/execute/run-events.ts';
 import { clearLine, joinLines, ownColour } from './terminal.ts';
+import { readable } from '../../reports/format/readable.ts';
 
 export interface ProgressOptions {
   readonly write: (text: string) => void;
@@ -113,7 +114,7 @@ export function runProgress({ write, live, columns, colours, now }: ProgressOpti
     const { valid } = event;
     const verdict =
       valid === true ? colours.green('valid') : valid === false ? colours.red('INVALID') : colours.yellow('unknown');
-    const why = event.reason === null ? '' : `: ${event.reason}`;
+    const why = event.reason === null ? '' : `: ${readable(event.reason)}`;
     const where = valid === true || event.directory === null ? '' : `  ${event.directory}`;
     say(`run ${event.number}/${event.total}  ${verdict}${why}${where}`);
   };

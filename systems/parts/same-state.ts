@@ -21,25 +21,57 @@ function textOf(saved: Json): string {
   return [...rowsOf(machine), '', ...rowsOf(sessions)].join('\n');
 }
 
-const context = { before: 40, after: 60 };
+const excerptMax = 60;
 
-/** The part of each text around their first difference. */
-function excerptsOf(one: string, other: string): readonly string[] {
-  let at = 0;
-  while (at < one.length && one[at] === other[at]) at++;
-  const [from, to] = [Math.max(0, at - context.before), at + context.after];
-  return [one, other].map(
-    (text) =>
-      `${from > 0 ? '…' : ''}${text.slice(from, to).replaceAll(/\n+/g, ' ').trim()}${to < text.length ? '…' : ''}`,
-  );
+interface Difference {
+  /** The names of the fields that lead to it. */
+  readonly path: readonly string[];
+  readonly values: readonly [Json | undefined, Json | undefined];
 }
 
-/** The key of the first row that only one of the states has, if the machine's rows begin with their keys. */
-function differingKeys(one: string, other: string): readonly string[] {
-  const [rows, otherRows] = [new Set(one.split('\n')), new Set(other.split('\n'))];
-  const row = [...rows, ...otherRows].find((text) => rows.has(text) !== otherRows.has(text)) ?? 'null';
-  const cells = JSON.parse(row) as Json;
-  return Array.isArray(cells) && typeof cells[0] === 'string' ? [cells[0]] : [];
+const isNested = (value: Json | undefined): value is Readonly<Record<string, Json>> =>
+  typeof value === 'object' && value !== null;
+
+/** The first and innermost parts in which two values differ. */
+function differenceOf(one: Json | undefined, other: Json | undefined, path: readonly string[] = []): Difference {
+  const whole: Difference = { path, values: [one, other] };
+  if (!isNested(one) || !isNested(other)) return whole;
+  const name = Object.keys({ ...one, ...other }).find(
+    (field) => JSON.stringify(one[field]) !== JSON.stringify(other[field]),
+  );
+  return name === undefined ? whole : differenceOf(one[name], other[name], Array.isArray(one) ? path : [...path, name]);
+}
+
+function excerptOf(value: Json | undefined): string {
+  const text = value === undefined ? 'nothing' : JSON.stringify(value);
+  return text.length > excerptMax ? `${text.slice(0, excerptMax)}…` : text;
+}
+
+/** The rows that only the first text has. A table's row begins with its key or session, and the rest is its content. */
+function ownRows(text: string, other: string) {
+  const [lines, shared] = [text.split('\n'), new Set(other.split('\n'))];
+  const sessionsFrom = lines.indexOf('');
+  return lines.flatMap((line, at) => {
+    if (shared.has(line)) return [];
+    const row = JSON.parse(line) as Json;
+    const [id, ...cells] = Array.isArray(row) ? (row as readonly Json[]) : [];
+    const content = cells.length > 1 ? cells : (cells[0] ?? row);
+    if (at > sessionsFrom && typeof id === 'number')
+      return { name: `session ${id}`, content, subject: { sessions: [id] } };
+    return typeof id === 'string'
+      ? { name: id, content, subject: { keys: [id] } }
+      : { name: '', content: row, subject: {} };
+  });
+}
+
+/** What each of two states has at their first difference. */
+function compare(one: string, other: string) {
+  const sides = [ownRows(one, other), ownRows(other, one)];
+  const { name = '', subject = {} } = sides.flat()[0] ?? {};
+  const [own, others] = sides.map((rows) => rows.find((row) => row.name === name)?.content);
+  const { path, values } = differenceOf(own, others);
+  const where = [path.join('.'), name].filter((part) => part !== '').join(' of ');
+  return { own: excerptOf(values[0]) + (where === '' ? '' : ` in ${where}`), other: excerptOf(values[1]), subject };
 }
 
 export const sameState: Invariant<Pick<ReplicaState, 'deliveries' | 'saved'>> = {
@@ -62,16 +94,17 @@ export const sameState: Invariant<Pick<ReplicaState, 'deliveries' | 'saved'>> = 
         const first = known.get(key);
         if (first === undefined) known.set(key, { text, by: id });
         if (first === undefined || first.text === text) return null;
-        const [own, other] = excerptsOf(text, first.text);
+        const { own, other, subject: ofRow } = compare(text, first.text);
         // States are only sampled, so the last command need not be the one after which they differ.
-        const subject = { nodes: [first.by], keys: differingKeys(text, first.text), topics: ['snapshot'] };
+        const subject = { nodes: [first.by], ...ofRow, topics: ['snapshot'] };
+        const commands = count === 1 ? 'command' : `${count} commands`;
         if (first.by === id)
           return {
-            reason: `${id} has reached a different state than before after the same ${count} commands: it has ${own} where it had ${other}`,
+            reason: `${id} has reached a different state than before after the same ${commands}: it has ${own} where it had ${other}`,
             ...subject,
           };
         return {
-          reason: `${id} and ${first.by} have applied the same ${count} commands, and are in different states: ${id} has ${own} where ${first.by} has ${other}`,
+          reason: `${id} and ${first.by} have applied the same ${commands}, and are in different states: ${id} has ${own} where ${first.by} has ${other}`,
           ...subject,
         };
       },

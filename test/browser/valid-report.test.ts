@@ -53,8 +53,8 @@ const laneNames = (page: Page): Promise<string[]> =>
     .allTextContents()
     .then((names) => names.map((name) => name.trim()));
 
-describe.each([1280, 400])('a valid run, %i pixels wide', (width) => {
-  it('has its verdict, its nodes and what was not tested on the first screen, and folds the rest', async () => {
+describe.each([1280, 390])('a valid run, %i pixels wide', (width) => {
+  it('has its verdict, its nodes and what was not tested on the first screen, then the latency, and folds the rest', async () => {
     const { page, noise } = await open(report, { javaScript: false, width });
     for (const selector of ['h1', '.untested', '#nodes svg[role=img]:visible']) {
       const box = await page.locator(selector).boundingBox();
@@ -63,15 +63,17 @@ describe.each([1280, 400])('a valid run, %i pixels wide', (width) => {
     expect(await page.locator('.untested').innerText()).toMatch(
       /fault power: it needs root.*never occurred: bare majority/s,
     );
-    expect(await page.locator('main section:visible').count()).toBe(1);
+    expect(await page.locator('main section:visible').count()).toBe(2);
+    expect(await page.locator('#latency svg.plot:visible').getAttribute('aria-label')).toMatch(/^Latency of each/);
     expect((await page.locator('body').boundingBox())?.height).toBeLessThan(1800);
     expect(noise).toEqual([]);
     await page.context().close();
   });
 
-  it('has a lane for each scenario, in which no fault covers another', async () => {
+  it('has a lane for each kind of fault, in which no fault covers another', async () => {
     const { page } = await open(report, { javaScript: true, width });
-    expect(await laneNames(page)).toEqual(['deposed leader', 'other faults', 'flapping links']);
+    expect(await laneNames(page)).toEqual(kinds);
+    expect(await page.locator('#nodes .fault-lane rect title').first().textContent()).toContain('(deposed leader)');
     const bars = await page.evaluate<Record<'left' | 'right' | 'top' | 'bottom', number>[]>(
       `[...document.querySelectorAll('#nodes .fault-lane rect')].map((bar) => bar.getBoundingClientRect().toJSON()).filter(({ width }) => width > 0)`,
     );
@@ -89,7 +91,7 @@ describe.each([1280, 400])('a valid run, %i pixels wide', (width) => {
       ),
     );
     expect(covered).toEqual([]);
-    expect(Math.min(...bars.map(({ top, bottom }) => bottom - top))).toBeGreaterThan(3);
+    expect(Math.min(...bars.map(({ top, bottom }) => bottom - top))).toBeGreaterThan(9);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
     await page.context().close();
   });
@@ -107,11 +109,5 @@ it('a link opens a folded section, from the page and from outside, and print sho
   expect(await page.locator('#settings').isVisible()).toBe(false);
   await page.emulateMedia({ media: 'print' });
   expect(await page.locator('#settings').isVisible()).toBe(true);
-  await page.context().close();
-});
-
-it('a run without scenarios has a lane for each kind of fault', async () => {
-  const { page } = await open(await reportWith({}), { javaScript: false });
-  expect(await laneNames(page)).toEqual(kinds);
   await page.context().close();
 });

@@ -110,7 +110,7 @@ class Probe implements Protocol<Json> {
         env.reply(id, value as never);
         return;
       case 'break':
-        throw new Error(`broken as asked: ${key}`);
+        throw Object.assign(new Error(`broken as asked: ${key}`), { subject: { keys: [key] } });
       case 'probe':
         env.probe(key, value);
         ok();

@@ -6,7 +6,7 @@ import { clockChart, latencyChart, latencyPoints, measuredChart, pointsMax } fro
 import { clockChanges, describeClock } from '../../reports/run/clocks.ts';
 import type { Call } from '../../reports/run/operations.ts';
 import { renderReport } from '../../reports/run/page.ts';
-import { timesOfCalls } from '../../reports/run/statistics.ts';
+import { timesOfCalls, rows } from '../../reports/run/statistics.ts';
 import type { Json } from '../../src/core/json.ts';
 import { rowsOf } from './chart-rows.ts';
 import { sampleRun } from './sample-run.ts';
@@ -18,6 +18,11 @@ import { nightsPage } from '../../reports/ui/nights.ts';
 import type { CampaignRecord } from '../../src/store/campaign.ts';
 import type { ExplanationRecord } from '../../src/store/explanation.ts';
 import { badYear } from '../cli/nights/year.ts';
+import { describeFrame } from '../../reports/charts/over-time.ts';
+import { viewOf } from '../../reports/run/page-view.ts';
+import { subjectOfRun } from '../../reports/run/subject.ts';
+import { latencyTable } from '../../reports/run/tables.ts';
+import type { ResultsRecord } from '../../src/store/run.ts';
 
 const frame = { endNs: 10e9, faults: [], marks: [] };
 
@@ -82,11 +87,39 @@ describe('a chart', () => {
     expect(page.match(/&lt;script&gt;\$&amp;\\u202e/g)).toHaveLength(3);
   });
 
+  it.each([
+    [5e9, true],
+    [9e9, false],
+  ])('with a fault for %d of 1e10 ns is shaded: %s', (toNs, isShaded) => {
+    const withFault = { ...frame, faults: [{ fromNs: 0, toNs }] };
+    expect(JSON.stringify(latencyChart([], withFault)).includes('"faults"')).toBe(isShaded);
+    expect(describeFrame(withFault).includes('Shaded')).toBe(isShaded);
+  });
+
+  it.each([{ broken: [{ name: 'one-leader', node: 'n1', atMs: 4100, message: 'two' }] }, { atMs: 4100 }])(
+    'marks the moment of the violation %j',
+    (evidence) => {
+      const run = sampleRun();
+      const checkers = { invariants: { valid: false, reason: 'two', ...evidence } };
+      const results = { ...(run.results as ResultsRecord), valid: false, checkers };
+      expect(viewOf(subjectOfRun({ ...run, results }), new PageCharts()).marks).toEqual([4.1e9]);
+    },
+  );
+
   it('is not drawn for a run of a few operations', async () => {
     const [run, charts] = [sampleRun(), new PageCharts()];
     await renderReport({ ...run, history: run.history.slice(0, 40) }, charts);
     expect(charts.specs.size).toBe(0);
   });
+});
+
+it.each([
+  [1, []],
+  [3, ['median']],
+  [100, ['median', '99 %']],
+])('a table of %d latencies has the quantiles %j', (length, titles) => {
+  const { markup } = latencyTable(rows(timesOfCalls(Array.from({ length }, (_, i) => read(i, 1 + i)))), true);
+  expect(markup.match(/median|99 %/g) ?? []).toEqual(titles);
 });
 
 describe('clock offsets', () => {

@@ -14,6 +14,7 @@ import { connectHost, observeHost, skewHost, untilAnswers } from '../../../src/c
 import { bundleHost } from '../../../src/cluster/protocol-host/bundle.ts';
 import type { HostConfig } from '../../../src/cluster/protocol-host/config.ts';
 import { newKeys } from '../../../src/cluster/protocol-host/keys.ts';
+import { parseNodeLog } from '../../../src/cluster/node-log.ts';
 
 const module = fileURLToPath(new URL('../probe-system.ts', import.meta.url));
 let program: string;
@@ -187,6 +188,7 @@ describe('the process', () => {
     await expect(ask('break', 'rule 7')).rejects.toMatchObject({ name: 'NoAnswer', sent: true });
     expect(await node.ended).toBe(70);
     expect(node.lines().at(-1)).toMatchObject({ kind: 'crash', name: 'broken as asked: rule 7' });
+    expect(parseNodeLog('n1', JSON.stringify(node.lines().at(-1))).subject).toEqual({ keys: ['rule 7'] });
     expect(JSON.stringify(node.lines().at(-1))).toContain('Probe.onRequest');
   });
 

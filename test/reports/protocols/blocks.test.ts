@@ -64,6 +64,7 @@ it('malformed reports and cycles of blocks draw nothing', () => {
 it('the timeline connects branches, and shows how many blocks each has', () => {
   const around = {
     faults: [],
+    marks: [],
     rows: new Set<number>(),
     endNs: 10e9,
     byIndex: new Map(),

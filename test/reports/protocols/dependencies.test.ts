@@ -80,7 +80,14 @@ it('the graph draws a cycle in execution order, with its dependencies and depend
 });
 
 it('a frame is drawn around a cycle', () => {
-  const around = { faults: [], rows: new Set<number>(), endNs, byIndex: new Map(), lineOf: (index: number) => index };
+  const around = {
+    faults: [],
+    marks: [],
+    rows: new Set<number>(),
+    endNs,
+    byIndex: new Map(),
+    lineOf: (index: number) => index,
+  };
   const [wide = ''] = (pictureBody(pictureOf(cyclic), around)?.markup ?? '').split('class="narrow"');
   expect(wide.match(/<rect class="group"/g)).toHaveLength(1);
 });

@@ -12,7 +12,7 @@ const words: ActivitiesIdiom = { title: 'Locks', legend: 'A bar is a holder.', s
 const pageOf = (lanes: Picture['lanes'], more: Partial<Picture> = {}): string =>
   pictureBody(
     { ...words, lanes, ...more },
-    { faults: [], rows: new Set(), endNs: 10e9, byIndex: new Map(), lineOf: (index) => index },
+    { faults: [], marks: [], rows: new Set(), endNs: 10e9, byIndex: new Map(), lineOf: (index) => index },
   )?.markup ?? '';
 const mark = (name: string, state: string, from: number, more: Partial<Mark> = {}): Mark => {
   return { name, state, from, operations: [], ...more };

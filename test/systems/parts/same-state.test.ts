@@ -47,3 +47,11 @@ it('same-state does not compare states after different numbers of commands, whos
     expect(reasonOf(watch.onEvent?.('n1'))).toBeNull();
   }
 });
+
+it.each<[Json, Json, string]>([
+  [{ oldest: 1, revision: 0 }, { oldest: 1, revision: -1 }, 'n2 has -1 in revision where n1 has 0'],
+  [[['x', { holders: [4] }]], [['x', { holders: [4, 5] }]], 'n2 has 5 in holders of x where n1 has nothing'],
+  [[['x', 1]], [], 'n2 has nothing in x where n1 has 1'],
+])('same-state quotes only the first difference of %j and %j', (first, second, difference) => {
+  expect(said(0, first, second)).toContain(`different states: ${difference}`);
+});

@@ -122,7 +122,7 @@ describe('same-state', () => {
     const { is } = watched('same-state');
     expect(is('a', { saved: () => ({ machine: [['x', 1]], sessions: [] }) })).toBeNull();
     expect(is('b', { saved: () => ({ machine: [['x', 2]], sessions: [] }) })).toContain(
-      'are in different states: b has ["x",2] where a has',
+      'are in different states: b has 2 in x where a has',
     );
   });
 
