@@ -65,7 +65,7 @@ const anywhere = {
     ...env,
     // Tests of checkers judge this share of their random histories; the release suite judges all of them.
     CLEW_ROUNDS: process.env['CLEW_ROUNDS'] ?? '0.25',
-    // Otherwise each failing run of a server would be made twice. The tests of that replay unset it.
+    // Otherwise each failing run of a server would be made twice. The tests of that replay switch it on.
     CLEW_FOLLOW_VALUES: '0',
   },
 };

@@ -18,7 +18,8 @@ import type { NameChange } from '../fs/journal.ts';
 
 interface Copy extends Match {
   readonly bytes: Buffer;
-  awaitsSync: boolean;
+  /** While a reported write is not durable: the file's name at that time. A blocking sync is reported after a later rename. */
+  unsyncedIn: string | undefined;
   /** It is older than the machine's programs, and they have not read it. */
   awaitsRead: boolean;
 }
@@ -75,7 +76,7 @@ export class FileCopies implements DiskObserver {
       // A copy that has only moved within a rewritten page is no news.
       const moved = gone.filter(({ value }) => value === copy.value);
       const isNew = added.filter(({ value }) => value === copy.value).length > moved.length;
-      copy.awaitsSync = isNew || moved.some(({ awaitsSync }) => awaitsSync);
+      if (isNew || moved.some(({ unsyncedIn }) => unsyncedIn !== undefined)) copy.unsyncedIn = name;
       if (isNew) this.#report({ action: 'write', file: name, ...quoteMatch(content, copy) });
     }
     this.#reportLoss('overwrite', name, missing(gone, copies));
@@ -91,10 +92,10 @@ export class FileCopies implements DiskObserver {
     const tracked = this.#files.get(file);
     if (tracked === undefined) return;
     const durable = file.durable.subarray(0, file.durableSize);
-    const synced = tracked.copies.filter((copy) => copy.awaitsSync && isIn(durable, copy));
-    for (const copy of synced) copy.awaitsSync = false;
-    for (const { value } of firstOfEachValue(synced))
-      this.#report({ action: 'sync', file: tracked.name, value }, doneUs);
+    const synced = tracked.copies.filter((copy) => copy.unsyncedIn !== undefined && isIn(durable, copy));
+    for (const { value, unsyncedIn = '' } of firstOfEachValue(synced))
+      this.#report({ action: 'sync', file: doneUs === undefined ? tracked.name : unsyncedIn, value }, doneUs);
+    for (const copy of synced) copy.unsyncedIn = undefined;
   }
   named(changes: readonly NameChange[], renamedFrom?: string): void {
     const before = this.#files;
@@ -117,22 +118,31 @@ export class FileCopies implements DiskObserver {
       else this.#reportLoss('replace', name, gone, { from: fileName(this.#directory, renamedFrom) });
     }
   }
-  lostPower(): void {
+  /** `undone` has what never happened, since it followed the interrupted sync; the latest first. */
+  lostPower(undone: readonly RawSighting[]): void {
     const before = this.#files;
+    for (const { action, file: name, from = '' } of undone)
+      for (const [file, tracked] of before)
+        if (action === 'rename' && tracked.name === name) before.set(file, { ...tracked, name: from });
+    // Such a call may have added the copy that is now gone, or removed the one that is back.
+    const isNews =
+      (name: string) =>
+      ({ value }: Copy): boolean =>
+        !undone.some((one) => one.file === name && one.value === value);
     this.#files = new Map();
     for (const [file, name] of this.#names()) {
       // Only a file that once had a copy can get one back.
       if (file.onRead === undefined) continue;
       const content = contentOf(file);
       const kept = before.get(file)?.copies.filter((copy) => isIn(content, copy)) ?? [];
-      for (const copy of kept) copy.awaitsSync = false;
+      for (const copy of kept) copy.unsyncedIn = undefined;
       const back = this.#newCopies(content, kept, 0, withoutLastZeros(content, file.size).length);
       this.#track(file, { name, copies: [...kept, ...back] });
     }
     for (const { name, copies } of before.values())
-      this.#reportLoss('lost', name, missing(copies, copiesAt(this.#files, name)));
+      this.#reportLoss('lost', name, missing(copies, copiesAt(this.#files, name)).filter(isNews(name)));
     for (const { name, copies } of this.#files.values())
-      for (const { value } of missing(copies, copiesAt(before, name)))
+      for (const { value } of missing(copies, copiesAt(before, name)).filter(isNews(name)))
         this.#report({ action: 'restored', file: name, value });
   }
   restarted(): void {
@@ -157,7 +167,7 @@ export class FileCopies implements DiskObserver {
       .filter(({ start, value }) => !known.some((copy) => copy.start === start && copy.value === value))
       .map((match) => {
         const bytes = Buffer.from(content.subarray(match.start, match.end));
-        return { ...match, bytes, awaitsSync: false, awaitsRead: false };
+        return { ...match, bytes, unsyncedIn: undefined, awaitsRead: false };
       });
   }
   #track(file: File, tracked: TrackedFile): void {

@@ -57,7 +57,9 @@ class ValueFollower implements HostObserver {
         name,
         group.filter((entry) => !this.#ahead.has(entry)),
       );
-    this.#files.lostPower();
+    const undone = [...this.#ahead].sort((a, b) => b.ordinal - a.ordinal);
+    this.#ahead = new Set();
+    this.#files.lostPower(undone.map(({ sighting }) => sighting));
   }
   booted(): void {
     this.#starts++;
