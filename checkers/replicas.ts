@@ -80,10 +80,16 @@ function subjectOf(sides: readonly (readonly Replica[])[]): ViolationSubject {
   const { key, applied } = sorted[0]?.[0] ?? {};
   return {
     nodes: sorted.flat().map(({ node }) => node),
-    ...(key !== undefined && { keys: [key], values: differingValues(sorted.map(([one]) => one?.value ?? null)) }),
+    ...(key !== undefined && {
+      keys: [key],
+      values: differingValues(sorted.map(([one]) => one?.value ?? null)).filter(isSmall),
+    }),
     ...(applied !== undefined && { slots: [applied] }),
   };
 }
+
+/** The results store the subject, and some workloads write very large values. */
+const isSmall = (value: Json): boolean => canonical(value).length <= 1000;
 
 /** Of lists, only the elements that some of them lack. */
 function differingValues(values: readonly Json[]): readonly Json[] {
