@@ -116,6 +116,7 @@ export default defineConfig<OxlintConfig>({
     'test/sim/nodejs/guards/{careless,strays}.cjs',
     // The packages that these import are not installed here, so they have no types.
     'bench/known-bugs/{node,go}/**/*.ts',
+    '/site/',
   ],
   rules: {
     ...typescriptRules,

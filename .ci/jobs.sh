@@ -44,7 +44,7 @@ done < <(find test/slow -name '*.test.ts' | cut -d/ -f3-)
 own_inputs() { # <job>
   case $1 in
     # These pack or copy the checkout.
-    slow-bench | slow-package | slow-machines) echo . ;;
+    slow-bench | slow-package | slow-machines | slow-site) echo . ;;
     slow-findings | slow-first-cluster) echo "test/slow/${1#slow-}[/.]|docs/" ;;
     slow-*) echo "test/slow/${1#slow-}[/.]" ;;
     all-histories) echo 'test/checkers/|test/workloads/|bench/' ;;
@@ -94,7 +94,7 @@ run_gate() {
 # A job that is not listed here may have real clusters, so it runs in front.
 run_release() {
   local computing=(
-    slow-{verdicts,go,linux,simulator,causal,linearizability,checkers,reports,lockstep,races,replay,linux-calls}
+    slow-{verdicts,go,linux,simulator,causal,linearizability,checkers,reports,lockstep,races,replay,linux-calls,site}
     exhaustive-{go,package,compat,long} all-histories other-prng
   ) others
   mapfile -t others < <(printf '%s\n' "${selected[@]}" | grep -vxFf <(printf '%s\n' "${computing[@]}"))

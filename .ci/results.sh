@@ -10,9 +10,9 @@ source_files() {
 }
 
 # The files on which a job's result depends. A file is an input of every job unless it is named here: a test file,
-# the manual, the benchmarks, or a page for developers. `own_inputs` says which of those a job reads.
+# the manual and its site, the benchmarks, or a page for developers. `own_inputs` says which of those a job reads.
 input_files() { # <pattern of own inputs>
-  local unshared='test/.*\.test\.ts$|docs/|bench/|[^/]*\.md$|(src|checkers|nemesis|reports|systems)/(.*/)?README\.md$|test/README\.md$'
+  local unshared='test/.*\.test\.ts$|docs/|site/|bench/|[^/]*\.md$|(src|checkers|nemesis|reports|systems)/(.*/)?README\.md$|test/README\.md$'
   grep -zP "^(?:$1|(?!$unshared))" "$work/source-files"
 }
 

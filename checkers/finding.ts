@@ -11,6 +11,7 @@ import type { ViolationSubject } from '../src/core/violation-subject.ts';
 
 /** One contradiction. Operations are named by the indices of their invocations. */
 export interface Finding {
+  /** A short name for this sort of violation. */
   readonly kind: string;
   /** The name of the operation that is most likely to have the bug. It tells bugs of one kind apart. */
   readonly about?: string;
@@ -24,14 +25,15 @@ export interface Finding {
   readonly others: readonly number[];
   /**
    * A statement about all operations that does not hold at the end. Then no single result is wrong, and `operation` and
-   * `others` are just the last operations that were examined.
+   * `others` are just the last operations that were examined. Reports then blame no operation.
    */
   readonly unmet?: string;
   /** Only a time limit was missed. If the machine was starved of CPU time then, the run gets no verdict. */
   readonly isTimeout?: boolean;
   /**
-   * It takes the last reads for the settled state, so it proves nothing if the system was still at work. It counts only in
-   * a run that has completed its final phase.
+   * It takes the last reads for the settled state, so it proves nothing if the system was still at work. It counts only
+   * in a run that has completed its final phase. A checker that has only such findings sets this field on itself.
+   * @see docs/reference/workloads.md#final-reads
    */
   readonly needsFinalState?: true;
   /** Relations between these operations. */

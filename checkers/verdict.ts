@@ -144,7 +144,7 @@ export function withSummary<Evidence extends Verdict>(
 
 const rank = (valid: Valid): number => (valid === false ? 2 : valid === 'unknown' ? 1 : 0);
 
-/** `false` beats `'unknown'`, which beats `true`. An empty list is true. */
+/** Combines several verdicts: `false` beats `'unknown'`, which beats `true`. An empty list is true. */
 export function mergeValid(all: Iterable<Valid>): Valid {
   let worst: Valid = true;
   for (const valid of all) if (rank(valid) > rank(worst)) worst = valid;

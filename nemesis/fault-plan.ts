@@ -5,26 +5,26 @@ import type { Edge } from '../src/cluster/faults.ts';
 import { UsageError, unknownName } from '../src/core/errors.ts';
 import type { FaultPlan } from './fault.ts';
 
-/** A finite number. */
+/** Reads a field of a fault's plan. Throws unless it is a finite number. */
 export function planNumber(plan: FaultPlan, parameter: string): number {
   const value = plan[parameter];
   if (typeof value !== 'number' || !Number.isFinite(value)) throw wrong(plan, parameter, 'a number');
   return value;
 }
 
-/** One of `nodes`. */
+/** Reads a field of a fault's plan. Throws unless it is one of `nodes`. */
 export function planNode(plan: FaultPlan, parameter: string, nodes: readonly NodeId[]): NodeId {
   return known(plan, parameter, nodes, plan[parameter]);
 }
 
-/** At least one of `nodes`. */
+/** Reads a field of a fault's plan. Throws unless it lists at least one of `nodes`. */
 export function planNodes(plan: FaultPlan, parameter: string, nodes: readonly NodeId[]): readonly NodeId[] {
   const value = plan[parameter];
   if (!Array.isArray(value) || value.length === 0) throw wrong(plan, parameter, 'a list of nodes');
   return value.map((node) => known(plan, parameter, nodes, node));
 }
 
-/** At least `least` lists of nodes. */
+/** Reads a field of a fault's plan. Throws unless it has at least `least` lists of nodes. */
 export function planGroups(
   plan: FaultPlan,
   parameter: string,
@@ -39,7 +39,7 @@ export function planGroups(
   });
 }
 
-/** At least one pair of nodes. */
+/** Reads a field of a fault's plan. Throws unless it has at least one pair of nodes. */
 export function planEdges(plan: FaultPlan, parameter: string, nodes: readonly NodeId[]): readonly Edge[] {
   const value = plan[parameter];
   const expected = 'a list of [from, to] pairs';

@@ -6,7 +6,7 @@ export type FeedPosition = number | readonly number[];
 /** A number rounds from 2⁵³ on, so larger positions are strings of their digits. */
 export type WideFeedPosition = number | string | readonly (number | string)[];
 
-/** A null value deletes the key. */
+/** One change of a key in a feed. A null value deletes the key. */
 export type FeedChange<Position = FeedPosition> = readonly [position: Position, key: string, value: number | null];
 
 /** The changes that a `FeedClient` has to make in one atomic update. */

@@ -8,7 +8,7 @@ const root = resolve(import.meta.dirname, '..');
 const pages = globSync(
   [
     '*.md',
-    '{src/*,nemesis,checkers,reports,systems}/README.md',
+    '{src/*,nemesis,checkers,reports,systems,site}/README.md',
     '{docs,bench,test}/*.md',
     '{docs,bench,test}/*/*.md',
     'bench/known-bugs/*/*.md',
@@ -34,10 +34,19 @@ const anchors = (path: string): readonly string[] =>
 const links = (page: string): readonly string[] =>
   Array.from(prose(page).matchAll(/\]\((?!\w+:)([^)\s]+)\)/g), ([, link = '']) => link);
 
+/** The generated reference has thousands of links to a few long pages. */
+const knownAnchors = new Map<string, readonly string[]>();
+
+function hasAnchor(path: string, anchor: string): boolean {
+  const all = knownAnchors.get(path) ?? anchors(path);
+  knownAnchors.set(path, all);
+  return all.includes(anchor);
+}
+
 function leadsSomewhere(page: string, link: string): boolean {
   const [file = '', anchor] = link.split('#');
   const target = file === '' ? join(root, page) : join(root, dirname(page), file);
-  return existsSync(target) && (anchor === undefined || !target.endsWith('.md') || anchors(target).includes(anchor));
+  return existsSync(target) && (anchor === undefined || !target.endsWith('.md') || hasAnchor(target, anchor));
 }
 
 it('every link names a file that exists, and a heading in it', () => {
@@ -48,7 +57,7 @@ it('every link names a file that exists, and a heading in it', () => {
 
 it('docs/README.md lists every page of the manual', () => {
   const listed = ['README.md', ...links('docs/README.md')];
-  const manual = globSync(['*.md', '{start,guides,reference,evidence}/*.md'], { cwd: join(root, 'docs') });
+  const manual = globSync(['*.md', '{start,guides,reference,api,evidence}/*.md'], { cwd: join(root, 'docs') });
   expect(manual.filter((page) => !listed.includes(page.replaceAll(sep, '/')))).toEqual([]);
 });
 

@@ -21,5 +21,8 @@ export const modelDescriptions = {
   semaphore: 'acquire, release of permits; init: the number of permits (default 1)',
 } as const;
 
-/** The name of a bundled model, which is a key of `models`. */
+/**
+ * The name of a bundled model, which is a key of `models`.
+ * @useDeclaredType
+ */
 export type ModelName = keyof typeof modelDescriptions;

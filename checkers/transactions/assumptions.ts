@@ -26,7 +26,10 @@ export const keyAssumptions = {
   'linearizable-keys': 'the versions of a key come in the order in which they were seen and written, by real time',
 } as const;
 
-/** The name of a guarantee for each single key, from which the checker infers the order of its versions. */
+/**
+ * The name of a guarantee for each single key, from which the checker infers the order of its versions.
+ * @useDeclaredType
+ */
 export type KeyAssumption = keyof typeof keyAssumptions;
 
 /** What is known about the order of a key's versions, beyond what the transactions have read. */

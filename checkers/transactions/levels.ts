@@ -124,7 +124,10 @@ export type ReadAnomaly =
   | 'lost-update'
   | 'internal';
 
-/** The name of an anomaly of transactions, such as `G1c`. */
+/**
+ * The name of an anomaly of transactions, such as `G1c`.
+ * @useDeclaredType
+ */
 export type AnomalyName = Tagged | ReadAnomaly;
 
 /** Anomalies of predicate reads. `G2` is a cycle like G2-item, with an rw edge from a row that a read did not return. */

@@ -8,8 +8,9 @@ import { startTimeout } from '../../src/cluster/timeouts.ts';
 export type Finding = Evidence;
 
 /**
- * `absent` if the effect was absent at any node, else `observed` if it was observed at any, else `unknown`. Nodes with
- * the same finding share one sentence: `n1, n3 fell silent`, `n2, n3 were off by 2 s`.
+ * Combines the measurements of a fault's effect: `absent` if the effect was absent at any node, else `observed` if it
+ * was observed at any, else `unknown`. Nodes with the same finding share one sentence: `n1, n3 fell silent`,
+ * `n2, n3 were off by 2 s`.
  */
 export function weigh(findings: readonly { readonly subject: string; readonly finding: Finding }[]): Evidence {
   const effects = findings.map(({ finding }) => finding.effect);

@@ -23,7 +23,7 @@ export interface PageOptions {
   readonly timeUnit?: keyof typeof unitNs;
 }
 
-/** `valid` is true, false or `'unknown'`, so compare it with true. */
+/** The verdict of `checkOperations` or `checkEvents`. `valid` is true, false or `'unknown'`, so compare it with true. */
 export interface CheckResult extends LinearizableVerdict {
   /** The index in the given operations or events of a position in this verdict, such as `failures[0].invocation`. */
   readonly indexOf: (position: number) => number;

@@ -31,14 +31,20 @@ export interface CallResult<Output = unknown> {
   readonly error?: string;
 }
 
-/** Times come from one clock, in any unit. Operations of different clients that touch are concurrent. */
+/**
+ * One call with its start and its end, for `checkOperations`. Times come from one clock, in any unit. Operations of
+ * different clients that touch are concurrent.
+ */
 export interface OperationRecord<Input = unknown, Output = unknown> extends Call<Input>, CallResult<Output> {
   readonly start: number | bigint;
   /** Absent or `Infinity`: it never returned, so its outcome is `info`. */
   readonly end?: number | bigint | undefined;
 }
 
-/** Events are listed in the order in which they happened. A call without a return has an unknown outcome. */
+/**
+ * A call or a return, for `checkEvents`. Events are listed in the order in which they happened. A call without a return
+ * has an unknown outcome.
+ */
 export type HistoryEvent<Input = unknown, Output = unknown> =
   | (Omit<Call, 'input'> & { readonly kind: 'call'; readonly id: number | string; readonly value?: Input })
   | (Omit<CallResult, 'output'> & {

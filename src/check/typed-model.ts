@@ -31,7 +31,10 @@ interface TypedFields<State, Input, Output> {
   from?(init: Json): Model<State, Input, Output> | string;
 }
 
-/** `init` and `step` are enough. docs/reference/own-models.md has the other fields, and the rules. */
+/**
+ * The sequential specification of a data type. `init` and `step` are enough. docs/reference/own-models.md has the other
+ * fields, and the rules.
+ */
 export interface Model<State, Input = Json, Output = Json>
   extends TypedFields<State, Input, Output>, Omit<OwnModel<State>, keyof TypedFields<State, Input, Output>> {}
 

@@ -7,7 +7,10 @@ export type { Json };
 /** A logical single-threaded client, or the nemesis. */
 export type Process = number | 'nemesis';
 
-/** `invoke` begins; `ok` happened; `fail` definitely did not happen; `info` is unknown. */
+/**
+ * What a line of a history records: `invoke` begins; `ok` happened; `fail` definitely did not happen; `info` is
+ * unknown.
+ */
 export type OperationType = 'invoke' | 'ok' | 'fail' | 'info';
 
 /** One line of a history: the invocation or the completion of a client's call, or an action of the nemesis. */

@@ -25,6 +25,7 @@ type Settings<Flags> = {
  * Defaults for the options of `clew test`, `clew fuzz` and `clew check`, named like the options: `--time-limit` is
  * `timeLimit`, and `--no-shrink` is `shrink: false`. A field outside of `test`, `fuzz` and `check` is for every command
  * that has such an option. Paths are relative to the configuration file.
+ * @see docs/reference/options.md
  */
 export interface ClewConfig extends Settings<TestFlags & FuzzFlags & CheckFlags> {
   /** Known failures. `test` and `fuzz` count and show them, but do not fail because of them. */

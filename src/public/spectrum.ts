@@ -18,9 +18,15 @@ import type { History } from '../history/operation.ts';
 const laterModels = ['read-after-write', 'monotonic-atomic-view', ...boundedLevels.map(({ model }) => model)] as const;
 type LaterModel = (typeof laterModels)[number];
 
-/** The name of a consistency model or an isolation level. */
+/**
+ * The name of a consistency model or an isolation level.
+ * @useDeclaredType
+ */
 export type SpectrumModel = Exclude<lattice.SpectrumModel, LaterModel>;
-/** The name of an isolation level of transactions. */
+/**
+ * The name of an isolation level of transactions.
+ * @useDeclaredType
+ */
 export type IsolationLevel = Exclude<levels.IsolationLevel, LaterModel>;
 
 interface ReleasedExplanation extends ViolationExplanation {

@@ -91,12 +91,9 @@ export type ServiceOperation<Given extends readonly unknown[] = readonly unknown
    */
   readonly rateLimited?: boolean;
 } & ([] extends Given
-  ? {
-      /** A fast-check arbitrary for each argument, or `resultOf(…)`. Required if the method has parameters. */
-      readonly arguments?: Arguments<Given>;
-    }
+  ? { readonly arguments?: Arguments<Given> }
   : {
-      /** A fast-check arbitrary for each argument, or `resultOf(…)`. */
+      /** A fast-check arbitrary for each argument, or `resultOf(…)`. Required if the method has parameters. */
       readonly arguments: Arguments<Given>;
     });
 

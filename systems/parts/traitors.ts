@@ -31,7 +31,7 @@ export const saying =
   (env, settings) =>
     honest({ ...env, send: (to, message) => env.send(to, lie(message, to, env)) }, settings);
 
-/** Receives from all peers, but sends nothing to some. */
+/** Makes a Byzantine node. Receives from all peers, but sends nothing to some. */
 export function silent<Message>(honest: CreateProtocol<Message>): CreateProtocol<Message> {
   return (env, settings) => {
     const sideOf = sides(env);

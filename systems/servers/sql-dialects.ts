@@ -1,6 +1,9 @@
 /** How SQL servers differ in the statements of the SQL client. */
 
-/** Statements are written with `?` for their parameters. To adapt a dialect, spread it and replace some fields. */
+/**
+ * The statements and errors of one kind of SQL server, for `sqlClient`. Statements are written with `?` for their
+ * parameters. To adapt a dialect, spread it and replace some fields.
+ */
 export interface SqlDialect {
   /** How the driver writes the parameter with this number, from 1. Default: `?`. */
   placeholder?(number: number): string;
@@ -26,7 +29,7 @@ export interface SqlDialect {
 export const hasCode = (error: unknown, field: string, ...codes: readonly unknown[]): boolean =>
   typeof error === 'object' && error !== null && codes.includes(Reflect.get(error, field));
 
-/** For the package `pg`. */
+/** PostgreSQL's dialect for `sqlClient`. For the package `pg`. */
 export const postgresDialect: SqlDialect = {
   placeholder: (number) => `$${number}`,
   begin: (isolation) => [`begin isolation level ${isolation}`],
@@ -37,7 +40,7 @@ export const postgresDialect: SqlDialect = {
   isDefiniteFailure: (error) => hasCode(error, 'code', '40001', '40P01'),
 };
 
-/** For MySQL and MariaDB, with the package `mysql2/promise`. */
+/** A dialect for `sqlClient`. For MySQL and MariaDB, with the package `mysql2/promise`. */
 export const mysqlDialect: SqlDialect = {
   session: (isolation) => [`set session transaction isolation level ${isolation}`],
   begin: () => ['begin'],

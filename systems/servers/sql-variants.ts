@@ -19,6 +19,7 @@ const probabilities = {
 /**
  * The name of one of the ways in which `sqlClient` varies its statements.
  * @see docs/reference/transactions.md
+ * @useDeclaredType
  */
 export type SqlVariant = keyof typeof probabilities;
 export const sqlVariants = Object.keys(probabilities) as readonly SqlVariant[];

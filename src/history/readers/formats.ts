@@ -42,6 +42,7 @@ export const formats = [
 /**
  * The name of a format of history files.
  * @see docs/reference/history-formats.md
+ * @useDeclaredType
  */
 export type Format = (typeof formats)[number];
 

@@ -35,7 +35,10 @@ export interface RecordedOperation {
   readonly error?: string;
 }
 
-/** `record` is a line, an element of JSON, or a row as an object by the names of the columns. `line` counts from 1. */
+/**
+ * Translates a record of your own format. `record` is a line, an element of JSON, or a row as an object by the names of
+ * the columns. `line` counts from 1.
+ */
 export type ReadRecord = (
   record: never,
   line: number,

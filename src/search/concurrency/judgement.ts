@@ -10,6 +10,7 @@ import { ofRun } from '../../history/columns.ts';
 import { columnsOf } from '../../history/columns-builder.ts';
 
 /**
+ * How a concurrent object has failed:
  * - `not-linearizable`: no order of the operations explains what they returned;
  * - `deadlock`: nothing was left to schedule, and some operation had not returned;
  * - `endless`: the run had taken `limits.stepsMax` steps, and some operation had not returned;

@@ -4,7 +4,10 @@ import type { Json, NodeId, Request } from '../../../systems/protocol.ts';
 import { NoAnswer, type Connection } from '../../cluster/cluster.ts';
 import type { Stage } from './stage.ts';
 
-/** `acknowledged`: it happened. `refused`: it definitely did not, by this request. `unknown`: it may have, or may yet. */
+/**
+ * How a call of a scripted test has ended. `acknowledged`: it happened. `refused`: it definitely did not, by this
+ * request. `unknown`: it may have, or may yet.
+ */
 export type Outcome =
   | { readonly kind: 'acknowledged'; readonly value: Json; readonly node: NodeId }
   | { readonly kind: 'refused'; readonly error: string }

@@ -6,7 +6,10 @@ import { UsageError } from '../../core/errors.ts';
 import type { Outcome } from './attempt.ts';
 import type { NodeChoice, Stage } from './stage.ts';
 
-/** Each assertion waits until the outcome is known, and fails if the outcome differs. */
+/**
+ * A call that a scripted test has made. Each assertion waits until the outcome is known, and fails if the outcome
+ * differs.
+ */
 export interface ScenarioOperation {
   /** Asserts that the client received a success. */
   isAcknowledged(): Promise<void>;

@@ -86,7 +86,7 @@ export class TwoPhaseSet extends ShrinkingSet {
   }
 }
 
-/** An add wins over a concurrent remove. */
+/** An observed-remove set. An add wins over a concurrent remove. */
 export class OrSet extends ShrinkingSet {
   constructor(client: ServiceClient, name: string) {
     super(client, 'or-set', name);
@@ -115,7 +115,7 @@ export class MvRegister extends Replicated<readonly Json[]> {
   }
 }
 
-/** Each field is a register: the later write wins, and a write wins over a concurrent removal. */
+/** A replicated map. Each field is a register: the later write wins, and a write wins over a concurrent removal. */
 export class ReplicatedMap extends Replicated<Readonly<Record<string, Json>>> {
   constructor(client: ServiceClient, name: string) {
     super(client, 'map', name);

@@ -3,7 +3,7 @@
 import type { Generator } from './generator.ts';
 import { done, lift, type GeneratorLike } from './lift.ts';
 
-/** At most `count` operations. */
+/** Ends a generator after at most `count` operations. */
 export function limit(count: number, generator: GeneratorLike): Generator {
   return limited(count, lift(generator));
 }

@@ -18,7 +18,7 @@ function waiting(inner: Generator): Generator {
   return self;
 }
 
-/** Each generator to its end; all threads are free before each begins. */
+/** Runs each generator to its end. All threads are free before the next one begins. */
 export function phases(...generators: readonly GeneratorLike[]): Generator {
   return lift(generators.map(synchronize));
 }
