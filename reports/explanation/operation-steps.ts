@@ -10,6 +10,7 @@ import type { Candidate } from './evidence.ts';
 import { firstWords } from './wording.ts';
 
 const operationMax = 60;
+const labelMax = 20;
 const detailMax = 400;
 const errorWordsMax = 6;
 const othersMax = 3;
@@ -29,6 +30,7 @@ export function operationStep(
     finding.unmet === undefined &&
     [invocation.index, completion?.index].includes(finding.operation);
   const label = operationAbout(call, [...keys, ...values.map(value)].join(' '), operationMax, true);
+  const brief = operation(invocation, completion);
   const whole = operation(invocation, completion, true);
   const error = completion?.error === undefined ? '' : ` (${firstWords(completion.error, errorWordsMax)})`;
   const success = isWrong && isLostUpdate(call, finding.kind) ? ', acknowledged and later lost' : '';
@@ -40,7 +42,7 @@ export function operationStep(
     ns: invocation.time,
     ...(completion !== null && { untilNs: completion.time }),
     node: completion?.node ?? invocation.node ?? null,
-    label: invocation.f,
+    label: brief.length <= labelMax ? brief : invocation.f,
     text: `${clientOf(call)}: ${label}${outcome}`,
     details: [whole === label ? [] : whole, completion?.error ?? []].flat().map((text) => shorten(text, detailMax)),
   };

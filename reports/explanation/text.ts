@@ -5,9 +5,11 @@ import type { Explanation, ExplanationStep } from './explanation.ts';
 
 export const damageLabel = 'goes wrong here';
 
-/** The shortest time between two of the steps' times, and at most 1 ms: `moment` then tells all of them apart. */
+/** The shortest time between two of the steps' times, and at most 1 ms: `moment` then tells them apart. */
 export function resolutionOf(steps: readonly ExplanationStep[]): number {
-  const times = [...new Set(steps.flatMap(({ ns, untilNs = ns }) => [ns, untilNs]))].sort((a, b) => a - b);
+  // Faults that begin together are injected microseconds apart, which is not worth more digits.
+  const others = steps.filter(({ kind }) => kind !== 'fault');
+  const times = [...new Set(others.flatMap(({ ns, untilNs = ns }) => [ns, untilNs]))].sort((a, b) => a - b);
   return Math.min(1e6, ...times.slice(1).map((ns, i) => ns - (times[i] ?? 0)));
 }
 

@@ -166,8 +166,13 @@ export function contextOf({
 
 /** Whether an explanation has all of these operations, and nothing from inside the nodes. */
 function isTimelineOf({ steps }: Explanation, calls: readonly Call[]): boolean {
-  const times = new Set(steps.map(({ ns }) => ns));
-  return steps.every(({ kind }) => kind !== 'step') && calls.every(({ invocation }) => times.has(invocation.time));
+  // The bar of a traced operation is only the part of it that the node has seen.
+  const hasBar = ({ invocation, completion }: Call): boolean =>
+    steps.some(
+      ({ kind, ns }) =>
+        ['operation', 'violation'].includes(kind) && ns >= invocation.time && ns <= (completion ?? invocation).time,
+    );
+  return steps.every(({ kind }) => kind !== 'step') && calls.every(hasBar);
 }
 
 /** The client operation that an action belongs to; null if there is none, or it is unknown. */

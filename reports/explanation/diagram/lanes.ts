@@ -38,6 +38,8 @@ export interface Lane {
 const smallClusterMax = 5;
 const periodsMax = 4;
 const peersMax = 4;
+/** One step may stand for the faults of several nodes that begin within this time. */
+const togetherNs = 5e6;
 const downColour = '#70747c';
 const leaderColour = '#3aa564';
 
@@ -128,7 +130,8 @@ export function lanesOf({ steps, links }: Explanation, context: LaneContext): re
     );
     const stepsDuring = (period: Period): number =>
       (node === null ? steps : own).filter((step) => overlap(period, intervalOf(step))).length +
-      steps.filter(({ kind, ns }) => (kind === 'fault' || kind === 'down') && ns === period.fromNs).length;
+      steps.filter(({ kind, ns }) => (kind === 'fault' || kind === 'down') && Math.abs(ns - period.fromNs) < togetherNs)
+        .length;
     const busiest = (periods: readonly Period[]): readonly Period[] =>
       periods
         .filter((period) => stepsDuring(period) > 0)

@@ -1,0 +1,60 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { silentObserver } from '../../../src/runner/execute/run-events.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { keepRun } from '../../../src/runner/store/keep-run.ts';
+import type { RunPlan } from '../../../src/store/plan.ts';
+import { temporaryFolder } from '../../temporary-folder.ts';
+
+const folder = temporaryFolder('shrunk-run');
+
+/** A kill loses the write of k1. The proof of that does not need the write of k2. */
+const written: RunPlan = {
+  format: 'clew-schedule',
+  version: 1,
+  clew: '0.1.0',
+  system: './examples/one-copy.ts',
+  mutant: 'answers-early',
+  workload: 'register',
+  nodes: ['n1'],
+  concurrency: 2,
+  seed: 740001,
+  settings: {},
+  simulator: {},
+  progress: null,
+  course: {
+    kind: 'listed',
+    operations: [
+      { atMs: 0, thread: 0, f: 'write', key: 'k1', value: 1 },
+      { atMs: 100, thread: 0, f: 'write', key: 'k2', value: 77 },
+      { atMs: 200, thread: 1, f: 'read', key: 'k1', value: null },
+    ],
+    faults: [{ kind: 'kill', node: 'n1', atMs: 5, untilMs: 5 }],
+    healMs: [],
+  },
+};
+
+async function sectionsOf(plan: RunPlan, name: string) {
+  const directory = join(folder, name);
+  await keepRun(plan, await subjectOf(plan), { directory }, silentObserver);
+  const page = await readFile(join(directory, 'report.html'), 'utf8');
+  const section = (id: string) => new RegExp(`<section id="${id}">[^]*?</section>`).exec(page)?.[0] ?? '';
+  return { symptom: section('failure'), explanation: section('sequence') };
+}
+
+it('a shrunk run on one node is drawn whole, and the timeline that repeats it is folded', async () => {
+  const { symptom, explanation } = await sectionsOf(
+    { ...written, found: { failure: 'linearizable', reason: '' } },
+    'shrunk',
+  );
+  expect(explanation).toContain('>write 77</text>');
+  expect(explanation).toContain('>down</text>');
+  expect(symptom).toMatch(/<summary>Timeline by client<[^]*All operations of the shrunk run[^]*>write k2 77</);
+});
+
+it('a short schedule that no search has shrunk shows only the operations of its proof', async () => {
+  const { symptom } = await sectionsOf(written, 'written');
+  expect(symptom).toContain('Minimal failing history');
+  expect(symptom).not.toContain('k2 77');
+});
