@@ -24,7 +24,7 @@ export interface KeyAnomaly {
   readonly update: Access;
   /** The update that shows in its place. */
   readonly other?: Access | undefined;
-  /** Without `other`: a concurrent or earlier update that survived. Its bytes show where those of an update can be seen. */
+  /** Without `other`: a concurrent or earlier update, if possible one of the key that survived. Its bytes show where those of an update can be seen. */
   readonly previous?: Access | undefined;
   /** The wrong result, if there is one. */
   readonly result?: Access | undefined;
@@ -167,7 +167,7 @@ function previousOf({ update, result }: KeyAnomaly, { updates, deliveries }: Key
   const candidates = updates
     .filter((one) => isAcknowledged(one) && !precedes(update, one) && !isSameCall(one, update))
     .sort((a, b) => (a.call.completion?.index ?? 0) - (b.call.completion?.index ?? 0));
-  return candidates.findLast(({ value }) => survived.has(canonical(value))) ?? candidates.at(-1);
+  return candidates.findLast(({ value }) => survived.has(canonical(value)));
 }
 
 /** Each cited access is compared with the others, and one poll may have any number. */
@@ -183,8 +183,15 @@ export function anomalyOf(
   if (finding.unmet !== undefined || finding.kind === 'no-progress') return null;
   const cited = citedCalls.flatMap((call) => accessesIn(call, accessesOf));
   const byKey = new Map<string, Access[]>(cited.map(({ key }) => [key, []]));
+  /** By the index of a call: an acknowledged update of another key just before it, in case its own key has lost all. */
+  const neighbours = new Map<number, Access | undefined>();
+  let neighbour: Access | undefined;
   for (const call of calls)
-    for (const access of accessesOf(call)) if (access.kind !== 'read') byKey.get(access.key)?.push({ ...access, call });
+    for (const access of accessesIn(call, accessesOf).filter(({ kind }) => kind !== 'read')) {
+      byKey.get(access.key)?.push(access);
+      if (byKey.has(access.key)) neighbours.set(call.invocation.index, neighbour);
+      else if (isUpdate(access) && isAcknowledged(access)) neighbour = access;
+    }
   const evidence = new Map(
     [...byKey].map(([key, accesses]): [string, KeyEvidence] => {
       const updates = accesses.filter(isUpdate);
@@ -201,7 +208,13 @@ export function anomalyOf(
     for (const access of cited.slice(0, citedMax)) {
       const ofKey = evidence.get(access.key) as KeyEvidence;
       const anomaly = examine(access, ofKey);
-      if (anomaly !== undefined) return anomaly.other ? anomaly : { ...anomaly, previous: previousOf(anomaly, ofKey) };
+      if (anomaly !== undefined)
+        return anomaly.other
+          ? anomaly
+          : {
+              ...anomaly,
+              previous: previousOf(anomaly, ofKey) ?? neighbours.get(anomaly.update.call.invocation.index),
+            };
     }
   return null;
 }

@@ -52,9 +52,9 @@ export interface Arrival {
   readonly sightings: readonly TimedSighting[];
 }
 
-/** What a node did when it first got the value. The step of the client's call stands for its request. */
-export function arrivalAt(node: string, trail: ByteTrail): Arrival | undefined {
-  const own = trail.at(node);
+/** What a node did when it first got the value, before `untilNs`. The step of the client's call stands for its request. */
+export function arrivalAt(node: string, trail: ByteTrail, untilNs: number): Arrival | undefined {
+  const own = trail.at(node).filter(({ ns }, i) => i === 0 || ns < untilNs);
   const [first] = own;
   const relevant = own.filter((one) => (one.action === 'receive' ? one === first : true) && one.peer !== 'clients');
   const [start] = relevant;

@@ -45,7 +45,7 @@ export function counterSteps(wrong: Access, accesses: readonly Access[]) {
   for (const read of present([firstBad, wrong, lastGood, recovery])) {
     const { by, isExact } = deviationOf(read, increments);
     const comparison = by === 0 ? '' : `${isExact ? '' : 'at least '}${Math.abs(by)} ${by < 0 ? 'less' : 'more'} than `;
-    const clause = `${describeResult(read, [])}, ${comparison}the sum of its increments`;
+    const clause = `${describeResult({ ...read, value: read.value ?? 0 }, [])}, ${comparison}the sum of its increments`;
     steps.set(read.call, callStep(read.call, resultLabel(read, read), clause, read.call === wrong.call));
   }
   const { by } = deviationOf(firstBad, increments);

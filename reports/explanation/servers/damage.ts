@@ -1,6 +1,6 @@
 /**
  * Finds the step at which a value went wrong, in the sightings of a replay. Bytes may be compressed or encrypted, so a
- * missing sighting counts only where the same kind of sighting exists for another value of the key.
+ * missing sighting counts only where the same kind of sighting exists for another value.
  */
 
 import { isAcknowledged, occurrences, precedes, type KeyAnomaly } from '../../../src/store/damaged-values.ts';
@@ -13,6 +13,7 @@ import { exitsOf, failoversIn } from './relevant-events.ts';
 import { endOf, nodeOf, present, shown, startOf, type Period } from './story.ts';
 import type { Wording } from './update-steps.ts';
 import type { ClusterStep } from '../cluster-steps.ts';
+import { duration } from '../../format/values.ts';
 
 export interface ByteEvidence {
   readonly anomaly: KeyAnomaly;
@@ -45,7 +46,7 @@ const exitsAt = (
 
 export function lossSteps({ trail, source }: ByteEvidence): readonly Candidate[] {
   return present(trail.writers.map((node) => trail.lossAt(node)))
-    .sort((a, b) => Number(b.node === source) - Number(a.node === source) || b.ns - a.ns)
+    .toSorted((a, b) => Number(b.node === source) - Number(a.node === source) || b.ns - a.ns)
     .slice(0, lossesMax)
     .map((loss) => {
       const wasSynced = trail.of('sync', loss.node).some(({ file }) => file === loss.file);
@@ -53,6 +54,22 @@ export function lossSteps({ trail, source }: ByteEvidence): readonly Candidate[]
         loss.action !== 'lost' ? '; no other file is seen to have it' : wasSynced ? '' : ': it was not synced';
       return sightingStep(loss, trail.value, describeSighting(loss, shown(trail.value)) + why);
     });
+}
+
+/** A dequeue of unknown outcome may have taken this element, and then the lost one is another. */
+function takenUnseen({ anomaly: { update, result }, trail }: ByteEvidence): Diagnosis | undefined {
+  const isDelivery = (one: TimedSighting): boolean => !isBetweenNodes(one) || trail.writers.length === 1;
+  const sent = trail.of('send').findLast((one) => one.ns > endOf(update.call) && isDelivery(one));
+  if (result?.kind !== 'take' || sent === undefined) return undefined;
+  return {
+    steps: [
+      sightingStep(
+        sent,
+        trail.value,
+        `${describeSighting(sent, shown(trail.value))}, but no completed request returns it`,
+      ),
+    ],
+  };
 }
 
 /** The node that answered never got the value. */
@@ -100,12 +117,11 @@ function neverWritten(evidence: ByteEvidence): Diagnosis | undefined {
   const [exit] = exitsAt(evidence, source, evidence.period.goodNs);
   if (exit === undefined || trail.writers.length > 0 || !control.writers.includes(source ?? '')) return undefined;
   if (!isAcknowledged(anomaly.update)) return undefined;
-  const ofUpdate = `, but unlike ${shown(control.value)} it reaches no file`;
-  return {
-    ofUpdate,
-    damage: nodeOf(anomaly.update.call) === source ? anomaly.update.call : undefined,
-    lossNs: exit.ns,
-  };
+  const ofUpdate = `, but writes it to no file (unlike ${shown(control.value)})`;
+  if (nodeOf(anomaly.update.call) === source) return { ofUpdate, damage: anomaly.update.call, lossNs: exit.ns };
+  const [arrival] = trail.at(source);
+  const step = arrival && sightingStep(arrival, trail.value, describeSighting(arrival, shown(trail.value)) + ofUpdate);
+  return step && { steps: [step], damage: control.writers.length === 1 ? step : undefined };
 }
 
 /** The value was on the disk when the node restarted. */
@@ -174,6 +190,21 @@ function lostInRace(evidence: ByteEvidence): Diagnosis | undefined {
   return isCalm && isGone ? { steps: [step], damage: step } : undefined;
 }
 
+/** Nothing visible happened to the value, so its node has dropped it in memory, or has answered from older data. */
+function heldButNotReturned(evidence: ByteEvidence): Diagnosis | undefined {
+  const {
+    trail,
+    source,
+    observations: { firstBad },
+  } = evidence;
+  const [arrival] = trail.at(source);
+  if (arrival === undefined || firstBad?.kind !== 'read' || arrival.ns > startOf(firstBad.call)) return undefined;
+  if (exitsAt(evidence, source).length > 0 || trail.lossAt(arrival.node) !== undefined) return undefined;
+  return {
+    ofResult: `; ${arrival.node} got it ${duration(startOf(firstBad.call) - arrival.ns)} before, and has not restarted`,
+  };
+}
+
 /** The node that disagrees had both values, and kept the other one. */
 function keptOther(evidence: ByteEvidence): Diagnosis | undefined {
   const { anomaly, trail, control, source, observations } = evidence;
@@ -215,7 +246,16 @@ function repeated({ trail, control, source, anomaly }: ByteEvidence): Diagnosis 
 /** The first rule that fits decides. */
 export function diagnose(evidence: ByteEvidence): Diagnosis {
   const rules = {
-    missing: [notReplicated, lostFromDisk, neverWritten, notRecovered, replacedByOther, lostInRace],
+    missing: [
+      takenUnseen,
+      notReplicated,
+      lostFromDisk,
+      neverWritten,
+      notRecovered,
+      replacedByOther,
+      lostInRace,
+      heldButNotReturned,
+    ],
     diverged: [notReplicated, keptOther, lostFromDisk, notRecovered],
     duplicate: [repeated],
     rejected: [],

@@ -6,6 +6,8 @@ import {
   anomalyOf,
   anomalyOfReplicas,
   citedIndices,
+  isAcknowledged,
+  overlap,
   type Access,
   type KeyAnomaly,
 } from '../../../src/store/damaged-values.ts';
@@ -37,6 +39,8 @@ interface Context {
   readonly eventsUntil: (ns: number) => readonly ClusterStep[];
 }
 
+/** Concurrent writes meet within this time, unless a fault is in force. A read may show their outcome much later. */
+const replicationNs = 1e9;
 const citedMax = 8;
 const requiredMax = 4;
 
@@ -84,7 +88,7 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
   const { run, cited, namesClients } = context;
   const { update, other } = anomaly;
   const accesses = context.accessesTo(update.key);
-  const seen = observationsOf(anomaly, accesses);
+  const seen = observationsOf(anomaly, accesses, namesClients);
   const whole = periodOf(anomaly, seen, context);
   const events = context.eventsUntil(whole.badNs);
   const bytes = valueStory(run.valuePath, { anomaly, observations: seen, period: whole, events });
@@ -92,15 +96,25 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
   const hasExits = exitsOf(events, nodes, whole.goodNs, whole.badNs).length > 0;
   const isRace = bytes.lossNs === undefined && bytes.ofUpdate === undefined && seen.lastGood === undefined;
   const observations = { ...seen, concurrent: isRace || !hasExits ? seen.concurrent : undefined };
-  const calls = updateSteps(anomaly, observations, accesses, { ...bytes, namesClients });
+  const isRelated = ({ kind, call }: Access): boolean =>
+    kind === 'add' && cited.has(call) && call !== update.call && call !== observations.concurrent?.call;
+  const related = namesClients ? accesses.filter(isRelated).slice(0, 2) : [];
+  const calls = updateSteps(anomaly, observations, accesses, { ...bytes, namesClients, related });
   const mayBeForwarded = context.backends.some((node) => (bytes.nodes?.slice(0, 1) ?? nodes).includes(node));
   const found = bytes.damage ?? (mayBeForwarded ? undefined : damagedCall(anomaly, seen, hasExits));
   const damage = found === undefined || 'text' in found ? found : calls.get(found);
 
+  const isConflict =
+    anomaly.kind === 'diverged' &&
+    seen.lastGood === undefined &&
+    other !== undefined &&
+    isAcknowledged(other) &&
+    overlap(update, other);
   // Nothing after a node's own wrong step has caused that step.
   const period = {
     ...whole,
     nodes,
+    ...(isConflict && { badNs: Math.min(whole.badNs, endOf(update.call) + replicationNs) }),
     ...(damage?.kind === 'step' && bytes.lossNs === undefined && { badNs: damage.ns }),
   };
   const relevant = relevantEvents(events, period, bytes.lossNs);

@@ -52,7 +52,7 @@ function concurrentWith({ kind, update, result }: KeyAnomaly, accesses: readonly
 }
 
 /** `accesses` are those of the key, in the order of their invocations. */
-export function observationsOf(anomaly: KeyAnomaly, accesses: readonly Access[]): Observations {
+export function observationsOf(anomaly: KeyAnomaly, accesses: readonly Access[], isOfSession: boolean): Observations {
   const { kind, update, result } = anomaly;
   const concurrent = concurrentWith(anomaly, accesses);
   if (result?.kind !== 'read') {
@@ -70,20 +70,21 @@ export function observationsOf(anomaly: KeyAnomaly, accesses: readonly Access[])
   const reads = accesses.filter((one) => one.kind === 'read' && one.call !== update.call);
   const byNode = Map.groupBy(reads, ({ call }) => nodeOf(call));
   const own = byNode.get(nodeOf(result.call)) ?? [];
-  const earlier = own.filter((one) => precedes(one, result));
+  // Other sessions may well have read the same without a violation.
+  const earlier = own.filter((one) => !isOfSession && precedes(one, result));
   const firstBad = earlier[earlier.findLastIndex((one) => isGood(one) !== false) + 1] ?? result;
   const wasGood = (one: Access): boolean => precedes(one, firstBad) && isGood(one) === true;
   const elsewhere = [...byNode.values()].flatMap((same) => {
     if (same === own) return [];
     if (kind === 'diverged') return same.slice(-1);
-    const telling = same.filter((one) => isGood(one) !== undefined);
+    const judged = same.filter((one) => isGood(one) !== undefined);
     // A node that has had the update, or acknowledged it, may have lost it before the finding's node was asked.
-    const lastGoodAt = telling.findLastIndex((one) => isGood(one) === true);
-    const hadIt = lastGoodAt >= 0 || telling.some(({ call }) => nodeOf(call) === nodeOf(update.call));
-    const loss = hadIt ? telling[lastGoodAt + 1] : undefined;
+    const lastGoodAt = judged.findLastIndex((one) => isGood(one) === true);
+    const hadIt = lastGoodAt >= 0 || judged.some(({ call }) => nodeOf(call) === nodeOf(update.call));
+    const loss = hadIt ? judged[lastGoodAt + 1] : undefined;
     return loss !== undefined && precedes(loss, firstBad)
       ? loss
-      : (telling.find((one) => !precedes(one, firstBad)) ?? []);
+      : (judged.find((one) => !precedes(one, firstBad)) ?? []);
   });
   const recovery = own.find((one) => precedes(result, one) && isGood(one) === true);
   const lastGood = own.findLast(wasGood) ?? (kind === 'diverged' ? undefined : reads.findLast(wasGood));

@@ -20,7 +20,7 @@ export const failoversIn = (events: readonly ClusterStep[], { first, badNs }: Pe
   events.filter(({ failover, ns }) => failover !== undefined && ns >= startOf(first) && ns <= badNs + pollLagNs);
 
 /**
- * The most telling first. `events` are in the order of time. `lossNs` is when a node's disk lost the value, or when the
+ * The most relevant first. `events` are in the order of time. `lossNs` is when a node's disk lost the value, or when the
  * node restarted without it.
  */
 export function relevantEvents(events: readonly ClusterStep[], period: Period, lossNs?: number) {

@@ -20,6 +20,8 @@ import { nodeOf, present, shown, startOf } from './story.ts';
 export interface Wording {
   /** The guarantee is about sessions, so it matters who made a call. */
   readonly namesClients: boolean;
+  /** The other updates that such a finding cites. */
+  readonly related: readonly Access[];
   /** What the bytes add to the sentences about the update and the first wrong result. */
   readonly ofUpdate?: string | undefined;
   readonly ofResult?: string | undefined;
@@ -57,12 +59,12 @@ function describeFlaw(result: Access, { kind, update, other }: KeyAnomaly, acces
   return lacking === 0 || elements.size === 0 ? '' : `, and lacks ${count(lacking, 'other acknowledged element')}`;
 }
 
-/** The step of each call, the most telling first. `accesses` are those of the key. */
+/** The step of each call, the most relevant first. `accesses` are those of the key. */
 export function updateSteps(
   anomaly: KeyAnomaly,
   { lastGood, firstBad, recovery, elsewhere, concurrent }: Observations,
   accesses: readonly Access[],
-  { namesClients, ofUpdate = '', ofResult = '' }: Wording,
+  { namesClients, related, ofUpdate = '', ofResult = '' }: Wording,
 ): ReadonlyMap<Call, Candidate> {
   const { kind, update, other = concurrent, result } = anomaly;
   const steps = new Map<Call, Candidate>();
@@ -70,18 +72,21 @@ export function updateSteps(
     if (access === undefined || steps.has(access.call)) return;
     const [label, clause] = isUpdate(access)
       ? [updateLabel(access), describeUpdate(access)]
-      : [resultLabel(access, update), describeResult(access, present([update, other]))];
+      : [resultLabel(access, update), describeResult(access, [...present([update, other]), ...related])];
     const client = namesClients ? ` for ${clientOf(access.call)}` : '';
     steps.set(access.call, callStep(access.call, label, `${adverb}${clause}${client}${more(access)}`, isWrong));
   };
-  const basis = (one: Access): string => (kind === 'conflict' ? describeBasis(one, accesses) : '');
+  const basis = (one: Access): string =>
+    kind === 'conflict' || (update.kind === 'write' && other !== undefined && overlap(update, other))
+      ? describeBasis(one, accesses)
+      : '';
   const isUndelivered = kind === 'missing' && result === undefined && anomaly.other === undefined;
   const fate = isUndelivered ? '; no consumer ever gets it' : '';
   const isOfUpdates = result === undefined && kind !== 'diverged';
   const isOtherWrong = isOfUpdates && !isUndelivered && startOf((other ?? update).call) >= startOf(update.call);
   add(update, (one) => basis(one) + describeOverlap(one, other) + ofUpdate + fate, isOfUpdates && !isOtherWrong);
   const isFirst = firstBad?.call === result?.call;
-  add(firstBad, (one) => describeFlaw(one, anomaly, accesses) + ofResult, isFirst);
+  add(firstBad, (one) => describeFlaw(one, anomaly, namesClients ? [] : accesses) + ofResult, isFirst);
   add(result, () => (kind === 'diverged' ? ' in the end' : ''), true, 'still ');
   add(other, (one) => basis(one) + describeOverlap(one, update), isOtherWrong);
   add(lastGood, (one) => (result?.kind === 'take' && overlap(one, result) ? ', overlapping its other delivery' : ''));

@@ -82,8 +82,11 @@ export function valueStory(path: ValuePath | undefined, history: History): Value
     ...new Set(present([source, ...steps.map(({ node }) => node), trail.writers[0], nodeOf(update.call)])),
   ];
   const followed = (isRace ? [trail, control] : [trail]).map((one) => {
+    // A write that two steps tell would look like a duplicate.
+    const shownFrom = (node: string): number =>
+      steps.find((step) => step.node === node && step.label.endsWith(` ${shown(one.value)}`))?.ns ?? Infinity;
     const reached = isRace ? [source, one.all[0]?.node] : [...nodes, ...one.writers];
-    const arrivals = present([...new Set(present(reached))].map((node) => arrivalAt(node, one)))
+    const arrivals = present([...new Set(present(reached))].map((node) => arrivalAt(node, one, shownFrom(node))))
       .slice(0, arrivalsMax)
       .map(({ step, sightings }) => ({
         sightings,

@@ -56,7 +56,11 @@ export async function writeRun(
   return { results, shown };
 }
 
-async function serversOf({ subject: { system, module }, test, warn }: OpenedRun): Promise<ResultsRecord['servers']> {
+async function serversOf({
+  subject: { system, module = '' },
+  test,
+  warn,
+}: OpenedRun): Promise<ResultsRecord['servers']> {
   if (system.systemKind !== 'servers' || test.cluster === existingCluster) return undefined;
   try {
     return await (await import('./server-records.ts')).serverRecords({ system, module }, test);
