@@ -10,7 +10,7 @@ import { duration, listed, moment, shorten } from '../format/values.ts';
 import { type NodeStory, type RolePeriod, describeRole, groupOf, isHalfReported } from '../protocols/timeline.ts';
 import { faultAction, faultLabel, faultName, type FaultInterval } from '../run/fault-intervals.ts';
 import { shortCrash } from '../run/short-reason.ts';
-import { announcesLeader, type LogQuery } from './logs.ts';
+import { announcesLeader, quotedLog } from './logs.ts';
 import type { Candidate } from './evidence.ts';
 import { firstWords, nodeList } from './wording.ts';
 import { naming } from '../space-time/named.ts';
@@ -30,7 +30,6 @@ export interface ClusterStep extends Candidate {
   readonly hasLoss?: boolean;
   /** The text without that loss. */
   readonly brief?: string;
-  readonly logs?: LogQuery;
 }
 
 const at = (nodes: readonly string[], ns: number) =>
@@ -42,7 +41,7 @@ const clauseFor = (nodes: readonly string[], singular: string, plural: string): 
 
 /** The roles of servers are polled, so a change may be this much older than its record. */
 const pollLagNs = 2e9;
-/** How long after a restart or healing a node's log and reads count as its recovery. */
+/** How long after a restart a node's reads count as its recovery. */
 const recoveryNs = 10e9;
 
 /** A node's periods as leader, each with the state that followed it. */
@@ -94,7 +93,6 @@ export function lateFailovers(stories: readonly NodeStory[], ns: number, termNam
         text: `is now ${describeRole(after, termName)}, possibly since before the violation`,
         details: [`A poll last showed it as ${before.role} at ${moment(before.toNs)}.`],
         failover: { from: undefined },
-        logs: { topic: 'election', nodes: [node], fromNs: before.toNs - pollLagNs, toNs: after.fromNs },
       },
     ];
   });
@@ -103,13 +101,7 @@ export function lateFailovers(stories: readonly NodeStory[], ns: number, termNam
 function reportedLeaders(stories: readonly NodeStory[], termName: string): readonly ClusterStep[] {
   const all = stories.flatMap(leaderships).sort((a, b) => a.fromNs - b.fromNs);
   const leadersAt = intervalsAt(all);
-  return all.flatMap(({ node, role, term, fromNs, toNs, next }): readonly ClusterStep[] => {
-    const logs = (topic: LogQuery['topic'], ns: number): LogQuery => ({
-      topic,
-      nodes: [node],
-      fromNs: ns - pollLagNs,
-      toNs: ns,
-    });
+  return all.flatMap(({ node, role, term, fromNs, next }): readonly ClusterStep[] => {
     const title = describeRole({ role, term }, termName);
     const rivals = leadersAt(fromNs)
       .filter((one) => one.node !== node && one.fromNs < fromNs && one.toNs > fromNs)
@@ -131,7 +123,6 @@ function reportedLeaders(stories: readonly NodeStory[], termName: string): reado
       : {
           ...period,
           text: `becomes ${title}${overlap}`,
-          logs: logs('election', fromNs),
         };
     if (next?.up !== true || isLeading(next.role)) return [start];
     const text = `steps down, and is ${next.role}`;
@@ -142,7 +133,6 @@ function reportedLeaders(stories: readonly NodeStory[], termName: string): reado
         ...at([node], next.fromNs),
         label: 'steps down',
         text,
-        logs: { ...logs('demotion', toNs), toNs: next.fromNs },
       },
     ];
   });
@@ -160,7 +150,7 @@ function loggedFailovers(trace: readonly TraceRecord[]): readonly ClusterStep[] 
     else groups.push([record]);
   }
   return groups.map((group) => {
-    const [fromNs, toNs] = [group[0]?.time ?? 0, group.at(-1)?.time ?? 0];
+    const fromNs = group[0]?.time ?? 0;
     const nodes = [...new Set(group.map(({ node }) => node))];
     return {
       kind: 'leader',
@@ -168,7 +158,7 @@ function loggedFailovers(trace: readonly TraceRecord[]): readonly ClusterStep[] 
       label: 'new leader',
       text: `${clauseFor(nodes, 'logs', 'log')} a new leader`,
       failover: { from: undefined },
-      logs: { topic: 'failover', nodes, fromNs, toNs },
+      details: group.slice(0, 1).map(quotedLog),
     };
   });
 }
@@ -215,13 +205,13 @@ function describeFault(fault: FaultInterval): string {
   return meaning ?? `fault: ${nodes.length === 1 ? faultAction(fault) : faultLabel(fault)}`;
 }
 
-export function faultSteps(faults: readonly FaultInterval[], nodes: readonly string[]): readonly ClusterStep[] {
+export function faultSteps(faults: readonly FaultInterval[]): readonly ClusterStep[] {
   const choosesKill = (fault: FaultInterval): boolean =>
     heldSite(fault) !== null && faults.some((other) => isKill(other) && isDuring(fault, other));
   return faults
     .filter((fault) => !isKill(fault) && idleFate(fault) === undefined && !choosesKill(fault))
     .map((fault) => {
-      const { kind, cut, fromNs, toNs, ended, effect } = fault;
+      const { kind, fromNs, toNs, ended, effect } = fault;
       return {
         kind: 'fault',
         ...at(fault.nodes, fromNs),
@@ -230,7 +220,6 @@ export function faultSteps(faults: readonly FaultInterval[], nodes: readonly str
         ...(ended && { untilNs: toNs }),
         label: faultName(fault),
         text: `${describeFault(fault)}${effect === 'absent' ? ' (no measured effect)' : ''}`,
-        ...(cut !== undefined && { logs: { topic: 'healing', nodes, fromNs: toNs, toNs: toNs + recoveryNs } }),
       };
     });
 }
@@ -241,6 +230,8 @@ interface Outage {
   readonly exit: TraceRecord;
   /** The last record before it that has a source line. */
   readonly lastStep: TraceRecord | undefined;
+  /** What the node has logged between its start and its next start. */
+  readonly output: readonly TraceRecord[];
   crash?: TraceRecord;
   start?: TraceRecord;
   readonly changes: string[];
@@ -262,14 +253,16 @@ function describeChange({ name, time, detail }: TraceRecord): readonly string[] 
 function outagesOf(records: readonly TraceRecord[]): readonly Outage[] {
   const outages: Outage[] = [];
   let lastStep: TraceRecord | undefined;
+  let output: TraceRecord[] = [];
   for (const record of records) {
     const { kind, name, time, origin } = record;
     const isUp = outages.length === 0 || outages.at(-1)?.start !== undefined;
     if ((kind === 'exit' || kind === 'crash') && isUp)
-      outages.push({ exit: record, lastStep, changes: [], losses: [], reads: [] });
+      outages.push({ exit: record, lastStep, output, changes: [], losses: [], reads: [] });
     // The origin of a request is in the client.
     if (['send', 'reply', 'file', 'log'].includes(kind) && origin?.lines[0] !== undefined) lastStep = record;
-    if (kind === 'start') lastStep = undefined;
+    if (kind === 'start') [lastStep, output] = [undefined, []];
+    if (kind === 'log') output.push(record);
     const outage = outages.at(-1);
     if (outage === undefined || (kind !== 'crash' && systemFile.test(name))) continue;
     if (kind === 'crash') outage.crash ??= record;
@@ -282,6 +275,7 @@ function outagesOf(records: readonly TraceRecord[]): readonly Outage[] {
 }
 
 const itemsMax = 8;
+const outputLinesMax = 5;
 const crashMax = 300;
 const clauseWordsMax = 16;
 
@@ -355,10 +349,10 @@ function downStep(outages: readonly Outage[], fault: FaultInterval | undefined, 
     };
   }
   const crash = outages[0]?.crash;
-  const logs = { topic: 'crash', nodes, fromNs: ns - pollLagNs, toNs: crash?.time ?? ns } as const;
-  if (crash === undefined) return { ...step, label: 'down', text: `goes down${loss}`, logs };
+  const printed = [...details, ...outages.flatMap(({ output }) => output.slice(-outputLinesMax).map(quotedLog))];
+  if (crash === undefined) return { ...step, label: 'down', text: `goes down${loss}`, details: printed };
   const how = ['crashes', crash.name, detailOf(crash)].filter(Boolean).join(': ');
-  return { ...step, label: 'crashes', text: shorten(shortCrash(how, context.crashes), crashMax), logs };
+  return { ...step, label: 'crashes', text: shorten(shortCrash(how, context.crashes), crashMax), details: printed };
 }
 
 /** Restarts that are further apart have their own steps, since an election may lie between them. */
@@ -383,7 +377,6 @@ function upSteps(outages: readonly Outage[], context: OutageContext): readonly C
           .slice(-itemsMax)
           .map((text) => `${outage.exit.node} reads ${text}`),
       ),
-      logs: { topic: 'restart', nodes, fromNs: ns, toNs: ns + recoveryNs },
     },
     ...upSteps(
       outages.filter((outage) => !first.includes(outage)),

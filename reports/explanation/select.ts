@@ -2,9 +2,7 @@
 
 import type { Finding } from '../../checkers/finding.ts';
 import { healingOf } from '../../src/history/nemesis-record.ts';
-import { moment } from '../format/values.ts';
 import type { Summary } from '../run/summary.ts';
-import { logLines, type LogLine } from './logs.ts';
 import { rankByNodes, rankByTime } from './cluster-ranking.ts';
 import { faultSteps, lateFailovers, leaderSteps, outageSteps, type ClusterStep } from './cluster-steps.ts';
 import type { Candidate, Evidence } from './evidence.ts';
@@ -80,7 +78,7 @@ function clusterStepsOf(
     isProtocol: isProtocol(run),
   });
   const all = [
-    ...faultSteps(faults, run.nodes),
+    ...faultSteps(faults),
     // The crash that is the violation has its step already.
     ...outages.filter(({ node, endNs }) => record?.kind !== 'crash' || node !== record.node || endNs <= record.time),
     ...leaderSteps(stories, trace, term),
@@ -158,32 +156,15 @@ const selectedLinks = ({ links = [] }: Evidence, steps: readonly Candidate[]): r
     .map(({ from, to, label }) => ({ from: steps.indexOf(from), to: 'lostAt' in to ? to : steps.indexOf(to), label }))
     .filter(({ from, to }) => from >= 0 && to !== -1);
 
-function finished(steps: readonly Choice[], { trace }: ExplainedRun, endNs: number): readonly ExplanationStep[] {
-  const quoted: LogLine[] = [];
-  return steps.map(({ kind, ns, untilNs, node, label, text, details, logs }) => {
-    // What a node logs after its next restart belongs to that one.
-    const next = logs && trace.find((one) => one.kind === 'exit' && one.time > ns && logs.nodes.includes(one.node));
-    const lines =
-      logs === undefined
-        ? []
-        : logLines(
-            trace,
-            { ...logs, toNs: Math.min(logs.toNs, Math.max(ns, endNs), next?.time ?? Infinity) },
-            ns,
-            quoted,
-          );
-    quoted.push(...lines);
-    return {
-      kind,
-      ns,
-      ...(untilNs !== undefined && { untilNs }),
-      node,
-      label,
-      text: plainSentence(text),
-      details: [...details, ...lines.map((line) => `${line.node} logs at ${moment(line.ns)}: ${line.text}`)],
-    };
-  });
-}
+const finished = ({ kind, ns, untilNs, node, label, text, details }: Candidate): ExplanationStep => ({
+  kind,
+  ns,
+  ...(untilNs !== undefined && { untilNs }),
+  node,
+  label,
+  text: plainSentence(text),
+  details,
+});
 
 /** Null unless a run failed, and more is known than its symptom. `finding` is the one that the page leads with. */
 export function explanationOf(run: ExplainedRun, summary: Summary, finding: Finding | null): Explanation | null {
@@ -198,7 +179,7 @@ export function explanationOf(run: ExplainedRun, summary: Summary, finding: Find
   const damage = steps.findIndex((step) => step === evidence.damage);
   return {
     subject: { ...symptom.subject, ...evidence.subject },
-    steps: finished(steps, run, evidence.untilNs),
+    steps: steps.map(finished),
     links: [...linksBetween(steps), ...selectedLinks(evidence, steps)],
     ...(evidence.focus !== undefined && { focus: evidence.focus }),
     notes: evidence.notes,
