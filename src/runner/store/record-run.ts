@@ -91,9 +91,9 @@ export interface Repetition {
   readonly onCluster?: (cluster: Cluster) => void;
 }
 
-/** Repeats a simulated run without a trace, and returns its hash. */
+/** Repeats a simulated run without writing its trace or logs, and returns its hash. */
 export async function repeatRun(run: OpenedRun, { signal, onCluster }: Repetition): Promise<string | null> {
-  const cluster = await createCluster(run, 'state');
+  const cluster = await clusterOf(run.plan, run.subject, { runId: run.runId, directory: null });
   onCluster?.(cluster);
   return (await executePlan(run.plan, run.subject, cluster, { races: 'skip', ...omitUndefined({ signal }) })).hash;
 }

@@ -1,6 +1,6 @@
 /** Pure functions that make simpler plans from a listed one. */
 
-import { valueOffset } from '../../runner/plan/value-offset.ts';
+import { hasValueOffset, valueOffset } from '../../core/value-offset.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
@@ -217,7 +217,7 @@ export function renumberedPlan(
     if (typeof value === 'object') return value;
     const name = JSON.stringify(value);
     // The bytes of a server's values have to stay recognizable.
-    const offset = typeof value === 'number' && value > valueOffset ? valueOffset : 0;
+    const offset = hasValueOffset(value) ? valueOffset : 0;
     return values.get(name) ?? (values.set(name, offset + values.size + 1).get(name) as number);
   };
   const renamed = operations.map((operation): OperationRecord => {

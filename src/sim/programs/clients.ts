@@ -1,6 +1,7 @@
 /** Runs the user's clients in their own simulated process, on a machine that partitions never affect. */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { withoutValueOffset } from '../../core/value-offset.ts';
 import type { Json } from '../../../systems/protocol.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
 import { messageOf, RunError, withoutStack } from '../../core/errors.ts';
@@ -88,10 +89,10 @@ export function startClients(
       const callCounts = new Map<string, number>();
       /**
        * An operation's PRNG stream depends only on its client, its content and its repeat count, and not on other
-       * operations.
+       * operations. A seed has the same delays with and without `smallValues`, so the two runs can be compared.
        */
       const causeOf = (call: Call): Cause => {
-        const what = JSON.stringify(call);
+        const what = JSON.stringify(call, withoutValueOffset);
         const before = callCounts.get(what) ?? 0;
         callCounts.set(what, before + 1);
         return world.causes.of('call', what, before);
