@@ -75,7 +75,13 @@ export function rankByNodes(all: readonly ClusterStep[], shown: readonly Candida
       .filter((step) => step.kind === kind && scoreOf(step) > 0)
       .reverse()
       .sort((a, b) => scoreOf(b) - scoreOf(a));
-  const [outages, faults] = [best('down', outageScore), best('fault', faultScore)];
+  const hasShownNode = ({ nodes }: ClusterStep): boolean => shown.some(({ node }) => nodes.includes(node ?? ''));
+  const outages = best('down', outageScore).map((step) => ({
+    ...step,
+    restarts: step.restarts?.filter((one, i) => i === 0 || hasShownNode(one)) ?? [],
+  }));
+  // A step says itself that its message was late, lost or repeated.
+  const faults = best('fault', faultScore).filter(({ label }) => label !== 'packet' && label !== 'client');
   const failover = all.findLast((step) => step.failover !== undefined && step.ns >= fromNs);
   const isNews = !shown.some(({ ns }) => ns === failover?.ns);
   return [outages[0], faults[0], isNews ? failover : undefined, outages[1], faults[1]].filter(

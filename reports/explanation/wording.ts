@@ -20,8 +20,8 @@ export function firstWords(text: string, most: number): string {
 export const nodeList = (nodes: Iterable<string>): string =>
   listed([...new Set(nodes)].sort((a, b) => a.localeCompare(b, 'en', { numeric: true })));
 
-/** Random ids, digests and timestamps. */
-const longId = /(?<![\w./-])(?:\d{13,}|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{12,}|(?=(?:[a-z]*\d+[a-z]){3})[\da-z]{16,})\b/gi;
+/** Random ids and digests. A timestamp in ms is shorter, and stays whole so that it can be compared. */
+const longId = /(?<![\w./-])(?:\d{14,}|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{12,}|(?=(?:[a-z]*\d+[a-z]){3})[\da-z]{16,})\b/gi;
 
 /** Nodes quote JSON and ids in their own texts. An id keeps enough characters to tell it from others. */
 export const plainText = (text: string): string =>
@@ -33,10 +33,19 @@ export const plainText = (text: string): string =>
     .replaceAll('}', ')')
     .replaceAll(/,(?=[a-z([])/gi, ', ')
     .replaceAll(longId, (id) => `…${id.slice(-4)}`)
-    .replaceAll(/(\d\.\d{3})\d{4,}/g, '$1');
+    .replaceAll(/(\d\.\d{3})\d{4,}|(\d{10})\.\d+/g, '$1$2');
 
 /** A node's own account may be longer than other sentences, since its inputs often show the bug. */
-const sentenceWordsMax = 32;
+const sentenceWordsMax = 38;
+
+/** Leaves out remarks in parentheses, the longest first, and cuts the end only if that is not enough. */
+export function shortened(text: string, most: number): string {
+  if (wordCount(text) <= most) return text;
+  const [remark] = (text.match(/ \([^()…]+\)/g) ?? [])
+    .filter((one) => wordCount(one) > 3)
+    .sort((a, b) => b.length - a.length);
+  return remark === undefined ? firstWords(text, most) : shortened(text.replace(remark, ' (…)'), most);
+}
 
 export const plainSentence = (text: string): string =>
-  sentence(firstWords(plainText(text).replace(/\.$/, ''), sentenceWordsMax)).replace(/…\.$/, '…');
+  sentence(shortened(plainText(text).replace(/\.$/, ''), sentenceWordsMax)).replace(/…\.$/, '…');

@@ -149,10 +149,12 @@ function describeResponse(
   { request, reply }: Handling,
   peers: readonly string[],
   holders: ReturnType<typeof holdersOf>,
-  { nodes, hasDisk }: ProtocolTrace,
+  { nodes, hasDisk, hasRoles }: ProtocolTrace,
 ): string {
   if (reply === undefined) return '';
   if (reply === request) {
+    // Without leaders, a local read is no news.
+    if (holders === null && !hasRoles && nodes.length > 1) return '';
     const skipped = [
       ...(hasDisk && (holders !== null || nodes.length === 1) ? ['a sync'] : []),
       ...(nodes.length > 1 ? ['a peer'] : []),
@@ -162,9 +164,9 @@ function describeResponse(
   if (holders?.isStored === true && holders.remark === '' && holders.nodes.size > nodes.length / 2) return '';
   if (reply.input?.kind === 'timer') return `answered on the timer “${reply.input.name}”`;
   if (nodes.length === 1) return '';
-  if (holders !== null && (holders.isStored || peers.length === 0))
+  if (holders !== null && (holders.isStored || (hasRoles && peers.length === 0)))
     return `answered when ${nodeList(holders.nodes)} had it${holders.remark}`;
-  return peers.length === 0 ? 'answered after a sync' : `answered after hearing from ${nodeList(peers)}`;
+  return peers.length === 0 ? '' : `answered after hearing from ${nodeList(peers)}`;
 }
 
 export interface FollowedCall {
@@ -219,7 +221,7 @@ export function followCall(
     removals.find(({ node }) => node === reader) ?? removals[0],
     ...(decided.length > 1 ? decided.slice(0, 2).map(([first]) => first?.step) : []),
     // Without the nodes' state, the arrivals are all that shows a late or a repeated update.
-    ...(reader === request.node || (places.size > 0 && holders?.nodes.has(reader ?? '') === true) ? [] : [atReader[0]]),
+    ...(reader === request.node || holders?.nodes.has(reader ?? '') === true ? [] : [atReader[0]]),
   ];
   const peers = received.flatMap(({ input }) => input?.name ?? []);
   const clauses = [

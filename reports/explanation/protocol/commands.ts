@@ -6,7 +6,7 @@ import { isOfThings } from '../../../src/store/trace.ts';
 import { listed, value } from '../../format/values.ts';
 import { clientOf, type Call } from '../../run/operations.ts';
 import type { Candidate } from '../evidence.ts';
-import { firstWords } from '../wording.ts';
+import { firstWords, shortened } from '../wording.ts';
 import type { ProtocolTrace } from './focus.ts';
 
 interface Command {
@@ -19,7 +19,7 @@ interface Command {
 }
 
 const effectWordsMax = 10;
-const stateWordsMax = 18;
+const stateWordsMax = 22;
 const aftermathNs = 0.5e9;
 
 /** Every replica applies every command, and again after a restart. So each is listed once, unless its effects differ. */
@@ -87,7 +87,7 @@ function commandsOn(
           // One step may apply several commands.
           seq: seq + (1 + records.indexOf(record)) / (1 + records.length),
           text,
-          ...(hasState && { longer: `${text}; then ${firstWords(state, stateWordsMax)}` }),
+          ...(hasState && { longer: `${text}; now ${shortened(state, stateWordsMax)}` }),
           details: [...base.details, ...(hasState ? [`${record.name || 'The store'} after it: ${state}`] : [])],
         },
       };

@@ -2,6 +2,7 @@
 
 import type { Finding } from '../../../checkers/finding.ts';
 import { fieldsOf } from '../../../src/core/json.ts';
+import { isLeading } from '../../../src/core/roles.ts';
 import { wentWrong } from '../../../src/store/trace.ts';
 import { clientsIn, sessionNaming } from '../../protocols/removals.ts';
 import { answeringNode, clientOf, isLostUpdate, type Call } from '../../run/operations.ts';
@@ -29,6 +30,7 @@ function protocolTrace({ recording, nodes, term }: ExplainedRun, { calls }: Summ
     steps: stepsOf(records),
     nodes,
     hasDisk: all.some(({ kind }) => kind === 'sync' || kind === 'file'),
+    hasRoles: all.some(({ kind, name, detail }) => kind === 'probe' && name === 'role' && isLeading(detail)),
     termName: term,
     placeName: recording?.test.holdings?.place ?? 'place',
     labels: recording?.test.holdings?.labels ?? { decided: 'decided', undecided: '' },
@@ -52,7 +54,7 @@ function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, s
   const commandsWith = (stepOf: typeof plainStep) =>
     commandSteps(subject, trace, { calls: summary.calls, shown: calls, missing: finding?.misses ?? [] }, stepOf);
   const wrong = calls.at(-1);
-  const decisions = decisionsAbout(subject, trace, focus);
+  const decisions = decisionsAbout(trace, focus);
   if (wrong === undefined) {
     const state = trace.steps
       .slice(-1)
@@ -62,7 +64,7 @@ function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, s
       required: symptom.steps.map((step) => ({ ...step, details: [...step.details, ...state] })),
       optional: [
         ...commands.slice(0, 4),
-        ...described(rankBySubject(subject, trace, focus).slice(0, commands.length > 0 ? 3 : Infinity)),
+        ...described(commands.length > 0 ? decisions.kindsAt().slice(0, 2) : rankBySubject(subject, trace, focus)),
         ...commands,
       ],
       notes: [],
@@ -91,7 +93,10 @@ function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, s
       ...decisions.at().filter((step) => handling.includes(step)),
       ...decisions.kindsAt(handlers[0]).slice(0, 2),
       ...(elections.size > 1 ? elections : []),
-      ...rareSteps(trace, handlers[0], fromNs).slice(0, 1),
+      // Such a step may change the node's state without a message that names the update.
+      ...rareSteps(trace, handlers[0], fromNs)
+        .filter((step) => step.decisions.some(({ about }) => !/\d/.test(about)))
+        .slice(0, 1),
     ]),
     ...commands,
     ...(commands.length > 0

@@ -2,7 +2,8 @@
 
 import { isFields, isList, type Json } from '../../../src/core/json.ts';
 import { fieldOfTopic, type ViolationSubject } from '../../../src/core/violation-subject.ts';
-import { wordsIn } from '../../space-time/named.ts';
+import { value } from '../../format/values.ts';
+import { naming, wordsIn } from '../../space-time/named.ts';
 import type { NodeStep } from '../graph.ts';
 
 /** The steps of a run up to its violation, with the system's words for them. */
@@ -10,6 +11,7 @@ export interface ProtocolTrace {
   readonly steps: readonly NodeStep[];
   readonly nodes: readonly string[];
   readonly hasDisk: boolean;
+  readonly hasRoles: boolean;
   /** What the system calls a term, and a place of its state. */
   readonly termName: string;
   readonly placeName: string;
@@ -27,6 +29,8 @@ export interface Focus {
   readonly places: ReadonlySet<string>;
   /** What the decisions at issue are about. */
   readonly topics: ReadonlySet<string>;
+  /** For each value at issue, whether a node's text names it. */
+  readonly valueTests: readonly ((text: string) => boolean)[];
   /** Tests the body of a message. */
   readonly isRelevant: (body: Json) => boolean;
 }
@@ -67,8 +71,22 @@ function placesOf({ slots = [], keys = [] }: ViolationSubject, { steps }: Protoc
   return [...byPlace.keys()].filter((place) => /^\d/.test(place) && new Set(decidedAt(place)).size > 1).slice(0, 1);
 }
 
+const counters = /\{[^}]*\}|(?:time|snapshot|number|version) \d+|\d+ ms/g;
+
+/** A small number occurs everywhere, so it must be beside a key. */
+function valueTest(wanted: string, keys: readonly string[]): (text: string) => boolean {
+  const besideKeys = keys.flatMap((key) => [
+    `${key} ${wanted}`,
+    `${key} = ${wanted}`,
+    `${wanted} on ${key}`,
+    `${wanted} for ${key}`,
+  ]);
+  const tests = (wanted.length > 1 ? [wanted] : besideKeys).map(naming);
+  return (text) => text.includes(wanted) && tests.some((isIn) => isIn(text.replaceAll(counters, '')));
+}
+
 export function focusOf(subject: ViolationSubject, trace: ProtocolTrace): Focus {
-  const { keys = [], nodes = [], slots = [], terms = [], topics = [] } = subject;
+  const { keys = [], nodes = [], slots = [], terms = [], topics = [], values = [] } = subject;
   const { steps, termName, placeName } = trace;
   const places = placesOf(subject, trace);
   const named = [
@@ -84,12 +102,13 @@ export function focusOf(subject: ViolationSubject, trace: ProtocolTrace): Focus 
   const tests: readonly Focus['isRelevant'][] = [
     (body) => topics.some((topic) => /^\S*\d$/.test(topic) && hasKey(body, topic)),
     (body) => keys.some((key) => hasKey(body, key)),
-    (body) => fields.some(({ name, value }) => contains(body, (part, field) => field === name && part === value)),
+    (body) => fields.some(({ name, value: id }) => contains(body, (part, field) => field === name && part === id)),
   ];
   const isRelevant = tests.find((test) => steps.some(({ sent }) => sent.some(({ body }) => test(body))));
   return {
     keys,
     places: new Set(places),
+    valueTests: values.slice(0, 4).map((one) => valueTest(value(one), keys)),
     topics: new Set([...named, ...keys, ...nodes]),
     isRelevant: isRelevant ?? (() => false),
   };

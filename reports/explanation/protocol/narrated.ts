@@ -213,9 +213,14 @@ function subjectsOf(
   return [...new Set([...atIssue, wrong.about, ...namedIn(wrong.flaw ?? '', all)])];
 }
 
-/** Every replica reports a step, and a retried call gets the same response again. */
+/** Every replica reports a step, and again after a restart. Of a step that one node repeats, the first two are kept. */
 const withoutRepeats = (steps: readonly Step[]): readonly Step[] =>
-  [...Map.groupBy(steps, ({ about, text }) => `${about} ${text}`).values()].flatMap((same) => same.slice(0, 1));
+  [...Map.groupBy(steps, ({ about, text }) => `${about} ${text}`).values()].flatMap((same) =>
+    same
+      .filter(({ node, source }) => node === same[0]?.node && source.starts === same[0].source.starts)
+      .slice(0, 2)
+      .reverse(),
+  );
 
 /**
  * For an object replicated at each node: the first change that made a replica wrong, the preceding changes of that

@@ -4,8 +4,8 @@ import { fieldsOf, type Json } from '../../../src/core/json.ts';
 import { isLeading } from '../../../src/core/roles.ts';
 import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
 import { wentWrong } from '../../../src/store/trace.ts';
-import { value } from '../../format/values.ts';
-import { naming, wordsIn } from '../../space-time/named.ts';
+
+import { wordsIn } from '../../space-time/named.ts';
 import { chainTo, quorumOf, removedBy, typeOf, type NodeStep } from '../graph.ts';
 import { isOfOtherKey, type Focus, type ProtocolTrace } from './focus.ts';
 import { isEventProbe, probeOf } from './step-text.ts';
@@ -14,6 +14,7 @@ type Steps = readonly NodeStep[];
 
 const recentNs = 2e9;
 const rareMax = 6;
+const stepsMin = 5;
 
 const distinct = (steps: readonly (NodeStep | null | undefined)[]): Steps => [
   ...new Set(steps.flatMap((step) => step ?? [])),
@@ -108,25 +109,10 @@ export function rareSteps({ steps }: ProtocolTrace, node: string | undefined, fr
 }
 
 /** The steps with a decision about the subject, the latest first. */
-export function decisionsAbout(
-  { keys = [], values = [] }: ViolationSubject,
-  { steps }: ProtocolTrace,
-  { topics }: Focus,
-) {
+export function decisionsAbout({ steps }: ProtocolTrace, { topics, valueTests }: Focus) {
   const textOf = ({ decisions }: NodeStep): string =>
     decisions.flatMap(({ about, text }) => (topics.has(about) ? text : [])).join('; ');
   const all = steps.filter((step) => step.ns >= 0 && textOf(step) !== '').reverse();
-  const counters = /\{[^}]*\}|(?:time|snapshot|number|version) \d+|\d+ ms/g;
-  // A small number occurs everywhere, so it must be beside a key.
-  const tests = values
-    .slice(0, 4)
-    .map(value)
-    .map((text) =>
-      (text.length > 1
-        ? [text]
-        : keys.flatMap((key) => [`${key} ${text}`, `${key} = ${text}`, `${text} on ${key}`, `${text} for ${key}`])
-      ).map(naming),
-    );
   const at = (node?: string): Steps => all.filter((step) => node === undefined || step.node === node);
   return {
     at,
@@ -134,11 +120,23 @@ export function decisionsAbout(
     kindsAt: (node?: string): Steps => onePer(at(node), (step) => kindOfText(textOf(step))),
     /** The first with each value. */
     valuesAt: (node?: string): Steps =>
-      distinct(
-        tests.map((some) =>
-          at(node).findLast((step) => some.some((isIn) => isIn(textOf(step).replaceAll(counters, '')))),
-        ),
+      distinct(valueTests.map((isIn) => at(node).findLast((step) => isIn(textOf(step))))),
+    /** The earlier decisions of the same kind, with which it may conflict. */
+    alike: (last: NodeStep | undefined): Steps =>
+      all.filter(
+        (step) => last !== undefined && step.seq < last.seq && kindOfText(textOf(step)) === kindOfText(textOf(last)),
       ),
+    /** Where other nodes faced the same question, which is the text before its inputs, and went another way. */
+    rivals(one: NodeStep | undefined): Steps {
+      const questionOf = (step: NodeStep): string => textOf(step).split(' (')[0] ?? '';
+      return all.filter(
+        (step) =>
+          one !== undefined &&
+          step.node !== one.node &&
+          questionOf(step) === questionOf(one) &&
+          textOf(step) !== textOf(one),
+      );
+    },
   };
 }
 
@@ -176,7 +174,7 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
     steps.findLast((step) => step.node === at && test(step));
   const chain = activeChain(broken, 6);
   const milestones = milestonesOf(trace, focus).slice(0, 4);
-  const decisions = decisionsAbout(subject, trace, focus);
+  const decisions = decisionsAbout(trace, focus);
   const relevant = steps.filter(
     ({ input, sent }) => focus.isRelevant(input?.detail ?? null) || sent.some(({ body }) => focus.isRelevant(body)),
   );
@@ -192,32 +190,54 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
       : relevant.find((step) => hasReply(step) && step.input?.kind !== 'request');
   const previous = chain.slice(0, 3).map((step) => ({ step, before: previousAlike(step, trace, focus) }));
   const sinceNs = (steps.at(-1)?.ns ?? 0) - recentNs;
-  return distinct([
+  const changing = steps.filter(({ changes }) => changes.some(({ place }) => focus.places.has(place)));
+  const forgetting = changing.findLast(({ changes }) =>
+    changes.some(({ place, after }) => focus.places.has(place) && after.some(({ isForgotten }) => isForgotten)),
+  );
+  const decisive = distinct([
+    ...elections,
+    ...milestones.filter((step) => step.decisions.length > 0),
+    firstReply,
+    ...decisions.kindsAt().slice(0, 4),
+  ]);
+  const ranked = distinct([
     ...chain.slice(0, broken?.input?.kind === 'sync' ? 2 : 1),
+    forgetting,
     ...milestones,
     firstReply,
+    ...decisions.rivals(firstReply).slice(0, 2),
+    decisions.alike(broken)[0],
     ...previous
       .flatMap(({ step, before }) => (before !== undefined && before.starts !== step.starts ? [before, step] : []))
       .slice(0, 2),
+    chain[1],
     ...decisions.kindsAt(node).slice(0, 2),
     ...others.flatMap((other) => decisions.kindsAt(other).slice(0, 1)),
     ...elections.slice(0, 2),
-    ...sharedVotes(distinct([...elections, ...milestones.filter((step) => step.decisions.length > 0), firstReply])),
-    ...chain.slice(1, 3),
+    ...sharedVotes(decisive),
+    chain[2],
+    ...named.map((at) => changing.findLast((step) => step.node === at)),
     ...decisions.kindsAt().slice(0, 4),
     ...decisions.valuesAt().slice(0, 2),
     ...others.flatMap((other) => [
-      lastAt(node, ({ received }) => received?.from === other),
+      lastAt(node, ({ received }) => received?.from === other)?.sender,
       relevant.findLast((step) => step.node === other && hasReply(step)),
     ]),
-    ...(focus.keys.length > 0 ? [] : named.map((at) => rareSteps(trace, at, sinceNs)[0])),
     ...relevant.filter((step) => step.isDuplicate && step.sent.length > 0).slice(0, 1),
     ...roles,
     // A series of decisions shows what does not change, such as a timeout.
     ...decisions.at(node).slice(0, 4),
     ...previous.slice(0, 2).map(({ before }) => before),
+    ...(focus.keys.length > 0 ? [] : named.map((at) => rareSteps(trace, at, sinceNs)[0])),
     ...chain,
-    ...named.flatMap((at) => lastActivity(relevant, at).slice(0, 3)).filter(({ ns }) => ns >= sinceNs),
-    ...(broken === undefined ? lastActivity(steps, node).slice(0, 8) : []),
   ]);
+  const recent = [
+    ...named.flatMap((at) => lastActivity(relevant, at).slice(0, 3)),
+    ...lastActivity(steps, node),
+  ].filter(({ ns }) => ns >= sinceNs);
+  // A stall has no last step that explains it, only what the nodes keep doing.
+  return distinct([...ranked, ...recent]).slice(
+    0,
+    Math.max(ranked.length, broken === undefined ? 2 * stepsMin : stepsMin),
+  );
 }

@@ -2,6 +2,7 @@
 
 import { fieldsOf, isFields, jsonText, listOf, textOf, type Json } from '../../../src/core/json.ts';
 import type { Holding, TraceRecord } from '../../../src/store/run.ts';
+import { wentWrong } from '../../../src/store/trace.ts';
 import { duration, shorten, value } from '../../format/values.ts';
 import type { Message } from '../../space-time/messages.ts';
 import { naming, wordsIn } from '../../space-time/named.ts';
@@ -25,7 +26,7 @@ function plainFields(json: Json): readonly string[] {
   return Object.entries(fieldsOf(json)).flatMap(([name, part]) => {
     if (['type', 'session', 'sequence'].includes(name)) return [];
     if (isFields(part)) return plainFields(part);
-    return listOf(part).some((item) => typeof item === 'object')
+    return part === null || listOf(part).some((item) => typeof item === 'object')
       ? []
       : `${name === 'key' || name === 'f' ? '' : `${name} `}${value(part)}`;
   });
@@ -81,8 +82,8 @@ function describeChange(change: StateChange, trace: ProtocolTrace): string {
   const status = after.some(({ isDecided }) => isDecided) ? trace.labels.decided : trace.labels.undecided;
   const now = `${describeHeld(after, trace)}${status && `, ${status}`}`;
   return removed.length === 0
-    ? `has ${place} as ${now}`
-    : `replaces ${place}, ${describeHeld(removed, trace)}, with ${now}`;
+    ? `has ${place}: ${now}`
+    : `replaces ${describeHeld(removed, trace)} at ${place} with ${now}`;
 }
 
 /** Other probes report a state, or only feed pictures. */
@@ -131,22 +132,40 @@ function describeInput(step: NodeStep, { keys }: Focus): string {
 }
 
 /** `sent` are copies of one message. */
-function describeOutput({ input, records }: NodeStep, sent: readonly Message[], { nodes }: ProtocolTrace): string {
+function describeOutput(
+  { input, records, changes, decisions }: NodeStep,
+  sent: readonly Message[],
+  { nodes, hasDisk }: ProtocolTrace,
+): string {
   const [message] = sent;
   const reply = records.find(({ kind }) => kind === 'reply');
-  if (message === undefined)
-    return reply === undefined ? '' : `responds ${quote(summaryOf({ body: bodyOf(reply) }))} to ${reply.name}`;
+  if (reply !== undefined && (message === undefined || records.some(wentWrong)))
+    return `responds ${quote(summaryOf({ body: bodyOf(reply) }))} to ${reply.name}`;
+  if (message === undefined) return '';
   const receivers = new Set(sent.map(({ to }) => to));
   const text = `${quote(summaryOf(message))}${sent.every(({ lost, arrivals }) => lost !== null && arrivals.length === 0) ? ' (lost)' : ''}`;
-  if (receivers.size === 1 && receivers.has(input?.name ?? '')) return `replies ${text} at once`;
+  if (receivers.size === 1 && receivers.has(input?.name ?? ''))
+    return `replies ${text}${hasDisk && changes.length + decisions.length > 0 ? ' in the same step' : ''}`;
   return `sends ${text} to ${receivers.size > 1 && receivers.size >= nodes.length - 1 ? 'all' : nodeList(receivers)}`;
 }
 
-/** Those about the subject, or else the first that concerns no other key. */
-function decisionsOf({ decisions }: NodeStep, trace: ProtocolTrace, { topics, keys }: Focus): readonly string[] {
-  const own = decisions.filter(({ about }) => topics.has(about));
-  const others = decisions.filter(({ about }) => keys.length === 0 || !trace.keys.has(about)).slice(0, 1);
-  return [...new Set((own.length > 0 ? own : others).map(({ text }) => text))];
+/** Of those that concern no other key: the ones that name a value at issue, or else are about the subject, or else any. */
+function describeDecisions({ decisions }: NodeStep, trace: ProtocolTrace, { topics, keys, valueTests }: Focus): string {
+  const possible = decisions.filter(({ about }) => topics.has(about) || keys.length === 0 || !trace.keys.has(about));
+  const own = possible.filter(({ about }) => topics.has(about));
+  const withValues = valueTests.flatMap((isIn) => own.find(({ text }) => isIn(text)) ?? []);
+  const best = own.length > 2 && withValues.length > 0 ? own.filter((one) => withValues.includes(one)) : own;
+  const texts = [...Map.groupBy(best.length > 0 ? best : possible, ({ text }) => text)].map(([text, { length }]) =>
+    length === 1 ? text : `${text} (${length} times)`,
+  );
+  return (texts.length > 2 ? [texts[0], texts.at(-1)] : texts).join('; ');
+}
+
+/** The input of a step that has a decision, if it is unusual or has a value. */
+function describeTrigger(step: NodeStep, input: string): string {
+  if (step.input?.kind === 'timer') return `on its timer ${quote(step.input.name)}`;
+  if (step.input?.kind === 'sync') return input.includes('=') ? `after it ${input}` : '';
+  return remarkOn(step) !== '' || step.records.some(wentWrong) ? `when it ${input}` : '';
 }
 
 /** The verb of a clause, with its object if that has a number: `wins term 3`. */
@@ -159,8 +178,7 @@ export function stepCandidate(step: NodeStep, trace: ProtocolTrace, focus: Focus
   const typed = step.sent.filter(({ body }) => typeOf(body) !== '');
   const message = step.sent.find(({ body }) => focus.isRelevant(body)) ?? typed[0] ?? step.sent[0];
   const sent = step.sent.filter((one) => message !== undefined && summaryOf(one) === summaryOf(message));
-  const decisions = decisionsOf(step, trace, focus);
-  const decision = (decisions.length > 2 ? [decisions[0], decisions.at(-1)] : decisions).join('; ');
+  const decision = describeDecisions(step, trace, focus);
   const change =
     changes
       .filter(({ place }) => focus.places.has(place))
@@ -168,27 +186,13 @@ export function stepCandidate(step: NodeStep, trace: ProtocolTrace, focus: Focus
       .findLast(Boolean) ?? '';
   const [input, output] = [describeInput(step, focus), describeOutput(step, sent, trace)];
   const [role, reports] = decision === '' ? [describeRole(step, trace), describeReports(step)] : ['', ''];
-  const trigger =
-    step.input?.kind === 'deliver'
-      ? input.replace('gets', 'on')
-      : step.input?.kind === 'timer'
-        ? `on its timer ${quote(step.input.name)}`
-        : '';
-  const isUnusual = remarkOn(step) !== '' || step.input?.kind === 'timer';
-  const [inOrder, byRelevance] =
-    decision === ''
-      ? [
-          [input, role, change, reports, output],
-          [change, input, role, output, reports],
-        ]
-      : [
-          [decision, trigger, change, output],
-          [decision, change, isUnusual ? trigger : '', output],
-        ];
-  const kept = byRelevance.filter(Boolean).reduce<readonly string[]>((some, clause) => {
-    const isNeeded = some.length === 0 || clause === change || clause === input;
-    return isNeeded || wordCount([...some, clause].join(' ')) <= wordsMax ? [...some, clause] : some;
-  }, []);
+  const trigger = input && describeTrigger(step, input);
+  const inOrder = decision === '' ? [input, role, change, reports, output] : [decision, trigger, change, output];
+  const isReply = step.received !== null && sent.length === 1 && message?.to === step.received.from;
+  const kept = [decision || input, change, isReply && decision === '' ? output : ''].filter(Boolean);
+  for (const clause of [decision && trigger, role, output, reports])
+    if (clause !== '' && !kept.includes(clause) && wordCount([...kept, clause].join(' ')) <= wordsMax)
+      kept.push(clause);
   if (kept.length === 0) return [];
   const cause = step.input?.kind === 'sync' ? causeOf(step, message?.to) : null;
   const quorum =
@@ -207,12 +211,12 @@ export function stepCandidate(step: NodeStep, trace: ProtocolTrace, focus: Focus
       seq,
       label: decision || change ? labelOf(decision || change) : role.split(' in ')[0] || action,
       text: inOrder.filter((clause) => kept.includes(clause)).join('; '),
+      ...(step.records.some(wentWrong) && { longer: inOrder.filter(Boolean).join('; ') }),
       sent,
       received: [...quorum, cause].flatMap((one) => one?.received ?? []),
       details: [
-        ...[...decisions.slice(0, detailsMax), input, role, reports].filter(
-          (clause) => clause !== '' && (!kept.includes(clause) || wordCount(clause) > wordsMax),
-        ),
+        ...step.decisions.slice(0, detailsMax).map(({ text }) => text),
+        ...[input, role, reports].filter((clause) => clause !== '' && !kept.includes(clause)),
         ...messageDetails(quorum, step.sent),
       ],
     },
