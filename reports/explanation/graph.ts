@@ -133,7 +133,8 @@ const quorumNs = 1e9;
  * sync. If the node then responds to `peer`, it was most likely the last message of that peer that got no response.
  */
 export function causeOf(step: NodeStep, peer = ''): NodeStep | null {
-  if (step.input === null) return step.previous;
+  // A program may go on working long after its input.
+  if (step.input === null) return earlierSteps(step, nearMax).find(({ input }) => input !== null) ?? null;
   if (step.input.kind !== 'sync') return step.sender;
   const near = earlierSteps(step, nearMax).filter(({ input }) => input?.kind !== 'sync');
   const { key } = fieldsOf(step.sent.find(({ to }) => to === peer)?.body);

@@ -19,18 +19,14 @@ export const endOf = ({ invocation, completion }: Call): number => (completion ?
 export const isUpdate = ({ invocation }: Call): boolean => invocation.value !== null && invocation.f !== 'read';
 
 /** The operation that `finding` blames is the violation. */
-export function operationStep(
-  call: Call,
-  { keys = [], values = [] }: ViolationSubject,
-  finding: Finding | null,
-): Candidate {
+export function operationStep(call: Call, subject: ViolationSubject, finding: Finding | null): Candidate {
   const { invocation, completion } = call;
   const isWrong =
     finding !== null &&
     finding.unmet === undefined &&
     [invocation.index, completion?.index].includes(finding.operation);
-  const label = operationAbout(call, [...keys, ...values.map(value)].join(' '), operationMax, true);
   const brief = operation(invocation, completion);
+  const label = operationAbout(call, subject, operationMax, true);
   const whole = operation(invocation, completion, true);
   const error = completion?.error === undefined ? '' : ` (${firstWords(completion.error, errorWordsMax)})`;
   const success = isWrong && isLostUpdate(call, finding.kind) ? ', acknowledged and later lost' : '';

@@ -2,6 +2,7 @@
 
 import type { Finding } from '../../checkers/finding.ts';
 import { healingOf } from '../../src/history/nemesis-record.ts';
+import { clockChanges, describeClock, type ClockChange } from '../run/clocks.ts';
 import type { Summary } from '../run/summary.ts';
 import { rankByNodes, rankByTime } from './cluster-ranking.ts';
 import { faultSteps, lateFailovers, leaderSteps, outageSteps, type ClusterStep } from './cluster-steps.ts';
@@ -23,9 +24,9 @@ export const limit: Size = { steps: 13, words: 185 };
 /** The part of it that the evidence may take before exits, failovers and faults get their turn. */
 const evidenceLimit: Size = { steps: 9, words: 135 };
 /** What a minimal run leaves for the nodes' steps, however many operations and faults it has. */
-const minimalRoom: Size = { steps: 6, words: 90 };
+const minimalRoom: Size = { steps: 5, words: 70 };
 /** A shrunk run with more operations and faults than this is far from minimal. */
-const minimalMax = 24;
+const minimalMax = 20;
 
 type Choice = Candidate & Partial<ClusterStep>;
 
@@ -138,8 +139,7 @@ const orderOf = ({ kind, seq, operation }: Candidate): number =>
 function linksBetween(steps: readonly Candidate[]): readonly ExplanationLink[] {
   return steps.flatMap((step, from) => {
     const { sent = [] } = step;
-    const isReceiver = ({ sender, received = [] }: Candidate): boolean =>
-      sender === step || received.some((message) => sent.includes(message));
+    const isReceiver = ({ received = [] }: Candidate): boolean => received.some((message) => sent.includes(message));
     const reached = new Set(
       sent.filter(({ lost, arrivals }) => lost === null || arrivals.length > 0).map(({ to }) => to),
     );
@@ -156,14 +156,17 @@ const selectedLinks = ({ links = [] }: Evidence, steps: readonly Candidate[]): r
     .map(({ from, to, label }) => ({ from: steps.indexOf(from), to: 'lostAt' in to ? to : steps.indexOf(to), label }))
     .filter(({ from, to }) => from >= 0 && to !== -1);
 
-const finished = ({ kind, ns, untilNs, node, label, text, details }: Candidate): ExplanationStep => ({
+const finished = (
+  { kind, ns, untilNs, node, label, text, details }: Candidate,
+  clocks: readonly ClockChange[],
+): ExplanationStep => ({
   kind,
   ns,
   ...(untilNs !== undefined && { untilNs }),
   node,
   label,
   text: plainSentence(text),
-  details,
+  details: [...details, ...describeClock(clocks, node ?? '', ns)],
 });
 
 /** Null unless a run failed, and more is known than its symptom. `finding` is the one that the page leads with. */
@@ -176,10 +179,11 @@ export function explanationOf(run: ExplainedRun, summary: Summary, finding: Find
   const chosen = choose(evidence, cluster, schedule.length <= minimalMax ? schedule : []);
   if (schedule.length === 0 && chosen.every((step) => symptom.steps.includes(step))) return null;
   const steps = chosen.toSorted((a, b) => a.ns - b.ns || orderOf(a) - orderOf(b));
+  const clocks = summary.faults.flatMap(clockChanges);
   const damage = steps.findIndex((step) => step === evidence.damage);
   return {
     subject: { ...symptom.subject, ...evidence.subject },
-    steps: steps.map(finished),
+    steps: steps.map((step) => finished(step, clocks)),
     links: [...linksBetween(steps), ...selectedLinks(evidence, steps)],
     ...(evidence.focus !== undefined && { focus: evidence.focus }),
     notes: evidence.notes,

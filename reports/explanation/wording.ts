@@ -21,7 +21,8 @@ export const nodeList = (nodes: Iterable<string>): string =>
   listed([...new Set(nodes)].sort((a, b) => a.localeCompare(b, 'en', { numeric: true })));
 
 /** Random ids and digests. A timestamp in ms is shorter, and stays whole so that it can be compared. */
-const longId = /(?<![\w./-])(?:\d{14,}|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{12,}|(?=(?:[a-z]*\d+[a-z]){3})[\da-z]{16,})\b/gi;
+const longId =
+  /(?<![\w./-])(?:\d{14,}|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{12,}|(?=(?:[a-z]*\d+[a-z]){3})[\da-z]{16,})(?![\w-]|\.[a-z])/gi;
 
 /** Nodes quote JSON and ids in their own texts. An id keeps enough characters to tell it from others. */
 export const plainText = (text: string): string =>

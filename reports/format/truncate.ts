@@ -1,5 +1,6 @@
-/** Truncates long values and operations, keeping the parts that a finding's sentence refers to. */
+/** Truncates long values and operations, keeping the parts that a violation is about. */
 
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 import type { Json, Operation } from '../../src/history/operation.ts';
 import {
   count,
@@ -15,21 +16,13 @@ import { shortenSql } from './sql.ts';
 import { isFields } from '../../src/core/json.ts';
 import { isOwnCall } from '../../src/workloads/service/calls.ts';
 
-/** Parts of a sentence that name no value: evidence in brackets, and numbers of processes, lines and operations. */
-const nonValues = /\[[^\]]*\]|\([^)]*\)|\b(?:process|lines?|operations?) \d+/g;
+/** The keys, values and other names of a subject, as they are formatted. */
+export const namesOf = ({ keys = [], nodes = [], values = [], topics = [] }: ViolationSubject): ReadonlySet<string> =>
+  new Set([...keys, ...nodes, ...values.map(value), ...topics.flatMap((topic) => topic.split(' '))]);
 
-/** The words of a sentence, which include the values and keys that it refers to. */
-export const namedIn = (about: string): ReadonlySet<string> =>
-  new Set(about.replaceAll(nonValues, ' ').match(/[\p{L}\p{N}_-]+(?:[.:/][\p{L}\p{N}_-]+)*/gu));
-
-/**
- * Extracts the missing value from `it lacks 116, which process 5 had added` or `process 5 added 116, and the last read
- * lacks it`.
- */
-export function missedIn(about: string): string | null {
-  const [, missed = null] = /\blacks ("[^"]*"|[^\s,;]+)/.exec(about) ?? [];
-  return missed === 'it' ? (/\badded ("[^"]*"|[^\s,;]+).* lacks it\b/.exec(about)?.[1] ?? null) : missed;
-}
+/** The first element that the wrong result lacks, formatted. */
+export const missedIn = ({ missing: [first] = [] }: ViolationSubject = {}): string | null =>
+  first === undefined ? null : value(first);
 
 /** The place of the first item that has one of these texts, or -1. Integers are not formatted: there may be millions. */
 function placeOfAny(list: readonly Json[], texts: ReadonlySet<string>): number {
@@ -39,11 +32,11 @@ function placeOfAny(list: readonly Json[], texts: ReadonlySet<string>): number {
 
 /**
  * Formats a list in about `max` characters: either as lacking the missing value, or as the part around the value that
- * the sentence `about` names. Null if the sentence refers to nothing in the list.
+ * `about` names. Null if it refers to nothing in the list.
  */
-export function listAbout(list: readonly Json[], about: string, max: number): string | null {
+export function listAbout(list: readonly Json[], about: ViolationSubject, max: number): string | null {
   const missed = missedIn(about);
-  const place = placeOfAny(list, missed === null ? namedIn(about) : new Set([missed]));
+  const place = placeOfAny(list, missed === null ? namesOf(about) : new Set([missed]));
   if (place < 0) return missed === null ? null : `${count(list.length, 'value')} without ${missed}`;
   let [from, to] = [place, place + 1];
   const part = (): string =>
@@ -60,7 +53,7 @@ export function listAbout(list: readonly Json[], about: string, max: number): st
 }
 
 /** `text` ends with the value `held`. Shortens that value if it is a long list. */
-function endingAbout(text: string, held: Json, about: string, max: number): string {
+function endingAbout(text: string, held: Json, about: ViolationSubject, max: number): string {
   if (text.length <= max || !Array.isArray(held)) return text;
   const before = text.slice(0, text.length - value(held).length);
   const few = text.endsWith(value(held)) ? listAbout(held as readonly Json[], about, max - before.length) : null;
@@ -87,12 +80,12 @@ function partAbout(json: Json, named: ReadonlySet<string>, most: number): Json {
 }
 
 /**
- * Formats an operation in about `max` characters. A long transaction keeps the micro-operations on keys that the
- * sentence `about` names; a long list keeps the part that it names.
+ * Formats an operation in about `max` characters. A long transaction keeps the micro-operations on keys that
+ * `about` names; a long list keeps the part that it names.
  */
 export function operationAbout(
   { invocation, completion }: { readonly invocation: Operation; readonly completion: Operation | null },
-  about: string,
+  about: ViolationSubject,
   max: number,
   keyed: boolean,
 ): string {
@@ -102,14 +95,14 @@ export function operationAbout(
   if (whole.length <= max) return whole;
   if (completion !== null && isFields(answer) && !isOwnCall(invocation.value) && invocation.f !== 'watch') {
     const withFields = (most: number): string =>
-      operation(invocation, { ...completion, value: partAbout(answer, namedIn(about), most) }, keyed).replaceAll(
+      operation(invocation, { ...completion, value: partAbout(answer, namesOf(about), most) }, keyed).replaceAll(
         /"…":"…"|… "…"|"…"/g,
         '…',
       );
     return [4, 3, 2, 1].map(withFields).find((text) => text.length <= max) ?? shorten(withFields(1), max);
   }
   if (!isReadsAndWrites(done)) return shortenMiddle(endingAbout(whole, done, about, max), max);
-  const words = new Set(about.split(/[^\p{L}\p{N}_-]+/u));
+  const words = namesOf(about);
   const all = done as readonly ReadOrWrite[];
   const named = all.filter(([, key]) => words.has(value(key)));
   if (named.length === 0) return shortenMiddle(whole, max);

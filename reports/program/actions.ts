@@ -3,6 +3,7 @@
  * output.
  */
 
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 import { fieldsOf } from '../../src/core/json.ts';
 import type { ProgramEvent } from '../../src/core/program-event.ts';
 import type { Origin, TraceRecord } from '../../src/store/run.ts';
@@ -73,7 +74,7 @@ function answersTo(messages: readonly Message[], records: readonly TraceRecord[]
 /** The actions in chronological order. `about` is the sentence that describes the violation. */
 export function actionsIn(
   records: readonly TraceRecord[],
-  about: string,
+  about: ViolationSubject,
   calls: readonly Call[] = [],
 ): readonly Action[] {
   const lostReplySeqs = lostReplies(records, calls);

@@ -63,7 +63,7 @@ function requestsBehind(
   isWrong: (action: Action) => boolean,
   { violated, shownBy }: Focus,
 ): readonly number[] {
-  const missed = missedIn(violated?.text ?? '');
+  const missed = missedIn(violated?.subject);
   const removing = actions.filter((one) => isWrite(one) && one.text.split(' ').includes(`−${missed ?? ''}`));
   const written = actions.flatMap((one) => (isWrong(one) ? (writeBefore(one, actions) ?? []) : []));
   const lost = lostIn(shownBy);
@@ -75,7 +75,7 @@ function requestsBehind(
 /** The requests of the finding's operations, and related requests. */
 function requestsThatShow(earlier: readonly Action[], focus: Focus): ReadonlySet<number> {
   const { violated, shownBy, calls } = focus;
-  const missed = missedIn(violated?.text ?? '');
+  const missed = missedIn(violated?.subject);
   const adding = missed === null ? [] : calls.filter(({ invocation }) => value(invocation.value) === missed);
   const isOf =
     (some: readonly Call[]) =>
@@ -169,7 +169,7 @@ export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused 
   if (!records.some(({ origin }) => origin !== undefined)) return null;
   const { violated, shownBy } = focus;
   // The losses of a power cut are recorded just after the exit, at which a lost write's violation lies.
-  const earlier = withRelays(actionsIn(records, violated?.text ?? '', focus.calls), records).filter(
+  const earlier = withRelays(actionsIn(records, violated?.subject ?? {}, focus.calls), records).filter(
     (one) => violated === null || compare(one.at, violated.at) <= 0 || (isLoss(one) && one.at.ns === violated.at.ns),
   );
   const broken = records[brokenIn(records, violated) ?? -1]?.node;

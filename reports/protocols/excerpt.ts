@@ -14,7 +14,7 @@ export interface RunOutcome {
   /** The finding that the report leads with; null if the violation is not about operations. */
   readonly finding: Pick<Finding, 'operation' | 'others'> | null;
   /** The first crash or invariant violation, with its time in ns since the test started; null if there was none. */
-  readonly violation: { readonly atNs: number; readonly text: string } | null;
+  readonly violation: { readonly atNs: number; readonly keys: readonly string[] } | null;
 }
 
 export const wrongStates = {
@@ -53,7 +53,7 @@ export function excerptOf(order: Ordered, outcome: RunOutcome, callOf: CallOf): 
 function whatWentWrong(order: Ordered, { finding, violation }: RunOutcome, callOf: CallOf): Excerpt {
   const { decisions } = order;
   const all = [...decisions.keys()];
-  const { atNs = Infinity, text = '' } = violation ?? {};
+  const { atNs = Infinity, keys = [] } = violation ?? {};
   const isOf = (i: number, operations: readonly number[]): boolean => {
     const { invocation, completion } = callOf.get(decisions[i]?.name ?? '') ?? {};
     return [invocation, completion].some((line) => operations.includes(line?.index ?? -1));
@@ -65,8 +65,7 @@ function whatWentWrong(order: Ordered, { finding, violation }: RunOutcome, callO
   const broken = brokenIn(order).filter(
     ([i]) => (decisions[i]?.at ?? 0) <= atNs && (named.length === 0 || touches(i, (name) => touched.has(name))),
   );
-  const words = ` ${text.replaceAll(/[^\p{L}\p{N}_.-]+/gu, ' ')} `;
-  const last = broken.findLast(([i]) => touches(i, (name) => words.includes(` ${name} `))) ?? broken.at(-1);
+  const last = broken.findLast(([i]) => touches(i, (name) => keys.includes(name))) ?? broken.at(-1);
   if (last !== undefined) {
     const found = last[1]();
     return { ...found, about: withBefore(order, [...found.about, ...named]) };

@@ -7,7 +7,7 @@ import type { Holding, TraceRecord } from '../../src/store/run.ts';
 import { html, type Html } from '../html/html.ts';
 import type { Violated } from '../space-time/diagram.ts';
 import { compare } from '../space-time/messages.ts';
-import { naming } from '../space-time/named.ts';
+
 import { seconds } from '../space-time/svg.ts';
 import { count, shorten } from '../format/values.ts';
 import { wideTable } from '../html/wide-table.ts';
@@ -143,8 +143,8 @@ export function heldTable({
   const until = records.filter(({ time: ns }, seq) => violated === null || compare({ ns, seq }, violated.at) <= 0);
   const all = heldRows(until, traitors);
   if (all.length === 0) return null;
-  // If the violated invariant names a key, show only that key. A bare number is too ambiguous to match.
-  const isNamed = ({ place }: HeldRow): boolean => /\D/.test(place) && naming(place)(violated?.text ?? '');
+  // If the violated invariant names a key, show only that key.
+  const isNamed = ({ place }: HeldRow): boolean => violated?.subject?.keys?.includes(place) === true;
   const named = all.filter(isNamed);
   const rows = (named.length > 0 ? named : all)
     .filter((row, i) => {

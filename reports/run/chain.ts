@@ -1,5 +1,6 @@
 /** Draws the chain of a causal violation from top to bottom: the sessions and reads that lead from an update to the wrong read. */
 
+import { subjectOfFinding } from '../../src/store/violation-subject.ts';
 import type { Finding, FindingArrow } from '../../checkers/finding.ts';
 import { html, type Html } from '../html/html.ts';
 import { edgesMax, stepBox } from './cycle.ts';
@@ -57,7 +58,7 @@ export function chainView(finding: Finding, context: Pick<FailureContext, 'byInd
   const steps = calls.map((call, i) => {
     const [arrow, next] = [chain[i], calls[i + 1]];
     return html`<li>
-      ${stepBox(call, finding.reason, context)}
+      ${stepBox(call, subjectOfFinding(finding, context.byIndex), context)}
       ${arrow !== undefined && next !== undefined && edgeView(arrow, call, next)}
     </li>`;
   });

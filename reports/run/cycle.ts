@@ -1,8 +1,11 @@
 /** Draws a dependency cycle from top to bottom: each operation, and the labelled edge that leads to the next one. */
 
+import { subjectOfSentence } from '../../src/store/violation-subject.ts';
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 import type { Finding, FindingArrow } from '../../checkers/finding.ts';
 import { operationAbout } from '../format/truncate.ts';
-import { inLines, sentence } from '../format/values.ts';
+import { inLines, sentence, value } from '../format/values.ts';
+import { listOf } from '../../src/core/json.ts';
 import { html, type Html } from '../html/html.ts';
 import { asQuotedBy } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
@@ -22,8 +25,12 @@ const labelMax = 120;
 /** A longer cycle is shown as a list of steps, most of them collapsed. */
 export const edgesMax = 16;
 
-/** An operation with its process, node and line. A long value is cut down to what the sentence `about` mentions. */
-export function stepBox(call: Call, about: string, { rows, lineOf }: Pick<FailureContext, 'rows' | 'lineOf'>): Html {
+/** An operation with its process, node and line. A long value is cut down to what `about` mentions. */
+export function stepBox(
+  call: Call,
+  about: ViolationSubject,
+  { rows, lineOf }: Pick<FailureContext, 'rows' | 'lineOf'>,
+): Html {
   const { process, index } = call.invocation;
   const node = answeringNode(call);
   const who = html`process ${String(process)}${node !== null && ` at ${node}`}, line ${lineOf(index)}`;
@@ -42,7 +49,10 @@ export function cycleView(
   if (whole.length < cycle.length || cycle.length > edgesMax) return null;
   const steps = asQuotedBy(finding, whole).map((call, i) => {
     const { edge = '', text = '' } = cycle[i] ?? {};
-    const about = `${text} ${cycle.at(i - 1)?.text ?? ''}`;
+    const keys = listOf(call.invocation.value)
+      .map((step) => value(listOf(step)[1]))
+      .filter(Boolean);
+    const about = subjectOfSentence(`${text} ${cycle.at(i - 1)?.text ?? ''}`, [], { keys });
     return html`<li>
       ${stepBox(call, about, { rows, lineOf })}
       <div class="edge"><b class="${edge}">${edge}</b><span>${sentence(inLines(text, lineOf))}</span></div>

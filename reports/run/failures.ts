@@ -1,5 +1,6 @@
 /** Renders the operations of a violation as a timeline and as a table. */
 
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 import { baseName } from '../../src/history/nemesis-record.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { isTestCommand } from '../../src/core/tests-workload.ts';
@@ -120,8 +121,8 @@ interface PictureOptions {
   readonly links?: readonly LaneLink[];
   /** Maps an index in a sub-history to the index in the full history. */
   readonly indexOf?: (index: number) => number;
-  /** The sentence that the timeline illustrates. */
-  readonly about?: string;
+  /** What the timeline is about. */
+  readonly about?: ViolationSubject;
   readonly behind?: Pick<Behind, 'moments' | 'gone'>;
 }
 
@@ -134,7 +135,7 @@ export function picture(
   failed: Call,
   { faults, hasTimes, answeredBy, rows }: Pick<FailureContext, 'faults' | 'hasTimes' | 'answeredBy' | 'rows'>,
   failedNote: string | null,
-  { links = [], indexOf = (index) => index, about = '', behind = { moments: [], gone: [] } }: PictureOptions = {},
+  { links = [], indexOf = (index) => index, about = {}, behind = { moments: [], gone: [] } }: PictureOptions = {},
 ): Html {
   const linked = (call: Call, mark: Html): Html => linkTo(rows, indexOf(call.invocation.index), mark);
   const isBlamed = failedNote !== null;
@@ -189,12 +190,12 @@ const linksKey = (links: readonly LaneLink[]): Html =>
 /** A read's result may be long; the table has it in full. */
 const titleMax = 60;
 
-/** `Key x: read → 4 by process 3 at 1.234 s`. `about` is the sentence below it. */
+/** `Key x: read → 4 by process 3 at 1.234 s`.  */
 export function titleOf(
   call: Call,
   key: string | null,
   { hasTimes, lineOf }: Pick<FailureContext, 'hasTimes' | 'lineOf'>,
-  about = '',
+  about: ViolationSubject = {},
 ): Html {
   const { invocation, completion } = call;
   const { time, index } = completion ?? invocation;

@@ -2,6 +2,7 @@
  * Renders each checker finding as a card: the explanation, a timeline of the operations involved, and the proof steps.
  */
 
+import { subjectOfFinding } from '../../src/store/violation-subject.ts';
 import type { DataVerdict, Measured } from '../../checkers/data/data-checker.ts';
 import { isList } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
@@ -151,7 +152,12 @@ function operationsOf(finding: Finding, context: FailureContext, isDrawn: boolea
     const byPosition = new Map(calls.map((call) => [indexOf(call.invocation.index), call]));
     const links = linksOf(finding, minimalPart === null ? context.byIndex : byPosition);
     const behind = minimalPart === null ? context.behind(finding) : { moments: [], gone: [] };
-    return picture(calls, failed, context, note, { links, indexOf, about: finding.reason, behind });
+    return picture(calls, failed, context, note, {
+      links,
+      indexOf,
+      about: subjectOfFinding(finding, context.byIndex),
+      behind,
+    });
   };
   const whole = wholeRun(main, finding, context);
   // Build the table first, because timelines link only to operations that already have a row.
@@ -275,7 +281,7 @@ function findingCard(finding: Finding, context: FailureContext, { isDrawn = true
   const otherSteps = steps.filter((step) => drawnCycle === null || !cycle?.some(({ text }) => text === step));
   return html`<article class="failure-card">
     <h3>
-      ${heading ?? (named === undefined ? `Operation ${number(finding.operation)}, which the history no longer has` : titleOf(named, key, context, reason))}
+      ${heading ?? (named === undefined ? `Operation ${number(finding.operation)}, which the history no longer has` : titleOf(named, key, context, subjectOfFinding(finding, context.byIndex)))}
     </h3>
     ${!alreadyShown.includes(reason) && html`<p class="explanation">${sentence(reason)}</p>`}
     ${hasRole && !alreadyShown.includes(by) && html`<p class="explanation">Answered by ${by}.</p>`}

@@ -3,6 +3,7 @@
  * Positions follow the order of events and leave room for labels. They are not to scale, since only the order matters.
  */
 
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { operationAbout } from '../format/truncate.ts';
 import { thinned } from '../html/axis.ts';
@@ -60,8 +61,8 @@ export interface LaneOptions {
   readonly hasTimes?: boolean;
   /** Describes the node that responded and its role; null without a response. */
   readonly answeredBy?: (call: Call) => string | null;
-  /** The sentence that the timeline illustrates. Labels of long transactions keep the parts that it names. */
-  readonly about?: string;
+  /** What the timeline is about. Labels of long transactions keep the parts that it names. */
+  readonly about?: ViolationSubject;
   /** False if no single result is wrong, so that no bar is highlighted. */
   readonly isBlamed?: boolean;
   /** Makes the bar of an operation a link to its row. */
@@ -378,7 +379,7 @@ function draw(
     hasTimes = true,
     answeredBy = answeringNode,
     linked = (_, bar) => bar,
-    about = '',
+    about = {},
     isBlamed = true,
   }: LaneOptions,
 ): Lanes {
@@ -397,7 +398,7 @@ function draw(
     const node = nodeOf.get(call.invocation.process) === null ? answeringNode(call) : null;
     const text =
       labels === undefined
-        ? operationAbout(call, isOfKey(call) ? about : '', labelLength, keyed)
+        ? operationAbout(call, isOfKey(call) ? about : {}, labelLength, keyed)
         : shortenMiddle(fullLabelOf(call), labelLength);
     return `${signOf(call, blamed, gone)}${text}${node === null ? '' : ` at ${shorten(node, namesMax)}`}`;
   };

@@ -1,5 +1,6 @@
 /** Works out, once, what several sections of a run's page need. */
 
+import { symptomOf } from '../explanation/symptom.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { statisticsOf, type Statistics } from './shown-run.ts';
 import { timesOfCalls } from './statistics.ts';
@@ -76,7 +77,8 @@ export function viewOf(subject: ReportSubject, charts: PageCharts): View {
   const otherwise = summary.answer === 'invalid' ? summary.reason : null;
   const taken =
     recording === null || first === null ? null : takenFrom(first, recording.records, summary.calls, byIndex);
-  const found = recording === null ? null : violationOf(quoted, findings, byIndex, recording.records, otherwise);
+  const about = summary.answer === 'invalid' ? symptomOf(subject, summary, quoted).subject : {};
+  const found = recording === null ? null : violationOf(quoted, findings, byIndex, recording.records, otherwise, about);
   const violation = found === null || taken === null ? found : withTaken(found, taken);
   const focused =
     recording === null || violation === null || summary.answer !== 'invalid'
@@ -103,7 +105,7 @@ export function viewOf(subject: ReportSubject, charts: PageCharts): View {
     })),
     rows: new Set(),
     charts,
-    timelines: picturesOf(subject, summary.endNs),
+    timelines: picturesOf(subject, summary.endNs, about),
     marks: marksOf(summary, [...wrong.map(({ time }) => time), ...crashed]),
   };
 }

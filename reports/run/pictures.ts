@@ -4,6 +4,7 @@
  * `comes-after`.
  */
 
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 import { flawIn, type Lane, type Mark, type Picture } from '../../checkers/picture.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
 import { fieldsOf, isFields, type Fields } from '../../src/core/json.ts';
@@ -14,8 +15,6 @@ import { blocksIn } from '../protocols/blocks.ts';
 import { dependenciesIn } from '../protocols/dependencies.ts';
 import { findingsIn, quotedFinding } from './evidence.ts';
 import type { ReportSubject } from './subject.ts';
-import { value } from '../format/values.ts';
-import { naming } from '../space-time/named.ts';
 
 interface Report {
   readonly lane: string;
@@ -72,8 +71,8 @@ function lanesOverTime(reports: readonly TraceRecord[], endNs: number): readonly
 }
 
 /** Of a picture in columns, only the lanes that the violation names, if any. Each of their rows becomes a lane with a label. */
-function focused(picture: Picture, reason: string): Picture {
-  const named = picture.lanes.filter(({ name }) => name !== '' && naming(name)(reason));
+function focused(picture: Picture, { keys = [], nodes = [], topics = [] }: ViolationSubject): Picture {
+  const named = picture.lanes.filter(({ name }) => [...keys, ...nodes, ...topics].includes(name));
   if (picture.unit === undefined || named.length === 0) return picture;
   const lanes = named.flatMap((lane) =>
     [...Map.groupBy(lane.marks, ({ name, row = name }) => `${lane.name} at ${row}`)].map(([name, marks]) => ({
@@ -92,11 +91,12 @@ function dependenciesOf(
   { history, results, trace }: ReportSubject,
   { words: idiom, decisions }: NonNullable<ReportSubject['dependencies']>,
   endNs: number,
+  { keys = [] }: ViolationSubject,
 ): Picture {
   const finding = quotedFinding(Object.values(results?.checkers ?? {}));
   const isValid = results === null || results.valid === 'unknown' ? null : results.valid;
   const [first] = trace.filter(wentWrong).sort((a, b) => a.time - b.time);
-  const violation = first === undefined ? null : { atNs: first.time, text: `${first.name}: ${value(first.detail)}` };
+  const violation = first === undefined ? null : { atNs: first.time, keys };
   return dependenciesIn(decisions, idiom, { history, isValid, finding, violation, endNs });
 }
 
@@ -104,7 +104,11 @@ function dependenciesOf(
 const isUsable = (idiom: ActivitiesIdiom): boolean => flawIn({ ...idiom, lanes: [] }) === null;
 
 /** The timelines of a run, each with its section id. */
-export function picturesOf(subject: ReportSubject, endNs: number): readonly (readonly [id: string, Picture])[] {
+export function picturesOf(
+  subject: ReportSubject,
+  endNs: number,
+  about: ViolationSubject = {},
+): readonly (readonly [id: string, Picture])[] {
   const { history, results, workload, trace, activities, blocks, dependencies, pictures } = subject;
   const checkers: Readonly<Record<string, Verdict>> =
     results?.checkers ??
@@ -127,11 +131,11 @@ export function picturesOf(subject: ReportSubject, endNs: number): readonly (rea
     ...(blocks === null || !isUsable(blocks) ? [] : [['blocks', blocksIn(trace, blocks, endNs)] as const]),
     ...(dependencies === null || subject.long !== undefined || !isUsable(dependencies.words)
       ? []
-      : [['dependencies', dependenciesOf(subject, dependencies, endNs)] as const]),
+      : [['dependencies', dependenciesOf(subject, dependencies, endNs, about)] as const]),
     ...ofKinds,
     ...own.map((picture, i) => [`picture-${i + 1}`, picture] as const),
     ...overTime
       .filter((picture) => flawIn(picture) === null)
-      .map((picture) => ['activities', focused(picture, results?.reason ?? '')] as const),
+      .map((picture) => ['activities', focused(picture, about)] as const),
   ];
 }

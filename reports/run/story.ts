@@ -1,5 +1,6 @@
 /** Lists the operations of a timeline vertically, for screens that are too narrow for lanes. */
 
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 import { html, type Html } from '../html/html.ts';
 import type { LaneFault } from './lanes.ts';
 import { answeringNode, type Call } from './operations.ts';
@@ -35,8 +36,8 @@ export function story(
     readonly hasTimes: boolean;
     readonly linked: (call: Call, mark: Html) => Html;
     readonly isBlamed: boolean;
-    /** The sentence that the list illustrates. */
-    readonly about: string;
+    /** What the list is about. */
+    readonly about: ViolationSubject;
   },
 ): Html {
   const keyed = ofSeveralKeys(calls);

@@ -1,5 +1,6 @@
 /** Builds the contents of a space-time diagram from a trace: lanes, arrows, operation bars, and the time range. */
 
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 import { isTestCommand } from '../../src/core/tests-workload.ts';
 import { fieldsOf, textOf, type Fields } from '../../src/core/json.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
@@ -44,6 +45,7 @@ export interface Bar {
 
 /** The moment at which the violation became certain. */
 export interface Violated {
+  readonly subject?: ViolationSubject;
   readonly at: Moment;
   readonly text: string;
 }
@@ -265,7 +267,7 @@ const wrongCallIn = ({ calls, failed, violated }: DiagramInput): Call | undefine
 /** The maximum length of a bar's label. */
 const labelMax = 40;
 
-function barOf(call: Call, laneOf: Lane, failed: ReadonlySet<number>, about: string): Bar {
+function barOf(call: Call, laneOf: Lane, failed: ReadonlySet<number>, about: ViolationSubject): Bar {
   const { invocation, completion } = call;
   const key = invocation.key === undefined || isTestCommand(invocation) ? '' : `${invocation.key} `;
   const text = operationAbout(call, about, labelMax, false);
@@ -288,13 +290,13 @@ function barOf(call: Call, laneOf: Lane, failed: ReadonlySet<number>, about: str
   };
 }
 
-/** Bars on the affected key show the values that the violation's sentence names. */
+/** Bars on the affected key show the values that the violation is about. */
 function barsOf(input: DiagramInput, laneOf: Lane): readonly Bar[] {
   const { calls, failed, violated } = input;
   const wrong = wrongCallIn(input);
   return calls.map((call) => {
     const isAbout = call.invocation.key === wrong?.invocation.key;
-    return barOf(call, laneOf, failed, isAbout ? (violated?.text ?? '') : '');
+    return barOf(call, laneOf, failed, isAbout ? (violated?.subject ?? {}) : {});
   });
 }
 
@@ -334,7 +336,7 @@ export function diagramOf(input: DiagramInput): Diagram | null {
   const isWrong = ({ failed: hasNoPlace, to }: Bar): boolean => hasNoPlace && to !== null && compare(to, until) <= 0;
   const clients = isCrowded ? new Set(bars.filter(isWrong).map(({ lane }) => lane)) : processes;
   const vain = vainRequests(records);
-  const changes = changesIn(messages, violated?.text ?? '');
+  const changes = changesIn(messages, violated?.subject ?? {});
   const busy = Map.groupBy(calls, clientOf);
   const lastCall = (client: string, ns: number): Call | undefined =>
     busy.get(client)?.findLast(({ invocation }) => invocation.time <= ns);

@@ -3,6 +3,7 @@
  * `session:set1`, so the difference from the previous value is more informative than the value.
  */
 
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 import { isFields, isList } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { missedIn } from '../format/truncate.ts';
@@ -80,9 +81,9 @@ function difference(before: ReadonlySet<string>, after: ReadonlySet<string>, fir
 
 /**
  * Labels each write with its difference from the previous value, or with the full value if that is unknown. Labels each
- * read with whether it contains the value that the sentence `about` reports as missing.
+ * read with whether it contains the value that `about` reports as missing.
  */
-export function changesIn(messages: readonly Message[], about: string): ReadonlyMap<Message, string> {
+export function changesIn(messages: readonly Message[], about: ViolationSubject): ReadonlyMap<Message, string> {
   const missed = missedIn(about);
   const all = messages
     .flatMap((message) => {

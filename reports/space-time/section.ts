@@ -1,5 +1,6 @@
 /** The report section with the space-time diagram of a small run's messages. */
 
+import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 import type { TestRecord, TraceRecord } from '../../src/store/run.ts';
 import type { FaultInterval } from '../run/fault-intervals.ts';
 import { colour, html, type Html } from '../html/html.ts';
@@ -144,6 +145,7 @@ export function violationOf(
   byIndex: ReadonlyMap<number, Call>,
   records: readonly TraceRecord[],
   otherwise: string | null,
+  subject: ViolationSubject = {},
 ): Violation {
   const found: Found[] = (quoted === null ? [] : [quoted]).flatMap(
     ({ kind, operation, others, reason }): readonly Found[] => {
@@ -178,7 +180,7 @@ export function violationOf(
   const blaming = findings.filter(({ unmet }) => unmet === undefined);
   return {
     failed: new Set(blaming.map(({ operation }) => byIndex.get(operation)?.invocation.index ?? operation)),
-    violated: first,
+    violated: first && { ...first, subject },
     shownBy: first?.shownBy ?? [],
     lostBy: first?.lostBy ?? null,
   };

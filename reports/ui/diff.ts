@@ -2,6 +2,8 @@
 
 import type { GoodRun, GoodRunLine } from '../../src/store/explanation.ts';
 import { html, type Html } from '../html/html.ts';
+import { subjectOfSentence } from '../../src/store/violation-subject.ts';
+import { namesOf } from '../format/truncate.ts';
 import { wordsIn } from '../space-time/named.ts';
 import { wideTable } from '../html/wide-table.ts';
 import { sentence } from '../format/values.ts';
@@ -50,7 +52,7 @@ export function firstThatMatters(rows: readonly Row[], about = ''): number {
   const isOnly = (row: Row): boolean =>
     (row.good === null && !good.has(withoutTime(row.bad ?? ''))) ||
     (row.bad === null && !bad.has(withoutTime(row.good ?? '')));
-  const named = new Set(wordsIn(about).filter((word) => /\d/.test(word)));
+  const named = namesOf(subjectOfSentence(about, []));
   const names = (row: Row): number =>
     new Set(wordsIn(withoutTime(row.bad ?? row.good ?? '')).filter((word) => named.has(word))).size;
   const most = Math.max(0, ...rows.map((row) => (isOnly(row) ? names(row) : 0)));

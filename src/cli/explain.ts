@@ -140,6 +140,32 @@ async function keep(
   return { directory, problem: lost.first() };
 }
 
+/** "What led to it" of the stored run. Null for a service, whose outline has its statements and their source lines. */
+async function stepLines(directory: string, { full = false }: Flags): Promise<readonly string[] | null> {
+  const [
+    { readRun },
+    { forReport, quotedFinding },
+    { subjectOfRun },
+    { summarise },
+    { explanationOf },
+    { explanationLines },
+  ] = await Promise.all([
+    import('../store/read.ts'),
+    import('../../reports/run/evidence.ts'),
+    import('../../reports/run/subject.ts'),
+    import('../../reports/run/summary.ts'),
+    import('../../reports/explanation/select.ts'),
+    import('../../reports/explanation/text.ts'),
+  ]);
+  // If the run could not be stored, the command says so afterwards.
+  const run = await readRun(directory, forReport).catch(() => null);
+  if (run?.course === undefined || run.course.some(({ origin }) => origin?.lines[0] !== undefined)) return null;
+  const subject = subjectOfRun(run);
+  const summary = summarise(subject);
+  const explanation = explanationOf(subject, summary, quotedFinding(summary.checkers.map(({ verdict }) => verdict)));
+  return explanation && explanationLines(explanation, { withDetails: full });
+}
+
 async function textOf(
   run: string,
   record: ExplanationRecord,
@@ -167,5 +193,6 @@ async function textOf(
         ? `${quote(run)} --trust`
         : `${shortPath(runFile(directory, 'schedule'))}${extensionOptions(extensionsOf(plan))}`,
   };
-  return explanationText(record, { subject, ...where, isFull: flags.full === true }, coloursOf(process.stdout));
+  const steps = await stepLines(directory, flags);
+  return explanationText(record, { subject, ...where, steps, isFull: flags.full === true }, coloursOf(process.stdout));
 }

@@ -13,6 +13,7 @@ const itemTests: Readonly<Record<keyof ViolationSubject, (item: Json) => boolean
   nodes: isString,
   keys: isString,
   values: () => true,
+  missing: () => true,
   slots: (item) => isString(item) || isNumber(item),
   terms: isNumber,
   topics: isString,

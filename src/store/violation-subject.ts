@@ -85,8 +85,11 @@ export function subjectOfFinding(
   });
   const topics = [...(finding.misses ?? []), ...(named.topics ?? [])];
   // A history has no slots or terms: `operation 7` is one of its own.
-  const { values, sessions } = named;
-  return validSubject({ operations, nodes, keys: keys.length > 0 ? keys : named.keys, values, sessions, topics }) ?? {};
+  const { values, missing, sessions } = named;
+  return (
+    validSubject({ operations, nodes, keys: keys.length > 0 ? keys : named.keys, values, missing, sessions, topics }) ??
+    {}
+  );
 }
 
 const keysOfTransaction = (value: Json): readonly string[] =>
@@ -144,6 +147,7 @@ export function subjectOfSentence(
     nodes: namesIn(text, nodes),
     keys,
     values: values.filter((value) => !keys.some((key) => key === value)),
+    missing: missingIn(sentence),
     slots: slots.find((some) => some.length > 0) ?? [],
     terms: numbersAfter([termName, ...termNouns]),
     sessions: numbersAfter(['session']),
@@ -154,6 +158,14 @@ export function subjectOfSentence(
     ],
   };
   return validSubject(subject) ?? {};
+}
+
+/** `116` in `it lacks 116, which process 5 had added`, and in `process 5 added 116, and the last read lacks it`. */
+function missingIn(sentence: string): readonly Json[] {
+  const [, text] =
+    /\badded ("[^"]*"|-?\d+).* lacks it\b/.exec(sentence) ?? /\blacks ("[^"]*"|-?\d+(?!\.?\w))/.exec(sentence) ?? [];
+  if (text === undefined) return [];
+  return [text.startsWith('"') ? text.slice(1, -1) : Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text)];
 }
 
 /** Also in the plural, and `saga s8` as `s8`. A bare number could mean anything. */

@@ -153,9 +153,9 @@ it('a node that goes down is shown with its open request, and the one that overt
     reply(3, '200'),
     at(5, 'exit', 'SIGKILL'),
   ];
-  expect(interruptedWork(actionsIn(records, ''))).toEqual({
+  expect(interruptedWork(actionsIn(records, {}))).toEqual({
     requests: [0, 1],
     sentence: 'n1 was in the middle of “GET /a” of process 1, and had meanwhile completed “PUT /a” of process 0.',
   });
-  expect(interruptedWork(actionsIn(records.slice(1), ''))).toBeNull();
+  expect(interruptedWork(actionsIn(records.slice(1), {}))).toBeNull();
 });

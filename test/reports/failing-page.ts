@@ -15,3 +15,11 @@ export async function failingPage(options: TestOptions): Promise<string> {
   }
   throw new Error(`none of ${runsMax} runs fails`);
 }
+
+/** The open sentences of "What led to it". */
+export function sentencesIn(page: string): string {
+  const [, rows = ''] = /<ol class="step-rows">(.*?)<\/ol>/s.exec(page) ?? [];
+  return [...rows.matchAll(/<(p|summary)>(.*?)<\/\1>/gs)]
+    .map(([, , text = '']) => text.replaceAll(/<[^>]*>/g, ''))
+    .join(' ');
+}

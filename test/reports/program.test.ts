@@ -1,6 +1,7 @@
 /** What a report says about the source lines of simulated programs. */
 
 import { describe, expect, it } from 'vitest';
+import { subjectOfSentence } from '../../src/store/violation-subject.ts';
 import { actionsIn } from '../../reports/program/actions.ts';
 import { focusOn, type Focus } from '../../reports/program/focus.ts';
 import { informativeLines } from '../../reports/program/origins.ts';
@@ -58,7 +59,11 @@ const wordsOf = (markup: string): readonly string[] =>
 function shown(records: readonly TraceRecord[], lines: readonly Line[], reason: string) {
   const calls = pairs(history(...lines));
   const last = calls.at(-1)?.completion?.time ?? 0;
-  const focus: Focus = { calls, shownBy: calls.slice(-1), violated: { at: { seq: Infinity, ns: last }, text: reason } };
+  const focus: Focus = {
+    calls,
+    shownBy: calls.slice(-1),
+    violated: { at: { seq: Infinity, ns: last }, text: reason, subject: subjectOfSentence(reason, []) },
+  };
   const focused = focusOn(records, focus);
   if (focused === null) throw new Error('nothing is shown');
   return {
@@ -227,7 +232,7 @@ it('responses are matched to the requests that arrived, and appends to a list re
   ask([4, 5, 6], 'n1', 'rpush q {"b":2}', '2');
   ask([7, 8, 9], 'n1', 'lpop q', '{"a":1}', { lost: true });
   ask([10, 11, 12], 'n1', 'lpop q', 'nil', { library: 'ioredis', isAgain: true });
-  const actions = actionsIn(records(), '');
+  const actions = actionsIn(records(), {});
   expect(actions.map(({ text, answer }) => [text, answer?.text, answer?.isLost])).toEqual([
     ['rpush q {"a":1}', '1', false],
     ['rpush q {"b":2}', '2', false],
@@ -254,7 +259,7 @@ it('SQL statements are shown with their parameters substituted', () => {
   const { ask, records } = trace();
   ask([1, 2, 3], 'n1', 'update t set n = $2 where k = $1; (a, 7)', 'UPDATE 1');
   ask([4, 5, 6], 'n1', 'select $1; (a, b)', '(a, b); SELECT 1');
-  expect(actionsIn(records(), '').map(({ text }) => text)).toEqual([
+  expect(actionsIn(records(), {}).map(({ text }) => text)).toEqual([
     'update t set n = 7 where k = a',
     'select $1; (a, b)',
   ]);
@@ -320,7 +325,7 @@ it('a timer’s repeated requests with the same outcome share one row', () => {
   request(50, 'process 1', 'n1', 'GET /votes');
   ask([51, 52, 53], 'n1', 'get votes', '4', { client: 'process 1', line: 6 });
   reply(54, 'process 1', 'n1', '200 4', 'GET /votes');
-  const actions = actionsIn(records(), '');
+  const actions = actionsIn(records(), {});
   const run = { records: records(), faults: [], violated: null, shownBy: [], actions, leftOut: 0, cause: null };
   const rows = wordsOf(programView(run).markup).filter((row) => row.includes('set votes 4'));
   expect(rows).toEqual(['0.0100 shop.ts:5 line 5 n1 to redis: set votes 4 → OK and 3 more times until 0.0400 s']);

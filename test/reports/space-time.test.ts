@@ -356,7 +356,11 @@ describe('a diagram', () => {
       ...said(15, 'n2', 'redis', 'set basket:8 {"items":[1,3,… EX 60'),
       ...said(17, 'n2', 'redis', 'set basket:9:of:anna 7 EX 60'),
     ];
-    const violated = { at: { seq: 99, ns: 20e6 }, text: 'process 0 read x = [1,3], but it lacks 2' };
+    const violated = {
+      at: { seq: 99, ns: 20e6 },
+      text: 'process 0 read x = [1,3], but it lacks 2',
+      subject: { missing: [2] },
+    };
     const diagram = diagramOf({ ...told(records), nodes: ['n1', 'n2', 'redis'], violated });
     expect(diagram?.arrows.map(({ label }) => label)).toEqual([
       `set basket:7 ${a}`,

@@ -109,7 +109,7 @@ it('each request has its own trace, also where the clock of its machine is wrong
   tracer.listen(n1, { ...n1, name: 'collector' }, '')?.wrote(n1, Buffer.concat(sent));
   tracer.flush((node, told) => records.push({ ...told, node, time: 5e9 }));
 
-  const rows = spansView(records, actionsIn(records, ''))?.markup.split('<tr').slice(2);
+  const rows = spansView(records, actionsIn(records, {}))?.markup.split('<tr').slice(2);
   expect(
     rows?.map((row) =>
       `<tr${row}`

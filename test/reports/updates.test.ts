@@ -13,7 +13,7 @@ import type { History, Json, Operation } from '../../src/history/operation.ts';
 import { pairs, type Pair } from '../../src/history/pairs.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { failingPage } from './failing-page.ts';
+import { failingPage, sentencesIn } from './failing-page.ts';
 import { sampleRun } from './sample-run.ts';
 import { describeViolated } from '../../reports/run/guarantee.ts';
 
@@ -113,15 +113,8 @@ it('a write is followed to the nodes that had it at its acknowledgement', async 
     at(2.5, 'n2', 'request', 'process 1', { body: { f: 'read' } }),
     at(2.5, 'n2', 'reply', 'process 1', { body: { type: 'ok' } }),
   ]);
-  expect(openText(page)).toContain(
-    [
-      'n1 received it at 0.100 s, and responded 400 ms later, on its timer “give-up”.',
-      'n1 sent “store {value 7}” to n2, n3 and n4 (lost on the way to n2).',
-      'By the response, it had reached n3.',
-      'Until 2.500 s, no message that names it reached n2.',
-    ].join(' '),
-  );
-  expect(openText(page)).toContain('n2 received it at 2.500 s, and responded at once');
+  expect(openText(page)).toContain('write 7; answered on the timer “give-up”, when n1 and n3 had it.');
+  expect(openText(page)).toContain('No message that names the write of process 0 reached n2.');
 });
 
 it('a transaction of which reads have only one append is called partly visible', () => {
@@ -163,7 +156,7 @@ it('a transaction of which reads have only one append is called partly visible',
 it('a long result keeps the fields that the sentence names', () => {
   const value = Object.fromEntries(Array.from({ length: 40 }, (_, i) => [`n${i}`, 100 + i]));
   const [call] = pairs(historyOf(['read', null, { value }]));
-  expect(operationAbout(call as Pair, 'n17 has too much', 24, false)).toBe('read → …, n17 117');
+  expect(operationAbout(call as Pair, { nodes: ['n17'] }, 24, false)).toBe('read → …, n17 117');
 });
 
 it('a stall is a violation of liveness, and not of the data', () => {
@@ -189,21 +182,27 @@ describe('the open part of a report', { tags: ['long'] }, () => {
   const storeDirectory = temporaryFolder('updates');
 
   it.each([
-    ['causal-store', 'lww-wall-clock', /Causal consistency was violated.* So .*n\d’s clock was .*(?:ahead|behind)/],
-    ['two-phase-commit', 'aborts-alone', /participant \w has waited .* participant \w aborts it/],
-    ['multi-paxos', 'own-value', /The invariant “.*” was violated.*receives “promise .* at slot \d+/],
+    ['causal-store', 'lww-wall-clock', /Causal consistency was violated.* So .*clock .*(?:ahead|behind)/],
+    ['two-phase-commit', 'aborts-alone', /Participant \w has waited .* Participant \w aborts it/],
+    ['multi-paxos', 'own-value', /The invariant “.*” was violated.*in the promises for slot \d+/],
     [
       'locks',
       'wall-clock',
-      /Mutual exclusion was violated.*applies “expire lock\d+ lease \d+”, which removes token.*of 1 permits free/,
+      /Mutual exclusion was violated.*Applies “expire lock\d+ lease \d+”; removes token.*of 1 permits free/,
     ],
     ['semaphore', 'newcomers-first', /of \d permits free.*waiting: process \d+ for/],
-    ['ben-or', 'tosses-anyway', /counts the proposals of round \d+ for k\d+ \([^)]*: [01][^)]*\); tosses/],
+    ['ben-or', 'tosses-anyway', /Counts the proposals of round \d+ for k\d+ \([^)]*: [01][^)]*\); tosses/],
     ['quorum-store', 'ack-before-sync', /only in memory, not yet synced/],
-    ['raft', 'no-own-vote', /now durable: hard-state = \{term \d+, votedFor null\}/],
+    ['raft', 'no-own-vote', /syncs hard-state = \(term \d+, votedFor null\)/i],
   ])('of %s with %s shows the cause', async (system, mutant, cause) => {
-    expect(
-      openText(await failingPage({ system, mutant, storeDirectory, ...(system === 'semaphore' && { timeLimitS: 8 }) })),
-    ).toMatch(cause);
+    const page = await failingPage({
+      system,
+      mutant,
+      storeDirectory,
+      ...(system === 'semaphore' && { timeLimitS: 8 }),
+    });
+    expect(openText(page.replaceAll(/<samp>.*?<\/samp>/gs, ''))).toMatch(cause);
+    expect(sentencesIn(page).split(' ').length).toBeLessThanOrEqual(200);
+    expect(sentencesIn(page)).not.toMatch(/[{}]|[\da-f]{14}/);
   });
 });

@@ -162,7 +162,8 @@ function describeResponse(
     return skipped.length === 0 ? '' : `answered without waiting for ${skipped.join(' or ')}`;
   }
   if (holders?.isStored === true && holders.remark === '' && holders.nodes.size > nodes.length / 2) return '';
-  if (reply.input?.kind === 'timer') return `answered on the timer “${reply.input.name}”`;
+  if (reply.input?.kind === 'timer')
+    return `answered on the timer “${reply.input.name}”${holders === null ? '' : `, when ${nodeList(holders.nodes)} had it`}`;
   if (nodes.length === 1) return '';
   if (holders !== null && (holders.isStored || (hasRoles && peers.length === 0)))
     return `answered when ${nodeList(holders.nodes)} had it${holders.remark}`;
@@ -174,8 +175,10 @@ export interface FollowedCall {
   readonly step: Candidate;
   /** The steps that received it and responded to it. */
   readonly handling: readonly NodeStep[];
-  /** Where it was dropped, was decided more than once, or reached the reader. */
+  /** Where it was dropped, or reached the reader. */
   readonly fate: readonly Candidate[];
+  /** The places at which it was decided, if there are several. */
+  readonly repeats: readonly Candidate[];
   /** The messages that led to its response. */
   readonly exchange: readonly Candidate[];
   /** It was sent to other nodes, but never reached the reader. */
@@ -219,7 +222,7 @@ export function followCall(
   );
   const fate = [
     removals.find(({ node }) => node === reader) ?? removals[0],
-    ...(decided.length > 1 ? decided.slice(0, 2).map(([first]) => first?.step) : []),
+
     // Without the nodes' state, the arrivals are all that shows a late or a repeated update.
     ...(reader === request.node || holders?.nodes.has(reader ?? '') === true ? [] : [atReader[0]]),
   ];
@@ -248,6 +251,16 @@ export function followCall(
     },
     handling: [request, reply ?? request],
     fate: candidates(fate),
+    repeats:
+      decided.length < 2
+        ? []
+        : decided
+            .slice(0, 2)
+            .flatMap(([first]) =>
+              first === undefined
+                ? []
+                : stepCandidate({ ...first.step, decisions: [], sent: [], records: [] }, trace, focus),
+            ),
     exchange: candidates(chainTo(reply, 4, clientOf(call)).filter((step) => step !== request && reply !== request)),
     missesReader:
       holders !== null && reader !== null && reader !== request.node && atReader.length === 0 && places.size === 0,

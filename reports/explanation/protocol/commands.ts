@@ -18,9 +18,31 @@ interface Command {
   readonly removed: readonly string[];
 }
 
-const effectWordsMax = 10;
+const effectWordsMax = 15;
 const stateWordsMax = 22;
 const aftermathNs = 0.5e9;
+
+const thingsOf = (things: Json | undefined, clients: ProtocolTrace['clients']) =>
+  listOf(things)
+    .map(fieldsOf)
+    .map(({ name, session = null, isOver }) => ({
+      name: textOf(name),
+      owner: clients.get(session),
+      isOver: isOver === true,
+    }));
+
+type Things = ReturnType<typeof thingsOf>;
+
+/** `removes token 2 of process 5`, for the things that are not among the `others`. The command's own client goes unnamed. */
+function describeEffect(verb: string, things: Things, others: Things, client: string | undefined): readonly string[] {
+  const changed = things.filter(({ name, owner }) => !others.some((one) => one.name === name && one.owner === owner));
+  const texts = [...Map.groupBy(changed, ({ name }) => name)].map(([name, same]) =>
+    same.every(({ owner = client }) => owner === client)
+      ? name
+      : `${name} of ${listed(same.map(({ owner = 'a client', isOver }) => `${owner}${isOver ? ' (had given up)' : ''}`))}`,
+  );
+  return texts.length === 0 ? [] : [`${verb} ${firstWords(texts.join(', '), effectWordsMax)}`];
+}
 
 /** Every replica applies every command, and again after a restart. So each is listed once, unless its effects differ. */
 function commandsOn(
@@ -36,22 +58,16 @@ function commandsOn(
   );
   const byClient = Map.groupBy(calls, clientOf);
   const described = new Set<Call>();
-  const thingsOf = (things: Json | undefined) =>
-    listOf(things)
-      .map(fieldsOf)
-      .map(({ name, session = null }) => ({ name: textOf(name), owner: clients.get(session) }));
   return [...Map.groupBy(all, ({ record }) => jsonText(record.detail)).values()]
     .flatMap((same) => same.slice(0, 1))
     .map(({ step: { node, ns, seq, records }, record }) => {
       const { f, value: argument = null, session = null, came, went, state } = fieldsOf(record.detail);
       const client = clients.get(session);
-      const [before = [], after = []] = [went, came].map((things) =>
-        thingsOf(things).map(({ name, owner = client }) => (owner === client ? name : `${name} of ${owner}`)),
-      );
-      const effects = Object.entries({
-        removes: before.filter((one) => !after.includes(one)),
-        adds: after.filter((one) => !before.includes(one)),
-      }).flatMap(([verb, names]) => (names.length === 0 ? [] : `${verb} ${firstWords(listed(names), effectWordsMax)}`));
+      const [before, after] = [thingsOf(went, clients), thingsOf(came, clients)];
+      const effects = [
+        describeEffect('removes', before, after, client),
+        describeEffect('adds', after, before, client),
+      ].flat();
       const call = byClient
         .get(client ?? '')
         ?.find(
@@ -77,15 +93,13 @@ function commandsOn(
       const hasState = typeof state === 'string';
       return {
         client,
-        concerns: [...thingsOf(went), ...thingsOf(came)].flatMap(({ name, owner = [] }) => [name, owner].flat()),
-        removed: thingsOf(went)
-          .map(({ name }) => name)
-          .filter((name) => !thingsOf(came).some((one) => one.name === name)),
+        concerns: [...before, ...after].flatMap(({ name, owner = [] }) => [name, owner].flat()),
+        removed: before.map(({ name }) => name).filter((name) => !after.some((one) => one.name === name)),
         step: {
           ...base,
           ns,
-          // One step may apply several commands.
-          seq: seq + (1 + records.indexOf(record)) / (1 + records.length),
+          // One step may apply several commands, after its decisions.
+          seq: seq + 0.9 + records.indexOf(record) / (10 * records.length),
           text,
           ...(hasState && { longer: `${text}; now ${shortened(state, stateWordsMax)}` }),
           details: [...base.details, ...(hasState ? [`${record.name || 'The store'} after it: ${state}`] : [])],

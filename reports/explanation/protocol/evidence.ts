@@ -16,7 +16,7 @@ import { followCall, originOf } from './calls.ts';
 import { commandSteps } from './commands.ts';
 import { focusOf, type ProtocolTrace } from './focus.ts';
 import { narratedSteps } from './narrated.ts';
-import { decisionsAbout, electionBefore, rankBySubject, rareSteps, sharedVotes } from './ranking.ts';
+import { decisionsAbout, electionBefore, rankBySubject, rankRepeated, rareSteps, sharedVotes } from './ranking.ts';
 import { describeState, stepCandidate } from './step-text.ts';
 
 function protocolTrace({ recording, nodes, term }: ExplainedRun, { calls }: Summary, untilNs: number): ProtocolTrace {
@@ -39,7 +39,7 @@ function protocolTrace({ recording, nodes, term }: ExplainedRun, { calls }: Summ
   };
 }
 
-type Ranking = Pick<Evidence, 'required' | 'optional' | 'notes'>;
+type Ranking = Pick<Evidence, 'required' | 'optional' | 'notes' | 'damage'>;
 
 function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, symptom: Symptom): Ranking {
   const { subject, calls, untilNs } = symptom;
@@ -50,6 +50,8 @@ function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, s
   const focus = focusOf(subject, trace);
   const described = (steps: readonly (NodeStep | undefined)[]) =>
     steps.flatMap((step) => (step === undefined ? [] : stepCandidate(step, trace, focus)));
+  if (finding?.kind === 'no-progress')
+    return { required: symptom.steps, optional: described(rankRepeated(trace)), notes: [] };
   const plainStep = (call: Call): Candidate => operationStep(call, subject, finding);
   const commandsWith = (stepOf: typeof plainStep) =>
     commandSteps(subject, trace, { calls: summary.calls, shown: calls, missing: finding?.misses ?? [] }, stepOf);
@@ -88,7 +90,7 @@ function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, s
     ...commands.slice(0, 4),
     ...(calls.length === 1 && !isUpdate(wrong) && commands.length === 0 ? originOf(wrong, trace, focus) : []),
     ...described(handlers.flatMap(decisions.valuesAt).slice(0, 3)),
-    ...followed.flatMap(({ fate }) => fate),
+    ...followed.flatMap(({ fate, repeats }) => [...fate, ...(commands.length > 0 ? [] : repeats)]),
     ...described([
       ...decisions.at().filter((step) => handling.includes(step)),
       ...decisions.kindsAt(handlers[0]).slice(0, 2),
@@ -127,7 +129,7 @@ export function protocolEvidence(
   symptom: Symptom,
 ): Evidence {
   const { untilNs, calls, record } = symptom;
-  const { required, optional, notes } = rank(protocolTrace(run, summary, untilNs), summary, finding, symptom);
+  const { required, optional, notes, damage } = rank(protocolTrace(run, summary, untilNs), summary, finding, symptom);
   const withClients = sessionNaming(run.recording?.records ?? [], summary.calls);
   const named = (step: Candidate): Candidate => ({
     ...step,
@@ -137,5 +139,14 @@ export function protocolEvidence(
   });
   // Any node may be the reason for a stall.
   const isTraced = record !== undefined || (calls.length > 0 && finding?.kind !== 'no-progress');
-  return { required: required.map(named), optional: optional.map(named), isTraced, untilNs, notes };
+  const steps = optional.map(named);
+  const damaged = steps.find((_, i) => optional[i] === damage);
+  return {
+    required: required.map(named),
+    optional: steps,
+    isTraced,
+    untilNs,
+    notes,
+    ...(damaged && { damage: damaged }),
+  };
 }

@@ -14,7 +14,7 @@ import { naming, wordsIn } from '../../space-time/named.ts';
 import type { Candidate, Evidence } from '../evidence.ts';
 import type { NodeStep } from '../graph.ts';
 import type { Symptom } from '../symptom.ts';
-import { firstWords, plainText } from '../wording.ts';
+import { plainText, shortened } from '../wording.ts';
 import type { ProtocolTrace } from './focus.ts';
 import { kindOfText } from './ranking.ts';
 
@@ -38,7 +38,7 @@ interface Step {
 }
 
 const silenceNs = 1e9;
-const flawedWordsMax = 20;
+const flawedWordsMax = 24;
 /** How many changes of a replica are shown before the wrong one. */
 const beforeMax = 3;
 const originsMax = 6;
@@ -80,7 +80,7 @@ export function narratedSteps(
   trace: ProtocolTrace,
   summary: Summary,
   symptom: Symptom,
-): Pick<Evidence, 'optional' | 'notes'> {
+): Pick<Evidence, 'optional' | 'notes' | 'damage'> {
   const { calls, untilNs } = symptom;
   const reported = stepsIn(trace);
   const begun = begunBy(calls, reported).map(naming);
@@ -102,10 +102,10 @@ export function narratedSteps(
       ...at,
       node,
       label: /\b(?!this|has)[a-z]+s\b/.exec(first)?.[0] ?? about,
-      text: step === wrong ? `${firstWords(plainText(action), flawedWordsMax)}; but ${flaw}` : action,
+      text: step === wrong ? `${shortened(plainText(action), flawedWordsMax)}; but ${flaw}` : action,
       ...(step !== wrong && first !== text && { longer: `${action}${text.slice(first.length)}` }),
       details: [`${about}: ${text}`, ...(flaw === null ? [] : [`But ${flaw}.`])],
-      isDamage: step === wrong,
+
       sent: source.sent.filter(({ arrivals }) => arrivals.length > 0),
       received: source.received === null ? [] : [source.received],
     };
@@ -114,6 +114,7 @@ export function narratedSteps(
   const isSilent = ofKey.length === 0 && untilNs - lastNs >= silenceNs;
   return {
     optional,
+    ...(wrong && optional[0] && { damage: optional[0] }),
     notes: isSilent ? [`After ${moment(lastNs)}, no node reports anything for ${listed(subjects)}.`] : [],
   };
 }

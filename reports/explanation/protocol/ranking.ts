@@ -156,6 +156,15 @@ function lastActivity(steps: Steps, node: string | undefined): Steps {
   );
 }
 
+/** A stall has no last step that explains it, only what the nodes keep doing. Their decisions come first. */
+export function rankRepeated({ steps }: ProtocolTrace): Steps {
+  const recent = lastActivity(
+    steps.filter(({ ns }) => ns >= (steps.at(-1)?.ns ?? 0) - recentNs),
+    undefined,
+  );
+  return distinct([...recent.filter(({ decisions }) => decisions.length > 0).slice(0, 3), ...recent]);
+}
+
 /** The step by which the node of `step` had come to lead. */
 export function electionBefore(step: NodeStep | undefined, { steps }: ProtocolTrace): NodeStep | undefined {
   const last = steps.findLast(
@@ -189,7 +198,7 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
       ? undefined
       : relevant.find((step) => hasReply(step) && step.input?.kind !== 'request');
   const previous = chain.slice(0, 3).map((step) => ({ step, before: previousAlike(step, trace, focus) }));
-  const sinceNs = (steps.at(-1)?.ns ?? 0) - recentNs;
+  const sinceNs = Math.max(0, (steps.at(-1)?.ns ?? 0) - recentNs);
   const changing = steps.filter(({ changes }) => changes.some(({ place }) => focus.places.has(place)));
   const forgetting = changing.findLast(({ changes }) =>
     changes.some(({ place, after }) => focus.places.has(place) && after.some(({ isForgotten }) => isForgotten)),
@@ -223,7 +232,7 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
       lastAt(node, ({ received }) => received?.from === other)?.sender,
       relevant.findLast((step) => step.node === other && hasReply(step)),
     ]),
-    ...relevant.filter((step) => step.isDuplicate && step.sent.length > 0).slice(0, 1),
+    ...relevant.filter((step) => step.isDuplicate && step.ns >= sinceNs).slice(0, 2),
     ...roles,
     // A series of decisions shows what does not change, such as a timeout.
     ...decisions.at(node).slice(0, 4),
@@ -235,7 +244,6 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
     ...named.flatMap((at) => lastActivity(relevant, at).slice(0, 3)),
     ...lastActivity(steps, node),
   ].filter(({ ns }) => ns >= sinceNs);
-  // A stall has no last step that explains it, only what the nodes keep doing.
   return distinct([...ranked, ...recent]).slice(
     0,
     Math.max(ranked.length, broken === undefined ? 2 * stepsMin : stepsMin),

@@ -13,6 +13,7 @@ import type { Focus, ProtocolTrace } from './focus.ts';
 
 /** Clauses are added while the sentence stays within this. */
 const wordsMax = 20;
+const joinedWordsMax = 28;
 const quoteWordsMax = 8;
 const payloadMax = 300;
 const detailsMax = 8;
@@ -149,16 +150,23 @@ function describeOutput(
   return `sends ${text} to ${receivers.size > 1 && receivers.size >= nodes.length - 1 ? 'all' : nodeList(receivers)}`;
 }
 
-/** Of those that concern no other key: the ones that name a value at issue, or else are about the subject, or else any. */
-function describeDecisions({ decisions }: NodeStep, trace: ProtocolTrace, { topics, keys, valueTests }: Focus): string {
-  const possible = decisions.filter(({ about }) => topics.has(about) || keys.length === 0 || !trace.keys.has(about));
+/** Of those that concern no other key or place: the ones that name a value at issue, or else are about the subject, or else any. */
+function describeDecisions(
+  { decisions }: NodeStep,
+  trace: ProtocolTrace,
+  { topics, keys, places, valueTests }: Focus,
+): readonly string[] {
+  const isOfOther = (about: string): boolean =>
+    (keys.length > 0 && trace.keys.has(about)) ||
+    (places.size > 0 && decisions.length > 1 && about.startsWith(`${trace.placeName} `));
+  const possible = decisions.filter(({ about }) => topics.has(about) || !isOfOther(about));
   const own = possible.filter(({ about }) => topics.has(about));
   const withValues = valueTests.flatMap((isIn) => own.find(({ text }) => isIn(text)) ?? []);
   const best = own.length > 2 && withValues.length > 0 ? own.filter((one) => withValues.includes(one)) : own;
   const texts = [...Map.groupBy(best.length > 0 ? best : possible, ({ text }) => text)].map(([text, { length }]) =>
     length === 1 ? text : `${text} (${length} times)`,
   );
-  return (texts.length > 2 ? [texts[0], texts.at(-1)] : texts).join('; ');
+  return texts.filter((_, i) => i === 0 || i >= texts.length - 2);
 }
 
 /** The input of a step that has a decision, if it is unusual or has a value. */
@@ -172,53 +180,78 @@ function describeTrigger(step: NodeStep, input: string): string {
 export const labelOf = (clause: string): string =>
   /^\S+ [a-z]+ \d+\b|^[\p{L}-]+(?: \w*\d\b)?/u.exec(clause)?.[0] ?? 'acts';
 
-/** A node's decision comes first. Without one, the sentence goes from the input to the output. Empty if the step did nothing. */
+/** Joins clauses to sentences, and begins another where one would get long. */
+const sentencesOf = (clauses: readonly string[]): readonly string[] =>
+  clauses.reduce<readonly string[]>((all, clause) => {
+    const joined = `${all.at(-1)}; ${clause}`;
+    return all.length > 0 && wordCount(joined) <= joinedWordsMax ? all.with(-1, joined) : [...all, clause];
+  }, []);
+
+/** The `needed` clauses, and as many of the `optional` ones as fit. */
+const fitting = (needed: readonly string[], optional: readonly string[], most: number): readonly string[] =>
+  optional.reduce(
+    (kept, clause) =>
+      kept.includes(clause) || wordCount([...kept, clause].join(' ')) > most ? kept : [...kept, clause],
+    needed,
+  );
+
+/**
+ * A node's decisions come first, and long ones have a row each. Without a decision, the sentence goes from the input to
+ * the output. Empty if the step did nothing.
+ */
 export function stepCandidate(step: NodeStep, trace: ProtocolTrace, focus: Focus): readonly Candidate[] {
-  const { node, ns, seq, changes } = step;
-  const typed = step.sent.filter(({ body }) => typeOf(body) !== '');
-  const message = step.sent.find(({ body }) => focus.isRelevant(body)) ?? typed[0] ?? step.sent[0];
+  const { node, ns, seq, received } = step;
+  const message =
+    step.sent.find(({ body }) => focus.isRelevant(body)) ??
+    step.sent.find(({ body }) => typeOf(body) !== '') ??
+    step.sent[0];
   const sent = step.sent.filter((one) => message !== undefined && summaryOf(one) === summaryOf(message));
-  const decision = describeDecisions(step, trace, focus);
-  const change =
-    changes
-      .filter(({ place }) => focus.places.has(place))
-      .map((one) => describeChange(one, trace))
-      .findLast(Boolean) ?? '';
+  const changed = step.changes.findLast(
+    ({ place, before, after }) => focus.places.has(place) && before.length + after.length > 0,
+  );
+  const decisions = describeDecisions(step, trace, focus);
+  const change = changed === undefined ? '' : describeChange(changed, trace);
   const [input, output] = [describeInput(step, focus), describeOutput(step, sent, trace)];
-  const [role, reports] = decision === '' ? [describeRole(step, trace), describeReports(step)] : ['', ''];
-  const trigger = input && describeTrigger(step, input);
-  const inOrder = decision === '' ? [input, role, change, reports, output] : [decision, trigger, change, output];
-  const isReply = step.received !== null && sent.length === 1 && message?.to === step.received.from;
-  const kept = [decision || input, change, isReply && decision === '' ? output : ''].filter(Boolean);
-  for (const clause of [decision && trigger, role, output, reports])
-    if (clause !== '' && !kept.includes(clause) && wordCount([...kept, clause].join(' ')) <= wordsMax)
-      kept.push(clause);
-  if (kept.length === 0) return [];
-  const cause = step.input?.kind === 'sync' ? causeOf(step, message?.to) : null;
-  const quorum =
-    decision === '' && role === '' ? [step].filter(({ received }) => received !== null) : quorumOf(step).toReversed();
-  const action =
-    message === undefined
-      ? step.received === null
-        ? labelOf(input)
-        : `gets ${nameOf(step.received)}`
-      : `sends ${nameOf(message)}`;
-  return [
-    {
-      kind: 'step',
-      node,
-      ns,
-      seq,
-      label: decision || change ? labelOf(decision || change) : role.split(' in ')[0] || action,
-      text: inOrder.filter((clause) => kept.includes(clause)).join('; '),
-      ...(step.records.some(wentWrong) && { longer: inOrder.filter(Boolean).join('; ') }),
-      sent,
-      received: [...quorum, cause].flatMap((one) => one?.received ?? []),
-      details: [
-        ...step.decisions.slice(0, detailsMax).map(({ text }) => text),
-        ...[input, role, reports].filter((clause) => clause !== '' && !kept.includes(clause)),
-        ...messageDetails(quorum, step.sent),
-      ],
-    },
+  const [role, reports, trigger] = [
+    describeRole(step, trace),
+    describeReports(step),
+    input && describeTrigger(step, input),
   ];
+  const isReply = sent.length === 1 && message?.to === received?.from;
+  const isBroken = step.records.some(wentWrong);
+  const isChangeNeeded = changed !== undefined && (isBroken || removedBy(changed).length > 0);
+  const most = isBroken ? joinedWordsMax : wordsMax;
+  const [inOrder, kept] =
+    decisions.length === 0
+      ? [
+          [input, role, change, reports, output],
+          fitting([input, change, isReply ? output : ''], [role, output, reports], most),
+        ]
+      : [
+          [...decisions, trigger, change, output],
+          fitting([...decisions, isChangeNeeded ? change : ''], [trigger, change, output], most),
+        ];
+  const cause = step.input?.kind === 'sync' ? causeOf(step, message?.to) : null;
+  const quorum = quorumOf(step)
+    .filter((one) => one === step || decisions.length > 0 || role !== '')
+    .reverse();
+  const action = message === undefined ? received && `gets ${nameOf(received)}` : `sends ${nameOf(message)}`;
+  const label = decisions.length > 0 ? null : change === '' ? role.split(' in ')[0] || action : labelOf(change);
+  const details = [
+    ...[...step.decisions.slice(0, detailsMax).map(({ text }) => text), input, role, change, reports].filter(
+      (clause) => clause !== '' && (!kept.includes(clause) || wordCount(clause) > joinedWordsMax),
+    ),
+    ...messageDetails(quorum, step.sent),
+  ];
+  return sentencesOf(inOrder.filter((clause) => clause !== '' && kept.includes(clause))).map((text, i, { length }) => ({
+    kind: 'step',
+    node,
+    ns,
+    seq: seq + i / length,
+    label: label ?? labelOf(text),
+    text,
+    sent: i === length - 1 ? sent : [],
+    received: i === 0 ? [...quorum, cause].flatMap((one) => one?.received ?? []) : [],
+    details: i === 0 ? details : [],
+  }));
 }

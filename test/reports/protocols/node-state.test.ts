@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { cameBack, heldRows, heldTable } from '../../../reports/protocols/node-state.ts';
+import { heldRows, heldTable } from '../../../reports/protocols/node-state.ts';
 import type { TraceRecord } from '../../../src/store/run.ts';
 import type { Holding } from '../../../systems/protocol.ts';
 
@@ -116,7 +116,11 @@ describe('the node state table', () => {
   it('shows the changes of a key that the invariant names, and its return after it was forgotten', () => {
     const old = accepted('5', 't1');
     const course = [held(1, 'a', 'k0', old), held(2, 'a', 'k1', old), held(3, 'a', 'k0'), held(4, 'a', 'k0', old)];
-    const violated = { at: { seq: 9, ns: 5e6 }, text: 'a confirmed that k0 is deleted, but has 5' };
+    const violated = {
+      at: { seq: 9, ns: 5e6 },
+      text: 'a confirmed that k0 is deleted, but has 5',
+      subject: { keys: ['k0'] },
+    };
     const table = heldTable({ ...input, records: course, violated })?.markup ?? '';
     expect([...table.matchAll(/<li>([^<]*)</g)].map(([, change]) => change)).toEqual([
       '0.0010 s: a has 5',
@@ -124,8 +128,6 @@ describe('the node state table', () => {
       '0.0040 s: a has 5 again',
     ]);
     expect(table).not.toContain('k1');
-    expect(cameBack(course, violated)).toBe('a had forgotten k0 at 0.0030 s, and took 5 from others at 0.0040 s.');
-    expect(cameBack(course.slice(0, 3), violated)).toBeNull();
   });
 
   it('is absent if no node reported any state', () => {

@@ -1,6 +1,7 @@
 /** Regression tests for report sentences that were once misleading. */
 
 import { describe, expect, it } from 'vitest';
+import { subjectOfSentence } from '../../../src/store/violation-subject.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { findingsIn, firstWrongNs } from '../../../reports/run/evidence.ts';
@@ -164,14 +165,14 @@ describe('operations in sentences', () => {
   it('keep the parts of a long transaction that the sentence names', () => {
     const reads = ['a1', 'a2', 'a3', 'a4', 'a5', 'a6'].map((key) => ['r', key, 5]);
     const [call] = pairs(history(...did(0, 'txn', reads)));
-    expect(call && operationAbout(call, 'a2 held 5, and paid 9', 24, false)).toBe('r a2 → 5, …');
+    expect(call && operationAbout(call, { keys: ['a2'] }, 24, false)).toBe('r a2 → 5, …');
   });
 
   it('keep the part of a long list that the sentence names, or say that it lacks the missing value', () => {
     const elements = Array.from({ length: 40 }, (_, i) => 2 * i);
     const shownFor = (about: string, value: Json = elements): string => {
       const [call] = pairs(history(...did(4, 'read', null, value)));
-      return call === undefined ? '' : operationAbout(call, about, 30, false);
+      return call === undefined ? '' : operationAbout(call, subjectOfSentence(about, []), 30, false);
     };
     expect(shownFor('process 4 read x = [0,2,... 38 more ...], and 44 had been removed (line 8)')).toBe(
       'read → [… 38 40 42 44 46 48 …]',

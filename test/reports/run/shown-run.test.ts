@@ -75,6 +75,6 @@ it('a crowded bar keeps its wide periods and its rare kinds', () => {
 it('a very long list is shown by its ends, or by the part that a finding names', () => {
   const list = Array.from({ length: 20_000 }, (_, i) => i);
   expect(formatValue(list)).toMatch(/^\[0 1 .* 99 … 19,800 more … 19900 .* 19999\]$/);
-  expect(listAbout(list, 'nobody added 7000', 20)).toBe('[… 6999 7000 7001 …]');
-  expect(listAbout(list, 'it lacks 20000', 20)).toBe('20,000 values without 20000');
+  expect(listAbout(list, { values: [7000] }, 20)).toBe('[… 6999 7000 7001 …]');
+  expect(listAbout(list, { missing: [20_000] }, 20)).toBe('20,000 values without 20000');
 });

@@ -15,7 +15,8 @@ import { generalized } from '../../../core/cause.ts';
 import type { RunFailure } from '../../../runner/check/failures.ts';
 import type { WrongStep } from '../../../store/explanation.ts';
 import type { TraceRecord } from '../../../store/run.ts';
-import { turnsOf, type Turns } from './turns.ts';
+import { chainTo, stepsOf, type NodeStep } from '../../../../reports/explanation/graph.ts';
+import { describeInput } from './step-input.ts';
 import { wrongAnswers, type Judged } from './wrong-answers.ts';
 
 export interface FailedRun extends Judged {
@@ -27,6 +28,7 @@ export interface FailedRun extends Judged {
 }
 
 const textMax = 160;
+const chainMax = 7;
 const orEarlier = 'the bug struck here or earlier';
 
 /** Null if no single step is wrong, as in a run that makes no progress any more. */
@@ -48,22 +50,33 @@ function atNode({ check, kind }: RunFailure, records: readonly TraceRecord[]): W
   const seq = records.findIndex((record) =>
     check === 'crashes' ? record.kind === 'crash' : record.kind === 'violation' && generalized(record.name) === kind,
   );
-  const turns = turnsOf(records);
-  const turn = turns.of(seq);
-  const { time, node } = records[turn] ?? {};
-  if (time === undefined || node === undefined) return null;
-  return { kind: 'seen', atMs: time / 1e6, node, text: turns.describe(turn), why: orEarlier, ledTo: turns.ledTo(turn) };
+  const [last, ...causes] = causalChain(records, seq, '');
+  if (last === undefined) return null;
+  const text = describeInput(last, records);
+  return { kind: 'seen', atMs: last.ns / 1e6, node: last.node, text, why: orEarlier, ledTo: linesOf(causes, records) };
 }
+
+/** The step in which a node wrote this record, and its causes apart from syncs. `peer` got the node's response. */
+function causalChain(records: readonly TraceRecord[], seq: number, peer: string): readonly NodeStep[] {
+  const last = stepsOf(records).findLast(
+    (step) => step.node === records[seq]?.node && step.seq <= seq && step.input !== null,
+  );
+  return chainTo(last, 2 * chainMax, peer)
+    .filter((step) => step === last || (step.input !== null && step.input.kind !== 'sync'))
+    .slice(0, chainMax);
+}
+
+const linesOf = (chain: readonly NodeStep[], records: readonly TraceRecord[]): readonly string[] =>
+  chain.map((step) => `${(step.ns / 1e6).toFixed(1)} ms  ${describeInput(step, records)}`).reverse();
 
 /** `named` is the call that the checker blames; `wrong` are the calls whose response alone can explain the failure. */
 function amongAnswers(named: Call, wrong: readonly Call[] | null, records: readonly TraceRecord[]): WrongStep {
-  const turns = turnsOf(records);
   const step = (kind: WrongStep['kind'], call: Call, why: string): WrongStep => {
-    const { turn, ...answer } = answerTo(call, records, turns);
-    return { kind, ...answer, why, ledTo: turn < 0 ? [] : [...turns.ledTo(turn, clientOf(call)), turns.line(turn)] };
+    const { seq, ...answer } = answerTo(call, records);
+    return { kind, ...answer, why, ledTo: linesOf(causalChain(records, seq, clientOf(call)), records) };
   };
   const inTime = (call: Call): string => {
-    const { atMs, text } = answerTo(call, records, turns);
+    const { atMs, text } = answerTo(call, records);
     return `at ${atMs.toFixed(1)} ms, ${text}`;
   };
   if (wrong === null) return step('seen', named, orEarlier);
@@ -78,8 +91,8 @@ function amongAnswers(named: Call, wrong: readonly Call[] | null, records: reado
   return step('lost', other, `${inTime(named)}, and the results after all faults have healed contradict it too`);
 }
 
-/** A call's response, with its time and turn. If the trace has no replies, the time is that of the completion. */
-function answerTo(call: Call, records: readonly TraceRecord[], turns: Turns) {
+/** A call's response, with its time and its position in the trace. If the trace has no replies, the time is that of the completion. */
+function answerTo(call: Call, records: readonly TraceRecord[]) {
   const { invocation, completion } = call;
   const client = clientOf(call);
   const [fromNs, toNs] = [invocation.time, completion?.time ?? Infinity];
@@ -93,7 +106,7 @@ function answerTo(call: Call, records: readonly TraceRecord[], turns: Turns) {
   );
   if (isTestCommand(invocation)) {
     const text = `the test command ${invocation.key ?? ''} ${completion?.type === 'fail' ? 'fails' : 'ends'}`;
-    return { atMs: (completion ?? invocation).time / 1e6, node: null, text, turn: turns.of(seq) };
+    return { atMs: (completion ?? invocation).time / 1e6, node: null, text, seq };
   }
   const reply = records[seq];
   const node = reply?.node ?? completion?.node ?? null;
@@ -103,6 +116,6 @@ function answerTo(call: Call, records: readonly TraceRecord[], turns: Turns) {
     atMs: (reply?.time ?? completion?.time ?? 0) / 1e6,
     node,
     text: `${node ?? 'the system'} answers ${client.replace('process ', 'p')}: ${shorten(said, textMax)}`,
-    turn: turns.of(seq),
+    seq,
   };
 }

@@ -1,17 +1,14 @@
 /** The events before a cluster's violation, from small made-up runs. */
 
 import { expect, it } from 'vitest';
-import { forReport } from '../../reports/run/evidence.ts';
-import { shortReason } from '../../reports/run/short-reason.ts';
-import { summarise, type Summarised } from '../../reports/run/summary.ts';
-import type { SequenceSubject } from '../../reports/sequence/evidence.ts';
-import { sequenceOf } from '../../reports/sequence/sequence.ts';
-import type { Json, Operation } from '../../src/history/operation.ts';
-import type { TestRecord, TraceRecord } from '../../src/store/run.ts';
-import { logExcerpts } from '../../reports/run/log-excerpts.ts';
-import { describeReceived, noFocus } from '../../reports/sequence/step-text.ts';
-import { stepsOf } from '../../reports/sequence/steps.ts';
-import { thingsIn } from '../../reports/space-time/named.ts';
+import { forReport } from '../../../reports/run/evidence.ts';
+import { shortReason } from '../../../reports/run/short-reason.ts';
+import { summarise, type Summarised } from '../../../reports/run/summary.ts';
+import { explanationOf } from '../../../reports/explanation/select.ts';
+import type { ExplainedRun } from '../../../reports/explanation/symptom.ts';
+import type { Json, Operation } from '../../../src/history/operation.ts';
+import type { TestRecord, TraceRecord } from '../../../src/store/run.ts';
+import { logExcerpts } from '../../../reports/run/log-excerpts.ts';
 
 const at = (s: number, node: string, kind: string, name = kind, detail: Json = null): TraceRecord => ({
   time: s * 1e9,
@@ -35,7 +32,7 @@ function runOf(
   trace: readonly TraceRecord[],
   faults: ReturnType<typeof fault> = [],
   reason = 'a stale read',
-  more: Partial<Pick<Summarised, 'nodes' | 'polledRoles'> & Pick<SequenceSubject, 'recording'>> = {},
+  more: Partial<Pick<Summarised, 'nodes' | 'polledRoles'> & Pick<ExplainedRun, 'recording'>> = {},
 ) {
   const history = [
     { process: 0, type: 'invoke', f: 'write', value: 7, node: 'n1', time: 2e9 },
@@ -66,16 +63,16 @@ function runOf(
     cut: null,
     lineOf: Number,
   });
-  const rows = sequenceOf(subject, summary, finding);
+  const rows = explanationOf(subject, summary, finding)?.steps;
   return {
     subject,
     summary,
     rows,
-    lines: rows?.flatMap(({ text, details, logs }) => [text, ...details, ...logs.map((log) => log.text)]),
+    lines: rows?.flatMap(({ node, text, details }) => [node === null ? text : `${node}: ${text}`, ...details]),
   };
 }
 
-it('a lost write is reported with its leaders, cut, traffic, disk and log lines', () => {
+it('a lost write is reported with its leaders, cut and disk, and no log line for its keywords', () => {
   const trace = [
     role(0, 'n1', 'leader'),
     {
@@ -101,24 +98,20 @@ it('a lost write is reported with its leaders, cut, traffic, disk and log lines'
     ...fault('power', 5, 6, { nodes: ['n1'] }),
   ];
   expect(runOf(trace, fault('packet', 1, 7, { clogged: [['n1', 'n2']] })).lines).toEqual(
-    expect.arrayContaining(['Messages are held back: n1 → n2.', 'The held messages are released: n1 → n2.']),
+    expect.arrayContaining(['Messages are held back: n1 → n2.']),
   );
   expect(runOf(trace, faults).lines).toEqual([
-    'n1 is leader.',
+    'n1: Is leader.',
     'The network is cut: n1 | n2.',
-    '“write 7” of process 0 at n1 succeeds.',
-    'Answered by n1, leader.',
-    'During it, n1 sent 1 message to n2; it received no message from another node.',
-    'n2 becomes leader. The last reported role of n1 is leader, too.',
-    'became leader term=2',
-    'n1 loses power.',
+    'n1: Process 0: write 7.',
+    'n2: Becomes leader, while n1 last reported that role too.',
+
+    'n1: Loses power; its disk loses all 9 unsynced bytes of wal.',
     'n1: last traced at peer.go:8, at 2.000 s',
     'n1: the disk loses all 9 unsynced bytes of wal',
-    'n1 restarts.',
-    'n1: reads wal (0 B)',
-    'The cut n1 | n2 heals.',
-    '“read → 0” of process 1 at n2 returned a wrong result.',
-    'Answered by n2, leader.',
+    'n1: Restarts.',
+    'n1 reads wal: 0 B',
+    'n2: Process 1: read → 0.',
   ]);
 });
 
@@ -135,11 +128,11 @@ it('a kill during an action shows its name, the last changes to files, and the d
     ...fault('kill', 5, 6, { nodes: ['n1'] }),
   ];
   expect(runOf(trace, faults).lines?.slice(1, -1)).toEqual([
-    'An administrator starts “defrag” at n1.',
-    'n1 is killed.',
+    'n1: An administrator starts “defrag”.',
+    'n1: Is killed.',
     'n1: last changes to files: renames db.tmp to db at 4.500 s',
-    'n1 restarts.',
-    'n1: reads …, id (0 B), a (0 B), b (0 B), c (0 B), log (0 B)',
+    'n1: Restarts.',
+    ...['conf', 'id', 'a', 'b', 'c', 'log'].map((file) => `n1 reads ${file}: 0 B`),
   ]);
 });
 
@@ -149,11 +142,10 @@ it('the headline of a crash has its error, and not all its last output', () => {
   expect(shortReason({ reason, briefReason: null })).toBe(`n1 crashed: db ended by itself with code 1: ${error}`);
 });
 
-it('a long run keeps the events after the write and before the read, and counts the others', () => {
+it('a long run keeps the events after the write and before the read', () => {
   const trace = Array.from({ length: 30 }, (_, i) => role(10 + i, 'n1', i % 2 === 0 ? 'leader' : 'follower'));
   const { rows } = runOf([...trace, at(101, 'n1', 'exit')]);
-  expect(rows?.map(({ ns }) => ns / 1e9)).toEqual([3, 10, 11, 12, 13, 14, 15, 36, 37, 38, 39, 100]);
-  expect(rows?.[7]?.skipped).toBe(20);
+  expect(rows?.map(({ ns }) => ns / 1e9)).toEqual([2, 10, 11, 12, 13, 14, 15, 35, 36, 37, 38, 39, 99]);
 });
 
 it('a poll without a response is no change of leader', () => {
@@ -164,12 +156,12 @@ it('a poll without a response is no change of leader', () => {
 it('a crash during a fault is not called a kill', () => {
   const trace = [at(5, 'n1', 'crash', 'TypeError', 'no entry at log.ts:4'), at(5, 'n1', 'exit')];
   expect(runOf(trace, fault('kill', 4, 6, { nodes: ['n1'] })).lines).toContain(
-    'n1 crashes: TypeError: no entry at log.ts:4',
+    'n1: Crashes: TypeError: no entry at log.ts:4.',
   );
 });
 
 it('a run in which nothing happened to the nodes has no such list', () => {
-  expect(runOf([]).rows).toBeNull();
+  expect(runOf([]).rows).toBeUndefined();
 });
 
 it('the headline has no long lists, but keeps the elements that it is about', () => {
@@ -197,7 +189,7 @@ it('a failover and its fault are kept among many other events', () => {
     ...fault('clock', 11, 14, {}),
   ];
   expect(runOf(trace, [...others, ...kill, ...laterFaults]).lines).toEqual(
-    expect.arrayContaining(['n1 is killed.', 'n2 becomes leader.']),
+    expect.arrayContaining(['n1: Is killed.', 'n2: Becomes leader.']),
   );
 });
 
@@ -212,8 +204,12 @@ it('servers without roles have the failover that they log', () => {
   const faults = [...earlierFaults, ...fault('clock', 8, 8.5, {}), ...fault('clock', 9, 9.5, {}), ...laterFaults];
   const { rows } = runOf(trace, [...faults, ...fault('kill', 10, 15, { nodes: ['n1'] })]);
   expect(rows?.filter(({ kind }) => kind === 'leader' || kind === 'down')).toMatchObject([
-    { text: 'n1 is killed.' },
-    { ns: 14e9, text: 'n2 and n1 log a new leader.', logs: [{ text: 'MASTER MODE enabled' }, { node: 'n1' }] },
+    { text: 'Is killed.' },
+    {
+      ns: 14e9,
+      text: 'n1 and n2 log a new leader.',
+      details: [expect.stringContaining('MASTER MODE enabled'), expect.stringContaining('+switch-master')],
+    },
   ]);
 });
 
@@ -226,10 +222,9 @@ it('a failover that is polled just after the violation is listed, unless a poll 
         { node: 'n2', role: 'leader', term: 2, fromMs: toMs + 200, toMs: 101_000 },
       ],
     });
-  expect(polledAt(99_832).lines?.slice(-3)).toEqual([
-    'A poll shows that n2 has become leader of term 2.',
-    'That may have happened before the violation: it was last known to be follower at 99.832 s.',
-    'promoted self to leader',
+  expect(polledAt(99_832).lines?.slice(-2)).toEqual([
+    'n2: Is now leader of term 2, possibly since before the violation.',
+    'A poll last showed it as follower at 99.832 s.',
   ]);
   expect(polledAt(99_832).summary.answered).toContain('n2, whose role at that time is unknown');
   expect(polledAt(100_010).rows?.at(-1)?.kind).toBe('violation');
@@ -238,15 +233,15 @@ it('a failover that is polled just after the violation is listed, unless a poll 
 it('the leader of one role neither rivals that of another, nor hides its logged failover', () => {
   const linesWith = (record: TraceRecord) =>
     runOf([role(0, 'etcd1', 'leader'), record], [], undefined, { nodes: ['n1', 'n2', 'etcd1', 'etcd2'] }).lines;
-  expect(linesWith(role(9, 'n2', 'leader'))).toContain('n2 becomes leader.');
-  expect(linesWith(at(9, 'n2', 'log', 'promoted self to leader'))).toContain('n2 logs a new leader.');
+  expect(linesWith(role(9, 'n2', 'leader'))).toContain('n2: Becomes leader.');
+  expect(linesWith(at(9, 'n2', 'log', 'promoted self to leader'))).toContain('n2: Logs a new leader.');
 });
 
-it('the list has no event and no log line twice', () => {
+it('the list has no event twice', () => {
   const trace = [at(5, 'n1', 'exit'), at(6, 'n1', 'start'), at(8, 'n1', 'log', 'truncated the log')];
   const cut = { edges: [['n1', 'n2']] };
   const { lines = [] } = runOf(trace, [...fault('partition', 4, 7, cut), ...fault('partition', 4.0001, 7, cut)]);
-  expect(lines).toEqual(expect.arrayContaining(['truncated the log', 'The network is cut: n1 → n2.']));
+  expect(lines).toEqual(expect.arrayContaining(['The network is cut: n1 → n2.']));
   expect(lines).toEqual([...new Set(lines)]);
 });
 
@@ -264,14 +259,10 @@ it('a log excerpt counts repeated lines, and so reaches back to what came before
   ]);
 });
 
-it('an operation has the faults and the clock of its own node, as they were when it arrived', () => {
-  const faults = [
-    ...fault('clock', 1, 2.5, { nodes: ['n1'], offsetMs: 3_600_000, rate: 1 }),
-    ...fault('partition', 1.5, 7, { edges: [['n1', 'n2']] }),
-    ...fault('pause', 1.7, 7, { nodes: ['n2'] }),
-  ];
-  expect(runOf([], faults).rows?.flatMap(({ conditions }) => conditions || [])).toEqual([
-    'When n1 received it: n1’s clock was 1 h ahead; n1 could not send to n2.',
+it('an operation has the clock of its own node', () => {
+  const faults = [...fault('clock', 1, 2.5, { nodes: ['n1'], offsetMs: 3_600_000, rate: 1 })];
+  expect(runOf([], faults).rows?.find(({ kind }) => kind === 'operation')?.details).toEqual([
+    'n1’s clock was 1 h ahead',
   ]);
 });
 
@@ -281,36 +272,21 @@ it.each(['n1', 'n2'])('an attempt that %s redirected is not described as the one
     at(s, to, 'reply', name, { body: { type }, latencyMs: 0 }),
   ];
   const wrongRow = (records: readonly TraceRecord[]) =>
-    runOf([], [], undefined, { recording: { test: {} as TestRecord, records } }).rows?.find(
-      ({ kind }) => kind === 'violation',
-    );
+    runOf([], fault('pause', 98, 100, { nodes: ['n2'] }), undefined, {
+      recording: { test: {} as TestRecord, records },
+    }).rows?.find(({ kind }) => kind === 'violation');
   const redirected = attempt(99, node, 'connection 1', 'redirect');
-  expect(wrongRow(redirected)).toMatchObject({ ns: 100e9, details: [] });
-  expect(wrongRow([...redirected, ...attempt(99.5, 'n2', 'connection 2', 'ok')])?.details).toEqual([
-    'n2 received it at 99.500 s, and responded at once, without waiting for another node.',
-  ]);
+  expect(wrongRow(redirected)).toMatchObject({ ns: 99e9 });
+  expect(wrongRow([...redirected, ...attempt(99.5, 'n2', 'connection 2', 'ok')])).toMatchObject({
+    ns: 99.5e9,
+    node: 'n2',
+  });
 });
 
 it('the events of a stall end when it was found, and not with the run', () => {
   const { subject, summary } = runOf([role(1, 'n1', 'leader'), role(50, 'n2', 'leader')]);
   const checkers = summary.checkers.map((line) => ({ ...line, verdict: { ...line.verdict, atMs: 11_000 } }));
-  expect(sequenceOf(subject, { ...summary, checkers }, null)?.map(({ ns }) => ns / 1e9)).toEqual([1, 11]);
+  expect(explanationOf(subject, { ...summary, checkers }, null)?.steps.map(({ ns }) => ns / 1e9)).toEqual([1, 11]);
   const results = { valid: false, checkers: { stall: { valid: false, atMs: 11_000 } } };
   expect(forReport.wrongAt({ history: [], results })).toBe(11e9);
-});
-
-it('a part of a dotted id is not taken for the subject of a violation', () => {
-  expect(thingsIn('n4 has prepared 16.1 as number 5.')).toEqual([{ name: 'number', number: 5 }]);
-});
-
-it('a sender of equal messages is named once', () => {
-  const steps = stepsOf([1, 2].map((s) => at(s, 'n2', 'deliver', 'n1', { type: 'vote' })));
-  expect(describeReceived(steps, noFocus)).toEqual(['“vote” from n1 (2 times)']);
-});
-
-it('faults with the same effect on a node are named once', () => {
-  const faults = ['clog', 'swizzle'].flatMap((shape, i) => fault('packet', i, 7, { nodes: ['n1'] }, shape));
-  expect(runOf([], faults).rows?.flatMap(({ conditions }) => conditions || [])).toEqual([
-    'When n1 received it: faults at n1: packets held back.',
-  ]);
 });

@@ -1,0 +1,184 @@
+/** The steps that explain the violation of a protocol, from small made-up traces. */
+
+import { describe, expect, it } from 'vitest';
+import { chainTo, stepsOf } from '../../../reports/explanation/graph.ts';
+import { explanationOf } from '../../../reports/explanation/select.ts';
+import { plainSentence, wordCount } from '../../../reports/explanation/wording.ts';
+import { subjectOfRun } from '../../../reports/run/subject.ts';
+import { summarise } from '../../../reports/run/summary.ts';
+import type { Json } from '../../../src/core/json.ts';
+import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
+import type { History } from '../../../src/history/operation.ts';
+import type { TraceRecord } from '../../../src/store/run.ts';
+import { isNodeRecord } from '../../../src/store/trace.ts';
+import { sampleRun } from '../sample-run.ts';
+
+const at = (ms: number, node: string, kind: string, name = kind, detail: Json = null): TraceRecord => ({
+  time: ms * 1e6,
+  node,
+  kind,
+  name,
+  detail,
+});
+const decides = (ms: number, node: string, about: string, text: string) =>
+  at(ms, node, 'gauge', 'explanation', { about, text });
+const holds = (ms: number, node: string, slot: number, what: string) =>
+  at(ms, node, 'held', String(slot), [{ what, round: '1', isDecided: true }]);
+const message = (ms: number, from: string, to: string, body: Json) => [
+  at(ms, from, 'send', to, body),
+  at(ms + 1, to, 'deliver', from, body),
+];
+
+const sample = sampleRun({ ratePerS: 1 });
+
+/** The records are followed by a violation at n2, at 900 ms. */
+function explain(
+  records: readonly TraceRecord[],
+  subject: ViolationSubject | null,
+  { reason = 'it is wrong', history = [] as History, nodes = ['n1', 'n2', 'n3'], isShrunk = false } = {},
+) {
+  const course = [...records, { ...at(900, 'n2', 'violation', 'rule', reason), ...(subject && { subject }) }];
+  const run = subjectOfRun({
+    ...sample,
+    test: { ...sample.test, nodes, holdings: { place: 'slot', legend: '' } },
+    history,
+    course,
+    trace: course.filter(isNodeRecord),
+    results: {
+      version: 1,
+      valid: false,
+      reason,
+      checkers: { invariants: { valid: false, reason } },
+      tookMs: {},
+      hash: null,
+    },
+  });
+  const explanation = explanationOf({ ...run, isShrunk }, summarise(run), null);
+  return { explanation, rows: explanation?.steps.map(({ node, text }) => `${node} ${text}`) ?? [] };
+}
+
+describe('the subject of a violation', () => {
+  const records = [holds(1, 'n1', 1, 'a'), holds(2, 'n1', 2, 'b'), holds(3, 'n3', 2, 'b')];
+
+  it('selects the same rows however the violation is worded', () => {
+    const [first, ...others] = ['slot 1 differs', 'slot #1 differs', 'n3 is right about slot 2', ''].map((reason) =>
+      explain(records, { slots: [1] }, { reason }),
+    );
+    expect(first?.rows).toEqual(['n1 Has slot 1: “a” (term 1), decided.', 'n2 The invariant “rule” is violated.']);
+    for (const other of others) expect(other).toEqual(first);
+  });
+
+  it('comes from its sentence if it has no fields', () => {
+    expect(explain(records, null, { reason: 'slot #2 differs' }).rows[0]).toContain('Has slot 2');
+  });
+
+  it('picks its own decision from the many of one step', () => {
+    const decisions = Array.from({ length: 20 }, (_, slot) => decides(900, 'n2', `slot ${slot}`, `fills slot ${slot}`));
+    expect(explain(decisions, { slots: [7] }).rows[0]).toBe('n2 Fills slot 7.');
+  });
+});
+
+it('a node that voted for both leaders is shown with what its disk lost, and what it read at its restart', () => {
+  const { rows, explanation } = explain(
+    [
+      ...message(1, 'n3', 'n1', { type: 'vote' }),
+      at(2, 'n1', 'probe', 'role', 'leader'),
+      at(5, 'n3', 'exit'),
+      at(5, 'n3', 'file', 'loses 1 unsynced write of state'),
+      at(6, 'n3', 'start'),
+      at(6, 'n3', 'recovery', 'state', '{"term":1,"votedFor":null}'),
+      ...message(899, 'n3', 'n2', { type: 'vote' }),
+      at(900, 'n2', 'probe', 'role', 'leader'),
+    ],
+    { nodes: ['n1'] },
+  );
+  expect(rows).toEqual([
+    'n3 Sends “vote” to n1.',
+    'n1 Gets “vote” from n3; becomes leader.',
+    'n3 Goes down; its disk loses 1 unsynced write of state.',
+    'n3 Restarts, and reads state: (term 1, votedFor null).',
+    'n3 Sends “vote” to n2.',
+    'n2 Gets “vote” from n3; becomes leader.',
+    'n2 The invariant “rule” is violated.',
+  ]);
+  expect(explanation?.links).toEqual([
+    { from: 0, to: 1 },
+    { from: 4, to: 5 },
+  ]);
+  expect(explanation?.damage).toBeUndefined();
+});
+
+it('a step says that its message was late and overtaken', () => {
+  const old = { type: 'old' };
+  const records = [
+    at(1, 'n1', 'send', 'n2', old),
+    ...message(2, 'n1', 'n2', { type: 'new' }),
+    at(900, 'n2', 'deliver', 'n1', old),
+  ];
+  expect(explain(records, {}).rows).toContain('n2 Gets “old” from n1 (out of order, 899 ms old).');
+});
+
+it('a response after a sync follows from the request of its receiver', () => {
+  const steps = stepsOf([
+    ...message(1, 'n1', 'n2', 'ask'),
+    ...message(3, 'n3', 'n2', 'ask'),
+    at(5, 'n2', 'sync'),
+    ...message(5, 'n2', 'n1', 'yes'),
+  ]);
+  expect(chainTo(steps.at(-1), 9).map(({ ns }) => ns / 1e6)).toEqual([6, 5, 2, 1]);
+});
+
+it('the flaw that a narrator reports is the damage', () => {
+  const narrated = (ms: number, id: number, detail: Json) => at(ms, 'n1', 'narrated', `transaction ${id}`, detail);
+  const { rows, explanation } = explain(
+    [
+      narrated(1, 8, { text: 'a votes no' }),
+      narrated(2, 9, { text: 'b votes yes' }),
+      narrated(3, 8, { text: 'it commits', flaw: 'a vote is missing' }),
+    ],
+    { topics: ['transaction 8'] },
+  );
+  expect(rows.slice(0, -1)).toEqual(['n1 A votes no.', 'n1 It commits; but a vote is missing.']);
+  expect(explanation?.damage).toBe(1);
+});
+
+it('a wordy protocol gets at most 200 words without JSON or hashes, and keeps its payloads in the details', () => {
+  const body = {
+    type: 'store',
+    key: 'k1',
+    digest: '9f86d081884c7d659a2feaa0c55ad015',
+    owner: { id: 3878026552016902 },
+  };
+  const records = Array.from({ length: 90 }, (_, i) => {
+    const [from = '', to = ''] = i % 2 === 0 ? ['n2', 'n1'] : ['n1', 'n2'];
+    return [
+      ...message(810 + i, from, to, body),
+      decides(811 + i, to, 'k1', `takes ${JSON.stringify(body)}${' again'.repeat(i)}`),
+    ];
+  }).flat();
+  const { rows, explanation } = explain(records, { keys: ['k1'], nodes: ['n1'] });
+  expect(rows.length).toBeGreaterThan(3);
+  expect(wordCount(rows.join(' '))).toBeLessThanOrEqual(200);
+  expect(rows.join(' ')).not.toMatch(/[{}"]|[\da-f]{12}/);
+  expect(explanation?.steps[0]?.details).toContainEqual(expect.stringContaining(JSON.stringify(body)));
+});
+
+it('timestamps and names are not taken for hashes', () => {
+  const text = 'Keeps 1767225600123 of read-index-confirmed in 0000000000000001-0000000000000002.wal.';
+  expect(plainSentence(text)).toBe(text);
+});
+
+it('a minimal run on one node has all its operations and faults', () => {
+  const writes = Array.from({ length: 15 }, (_, value) =>
+    (['invoke', 'ok'] as const).map((type) => ({ process: 0, type, f: 'write', value, node: 'n2' })),
+  ).flat();
+  const pause = ['start-pause', 'stop-pause'].map(
+    (f) =>
+      ({ process: 'nemesis', type: 'info', f, value: { id: 0, shape: 'listed', done: { nodes: ['n2'] } } }) as const,
+  );
+  const history = [...pause, ...writes].map((one, index) => ({ ...one, index, time: index * 1e6 }));
+  expect(explain([], {}, { history, nodes: ['n2'], isShrunk: true }).rows.slice(0, -1)).toEqual([
+    'n2 Fault: pause.',
+    ...Array.from({ length: 15 }, (_, value) => `n2 Process 0: write ${value}.`),
+  ]);
+});
