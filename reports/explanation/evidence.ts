@@ -13,6 +13,15 @@ export interface Candidate extends ExplanationStep {
   /** A message that one selected step sends and another receives becomes a link. */
   readonly sent?: readonly Message[];
   readonly received?: readonly Message[];
+  /** A step that is linked to this one, where the trace has no `Message`. */
+  readonly sender?: Candidate;
+}
+
+/** A message that is known from its bytes. It is drawn if its steps are selected. */
+export interface CandidateLink {
+  readonly from: Candidate;
+  readonly to: Candidate | { readonly lostAt: string };
+  readonly label: string;
 }
 
 export interface Evidence extends Pick<Explanation, 'focus'> {
@@ -21,7 +30,7 @@ export interface Evidence extends Pick<Explanation, 'focus'> {
   /** `optional` has the exits, failovers and faults that matter, so no others are added. */
   readonly hasClusterSteps?: true;
   readonly links?: readonly CandidateLink[];
-  /** The required step at which it went wrong, if the evidence shows that. */
+  /** The step at which it went wrong, if the evidence shows that. */
   readonly damage?: Candidate;
   /** The violation, and the operations that prove it. */
   readonly required: readonly Candidate[];

@@ -24,7 +24,7 @@ export const limit: Size = { steps: 13, words: 185 };
 /** The part of it that the evidence may take before exits, failovers and faults get their turn. */
 const evidenceLimit: Size = { steps: 9, words: 135 };
 /** What a minimal run leaves for the nodes' steps, however many operations and faults it has. */
-const minimalRoom: Size = { steps: 5, words: 70 };
+const minimalRoom: Size = { steps: 6, words: 80 };
 /** A shrunk run with more operations and faults than this is far from minimal. */
 const minimalMax = 20;
 
@@ -40,14 +40,20 @@ const isSame = (a: Candidate, b: Candidate): boolean =>
     : (a.seq !== undefined && a.seq === b.seq) ||
       (a.text === b.text && a.node === b.node && Math.abs(a.ns - b.ns) < 1e6);
 
+/** Later candidates would get in only because they are short. */
+const missesMax = 3;
+
 /** Adds the candidates that fit, in their order. An operation from the trace replaces the same one from the history. */
 function filled(chosen: readonly Choice[], candidates: readonly Choice[], size: Size): readonly Choice[] {
-  return candidates.reduce((steps, candidate) => {
+  let [steps, misses] = [chosen, 0];
+  for (const candidate of candidates) {
     const same = steps.find((step) => isSame(step, candidate));
-    if (same !== undefined && (same.seq !== undefined || candidate.seq === undefined)) return steps;
+    if (same !== undefined && (same.seq !== undefined || candidate.seq === undefined)) continue;
     const more = [...steps.filter((step) => step !== same), candidate, ...(candidate.restarts ?? [])];
-    return more.length <= size.steps && wordsOf(more) <= size.words ? more : steps;
-  }, chosen);
+    if (more.length <= size.steps && wordsOf(more) <= size.words) steps = more;
+    else if (++misses === missesMax) break;
+  }
+  return steps;
 }
 
 /** Gives the steps their longer texts as far as those fit. */

@@ -114,7 +114,12 @@ function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, s
     required: symptom.steps.map(
       (step) => traced.find(({ operation }) => operation !== undefined && operation === step.operation) ?? step,
     ),
-    optional,
+    // Every replica may take the same decision.
+    optional: optional.filter(
+      (step) =>
+        step.operation !== undefined ||
+        !optional.slice(0, optional.indexOf(step)).some(({ text, node }) => text === step.text && node !== step.node),
+    ),
     notes: calls
       .filter((call) => byCall.get(call)?.missesReader)
       .slice(0, 1)

@@ -78,6 +78,8 @@ export function sharedVotes(decisive: Steps): Steps {
   const quorums = distinct(decisive)
     .toSorted((a, b) => a.seq - b.seq)
     .map((step) => ({ step, votes: distinct(quorumOf(step).map(({ sender }) => sender)) }));
+  const areRivals = (a: NodeStep, b: NodeStep): boolean =>
+    a.node !== b.node && typeOf(a.input?.detail ?? null) === typeOf(b.input?.detail ?? null);
   const pairs = quorums.flatMap((early, i) =>
     quorums
       .slice(i + 1)
@@ -88,7 +90,7 @@ export function sharedVotes(decisive: Steps): Steps {
               ({ node, seq, starts }) =>
                 node === first.node &&
                 seq !== first.seq &&
-                (starts !== first.starts || early.step.node !== late.step.node),
+                (starts !== first.starts || areRivals(early.step, late.step)),
             )
             .map((second) => [first, second] as const),
         ),
@@ -207,7 +209,8 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
     ...elections,
     ...milestones.filter((step) => step.decisions.length > 0),
     firstReply,
-    ...decisions.kindsAt().slice(0, 4),
+    ...decisions.kindsAt().slice(0, 2),
+    decisions.alike(broken)[0],
   ]);
   const ranked = distinct([
     ...chain.slice(0, broken?.input?.kind === 'sync' ? 2 : 1),

@@ -14,7 +14,7 @@ import type { Focus, ProtocolTrace } from './focus.ts';
 /** Clauses are added while the sentence stays within this. */
 const wordsMax = 20;
 const joinedWordsMax = 28;
-const quoteWordsMax = 8;
+const quoteWordsMax = 11;
 const payloadMax = 300;
 const detailsMax = 8;
 /** A message that took longer is worth a remark. */
@@ -129,7 +129,7 @@ function describeInput(step: NodeStep, { keys }: Focus): string {
   if (input?.kind !== 'sync') return input?.kind === 'start' ? 'starts' : '';
   const writes = listOf(input.detail).map((write) => textOf(write));
   const ofKeys = writes.filter((write) => keys.some((key) => naming(key)(write)));
-  return `syncs ${firstWords((ofKeys.length > 0 ? ofKeys.slice(-1) : writes).join(', '), wordsMax / 2) || 'its disk'}`;
+  return `syncs ${firstWords((ofKeys.length > 0 ? ofKeys.slice(-1) : writes).join(', '), quoteWordsMax) || 'its disk'}`;
 }
 
 /** `sent` are copies of one message. */
