@@ -28,9 +28,9 @@ export function rankByTime(
   const [before, between] = [all.filter(({ ns }) => ns <= fromNs).reverse(), all.filter(({ ns }) => ns > fromNs)];
   const isFailover = ({ failover }: ClusterStep): boolean => failover !== undefined;
   const failovers = [between.find(isFailover), before.find(isFailover), ...all.filter(isFailover).reverse()];
-  const activeAt = (ns: number) =>
+  const activeAt = (ns: number, toNs = ns) =>
     all
-      .filter((step) => isActive(step, ns))
+      .filter((step) => isActive(step, ns, toNs))
       .slice(-3)
       .reverse();
   return [
@@ -38,7 +38,7 @@ export function rankByTime(
     ...[...new Set(failovers.filter((step) => step !== undefined))]
       .slice(0, failoversMax)
       .flatMap((step) => [step, faultBefore(step, all) ?? step]),
-    ...activeAt(fromNs),
+    ...activeAt(Math.min(fromNs, ...shown.map(({ ns }) => ns)), fromNs),
     ...activeAt(untilNs),
     ...between.slice(0, 6),
     ...between.toReversed(),

@@ -13,8 +13,6 @@ export interface Candidate extends ExplanationStep {
   /** A message that one selected step sends and another receives becomes a link. */
   readonly sent?: readonly Message[];
   readonly received?: readonly Message[];
-  /** A step that is linked to this one, where the trace has no `Message`. */
-  readonly sender?: Candidate;
 }
 
 /** A message that is known from its bytes. It is drawn if its steps are selected. */

@@ -138,7 +138,7 @@ export function spansView(records: readonly TraceRecord[], actions: readonly Act
   const spans = spansIn(records);
   const requests = actions.filter(({ kind }) => kind === 'gets');
   if (spans.length === 0 || requests.length === 0) return null;
-  const roots = rootsOf(actionsIn(records, ''), requests, spans);
+  const roots = rootsOf(actionsIn(records, {}), requests, spans);
   const rows = requests.flatMap((request) => {
     const root = roots.get(request.at.seq);
     const head = html`<tr class="request">

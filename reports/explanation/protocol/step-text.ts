@@ -236,7 +236,7 @@ export function stepCandidate(step: NodeStep, trace: ProtocolTrace, focus: Focus
     .filter((one) => one === step || decisions.length > 0 || role !== '')
     .reverse();
   const action = message === undefined ? received && `gets ${nameOf(received)}` : `sends ${nameOf(message)}`;
-  const label = decisions.length > 0 ? null : change === '' ? role.split(' in ')[0] || action : labelOf(change);
+  const label = decisions.length > 0 ? null : change === '' ? role.replace(/ in .*/, '') || action : labelOf(change);
   const details = [
     ...[...step.decisions.slice(0, detailsMax).map(({ text }) => text), input, role, change, reports].filter(
       (clause) => clause !== '' && (!kept.includes(clause) || wordCount(clause) > joinedWordsMax),

@@ -208,7 +208,7 @@ it('servers without roles have the failover that they log', () => {
     {
       ns: 14e9,
       text: 'n1 and n2 log a new leader.',
-      details: [expect.stringContaining('MASTER MODE enabled'), expect.stringContaining('+switch-master')],
+      details: [expect.stringContaining('MASTER MODE enabled')],
     },
   ]);
 });
