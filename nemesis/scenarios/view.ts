@@ -8,7 +8,7 @@ import { leadersIn } from '../selection/leaders.ts';
 import { majorityOf } from '../topology.ts';
 
 /** What the view reads of a cluster's events. */
-interface NodeEvent {
+export interface NodeEvent {
   readonly node: NodeId;
   readonly kind: string;
   readonly name: string;

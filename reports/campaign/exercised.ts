@@ -71,5 +71,10 @@ export function exercisedSection(record: Pick<CampaignRecord, 'exercised'>): Sec
   const [first = '', ...others] = headings.map((heading) => heading.charAt(0).toUpperCase() + heading.slice(1));
   const body = html`<p class="note">${note}</p>
     ${wideTable([first, ...others.map((heading) => overNumbers(heading))], all.map(row))}`;
-  return { id: 'exercised', title: 'What was exercised', body };
+  const warnings = all.filter((one) => warningOf(one) !== null).length;
+  return {
+    id: 'exercised',
+    title: `What was exercised${warnings === 0 ? '' : `: ${count(warnings, 'warning')}`}`,
+    body,
+  };
 }

@@ -1,4 +1,4 @@
-/** The checks and warnings of a campaign's runs, and the situations that they covered. */
+/** The checks and warnings of a campaign's runs, and what they covered. */
 
 import type { CampaignObservations } from '../../src/store/observations.ts';
 import { count, duration, number, sentence } from '../format/values.ts';
@@ -7,6 +7,8 @@ import { html } from '../html/html.ts';
 import { coverageTable } from '../run/coverage.ts';
 import type { CheckTotal } from '../../src/store/check-totals.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
+import type { CampaignRecord } from '../../src/store/campaign.ts';
+import { pairsTable } from './pairs.ts';
 
 export const describeWarnings = ({ warnings = [] }: CampaignObservations): readonly string[] =>
   warnings.map(({ warning, seed, count: runs }) => `${count(runs, 'run')}, the first with seed ${seed}: ${warning}`);
@@ -52,7 +54,9 @@ function checksSection(checks: readonly CheckTotal[]): Section {
           <td>${passed + failed === 0 && html`<strong>In no run:</strong> `}${reason}</td>
         </tr>`,
     );
-  const body = html`<p class="note">The numbers count runs. A fault has passed if it took effect.</p>
+  const body = html`<p class="note">
+      The numbers count runs. A fault has passed if it took effect. Each run has only some of the faults and workloads.
+    </p>
     ${wideTable(['Kind', 'Name', ...['Passed', 'Failed', 'Not checked'].map((title) => overNumbers(title)), 'Why not'], rows)}`;
   return { id: 'checks', title: 'Checks', body };
 }
@@ -72,11 +76,21 @@ function playsSection(plays: NonNullable<CampaignObservations['plays']>): Sectio
   return { id: 'plays', title: 'Scenarios played', body };
 }
 
-export function observationSections(record: CampaignObservations): readonly Section[] {
-  const { situations, checks, plays } = record;
+export function warningsSection(record: CampaignObservations): Section | null {
   const warnings = describeWarnings(record).map((text) => html`<p>${text}</p>`);
+  return warnings.length === 0 ? null : { id: 'warnings', title: 'Warnings', body: html`${warnings}` };
+}
+
+/** Campaigns up to 0.8.0 have only situations. */
+export function pairsSection({ pairs, situations }: Pick<CampaignRecord, 'pairs' | 'situations'>): Section | null {
+  if (pairs !== undefined) return { id: 'pairs', title: 'What the faults interrupted', body: pairsTable(pairs) };
+  if (situations === undefined) return null;
+  return { id: 'situations', title: 'What the runs with reactive faults covered', body: coverageTable(situations) };
+}
+
+export function observationSections(record: CampaignObservations): readonly Section[] {
+  const { checks, plays } = record;
   return [
-    ...(warnings.length === 0 ? [] : [{ id: 'warnings', title: 'Warnings', body: html`${warnings}` }]),
     ...(checks === undefined ? [] : [checksSection(checks)]),
     ...describeLongestOutage(record).map((text) => ({
       id: 'outage',
@@ -89,9 +103,6 @@ export function observationSections(record: CampaignObservations): readonly Sect
       body: html`<p>${sentence(text)}</p>`,
     })),
     ...describeSites(record).map((text) => ({ id: 'sites', title: 'Sites', body: html`<p>The runs ${text}.</p>` })),
-    ...(situations === undefined
-      ? []
-      : [{ id: 'situations', title: 'What the runs with reactive faults covered', body: coverageTable(situations) }]),
     ...(plays === undefined ? [] : [playsSection(plays)]),
   ];
 }

@@ -1,4 +1,4 @@
-/** Says what a campaign never reached, and what to change: situations, faults, and the functions of its programs. */
+/** Says what a campaign never reached, and what to change: faults, the functions of its programs, and up to 0.8.0 situations. */
 
 import type { CampaignRecord, Unreached } from '../../src/store/campaign.ts';
 import { situations } from '../../src/store/coverage.ts';
@@ -66,7 +66,6 @@ function describeTopics({ packages, reachedByTopic = {} }: ProgramCoverage): rea
 export function unreachedLines({ unreached = [], functions = [] }: Gaps): readonly string[] {
   const programs = functions.toSorted((a, b) => sumOf(b.packages, 'reached') - sumOf(a.packages, 'reached'));
   return [
-    ...byAdvice(unreached.filter(({ kind }) => kind === 'situation')).map((line) => `never reached: ${line}`),
     ...byAdvice(unreached.filter(({ kind }) => kind === 'optional')).map((line) => `not tried: ${line}`),
     ...programs
       .slice(0, programsMax)

@@ -33,7 +33,7 @@ export const sectionOf = ({ id, title, body }: Section): Html =>
   </section>`;
 
 /** The id is inside the fold, since a browser opens the folds around the target of a link. */
-const foldOf = ({ id, title, body }: Section): Html =>
+export const foldOf = ({ id, title, body }: Section): Html =>
   html`<details class="fold">
     <summary><h2>${title}</h2></summary>
     <section id="${id}">${body}</section>

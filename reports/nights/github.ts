@@ -9,7 +9,7 @@ import type { FailureSummary, NightSummary } from './summary.ts';
 /** GitHub drops a summary of more than 1 MiB. */
 const failuresMax = 40;
 
-export function renderGithubNight({ headline, subject, warnings, failures }: NightSummary): string {
+export function renderGithubNight({ headline, subject, warnings, failures, pairs }: NightSummary): string {
   return [
     `# ${headline.text}`,
     plainMarkdown(sentence(subject)),
@@ -18,6 +18,7 @@ export function renderGithubNight({ headline, subject, warnings, failures }: Nig
     ...(failures.length > failuresMax
       ? [`${count(failures.length - failuresMax, 'more failure')} in the overview of the nights.`]
       : []),
+    ...(pairs === undefined ? [] : [sentence(pairs)]),
     '',
   ].join('\n\n');
 }

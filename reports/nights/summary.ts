@@ -15,6 +15,7 @@ import {
   type TrackedFailure,
 } from '../../src/store/nights.ts';
 import { count, number } from '../format/values.ts';
+import { describePairs } from '../campaign/pairs.ts';
 
 /** Paths and command lines for a failure, by their labels. They come from the running command, never from the nights file. */
 export type NextSteps = Readonly<Partial<Record<'report' | 'again' | 'bisect', string>>>;
@@ -42,6 +43,8 @@ export interface NightSummary {
   readonly subject: string;
   readonly isComplete: boolean;
   readonly warnings: readonly string[];
+  /** How many pairs all nights together have had. */
+  readonly pairs?: string;
   /** New ones first. */
   readonly failures: readonly FailureSummary[];
 }
@@ -110,6 +113,7 @@ export function summariseNight(all: Nights, steps: ReadonlyMap<number, NextSteps
             `${count(unattributed, 'more run')} failed, whose cause is unknown, so the rates of causes are lower bounds`,
           ]),
     ],
+    ...(all.pairs && { pairs: `in all nights, ${describePairs(all.pairs)}` }),
     failures: failures.sort(byStatus),
   };
 }

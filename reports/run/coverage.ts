@@ -23,13 +23,13 @@ export function situationCounts(coverage: Coverage) {
 }
 
 /** `change of leader ×12, recovery ×9; never: bare majority`. */
-export function coverageLine(coverage: Coverage, { listsNever = true } = {}): string {
+export function coverageLine(coverage: Coverage): string {
   const rows = situationCounts(coverage);
   const seen = rows.flatMap(({ label, times }) => (times === null || times === 0 ? [] : `${label} ×${number(times)}`));
   const never = rows.filter(({ times }) => times === 0).map(({ label }) => label);
   return [
     seen.length === 0 ? 'no situation' : seen.join(', '),
-    ...(never.length === 0 || !listsNever ? [] : [`never: ${never.join(', ')}`]),
+    ...(never.length === 0 ? [] : [`never: ${never.join(', ')}`]),
     ...(coverage.leaderChanges === undefined && expectsLeader(coverage) ? ['no node reported that it leads'] : []),
   ].join('; ');
 }

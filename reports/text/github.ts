@@ -13,6 +13,7 @@ import { describeUnmatched } from '../../src/store/acceptance.ts';
 import type { CampaignRecord, CampaignTiming, FailureClass } from '../../src/store/campaign.ts';
 import { describeSkipped } from '../format/checks.ts';
 import { byHeadline, describeVariants } from '../campaign/failure-text.ts';
+import { pairLines } from '../campaign/pairs.ts';
 
 const faultsMax = 50;
 const textMax = 300;
@@ -144,6 +145,7 @@ export function renderGithubCampaign(record: CampaignRecord, { seconds }: Campai
       ...describeUnchecked(record),
       ...(record.unmatched ?? []).map(describeUnmatched),
     ].flatMap((line) => ['', `- ${plainMarkdown(line)}`]),
+    ...(record.pairs === undefined ? [] : ['', '```', ...pairLines(record.pairs), '```']),
     ...(never.length === 0 ? [] : ['', `Never reached: ${never.map(plainMarkdown).join(', ')}.`]),
     ...(failures.length === 0
       ? []

@@ -7,6 +7,7 @@ import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { byStatus, describeRevision, shortHash, type FailureSummary, type NightSummary } from '../nights/summary.ts';
 import type { Page } from './frame.ts';
 import { ratesTable, statusBadge, type Rate, type RateRow } from './rates.ts';
+import { pairsTable } from '../campaign/pairs.ts';
 
 const commitsMax = 7;
 
@@ -42,6 +43,13 @@ export function nightsSection(
       html`<details>
         <summary>Evidence for ${count(others.length, 'earlier failure')}</summary>
         ${others.map(card)}
+      </details>`
+    }
+    ${
+      all.pairs !== undefined &&
+      html`<details>
+        <summary>What the faults of all nights interrupted</summary>
+        ${pairsTable(all.pairs)}
       </details>`
     }
     <details>

@@ -50,7 +50,7 @@ export interface HeldSite extends SiteHold {
 /** Its functions run inside an event. */
 export interface SiteListener {
   readonly onSite?: (node: NodeId, site: Site) => void;
-  readonly onHeld?: (held: HeldSite) => void;
+  readonly onHeld?: (held: HeldSite, site?: Site) => void;
   readonly onReleased?: (held: HeldSite) => void;
 }
 

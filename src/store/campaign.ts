@@ -15,6 +15,7 @@ import type { CampaignObservations } from './observations.ts';
 import type { ProgramCoverage } from './function-coverage.ts';
 import { logsFolder } from './run-logs.ts';
 import type { FailureNames } from '../core/subclass.ts';
+import type { PairTable } from './pairs.ts';
 
 const campaignFiles = {
   campaign: 'campaign.json',
@@ -114,7 +115,7 @@ export interface Reached {
 }
 
 export interface Unreached {
-  /** `optional` are faults that the campaign was not asked for. */
+  /** `optional` are faults that the campaign was not asked for. Only campaigns up to 0.8.0 have `situation`. */
   readonly kind: 'situation' | 'fault' | 'optional';
   /** As in `situations`, or in `--faults`. */
   readonly name: string;
@@ -230,7 +231,9 @@ export interface CampaignRecord extends CampaignObservations {
   readonly failures: readonly FailureClass[];
   /** All probes that were reached or that the system declares, sorted by name. */
   readonly coverage: readonly Reached[];
-  /** The situations that no run reached, and the faults that never took effect. Absent if there are none. */
+  /** Present for a cluster, except in campaigns up to 0.8.0. */
+  readonly pairs?: PairTable;
+  /** The faults that never took effect. Absent if there are none. */
   readonly unreached?: readonly Unreached[];
   /** For each Linux program of the nodes, which of its functions ran. Absent if that was not measured. */
   readonly functions?: readonly ProgramCoverage[];

@@ -84,7 +84,9 @@ export function sumOfChecks(expected: readonly SkippedCheck[]) {
       const sorted = [...sums].sort(([a], [b]) => (a < b ? -1 : 1));
       const checks = sorted.map(([, { first, ...sum }]): CheckTotal => {
         const notChecked = runs - sum.passed - sum.failed;
-        return { ...sum, notChecked, ...(first !== undefined && notChecked > 0 && { reason: first.reason }) };
+        // The reason of an expected check says why no run had it.
+        const applies = first !== undefined && (first.seed < Infinity ? notChecked > 0 : notChecked === runs);
+        return { ...sum, notChecked, ...(applies && { reason: first.reason }) };
       });
       return runs === 0 ? {} : { checks };
     },

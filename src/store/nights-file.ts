@@ -29,6 +29,7 @@ import {
 } from './nights.ts';
 import { planLimits } from './read-plan.ts';
 import { writeAtomically, writeJson } from './write.ts';
+import { pairTableCheck } from './pairs.ts';
 
 /** Several times what Clew writes. */
 const bytesMax = 50e6;
@@ -82,6 +83,7 @@ const nightsFile = object({
   command: oneOf(['fuzz', 'test']),
   nextSeed: whole(1, seedMax),
   triedSites: list('a list of whole numbers', Number.isInteger),
+  pairs: optional(pairTableCheck),
   nights: objects('night', night),
   failures: objects('failure', failure),
 });

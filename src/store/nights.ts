@@ -1,6 +1,7 @@
 /** The nights file: what earlier campaigns or series of one system have found. schemas/nights.json describes it for other tools. */
 
 import type { Fields } from '../core/checks.ts';
+import type { PairTable } from './pairs.ts';
 
 export interface Commit {
   readonly hash: string;
@@ -97,6 +98,8 @@ export interface Nights extends NightsSubject {
   readonly version: 1;
   readonly nextSeed: number;
   readonly triedSites: readonly number[];
+  /** The sum over the campaigns that have counted pairs. */
+  readonly pairs?: PairTable;
   /** Oldest first. */
   readonly nights: readonly Night[];
   readonly failures: readonly TrackedFailure[];

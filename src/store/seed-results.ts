@@ -19,6 +19,7 @@ import type { EnteredFunctions } from './function-coverage.ts';
 import { placeInOpening } from './opening.ts';
 import type { ClockOffset } from '../history/nemesis-record.ts';
 import type { FailureNames } from '../core/subclass.ts';
+import type { RunPairs } from './pairs.ts';
 
 /** Something that a run reached: its hash, when it first did, and the index of the machine (-1 if there is none). */
 export type Milestone = readonly [id: number, atMs: number, machine: number];
@@ -59,6 +60,8 @@ export interface SeedResult extends RunObservations {
   readonly operations: number;
   readonly virtualMs: number;
   readonly coverage: Readonly<Record<string, number>>;
+  /** Present for a cluster. */
+  readonly pairs?: RunPairs;
   /** Present if the nodes ran Linux programs with names of functions. */
   readonly functions?: readonly EnteredFunctions[];
   /** By operation. Absent in results of earlier versions, and if the run broke. */

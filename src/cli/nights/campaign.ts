@@ -185,6 +185,7 @@ async function finishNight(
     states,
     range: await commitsSince(before.nights, revision, history),
     accept,
+    pairs: record.pairs,
     triedSites: await triedSitesOf(record, directory),
   });
   const steps = new Map<number, NextSteps>();

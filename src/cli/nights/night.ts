@@ -121,7 +121,7 @@ function nightJson(nights: Nights, steps: StepsById): object {
   return { ...rest, failures };
 }
 
-function printNight({ headline, subject, warnings, failures }: NightSummary, page: string): void {
+function printNight({ headline, subject, warnings, failures, pairs }: NightSummary, page: string): void {
   const { bold, dim, green, red, yellow } = coloursOf(process.stdout);
   const row = (label: string, text: string): string => `  ${dim(label.padEnd(10))}${text}`;
   const lines = [
@@ -136,6 +136,7 @@ function printNight({ headline, subject, warnings, failures }: NightSummary, pag
       ...Object.entries(steps).map(([label, text]) => row(label, text)),
     ]),
     '',
+    ...(pairs === undefined ? [] : [row('pairs', pairs)]),
     row('nights', shortPath(page)),
   ];
   stdout.write(`${joinLines(lines)}\n`);

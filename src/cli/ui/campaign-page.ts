@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { campaignDocument } from '../../../reports/campaign/page.ts';
-import { sectionOf } from '../../../reports/html/document.ts';
+import { foldOf, sectionOf } from '../../../reports/html/document.ts';
 import { html } from '../../../reports/html/html.ts';
 import { linksAround } from '../../../reports/ui/around.ts';
 import { stateMark, describeSystem } from '../../../reports/ui/entry.ts';
@@ -35,8 +35,13 @@ export async function campaignPage(campaign: Found, index: StoreIndex, site: Sit
   const ids = new Map([...index.values()].map(({ directory: folder, id }) => [folder, id]));
   const reportAt = (folder: string): string => pageAt(site, `run/${ids.get(join(directory, folder)) ?? 'missing'}`);
   const charts = new PageCharts();
-  const { title, header, sections, footer } = campaignDocument(record, timing, reportAt, charts);
+  const { title, header, sections, folded = [], footer } = campaignDocument(record, timing, reportAt, charts);
   return charts.drawInto(
-    framed({ title, header: html`${links}${header}`, body: html`${seeds}${sections.map(sectionOf)}`, footer }),
+    framed({
+      title,
+      header: html`${links}${header}`,
+      body: html`${seeds}${sections.map(sectionOf)}${folded.map(foldOf)}`,
+      footer,
+    }),
   );
 }

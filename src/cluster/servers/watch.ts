@@ -14,7 +14,7 @@ const statusMs = 1_000;
 const invariantMs = 5_000;
 
 type Status = Readonly<Record<string, Json>>;
-type StatusListener = (node: NodeId, status: Status) => void;
+type StatusListener = (node: NodeId, status: Status, sentMs: number) => void;
 
 export type Watch = ReturnType<typeof watch>;
 
@@ -51,7 +51,8 @@ export function watch(
       reporter = starts;
       probes.set(node, found);
       roles.add(node, found, { starts, sentMs, returnedMs: clock.now() });
-      if (Object.keys(found).length > 0 && !site.isOver()) for (const listener of listeners) listener(node, found);
+      if (Object.keys(found).length > 0 && !site.isOver())
+        for (const listener of listeners) listener(node, found, sentMs);
       await clock.sleep(statusEveryMs);
     }
   };

@@ -72,6 +72,7 @@ async function runPhases(run: Run): Promise<void> {
   emit({ kind: 'phase', phase: 'run' });
   time.start();
   notes.start();
+  notes.pairs?.start();
   recordHeldSites(run);
   // Slightly later, so that operations at exactly that time are still invoked.
   const { lastCallMs } = plan.course.kind === 'drawn' ? plan.course : {};
@@ -91,6 +92,7 @@ async function runPhases(run: Run): Promise<void> {
   time.stop();
   notes.end.isComplete = !ending.signal.aborted;
   notes.replication.stop();
+  notes.pairs?.finish();
   notes.service.operations.judge();
   if (endHighRate !== null) await endHighRate();
   // Schedules of protocols that were stored without this check keep their hashes.
@@ -275,6 +277,8 @@ function outcomeOf(run: Run, ranMs: number, checked: CheckedRun) {
     coverage: Object.fromEntries([...notes.coverage, ...satisfiedSometimes(run)].sort(([a], [b]) => (a < b ? -1 : 1))),
     /** The situations that the cluster has been in; null if they were not counted. */
     situations: notes.replication.coverage(),
+    /** Null unless `countsPairs` was set, and the system is a cluster. */
+    pairs: notes.pairs?.finish() ?? null,
     roles: faultsByRole(run),
     /** The numeric probe values, for the system's figures. */
     figures: notes.figures,

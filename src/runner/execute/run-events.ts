@@ -96,6 +96,8 @@ export interface RunSize {
 
 /** Callbacks that observe a run. Only `signal` and `shortage` can affect it. */
 export interface RunHooks {
+  /** For a simulated run: notes which activities its faults interrupt. That does not change the run. */
+  readonly countsPairs?: boolean;
   /** Receives every node event, with its time in ms since the test's start; negative while nodes start. */
   readonly onEvent?: (event: NodeEvent, atMs: number) => void;
   /** Receives every operation as it is recorded. */

@@ -30,6 +30,7 @@ import { isViolation } from '../../../systems/fault-commands.ts';
 import { roleGroups } from '../../../systems/groups.ts';
 import { untilNodesAreBack } from '../../cluster/nodes-back.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
+import { withFaultEvents, type FaultListener } from '../../../nemesis/activities/fault-events.ts';
 
 interface RunTime {
   readonly startMs: () => number;
@@ -93,7 +94,8 @@ function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { star
   const effects = new Map<string, CheckResult>();
   const commands = new CommandWatch(nowMs);
 
-  const control = withActionResults(administered(cluster), effects, commands);
+  const listeners: FaultListener[] = [];
+  const control = withFaultEvents(withActionResults(administered(cluster), effects, commands), listeners);
   const merging = nemesisTarget(
     control,
     withCrashLimit(memory, plan, system, cluster),
@@ -118,7 +120,7 @@ function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { star
       return recording.clear(timeoutMs);
     },
   };
-  return { target, clientFaults, memory, effects, commands, healMs };
+  return { target, clientFaults, memory, effects, commands, healMs, listeners };
 }
 
 function withCrashLimit(memory: MemoryBudget, plan: RunPlan, system: SystemFace, cluster: Cluster): MemoryBudget {

@@ -40,6 +40,7 @@ import { rulesOf } from '../plan/rules.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { crashOf } from '../check/crash-classes.ts';
 import { isFatalCheck } from '../check/early-end.ts';
+import { pairsWatch } from '../check/replication/pairs.ts';
 
 const defaultBudgetMs = 20_000;
 
@@ -127,11 +128,13 @@ function collectRecords(run: Parts) {
   /** For each metric's probe, a histogram of the reported values. */
   const figures = new Map(subject.system.figures.map(({ probe }) => [probe, new Map<number, number>()]));
   const replication = replicationWatch(plan, subject, faults.target, run.can);
+  const pairs = hooks.countsPairs === true ? pairsWatch(run, replication.tiers) : null;
   const service = serviceWatch(run, replication, () => watched.crashes.length > 0);
   const { progress } = service;
   const hasStalled = (): boolean => service.hasStalled() || (progress?.failure(time.nowMs()) ?? null) !== null;
   const log = recorder((operation) => {
     replication.onOperation(operation);
+    pairs?.onOperation(operation);
     watched.onOperation(operation);
     service.onOperation(operation);
     live?.record(operation);
@@ -207,6 +210,7 @@ function collectRecords(run: Parts) {
     lastLines,
     watched,
     replication,
+    pairs,
     service,
     live,
     coverage,

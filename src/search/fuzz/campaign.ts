@@ -42,6 +42,7 @@ import { programCoverage } from './check/function-packages.ts';
 import { probeRuns } from './check/probe-runs.ts';
 import { logWriter } from '../../store/run-logs.ts';
 import type { Results } from './execute/campaign-worker.ts';
+import { expectedPairs } from './check/expected-pairs.ts';
 
 export type Campaign = Awaited<ReturnType<typeof runCampaign>>;
 
@@ -283,6 +284,7 @@ async function earlierResults({
     declaredOperations(system, asked.workload),
     await expectedChecks(asked),
     await optionalFaults(asked),
+    await expectedPairs(asked),
   );
   const suspects = suspectList(sum.isAccepted);
   const done = new Set<number>();

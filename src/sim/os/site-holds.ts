@@ -125,7 +125,7 @@ export class SiteHolds implements SiteWatch {
       this.#reached.set(hold, held);
       const ofNode = hold.stops === 'node' ? [this.#options.stopProcess(owner)] : [];
       state.held = { site: held, releases: (fails ?? 'hang') === 'hang' ? [...ofNode, stopThread()] : ofNode };
-      for (const { onHeld } of this.#listeners) onHeld?.(held);
+      for (const { onHeld } of this.#listeners) onHeld?.(held, site);
       return fails;
     }
     return undefined;

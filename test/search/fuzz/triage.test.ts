@@ -10,7 +10,6 @@ import { splitName } from '../../../src/search/fuzz/check/function-packages.ts';
 import { steering } from '../../../src/search/fuzz/plan/steering.ts';
 import { drawFor } from '../../../src/search/fuzz/plan/strategy.ts';
 import { tally } from '../../../src/search/fuzz/check/tally.ts';
-import { unreachedIn } from '../../../src/search/fuzz/check/unreached.ts';
 import { acceptanceOf } from '../../../src/store/acceptance.ts';
 import type { CampaignRecord } from '../../../src/store/campaign.ts';
 import { completePlan, proposedPart } from '../../../src/store/proposed-plan.ts';
@@ -173,16 +172,6 @@ it("a server's variations have each value in ten seeds, and the first by default
   expect(new Set(seeds(10).map((seed) => draw(seed).settings['range']))).toEqual(new Set([1e6, 1e7, 1e8]));
   expect(sampleParts(forgetful)[0]?.server.settings).toEqual({ range: 1e6 });
   expect((await drawFor({ ...asked, settings: { range: 5 } }))(9).settings).toEqual({ range: 5 });
-});
-
-it('a situation that was never reached names the faults that it lacks', () => {
-  const checks = [{ kind: 'fault', name: 'kill', isRequired: false, passed: 1, failed: 0, notChecked: 0 } as const];
-  expect(
-    unreachedIn(asked, { checks, situations: { recoveries: 2, divergingLogs: 0, fullRestarts: 0 } }).unreached,
-  ).toEqual([
-    { kind: 'situation', name: 'divergingLogs', advice: 'add partition to "survives"' },
-    { kind: 'situation', name: 'fullRestarts', advice: 'run more seeds' },
-  ]);
 });
 
 it('unused options, and the rest of a topic that has mostly run, get no advice', () => {

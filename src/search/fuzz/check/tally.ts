@@ -17,6 +17,7 @@ import { unreachedIn } from './unreached.ts';
 import { sumOfFunctions } from '../../../store/function-coverage.ts';
 import { failureClasses } from './failure-classes.ts';
 import type { FailureNames } from '../../../core/subclass.ts';
+import { sumOfPairs, type ExpectedPair } from '../../../store/pairs.ts';
 
 const undecidedMax = 20;
 
@@ -39,6 +40,7 @@ export function tally(
   declared: readonly DeclaredOperation[] = [],
   expectedChecks: readonly SkippedCheck[] = [],
   optionalFaults: CampaignRecord['unreached'] = [],
+  expectedPairs: readonly ExpectedPair[] = [],
 ) {
   const sums = { runs: 0, failed: 0, unknown: 0, broke: 0, events: 0, operations: 0, virtualMs: 0 };
   const classes = failureClasses(accept);
@@ -52,6 +54,7 @@ export function tally(
   const reached = new Map(expected.map((probe) => [probe, { runs: 0, times: 0 }]));
 
   const observations = sumOfObservations(expectedChecks);
+  const pairs = sumOfPairs(expectedPairs);
   const functions = sumOfFunctions();
   const notJudged = ({ seed, error }: SeedResult, reason: string): void => {
     sums.unknown++;
@@ -74,6 +77,7 @@ export function tally(
     add(result: SeedResult): void {
       const { failures, unknown, broke, events, operations, virtualMs, coverage } = result;
       observations.add({ ...result, warnings: { ...result.warnings, ...broadEntryWarnings(accept, failures) } });
+      pairs.add(result.pairs);
       functions.add(result.functions);
       distributions.add(result.figures);
       exercised.add(result.calls);
@@ -127,7 +131,8 @@ export function tally(
       ...(exercised.all().length === 0 ? {} : { exercised: exercised.all() }),
       ...omitUndefined({ compared }),
       ...observations.all(),
-      ...unreachedIn(asked, observations.all(), optionalFaults),
+      ...pairs.all(),
+      ...unreachedIn(observations.all(), optionalFaults),
       ...(figures.length === 0 ? {} : { figures: distributions.all() }),
     }),
   };

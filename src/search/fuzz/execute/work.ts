@@ -103,6 +103,7 @@ export async function runSeed(
       progress.onOperation(operation);
     },
     talliesSuspects: true,
+    countsPairs: true,
     onEvent(event, atMs) {
       reached?.onEvent(event, atMs);
       if (onLog !== undefined) log.onEvent(event, atMs);
@@ -133,6 +134,7 @@ export async function runSeed(
     calls: callCountsOf(history),
     ...observationsOf({ ...outcome, checks: [...outcome.checks, ...workloadChecks(subject)] }),
     ...figuresIn(outcome.figures, subject.system.figures, plan.settings),
+    ...(outcome.pairs && { pairs: outcome.pairs }),
     ...omitUndefined({ milestones: reached?.all(), compared: outcome.compared, advice }),
   };
   const result = accept === undefined ? plain : await withTraits(plain, outcome, subject, accept, onProvisional);

@@ -17,6 +17,7 @@ import {
   type TrackedFailure,
 } from '../../../store/nights.ts';
 import type { RunPlan } from '../../../store/plan.ts';
+import { addPairTables, type PairTable } from '../../../store/pairs.ts';
 
 /** A failing run of tonight's search, or a part of one. */
 export interface Sample {
@@ -169,9 +170,10 @@ export interface Tonight {
   readonly range: CommitRange | undefined;
   readonly accept: readonly Acceptance[];
   readonly triedSites?: readonly number[];
+  readonly pairs?: PairTable | undefined;
 }
 
-export function withNight(before: Nights, { night, states, range, accept, triedSites = [] }: Tonight): Nights {
+export function withNight(before: Nights, { night, states, range, accept, triedSites = [], pairs }: Tonight): Nights {
   const results = states.flatMap((state) => {
     const status = statusOf(state);
     const runs = state.occurrences.reduce((sum, one) => sum + one.runs, 0);
@@ -211,6 +213,11 @@ export function withNight(before: Nights, { night, states, range, accept, triedS
     ...before,
     nextSeed: Math.max(before.nextSeed, night.lastSeed + 1),
     triedSites: (isExhausted ? triedSites : allSites).slice(-nightsLimits.sites),
+    // A night that is run again has the same seeds, which count once.
+    ...(pairs &&
+      (before.pairs === undefined || night.firstSeed >= before.nextSeed) && {
+        pairs: addPairTables(before.pairs ?? [], pairs),
+      }),
     nights: [...before.nights, { number: nextNumber(before), ...night, results }],
     failures,
   });
