@@ -4,7 +4,7 @@
  */
 
 import type { Finding } from '../../checkers/finding.ts';
-import { canonical, equal, listOf, type Json } from '../core/json.ts';
+import { canonical, equal, isList, listOf, type Json } from '../core/json.ts';
 import { callsOf, compactOf, type AnyHistory } from '../history/compact-history.ts';
 import type { Pair } from '../history/pairs.ts';
 import type { AccessesOf, KeyAccess } from '../workloads/accesses.ts';
@@ -19,8 +19,9 @@ export interface KeyAnomaly {
   /**
    * `missing`: a result lacks the update, or no consumer got it. `diverged`: only some nodes end with it. `duplicate`: it
    * shows twice. `rejected`: it shows although it failed. `conflict`: it overlaps `other`, and both started from one state.
+   * `reordered`: a list has it after `other`, against another read or the order in time.
    */
-  readonly kind: 'missing' | 'diverged' | 'duplicate' | 'rejected' | 'conflict';
+  readonly kind: 'missing' | 'diverged' | 'duplicate' | 'rejected' | 'conflict' | 'reordered';
   readonly update: Access;
   /** The update that shows in its place. */
   readonly other?: Access | undefined;
@@ -74,6 +75,7 @@ function knownBefore(result: Access, { finding, cited, writerOf }: KeyEvidence):
   const earlier = cited.filter((one) => isAcknowledged(one) && (finding.kind === 'diverged' || precedes(one, result)));
   const seen = earlier
     .filter(({ kind }) => kind === 'read')
+    .reverse()
     .flatMap(({ value }) => [value, ...listOf(value)].flatMap((one) => writerOf(one) ?? []));
   return [...earlier.filter(isUpdate), ...seen];
 }
@@ -161,6 +163,32 @@ function conflictOf(read: Access, { cited }: KeyEvidence): KeyAnomaly | undefine
   return other && { kind: 'conflict', update, other };
 }
 
+/** The kinds of findings that a wrong order of elements can cause. */
+const misordered: ReadonlySet<string> = new Set(['diverged', 'incompatible-order', 'not linearizable']);
+
+/** A set's order means nothing, but a wrong read of a set has an element too many or too few. */
+function reorderingOf(result: Access, { finding, cited, writerOf }: KeyEvidence): KeyAnomaly | undefined {
+  const elements = result.kind === 'read' && misordered.has(finding.kind) ? listOf(result.value) : [];
+  const writers = elements.flatMap((element) => writerOf(element) ?? []);
+  if (writers.length < elements.length || writers.some((one) => precedes(result, one))) return undefined;
+  const orders = cited
+    .filter(({ kind }) => kind === 'read')
+    .map(({ value }) => new Map(listOf(value).map((element, i) => [canonical(element), i])));
+  const isEarlier = (a: Access, b: Access): boolean =>
+    (finding.kind === 'not linearizable' && precedes(a, b)) ||
+    orders.some((order) => (order.get(canonical(a.value)) ?? Infinity) < (order.get(canonical(b.value)) ?? -1));
+  const at = writers.findIndex((one, i) => i > 0 && isEarlier(one, writers[i - 1] as Access));
+  return at < 0 ? undefined : { kind: 'reordered', update: writers[at] as Access, other: writers[at - 1], result };
+}
+
+const byLength = (a: Access, b: Access): number =>
+  listOf(a.value).length - listOf(b.value).length ||
+  ((a.call.completion?.node ?? '') < (b.call.completion?.node ?? '') ? -1 : 1);
+
+/** The place of an element in a list; -1 if it is not there. */
+export const placeIn = (result: Access, update: Access): number =>
+  listOf(result.value).findIndex((value) => equal(value, update.value));
+
 function previousOf({ update, result }: KeyAnomaly, { updates, deliveries }: KeyEvidence): Access | undefined {
   const survivors = result?.kind === 'read' ? listOf(result.value) : deliveries.map(({ value }) => value);
   const survived = new Set(survivors.map(canonical));
@@ -182,6 +210,8 @@ export function anomalyOf(
 ): KeyAnomaly | null {
   if (finding.unmet !== undefined || finding.kind === 'no-progress') return null;
   const cited = citedCalls.flatMap((call) => accessesIn(call, accessesOf));
+  // The finding's sentence compares the shortest list with the longest one.
+  if (finding.kind === 'diverged' && cited.every(({ value }) => isList(value))) cited.sort(byLength);
   const byKey = new Map<string, Access[]>(cited.map(({ key }) => [key, []]));
   /** By the index of a call: an acknowledged update of another key just before it, in case its own key has lost all. */
   const neighbours = new Map<number, Access | undefined>();
@@ -204,7 +234,7 @@ export function anomalyOf(
       return [key, { finding, cited: cited.filter((one) => one.key === key), updates, deliveries, writerOf }];
     }),
   );
-  for (const examine of [conflictOf, ofAccess])
+  for (const examine of [conflictOf, ofAccess, reorderingOf])
     for (const access of cited.slice(0, citedMax)) {
       const ofKey = evidence.get(access.key) as KeyEvidence;
       const anomaly = examine(access, ofKey);

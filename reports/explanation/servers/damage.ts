@@ -34,6 +34,8 @@ export interface Diagnosis extends Pick<Wording, 'ofUpdate' | 'ofResult'> {
   readonly damage?: Candidate | Call | undefined;
   /** When a restart or a power cut took the value, which makes other faults irrelevant. */
   readonly lossNs?: number | undefined;
+  /** A concurrent update may explain it. Otherwise such an update is left out. */
+  readonly mayBeRace?: boolean;
 }
 
 const lossesMax = 2;
@@ -43,6 +45,10 @@ const exitsAt = (
   node: string | null,
   fromNs = startOf(anomaly.update.call),
 ) => exitsOf(events, present([node]), fromNs, period.badNs);
+
+/** Other nodes go on returning the value, so the cluster has not rolled it back. */
+const isKeptElsewhere = ({ observations, anomaly }: ByteEvidence): boolean =>
+  anomaly.kind === 'diverged' && observations.elsewhere.some((one) => occurrences(one, anomaly.update) > 0);
 
 export function lossSteps({ trail, source }: ByteEvidence): readonly Candidate[] {
   return present(trail.writers.map((node) => trail.lossAt(node)))
@@ -107,7 +113,9 @@ function lostFromDisk(evidence: ByteEvidence): Diagnosis | undefined {
   const ofUpdate = isPowerCut && isEarly ? ', before it is synced to any disk' : undefined;
   // A compaction may have moved both values into a format that hides them.
   const isLegible = isPowerCut || losses.every(({ node }) => control.writers.includes(node) && !control.lossAt(node));
-  if (losses.length < trail.writers.length || !isLegible) return { steps, ofUpdate };
+  // A replica may lose what it has not synced, and get that again from its peers.
+  const isOwnLoss = !isPowerCut && steps[0]?.node === evidence.source && isKeptElsewhere(evidence);
+  if ((losses.length < trail.writers.length && !isOwnLoss) || !isLegible) return { steps, ofUpdate };
   return { steps, ofUpdate, damage: steps[0], lossNs: isPowerCut ? steps[0]?.ns : undefined };
 }
 
@@ -135,7 +143,7 @@ function notRecovered(evidence: ByteEvidence): Diagnosis | undefined {
   const [read, otherRead] = [readIn(trail), readIn(control)];
   const what = shown(trail.value);
   const step = read
-    ? sightingStep(read, trail.value, `${describeSighting(read, what)} after the restart, so the disk still has it`)
+    ? sightingStep(read, trail.value, `${describeSighting(read, what)} after the restart, yet answers without it`)
     : otherRead &&
       sightingStep(
         otherRead,
@@ -145,7 +153,7 @@ function notRecovered(evidence: ByteEvidence): Diagnosis | undefined {
   if (step === undefined) return undefined;
   // Otherwise a peer may have told it to drop the value, or an earlier restart may have dropped it.
   const isAlone = trail.writers.length === 1 && control.writers.length <= 1;
-  const isCertain = isAlone && exits.length === 1 && observations.recovery === undefined;
+  const isCertain = (isAlone || isKeptElsewhere(evidence)) && exits.length === 1 && observations.recovery === undefined;
   return { steps: [step], damage: isCertain ? step : undefined, lossNs: isCertain ? step.ns : undefined };
 }
 
@@ -187,7 +195,7 @@ function lostInRace(evidence: ByteEvidence): Diagnosis | undefined {
   const step = sightingStep(rival, control.value, clause);
   const isCalm = exitsAt(evidence, source).length + failoversIn(events, period).length === 0;
   const isGone = observations.elsewhere.every((one) => occurrences(one, anomaly.update) === 0);
-  return isCalm && isGone ? { steps: [step], damage: step } : undefined;
+  return isCalm && isGone ? { mayBeRace: true, steps: [step], damage: step } : undefined;
 }
 
 /** Nothing visible happened to the value, so its node has dropped it in memory, or has answered from older data. */
@@ -201,7 +209,8 @@ function heldButNotReturned(evidence: ByteEvidence): Diagnosis | undefined {
   if (arrival === undefined || firstBad?.kind !== 'read' || arrival.ns > startOf(firstBad.call)) return undefined;
   if (exitsAt(evidence, source).length > 0 || trail.lossAt(arrival.node) !== undefined) return undefined;
   return {
-    ofResult: `; ${arrival.node} got it ${duration(startOf(firstBad.call) - arrival.ns)} before, and has not restarted`,
+    mayBeRace: true,
+    ofResult: `; ${shown(trail.value)} reached ${arrival.node} ${duration(startOf(firstBad.call) - arrival.ns)} before, with no restart since`,
   };
 }
 
@@ -256,10 +265,11 @@ export function diagnose(evidence: ByteEvidence): Diagnosis {
       lostInRace,
       heldButNotReturned,
     ],
-    diverged: [notReplicated, keptOther, lostFromDisk, notRecovered],
+    diverged: [notReplicated, keptOther, lostFromDisk, neverWritten, notRecovered, heldButNotReturned],
     duplicate: [repeated],
     rejected: [],
     conflict: [],
+    reordered: [],
   }[evidence.anomaly.kind];
   for (const rule of rules) {
     const diagnosis = rule(evidence);
@@ -267,5 +277,5 @@ export function diagnose(evidence: ByteEvidence): Diagnosis {
     if (diagnosis !== undefined)
       return evidence.anomaly.node === undefined ? diagnosis : { ...diagnosis, damage: undefined, lossNs: undefined };
   }
-  return {};
+  return { mayBeRace: true };
 }

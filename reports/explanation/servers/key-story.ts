@@ -25,6 +25,7 @@ import { exitsOf, relevantEvents } from './relevant-events.ts';
 import { endOf, nodeOf, present, shown, startOf, type Period } from './story.ts';
 import { updateSteps } from './update-steps.ts';
 import { valueStory } from './value-story.ts';
+import { ByteTrail } from './byte-trail.ts';
 
 interface Context {
   readonly run: ExplainedRun;
@@ -84,18 +85,25 @@ function damagedCall(
   return kind === 'missing' && recovery !== undefined ? firstBad?.call : undefined;
 }
 
+/** Earlier reads may lack the update without being wrong: those of other sessions, and those before it reached their node. */
+function wrongFromNs({ update, result }: KeyAnomaly, { run, namesClients }: Context): number {
+  if (result === undefined || namesClients) return Infinity;
+  const trail = new ByteTrail(run.valuePath?.sightings ?? [], update.value, startOf(update.call), endOf(result.call));
+  return trail.at(nodeOf(result.call))[0]?.ns ?? -Infinity;
+}
+
 function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
   const { run, cited, namesClients } = context;
   const { update, other } = anomaly;
   const accesses = context.accessesTo(update.key);
-  const seen = observationsOf(anomaly, accesses, namesClients);
+  const seen = observationsOf(anomaly, accesses, wrongFromNs(anomaly, context));
   const whole = periodOf(anomaly, seen, context);
   const events = context.eventsUntil(whole.badNs);
   const bytes = valueStory(run.valuePath, { anomaly, observations: seen, period: whole, events });
   const nodes = bytes.nodes ?? whole.nodes;
   const hasExits = exitsOf(events, nodes, whole.goodNs, whole.badNs).length > 0;
-  const isRace = bytes.lossNs === undefined && bytes.ofUpdate === undefined && seen.lastGood === undefined;
-  const observations = { ...seen, concurrent: isRace || !hasExits ? seen.concurrent : undefined };
+  const mayBeRace = (bytes.nodes === undefined || bytes.mayBeRace === true) && !(hasExits && seen.lastGood);
+  const observations = { ...seen, concurrent: mayBeRace ? seen.concurrent : undefined };
   const isRelated = ({ kind, call }: Access): boolean =>
     kind === 'add' && cited.has(call) && call !== update.call && call !== observations.concurrent?.call;
   const related = namesClients ? accesses.filter(isRelated).slice(0, 2) : [];

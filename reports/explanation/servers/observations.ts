@@ -6,6 +6,7 @@ import {
   isUpdate,
   occurrences,
   overlap,
+  placeIn,
   precedes,
   type Access,
   type KeyAnomaly,
@@ -27,11 +28,14 @@ export interface Observations {
 
 /** Undefined where a result says nothing about the update, such as that of a concurrent write. */
 function judge(
-  { kind, update, result }: KeyAnomaly,
+  { kind, update, other = update, result }: KeyAnomaly,
   accesses: readonly Access[],
 ): (one: Access) => boolean | undefined {
   if (kind === 'duplicate')
     return (one) => (occurrences(one, update) === 0 ? undefined : occurrences(one, update) === 1);
+  if (kind === 'reordered')
+    return (one) =>
+      Math.min(placeIn(one, update), placeIn(one, other)) < 0 ? undefined : placeIn(one, update) < placeIn(one, other);
   if (kind === 'rejected') return (one) => (occurrences(one, update) > 0 ? false : undefined);
   const certain = isAcknowledged(update) ? update : accesses.find((one) => occurrences(one, update) > 0);
   return (one) => {
@@ -52,7 +56,7 @@ function concurrentWith({ kind, update, result }: KeyAnomaly, accesses: readonly
 }
 
 /** `accesses` are those of the key, in the order of their invocations. */
-export function observationsOf(anomaly: KeyAnomaly, accesses: readonly Access[], isOfSession: boolean): Observations {
+export function observationsOf(anomaly: KeyAnomaly, accesses: readonly Access[], wrongFromNs: number): Observations {
   const { kind, update, result } = anomaly;
   const concurrent = concurrentWith(anomaly, accesses);
   if (result?.kind !== 'read') {
@@ -70,8 +74,7 @@ export function observationsOf(anomaly: KeyAnomaly, accesses: readonly Access[],
   const reads = accesses.filter((one) => one.kind === 'read' && one.call !== update.call);
   const byNode = Map.groupBy(reads, ({ call }) => nodeOf(call));
   const own = byNode.get(nodeOf(result.call)) ?? [];
-  // Other sessions may well have read the same without a violation.
-  const earlier = own.filter((one) => !isOfSession && precedes(one, result));
+  const earlier = own.filter((one) => endOf(one.call) >= wrongFromNs && precedes(one, result));
   const firstBad = earlier[earlier.findLastIndex((one) => isGood(one) !== false) + 1] ?? result;
   const wasGood = (one: Access): boolean => precedes(one, firstBad) && isGood(one) === true;
   const elsewhere = [...byNode.values()].flatMap((same) => {

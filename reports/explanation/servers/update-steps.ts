@@ -6,6 +6,7 @@ import {
   isUpdate,
   occurrences,
   overlap,
+  placeIn,
   precedes,
   type Access,
   type KeyAnomaly,
@@ -48,7 +49,7 @@ function describeFlaw(result: Access, { kind, update, other }: KeyAnomaly, acces
   if (kind === 'rejected') return ', although that update failed';
   if (kind === 'duplicate') return result.kind === 'read' ? '' : ' again';
   if (result.kind === 'take') return `; no client got ${shown(update.value)}`;
-  if (result.kind !== 'read') return '';
+  if (result.kind !== 'read' || kind === 'reordered') return '';
   if (update.kind === 'write')
     return `, not ${other !== undefined && precedes(other, update) ? 'the newer ' : ''}${shown(update.value)}`;
   const elements = new Set(isList(result.value) ? result.value : []);
@@ -68,11 +69,21 @@ export function updateSteps(
 ): ReadonlyMap<Call, Candidate> {
   const { kind, update, other = concurrent, result } = anomaly;
   const steps = new Map<Call, Candidate>();
+  const orderIn = (read: Access): string =>
+    present([update, other])
+      .toSorted((a, b) => placeIn(read, a) - placeIn(read, b))
+      .map(({ value }) => shown(value))
+      .join(' before ');
+  const labelOf = (one: Access): string => (kind === 'reordered' ? orderIn(one) : resultLabel(one, update));
+  const clauseOf = (one: Access): string =>
+    kind === 'reordered'
+      ? `returns ${shown(one.key)} with ${orderIn(one)}`
+      : describeResult(one, [...present([update, other]), ...(one.call === result?.call ? related : [])]);
   const add = (access: Access | undefined, more: (one: Access) => string, isWrong = false, adverb = ''): void => {
     if (access === undefined || steps.has(access.call)) return;
     const [label, clause] = isUpdate(access)
       ? [updateLabel(access), describeUpdate(access)]
-      : [resultLabel(access, update), describeResult(access, [...present([update, other]), ...related])];
+      : [labelOf(access), clauseOf(access)];
     const client = namesClients ? ` for ${clientOf(access.call)}` : '';
     steps.set(access.call, callStep(access.call, label, `${adverb}${clause}${client}${more(access)}`, isWrong));
   };
@@ -91,7 +102,7 @@ export function updateSteps(
   add(other, (one) => basis(one) + describeOverlap(one, update), isOtherWrong);
   add(lastGood, (one) => (result?.kind === 'take' && overlap(one, result) ? ', overlapping its other delivery' : ''));
   add(recovery, () => '', false, 'now ');
-  const alike = Map.groupBy(elsewhere, (one) => resultLabel(one, update));
+  const alike = Map.groupBy(elsewhere, labelOf);
   const differsFirst = (group: readonly Access[]): number => -Math.min(1, occurrences(group[0] ?? update, update));
   for (const group of [...alike.values()].sort((a, b) => differsFirst(a) - differsFirst(b)).slice(0, otherResultsMax)) {
     const [first, ...rest] = group.sort((a, b) => startOf(a.call) - startOf(b.call));

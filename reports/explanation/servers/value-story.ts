@@ -68,16 +68,13 @@ export function valueStory(path: ValuePath | undefined, history: History): Value
     control,
   ]);
   const evidence = { ...history, trail, control, source };
-  const diagnosis = problem.length > 0 ? {} : diagnose(evidence);
+  const diagnosis: Diagnosis = problem.length > 0 ? {} : diagnose(evidence);
   const { steps = kind === 'missing' && update.kind === 'add' ? lossSteps(evidence) : [] } = diagnosis;
 
   const isRace =
     other === undefined
-      ? concurrent !== undefined &&
-        concurrent.call === previous?.call &&
-        diagnosis.lossNs === undefined &&
-        diagnosis.ofUpdate === undefined
-      : isAcknowledged(other) && overlap(update, other);
+      ? concurrent !== undefined && concurrent.call === previous?.call && diagnosis.mayBeRace === true
+      : kind === 'reordered' || (isAcknowledged(other) && overlap(update, other));
   const nodes = [
     ...new Set(present([source, ...steps.map(({ node }) => node), trail.writers[0], nodeOf(update.call)])),
   ];

@@ -164,6 +164,17 @@ describe('the story of a key, from the history', () => {
     ]);
   });
 
+  it('names the elements that two nodes have in different orders', () => {
+    const calls: Call[] = [
+      [100, 'n1', 'append', 1],
+      [105, 'n2', 'append', 2],
+      [200, 'n1', 'read', [1, 2]],
+      [300, 'n2', 'read', [2, 1]],
+    ];
+    const { rows } = explain({ workload: 'append', calls, cited: [3, 2] });
+    expect(rows.slice(2)).toEqual(['200 n1 Returns k1 with 1 before 2.', '300 n2 Returns k1 with 2 before 1.']);
+  });
+
   it('shows both deliveries of an element', () => {
     const calls: Call[] = [
       [100, 'n1', 'enqueue', 7],
@@ -287,6 +298,25 @@ describe('the story of a key, with the bytes of its value', () => {
       seen: [[102, 'n1', 'send', 1, 'n2'], [103, 'n2', 'receive', 1, 'n1'], received],
     });
     expect(damage).toBe('200 n1 Acknowledges the write of 2 to k1, before sending it to any other node.');
+  });
+
+  it('does not take a replica that lagged for one that never got the value', () => {
+    const { rows } = explain({
+      workload: 'set',
+      kind: 'diverged',
+      calls: [
+        [200, 'n1', 'add', 2],
+        [300, 'n2', 'read', []],
+        [900, 'n2', 'read', []],
+        [950, 'n1', 'read', [2]],
+      ],
+      cited: [2, 3],
+      seen: [received, [202, 'n1', 'send', 2, 'n2'], [500, 'n2', 'receive', 2, 'n1']],
+    });
+    expect(rows.filter((row) => / n2 /.test(row))).toEqual([
+      '500 n2 Receives 2 from n1.',
+      '900 n2 Returns k1 empty; 2 reached n2 400 ms before, with no restart since.',
+    ]);
   });
 
   it('shows where concurrent writes met at the node that disagrees', () => {
