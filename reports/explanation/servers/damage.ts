@@ -34,6 +34,8 @@ export interface Diagnosis extends Pick<Wording, 'ofUpdate' | 'ofResult'> {
   readonly damage?: Candidate | Call | undefined;
   /** When a restart or a power cut took the value, which makes other faults irrelevant. */
   readonly lossNs?: number | undefined;
+  /** The damage is on a disk, so only a later restart has exposed it. */
+  readonly isLatent?: boolean;
   /** A concurrent update may explain it. Otherwise such an update is left out. */
   readonly mayBeRace?: boolean;
 }
@@ -116,7 +118,7 @@ function lostFromDisk(evidence: ByteEvidence): Diagnosis | undefined {
   // A replica may lose what it has not synced, and get that again from its peers.
   const isOwnLoss = !isPowerCut && steps[0]?.node === evidence.source && isKeptElsewhere(evidence);
   if ((losses.length < trail.writers.length && !isOwnLoss) || !isLegible) return { steps, ofUpdate };
-  return { steps, ofUpdate, damage: steps[0], lossNs: isPowerCut ? steps[0]?.ns : undefined };
+  return { steps, ofUpdate, damage: steps[0], isLatent: true, lossNs: isPowerCut ? steps[0]?.ns : undefined };
 }
 
 /** The value was only in memory when its node went down. */
@@ -129,7 +131,7 @@ function neverWritten(evidence: ByteEvidence): Diagnosis | undefined {
   if (nodeOf(anomaly.update.call) === source) return { ofUpdate, damage: anomaly.update.call, lossNs: exit.ns };
   const [arrival] = trail.at(source);
   const step = arrival && sightingStep(arrival, trail.value, describeSighting(arrival, shown(trail.value)) + ofUpdate);
-  return step && { steps: [step], damage: control.writers.length === 1 ? step : undefined };
+  return step && { steps: [step], isLatent: true, damage: control.writers.length === 1 ? step : undefined };
 }
 
 /** The value was on the disk when the node restarted. */

@@ -123,7 +123,7 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
     ...whole,
     nodes,
     ...(isConflict && { badNs: Math.min(whole.badNs, endOf(update.call) + replicationNs) }),
-    ...(damage?.kind === 'step' && bytes.lossNs === undefined && { badNs: damage.ns }),
+    ...(damage?.kind === 'step' && bytes.lossNs === undefined && bytes.isLatent !== true && { badNs: damage.ns }),
   };
   const relevant = relevantEvents(events, period, bytes.lossNs);
   // What a disk has lost of other data would look like the cause.

@@ -313,7 +313,7 @@ describe('the story of a key, with the bytes of its value', () => {
       cited: [2, 3],
       seen: [received, [202, 'n1', 'send', 2, 'n2'], [500, 'n2', 'receive', 2, 'n1']],
     });
-    expect(rows.filter((row) => / n2 /.test(row))).toEqual([
+    expect(rows.filter((row) => row.includes(' n2 '))).toEqual([
       '500 n2 Receives 2 from n1.',
       '900 n2 Returns k1 empty; 2 reached n2 400 ms before, with no restart since.',
     ]);
