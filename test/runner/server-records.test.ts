@@ -10,6 +10,7 @@ async function recordOf(command: readonly string[], cluster: TestRecord['cluster
     name: 'store',
     workloads: ['register'],
     port: 1,
+    image: 'store:1',
     run: () => ({ command }),
     versionCommand: () => [basename(process.execPath), '--version'],
     client: () => ({}),

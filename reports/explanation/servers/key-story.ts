@@ -207,7 +207,7 @@ export function keyStory(
 ): Evidence | null {
   const accessesOf = workloads.find(({ name }) => name === run.workload)?.accessesOf;
   const wrong = byIndex.get(finding?.operation ?? -1);
-  if (accessesOf === undefined) return null;
+  if (accessesOf === undefined || run.servers === undefined) return null;
   const citedCalls = [
     ...new Set(present((finding === null ? [] : citedIndices(finding)).map((index) => byIndex.get(index)))),
   ];
@@ -242,7 +242,9 @@ export function keyStory(
     finding.unmet !== undefined
   )
     return null;
-  const counter = read.kind === 'read' ? counterSteps(read, context.accessesTo(read.key)) : null;
+  // The excerpt of a long run may lack some increments.
+  const counter =
+    read.kind === 'read' && run.long === undefined ? counterSteps(read, context.accessesTo(read.key)) : null;
   if (counter !== null) return storyOfCalls([...counter.steps.values()], counter.period, counter.notes, context);
   // A poll has many messages, of which only the finding's sentence tells the wrong one.
   return citedCalls.length < 2 || accesses.some(({ kind }) => kind === 'poll') ? null : storyOfCited(wrong, context);

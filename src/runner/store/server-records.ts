@@ -79,7 +79,8 @@ async function recordOf(
   const programs = attempt(() => programsOf(runs, server), [])
     .map((program) => (cluster === 'sim' ? (program.simulated ?? program) : program))
     .filter(({ command }) => command.length > 0);
-  const { image } = definitionAt(system, server.name);
+  // A definition may have both an image and local programs.
+  const image = cluster === 'docker' || programs.length === 0 ? definitionAt(system, server.name).image : undefined;
   const isInstalledHere = ['sim', 'netns', localCluster].includes(cluster) && image === undefined && pack === undefined;
   const version = isInstalledHere ? await versionOf(system, part, programs) : undefined;
   return {
