@@ -2,7 +2,7 @@
 
 import type { Finding } from '../../checkers/finding.ts';
 import { healingOf } from '../../src/history/nemesis-record.ts';
-import { clockChanges, describeClock, type ClockChange } from '../run/clocks.ts';
+import { clockChanges, describeClock } from '../run/clocks.ts';
 import type { Summary } from '../run/summary.ts';
 import { rankByNodes, rankByTime } from './cluster-ranking.ts';
 import { faultSteps, lateFailovers, leaderSteps, outageSteps, type ClusterStep } from './cluster-steps.ts';
@@ -67,7 +67,7 @@ const lengthened = (chosen: readonly Choice[], { words }: Size): readonly Choice
 function clusterStepsOf(
   run: ExplainedRun,
   summary: Summary,
-  { subject, record }: Symptom,
+  { subject }: Symptom,
   evidence: Evidence,
 ): readonly ClusterStep[] {
   const { trace, recording, term } = run;
@@ -84,12 +84,7 @@ function clusterStepsOf(
     keys: subject.keys ?? [],
     isProtocol: isProtocol(run),
   });
-  const all = [
-    ...faultSteps(faults),
-    // The crash that is the violation has its step already.
-    ...outages.filter(({ node, endNs }) => record?.kind !== 'crash' || node !== record.node || endNs <= record.time),
-    ...leaderSteps(stories, trace, term),
-  ];
+  const all = [...faultSteps(faults), ...outages, ...leaderSteps(stories, trace, term)];
   return [...all.filter(({ ns }) => ns <= untilNs), ...lateFailovers(stories, untilNs, term)].sort(
     (a, b) => a.ns - b.ns,
   );
@@ -164,7 +159,7 @@ const selectedLinks = ({ links = [] }: Evidence, steps: readonly Candidate[]): r
 
 const finished = (
   { kind, ns, untilNs, node, label, text, details }: Candidate,
-  clocks: readonly ClockChange[],
+  moreDetails: readonly string[],
 ): ExplanationStep => ({
   kind,
   ns,
@@ -172,7 +167,7 @@ const finished = (
   node,
   label,
   text: plainSentence(text),
-  details: [...details, ...describeClock(clocks, node ?? '', ns)],
+  details: [...details, ...moreDetails],
 });
 
 /** Null unless a run failed, and more is known than its symptom. `finding` is the one that the page leads with. */
@@ -180,7 +175,14 @@ export function explanationOf(run: ExplainedRun, summary: Summary, finding: Find
   if (summary.answer !== 'invalid' || run.nodes.length === 0) return null;
   const symptom = symptomOf(run, summary, finding);
   const evidence = evidenceOf(run, summary, finding, symptom);
-  const cluster = clusterStepsOf(run, summary, symptom, evidence);
+  const all = clusterStepsOf(run, summary, symptom, evidence);
+  // The crash that is the violation has its step already, which gets the node's last output.
+  const { record } = symptom;
+  const crash = all.find(
+    ({ kind, node, endNs }) =>
+      kind === 'down' && record?.kind === 'crash' && node === record.node && endNs > record.time,
+  );
+  const cluster = all.filter((step) => step !== crash);
   const schedule = run.isShrunk === true ? scheduleOf(run, summary, symptom, cluster) : [];
   const chosen = choose(evidence, cluster, schedule.length <= minimalMax ? schedule : []);
   if (schedule.length === 0 && chosen.every((step) => symptom.steps.includes(step))) return null;
@@ -189,7 +191,12 @@ export function explanationOf(run: ExplainedRun, summary: Summary, finding: Find
   const damage = steps.findIndex((step) => step === evidence.damage);
   return {
     subject: { ...symptom.subject, ...evidence.subject },
-    steps: steps.map((step) => finished(step, clocks)),
+    steps: steps.map((step) =>
+      finished(step, [
+        ...(step.kind === 'violation' ? (crash?.details ?? []) : []),
+        ...describeClock(clocks, step.node ?? '', step.ns),
+      ]),
+    ),
     links: [...linksBetween(steps), ...selectedLinks(evidence, steps)],
     ...(evidence.focus !== undefined && { focus: evidence.focus }),
     notes: evidence.notes,

@@ -6,13 +6,15 @@ import { answeringNode, clientOf, type Call } from '../../run/operations.ts';
 import type { Message } from '../../space-time/messages.ts';
 import { naming } from '../../space-time/named.ts';
 import type { Candidate } from '../evidence.ts';
-import { bodyOf, chainTo, removedBy, typeOf, type NodeStep } from '../graph.ts';
+import { bodyOf, chainTo, quorumOf, removedBy, typeOf, type NodeStep } from '../graph.ts';
+import { isUpdate } from '../operation-steps.ts';
 import { nodeList } from '../wording.ts';
 import { contains, hasKey, isOfOtherKey, type Focus, type ProtocolTrace } from './focus.ts';
-import { describeState, messageDetails, stepCandidate } from './step-text.ts';
+import { describeState, messageDetails, stepCandidates } from './step-text.ts';
 
 /** An operation at the node that handled its last attempt. */
 interface Handling {
+  readonly call: Call;
   readonly request: NodeStep;
   readonly reply: NodeStep | undefined;
   /** The reply, or else the last step before the client gave up. */
@@ -40,6 +42,7 @@ function handlingOf(call: Call, steps: readonly NodeStep[]): Handling | null {
   // The client went on after a redirect, so that is not how the operation ended.
   if (reply !== undefined && isRedirect(reply)) return null;
   return {
+    call,
     request,
     reply,
     end: reply ?? during.at(-1) ?? request,
@@ -116,7 +119,7 @@ function consequencesOf({ request, reply }: Handling, { steps, nodes }: Protocol
   };
 }
 
-/** Who had the update at the response, by the nodes' state or else by its messages. Null if that is unknown. */
+/** Who had the update at the response, by the nodes' state and by its messages. Null if that is unknown. */
 function holdersOf(
   { request, end }: Handling,
   later: readonly NodeStep[],
@@ -133,12 +136,19 @@ function holdersOf(
   );
   if (held.size === 0 && !later.some(({ sent }) => sent.some(({ body }) => isIn(body)))) return null;
   const reached = until.filter(({ received }) => received !== null && isIn(received.body)).map(({ node }) => node);
-  const nodes = new Set(held.size > 0 ? held.keys() : [request.node, ...reached]);
+  const nodes = new Set([request.node, ...held.keys(), ...reached]);
+  // An entry that goes into a snapshot at once is never reported as decided.
+  const changesLater = later.some(
+    ({ seq, node, changes }) =>
+      seq > end.seq &&
+      node === request.node &&
+      changes.some(({ place, before }) => before.some(({ what }) => isHeldAs(what, place))),
+  );
   const undecided = [...held].flatMap(([node, isDecided]) => (isDecided ? [] : node));
   const remark =
     labels.undecided !== '' && undecided.length > 0
       ? ` (${undecided.join(', ')}: ${labels.undecided})`
-      : held.size > 0 && undecided.length === held.size
+      : changesLater && undecided.length === held.size
         ? `, not yet ${labels.decided}`
         : '';
   return { nodes, remark, isStored: held.size > 0 };
@@ -146,19 +156,16 @@ function holdersOf(
 
 /** What the node waited for before it responded. Empty for the usual course of a replicated log. */
 function describeResponse(
-  { request, reply }: Handling,
+  { request, reply, attempts, call }: Handling,
   peers: readonly string[],
   holders: ReturnType<typeof holdersOf>,
   { nodes, hasDisk, hasRoles }: ProtocolTrace,
 ): string {
   if (reply === undefined) return '';
   if (reply === request) {
-    // Without leaders, a local read is no news.
-    if (holders === null && !hasRoles && nodes.length > 1) return '';
-    const skipped = [
-      ...(hasDisk && (holders !== null || nodes.length === 1) ? ['a sync'] : []),
-      ...(nodes.length > 1 ? ['a peer'] : []),
-    ];
+    // Neither is news: the stored response to a retry, and a local read where no node leads.
+    if (isUpdate(call) ? attempts.length > 0 : !hasRoles) return '';
+    const skipped = [...(hasDisk && isUpdate(call) ? ['a sync'] : []), ...(nodes.length > 1 ? ['a peer'] : [])];
     return skipped.length === 0 ? '' : `answered without waiting for ${skipped.join(' or ')}`;
   }
   if (holders?.isStored === true && holders.remark === '' && holders.nodes.size > nodes.length / 2) return '';
@@ -226,14 +233,20 @@ export function followCall(
     // Without the nodes' state, the arrivals are all that shows a late or a repeated update.
     ...(reader === request.node || holders?.nodes.has(reader ?? '') === true ? [] : [atReader[0]]),
   ];
-  const peers = received.flatMap(({ input }) => input?.name ?? []);
+  // A round of messages may serve several requests, so this one need not have caused it.
+  const heard = [...received, ...quorumOf(end).filter(({ seq }) => seq > request.seq)];
+  const peers = heard.flatMap(({ input }) => input?.name ?? []);
   const clauses = [
     plain.text,
     attempts.length > 0 && `sent ${attempts.length + 1} times`,
     describeResponse(handling, peers, holders, trace),
   ];
-  const candidates = (steps: readonly (NodeStep | undefined)[]) =>
-    steps.flatMap((step) => (step === undefined ? [] : stepCandidate(step, trace, focus)));
+  const candidates = (steps: readonly (NodeStep | undefined)[]) => stepCandidates(steps, trace, focus);
+  const decisions = candidates(
+    decided
+      .slice(0, decided.length > 1 ? 2 : 0)
+      .map(([first]) => first && { ...first.step, input: null, decisions: [], sent: [], records: [] }),
+  );
   return {
     step: {
       ...plain,
@@ -251,16 +264,9 @@ export function followCall(
     },
     handling: [request, reply ?? request],
     fate: candidates(fate),
-    repeats:
-      decided.length < 2
-        ? []
-        : decided
-            .slice(0, 2)
-            .flatMap(([first]) =>
-              first === undefined
-                ? []
-                : stepCandidate({ ...first.step, decisions: [], sent: [], records: [] }, trace, focus),
-            ),
+    repeats: decisions.map((step, i) =>
+      i === 0 ? step : { ...step, text: `${step.text} (a retry: harmless unless it takes effect again)` },
+    ),
     exchange: candidates(chainTo(reply, 4, clientOf(call)).filter((step) => step !== request && reply !== request)),
     missesReader:
       holders !== null && reader !== null && reader !== request.node && atReader.length === 0 && places.size === 0,
@@ -280,7 +286,5 @@ export function originOf(
     contains(body, (part, field) => part === result && valueFields.test(field));
   const first = trace.steps.find(({ sent }) => sent.some(({ body }) => isRelevant(body)));
   const receiver = trace.steps.find(({ sender, received }) => sender === first && isRelevant(received?.body ?? null));
-  return [first, receiver].flatMap((step) =>
-    step === undefined ? [] : stepCandidate(step, trace, { ...focus, isRelevant }),
-  );
+  return stepCandidates([first, receiver], trace, { ...focus, isRelevant });
 }

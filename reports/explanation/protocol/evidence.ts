@@ -12,12 +12,14 @@ import type { Candidate, Evidence } from '../evidence.ts';
 import { bodyOf, stepsOf, type NodeStep } from '../graph.ts';
 import { endOf, isUpdate, operationStep } from '../operation-steps.ts';
 import type { ExplainedRun, Symptom } from '../symptom.ts';
+import { value } from '../../format/values.ts';
+import { plainSentence } from '../wording.ts';
 import { followCall, originOf } from './calls.ts';
 import { commandSteps } from './commands.ts';
-import { focusOf, type ProtocolTrace } from './focus.ts';
+import { focusOf, type Focus, type ProtocolTrace } from './focus.ts';
 import { narratedSteps } from './narrated.ts';
 import { decisionsAbout, electionBefore, rankBySubject, rankRepeated, rareSteps, sharedVotes } from './ranking.ts';
-import { describeState, stepCandidate } from './step-text.ts';
+import { describeState, stepCandidate, stepCandidates } from './step-text.ts';
 
 function protocolTrace({ recording, nodes, term }: ExplainedRun, { calls }: Summary, untilNs: number): ProtocolTrace {
   const all = recording?.records ?? [];
@@ -39,6 +41,18 @@ function protocolTrace({ recording, nodes, term }: ExplainedRun, { calls }: Summ
   };
 }
 
+/** The last message that was lost with all its copies, for which a node may still wait. */
+function lastLoss(trace: ProtocolTrace, focus: Focus): readonly Candidate[] {
+  const sends = trace.steps.flatMap((step) => step.sent.map((message) => ({ step, message })));
+  const copies = [...Map.groupBy(sends, ({ message: { from, to, content } }) => `${from} ${to} ${content}`).values()];
+  const [last] =
+    copies.findLast((same) => same.every(({ message }) => message.lost !== null && message.arrivals.length === 0)) ??
+    [];
+  return last === undefined
+    ? []
+    : stepCandidate({ ...last.step, sent: [last.message], decisions: [] }, trace, focus, last.message);
+}
+
 type Ranking = Pick<Evidence, 'required' | 'optional' | 'notes' | 'damage'>;
 
 function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, symptom: Symptom): Ranking {
@@ -48,8 +62,7 @@ function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, s
   if (narrated.optional.length > 0) return { required: symptom.steps, ...narrated };
 
   const focus = focusOf(subject, trace);
-  const described = (steps: readonly (NodeStep | undefined)[]) =>
-    steps.flatMap((step) => (step === undefined ? [] : stepCandidate(step, trace, focus)));
+  const described = (steps: readonly (NodeStep | undefined)[]) => stepCandidates(steps, trace, focus);
   if (finding?.kind === 'no-progress')
     return { required: symptom.steps, optional: described(rankRepeated(trace)), notes: [] };
   const plainStep = (call: Call): Candidate => operationStep(call, subject, finding);
@@ -88,6 +101,7 @@ function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, s
   const elections = new Set(handling.flatMap((step) => electionBefore(step, trace) ?? []));
   const optional = [
     ...commands.slice(0, 4),
+    ...(finding?.isTimeout === true && commands.length === 0 ? lastLoss(trace, focus) : []),
     ...(calls.length === 1 && !isUpdate(wrong) && commands.length === 0 ? originOf(wrong, trace, focus) : []),
     ...described(handlers.flatMap(decisions.valuesAt).slice(0, 3)),
     ...followed.flatMap(({ fate, repeats }) => [...fate, ...(commands.length > 0 ? [] : repeats)]),
@@ -127,6 +141,16 @@ function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, s
   };
 }
 
+const settingsMax = 4;
+
+/** A few settings say which variant of the protocol ran. Many are left to their own section. */
+function settingsNote({ recording }: ExplainedRun): readonly string[] {
+  const settings = Object.entries(recording?.test.settings ?? {}).map(([name, setting]) => `${name} ${value(setting)}`);
+  return settings.length === 0 || settings.length > settingsMax
+    ? []
+    : [plainSentence(`settings: ${settings.join(', ')}`)];
+}
+
 export function protocolEvidence(
   run: ExplainedRun,
   summary: Summary,
@@ -151,7 +175,7 @@ export function protocolEvidence(
     optional: steps,
     isTraced,
     untilNs,
-    notes,
+    notes: [...notes, ...settingsNote(run)],
     ...(damaged && { damage: damaged }),
   };
 }

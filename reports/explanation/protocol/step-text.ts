@@ -181,9 +181,9 @@ export const labelOf = (clause: string): string =>
   /^\S+ [a-z]+ \d+\b|^[\p{L}-]+(?: \w*\d\b)?/u.exec(clause)?.[0] ?? 'acts';
 
 /** Joins clauses to sentences, and begins another where one would get long. */
-const sentencesOf = (clauses: readonly string[]): readonly string[] =>
+const sentencesOf = (clauses: readonly string[], subordinate: string): readonly string[] =>
   clauses.reduce<readonly string[]>((all, clause) => {
-    const joined = `${all.at(-1)}; ${clause}`;
+    const joined = `${all.at(-1)}${clause === subordinate ? ',' : ';'} ${clause}`;
     return all.length > 0 && wordCount(joined) <= joinedWordsMax ? all.with(-1, joined) : [...all, clause];
   }, []);
 
@@ -197,11 +197,17 @@ const fitting = (needed: readonly string[], optional: readonly string[], most: n
 
 /**
  * A node's decisions come first, and long ones have a row each. Without a decision, the sentence goes from the input to
- * the output. Empty if the step did nothing.
+ * the output. Of several messages that it sent, it quotes the `preferred` one. Empty if the step did nothing.
  */
-export function stepCandidate(step: NodeStep, trace: ProtocolTrace, focus: Focus): readonly Candidate[] {
+export function stepCandidate(
+  step: NodeStep,
+  trace: ProtocolTrace,
+  focus: Focus,
+  preferred?: Message,
+): readonly Candidate[] {
   const { node, ns, seq, received } = step;
   const message =
+    preferred ??
     step.sent.find(({ body }) => focus.isRelevant(body)) ??
     step.sent.find(({ body }) => typeOf(body) !== '') ??
     step.sent[0];
@@ -225,7 +231,7 @@ export function stepCandidate(step: NodeStep, trace: ProtocolTrace, focus: Focus
     decisions.length === 0
       ? [
           [input, role, change, reports, output],
-          fitting([input, change, isReply ? output : ''], [role, output, reports], most),
+          fitting([input, change, isReply || preferred !== undefined ? output : ''], [role, output, reports], most),
         ]
       : [
           [...decisions, trigger, change, output],
@@ -243,7 +249,10 @@ export function stepCandidate(step: NodeStep, trace: ProtocolTrace, focus: Focus
     ),
     ...messageDetails(quorum, step.sent),
   ];
-  return sentencesOf(inOrder.filter((clause) => clause !== '' && kept.includes(clause))).map((text, i, { length }) => ({
+  return sentencesOf(
+    inOrder.filter((clause) => clause !== '' && kept.includes(clause)),
+    trigger,
+  ).map((text, i, { length }) => ({
     kind: 'step',
     node,
     ns,
@@ -255,3 +264,15 @@ export function stepCandidate(step: NodeStep, trace: ProtocolTrace, focus: Focus
     details: i === 0 ? details : [],
   }));
 }
+
+/** Each step quotes the message that another of them receives. */
+export const stepCandidates = (
+  steps: readonly (NodeStep | undefined)[],
+  trace: ProtocolTrace,
+  focus: Focus,
+): readonly Candidate[] =>
+  steps.flatMap((step) =>
+    step === undefined
+      ? []
+      : stepCandidate(step, trace, focus, steps.find((other) => other?.sender === step)?.received ?? undefined),
+  );

@@ -84,7 +84,7 @@ describe.runIf(canCompile)('trials at sites', () => {
     const directory = join(folder, 'run');
     await keepSmallest(failing.listed(), directory);
     expect(readFileSync(join(directory, 'report.html'), 'utf8')).toMatch(
-      /n\d is killed.* before rename log.# in replace_log[^]*last changes to files: [^<]*syncs /,
+      /Is killed.* before rename log.# in replace_log[^]*last changes to files: [^<]*syncs /,
     );
   });
 
