@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 
 describe.each([true, false])('a report opened from disk, JavaScript %s', (javaScript) => {
-  it('shows the verdict, the reason and the command on the first screen', async () => {
+  it('shows the verdict, the reason and the command on the first screen, and the wrong step within two', async () => {
     const { page, noise, requests } = await open(report, { javaScript });
     const bottomOf = async (selector: string): Promise<number> => {
       const box = await page.locator(selector).boundingBox();
@@ -36,8 +36,8 @@ describe.each([true, false])('a report opened from disk, JavaScript %s', (javaSc
     expect(reason).toBe(invalid.results?.reason?.toLowerCase());
     expect(await page.locator('.again code').innerText()).toBe(invalid.test.command);
     for (const selector of ['h1', '.reason', '.again code']) expect(await bottomOf(selector)).toBeLessThan(900);
-    const wrong = await page.locator('.bar.failed').first().boundingBox();
-    expect((wrong?.y ?? Infinity) + (wrong?.height ?? 0)).toBeLessThan(900);
+    const wrong = await page.locator('.step.is-violation:visible').boundingBox();
+    expect((wrong?.y ?? Infinity) + (wrong?.height ?? 0)).toBeLessThan(2 * 800);
     expect(noise).toEqual([]);
     expect(requests).toEqual([]);
     await page.context().close();
@@ -45,6 +45,7 @@ describe.each([true, false])('a report opened from disk, JavaScript %s', (javaSc
 
   it('shows the non-linearizable operation in the timeline, without scrolling, and in the table', async () => {
     const { page } = await open(report, { javaScript });
+    await page.getByText('Timeline by client').click();
     // Once in the smallest history that fails, and once, folded away, among what happened around it.
     const bars = page.locator('.bar.failed');
     expect(await bars.count()).toBe(2);
@@ -84,6 +85,7 @@ describe.each([true, false])('a report opened from disk, JavaScript %s', (javaSc
 describe('a report on a phone', () => {
   it('lists the counterexample vertically, and clips nothing', async () => {
     const { page } = await open(report, { javaScript: true, width: 420 });
+    await page.getByText('Timeline by client').click();
     const rows = page.locator('#failure .story').first().locator('li');
     expect(await rows.last().innerText()).toMatch(/✗ read → \d+/);
     const boxes = await Promise.all((await rows.all()).map((row) => row.boundingBox()));
