@@ -111,10 +111,11 @@ function writtenSnapshot(group: GroupState): Detector {
   let hasWritten = false;
   const isSnapshot = (node: NodeId, { onDisk, name }: Site): boolean =>
     onDisk !== undefined &&
-    /write|sync|rename/.test(onDisk.call) &&
+    /open|write|sync|rename/.test(onDisk.call) &&
     snapshotNames.test(name) &&
     // A server that starts only prepares the place for its snapshots.
-    group.cluster.listens?.(node) !== false;
+    group.cluster.listens?.(node) !== false &&
+    (onDisk.call !== 'open' || group.processOf(node).polledMs > -Infinity);
   return {
     isObservable: () => hasWritten,
     onSite: (node, site) => void (hasWritten ||= isSnapshot(node, site)),

@@ -165,12 +165,14 @@ describe('among servers', () => {
 
   it.each([
     ['fsync #.snap', ['snapshot/stall']],
+    ['open #.snap', ['snapshot/stall']],
+    ['unlink #.snap', []],
     ['fsync db', []],
   ])('a hold at %s gives %j', (name, pairs) => {
     const { watch, wait, proven } = group(true);
     watch.onHeld(
       { node: 'n2', site: name, stops: 'thread', reachedMs: 0 },
-      { kind: 'sync', name, onDisk: { call: 'fsync', path: '/snap/file' } },
+      { kind: 'sync', name, onDisk: { call: name.replace(/ .*/, ''), path: '/snap/file' } },
     );
     wait();
     expect(proven()).toEqual(pairs);
