@@ -7,7 +7,7 @@ import { silentObserver, type RunEvent } from '../../src/runner/execute/run-even
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest, runTest } from '../../src/runner/run-test.ts';
 import { followValues, type FailedRun } from '../../src/runner/store/values/follow.ts';
-import { renumberedPlan } from '../../src/search/shrink/edits.ts';
+import { renumberedPlan, type ListedPlan } from '../../src/search/shrink/edits.ts';
 import { readRun } from '../../src/store/read.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { runDefinition, writeDefinition } from '../verdicts/run-cell.ts';
@@ -69,7 +69,7 @@ it('recognizable values change no call and no outcome, and survive shrinking', a
   const withoutOffset = JSON.stringify(large.history).replaceAll(/(?<!"time":)\b970{2,}(\d+)/g, '$1');
   expect(JSON.parse(withoutOffset)).toEqual(small.history);
   expect(large.history.some(({ f, type }) => f === 'cas' && type === 'ok')).toBe(true);
-  const { operations } = renumberedPlan(large.listed(), { threads: false }).course;
+  const { operations } = renumberedPlan(large.listed() as ListedPlan, { threads: false }).course;
   expect(operations.find(({ f }) => f === 'write')?.value).toBe(97_000_001);
 });
 
