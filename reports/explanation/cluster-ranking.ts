@@ -65,11 +65,11 @@ export function rankByNodes(all: readonly ClusterStep[], shown: readonly Candida
     const score = 2 * Number(hasBefore && hasAfter) + Number(isJustBefore) + Number(isJustAfter);
     return score * (hasLoss ? 2 : 1);
   };
-  const faultScore = (fault: ClusterStep): number =>
+  const affectedBy = (fault: ClusterStep): readonly Candidate[] =>
     shown.filter(
       ({ node, ns, untilNs }) =>
         (fault.nodes.length === 0 || fault.nodes.includes(node ?? '')) && isActive(fault, ns, untilNs),
-    ).length;
+    );
   const best = (kind: ClusterStep['kind'], scoreOf: (step: ClusterStep) => number): readonly ClusterStep[] =>
     all
       .filter((step) => step.kind === kind && scoreOf(step) > 0)
@@ -81,10 +81,14 @@ export function rankByNodes(all: readonly ClusterStep[], shown: readonly Candida
     restarts: step.restarts?.filter((one, i) => i === 0 || hasShownNode(one)) ?? [],
   }));
   // A step says itself that its message was late, lost or repeated.
-  const faults = best('fault', faultScore).filter(({ label }) => label !== 'packet' && label !== 'client');
+  const faults = best('fault', (fault) => affectedBy(fault).length).filter(
+    ({ label }) => label !== 'packet' && label !== 'client',
+  );
+  const covered = faults.slice(0, 1).flatMap(affectedBy);
+  const otherFault = faults.find((fault) => affectedBy(fault).some((step) => !covered.includes(step))) ?? faults[1];
   const failover = all.findLast((step) => step.failover !== undefined && step.ns >= fromNs);
   const isNews = !shown.some(({ ns }) => ns === failover?.ns);
-  return [outages[0], faults[0], isNews ? failover : undefined, outages[1], faults[1]].filter(
+  return [outages[0], faults[0], isNews ? failover : undefined, outages[1], otherFault].filter(
     (step) => step !== undefined,
   );
 }

@@ -182,7 +182,11 @@ describe('the open part of a report', { tags: ['long'] }, () => {
   const storeDirectory = temporaryFolder('updates');
 
   it.each([
-    ['causal-store', 'lww-wall-clock', /Causal consistency was violated.* So .*clock .*(?:ahead|behind)/],
+    [
+      'causal-store',
+      'lww-wall-clock',
+      /Causal consistency was violated.*Fault: clock .*(?:ahead|behind).*Discards k\d/,
+    ],
     ['two-phase-commit', 'aborts-alone', /Participant \w has waited .* Participant \w aborts it/],
     ['multi-paxos', 'own-value', /The invariant “.*” was violated.*in the promises for slot \d+/],
     [

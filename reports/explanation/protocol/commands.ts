@@ -6,7 +6,7 @@ import { isOfThings } from '../../../src/store/trace.ts';
 import { listed, value } from '../../format/values.ts';
 import { clientOf, type Call } from '../../run/operations.ts';
 import type { Candidate } from '../evidence.ts';
-import { firstWords, shortened } from '../wording.ts';
+import { firstWords, shortened, wordCount } from '../wording.ts';
 import type { ProtocolTrace } from './focus.ts';
 
 interface Command {
@@ -30,6 +30,15 @@ const thingsOf = (things: Json | undefined, clients: ProtocolTrace['clients']) =
       owner: clients.get(session),
       isOver: isOver === true,
     }));
+
+/** Each part of a long state is shortened by itself, so that the last one still shows. */
+const shortState = (state: string): string =>
+  wordCount(state) <= stateWordsMax
+    ? state
+    : state
+        .split('; ')
+        .map((part, _, { length }) => shortened(part, Math.ceil(stateWordsMax / length)))
+        .join('; ');
 
 type Things = ReturnType<typeof thingsOf>;
 
@@ -101,7 +110,7 @@ function commandsOn(
           // One step may apply several commands, after its decisions.
           seq: seq + 0.9 + records.indexOf(record) / (10 * records.length),
           text,
-          ...(hasState && { longer: `${text}; now ${shortened(state, stateWordsMax)}` }),
+          ...(hasState && { longer: `${text}; now ${shortState(state)}` }),
           details: [...base.details, ...(hasState ? [`${record.name || 'The store'} after it: ${state}`] : [])],
         },
       };
