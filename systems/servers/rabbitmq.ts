@@ -136,7 +136,6 @@ export const system = defineSystem({
   settingNames: ['queues', 'partitions'],
   sizes: [3],
   install: 'apt-get install rabbitmq-server',
-  versionCommand: () => ['/usr/lib/rabbitmq/bin/rabbitmqctl', 'version'],
   startsWithinS: 600,
   // After a partition, nodes restart their broker.
   recoversWithinS: 60,

@@ -2,7 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import { tmpdir } from 'node:os';
-import { basename, dirname, isAbsolute } from 'node:path';
+import { basename } from 'node:path';
 import { promisify } from 'node:util';
 import { definitionAt } from '../../../systems/roles.ts';
 import { partsOf, programsOf, type Program, type ServerPart, type ServerSystem } from '../../../systems/server.ts';
@@ -43,18 +43,16 @@ async function maskedCommand({ command, env = {} }: Program, masker: SecretMaske
 
 /**
  * A definition may inherit `versionCommand` and run another build. So the command runs only if it names one of the node's
- * programs, whose path it then takes, or a file beside one.
+ * programs, whose path it then takes.
  */
 async function versionOf(system: ServerSystem, { server, runs }: ServerPart, programs: readonly Program[]) {
   try {
     const [name = '', ...words] = system.versionCommand?.(server) ?? [];
-    const same = programs.find(({ command: [file = ''] }) => basename(file) === basename(name));
-    const program =
-      same ?? programs.find(({ command: [file = ''] }) => isAbsolute(name) && dirname(file) === dirname(name));
+    const program = programs.find(({ command: [file = ''] }) => basename(file) === basename(name));
     if (program === undefined || name === '') return undefined;
     const env = { ...probeEnvironment(), PATH: searchPath(runs), ...libraryPathOf(program) };
     const options = { env, cwd: tmpdir(), timeout: timeoutMs, killSignal: 'SIGKILL' } as const;
-    const { stdout, stderr } = await promisify(execFile)(same?.command[0] ?? name, words, options);
+    const { stdout, stderr } = await promisify(execFile)(program.command[0] ?? name, words, options);
     return /^.*\d\.\d.*$/m.exec(`${stdout}\n${stderr}`)?.[0].trim().slice(0, versionLengthMax);
   } catch {
     // The report then says that the version is unknown.
