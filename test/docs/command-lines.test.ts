@@ -40,6 +40,7 @@ const notStarted: readonly (readonly [RegExp, reason: string])[] = [
   [/compose\.yml/, 'it needs images, which test/sim/containers builds'],
   [/^record /, "it runs the reader's tests"],
   [/^reproduce /, "it needs a library's failure"],
+  [/^replay .*etcd\.ts/, "it needs etcd's failure, with which test/slow/first-cluster runs it"],
   [/etcd-upgrade/, 'it needs etcd 3.3, with which test/slow/servers runs it'],
   [/examples\/(yjs|openldap)\//, 'it needs the packages that test/slow/convergence installs'],
   [/docs\/findings\/cases/, 'it needs the packages that test/slow/findings installs'],

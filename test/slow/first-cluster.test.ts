@@ -1,4 +1,4 @@
-/** The commands of docs/start/first-cluster.md, on the definition as the page prints it. They need `etcd`, and the cluster `netns`. */
+/** The commands of docs/start/first-cluster.md and first-fix.md, on the definition as printed. They need `etcd`, and the cluster `netns`. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -61,6 +61,9 @@ it('local reads are not linearizable', async ({ signal }) => {
   expect(stdout).toMatch(/^reason: not linearizable: process \d+ read /m);
 });
 
+/** The output with which first-fix.md begins. */
+let replayed = '';
+
 it(
   'the simulator finds the stale read, and the printed command repeats it',
   { timeout: 1_800_000 },
@@ -73,5 +76,26 @@ it(
     const replay = await clew(again, signal);
     expect(replay.exitCode, replay.stdout).toBe(exitCodes.invalid);
     expect(replay.stdout).toContain(reason);
+    replayed = replay.stdout;
   },
 );
+
+it('the steps of first-fix.md lead from that failure to a checked fix', { timeout: 1_800_000 }, async ({ signal }) => {
+  const next = readFileSync(join(packageRoot, 'docs/start/first-fix.md'), 'utf8');
+  const [keep = '', replay = '', ...others] = next.match(/(?<=^npx clew )\w.*/gm) ?? [];
+  expect(others).toEqual([]);
+  const report = readFileSync(join(project, 'store/latest/report.html'), 'utf8');
+  for (const heading of ['What went wrong', 'What led to it']) expect(report).toContain(heading);
+
+  const [, debug = ''] = /^ +debug .* (debug .*)/m.exec(replayed) ?? [];
+  const stacks = await clew(`${debug} --stacks`, signal);
+  expect(stacks.stdout, stacks.stderr).toContain('etcdserver');
+
+  const kept = await clew(keep, signal);
+  expect(kept.stdout, kept.stderr).toMatch(/^wrote .*clew-regressions/m);
+  const [, before = '', after = ''] = /```diff\n-(.*)\n\+(.*)/.exec(next) ?? [];
+  writeFileSync(join(project, 'etcd.ts'), readFileSync(join(project, 'etcd.ts'), 'utf8').replace(before, after));
+  const fixed = await clew(replay, signal);
+  expect(fixed.exitCode, fixed.stdout).toBe(exitCodes.valid);
+  expect(fixed.stdout).toContain('is gone');
+});

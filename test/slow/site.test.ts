@@ -111,7 +111,7 @@ describe('the site', () => {
   it.each([
     [0, /not linearizable/i],
     [1, /\bvalid/i],
-    [2, /30 runs/],
+    [2, /10 runs/],
   ])('opens example report %i', async (i, expected) => {
     await open('examples.html');
     await page.getByRole('link', { name: 'Open the report' }).nth(i).click();
