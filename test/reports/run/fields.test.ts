@@ -28,6 +28,6 @@ it.each([
   const reason = `nothing succeeded after n1 was healed${separator}${'n1 waits, '.repeat(20)}`;
   const finding = { kind: 'no-progress', reason, operation: 0, others: [], steps: ['n1 waits'], ...fields };
   expect(await reportOf(reason, { findings: [finding] })).toMatch(
-    /class="reason[^>]*>nothing succeeded after n1 was healed</,
+    /class="reason[^>]*>\s*nothing succeeded after n1 was healed\s*</,
   );
 });
