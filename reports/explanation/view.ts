@@ -35,7 +35,7 @@ function highlighted(text: string, phrases: readonly string[]): HtmlContent {
     .map((word) => word.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
   if (words.length === 0) return text;
   const pattern = new RegExp(
-    `(?<![\\w-]|\\d[.,]|(?:[Pp]rocess|term|ballot|view|epoch|entry|slot) )(${words.join('|')})(?![\\w-]|[.,]\\d| (?:[mµ]?s|bytes|more|other|unsynced)\\b)`,
+    `(?<![\\w-]|\\d[.,]|(?:[Pp]rocess|term|ballot|view|epoch|entry|slot|the(?= \\d)) )(${words.join('|')})(?![\\w-]|[.,]\\d| (?:[mµ]?s|bytes|more|other|unsynced|of \\d+)\\b)`,
   );
   return text.split(pattern).map((part, i) => (i % 2 === 0 ? part : html`<mark>${part}</mark>`));
 }

@@ -46,6 +46,8 @@ function placesNearStep({ step, centre: { x, y }, reach, end, bar }: StepShape):
         [y - reach - 1 - label.height, y + reach + 1].map((top) => ({ ...label, x: left, y: top })),
       ),
       { ...label, x: x - reach - 4 - label.width, y: level },
+      // A little further away, it may clear the step's own arrows.
+      ...[x + reach + 12, x - reach - 12 - label.width].map((left) => ({ ...label, x: left, y: level - 2 })),
     ];
   });
 }

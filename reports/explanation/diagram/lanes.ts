@@ -15,7 +15,7 @@ export interface LaneContext {
   readonly stories: readonly NodeStory[];
   /** What the system calls a term. */
   readonly term: string;
-  /** Each fault of a shrunk run is drawn. */
+  /** In a shrunk run, faults between the steps matter too. */
   readonly isShrunk: boolean;
 }
 
@@ -37,6 +37,8 @@ export interface Lane {
 /** In a larger cluster, a node gets a lane only if it takes part. */
 const smallClusterMax = 5;
 const periodsMax = 4;
+/** A node with more faults than this belongs to a run whose shrinking stopped early. */
+const shrunkPeriodsMax = 6;
 const peersMax = 4;
 /** One step may stand for the faults of several nodes that begin within this time. */
 const togetherNs = 5e6;
@@ -138,7 +140,7 @@ export function lanesOf({ steps, links }: Explanation, context: LaneContext): re
         .sort((a, b) => stepsDuring(b) - stepsDuring(a))
         .slice(0, periodsMax);
     const faults = faultPeriods(node, context).filter((period) => overlap(period, whole));
-    const drawn = isShrunk || faults.length === 1 ? faults : busiest(faults);
+    const drawn = faults.length <= (isShrunk ? shrunkPeriodsMax : 1) ? faults : busiest(faults);
     const isWanted =
       node === null ? drawn.length > 0 : nodes.length <= smallClusterMax || (isShrunk && drawn.length > 0);
     if (own.length === 0 && !isWanted) return [];

@@ -63,6 +63,12 @@ describe('the lanes', () => {
     expect(laneOf(true)).toMatchObject({ periods: [{ fromNs: 5 }, { fromNs: 30 }], hasMoreFaults: false });
   });
 
+  it('do not have all faults of a run whose shrinking left dozens', () => {
+    const faults = Array.from({ length: 30 }, (_, i) => faultOn(['n1'], 10 + 2 * i, 11 + 2 * i));
+    const [lane] = lanesOf(explanation, contextWith(nodes, { faults, isShrunk: true }));
+    expect(lane).toMatchObject({ periods: [{ fromNs: 10 }], hasMoreFaults: true });
+  });
+
   it('of a large cluster are those of the nodes that take part', () => {
     const context = contextWith(Array.from({ length: 15 }, (_, i) => `n${i + 1}`));
     const withLoss = { ...explanation, links: [{ from: 0, to: { lostAt: 'n9' } }] };
