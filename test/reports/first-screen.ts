@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 
 /** Expects the sentence, the answer (or the node) that is wrong in red, and the steps that led to it. */
 export function expectToTell(page: string): void {
-  expect(/<p class="reason[^"]*">\s*(.+)<\/p>/.exec(page)?.[1]?.length).toBeGreaterThan(20);
+  expect(/<p class="reason[^"]*">\s*(.+)\s*<\/p>/.exec(page)?.[1]?.length).toBeGreaterThan(20);
   // Where nothing gets on any more, no single answer is wrong: then the last messages are there.
   if (/<p class="reason[^>]*>\s*(?:none of \d+ (?:\S+ )?operations succeeded|roles changed)/i.test(page)) {
     expect(page).toContain('<g class="arrow message');
