@@ -126,7 +126,7 @@ export type ReadAnomaly =
 
 /**
  * The name of an anomaly of transactions, such as `G1c`.
- * @useDeclaredType
+ * @see docs/reference/transactions.md
  */
 export type AnomalyName = Tagged | ReadAnomaly;
 

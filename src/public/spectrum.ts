@@ -18,15 +18,9 @@ import type { History } from '../history/operation.ts';
 const laterModels = ['read-after-write', 'monotonic-atomic-view', ...boundedLevels.map(({ model }) => model)] as const;
 type LaterModel = (typeof laterModels)[number];
 
-/**
- * The name of a consistency model or an isolation level.
- * @useDeclaredType
- */
+/** The name of a consistency model or an isolation level, as `clew list consistency` prints it. */
 export type SpectrumModel = Exclude<lattice.SpectrumModel, LaterModel>;
-/**
- * The name of an isolation level of transactions.
- * @useDeclaredType
- */
+/** The name of an isolation level of transactions, such as `snapshot-isolation`. */
 export type IsolationLevel = Exclude<levels.IsolationLevel, LaterModel>;
 
 interface ReleasedExplanation extends ViolationExplanation {

@@ -10,7 +10,7 @@ import { testOptions } from '../../src/runner/resolve/test-options.ts';
 const { exports } = JSON.parse(readFileSync(`${packageRoot}package.json`, 'utf8')) as {
   readonly exports: Readonly<Record<string, string | { readonly 'clew-source': string }>>;
 };
-const entries = new Map(
+const entries = new Map<string, string>(
   Object.entries(exports).flatMap(([name, paths]) =>
     typeof paths === 'string' ? [] : [[`clew${name.slice(1)}`, resolve(packageRoot, paths['clew-source'])] as const],
   ),
