@@ -34,7 +34,7 @@ const developedWith: Readonly<Record<string, readonly string[]>> = {
   'causal-store': ['lww-wall-clock', 'no-convergence', 'no-session'],
   chain: ['clocks-steer', 'final-too-early', 'forks-never-join', 'orphans-dropped', 'refused-again', 'stale-balances'],
   config: ['lagging-replica', 'local-reads', 'own-revision', 'restored-in-silence'],
-  crdt: ['merged-by-position', 'time-forgotten', 'without-tombstones'],
+  crdt: ['merged-by-adding', 'merged-by-position', 'own-news-dropped', 'time-forgotten', 'without-tombstones'],
   'deferred-update': ['dirty-read', 'fractured-read', 'long-fork', 'lost-update', 'stale-snapshot'],
   epaxos: ['commit-not-safe', 'no-recovery', 'small-fast-quorum'],
   'failure-detector': ['heard-when-sent', 'long-silences-count', 'never-learns', 'never-taken-back'],
@@ -82,7 +82,14 @@ const developedWith: Readonly<Record<string, readonly string[]>> = {
   semaphore: ['newcomers-first', 'places-kept', 'woken-uncounted'],
   shards: ['copies-some', 'serves-on'],
   'task-queue': ['any-lease-ends', 'lost-with-worker'],
-  'two-phase-commit': ['aborts-alone', 'commits-alone', 'funds-not-held', 'promises-not-saved', 'unknown-is-commit'],
+  'two-phase-commit': [
+    'aborts-alone',
+    'commits-alone',
+    'funds-not-held',
+    'promises-not-saved',
+    'silence-is-yes',
+    'unknown-is-commit',
+  ],
   viewstamped: ['back-too-early'],
   zab: ['acknowledged-in-memory', 'snapshot-in-memory'],
 };
@@ -114,7 +121,7 @@ async function failingRun(system: string, mutant: string, storeDirectory: string
 }
 
 async function shrunkRun(system: string, mutant: string, store: string): Promise<string | null> {
-  const campaign = `fuzz ${system} --mutant ${mutant} --seeds 1..${campaignRunsMax} --jobs 1 --fail-fast`;
+  const campaign = `fuzz ${system} --mutant ${mutant} --seeds 1..${campaignRunsMax} --jobs 1 --fail-fast --shrink-budget 15s`;
   await execa(process.execPath, [launcher, ...campaign.split(' '), '--store', store], { reject: false });
   const [report] = globSync('*/campaign-*/failures/*/report.html', { cwd: store });
   return report === undefined ? null : join(store, report, '..');
