@@ -137,6 +137,13 @@ it('a mask never ends or begins within an escape of JSON', () => {
   expect(JSON.parse(masker.mask(JSON.stringify('\n0t-real"')))).toMatch(/^\*+"$/);
 });
 
+it.each(['utf8', 'latin1'] as const)('the ends of a shortened passphrase are masked in %s', (encoding) => {
+  const masker = new SecretMasker();
+  masker.addKnown('DB_PASS', 'correct-horse-on-the-road-home');
+  const read = (text: string) => Buffer.from(text).toString(encoding);
+  expect(masker.mask(read('"op…-road-home", correct-h…'))).toBe(read('"op…**********", *********…'));
+});
+
 it('ordinary passwords are named instead of masked, so archived runs stay as they are', async () => {
   const passwords = { A_PASS: 'process', B_PASS: '000000', C_PASS: 'n1' };
   for (const [name, password] of Object.entries(passwords)) vi.stubEnv(name, password);

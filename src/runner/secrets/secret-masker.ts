@@ -126,7 +126,9 @@ export class SecretMasker {
     }
     return spans.filter(({ start, end }) => {
       const span = text.slice(start, end);
-      return isFragment(span) || this.#plainValues.some((value) => span.includes(value));
+      return (
+        isFragment(span) || isShortened(text, start, end) || this.#plainValues.some((value) => span.includes(value))
+      );
     });
   }
 
@@ -159,5 +161,12 @@ export class SecretMasker {
 /** How many characters before `at` belong to an escape of JSON that has not ended there. */
 const openEscapeAt = (text: string, at: number): number =>
   /(?<!\\)(?:\\\\)*(\\(?:u[\da-f]{0,3})?)$/i.exec(text.slice(Math.max(0, at - 64), at))?.[1]?.length ?? 0;
+
+/** Files are read as Latin-1. */
+const ellipses = ['…', Buffer.from('…').toString('latin1'), '...'];
+
+/** A label may have only one end of a secret, which need not look random. */
+const isShortened = (text: string, start: number, end: number): boolean =>
+  ellipses.some((mark) => text.endsWith(mark, start) || text.startsWith(mark, end));
 
 const isFragment = (text: string): boolean => text.length >= fragmentMin && looksRandom(text);
