@@ -21,6 +21,7 @@ import {
   type PacketRule,
 } from './faults.ts';
 import { assignBands, netemOptions, type Bands } from './netem.ts';
+import { settled } from './settled.ts';
 import type { Command } from './tools.ts';
 
 /** The bridge's table handles the other effects. */
@@ -49,6 +50,8 @@ export interface NodeTablesOptions {
    * any case.
    */
   readonly serve: (argv: Command['argv']) => Promise<() => void>;
+  /** Repeats an update that has failed, where a namespace may vanish before `namespaceOf` knows that. */
+  readonly retrying?: (update: () => Promise<void>) => Promise<void>;
 }
 
 /** Combines the bridge's table and the nodes' tables. */
@@ -109,7 +112,7 @@ interface Queue {
 }
 
 export function nodeTables(options: NodeTablesOptions) {
-  const { delayedBy, namespaceOf, run, serve } = options;
+  const { delayedBy, namespaceOf, run, serve, retrying = (update) => update() } = options;
   const networks = new Map<NodeId, Network>();
   let wanted: Wanted = new Map();
   /** The counters of namespaces that no longer exist. */
@@ -148,18 +151,24 @@ export function nodeTables(options: NodeTablesOptions) {
       without.map(({ path }) => path),
     );
     const queue = { end: await serve(command), networks: without.length };
-    await Promise.all(without.map((network) => run(inside(network, ['sh', '-c', queueScript]))));
+    try {
+      await settled(without.map((network) => run(inside(network, ['sh', '-c', queueScript]))));
+    } catch (thrown) {
+      // A queue can have only one listener, and a retry starts another.
+      queue.end();
+      throw thrown;
+    }
     for (const network of without) network.queue = queue;
   };
   /** Updates are serialized, since nodes may start while rules change. */
   let last: Promise<unknown> = Promise.resolve();
   const update = (nodes: Iterable<NodeId>): Promise<void> => {
-    const next = last.then(() => updateNow(nodes));
+    const next = last.then(() => retrying(() => updateNow(nodes)));
     last = next.catch(() => undefined);
     return next;
   };
   const updateNow = async (nodes: Iterable<NodeId>): Promise<void> => {
-    const found = await Promise.all(
+    const found = await settled(
       [...new Set(nodes)].map(async (node) => {
         const network = await networkOf(node);
         return network === null
@@ -171,7 +180,7 @@ export function nodeTables(options: NodeTablesOptions) {
     if (delayedBy === 'queue') {
       await addQueues(all.flatMap(({ network, isLate }) => (isLate && network.queue === null ? [network] : [])));
     }
-    await Promise.all(
+    await settled(
       all.map(async ({ network, rules, netem }) => {
         // Before the rules that send packets to these bands.
         if (netem.commands.length > 0) await run(inside(network, ['tc', '-batch', '-'], lines(netem.commands)));

@@ -148,3 +148,29 @@ describe('affected packets', () => {
     expect(news()).toEqual([]);
   });
 });
+
+it.each([0, 1, 2])('the other nodes get their rules if a node exits before its command %i', async (commandsLeft) => {
+  const shaped = new Set<string>();
+  let [hasLeft, listeners] = [false, 0];
+  const tables = nodeTables({
+    addresses: { n1: '10.0.0.2', n2: '10.0.0.3' },
+    delayedBy: 'queue',
+    namespaceOf: async (node) => (hasLeft && node === 'n2' ? null : node),
+    async run({ argv: [, network = ''], input }) {
+      if (network === '--net=n2' && commandsLeft-- <= 0) throw new Error('cannot open');
+      if (input?.includes('add rule ip clew shape')) shaped.add(network);
+      return '';
+    },
+    async serve() {
+      listeners++;
+      return () => void listeners--;
+    },
+    retrying: (update) =>
+      update().catch(() => {
+        hasLeft = true;
+        return update();
+      }),
+  });
+  await tables.shape([{ edges: [...edges, ['n2', 'n1']], delayMs: 30 }]);
+  expect([[...shaped], listeners]).toEqual([['--net=n1'], 1]);
+});

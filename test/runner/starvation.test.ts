@@ -94,12 +94,17 @@ describe('a timeout', () => {
 });
 
 describe('a host that does not respond', () => {
-  const clock = { ...realClock, sleep: () => Promise.resolve() };
+  let nowMs = 0;
+  const clock = { ...realClock, now: () => nowMs, sleep: async () => void (nowMs += 1000) };
   const computing = (stepMs: number, isRunning = true) => {
     let cpuMs = 100;
     return { runs: () => isRunning, cpuMs: () => Promise.resolve((cpuMs += stepMs)) };
   };
   const failing = (times: number) => () => (times-- > 0 ? Promise.reject(new Error('late')) : Promise.resolve());
+
+  test('is retried until a late report of its exit has come', async () => {
+    await expect(withRetries(clock, computing(0), failing(7))).resolves.toBeUndefined();
+  });
 
   test('is waited for while it computes', async () => {
     await expect(withRetries(clock, computing(10), failing(20))).resolves.toBeUndefined();

@@ -8,9 +8,11 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
 import { addressesIn, lastOf } from '../addresses.ts';
 import { bridgeTable } from '../bridge-table.ts';
+import { realClock } from '../clock.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import type { NetworkFaults } from '../faults.ts';
 import { diskFolders, noDisk, type Disk } from '../disks.ts';
+import { withRetries } from '../machines/slow-nodes.ts';
 import { faultsOf, nodeTables } from '../node-tables.ts';
 import { removeLeftovers, removeRun, removeTables } from './clean.ts';
 import { dockerCapabilities, type EngineFeatures, type ProbedEngine } from './features.ts';
@@ -168,6 +170,7 @@ function tablesInNodes(
     },
     run,
     serve,
+    retrying: (update) => withRetries(realClock, null, update),
   });
   return {
     inNodes,

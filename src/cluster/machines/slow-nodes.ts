@@ -10,6 +10,8 @@ const cpuBudgetMs = 5000;
 const longestWaitMs = 180_000;
 const retries = 4;
 const retryMs = 200;
+/** A busy engine reports the exit of a container seconds late. */
+const exitLagMs = 8000;
 
 /** Returns a function to call at each timeout. It resolves to whether the host has computed since the last call. */
 export function watchProgress(clock: Clock, machine: WatchedMachine): () => Promise<boolean> {
@@ -26,17 +28,22 @@ export function watchProgress(clock: Clock, machine: WatchedMachine): () => Prom
 }
 
 /**
- * Repeats a request to a host a few times, and then for as long as the host makes progress. A failing disk, a crash or
+ * Repeats a request for some seconds, and then for as long as its host makes progress. A failing disk, a crash or
  * another fault may have hit the node, which its status shows only a moment later, so `request` has to check that first.
  */
-export async function withRetries(clock: Clock, machine: WatchedMachine, request: () => Promise<void>): Promise<void> {
-  const makesProgress = watchProgress(clock, machine);
+export async function withRetries(
+  clock: Clock,
+  machine: WatchedMachine | null,
+  request: () => Promise<void>,
+): Promise<void> {
+  const makesProgress = machine && watchProgress(clock, machine);
+  const untilMs = clock.now() + exitLagMs;
   for (let attempt = 0; ; attempt++) {
     try {
       await request();
       return;
     } catch (thrown) {
-      if (attempt >= retries && !(await makesProgress())) throw thrown;
+      if (attempt >= retries && clock.now() >= untilMs && (await makesProgress?.()) !== true) throw thrown;
       await clock.sleep(retryMs);
     }
   }
