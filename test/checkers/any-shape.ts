@@ -89,6 +89,7 @@ const judgeOfData = (name: DataKindName): Judge => ({
     if (flaw !== null) throw new Error(`${flaw} of the picture`);
     pictureBody(drawn, {
       faults: [],
+      marks: [],
       rows: new Set(),
       endNs: history.at(-1)?.time ?? 0,
       byIndex: callsByIndex(pairs(history)),

@@ -1,13 +1,15 @@
 import { expect, it } from 'vitest';
 import { valueOffset } from '../../src/core/value-offset.ts';
+import type { Pair } from '../../src/history/pairs.ts';
 import { valueRangeVerdict } from '../../src/runner/check/value-range.ts';
 import { registerAccesses } from '../../src/workloads/accesses.ts';
 
-const call = (f, value, completion) => ({ invocation: { f, key: 'k', value }, completion });
+const call = (f: string, value: unknown, completion: object) =>
+  ({ invocation: { f, key: 'k', value }, completion }) as Pair;
 
-function warningFor(stored, { offset = valueOffset, error = undefined } = {}) {
+function warningFor(stored: (value: number) => number | null, { offset = valueOffset, error = '' } = {}) {
   const calls = Array.from({ length: 20 }, (_, i) => offset + i + 1).flatMap((value) => [
-    call('write', value, { type: error === undefined ? 'ok' : 'info', value, error }),
+    call('write', value, { type: error === '' ? 'ok' : 'info', value, error }),
     call('read', null, { type: 'ok', value: stored(value) }),
   ]);
   return valueRangeVerdict(calls, registerAccesses)?.warning;

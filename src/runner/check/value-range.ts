@@ -15,7 +15,9 @@ const callsMax = 1000;
 export function valueRangeVerdict(calls: Iterable<Pair>, accessesOf: AccessesOf): Verdict | null {
   const [written, returned] = [new Set<Json>(), new Set<Json>()];
   let isRejected = false;
-  for (const call of Iterator.from(calls).take(callsMax))
+  let count = 0;
+  for (const call of calls) {
+    if (count++ === callsMax) break;
     for (const { kind, value } of accessesOf(call)) {
       if (kind === 'read' || kind === 'take' || kind === 'poll') for (const one of [value].flat()) returned.add(one);
       else if (kind !== 'mismatch' && hasValueOffset(value)) {
@@ -23,6 +25,7 @@ export function valueRangeVerdict(calls: Iterable<Pair>, accessesOf: AccessesOf)
         isRejected ||= rangeError.test(call.completion?.error ?? '');
       }
     }
+  }
   const numbers = [...returned].filter((value) => typeof value === 'number');
   if (written.size === 0 || numbers.some((value) => written.has(value) && Math.fround(value) !== value)) return null;
   if (!isRejected && numbers.every((value) => written.has(value))) return null;
