@@ -112,7 +112,7 @@ interface Queue {
 }
 
 export function nodeTables(options: NodeTablesOptions) {
-  const { delayedBy, namespaceOf, run, serve, retrying = (update) => update() } = options;
+  const { delayedBy, namespaceOf, run, serve, retrying = (once: () => Promise<void>) => once() } = options;
   const networks = new Map<NodeId, Network>();
   let wanted: Wanted = new Map();
   /** The counters of namespaces that no longer exist. */

@@ -158,12 +158,12 @@ it.each([0, 1, 2])('the other nodes get their rules if a node exits before its c
     namespaceOf: async (node) => (hasLeft && node === 'n2' ? null : node),
     async run({ argv: [, network = ''], input }) {
       if (network === '--net=n2' && commandsLeft-- <= 0) throw new Error('cannot open');
-      if (input?.includes('add rule ip clew shape')) shaped.add(network);
+      if (input.includes('add rule ip clew shape')) shaped.add(network);
       return '';
     },
     async serve() {
       listeners++;
-      return () => void listeners--;
+      return () => listeners--;
     },
     retrying: (update) =>
       update().catch(() => {
