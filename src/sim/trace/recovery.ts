@@ -21,14 +21,15 @@ type Recorded = readonly [node: string, event: Pick<NodeEvent, 'kind' | 'name' |
 const changing: readonly ProgramEvent['verb'][] = ['writes', 'appends to', 'cuts', 'syncs', 'removes', 'renames'];
 const changesMax = 5;
 
-export function recoveryTracer(record: (event: Recorded) => void, nowUs: () => number): RecoveryTracer {
+/** `record` calls its argument when the event gets its time, which for a start is only after the next step of the run. */
+export function recoveryTracer(record: (event: () => Recorded) => void, nowUs: () => number): RecoveryTracer {
   /** By node that has started, when each change was last made, the latest last. */
   const changes = new Map<string, Map<string, number>>();
   const unread = new WeakMap<Entry, Recorded>();
   return {
     boots({ name: node, disk }, directory) {
       for (const [name, atUs] of changes.get(node) ?? [])
-        record([
+        record(() => [
           node,
           { kind: lastChangeEvent, name: name.replaceAll(` ${directory}/`, ' '), detail: { agoUs: nowUs() - atUs } },
         ]);
@@ -40,7 +41,7 @@ export function recoveryTracer(record: (event: Recorded) => void, nowUs: () => n
       const found = unread.get(file);
       if (found === undefined) return;
       unread.delete(file);
-      record(found);
+      record(() => found);
     },
     accesses(node, event) {
       const own = changes.get(node);

@@ -323,7 +323,7 @@ export function makeTracer({ isClients, isNode, nowUs, directory }: TracerOption
   let count = 0;
   const add = (note: Note): void => void notes.push(note);
   const tracing: Tracing = { origins, requestOrigins: makeRequestOrigins(), nowUs, add, nextNumber: () => ++count };
-  const recovery = recoveryTracer((event) => add(() => event), nowUs);
+  const recovery = recoveryTracer(add, nowUs);
   return {
     ...origins,
     ...recovery,

@@ -99,7 +99,7 @@ it('says that default ext4 keeps the data of a file that has replaced another', 
 it('a restart records the last of equal changes to a file, and the first read of it', () => {
   const recorded: unknown[] = [];
   const tracer = recoveryTracer(
-    (event) => recorded.push(event),
+    (event) => recorded.push(event()),
     () => 0,
   );
   losses((disk, log) => {
@@ -115,4 +115,21 @@ it('a restart records the last of equal changes to a file, and the first read of
     ['n1', { kind: 'last-change', name: 'writes log' }],
     ['n1', { kind: 'recovery', name: 'log', detail: '12288 B' }],
   ]);
+});
+
+it('the age of a last change counts from the time of its record, which is later than the restart', () => {
+  const pending: (() => unknown)[] = [];
+  let nowUs = 100;
+  const tracer = recoveryTracer(
+    (event) => pending.push(event),
+    () => nowUs,
+  );
+  losses((disk) => {
+    tracer.boots({ name: 'n1', disk }, '/data');
+    tracer.accesses('n1', { verb: 'syncs', file: 'log' });
+    nowUs = 500;
+    tracer.boots({ name: 'n1', disk }, '/data');
+  });
+  nowUs = 570;
+  expect(pending[0]?.()).toMatchObject(['n1', { detail: { agoUs: 470 } }]);
 });
