@@ -80,7 +80,7 @@ async function follow(changes: Partial<FailedRun>) {
   const outcome = { hash: 'same', startMs: 0, cutoff: null, tookMs: { run: 1 } } as FailedRun['outcome'];
   const run = { plan, subject, outcome, directory: folder, observer: silentObserver, isRepeatedAnyway: false };
   return followValues(
-    { ...run, kept: undefined, repeat: null, ...changes },
+    { ...run, endNs: 1e9, kept: undefined, repeat: null, ...changes },
     { key: 'k1', values: [value], fromNs: 100 },
   );
 }
@@ -120,12 +120,26 @@ it('kept files and logs are searched, and excerpts have no part of a secret', as
   writeFileSync(join(folder, 'n1/data/table'), table);
   writeFileSync(join(folder, 'n2/log.jsonl'), `${secret}${' '.repeat(70)}put ${value} ${secret}\n`);
   const data = { path: 'n1/data', files: 1, bytes: table.length };
-  expect(await follow({ kept: { limitMb: 9, nodes: [{ node: 'n1', data, logs: [], omitted: [] }] } })).toMatchObject({
+  const nodes = [
+    { node: 'n1', data, logs: [], omitted: [] },
+    { node: 'n3', data: null, logs: [], omitted: [{ name: 'large', bytes: 1e7 }] },
+  ];
+  expect((await follow({})).problem).toBe('the run has kept no files of its nodes');
+  expect(await follow({ kept: { limitMb: 9, nodes } })).toMatchObject({
     source: 'files',
-    problem: 'the run has no complete copy of the data of n2, n3',
+    problem: 'the run has no complete copy of the data of n3',
     sightings: [
       { node: 'n1', action: 'stored', file: 'n1/data/table', encoding: 'little-endian integer' },
       { node: 'n2', action: 'logged', excerpt: `****** put ${value} ${'*'.repeat(secret.length)}·` },
     ],
   });
+});
+
+it('a short test is repeated, however slow the machine was', async () => {
+  const slow = {
+    outcome: { hash: 'same', startMs: 0, cutoff: null, tookMs: { run: 500_000 } },
+    repeat: async () => 'same',
+  };
+  expect((await follow({ ...slow, endNs: 60e9 })).problem).toBeUndefined();
+  expect((await follow({ ...slow, endNs: 3600e9 })).problem).toContain('too long to repeat');
 });

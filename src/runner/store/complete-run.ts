@@ -35,7 +35,8 @@ export async function completeRun(run: OpenedRun, execution: Execution, results:
   if (damaged !== null) {
     const { followValues } = await import('./values/follow.ts');
     const repeat = isSimulated ? repeatOnce : null;
-    const failed = { ...run, outcome, kept: results.kept, repeat, isRepeatedAnyway: needsMessages };
+    const endNs = outcome.compactHistory.at(outcome.compactHistory.length - 1)?.time ?? 0;
+    const failed = { ...run, outcome, endNs, kept: results.kept, repeat, isRepeatedAnyway: needsMessages };
     await writeJson(runFile(directory, 'valuePath'), await followValues(failed, damaged));
   }
   if (needsMessages) await repeatOnce({ signal });

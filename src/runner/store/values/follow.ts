@@ -14,13 +14,17 @@ import type { Repetition } from '../record-run.ts';
 import { searchKeptFiles } from './kept-files.ts';
 import { storedSightings, withinLimit } from './sightings.ts';
 
-/** A run that took longer is not repeated for its values alone. */
+/** A run is not repeated for its values alone if it exceeds both. The wall time alone depends on the machine's load. */
+const simulatedNsMax = 300e9;
 const runMsMax = 120_000;
-const replayMsMax = 2 * runMsMax;
+/** How many times as long as the run its replay may take. */
+const slowdownMax = 3;
 const filesMsMax = 20_000;
 
 export interface FailedRun extends Pick<OpenedRun, 'plan' | 'subject' | 'directory' | 'observer' | 'signal'> {
   readonly outcome: Pick<Outcome, 'hash' | 'startMs' | 'cutoff' | 'tookMs'>;
+  /** The time of the history's last record. */
+  readonly endNs: number;
   readonly kept: KeptFiles | undefined;
   /** Repeats a simulated run, and returns its hash. Null for a real one. */
   readonly repeat: ((repetition: Repetition) => Promise<string | null>) | null;
@@ -48,7 +52,7 @@ export async function followValues(run: FailedRun, { key, values: all, fromNs }:
     ...nothing,
   };
   if (values.length === 0) return { ...path, problem: 'the values are too common to recognize' };
-  const limitMs = run.repeat === null ? filesMsMax : replayMsMax;
+  const limitMs = run.repeat === null ? filesMsMax : slowdownMax * Math.max(runMsMax, run.outcome.tookMs.run);
   const timeout = run.isRepeatedAnyway ? undefined : AbortSignal.timeout(limitMs);
   const signal = AbortSignal.any([run.signal, timeout].filter((one) => one !== undefined));
   try {
@@ -70,7 +74,8 @@ export async function followValues(run: FailedRun, { key, values: all, fromNs }:
       omitted: omitted + trusted.length - kept.length,
     };
   } catch (thrown) {
-    if (timeout?.aborted === true) return { ...path, problem: `the search took more than ${limitMs / 1000} s` };
+    if (timeout?.aborted === true)
+      return { ...path, problem: `the search took more than ${Math.floor(limitMs / 1000)} s` };
     return {
       ...path,
       problem: signal.aborted ? 'the search was interrupted' : `the search failed: ${messageOf(thrown)}`,
@@ -81,7 +86,8 @@ export async function followValues(run: FailedRun, { key, values: all, fromNs }:
 async function find(run: FailedRun, search: ValueSearch, signal: AbortSignal): Promise<Result> {
   const { plan, directory, kept, outcome, observer, repeat } = run;
   if (repeat === null) return searchKeptFiles({ directory, kept, nodes: machinesOf(plan) }, search, signal);
-  if (outcome.cutoff !== null || (outcome.tookMs.run > runMsMax && !run.isRepeatedAnyway))
+  const isLong = run.endNs > simulatedNsMax && outcome.tookMs.run > runMsMax;
+  if (outcome.cutoff !== null || (isLong && !run.isRepeatedAnyway))
     return { ...nothing, problem: 'the run is too long to repeat; "explain" makes a shorter one' };
   observer.onEvent({ kind: 'message', level: 'info', text: 'repeating the run to follow the damaged value' });
   let result = (): RawSightings => nothing;

@@ -33,8 +33,11 @@ export async function searchKeptFiles({ directory, nodes, kept }: KeptRun, searc
       await searchFile(node, 'stored', path);
     for (const path of [...logs.map((log) => join(directory, log.path)), nodeLogFile(directory, node)])
       if (existsSync(path)) await searchFile(node, 'logged', path);
-    if (data === null || omitted.length > 0 || error !== undefined) incomplete.push(node);
+    if (omitted.length > 0 || error !== undefined) incomplete.push(node);
   }
+  // A node without files has no entry.
+  if ((kept?.nodes.length ?? 0) === 0)
+    return { sightings, omitted: 0, problem: 'the run has kept no files of its nodes' };
   const problem = `the run has no complete copy of the data of ${incomplete.join(', ')}`;
   return { sightings, omitted: 0, ...(incomplete.length > 0 && { problem }) };
 }
