@@ -37,6 +37,14 @@ export function plainMarkdown(text: string): string {
     .replaceAll(/(?<=:)\/\/|www(?=\.)/g, (link) => `&#${String(link.charCodeAt(0))};${link.slice(1)}`);
 }
 
+/** For Markdown that is also read unrendered: text with special characters becomes a code span. Not for table cells. */
+export function readableMarkdown(text: string): string {
+  const line = visibleLine(shorten(text, textMax));
+  if (plainMarkdown(text) === line) return line;
+  const fence = '`'.repeat(1 + Math.max(0, ...Array.from(line.matchAll(/`+/g), ([run]) => run.length)));
+  return [fence, line, fence].join(fence.length > 1 ? ' ' : '');
+}
+
 const row = (...cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
 /** A section of Markdown to append to the summary file, as lines without a last newline. */

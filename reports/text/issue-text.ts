@@ -2,7 +2,7 @@
 
 import type { Finding } from '../../checkers/finding.ts';
 import { callsOf, findingsIn } from '../run/evidence.ts';
-import { plainMarkdown } from './github.ts';
+import { readableMarkdown } from './github.ts';
 import { leadSentences } from '../run/lead.ts';
 import { clientOf, describeWrong, type Call } from '../run/operations.ts';
 import type { ReportSubject } from '../run/subject.ts';
@@ -24,7 +24,7 @@ export function issueText(subject: ReportSubject, summary: Summary, explanation:
   const untilNs = explanation?.steps.at(-1)?.ns ?? summary.endNs;
   const faults = subject.faults === null ? null : faultLines(subject, summary, untilNs);
   return [
-    `**${plainMarkdown(subject.title)}**: ${[...leadSentences(summary.lead, subject.hasTimes), summary.reason].map(plainMarkdown).join(' ')}`,
+    `**${readableMarkdown(subject.title)}**: ${[...leadSentences(summary.lead, subject.hasTimes), summary.reason].map(readableMarkdown).join(' ')}`,
     ...section('The servers:', serverLines(subject)),
     // The story of a key has its operations.
     ...(explanation?.focus === undefined

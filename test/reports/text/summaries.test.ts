@@ -1,7 +1,7 @@
 import { createColors } from 'picocolors';
 import { describe, expect, it } from 'vitest';
 import type { Composed } from '../../../checkers/verdict.ts';
-import { plainMarkdown, renderGithub } from '../../../reports/text/github.ts';
+import { plainMarkdown, readableMarkdown, renderGithub } from '../../../reports/text/github.ts';
 import { renderJunit } from '../../../reports/text/junit.ts';
 import { renderTerminal } from '../../../reports/text/terminal.ts';
 import { hostileRun } from '../hostile-run.ts';
@@ -115,4 +115,12 @@ describe('the GitHub summary', () => {
     expect(plainMarkdown('a\u202eb\u001b')).toBe('a&#92;u202eb&#92;u001b');
     expect(renderGithub(hostileRun())).not.toMatch(/&#(27|8238|65535);/);
   });
+});
+
+it.each([
+  ['k1 = 2', 'k1 = 2'],
+  ['k1 = [1,2]', '`k1 = [1,2]`'],
+  ['a` <b> ``', '``` a` <b> `` ```'],
+])('the issue text quotes %s without entities', (text, markdown) => {
+  expect(readableMarkdown(text)).toBe(markdown);
 });
