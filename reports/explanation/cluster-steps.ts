@@ -1,7 +1,7 @@
 /** Reads the steps of a cluster from its trace and history: leaders, faults, exits and restarts. */
 
 import { describeSite } from '../../src/cluster/sites.ts';
-import { fieldsOf } from '../../src/core/json.ts';
+import { fieldsOf, listOf, textOf } from '../../src/core/json.ts';
 import { isLeading } from '../../src/core/roles.ts';
 import { baseName, idleFate } from '../../src/history/nemesis-record.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
@@ -24,6 +24,10 @@ export interface ClusterStep extends Candidate {
   readonly endNs: number;
   /** Another node, or one that only the logs name, takes the lead. */
   readonly failover?: { readonly from: string | undefined };
+  /** The node gives up the lead. */
+  readonly isDemotion?: boolean;
+  /** The nodes at both ends of the links that a partition cuts. `nodes` has only its targets. */
+  readonly cutNodes?: readonly string[];
   /** The restarts after an exit. They are shown with it, so that no node seems to act while it is down. */
   readonly restarts?: readonly ClusterStep[];
   /** The disk lost data. */
@@ -132,6 +136,7 @@ function reportedLeaders(stories: readonly NodeStory[], termName: string): reado
         kind: 'leader',
         ...at([node], next.fromNs),
         label: 'steps down',
+        isDemotion: true,
         text,
       },
     ];
@@ -218,6 +223,7 @@ export function faultSteps(faults: readonly FaultInterval[]): readonly ClusterSt
         ...(reconfigurations.includes(kind) && { nodes: [] }),
         endNs: ended ? toNs : Infinity,
         ...(ended && { untilNs: toNs }),
+        ...(fault.cut !== undefined && { cutNodes: listOf(fieldsOf(fault.done)['edges']).flatMap(listOf).map(textOf) }),
         label: faultName(fault),
         text: `${describeFault(fault)}${effect === 'absent' ? ' (no measured effect)' : ''}`,
       };

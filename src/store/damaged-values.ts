@@ -27,6 +27,8 @@ export interface KeyAnomaly {
   readonly other?: Access | undefined;
   /** Without `other`: a concurrent or earlier update, if possible one of the key that survived. Its bytes show where those of an update can be seen. */
   readonly previous?: Access | undefined;
+  /** The first later element that the wrong read has. Its bytes may show where it overtook the missing one. */
+  readonly next?: Access | undefined;
   /** The wrong result, if there is one. */
   readonly result?: Access | undefined;
   /** In place of a result: the replica that differs from the others at the end. */
@@ -198,6 +200,12 @@ function previousOf({ update, result }: KeyAnomaly, { updates, deliveries }: Key
   return candidates.findLast(({ value }) => survived.has(canonical(value)));
 }
 
+function nextOf({ kind, update, result }: KeyAnomaly, { updates }: KeyEvidence): Access | undefined {
+  if (update.kind !== 'add' || result?.kind !== 'read' || (kind !== 'missing' && kind !== 'diverged')) return undefined;
+  const survived = new Set(listOf(result.value).map(canonical));
+  return updates.find((one) => precedes(update, one) && survived.has(canonical(one.value)));
+}
+
 /** Each cited access is compared with the others, and one poll may have any number. */
 const citedMax = 2000;
 
@@ -243,6 +251,7 @@ export function anomalyOf(
           ? anomaly
           : {
               ...anomaly,
+              next: nextOf(anomaly, ofKey),
               previous: previousOf(anomaly, ofKey) ?? neighbours.get(anomaly.update.call.invocation.index),
             };
     }
@@ -273,7 +282,7 @@ export function anomalyOfReplicas(
 
 export interface DamagedValues {
   readonly key: string;
-  /** The value of the update at issue, and then that which shows in its place, or else an earlier one. */
+  /** The value of the update at issue, and then that which shows in its place, or else an earlier and a later one. */
   readonly values: readonly Json[];
   /** When the first of their updates began, in ns. Earlier bytes can't be those values. */
   readonly fromNs: number;
@@ -294,7 +303,9 @@ export function damagedValues(
       ? anomalyOfReplicas(failure.subject, callsOf(compact), accessesOf)
       : anomalyOf(failure, cited, callsOf(compact), accessesOf);
   if (anomaly === null) return null;
-  const updates = [anomaly.update, anomaly.other ?? anomaly.previous].filter((update) => update !== undefined);
+  const updates = [anomaly.update, anomaly.other ?? anomaly.previous, anomaly.next].filter(
+    (update) => update !== undefined,
+  );
   return {
     key: anomaly.update.key,
     values: updates.map(({ value }) => value),

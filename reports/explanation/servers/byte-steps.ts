@@ -9,7 +9,7 @@ import { present, shown } from './story.ts';
 
 const fileLengthMax = 28;
 /** What a node does this soon after it gets a value is one step. */
-const togetherNs = 0.1e9;
+export const togetherNs = 0.1e9;
 
 export const fileOf = ({ file = '' }: Sighting): string => shortenMiddle(file.replace(/^.*\//, ''), fileLengthMax);
 const peerOf = ({ peer = '' }: Sighting): string => (peer === 'clients' ? 'a client' : peer);

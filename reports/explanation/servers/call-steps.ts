@@ -34,12 +34,13 @@ function nameOf({ kind, call: { invocation } }: Access): string {
 
 export const updateLabel = (update: Access): string => `${nameOf(update)} ${shown(update.value)}`;
 
-/** `acknowledges the write of 17 to k3`. */
-export function describeUpdate(update: Access): string {
+/** `acknowledges the write of 17 to k3`, or with `isPending`, `is sent the write of 17 to k3`. */
+export function describeUpdate(update: Access, isPending = false): string {
   const { kind, key, value, offset, call } = update;
   const object = kind === 'increment' ? `${shown(key)} by ${shown(value)}` : `${shown(value)} to ${shown(key)}`;
   const name = nameOf(update) === 'cas' ? 'conditional write' : nameOf(update);
   const what = `${call.invocation.f === 'txn' ? "a transaction's" : 'the'} ${name} of ${object}`;
+  if (isPending) return `is sent ${what}`;
   if (isAcknowledged(update)) return `acknowledges ${what}${offset === undefined ? '' : ` at offset ${offset}`}`;
   if (!hasFailed(update)) return `is sent ${what}; the outcome is unknown`;
   const error = call.completion?.error ?? '';

@@ -5,8 +5,8 @@
 
 import { isAcknowledged, occurrences, precedes, type KeyAnomaly } from '../../../src/store/damaged-values.ts';
 import type { Call } from '../../run/operations.ts';
-import type { Candidate } from '../evidence.ts';
-import { describeSighting, fileOf, sightingStep } from './byte-steps.ts';
+import type { Candidate, CandidateLink } from '../evidence.ts';
+import { describeSighting, fileOf, sightingStep, togetherNs } from './byte-steps.ts';
 import { carries, isBetweenNodes, type ByteTrail, type TimedSighting } from './byte-trail.ts';
 import type { Observations } from './observations.ts';
 import { exitsOf, failoversIn } from './relevant-events.ts';
@@ -24,12 +24,19 @@ export interface ByteEvidence {
   readonly trail: ByteTrail;
   /** Of the value in its place, or else of an earlier one. */
   readonly control: ByteTrail;
+  /** Of a later element that the wrong result has. */
+  readonly next: ByteTrail;
   /** The node whose data the wrong result came from: the one that answered, or the only store behind it. */
   readonly source: string | null;
 }
 
 export interface Diagnosis extends Pick<Wording, 'ofUpdate' | 'ofResult'> {
   readonly steps?: readonly Candidate[];
+  readonly links?: readonly CandidateLink[];
+  /** When a node sent the message that repeated or skipped the value. */
+  readonly sentNs?: number | undefined;
+  /** Where the value was before it was skipped. */
+  readonly held?: TimedSighting | undefined;
   /** One of `steps`, or a call of the story. */
   readonly damage?: Candidate | Call | undefined;
   /** When a restart or a power cut took the value, which makes other faults irrelevant. */
@@ -80,6 +87,27 @@ function takenUnseen({ anomaly: { update, result }, trail }: ByteEvidence): Diag
   };
 }
 
+/**
+ * A node that keeps the element sends the source one that it got later. The step is not marked: the element may have
+ * been due in an earlier message, or from another node.
+ */
+function overtaken({ trail, control, next, source, anomaly: { update }, observations }: ByteEvidence): Diagnosis {
+  if (update.kind !== 'add' || trail.of('send').some(({ peer }) => peer === source)) return {};
+  const keepers = observations.elsewhere.filter((one) => occurrences(one, update) > 0).map(({ call }) => nodeOf(call));
+  for (const later of [control, next])
+    for (const sent of later.of('send').filter(({ node, peer }) => peer === source && keepers.includes(node))) {
+      const arrivalOf = (one: ByteTrail) => one.of(trail.writers.length > 0 ? 'write' : 'receive', sent.node)[0];
+      const [held, second] = [arrivalOf(trail), arrivalOf(later)];
+      if (held === undefined || second === undefined || held.ns >= second.ns || second.ns > sent.ns) continue;
+      // A response to the sender may quote the value.
+      const [receipt] = later.at(source);
+      if (receipt?.action !== 'receive' || receipt.peer !== sent.node) continue;
+      const clause = `${describeSighting(sent, shown(later.value))}, but is not seen to send it ${shown(trail.value)}, which came first`;
+      return { steps: [sightingStep(sent, later.value, clause)], sentNs: sent.ns, held };
+    }
+  return {};
+}
+
 /** The node that answered never got the value. */
 function notReplicated(evidence: ByteEvidence): Diagnosis | undefined {
   const { trail, control, source, anomaly, observations, events, period } = evidence;
@@ -95,13 +123,13 @@ function notReplicated(evidence: ByteEvidence): Diagnosis | undefined {
   const { update } = anomaly;
   const ofResult = `; ${shown(trail.value)} is not seen to reach ${source}`;
   const [holder, ...others] = new Set(trail.all.map(({ node }) => node));
-  if (anomaly.kind === 'diverged') return { ofResult };
+  if (anomaly.kind === 'diverged') return { ofResult, ...overtaken(evidence) };
   if (observations.recovery !== undefined) return { ofResult, damage: observations.firstBad?.call };
   const isReplaced = exitsAt(evidence, holder ?? null).length > 0 || failoversIn(events, period).length > 0;
-  if (others.length > 0 || !isAcknowledged(update)) return { ofResult };
+  if (others.length > 0 || !isAcknowledged(update)) return { ofResult, ...overtaken(evidence) };
   const isSent = trail.of('send').some((one) => isBetweenNodes(one) && one.ns <= endOf(update.call));
   const ofUpdate = isSent ? ', before any other node has received it' : ', before sending it to any other node';
-  return { ofUpdate, ofResult, damage: isReplaced ? update.call : undefined };
+  return { ofUpdate, ofResult, ...(isReplaced ? { damage: update.call } : overtaken(evidence)) };
 }
 
 /** Every copy on a disk is gone, and the copies in memory went with a restart. */
@@ -200,6 +228,40 @@ function lostInRace(evidence: ByteEvidence): Diagnosis | undefined {
   return isCalm && isGone ? { mayBeRace: true, steps: [step], damage: step } : undefined;
 }
 
+/** The node that answered has itself removed the element from its files, as when it installs a snapshot. */
+function removedFromFile(evidence: ByteEvidence): Diagnosis | undefined {
+  const { trail, control, source, anomaly, observations, period } = evidence;
+  const loss = source === null ? undefined : trail.lossAt(source);
+  const steps = lossSteps(evidence);
+  if (loss === undefined || loss.action === 'lost') return undefined;
+  if (anomaly.update.kind !== 'add' || observations.firstBad?.kind !== 'read') return undefined;
+  const isRecent = ({ ns }: TimedSighting): boolean => ns <= loss.ns && ns >= loss.ns - togetherNs;
+  // Only a file that has just got the other element shows that its new format hides nothing.
+  const isLegible =
+    control.lossAt(loss.node) === undefined &&
+    [...control.of('write', source), ...control.of('rename', source)].some(
+      (one) => one.file === loss.file && isRecent(one),
+    );
+  // If the other replicas lack it too, the cluster has rolled it back, for an earlier reason.
+  const isOwnLoss = isKeptElsewhere(evidence) || ![...trail.all, ...control.all].some(isBetweenNodes);
+  const isInMemory = period.goodNs > loss.ns || trail.of('send', source).some(({ ns }) => ns > loss.ns);
+  if (!isLegible || isInMemory || observations.recovery !== undefined || !isOwnLoss) return { steps, mayBeRace: true };
+  const receipt = control.of('receive', source).filter(isBetweenNodes).findLast(isRecent);
+  const cause =
+    receipt &&
+    !trail.of('receive', source).some(isRecent) &&
+    sightingStep(
+      receipt,
+      control.value,
+      `${describeSighting(receipt, shown(control.value))}; ${shown(trail.value)} is not seen with it`,
+    );
+  return {
+    steps: present([steps[0], cause]),
+    damage: steps[0],
+    isLatent: exitsAt(evidence, source, loss.ns).length > 0,
+  };
+}
+
 /** Nothing visible happened to the value, so its node has dropped it in memory, or has answered from older data. */
 function heldButNotReturned(evidence: ByteEvidence): Diagnosis | undefined {
   const {
@@ -243,15 +305,24 @@ const settleNs = 0.5e9;
 /** The node got or wrote the element a second time. A store that rewrites a whole list also repeats the earlier element. */
 function repeated({ trail, control, source, anomaly }: ByteEvidence): Diagnosis | undefined {
   if (control.all.length === 0 || anomaly.result?.kind === 'take') return undefined;
-  const [again] = (['receive', 'write'] as const).flatMap((action) => {
+  const [again, rewrite] = (['receive', 'write'] as const).flatMap((action) => {
     const alone = (one: ByteTrail, other: ByteTrail) =>
       one.of(action, source).filter((seen) => !carries(seen, other.value));
     const [own, usual] = [alone(trail, control), alone(control, trail).length];
     return usual > 0 && own.length === 2 * usual ? own.slice(usual, usual + 1) : [];
   });
   if (again === undefined) return undefined;
-  const step = sightingStep(again, trail.value, `${describeSighting(again, shown(trail.value))} a second time`);
-  return { steps: [step], damage: step };
+  const what = shown(trail.value);
+  const isWritten = rewrite !== undefined && rewrite.ns >= again.ns && rewrite.ns <= again.ns + togetherNs;
+  const also = isWritten ? `, and ${describeSighting(rewrite, 'it')} again` : '';
+  const step = sightingStep(again, trail.value, `${describeSighting(again, what)} a second time${also}`);
+  const sends = trail.of('send', again.peer ?? null).filter(({ peer, ns }) => peer === source && ns <= again.ns);
+  const [, retry] = sends;
+  if (retry === undefined) return { steps: [step], damage: step };
+  const from = sightingStep(retry, trail.value, `${describeSighting(retry, what)} again`);
+  // Of more messages, it is not known which ones arrived.
+  const message = sends.length === 2 && { sentNs: retry.ns, links: [{ from, to: step, label: what }] };
+  return { steps: [step, from], damage: step, ...message };
 }
 
 /** The first rule that fits decides. */
@@ -265,9 +336,10 @@ export function diagnose(evidence: ByteEvidence): Diagnosis {
       notRecovered,
       replacedByOther,
       lostInRace,
+      removedFromFile,
       heldButNotReturned,
     ],
-    diverged: [notReplicated, keptOther, lostFromDisk, neverWritten, notRecovered, heldButNotReturned],
+    diverged: [notReplicated, keptOther, lostFromDisk, neverWritten, notRecovered, removedFromFile, heldButNotReturned],
     duplicate: [repeated],
     rejected: [],
     conflict: [],
@@ -277,7 +349,9 @@ export function diagnose(evidence: ByteEvidence): Diagnosis {
     const diagnosis = rule(evidence);
     // The comparison of replicas does not say which side lacks the value.
     if (diagnosis !== undefined)
-      return evidence.anomaly.node === undefined ? diagnosis : { ...diagnosis, damage: undefined, lossNs: undefined };
+      return evidence.anomaly.node === undefined
+        ? diagnosis
+        : { ...diagnosis, damage: undefined, lossNs: undefined, sentNs: undefined };
   }
   return { mayBeRace: true };
 }

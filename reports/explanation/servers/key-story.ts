@@ -19,6 +19,7 @@ import type { Candidate, Evidence } from '../evidence.ts';
 import type { ExplainedRun, Symptom } from '../symptom.ts';
 import { citedStep } from './cited-steps.ts';
 import { counterSteps } from './counter-steps.ts';
+import { lastRight } from './last-right.ts';
 import { logSteps } from './log-steps.ts';
 import { observationsOf, type Observations } from './observations.ts';
 import { exitsOf, relevantEvents } from './relevant-events.ts';
@@ -125,7 +126,7 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
     ...(isConflict && { badNs: Math.min(whole.badNs, endOf(update.call) + replicationNs) }),
     ...(damage?.kind === 'step' && bytes.lossNs === undefined && bytes.isLatent !== true && { badNs: damage.ns }),
   };
-  const relevant = relevantEvents(events, period, bytes.lossNs);
+  const relevant = relevantEvents(events, period, { ...bytes, damage });
   // What a disk has lost of other data would look like the cause.
   const faults = relevant.steps.map((step) =>
     bytes.isWritten === true ? { ...step, text: step.brief ?? step.text } : step,
@@ -135,12 +136,10 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
   const proof = [...cited].flatMap(([call, step]) => (namesClients && !calls.has(call) ? step : []));
   // A debugger has to attach before an exit, to see the recovery.
   const exit = damage?.kind === 'step' && bytes.lossNs !== undefined ? faults[0] : undefined;
-  const focus = {
-    node:
-      damage?.node ??
-      (mayBeForwarded || whole.goodNs > startOf(update.call) ? (nodes[0] ?? null) : nodeOf(update.call)),
-    ns: exit === undefined ? (damage?.ns ?? whole.goodNs) : exit.ns - 1,
-  };
+  const focus =
+    damage === undefined
+      ? lastRight(anomaly, seen, bytes, period, mayBeForwarded)
+      : { node: damage.node, ns: exit === undefined ? damage.ns : exit.ns - 1 };
   return {
     ...storyOf(whole, focus),
     subject: { keys: [update.key], values },

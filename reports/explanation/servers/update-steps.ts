@@ -11,12 +11,12 @@ import {
   type Access,
   type KeyAnomaly,
 } from '../../../src/store/damaged-values.ts';
-import { count, listed } from '../../format/values.ts';
+import { count, listed, moment } from '../../format/values.ts';
 import { clientOf, type Call } from '../../run/operations.ts';
 import type { Candidate } from '../evidence.ts';
 import { callStep, describeResult, describeUpdate, resultLabel, updateLabel } from './call-steps.ts';
 import type { Observations } from './observations.ts';
-import { nodeOf, present, shown, startOf } from './story.ts';
+import { endOf, nodeOf, present, shown, startOf } from './story.ts';
 
 export interface Wording {
   /** The guarantee is about sessions, so it matters who made a call. */
@@ -60,6 +60,12 @@ function describeFlaw(result: Access, { kind, update, other }: KeyAnomaly, acces
   return lacking === 0 || elements.size === 0 ? '' : `, and lacks ${count(lacking, 'other acknowledged element')}`;
 }
 
+/** `, as do n1 and n2`. */
+function describeAlike(results: readonly Access[]): string {
+  const nodes = present(results.map(({ call }) => nodeOf(call))).toSorted();
+  return nodes.length === 0 ? '' : `, as ${nodes.length === 1 ? 'does' : 'do'} ${listed(nodes)}`;
+}
+
 /** The step of each call, the most relevant first. `accesses` are those of the key. */
 export function updateSteps(
   anomaly: KeyAnomaly,
@@ -79,10 +85,16 @@ export function updateSteps(
     kind === 'reordered'
       ? `returns ${shown(one.key)} with ${orderIn(one)}`
       : describeResult(one, [...present([update, other]), ...(one.call === result?.call ? related : [])]);
+  // Rows are in the order of their starts, so an acknowledgement would seem to precede these reads.
+  const reads = present([lastGood, firstBad, result, ...elsewhere]).filter((one) => one.kind === 'read');
+  const isPending = (one: Access): boolean =>
+    isAcknowledged(one) && reads.some(({ call }) => startOf(call) > startOf(one.call) && endOf(call) < endOf(one.call));
+  const lateEnd = (one: Access): string =>
+    isUpdate(one) && isPending(one) ? `, and acknowledges it only at ${moment(endOf(one.call))}` : '';
   const add = (access: Access | undefined, more: (one: Access) => string, isWrong = false, adverb = ''): void => {
     if (access === undefined || steps.has(access.call)) return;
     const [label, clause] = isUpdate(access)
-      ? [updateLabel(access), describeUpdate(access)]
+      ? [updateLabel(access), describeUpdate(access, isPending(access))]
       : [labelOf(access), clauseOf(access)];
     const client = namesClients ? ` for ${clientOf(access.call)}` : '';
     steps.set(access.call, callStep(access.call, label, `${adverb}${clause}${client}${more(access)}`, isWrong));
@@ -95,20 +107,40 @@ export function updateSteps(
   const fate = isUndelivered ? '; no consumer ever gets it' : '';
   const isOfUpdates = result === undefined && kind !== 'diverged';
   const isOtherWrong = isOfUpdates && !isUndelivered && startOf((other ?? update).call) >= startOf(update.call);
-  add(update, (one) => basis(one) + describeOverlap(one, other) + ofUpdate + fate, isOfUpdates && !isOtherWrong);
+  add(
+    update,
+    (one) => basis(one) + describeOverlap(one, other) + lateEnd(one) + ofUpdate + fate,
+    isOfUpdates && !isOtherWrong,
+  );
   const isFirst = firstBad?.call === result?.call;
-  add(firstBad, (one) => describeFlaw(one, anomaly, namesClients ? [] : accesses) + ofResult, isFirst);
-  add(result, () => (kind === 'diverged' ? ' in the end' : ''), true, 'still ');
-  add(other, (one) => basis(one) + describeOverlap(one, update), isOtherWrong);
+  // Two rows have the wrong result already. Another node gets a third only if it had that result earlier.
+  const same = elsewhere.filter(
+    (one) =>
+      !isFirst &&
+      firstBad !== undefined &&
+      !precedes(one, firstBad) &&
+      [firstBad, result ?? firstBad].every((bad) => clauseOf(bad) === clauseOf(one)),
+  );
+  add(
+    firstBad,
+    (one) =>
+      (kind === 'diverged' ? '' : describeAlike(same)) +
+      describeFlaw(one, anomaly, namesClients ? [] : accesses) +
+      ofResult,
+    isFirst,
+  );
+  add(result, () => (kind === 'diverged' ? ` in the end${describeAlike(same)}` : ''), true, 'still ');
+  add(other, (one) => basis(one) + describeOverlap(one, update) + lateEnd(one), isOtherWrong);
   add(lastGood, (one) => (result?.kind === 'take' && overlap(one, result) ? ', overlapping its other delivery' : ''));
   add(recovery, () => '', false, 'now ');
-  const alike = Map.groupBy(elsewhere, labelOf);
+  const alike = Map.groupBy(
+    elsewhere.filter((one) => !same.includes(one)),
+    labelOf,
+  );
   const differsFirst = (group: readonly Access[]): number => -Math.min(1, occurrences(group[0] ?? update, update));
   for (const group of [...alike.values()].sort((a, b) => differsFirst(a) - differsFirst(b)).slice(0, otherResultsMax)) {
     const [first, ...rest] = group.sort((a, b) => startOf(a.call) - startOf(b.call));
-    const nodes = present(rest.map(({ call }) => nodeOf(call)));
-    const also = nodes.length === 0 ? '' : `, as ${nodes.length === 1 ? 'does' : 'do'} ${listed(nodes)}`;
-    add(first, () => `${kind === 'diverged' ? ' in the end' : ''}${also}`);
+    add(first, () => `${kind === 'diverged' ? ' in the end' : ''}${describeAlike(rest)}`);
   }
   return steps;
 }

@@ -1,10 +1,10 @@
 /** What the search for a value's bytes adds to its story, or why it adds nothing. */
 
 import { equal, type Json } from '../../../src/core/json.ts';
-import { isAcknowledged, overlap } from '../../../src/store/damaged-values.ts';
+import { isAcknowledged, overlap, type Access } from '../../../src/store/damaged-values.ts';
 import type { ValuePath } from '../../../src/store/value-path.ts';
 import { listed, sentence } from '../../format/values.ts';
-import type { Candidate, CandidateLink } from '../evidence.ts';
+import type { Candidate } from '../evidence.ts';
 import { arrivalAt, fileOf, linksBetween } from './byte-steps.ts';
 import { ByteTrail, carries, isBetweenNodes } from './byte-trail.ts';
 import { diagnose, lossSteps, type ByteEvidence, type Diagnosis } from './damage.ts';
@@ -13,7 +13,7 @@ import { nodeOf, present, shown, startOf } from './story.ts';
 export interface ValueStory extends Diagnosis {
   /** How the value reached the nodes. They tell less than `steps`. */
   readonly arrivals?: readonly Candidate[];
-  readonly links?: readonly CandidateLink[];
+  readonly trail?: ByteTrail;
   /** The value was seen in a file, so its loss from that file would show too. */
   readonly isWritten?: boolean;
   readonly notes: readonly string[];
@@ -23,15 +23,21 @@ export interface ValueStory extends Diagnosis {
 
 const arrivalsMax = 3;
 
-/** Kept files have no times, so they give no step. */
-function describeKept({ sightings }: ValuePath, value: Json): string | undefined {
+/** `n1 (wal) and n2 (db)`; undefined if no kept file has the value. */
+function keptPlaces({ sightings }: ValuePath, value: Json): string | undefined {
   const stored = sightings.filter((one) => one.action === 'stored' && carries(one, value));
   const places = [...Map.groupBy(stored, ({ node }) => node)].flatMap(([node, [one]]) =>
     one ? `${node} (${fileOf(one)})` : [],
   );
-  return places.length === 0
-    ? undefined
-    : `After the run, ${shown(value)} was found in the files of ${listed(places)}.`;
+  return places.length === 0 ? undefined : listed(places);
+}
+
+/** Kept files have no times, so they give no step. */
+function describeKept(path: ValuePath, value: Json): string | undefined {
+  const found = [value, ...path.values].find((one) => keptPlaces(path, one) !== undefined);
+  if (found === undefined) return undefined;
+  const absence = found === value ? '' : `${shown(value)} was not found in the kept files, although `;
+  return `After the run, ${absence}${shown(found)} was found in the files of ${keptPlaces(path, found)}.`;
 }
 
 /** If only one node stores the values, and others pass them on for their clients, then those are gateways. */
@@ -46,7 +52,7 @@ function sourceOf(reader: string | null, readNs: number, trails: readonly ByteTr
 type History = Pick<ByteEvidence, 'anomaly' | 'observations' | 'period' | 'events'>;
 
 export function valueStory(path: ValuePath | undefined, history: History): ValueStory {
-  const { update, other, previous, kind } = history.anomaly;
+  const { update, other, previous, next, kind } = history.anomaly;
   const what = `the bytes of ${shown(update.value)}`;
   if (path?.key !== update.key || !path.values.some((one) => equal(one, update.value))) {
     const why = path?.skipped.find(({ value }) => equal(value, update.value))?.why ?? path?.problem;
@@ -56,18 +62,19 @@ export function valueStory(path: ValuePath | undefined, history: History): Value
   const notFound = (where: string): string => sentence(`${what} were not found in ${where}, which proves nothing`);
   if (path.source === 'files')
     return { notes: [describeKept(path, update.value) ?? notFound('the kept files'), ...problem] };
-  const trailOf = ({ value, call } = update): ByteTrail =>
-    new ByteTrail(path.sightings, value, startOf(call), history.period.badNs);
+  const trailOf = (one: Access | undefined): ByteTrail =>
+    one === undefined
+      ? new ByteTrail([], null, 0, 0)
+      : new ByteTrail(path.sightings, one.value, startOf(one.call), history.period.badNs);
   const trail = trailOf(update);
   if (trail.all.length === 0) return { notes: problem.length > 0 ? problem : [notFound('any message or file')] };
-  const second = other ?? previous;
-  const control = second === undefined ? new ByteTrail([], null, 0, 0) : trailOf(second);
+  const control = trailOf(other ?? previous);
   const { firstBad, concurrent } = history.observations;
   const source = sourceOf(history.period.nodes[0] ?? null, firstBad ? startOf(firstBad.call) : Infinity, [
     trail,
     control,
   ]);
-  const evidence = { ...history, trail, control, source };
+  const evidence = { ...history, trail, control, next: trailOf(next), source };
   const diagnosis: Diagnosis = problem.length > 0 ? {} : diagnose(evidence);
   const { steps = kind === 'missing' && update.kind === 'add' ? lossSteps(evidence) : [] } = diagnosis;
 
@@ -96,9 +103,10 @@ export function valueStory(path: ValuePath | undefined, history: History): Value
     ...diagnosis,
     steps,
     nodes,
+    trail,
     isWritten: trail.writers.length > 0,
     arrivals: followed.flatMap((one) => one.steps),
-    links: followed.flatMap(({ links }) => links),
+    links: [...followed, diagnosis].flatMap(({ links = [] }) => links),
     notes: problem.length === 0 && isUnwritten ? [notFound('any file')] : problem,
   };
 }

@@ -13,8 +13,8 @@ import type { TraceRecord } from '../../../src/store/run.ts';
 import { workloads } from '../../../src/workloads/index.ts';
 import { sampleRun } from '../sample-run.ts';
 
-/** It takes 10 ms. */
-type Call = readonly [ms: number, node: string, f: string, value: Json];
+/** It takes 10 ms by default. */
+type Call = readonly [ms: number, node: string, f: string, value: Json, tookMs?: number];
 type Seen = readonly [ms: number, node: string, action: Sighting['action'], value: number, where: string];
 
 interface Case {
@@ -25,16 +25,47 @@ interface Case {
   readonly kind?: string;
   readonly replicas?: ViolationSubject;
   readonly seen?: readonly Seen[];
+  readonly source?: 'replay' | 'files';
+  /** Each cuts one node off until the end. */
+  readonly cuts?: readonly (readonly [ms: number, node: string])[];
   readonly trace?: readonly TraceRecord[];
 }
 
 const base = sampleRun();
 const nodes = ['n1', 'n2', 'n3'];
 
-function explain({ workload, calls, cited, kind = 'not linearizable', replicas, seen, trace = [] }: Case) {
+function explain({
+  workload,
+  calls,
+  cited,
+  kind = 'not linearizable',
+  replicas,
+  seen,
+  source = 'replay',
+  cuts = [],
+  trace = [],
+}: Case) {
+  const faults = cuts.map(([ms, node], id): Omit<Operation, 'index'> => {
+    const others = nodes.filter((one) => one !== node);
+    const done = {
+      nodes: [node],
+      groups: [[node], others],
+      edges: others.flatMap((one) => [
+        [node, one],
+        [one, node],
+      ]),
+    };
+    return {
+      process: 'nemesis',
+      type: 'info',
+      f: 'start-partition',
+      value: { id, shape: 'one', done },
+      time: ms * 1e6,
+    };
+  });
   // Each node serves clients, so none is taken for a store behind the others.
   const history = [...calls, ...nodes.map((node): Call => [9000, node, 'ping', null])]
-    .flatMap(([ms, node, f, value], process) => [
+    .flatMap(([ms, node, f, value, tookMs = 10], process): Omit<Operation, 'index'>[] => [
       {
         process,
         node,
@@ -44,8 +75,9 @@ function explain({ workload, calls, cited, kind = 'not linearizable', replicas, 
         time: ms * 1e6,
         value: ['read', 'dequeue'].includes(f) ? null : value,
       },
-      { process, node, f, key: 'k1', type: 'ok' as const, time: (ms + 10) * 1e6, value },
+      { process, node, f, key: 'k1', type: 'ok' as const, time: (ms + tookMs) * 1e6, value },
     ])
+    .concat(faults)
     .sort((a, b) => a.time - b.time)
     .map((operation, index): Operation => ({ ...operation, index }));
   const [operation = -1, ...others] = cited.map((place) => history.findIndex(({ process }) => process === place));
@@ -63,7 +95,7 @@ function explain({ workload, calls, cited, kind = 'not linearizable', replicas, 
     action,
     values: [value],
     ...(action === 'send' || action === 'receive' ? { peer: where } : { file: where }),
-    ...(['lost', 'remove'].includes(action) && { isLastCopy: true }),
+    ...(['lost', 'remove', 'replace'].includes(action) && { isLastCopy: true }),
   }));
   const subject = subjectOfRun({
     ...base,
@@ -78,7 +110,7 @@ function explain({ workload, calls, cited, kind = 'not linearizable', replicas, 
     },
     results: { version: 1, valid: false, hash: null, tookMs: {}, checkers: { check: verdict } },
     ...(sightings && {
-      valuePath: { version: 1, source: 'replay', key: 'k1', values, skipped: [], encodings: [], omitted: 0, sightings },
+      valuePath: { version: 1, source, key: 'k1', values, skipped: [], encodings: [], omitted: 0, sightings },
     }),
   });
   const summary = summarise(subject);
@@ -335,4 +367,130 @@ describe('the story of a key, with the bytes of its value', () => {
     });
     expect(damage).toBe('203 n1 Receives 1 from n2 during its own write of 2, and ends up with 1.');
   });
+});
+
+describe('a replica that ends without an element', () => {
+  const diverged: Case = {
+    workload: 'set',
+    kind: 'diverged',
+    cited: [3, 4],
+    calls: [
+      [100, 'n1', 'add', 1],
+      [200, 'n3', 'add', 2],
+      [300, 'n1', 'add', 3],
+      [900, 'n2', 'read', [1, 3]],
+      [950, 'n1', 'read', [1, 2, 3]],
+    ],
+  };
+  const replicated = (ms: number, value: number): readonly Seen[] => [
+    [ms, 'n1', 'write', value, 'wal'],
+    [ms + 1, 'n1', 'send', value, 'n2'],
+    [ms + 2, 'n2', 'receive', value, 'n1'],
+    [ms + 3, 'n2', 'write', value, 'wal'],
+  ];
+  const both = [...replicated(102, 1), ...replicated(202, 2)];
+  const loss: Seen = [500, 'n2', 'replace', 2, 'wal'];
+  const snapshot: readonly Seen[] = [[499, 'n2', 'receive', 1, 'n1'], [500, 'n2', 'rename', 1, 'wal'], loss];
+
+  it('has lost it by installing a snapshot', () => {
+    const { rows, damage } = explain({ ...diverged, seen: [...both, ...snapshot] });
+    expect(damage).toMatch(/^500 n2 Replaces wal/);
+    expect(rows).toContain('499 n2 Receives 1 from n1; 2 is not seen with it.');
+  });
+
+  it.each<[string, readonly Seen[], string]>([
+    ['hides all values', [loss, [500, 'n2', 'replace', 1, 'wal']], '0.205s'],
+    ['leaves it in memory', [...snapshot, [600, 'n2', 'send', 2, 'clients']], '0.6s'],
+  ])('has no mark on a snapshot that %s', (_, seen, at) => {
+    const { rows, damage, debug } = explain({ ...diverged, seen: [...both, ...seen] });
+    expect(rows.join()).toContain('500 n2 Replaces wal');
+    expect(damage).toBeUndefined();
+    expect(debug).toContain(`--node n2 --at ${at}`);
+  });
+
+  it('was sent a later one by the node behind a proxy, before any fault', () => {
+    const seen: Seen[] = [
+      ...replicated(102, 1),
+      [201, 'n3', 'send', 2, 'n1'],
+      [203, 'n1', 'write', 2, 'wal'],
+      ...replicated(302, 3),
+    ];
+    const { rows, damage, debug } = explain({ ...diverged, seen, cuts: [[400, 'n2']] });
+    expect(rows).toContain('303 n1 Sends 3 to n2, but is not seen to send it 2, which came first.');
+    expect(rows.join()).not.toContain('network');
+    expect(damage).toBeUndefined();
+    expect(debug).toContain('--node n1 --at 0.203s');
+  });
+});
+
+it('a duplicate has its retry and its second write, and no fault after the retry', () => {
+  const applied = (ms: number, value: number): readonly Seen[] => [
+    [ms, 'n1', 'receive', value, 'n2'],
+    [ms, 'n1', 'write', value, 'wal'],
+  ];
+  const { rows, damage } = explain({
+    workload: 'append',
+    cited: [2],
+    cuts: [[350, 'n2']],
+    calls: [
+      [100, 'n2', 'append', 1],
+      [200, 'n2', 'append', 2, 300],
+      [900, 'n1', 'read', [1, 2, 2]],
+    ],
+    seen: [
+      ...applied(102, 1),
+      [201, 'n2', 'send', 2, 'n1'],
+      [300, 'n2', 'send', 2, 'n1'],
+      ...applied(400, 2),
+      ...applied(410, 2),
+    ],
+  });
+  expect(rows).toContain('300 n2 Sends 2 to n1 again.');
+  expect(rows.join()).not.toContain('network');
+  expect(damage).toBe('410 n1 Receives 2 from n2 a second time, and writes it to wal again.');
+});
+
+it('a stale read during a write has the late acknowledgement, and the partition of another node', () => {
+  const { rows, notes } = explain({
+    workload: 'register',
+    cited: [3, 2, 0],
+    cuts: [[250, 'n2']],
+    calls: [
+      [100, 'n2', 'write', 1],
+      [200, 'n3', 'write', 2, 500],
+      [300, 'n2', 'read', 2],
+      [400, 'n3', 'read', 1],
+    ],
+  });
+  expect(rows[1]).toBe('200 n3 Is sent the write of 2 to k1, and acknowledges it only at 0.700 s.');
+  expect(rows[2]).toMatch(/^250 n2 The network is cut/);
+  expect(notes?.join()).toContain('need not be the cause');
+});
+
+it('a loss at all nodes has the demotion of the leader, and is debugged at its last good read', () => {
+  const role = (ms: number, detail: string) => ({ time: ms * 1e6, node: 'n1', kind: 'probe', name: 'role', detail });
+  const { rows, debug } = explain({
+    workload: 'set',
+    cited: [4, 0],
+    trace: [role(1, 'leader'), role(500, 'follower')],
+    calls: [
+      [200, 'n1', 'add', 2],
+      [300, 'n1', 'read', [2]],
+      [800, 'n3', 'read', []],
+      [801, 'n1', 'read', []],
+      [900, 'n3', 'read', []],
+    ],
+  });
+  expect(rows.slice(2)).toEqual([
+    '500 n1 Steps down, and is follower.',
+    '800 n3 Returns k1 empty, as does n1.',
+    '900 n3 Still returns k1 empty.',
+  ]);
+  expect(debug).toContain('--node n1 --at 0.3s');
+});
+
+it('says that the kept files have another value, but not the lost one', () => {
+  expect(explain({ ...lostElement, source: 'files', seen: [[0, 'n1', 'stored', 1, 'wal']] }).notes).toContain(
+    'After the run, 2 was not found in the kept files, although 1 was found in the files of n1 (wal).',
+  );
 });
