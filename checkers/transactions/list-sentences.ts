@@ -62,12 +62,14 @@ export function headlineOf(graph: Quoted, breach: Breach): string {
   }
   const sentence =
     describeStaleRead(graph, breach.steps) ??
+    describeOvertakenAppend(graph, breach.steps) ??
     describeSkew(graph, breach.steps, skews[kind?.name ?? '']) ??
     describeMissedAppend(graph, breach.steps) ??
     describePartialWrite(graph, breach.steps);
   if (sentence !== null) return sentence;
   const count = new Set(breach.steps.map(({ from }) => from)).size;
-  return `no order of ${count} transactions explains what they read${includedOrder(breach.name)}: ${description}`;
+  const what = kind?.name === 'G0' ? 'the order of their appends' : 'what they read';
+  return `no order of ${count} transactions explains ${what}${includedOrder(breach.name)}: ${description}`;
 }
 
 function includedOrder(anomaly: string): string {
@@ -105,6 +107,18 @@ function describeStaleRead(graph: Quoted, steps: readonly CycleStep[]): string |
   if (proof === null) return null;
   const writer = before.kind === 'session' ? 'it had itself' : `${who(graph, missed.to)} had`;
   return `${describeMiss(graph, missed.from, proof)}, which ${writer} appended before that transaction began (stale read)`;
+}
+
+/** Null unless reads place an append before that of a transaction which had completed earlier. */
+function describeOvertakenAppend(graph: Quoted, steps: readonly CycleStep[]): string | null {
+  const written = steps.find(({ kind }) => kind === 'ww');
+  const isOrdered = steps.some(({ kind }) => kind === 'real-time' || kind === 'session');
+  if (steps.length !== 2 || written === undefined || !isOrdered) return null;
+  const proof = proofOf(graph, written);
+  if (proof === null) return null;
+  const [later, earlier] = [elementOf(graph, proof.first), elementOf(graph, proof.second)];
+  const relation = (graph.place[proof.second] as number) < 0 ? 'without' : 'before';
+  return `a read of ${nameOf(graph, proof.key)} has ${later} ${relation} ${earlier}, though ${who(graph, written.to)} had appended ${earlier} before the transaction that appended ${later} began`;
 }
 
 /** Null unless one read misses an append that a chain of other transactions places before it. */

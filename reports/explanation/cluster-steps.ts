@@ -317,6 +317,15 @@ function describeDisk(
   );
 }
 
+const filesMax = 3;
+
+/** The first few of many files would suggest that the others are intact. The trace, too, lists only some. */
+function lossesOf({ losses }: Outage, { keys, isProtocol }: OutageContext): readonly string[] {
+  return isProtocol && aboutKeys(losses, keys).length > filesMax
+    ? [`loses changes to at least ${losses.length} files`]
+    : losses;
+}
+
 const readsOf = ({ reads }: Outage): readonly string[] => [
   ...new Set(reads.map((record) => `${record.name}: ${detailOf(record)}`)),
 ];
@@ -333,7 +342,7 @@ function downStep(outages: readonly Outage[], fault: FaultInterval | undefined, 
       ...losses.slice(0, itemsMax).map((loss) => `the disk ${loss}`),
     ].map((line) => `${exit.node}: ${line}`),
   );
-  const lost = describeDisk(outages, ({ losses }) => losses, context);
+  const lost = describeDisk(outages, (outage) => lossesOf(outage, context), context);
   const loss = lost === undefined ? '' : `; ${nodes.length === 1 ? 'its' : `${lost.node}’s`} disk ${lost.text}`;
   const step = {
     kind: 'down',

@@ -2,7 +2,7 @@
 
 import type { Finding } from '../../checkers/finding.ts';
 import { textOf } from '../../src/core/json.ts';
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import { validSubject, type ViolationSubject } from '../../src/core/violation-subject.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import { wentWrong } from '../../src/store/trace.ts';
 import {
@@ -63,10 +63,16 @@ export function symptomOf(run: ExplainedRun, summary: Summary, finding: Finding 
   const record = trace.find(wentWrong);
   if (record !== undefined) {
     const { kind, node, name, time: ns, detail } = record;
+    // An invariant may inspect another node than the one whose step it follows.
+    const [other = node, ...more] = validSubject(record.subject)?.nodes ?? [];
+    const text =
+      other !== node && more.length === 0 && nodes.includes(other)
+        ? `detects a violation of “${name}” involving ${other}`
+        : `the invariant “${name}” is violated`;
     const step =
       kind === 'crash'
         ? { ...violation, ns, node, label: 'crashes', text: 'crashes', details: [`${name} ${textOf(detail)}`] }
-        : { ...violation, ns, node, text: `the invariant “${name}” is violated` };
+        : { ...violation, ns, node, text };
     return { subject: subjectOfViolation(record, nodes, vocabulary), calls: [], record, steps: [step], untilNs: ns };
   }
   const { name = '', verdict = { valid: false } } = summary.checkers[0] ?? {};

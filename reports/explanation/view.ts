@@ -27,8 +27,23 @@ function phrasesOf(
   ];
 }
 
-/** Marks only whole words. Small values are common, so `1` is not marked in `n1`, `1.5`, `1 ms`, `process 1` or `term 1`. */
-function highlighted(text: string, phrases: readonly string[]): HtmlContent {
+/** What stands before a value, as opposed to a count, a position or a time. */
+const beforeValue =
+  /(?:[→=] |“|\[(?:[^\]]*[ ,])?|\b(?:(?<!up )to|value|element|with|without|lacks|voted|chosen|accepted|(?:accept|add|append|deliver|enqueue|propose|put|read|return|send|take|write)s?) )$/i;
+
+const stemOf = (word: string): string => word.replace(/\d+$/, '#');
+
+/** Whether a small number after this text is a value of one of the keys. Other keys differ from those in their numbers. */
+function isValueAfter(before: string, keys: readonly string[]): boolean {
+  const key = before
+    .match(/[\w:/-]*\w/g)
+    ?.findLast((word) => /\D/.test(word) && keys.some((one) => stemOf(one) === stemOf(word)));
+  if (key !== undefined && !keys.includes(key)) return false;
+  return beforeValue.test(before) || keys.some((one) => before.endsWith(`${one} `));
+}
+
+/** Marks only whole words. Small values are common, so `1` is not marked in `n1`, `1.5`, `1 ms`, `term 1` or `at 1`. */
+function highlighted(text: string, phrases: readonly string[], keys: readonly string[]): HtmlContent {
   const words = phrases
     .filter((word) => word !== '' && text.includes(word))
     .sort((a, b) => b.length - a.length)
@@ -37,14 +52,17 @@ function highlighted(text: string, phrases: readonly string[]): HtmlContent {
   const pattern = new RegExp(
     `(?<![\\w-]|\\d[.,]|(?:[Pp]rocess|term|ballot|view|epoch|entry|slot|the(?= \\d)) )(${words.join('|')})(?![\\w-]|[.,]\\d| (?:[mµ]?s|bytes|more|other|unsynced|of \\d+)\\b)`,
   );
-  return text.split(pattern).map((part, i) => (i % 2 === 0 ? part : html`<mark>${part}</mark>`));
+  return text.split(pattern).map((part, i, parts) => {
+    const isSubject = i % 2 === 1 && (!/^\d\d?$/.test(part) || isValueAfter(parts.slice(0, i).join(''), keys));
+    return isSubject ? html`<mark>${part}</mark>` : part;
+  });
 }
 
-function rowsOf({ steps, damage }: Explanation, phrases: readonly string[]): readonly Html[] {
+function rowsOf({ steps, damage, subject: { keys = [] } }: Explanation, phrases: readonly string[]): readonly Html[] {
   const resolutionNs = resolutionOf(steps);
   return steps.map((step, i) => {
     const { kind, node, text, details } = step;
-    const sentence = html`${kind === 'violation' && '✗ '}${highlighted(text, phrases)}${i === damage && html` <strong>← ${damageLabel}</strong>`}`;
+    const sentence = html`${kind === 'violation' && '✗ '}${highlighted(text, phrases, keys)}${i === damage && html` <strong>← ${damageLabel}</strong>`}`;
     return html`<li class="is-${kind}${i === damage && ' is-damage'}">
       <span class="ordinal">${i + 1}</span> <small>${timeOf(step, resolutionNs)}</small> <b>${node}</b>
       ${
@@ -52,7 +70,7 @@ function rowsOf({ steps, damage }: Explanation, phrases: readonly string[]): rea
           ? html`<p>${sentence}</p>`
           : html`<details>
               <summary>${sentence}</summary>
-              ${details.map((detail) => html`<samp>${highlighted(detail, phrases)}</samp>`)}
+              ${details.map((detail) => html`<samp>${highlighted(detail, phrases, keys)}</samp>`)}
             </details>`
       }
     </li>`;

@@ -50,3 +50,22 @@ export function shortened(text: string, most: number): string {
 
 export const plainSentence = (text: string): string =>
   sentence(shortened(plainText(text).replace(/\.$/, ''), sentenceWordsMax)).replace(/…\.$/, '…');
+
+/** A verb in the third person. In `cars gets`, the first word is who acts. */
+const verb = /(?<!\S|the )(?!(?:as|is|its|ms|this|was|yes) )[a-z-]*[a-rtv-z]s(?![\w-]| (?:gets|has) )/;
+const object =
+  /^ (?:out\b|(?:(?!(?:at|by|for|in|of|on|to|with|after|from) )[a-z]+ )?\w*\d\b(?![.:]\d| (?:more|of|ms)\b))/;
+
+/** The verb of a clause, with its object if that has a number: `wins term 3`. Without such a verb, its first word. */
+export function labelOf(clause: string): string {
+  const found = verb.exec(clause.split(/[(“;:]/)[0] ?? '');
+  if (found === null) return /[\p{L}-]{3,}/u.exec(clause.replace(/^the /, ''))?.[0] ?? 'acts';
+  const rest = clause.slice(found.index + found[0].length).replace(/^ (?:the|an?)(?= )/, '');
+  // By itself, `has` says nothing.
+  const completion = found[0] === 'has' ? /^(?: \d+)? [a-z]+/.exec(rest)?.[0] : undefined;
+  const numbered = completion !== undefined && /^ \d/.test(rest) ? undefined : object.exec(rest)?.[0];
+  const quoted = !['gets', 'sends', 'reports'].includes(found[0])
+    ? undefined
+    : /^ “[a-z-]+(?=[ ”])/.exec(rest)?.[0].replace('“', '');
+  return `${found[0]}${numbered ?? completion ?? quoted ?? ''}`;
+}

@@ -127,13 +127,15 @@ function beginningOfFailure(earlier: readonly Action[], node: string | undefined
  * The power cut that may explain the failure: one since the first operation of the finding, or else one after which the
  * node has responded to nobody else.
  */
-function powerCutBefore(earlier: readonly Action[], { shownBy }: Focus, broken: string | undefined): PowerCut | null {
+function powerCutBefore(earlier: readonly Action[], focus: Focus, broken: string | undefined): PowerCut | null {
+  const { shownBy } = focus;
   const wrong = shownBy.at(-1);
   const answers = earlier.filter(({ kind }) => kind === 'answers');
   const node = broken ?? answers.findLast(({ client }) => wrong !== undefined && client === clientOf(wrong))?.node;
   const firstNs = Math.min(...shownBy.map(({ invocation }) => invocation.time));
   const served = answers.findLast((one) => one.node === node && one.at.ns < firstNs);
-  return lastPowerCut(earlier, node, shownBy.length > 1 ? firstNs : (served?.at.ns ?? -Infinity));
+  const fromNs = shownBy.length > 1 ? firstNs : (served?.at.ns ?? -Infinity);
+  return lastPowerCut(earlier, node, fromNs, requestsThatShow(earlier, focus));
 }
 
 /** The resource that a request changes: `/shows/show0` for `POST /shows/show0/bookings`. */

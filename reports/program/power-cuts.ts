@@ -61,8 +61,16 @@ function describeWriter(request: number | undefined, before: readonly Action[]):
   return `, ${when} “${truncateText(got.text, textMax)}” of ${got.client}`;
 }
 
-/** The node's last power cut since `fromNs` that changed a file; null if there is none. */
-export function lastPowerCut(all: readonly Action[], node: string | undefined, fromNs: number): PowerCut | null {
+/**
+ * The node's last power cut since `fromNs` that changed a file; null if there is none. A cut may damage many files, so those
+ * that the requests `atIssue` wrote are preferred.
+ */
+export function lastPowerCut(
+  all: readonly Action[],
+  node: string | undefined,
+  fromNs: number,
+  atIssue: ReadonlySet<number | null>,
+): PowerCut | null {
   const own = all.filter((action) => action.node === node);
   // Runtimes keep scratch files outside the node's directory, which every cut damages.
   const ofData = own.filter(
@@ -75,8 +83,15 @@ export function lastPowerCut(all: readonly Action[], node: string | undefined, f
   const { ns } = last.at;
   const losses = ofData.filter(({ at }) => at.ns === ns);
   const before = own.filter(({ at }) => at.ns <= ns);
-  const requests = losses.flatMap((loss) => writerOf(loss, before) ?? []);
-  const files = losses
+  const ofIssue = before.filter(({ request }) => atIssue.has(request));
+  const written = losses.filter((loss) => ofIssue.some((one) => isAccessOf(loss, writing, one)));
+  const requests = (written.length > 0 ? written : losses).flatMap((loss) => {
+    const writer = writerOf(loss, before);
+    // A request that the cut interrupted may have destroyed what others wrote.
+    const isFinished = writer !== null && before.some(({ kind, request }) => kind === 'answers' && request === writer);
+    return (isFinished ? writerOf(loss, ofIssue) : null) ?? writer ?? [];
+  });
+  const files = [...new Set([...written, ...losses])]
     .slice(0, filesMax)
     .flatMap(({ event }) => (event?.verb === 'loses' ? describeLoss(event, 'past') : []));
   const more = losses.length > filesMax ? ['lost unsynced changes of other files'] : [];

@@ -114,4 +114,4 @@ export function largestOffset(faults: readonly ClockFault[], check: string, fail
 
 export const describeSkew = ({ node, offsetMs, atMs }: ClockOffset, run = 'this run'): string =>
   `Clocks were skewed in ${run}: ${node}’s was ${describeOffset(offsetMs)} at ${duration(atMs * 1e6)}. ` +
-  'If the system need not survive that, state a lower limit as maxClockSkewMs in its definition.';
+  'That need not be the cause. If the system is not meant to survive such skew, state a lower limit as maxClockSkewMs in its definition.';

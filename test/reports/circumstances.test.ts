@@ -63,6 +63,19 @@ describe('a power cut', () => {
     expect(text).not.toContain('before this sync');
   });
 
+  it('is described by the request of the finding, if others lost data too', () => {
+    const put = (ms: number, name: string) => [
+      request(ms, `PUT /${name}`),
+      file(ms, `writes ${name}`),
+      reply(ms + 1, '200'),
+    ];
+    const losses = ['a', 'b'].map((name) => at(20, 'file', `loses the last 2 unsynced bytes of ${name}`));
+    const records = [...put(1, 'a'), ...put(5, 'b'), ...cut.toSpliced(1, 1, ...losses), ...read(40)];
+    const { circumstances, text } = shown(records, [5, 40]);
+    expect(circumstances).toEqual([expect.stringMatching(/responded to “PUT \/b”.* of b; .* of a/)]);
+    expect(text).not.toContain('PUT /a');
+  });
+
   it('is not named for a scratch file, and a restart is shown with the sync before it', () => {
     const scratch = cut.with(1, at(20, 'file', 'loses all 9 unsynced bytes of /tmp/counters'));
     const { circumstances, cause } = shown(

@@ -153,6 +153,26 @@ it('a transaction of which reads have only one append is called partly visible',
   );
 });
 
+it.each([
+  [[2], 'without'],
+  [[2, 1], 'before'],
+])('a cycle of one ww edge and real time is stated by its read of %j', (list, relation) => {
+  const history = historyOf(
+    ['txn', [['append', 'x', 1]]],
+    ['txn', [['append', 'x', 2]]],
+    ['txn', [['r', 'x', null]], { value: [['r', 'x', list]] }],
+  );
+  // A read that began after the appends would show a lost append by itself.
+  const concurrent = [...history.slice(4, 5), ...history.toSpliced(4, 1)].map((one, index) => ({
+    ...one,
+    index,
+    time: index,
+  }));
+  expect(judge(isolation('strict-serializable'), concurrent).reason).toContain(
+    `a read of x has 2 ${relation} 1, though process 0 had appended 1 before`,
+  );
+});
+
 it('a long result keeps the fields that the sentence names', () => {
   const value = Object.fromEntries(Array.from({ length: 40 }, (_, i) => [`n${i}`, 100 + i]));
   const [call] = pairs(historyOf(['read', null, { value }]));

@@ -128,7 +128,14 @@ export function commandSteps(
     calls,
     shown,
     missing,
-  }: { readonly calls: readonly Call[]; readonly shown: readonly Call[]; readonly missing: readonly string[] },
+    decisionNs = -Infinity,
+  }: {
+    readonly calls: readonly Call[];
+    readonly shown: readonly Call[];
+    readonly missing: readonly string[];
+    /** When a node took a decision at issue, such as to restore a snapshot. The state before it is shown for comparison. */
+    readonly decisionNs?: number | undefined;
+  },
   stepOf: (call: Call) => Candidate,
 ): readonly Candidate[] {
   const every = commandsOn(keys, trace, calls, stepOf).toReversed();
@@ -141,7 +148,12 @@ export function commandSteps(
     ...shown.map(clientOf).reverse(),
     ...sessions.flatMap((session) => trace.clients.get(session) ?? []),
   ];
+  const before = all.find(({ step }) => step.ns < decisionNs);
   const ranked = [
+    ...sessions.flatMap((session) =>
+      all.filter(({ concerns }) => concerns.includes(trace.clients.get(session) ?? '')).slice(0, 2),
+    ),
+    ...(before === undefined ? [] : [before]),
     ...(removal === undefined ? [] : [removal]),
     ...every.filter(({ step }) => shown.some(({ invocation }) => invocation.index === step.operation)),
     ...all.filter(({ concerns }) => concerns.some(isAtIssue)).slice(0, 5),
@@ -153,5 +165,7 @@ export function commandSteps(
     ...all.filter(({ client }) => client === undefined).slice(0, 1),
     ...all.slice(0, 6),
   ];
-  return [...new Set(ranked)].map(({ step }) => step);
+  return [...new Set(ranked)].map(({ step }) =>
+    step === before?.step ? { ...step, text: step.longer ?? step.text } : step,
+  );
 }

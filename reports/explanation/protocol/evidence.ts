@@ -1,7 +1,7 @@
 /** Ranks what the trace of a protocol says about a violation: the nodes' own accounts, their commands, states and messages. */
 
 import type { Finding } from '../../../checkers/finding.ts';
-import { fieldsOf } from '../../../src/core/json.ts';
+import { fieldsOf, listOf } from '../../../src/core/json.ts';
 import { isLeading } from '../../../src/core/roles.ts';
 import { wentWrong } from '../../../src/store/trace.ts';
 import { clientsIn, sessionNaming } from '../../protocols/removals.ts';
@@ -19,7 +19,7 @@ import { commandSteps } from './commands.ts';
 import { focusOf, type Focus, type ProtocolTrace } from './focus.ts';
 import { narratedSteps } from './narrated.ts';
 import { decisionsAbout, electionBefore, rankBySubject, rankRepeated, rareSteps, sharedVotes } from './ranking.ts';
-import { describeState, stepCandidate, stepCandidates } from './step-text.ts';
+import { describeState, overtakenBy, stepCandidate, stepCandidates } from './step-text.ts';
 
 function protocolTrace({ recording, nodes, term }: ExplainedRun, { calls }: Summary, untilNs: number): ProtocolTrace {
   const all = recording?.records ?? [];
@@ -53,6 +53,17 @@ function lastLoss(trace: ProtocolTrace, focus: Focus): readonly Candidate[] {
     : stepCandidate({ ...last.step, sent: [last.message], decisions: [] }, trace, focus, last.message);
 }
 
+/** For a subject without keys: those of its sessions' last requests, and those that its transactions share. */
+function impliedKeys({ subject: { sessions = [] }, calls }: Symptom, { steps }: ProtocolTrace): readonly string[] {
+  const requests = steps.flatMap(({ input }) => (input?.kind === 'request' ? [fieldsOf(bodyOf(input))] : []));
+  const used = calls.flatMap(({ invocation }) => [...new Set(listOf(invocation.value).map((part) => listOf(part)[1]))]);
+  const keys = [
+    ...sessions.map((session) => requests.findLast((body) => body['session'] === session)?.['key']),
+    ...used.filter((key, i) => used.indexOf(key) < i),
+  ];
+  return [...new Set(keys)].filter((key) => typeof key === 'string');
+}
+
 type Ranking = Pick<Evidence, 'required' | 'optional' | 'notes' | 'damage'>;
 
 function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, symptom: Symptom): Ranking {
@@ -66,22 +77,31 @@ function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, s
   if (finding?.kind === 'no-progress')
     return { required: symptom.steps, optional: described(rankRepeated(trace)), notes: [] };
   const plainStep = (call: Call): Candidate => operationStep(call, subject, finding);
-  const commandsWith = (stepOf: typeof plainStep) =>
-    commandSteps(subject, trace, { calls: summary.calls, shown: calls, missing: finding?.misses ?? [] }, stepOf);
+  const commandsWith = (stepOf: typeof plainStep, decisionNs?: number) =>
+    commandSteps(
+      subject,
+      trace,
+      { calls: summary.calls, shown: calls, missing: finding?.misses ?? [], decisionNs },
+      stepOf,
+    );
   const wrong = calls.at(-1);
   const decisions = decisionsAbout(trace, focus);
   if (wrong === undefined) {
     const state = trace.steps
       .slice(-1)
       .flatMap((last) => [...focus.places].flatMap((place) => describeState(place, last, trace)));
-    const commands = focus.places.size > 0 ? [] : commandsWith(plainStep);
+    const decision = decisions.at().find(({ node }) => subject.nodes?.includes(node));
+    const commands = focus.places.size > 0 ? [] : commandsWith(plainStep, decision?.ns);
+    const broken = trace.steps.findLast(({ records }) => records.some(wentWrong));
+    const ranked = described(
+      commands.length > 0 ? decisions.kindsAt().slice(0, 2) : rankBySubject(subject, trace, focus),
+    );
     return {
       required: symptom.steps.map((step) => ({ ...step, details: [...step.details, ...state] })),
-      optional: [
-        ...commands.slice(0, 4),
-        ...described(commands.length > 0 ? decisions.kindsAt().slice(0, 2) : rankBySubject(subject, trace, focus)),
-        ...commands,
-      ],
+      optional:
+        commands.length > 0
+          ? [...described([decision]), ...commands.slice(0, 4), ...ranked, ...commands]
+          : ranked.toSpliced(2, 0, ...overtakenBy(broken, trace, focus)),
       notes: [],
     };
   }
@@ -158,7 +178,10 @@ export function protocolEvidence(
   symptom: Symptom,
 ): Evidence {
   const { untilNs, calls, record } = symptom;
-  const { required, optional, notes, damage } = rank(protocolTrace(run, summary, untilNs), summary, finding, symptom);
+  const trace = protocolTrace(run, summary, untilNs);
+  const keys = symptom.subject.keys ?? impliedKeys(symptom, trace);
+  const subject = { ...symptom.subject, ...(keys.length > 0 && { keys }) };
+  const { required, optional, notes, damage } = rank(trace, summary, finding, { ...symptom, subject });
   const withClients = sessionNaming(run.recording?.records ?? [], summary.calls);
   const named = (step: Candidate): Candidate => ({
     ...step,
@@ -171,6 +194,7 @@ export function protocolEvidence(
   const steps = optional.map(named);
   const damaged = steps.find((_, i) => optional[i] === damage);
   return {
+    subject,
     required: required.map(named),
     optional: steps,
     isTraced,

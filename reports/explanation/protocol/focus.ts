@@ -57,11 +57,14 @@ function placesOf({ slots = [], keys = [] }: ViolationSubject, { steps }: Protoc
     steps.flatMap(({ changes }) => changes),
     ({ place }) => place,
   );
+  const isDisputed = (place: string): boolean =>
+    new Set(byPlace.get(place)?.flatMap(({ after }) => after.map(({ what }) => what))).size > 1;
   const named = [
     ...slots
       .map(String)
       .filter((slot) => byPlace.has(slot))
-      .slice(0, 1),
+      .filter((slot, i) => i === 0 || isDisputed(slot))
+      .slice(0, 2),
     // A place may be a key with a round, as in `k0, 5`.
     ...[...byPlace.keys()].filter((place) => keys.includes(wordsIn(place)[0] ?? place)),
   ];

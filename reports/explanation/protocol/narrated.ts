@@ -14,7 +14,7 @@ import { naming, wordsIn } from '../../space-time/named.ts';
 import type { Candidate, Evidence } from '../evidence.ts';
 import type { NodeStep } from '../graph.ts';
 import type { Symptom } from '../symptom.ts';
-import { plainText, shortened } from '../wording.ts';
+import { labelOf, plainText, shortened } from '../wording.ts';
 import type { ProtocolTrace } from './focus.ts';
 import { kindOfText } from './ranking.ts';
 
@@ -35,6 +35,8 @@ interface Step {
   readonly read: Json;
   /** The replica's value before and after the step. */
   readonly values: readonly (string | null)[];
+  /** It states what the replica lost at a restart. */
+  readonly isLoss?: true;
 }
 
 const silenceNs = 1e9;
@@ -93,15 +95,16 @@ export function narratedSteps(
   const [subjects, steps] =
     ofKey.length > 0 ? [[key], ofCopies(ofKey, objectionsOf(key, summary), symptom)] : ofSubjects(all, symptom);
   const wrong = firstWrongStep(steps, subjects, all);
+  const hasOthers = steps.some(({ about }) => !subjects.includes(about));
   const optional = [...new Set([wrong ?? [], steps].flat())].map((step): Candidate => {
     const { at, node, about, text, flaw, source } = step;
     const [first = ''] = text.split('. ');
-    const action = `${subjects.length > 1 ? `${about}: ` : ''}${first.replace(/^the /, '')}`;
+    const action = `${subjects.length > 1 || hasOthers ? `${about}: ` : ''}${first.replace(/^the /, '')}`;
     return {
       kind: 'step',
       ...at,
       node,
-      label: /\b(?!this|has)[a-z]+s\b/.exec(first)?.[0] ?? about,
+      label: step.isLoss === true ? 'state lost' : labelOf(first),
       text: step === wrong ? `${shortened(plainText(action), flawedWordsMax)}; but ${flaw}` : action,
       ...(step !== wrong && first !== text && { longer: `${action}${text.slice(first.length)}` }),
       details: [`${about}: ${text}`, ...(flaw === null ? [] : [`But ${flaw}.`])],
@@ -114,7 +117,10 @@ export function narratedSteps(
   const isSilent = ofKey.length === 0 && untilNs - lastNs >= silenceNs;
   return {
     optional,
-    ...(wrong && optional[0] && { damage: optional[0] }),
+    // After a loss, the first wrong value may only expose it.
+    ...(wrong &&
+      optional[0] &&
+      !steps.some(({ isLoss, node }) => isLoss === true && node === wrong.node) && { damage: optional[0] }),
     notes: isSilent ? [`After ${moment(lastNs)}, no node reports anything for ${listed(subjects)}.`] : [],
   };
 }
@@ -141,6 +147,7 @@ function ofSubjects(all: readonly Step[], symptom: Symptom): readonly [readonly 
   return [
     subjects,
     [
+      ...(own.some(({ flaw }) => flaw !== null) ? [] : interference(own, all, keys)),
       ...firstOfKinds.slice(0, 3),
       ...own.slice(0, 1),
       ...subjects.flatMap((one) => onKeys.find(({ about }) => about === one) ?? []),
@@ -148,6 +155,32 @@ function ofSubjects(all: readonly Step[], symptom: Symptom): readonly [readonly 
       ...byRarity,
     ],
   ];
+}
+
+/**
+ * Where a node returned to an earlier subject on the same keys after it had begun one of these, as for a repeated commit:
+ * that step, and how each subject began and ended at the node. `own` has the latest first.
+ */
+function interference(own: readonly Step[], all: readonly Step[], keys: readonly string[]): readonly Step[] {
+  const isAccess = (step: Step): boolean => step.client === null && mentions(step, keys);
+  const accesses = own.filter(isAccess).reverse();
+  const [first] = accesses;
+  if (first === undefined) return [];
+  const local = all.filter(({ node }) => node === first.node);
+  const before = local.filter(({ at, about }) => at.seq < first.at.seq && own.every((step) => step.about !== about));
+  const earlier = new Map(before.filter(isAccess).map((step) => [step.about, step]));
+  const late = local.find(
+    ({ at, about }) => at.seq > first.at.seq && at.seq < (accesses.at(-1)?.at.seq ?? 0) && earlier.has(about),
+  );
+  if (late === undefined) return [];
+  return [
+    late,
+    own.find(({ node, about }) => node === first.node && about === first.about),
+    first,
+    before.findLast(({ about }) => about === late.about),
+    earlier.get(late.about),
+    accesses.at(-1),
+  ].filter((step) => step !== undefined);
 }
 
 /**
@@ -254,16 +287,25 @@ function ofCopies(
     ...alike.slice(0, beforeMax),
     ...origins.slice(-originsMax),
   ]);
-  return [...ranked].map((step) => ({
-    ...step,
-    text: `${lossBefore(step, steps)}${step.text}`,
-    flaw: step === wrong ? objection(step.read) : null,
-  }));
+  const described = [...ranked].map((step) => ({ ...step, flaw: step === wrong ? objection(step.read) : null }));
+  const losses = [...ranked].flatMap((step) => lossBefore(step, steps) ?? []);
+  // The replica may have lost an update on which the wrong change builds, however long ago.
+  const since = own.filter(({ at: { seq } }) => seq > (alike.at(-1)?.at.seq ?? Infinity));
+  const older = since.flatMap((step) => lossBefore(step, steps) ?? []).slice(0, 1);
+  return described.toSpliced(1, 0, ...losses, ...older);
 }
 
-/** A clause if the replica had lost state since its last change; otherwise empty. */
-function lossBefore(step: Step, all: readonly Step[]): string {
+/** What the replica had lost between its last change and this one; null if nothing. */
+function lossBefore(step: Step, all: readonly Step[]): Step | null {
   const [, left = null] = all.findLast(({ node, at }) => node === step.node && at.seq < step.at.seq)?.values ?? [];
   const [found = null] = step.values;
-  return left === null || found === null || left === found ? '' : `had ${left}, but restarted with ${found}; `;
+  if (left === null || found === null || left === found) return null;
+  return {
+    ...step,
+    source: { ...step.source, sent: [], received: null },
+    at: { ...step.at, seq: step.at.seq - 0.001 },
+    text: `has lost state: ${step.about} was ${left} before its restart, and is now ${found}`,
+    flaw: null,
+    isLoss: true,
+  };
 }

@@ -8,7 +8,7 @@ import { wentWrong } from '../../../src/store/trace.ts';
 import { wordsIn } from '../../space-time/named.ts';
 import { chainTo, quorumOf, removedBy, typeOf, type NodeStep } from '../graph.ts';
 import { isOfOtherKey, type Focus, type ProtocolTrace } from './focus.ts';
-import { isEventProbe, probeOf } from './step-text.ts';
+import { isEventProbe, probeOf, respondsUndecided } from './step-text.ts';
 
 type Steps = readonly NodeStep[];
 
@@ -184,7 +184,9 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
   const lastAt = (at: string | undefined, test: (step: NodeStep) => boolean) =>
     steps.findLast((step) => step.node === at && test(step));
   const chain = activeChain(broken, 6);
-  const milestones = milestonesOf(trace, focus).slice(0, 4);
+  const slotCount = subject.slots?.filter((slot) => focus.places.has(String(slot))).length ?? 0;
+  const milestones = milestonesOf(trace, focus).slice(0, slotCount > 1 ? 6 : 4);
+  const duplicate = chain.slice(0, 2).find(({ isDuplicate }) => isDuplicate);
   const decisions = decisionsAbout(trace, focus);
   const relevant = steps.filter(
     ({ input, sent }) => focus.isRelevant(input?.detail ?? null) || sent.some(({ body }) => focus.isRelevant(body)),
@@ -199,7 +201,11 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
     focus.keys.length === 0 || broken === undefined
       ? undefined
       : relevant.find((step) => hasReply(step) && step.input?.kind !== 'request');
-  const previous = chain.slice(0, 3).map((step) => ({ step, before: previousAlike(step, trace, focus) }));
+  // Beside a duplicate, a similar message of its sender would look like the first of two attempts.
+  const previous = chain
+    .slice(0, 3)
+    .filter((step) => step !== duplicate?.sender)
+    .map((step) => ({ step, before: previousAlike(step, trace, focus) }));
   const sinceNs = Math.max(0, (steps.at(-1)?.ns ?? 0) - recentNs);
   const changing = steps.filter(({ changes }) => changes.some(({ place }) => focus.places.has(place)));
   const forgetting = changing.findLast(({ changes }) =>
@@ -214,7 +220,9 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
   ]);
   const ranked = distinct([
     ...chain.slice(0, broken?.input?.kind === 'sync' ? 2 : 1),
+    duplicate && steps.find(({ received }) => received === duplicate.received),
     forgetting,
+    changing.find((step) => respondsUndecided(step, trace, focus)),
     ...milestones,
     firstReply,
     ...decisions.rivals(firstReply).slice(0, 2),

@@ -8,7 +8,7 @@ import type { Message } from '../../space-time/messages.ts';
 import { naming, wordsIn } from '../../space-time/named.ts';
 import type { Candidate } from '../evidence.ts';
 import { bodyOf, causeOf, quorumOf, removedBy, typeOf, type NodeStep, type StateChange } from '../graph.ts';
-import { firstWords, nodeList, plainText, wordCount } from '../wording.ts';
+import { firstWords, labelOf, nodeList, plainText, wordCount } from '../wording.ts';
 import type { Focus, ProtocolTrace } from './focus.ts';
 
 /** Clauses are added while the sentence stays within this. */
@@ -53,7 +53,13 @@ export const messageDetails = (received: readonly NodeStep[], sent: readonly Mes
 
 function describeHeld(held: readonly Holding[], { termName }: ProtocolTrace): string {
   const texts = Map.groupBy(held, ({ what, round }) => {
-    const command = quote(what.replace(/ \(\d+\.\d+\)$/, ''));
+    // Each command of a batch ends with its session and sequence number.
+    const [first = '', ...others] = what.split(/ \(\d+\.\d+\)(?:, |$)/).filter(Boolean);
+    const whole = [first, ...others].join(', ');
+    const command =
+      others.length === 0 || wordCount(whole) <= quoteWordsMax
+        ? quote(whole)
+        : `a batch of ${others.length + 1} that begins with ${quote(first)}`;
     return what === round || round === '' ? command : `${command} (${/^\d/.test(round) ? `${termName} ` : ''}${round})`;
   });
   const withVoters = [...texts].map(([text, same]) => {
@@ -113,7 +119,7 @@ function describeReports({ records }: NodeStep): string {
 function remarkOn({ received, ns, isDuplicate, isOvertaken }: NodeStep): string {
   const ageNs = ns - (received?.sent.ns ?? ns);
   const remarks = [
-    isDuplicate ? 'a duplicate' : isOvertaken && 'out of order',
+    isDuplicate ? 'duplicated by the network' : isOvertaken && 'out of order',
     ageNs > lateNs && `${duration(ageNs)} old`,
   ].filter(Boolean);
   return remarks.length === 0 ? '' : ` (${remarks.join(', ')})`;
@@ -125,12 +131,31 @@ function describeInput(step: NodeStep, { keys }: Focus): string {
     return `gets ${quote(summaryOf(received ?? { body: input.detail ?? null }))} from ${input.name}${remarkOn(step)}`;
   if (input?.kind === 'request')
     return `gets ${quote(summaryOf({ body: bodyOf(input) }).replaceAll(/,(?: value)?/g, ''))} from ${input.name}`;
-  if (input?.kind === 'timer') return `timer ${quote(input.name)} fires`;
+  if (input?.kind === 'timer') return /^\d+$/.test(input.name) ? 'a timer fires' : `timer ${quote(input.name)} fires`;
   if (input?.kind !== 'sync') return input?.kind === 'start' ? 'starts' : '';
   const writes = listOf(input.detail).map((write) => textOf(write));
   const ofKeys = writes.filter((write) => keys.some((key) => naming(key)(write)));
-  return `syncs ${firstWords((ofKeys.length > 0 ? ofKeys.slice(-1) : writes).join(', '), quoteWordsMax) || 'its disk'}`;
+  const shown = ofKeys.length > 0 ? ofKeys.slice(-1) : writes;
+  // The change of state says more than half of a value that the trace has abbreviated already.
+  const isLong = step.changes.length > 0 && wordCount(shown.join(' ')) > quoteWordsMax;
+  const texts = shown.map((write) => (isLong && write.includes('…') ? write.replace(/ = .*/, '') : write));
+  return `syncs ${firstWords(texts.join(', '), quoteWordsMax) || 'its disk'}`;
 }
+
+/** Whether the node responds to a client in a step that is about a place at issue, and leaves that place undecided. */
+export const respondsUndecided = (
+  { records, changes, decisions }: NodeStep,
+  { placeName }: ProtocolTrace,
+  { places }: Focus,
+): boolean =>
+  records.some(({ kind }) => kind === 'reply') &&
+  changes.some(
+    ({ place, after }) =>
+      places.has(place) &&
+      after.length > 0 &&
+      after.every(({ isDecided }) => !isDecided) &&
+      decisions.some(({ about }) => about === `${placeName} ${place}`),
+  );
 
 /** `sent` are copies of one message. */
 function describeOutput(
@@ -176,10 +201,6 @@ function describeTrigger(step: NodeStep, input: string): string {
   return remarkOn(step) !== '' || step.records.some(wentWrong) ? `when it ${input}` : '';
 }
 
-/** The verb of a clause, with its object if that has a number: `wins term 3`. */
-export const labelOf = (clause: string): string =>
-  /^\S+ [a-z]+ \d+\b|^[\p{L}-]+(?: \w*\d\b)?/u.exec(clause)?.[0] ?? 'acts';
-
 /** Joins clauses to sentences, and begins another where one would get long. */
 const sentencesOf = (clauses: readonly string[], subordinate: string): readonly string[] =>
   clauses.reduce<readonly string[]>((all, clause) => {
@@ -216,6 +237,9 @@ export function stepCandidate(
     ({ place, before, after }) => focus.places.has(place) && before.length + after.length > 0,
   );
   const decisions = describeDecisions(step, trace, focus);
+  const response = respondsUndecided(step, trace, focus)
+    ? `in the same step ${[describeReports(step), describeOutput(step, [], trace)].filter(Boolean).join(' and ')}`
+    : '';
   const change = changed === undefined ? '' : describeChange(changed, trace);
   const [input, output] = [describeInput(step, focus), describeOutput(step, sent, trace)];
   const [role, reports, trigger] = [
@@ -234,8 +258,8 @@ export function stepCandidate(
           fitting([input, change, isReply || preferred !== undefined ? output : ''], [role, output, reports], most),
         ]
       : [
-          [...decisions, trigger, change, output],
-          fitting([...decisions, isChangeNeeded ? change : ''], [trigger, change, output], most),
+          [...decisions, trigger, change, response || output],
+          fitting([...decisions, response, isChangeNeeded ? change : ''], [trigger, change, output], most),
         ];
   const cause = step.input?.kind === 'sync' ? causeOf(step, message?.to) : null;
   const quorum = quorumOf(step)
@@ -263,6 +287,34 @@ export function stepCandidate(
     received: i === 0 ? [...quorum, cause].flatMap((one) => one?.received ?? []) : [],
     details: i === 0 ? details : [],
   }));
+}
+
+/** The sender's last message about the subject before the one that `step` receives, if no copy of it has arrived. */
+export function overtakenBy(step: NodeStep | undefined, { steps }: ProtocolTrace, focus: Focus): readonly Candidate[] {
+  const later = step?.received ?? null;
+  // A later message about the subject may replace the earlier one.
+  if (later === null || focus.isRelevant(later.body)) return [];
+  const earlier = steps
+    .flatMap(({ sent }) => sent)
+    .filter(
+      ({ from, to, sent, body }) =>
+        from === later.from && to === later.to && sent.seq < later.sent.seq && focus.isRelevant(body),
+    );
+  const last = earlier.at(-1);
+  if (last === undefined || earlier.some(({ content, arrivals }) => content === last.content && arrivals.length > 0))
+    return [];
+  const fate = last.lost === null ? 'is still on its way' : 'is lost';
+  return [
+    {
+      kind: 'step',
+      node: last.from,
+      ...last.sent,
+      label: `sends ${nameOf(last)}`,
+      text: `sends ${quote(summaryOf(last))} to ${last.to}; it ${fate}, and the later ${quote(summaryOf(later))} arrives without it`,
+      sent: [last],
+      details: messageDetails([], [last]),
+    },
+  ];
 }
 
 /** Each step quotes the message that another of them receives. */

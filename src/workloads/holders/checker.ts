@@ -27,9 +27,17 @@ const grantAt = ({ acquire, granted }: Holding, ns: number): Pair =>
  * `strays` are operations that succeeded with an outdated token. If one happened while the lock was held, the finding
  * blames it instead of the acquire.
  */
-function excessFinding({ from, until, holdings }: Excess, most: number, strays: readonly OfToken[]): Finding {
+function excessFinding(
+  { from, until, holdings }: Excess,
+  most: number,
+  strays: readonly OfToken[],
+  operations: readonly Pair[],
+): Finding {
   const sorted = holdings.toSorted((a, b) => indexOf(a.acquire) - indexOf(b.acquire));
-  const span = `from ${seconds(from)} to ${seconds(until)}`;
+  // Leases may outlast the run.
+  const hasEnded =
+    operations.findLast(({ invocation, completion }) => (completion ?? invocation).time >= until) !== undefined;
+  const span = `from ${seconds(from)} ${hasEnded ? `to ${seconds(until)}` : 'on'}`;
   const who = sorted.map((holding) => holderText(holding, most)).join(' and ');
   const reason =
     most > 1
@@ -223,7 +231,7 @@ export const holdersKind: DataKind<'acquired' | 'renewed', { readonly most: numb
     return {
       ...atEnd,
       findings: [
-        ...excesses.map((excess) => excessFinding(excess, most, strays)),
+        ...excesses.map((excess) => excessFinding(excess, most, strays, operations)),
         ...orderFindings(known),
         ...holdings.filter(({ refused }) => refused !== null).flatMap((holding) => refusedFinding(holding, operations)),
         ...atEnd.findings,

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { chainTo, stepsOf } from '../../../reports/explanation/graph.ts';
 import { explanationOf } from '../../../reports/explanation/select.ts';
-import { plainSentence, wordCount } from '../../../reports/explanation/wording.ts';
+import { labelOf, plainSentence, wordCount } from '../../../reports/explanation/wording.ts';
 import { subjectOfRun } from '../../../reports/run/subject.ts';
 import { summarise } from '../../../reports/run/summary.ts';
 import type { Json } from '../../../src/core/json.ts';
@@ -99,7 +99,7 @@ it('a node that voted for both leaders is shown with what its disk lost, and wha
     'n3 Restarts, and reads state: (term 1, votedFor null).',
     'n3 Sends “vote” to n2.',
     'n2 Gets “vote” from n3; becomes leader.',
-    'n2 The invariant “rule” is violated.',
+    'n2 Detects a violation of “rule” involving n1.',
   ]);
   expect(explanation?.links).toEqual([
     { from: 0, to: 1 },
@@ -181,4 +181,119 @@ it('a minimal run on one node has all its operations and faults', () => {
     'n2 Fault: pause.',
     ...Array.from({ length: 15 }, (_, value) => `n2 Process 0: write ${value}.`),
   ]);
+});
+
+it('an earlier transaction on the key is shown if its node returns to it', () => {
+  const texts = [
+    [1, 'b prepares k1'],
+    [1, 'b commits'],
+    [2, 'b prepares k2'],
+    [3, 'b prepares k1'],
+    [3, 'b commits'],
+    [2, 'b commits'],
+    [1, 'b gets the commit again'],
+    [4, 'b prepares k1'],
+  ] as const;
+  const { rows, explanation } = explain(
+    texts.map(([id, text], ms) => at(ms, 'n1', 'narrated', `transaction ${id}`, { text })),
+    { keys: ['k1'], topics: ['transaction 3', 'transaction 4'] },
+  );
+  expect(rows.slice(0, -1)).toEqual(
+    texts.filter(([id]) => id !== 2).map(([id, text]) => `n1 Transaction ${id}: ${text}.`),
+  );
+  expect(explanation?.damage).toBeUndefined();
+});
+
+it('a session leads to its key, whose state is shown before a node restores another', () => {
+  const { rows } = explain(
+    [
+      at(1, 'n1', 'request', 'process 3', { body: { f: 'acquire', key: 'a', session: 77, sequence: 1 } }),
+      at(2, 'n1', 'things', 'a', {
+        f: 'acquire',
+        session: 77,
+        came: [{ name: 'token 1', session: 77 }],
+        state: 'held',
+      }),
+      at(3, 'n1', 'things', 'b', { f: 'acquire', session: 78 }),
+      decides(4, 'n3', 'snapshot', 'restores a as free'),
+    ],
+    { nodes: ['n3'], sessions: [77], topics: ['snapshot'] },
+  );
+  expect(rows.slice(0, -1)).toEqual([
+    'n1 Applies “acquire a” of process 3; adds token 1; now held.',
+    'n3 Restores a as free.',
+  ]);
+});
+
+it('what a replica lost has its own row, and many lost files are counted', () => {
+  const { rows } = explain(
+    [
+      at(1, 'n2', 'narrated', 'k1', { text: 'adds 1', values: ['[]', '[1]'] }),
+      at(2, 'n2', 'exit'),
+      ...['a', 'b', 'c', 'd'].map((file) => at(2, 'n2', 'file', `loses 1 unsynced write of ${file}`)),
+      at(3, 'n2', 'start'),
+      at(4, 'n2', 'narrated', 'k1', { text: 'adds 2', values: ['[]', '[2]'] }),
+    ],
+    { keys: ['k1'] },
+  );
+  expect(rows).toContain('n2 Goes down; its disk loses changes to at least 4 files.');
+  expect(rows).toContain('n2 Has lost state: k1 was [1] before its restart, and is now [].');
+});
+
+it.each([
+  ['drop', true],
+  ['deliver', false],
+])('a message about the subject is called overtaken after a %s: %s', (kind, isShown) => {
+  const body = { type: 'request', key: 'k1' };
+  const fate = kind === 'drop' ? at(1, 'n1', kind, 'n2', body) : at(2, 'n2', kind, 'n1', body);
+  const { rows } = explain([at(1, 'n1', 'send', 'n2', body), fate, ...message(899, 'n1', 'n2', { type: 'ack' })], {
+    keys: ['k1'],
+  });
+  expect(rows.join(' ').includes('to n2; it is lost, and the later “ack” arrives without it')).toBe(isShown);
+});
+
+it('a duplicate has one send and both arrivals', () => {
+  const [other, body] = [
+    { type: 'write', id: 1 },
+    { type: 'write', id: 2 },
+  ];
+  const { rows } = explain(
+    [...message(1, 'n1', 'n2', other), ...message(898, 'n1', 'n2', body), at(900, 'n2', 'deliver', 'n1', body)],
+    {},
+  );
+  expect(rows.slice(0, -1)).toEqual([
+    'n1 Sends “write id 2” to n2.',
+    'n2 Gets “write id 2” from n1.',
+    'n2 Gets “write id 2” from n1 (duplicated by the network).',
+  ]);
+});
+
+it('a second slot of the subject is shown if nodes differ there', () => {
+  const { rows } = explain([holds(1, 'n2', 1, 'a'), holds(2, 'n1', 1, 'b'), holds(3, 'n1', 2, 'c')], { slots: [2, 1] });
+  expect(rows[0]).toBe('n2 Has slot 1: “a” (term 1), decided.');
+});
+
+it('a response before a slot is decided is shown, and a long batch is counted', () => {
+  const { rows } = explain(
+    [
+      decides(1, 'n1', 'slot 1', 'prepares slot 1'),
+      at(1, 'n1', 'reply', 'process 0', { body: { type: 'ok' } }),
+      at(1, 'n1', 'held', '1', [{ what: 'a', round: '1', isDecided: false }]),
+      holds(2, 'n2', 1, Array.from({ length: 9 }, (_, i) => `read k${i} (${i}.1)`).join(', ')),
+    ],
+    { slots: [1] },
+  );
+  expect(rows[0]).toContain('in the same step responds “ok” to process 0');
+  expect(rows[1]).toContain('a batch of 9 that begins with “read k0”');
+});
+
+it.each([
+  ['as leader of term 3 commits up to entry 28', 'commits'],
+  ['has the 3 promises that it needs', 'has 3 promises'],
+  ['participant a has waited 504 ms', 'has waited'],
+  ['cars gets “take s45/0”', 'gets take'],
+  ['wins term 3 with the votes of n1', 'wins term 3'],
+  ['the decision to commit is in the log', 'decision'],
+])('the label of “%s” is “%s”', (clause, label) => {
+  expect(labelOf(clause)).toBe(label);
 });

@@ -37,6 +37,14 @@ it('a row highlights its subject, but no name, client or duration with the same 
   );
 });
 
+it('a small number is highlighted only as a value of the key at issue', () => {
+  const text = 'needs 1 of 2 votes at 2: append k3 2, r k3 → [2], append k4 2, r k4 → [1 2].';
+  const explanation = explanationWith([stepAt(0, 'n1', { text })], { subject: { keys: ['k4'], values: [2] } });
+  expect(explanationView(explanation, contextWith(nodes)).markup.replaceAll(/<\/?mark>/g, '*')).toContain(
+    'needs 1 of 2 votes at 2: append k3 2, r k3 → [2], append *k4* *2*, r *k4* → [1 *2*].',
+  );
+});
+
 describe('the lanes', () => {
   const explanation = explanationWith([stepAt(10, 'n1'), stepAt(20, 'n2'), stepAt(90, 'n1')]);
 

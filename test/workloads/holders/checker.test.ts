@@ -50,27 +50,33 @@ judges('holders', {
     'another client gets it before half of the lease is over': {
       lines: [...took(0, 0, 10, 1), ...took(1, 5, 30, 2)],
       kind: 'together',
-      says: 'x: process 0 (token 1) and process 1 (token 2) held it from 0.030 s to 0.050 s, and only 1 may at a time',
+      says: 'x: process 0 (token 1) and process 1 (token 2) held it from 0.030 s on, and only 1 may at a time',
+      proof: [2, 0],
+    },
+    'two clients hold it until one releases it': {
+      lines: [...took(0, 0, 10, 1), ...took(1, 5, 30, 2), ...at(40, 1, 'release', 2)],
+      kind: 'together',
+      says: 'x: process 0 (token 1) and process 1 (token 2) held it from 0.030 s to 0.040 s, and only 1 may at a time',
       proof: [2, 0],
     },
     'another client gets it though it was renewed': {
       lines: [...took(0, 0, 10, 1), ...at(40, 0, 'renew', 1), ...took(1, 20, 60, 2)],
       kind: 'together',
-      says: 'x: process 0 (token 1) and process 1 (token 2) held it from 0.060 s to 0.070 s, and only 1 may at a time',
+      says: 'x: process 0 (token 1) and process 1 (token 2) held it from 0.060 s on, and only 1 may at a time',
       proof: [4, 0, 2],
     },
     'more permits are out than the first client named': {
       lines: [...took(0, 0, 10, 1, 1, 1), ...took(1, 15, 30, 2, 1, 3)],
       options: { most: 3 },
       kind: 'together',
-      says: 'x: process 0 (token 1) and process 1 (token 2) held it from 0.030 s to 0.050 s, and only 1 may at a time',
+      says: 'x: process 0 (token 1) and process 1 (token 2) held it from 0.030 s on, and only 1 may at a time',
       proof: [2, 0],
     },
     'more permits are out than there are': {
       lines: [...took(0, 0, 10, 1, 2), ...took(1, 0, 20, 2), ...at(25, 1, 'release', 2), ...took(2, 0, 30, 3, 2)],
       options: { most: 3 },
       kind: 'together',
-      says: 'x: process 0 (token 1, 2 permits) and process 2 (token 3, 2 permits) held it from 0.030 s to 0.050 s, and there are only 3 permits',
+      says: 'x: process 0 (token 1, 2 permits) and process 2 (token 3, 2 permits) held it from 0.030 s on, and there are only 3 permits',
       proof: [6, 0],
     },
     'a token is given twice': {
