@@ -24,7 +24,7 @@ describe('a plain sentence', () => {
     ['it has prepared 6.1 as number 9', { slots: [9], topics: ['number 9'] }],
     ['command 3 of session 77 is lost', { sessions: [77] }],
     ['n1 has committed n2.7 after 250 ms (mine.ts:22:31)', { nodes: ['n1'], topics: ['n2.7'] }],
-    ['process 4 read [1,2], which lacks 116 (and 3 more)', { values: [116] }],
+    ['process 4 read [1,2], which lacks 116 (and 3 more)', { values: [116], missing: [116] }],
     ['saga s10 is half done', { topics: ['saga s10'] }],
   ])('"%s" names only its subject', (sentence, subject) => {
     expect(subjectOfSentence(sentence, nodes)).toEqual(subject);
@@ -70,7 +70,7 @@ describe('a finding', () => {
   const ofOperations = { keys: ['k1'], nodes: ['n2'], operations: [4] };
 
   it('takes from its operations what it does not state', () => {
-    expect(subjectOfFinding(finding, calls)).toEqual({ ...ofOperations, values: [116] });
+    expect(subjectOfFinding(finding, calls)).toEqual({ ...ofOperations, values: [116], missing: [116] });
     expect(subjectOfFinding({ ...finding, subject: { values: [7] } }, calls)).toEqual({ ...ofOperations, values: [7] });
   });
 
