@@ -52,6 +52,8 @@ export const system = defineSystem({
 
   // "clew list workloads" has the others. With 'append', reads show every write that was lost.
   workloads: ['register'],
+  // Values have eight digits, so that reports can follow their bytes. Remove this if 32-bit integers don't fit.
+  recognizableValues: true,
   // TODO: a method for each operation, which calls this node. Keys are strings, and values are numbers.
   client: (node) => ({
     // Returns null for a missing key.

@@ -30,6 +30,7 @@ export const system = defineSystem({
   name: 'etcd-upgrade',
   sizes: [3],
   workloads: ['register'],
+  recognizableValues: true,
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms'],
   run: etcd(OLD_ETCD),
   upgrade: { run: etcd('etcd'), canRollBack: ROLLBACK === 'true' },

@@ -20,6 +20,7 @@ export const system = defineSystem({
   name: 'my-etcd',
   sizes: [3],
   workloads: ['register'],
+  recognizableValues: true,
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms'],
   run: (node) => ({
     command: `etcd --name ${node.name} --initial-cluster ${node.nodes.map((n) => `${n.name}=${url(n, 2380)}`).join()}

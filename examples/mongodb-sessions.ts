@@ -86,6 +86,7 @@ function client(node: ServerNode): ServerClient {
 export const system = defineSystem({
   name: 'mongodb-sessions',
   workloads: ['register-sessions', 'set-sessions', 'append-sessions'],
+  recognizableValues: true,
   consistency: ['causal', 'eventual'],
   settingNames: ['w', 'read', 'sessions'],
   // Its timeouts use the wall clock, so a jump can delay an election by as long.

@@ -75,6 +75,7 @@ const createStandby = 'until [ -e "$0/base" ]; do sleep 0.1; done; cp -r "$0/bas
 export const system = defineSystem({
   name: 'postgres-standbys',
   workloads: ['register-sessions', 'set-sessions', 'append-sessions'],
+  recognizableValues: true,
   consistency: ['causal', 'eventual'],
   settingNames: ['wait'],
   // There is no failover, so a majority alone makes no progress.

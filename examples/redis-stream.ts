@@ -24,6 +24,7 @@ const refuse = (error: unknown) => Promise.reject(new Refused(String(error)));
 export const system = defineSystem({
   name: 'redis-stream',
   workloads: ['at-least-once'],
+  recognizableValues: true,
   sizes: [1],
   port: 6379,
   run: ({ host, settings }) => ({

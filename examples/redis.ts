@@ -27,6 +27,7 @@ const numberOf = (text: unknown): number | null => (typeof text === 'string' ? N
 export const system = defineSystem({
   name: 'redis',
   workloads: ['register', 'set', 'queue', 'counter', 'unique-ids', 'bank', 'long-fork'],
+  recognizableValues: true,
   sizes: [1],
   port: 6379,
   run: ({ host, settings }) => ({

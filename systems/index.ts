@@ -33,5 +33,10 @@ export const chapters: readonly Chapter[] = [
  */
 export const systems: readonly System[] = chapters.flatMap((chapter) => chapter.systems);
 
-/** Third-party servers, defined in `servers/`. */
-export const servers: readonly ServerSystem[] = Object.values(real);
+/**
+ * Third-party servers, defined in `servers/`. They get `recognizableValues` only here, so that a definition which spreads
+ * one of those modules, and brings its own client, does not inherit it. `maelstrom` runs the user's program.
+ */
+export const servers: readonly ServerSystem[] = Object.values(real).map((server) =>
+  server === real.maelstrom ? server : { ...server, recognizableValues: true },
+);

@@ -13,6 +13,7 @@ async function call({ host }: ServerNode, body: object): Promise<Json> {
 export const system = defineSystem({
   name: 'store',
   workloads: ['register'],
+  recognizableValues: true,
   sizes: [3],
   claims: ['majority-progress'],
   badDisk: { survives: ['errors', 'hangs', 'corruption', 'loss'] },

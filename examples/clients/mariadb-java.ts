@@ -10,6 +10,7 @@ const classPath = '/usr/share/java/gson.jar:/usr/share/java/mariadb-java-client.
 export const system = defineSystem({
   name: 'mariadb-java',
   workloads: ['txn-list-append'],
+  recognizableValues: true,
   consistency: 'snapshot-isolation',
   sizes: [1],
   paths: ['/usr/sbin'],

@@ -77,6 +77,7 @@ export const system = defineSystem({
   family: 'leaderless',
   consistency: 'eventual',
   workloads: ['register', 'set'],
+  recognizableValues: true,
   // Timestamps decide its conflicts, so it needs synchronized clocks.
   excludedFaults: ['clock'],
   settlesWithinS: 20,

@@ -15,6 +15,7 @@ async function connect({ host }: ServerNode) {
 export const system = defineSystem({
   name: 'redis-replicas',
   workloads: ['register'],
+  recognizableValues: true,
   compose: { file: 'compose.yml', nodes: ['redis-a', 'redis-b', 'redis-c'] },
   port: 6379,
   async client(node) {

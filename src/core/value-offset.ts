@@ -1,4 +1,4 @@
-/** What the workloads of servers add to the values that they write. */
+/** What workloads add to the values that they write, under `recognizableValues`. */
 
 /**
  * Values of eight digits fit a 32-bit column, fill four bytes also as a varint, and still end in their operation's number.

@@ -25,6 +25,7 @@ export type {
 export { readColumns } from '../history/read-columns.ts';
 
 export type { Disk, Env, Response } from './env.ts';
+export type { Invariant, InvariantWatch, System } from './invariants.ts';
 export type {
   Adversary,
   ClientOperation,
@@ -39,8 +40,6 @@ export type {
   Holdings,
   HoldingsIdiom,
   Idiom,
-  Invariant,
-  InvariantWatch,
   LogView,
   MessageSummary,
   Mutant,
@@ -52,7 +51,6 @@ export type {
   Request,
   RequestId,
   SyncTicket,
-  System,
   Traitor,
   ViolationReport,
 } from '../../systems/protocol.ts';

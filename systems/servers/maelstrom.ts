@@ -60,8 +60,6 @@ export const system = defineSystem({
         ? models
         : 'linearizable',
   sizes: [1, 3, 5],
-  // Programs for Maelstrom may rely on its small numbers, for example in a bitmap.
-  smallValues: true,
   isCarried: true,
   availability: ({ availability }) => (typeof availability === 'number' ? availability : undefined),
   firstNode: ({ first = 1 }) => Number(first),

@@ -4,11 +4,13 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Cluster } from '../../src/cluster/cluster.ts';
 import type { RawSighting } from '../../src/core/value-search.ts';
 import { silentObserver, type RunEvent } from '../../src/runner/execute/run-events.ts';
+import { loadAnySystem } from '../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest, runTest } from '../../src/runner/run-test.ts';
 import { followValues, type FailedRun } from '../../src/runner/store/values/follow.ts';
 import { renumberedPlan, type ListedPlan } from '../../src/search/shrink/edits.ts';
 import { readRun } from '../../src/store/read.ts';
+import { system as etcd } from '../../systems/servers/etcd.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { runDefinition, writeDefinition } from '../verdicts/run-cell.ts';
 
@@ -55,22 +57,28 @@ it('an interrupted replay leaves the verdict, and no sighting', async () => {
   expect(valuePath).toMatchObject({ sightings: [], problem: 'the search was interrupted' });
 });
 
-it('small values are not searched for, and the file says so', async () => {
-  const { valuePath, replays } = await stored('duplicate', { system: definition('smallValues: true') });
+it('without recognizableValues there is no search, and the file names that field', async () => {
+  const { valuePath, replays } = await stored('duplicate', { system: definition('recognizableValues: undefined') });
   expect(valuePath).toMatchObject({ values: [], sightings: [] });
-  expect(valuePath?.skipped[0]?.why).toBe('it is too common to recognize');
+  expect(valuePath?.skipped[0]?.why).toContain('"recognizableValues: true"');
   expect(replays).toBe(0);
 });
 
 it('recognizable values change no call and no outcome, and survive shrinking', async () => {
   const run = async (changes: string) =>
     (await runDefinition(writeDefinition(folder, { workload: 'register', shape: 'equal' }, changes), short)).outcome;
-  const [large, small] = [await run(''), await run('smallValues: true')];
+  const [large, small] = [await run(''), await run('recognizableValues: undefined')];
   const withoutOffset = JSON.stringify(large.history).replaceAll(/(?<!"time":)\b970{2,}(\d+)/g, '$1');
   expect(JSON.parse(withoutOffset)).toEqual(small.history);
   expect(large.history.some(({ f, type }) => f === 'cas' && type === 'ok')).toBe(true);
   const { operations } = renumberedPlan(large.listed() as ListedPlan, { threads: false }).course;
   expect(operations.find(({ f }) => f === 'write')?.value).toBe(97_000_001);
+});
+
+it('a bundled server has recognizable values, and a copy of its module does not inherit them', async () => {
+  expect((await loadAnySystem('etcd')).system).toMatchObject({ recognizableValues: true });
+  expect((await loadAnySystem('maelstrom')).system).not.toHaveProperty('recognizableValues');
+  expect(etcd).not.toHaveProperty('recognizableValues');
 });
 
 const value = 97_000_123;

@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { expect, expectTypeOf, it } from 'vitest';
+import type { System as ExportedSystem } from '../../src/public/system.ts';
 import { systems } from '../../src/public/systems.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { traceRecords } from '../../src/runner/store/trace-record.ts';
@@ -64,7 +65,7 @@ it.each([
 });
 
 it('the invariants of the exported systems return sentences, as in earlier releases', () => {
-  const raft = systems.find(({ name }) => name === 'locks')?.under?.({ order: 'raft' });
+  const raft: ExportedSystem | undefined = systems.find(({ name }) => name === 'locks')?.under?.({ order: 'raft' });
   const watch = raft?.invariants
     ?.find(({ name }) => name === 'election-safety')
     ?.watch({
@@ -73,4 +74,5 @@ it('the invariants of the exported systems return sentences, as in earlier relea
       disk: () => ({ values: new Map(), logs: new Map() }),
     });
   expect(['n1', 'n2'].map((node) => watch?.onEvent?.(node))).toEqual([null, 'two leaders in term 1: n1 and n2']);
+  expectTypeOf(watch?.onEvent?.('n1')).toEqualTypeOf<string | null | undefined>();
 });

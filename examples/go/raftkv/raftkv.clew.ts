@@ -12,6 +12,7 @@ import { defineSystem, Refused, type Json } from 'clew/system';
 export const system = defineSystem({
   name: 'raftkv',
   workloads: ['register'],
+  recognizableValues: true,
   sizes: [3],
   port: 8080,
   // With a long timeout all clients would be waiting for a paused leader, and none would write to the next one.

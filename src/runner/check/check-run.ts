@@ -22,7 +22,6 @@ import { withLastHarm } from './bad-disk.ts';
 import { errorCheckers, historyCheckers } from './history-checkers.ts';
 import { finalReadsVerdict } from './final-reads.ts';
 import { measuredRun, starvedVerdicts } from './starvation.ts';
-import { valueRangeVerdict } from './value-range.ts';
 import { verdictsWithoutFaults } from './without-faults.ts';
 import { withStatements } from './statements.ts';
 import { hasFinalState, withoutFinalFindings } from './final-state.ts';
@@ -134,10 +133,6 @@ function judgeRun(run: Run, earlier: Verdicts) {
   if (exceptions !== null) checked['logged-exceptions'] = exceptions;
   const commands = run.faults.commands.verdict(run.faults.target.records);
   if (commands !== null) checked['command-errors'] = commands;
-  const { accessesOf } = run.subject.workload;
-  const hasPassed = Object.values(checked).every(({ valid }) => valid === true);
-  const range = hasPassed || accessesOf === undefined ? null : valueRangeVerdict(log.history.calls(), accessesOf);
-  if (range !== null) checked['value-range'] = range;
   if (run.cutoff.record !== null) checked['limits'] = cutoffVerdict(run.cutoff.record);
   const ordered = plan.found === undefined ? checked : leadingWith(plan.found.failure, checked);
   const failures = failuresOfRun(run, ordered, progress?.kind);

@@ -1,8 +1,8 @@
-/** Gives the workloads of servers values that can be recognized among a server's bytes. */
+/** Gives workloads values that can be recognized among a server's bytes, if its definition asks for them. */
 
 import type { Definition } from '../../../systems/definition.ts';
 import { valueOffset } from '../../core/value-offset.ts';
 import type { DrawnCourse } from '../../store/plan.ts';
 
 export const valueOffsetFor = (system: Definition): Pick<DrawnCourse, 'valueOffset'> =>
-  system.systemKind === 'servers' && system.smallValues !== true ? { valueOffset } : {};
+  system.systemKind === 'servers' && system.recognizableValues === true ? { valueOffset } : {};

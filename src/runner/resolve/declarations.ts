@@ -109,7 +109,7 @@ export const declarations = {
   firstNode: passive,
   isCarried: passive,
   client: passive,
-  smallValues: passive,
+  recognizableValues: passive,
   status: passive,
   time: passive,
 

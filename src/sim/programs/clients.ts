@@ -89,7 +89,7 @@ export function startClients(
       const callCounts = new Map<string, number>();
       /**
        * An operation's PRNG stream depends only on its client, its content and its repeat count, and not on other
-       * operations. A seed has the same delays with and without `smallValues`, so the two runs can be compared.
+       * operations. A seed has the same delays with and without `recognizableValues`, so the two runs can be compared.
        */
       const causeOf = (call: Call): Cause => {
         const what = JSON.stringify(call, withoutValueOffset);

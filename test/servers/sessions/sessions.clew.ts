@@ -8,6 +8,7 @@ export const system = defineSystem({
   name: 'sessions',
   family: 'leaderless',
   workloads: ['register-sessions', 'set-sessions', 'append-sessions', 'kv-sessions'],
+  recognizableValues: true,
   consistency: (_workload, { claims = ['causal', 'eventual'] }) => claims as readonly string[],
   survives: ['partition'],
   sizes: [3],

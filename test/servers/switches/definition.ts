@@ -131,6 +131,7 @@ export function definitionOf({ workload, shape, field, isOmitted = false, hasUpg
   return defineSystem({
     name: 'switches',
     workloads: [workload],
+    recognizableValues: true,
     sizes: [3],
     port,
     claims: [],

@@ -40,14 +40,17 @@ const nothing = { sightings: [], omitted: 0 };
 export async function followValues(run: FailedRun, { key, values: all, fromNs }: DamagedValues): Promise<ValuePath> {
   const values = all.filter(isRecognizable);
   const search = new ValueSearch(values, key);
+  const { system, module = '' } = run.subject;
+  const lacksField = system.systemKind === 'servers' && system.recognizableValues !== true && system.isCarried !== true;
+  const why = lacksField
+    ? '"recognizableValues: true" in the definition lets Clew follow them'
+    : 'it is too common to recognize';
   const path: ValuePath = {
     version: 1,
     source: run.repeat === null ? 'files' : 'replay',
     key,
     values,
-    skipped: all
-      .filter((value) => !isRecognizable(value))
-      .map((value) => ({ value, why: 'it is too common to recognize' })),
+    skipped: all.filter((value) => !isRecognizable(value)).map((value) => ({ value, why })),
     encodings: search.encodings,
     ...nothing,
   };
@@ -61,7 +64,6 @@ export async function followValues(run: FailedRun, { key, values: all, fromNs }:
     const early = new Set(sightings.filter(({ ns = Infinity }) => ns < fromNs).map(({ value }) => value));
     const trusted = sightings.filter(({ value }) => !early.has(value));
     const kept = withinLimit(trusted);
-    const { system, module = '' } = run.subject;
     return {
       ...path,
       ...rest,

@@ -9,8 +9,6 @@ export const system = defineSystem({
   workloads: ['register'],
   sizes: [1],
   port: 7000,
-  // The bug `short-values` has to spare the first writes.
-  smallValues: true,
   survives: ['kill', 'power', 'pause'],
   variations: { cache: ['off', 'on'] },
   run: ({ settings }) => ({ command: ['program', 'bugs', 'cache'].map((name) => settings[name] as string) }),
