@@ -4,7 +4,7 @@ import { defineSystem } from '../define.ts';
 import type { FeedClient } from '../feed.ts';
 import { programsOf, Refused, type Program } from '../server.ts';
 import { watchClient } from './etcd-watch.ts';
-import { ask, system as etcd, configurationFiles } from './etcd.ts';
+import { ask, system as etcd, thresholds, configurationFiles } from './etcd.ts';
 
 interface Response {
   readonly header: { readonly revision: string };
@@ -29,6 +29,7 @@ const withSmallLimits = (program: Program): Program => ({
 
 export const system = defineSystem({
   ...etcd,
+  variations: thresholds,
   name: 'etcd-feed',
   description: 'the watches of etcd, with transactions, deletes and compaction',
   consistency: 'linearizable',

@@ -7,7 +7,7 @@
 import { defineSystem } from '../define.ts';
 import type { Json } from '../protocol.ts';
 import { Refused, type ServerNode } from '../server.ts';
-import { ask, encode, system as etcd } from './etcd.ts';
+import { ask, encode, system as etcd, thresholds } from './etcd.ts';
 
 /** The shortest lease that etcd grants with its default election timeout. */
 const leaseS = 2;
@@ -68,6 +68,7 @@ async function addUnderLock(node: ServerNode, key: string, element: Json): Promi
 
 export const system = defineSystem({
   ...etcd,
+  variations: thresholds,
   settingNames: ['etcd', 'fencing'],
   name: 'etcd-locks',
   description: 'the locks of etcd, and a list that they guard',

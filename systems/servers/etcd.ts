@@ -74,6 +74,9 @@ function optionsOf(node: ServerNode, joined?: string): Readonly<Record<string, s
   };
 }
 
+/** Unless `catchUpEntries` is set, an installed etcd keeps 5,000 entries for followers, and sends no snapshot in a run. */
+export const thresholds = { snapshotCount: [100, 10], catchUpEntries: [null, 5], batchLimit: [null, 3] };
+
 const catchUpEntriesOf = ({ settings: { catchUpEntries = null } }: ServerNode): number | null =>
   catchUpEntries === null ? null : Number(catchUpEntries);
 
@@ -167,8 +170,8 @@ export const system = defineSystem({
   install: 'apt-get install etcd-server',
   versionCommand: () => ['etcd', '--version'],
   image: 'quay.io/coreos/etcd:v3.5.21',
-  // Unless `catchUpEntries` is set, an installed etcd keeps 5,000 entries for followers, and sends no snapshot in a run.
-  variations: { snapshotCount: [100, 10], catchUpEntries: [null, 5], batchLimit: [null, 3] },
+  // Eleven large values fill a Raft message of 1 MiB. They cost CPU time, so few runs have them.
+  variations: { ...thresholds, bytes: [0, 0, 0, 0, 100_000] },
   files: (node) => configurationFiles(node),
   run(node, _isRestart, joined?: string) {
     // Only clients use these two, but an error there would look like an outage.

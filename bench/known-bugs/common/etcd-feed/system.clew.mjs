@@ -12,4 +12,13 @@ const limits = Object.fromEntries(
   ]),
 );
 
-export const system = defineSystem({ ...etcd, name, promise, workloads, feed, client, files: filesWith(limits) });
+export const system = defineSystem({
+  ...etcd,
+  name,
+  promise,
+  workloads,
+  feed,
+  client,
+  variations: {},
+  files: filesWith(limits),
+});
