@@ -10,6 +10,7 @@ import { hasSites, type Stage } from './stage.ts';
 import {
   anyCall,
   atFunction,
+  blackhole,
   keepCalling,
   noRelease,
   othersThan,
@@ -107,6 +108,13 @@ export async function breakConnection(stage: Stage, node: NodeId): Promise<void>
     await faults.inject({ ...one, hits: 'handshake', how: random.pick(['reset', 'reset', 'late']) });
   await faults.inject({ ...one, hits: random.pick(['open', 'message']), how: 'reset' });
   await linger(stage);
+}
+
+/** It outlasts a failover, so the peer may replace the connection, whose old messages then arrive after newer ones. */
+export async function blackholeConnection(stage: Stage, node: NodeId): Promise<void> {
+  await blackhole(stage, node);
+  stage.struck.add(node);
+  await keepCalling(stage, stage.wait.failoverMs() + lengthMs(stage));
 }
 
 export async function clockJump(stage: Stage, node: NodeId): Promise<void> {

@@ -89,6 +89,17 @@ export async function resetConnections(stage: Stage, node: NodeId): Promise<void
   }
 }
 
+/** One connection to the node loses all packets, while new ones work. A message mostly selects a busy one. */
+export const blackhole = ({ faults, random }: Stage, node: NodeId): Promise<Release> =>
+  faults.inject({
+    kind: 'connection',
+    node,
+    hits: random.pick(['open', 'message']),
+    how: 'blackhole',
+    share: 0.5,
+    times: 1,
+  });
+
 /** Lets the current faults last, with a few calls. */
 export const keepCalling = ({ load }: Stage, ms: number, isDone?: () => boolean): Promise<unknown> =>
   load.run('any', ms, { sparse: 8, ...(isDone && { isDone }) });

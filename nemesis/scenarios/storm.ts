@@ -14,6 +14,7 @@ import { stormOdds } from './odds.ts';
 import { hasSites, type SiteStage, type Stage } from './stage.ts';
 import {
   anyCall,
+  blackhole,
   cutLinks,
   holdDuring,
   leaderOf,
@@ -72,6 +73,7 @@ const actions = {
     }),
   ),
   reset: ofFault('connection', 1, (stage, node) => resetConnections(stage, node).then(() => null)),
+  blackhole: ofFault('connection', 1, blackhole),
   command: {
     weight: 3,
     isPossible: ({ faults }) => faults.commands('one').length + faults.commands('leader').length > 0,

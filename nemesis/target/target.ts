@@ -58,6 +58,7 @@ export function nemesisTarget(
     mayKill: memory.spend,
     isPartitioned,
     isOff,
+    hasBlackhole: (edge) => hasBlackhole(merged, edge),
     isCut: (edge) =>
       isPartitioned(edge) || merged.present('packet.clogged').some(({ clogged }) => hasEdge(clogged, edge)),
     delayOf: (edge) => delayOf(merged, edge),
@@ -120,6 +121,11 @@ export function nemesisTarget(
   };
   return target;
 }
+
+const hasBlackhole = (merged: MergedTroubles, [client, server]: Edge): boolean =>
+  merged
+    .present('connection', server)
+    .some(({ how, hits, from = client }) => how === 'blackhole' && (hits !== 'open' || from === client));
 
 function delayOf(merged: MergedTroubles, edge: Edge) {
   const rules = mergeRules(merged.present('packet.rules').flatMap((one) => one.rules));

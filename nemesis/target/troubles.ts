@@ -293,19 +293,22 @@ export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } =
       share: number(1),
       times: whole(0),
       hits: oneOf(['open', 'handshake', 'message']),
-      how: oneOf(['close', 'reset', 'late']),
+      how: oneOf(['close', 'reset', 'late', 'blackhole']),
       isSilent: optional(oneOf([true, false])),
       from: optional(node),
       at: optional(oneOf(['before', 'inside', 'after'])),
     }),
     merged: { on: 'node', door: 'breakConnections', of: (all) => all, isRare: true },
     describe({ node, from, hits, how, isSilent, at = 'before', times }) {
+      const route = `${from === undefined || hits !== 'open' ? '' : `from ${from} `}to ${node}`;
+      if (how === 'blackhole')
+        return `${times === 1 ? `one connection ${route} loses` : `up to ${times} connections ${route} lose`} all packets`;
       const effect = {
         close: 'are closed',
         reset: isSilent === true ? 'are silently dropped' : 'are reset',
         late: 'hang',
       }[how];
-      if (hits === 'open') return `open connections ${from === undefined ? '' : `from ${from} `}to ${node} ${effect}`;
+      if (hits === 'open') return `open connections ${route} ${effect}`;
       const point = `${at} a ${hits === 'handshake' ? 'response of the handshake' : 'message'}`;
       return `connections to ${node} ${effect} ${point}, ${times === 1 ? 'once' : `up to ${times} times`}`;
     },

@@ -50,7 +50,7 @@ const groups = [
   'delayMessages breakConnection suspend flappingLinks restart cleanRestart crashAfterCommand rollingRestart',
   'interruptedCatchUp muteNode sharedVoter connectedMinority storm',
   'clockJumpsUnderLoad staleLease writesOnBothSides movingSessions coordinatorCrash',
-  'crashesInSyncs',
+  'blackholeConnection crashesInSyncs',
 ].map((names) => names.split(' '));
 
 it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady'] as const]))(

@@ -56,6 +56,7 @@ export function resolveScenarios(
   const isDisturbed = extraStepOdds > 0;
   const hasCondition = (name: string): boolean =>
     mix.conditions?.includes(name) === true || (isDisturbed && isEnabled(name));
+  const isSkewedTest = mix.ending.triesEachKind === true && mix.firstConditions.includes('divergingClocks');
   const plan: ScenarioPlan = {
     load,
     faults: mix.faults,
@@ -79,7 +80,7 @@ export function resolveScenarios(
       ...mix.ending,
       ...omitUndefined({ lastStartMs }),
       mayOverrun: mayOverrun && mix.ending.mayOverrun === true,
-      ...(lastStartMs === undefined && mix.firstConditions.includes('divergingClocks') && { completesSkew: true }),
+      ...(lastStartMs === undefined && isSkewedTest && { completesSkew: true }),
     },
   };
   return withoutNames(plan, [...policy.off, ...(mix.omitted ?? []), ...(hasMovingSessions ? [] : ['laggingReplicas'])]);

@@ -19,6 +19,8 @@ export interface ScenarioMix extends Pick<ScenarioPlan, 'faults' | 'firstAreHard
   readonly omitted?: readonly ScenarioName[];
   /** Each run has these, besides those that it draws. */
   readonly conditions?: readonly string[];
+  /** Some runs of a campaign on servers play it with the clock skew of tests. */
+  readonly maySkewClocks?: boolean;
   /** A run that draws 0 draws no conditions either. */
   readonly extraStepOdds: readonly number[];
   /** That a run has a kind of extra step or condition. Bugs hide behind each other, and a step may prevent what another needs. */
@@ -136,6 +138,7 @@ export const extraSteps: readonly ScenarioName[] = [
   'flappingLinks',
   'delayMessages',
   'breakConnection',
+  'blackholeConnection',
   'clockJump',
   'command',
   'leaveAndJoin',
@@ -166,9 +169,10 @@ const steady: ScenarioMix = {
 };
 const extraStepOdds = [0, 0, 0.1, 0.2, 0.4];
 
-const failovers: ScenarioMix = { ...steady, random: underSteadyLoad, extraStepOdds };
+const failovers: ScenarioMix = { ...steady, random: underSteadyLoad, extraStepOdds, maySkewClocks: true };
 const firstFailovers: ScenarioMix = {
   ...failovers,
+  maySkewClocks: false,
   hasEssentials: true,
   first: firstScenarios,
   firstConditions: ['slowDisks'],
@@ -192,12 +196,13 @@ const directed: ScenarioMix = {
 const directedFailovers: ScenarioMix = {
   ...directed,
   checksReplicas: true,
+  maySkewClocks: true,
   ending: { ...directed.ending, lastStartMs: 120_000 },
 };
 const failoversAtSites: ScenarioMix = {
   ...directedFailovers,
   crashFirstOdds: 0.4,
-  random: [...common, 'crashInMaintenance', 'slowSync', 'partialCut'],
+  random: [...common, 'crashInMaintenance', 'slowSync', 'partialCut', 'blackholeConnection'],
   extraStepOdds,
 };
 
@@ -207,6 +212,15 @@ export const undirected = ({ first, random, conditions = [] }: ScenarioMix): Sce
   first,
   random,
   conditions,
+});
+
+/** Adds the clock skew of tests. A mix without extra steps concentrates on a few scenarios, and gets no others. */
+export const withClockSkew = (mix: ScenarioMix): ScenarioMix => ({
+  ...mix,
+  firstConditions: [...mix.firstConditions, 'divergingClocks'],
+  random: mix.extraStepOdds.some((odds) => odds > 0)
+    ? [...mix.random, 'clockJumpsUnderLoad', 'staleLease']
+    : mix.random,
 });
 
 export const scenarioMixes = {
@@ -240,5 +254,5 @@ export const scenarioMixes = {
   failoversAtSites,
   plainFailovers: { ...failoversAtSites, random: basic, extraStepOdds: [0] },
   everyStep: { ...failoversAtSites, crashFirstOdds: 0, first: tour },
-  badDisk: { ...directedFailovers, random: onBadDisk },
+  badDisk: { ...directedFailovers, random: onBadDisk, maySkewClocks: false },
 } satisfies Record<string, ScenarioMix>;

@@ -157,6 +157,19 @@ it('most runs of a cluster have small snapshot thresholds and a drawn network', 
   expect(plans.filter(({ simulator }) => simulator.network !== undefined).length).toBeGreaterThan(300);
 });
 
+it('a minority of the runs of a cluster have large values, and the clock skew of tests if it survives that', () => {
+  const plans = range(1, 80).map((seed) => planOfSeed(etcd, seed));
+  const isSkewed = (plan: RunPlan) => scenariosOf(plan)?.firstConditions.includes('divergingClocks') === true;
+  for (const some of [plans.filter(isSkewed), plans.filter(({ settings }) => settings['bytes'] === 100_000)]) {
+    expect(some.length).toBeGreaterThan(0);
+    expect(some.length).toBeLessThan(40);
+    expect(some).not.toContain(plans[0]);
+  }
+  expect(plans.filter((plan) => scenariosOf(plan)?.ending.completesSkew === true)).toEqual([]);
+  const withTrueClocks = { ...etcd, system: { ...system, excludedFaults: ['clock'] } };
+  expect(range(1, 80).filter((seed) => isSkewed(planOfSeed(withTrueClocks, seed)))).toEqual([]);
+});
+
 it('a campaign adds up how often each scenario was played', () => {
   const sum = sumOfObservations();
   sum.add({ seed: 1, plays: { muteNode: 0, restart: 2 } });

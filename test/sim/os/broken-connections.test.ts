@@ -17,7 +17,7 @@ const whole = '0123456789';
 const once = { share: 1, times: 1 } as const;
 
 /** What the client prints while the troubles last, and after their end. Its connection is past the handshake. */
-async function seen(...troubles: readonly ConnectionTrouble[]) {
+async function seenWith(env: Readonly<Record<string, string>>, troubles: readonly ConnectionTrouble[]) {
   const system = defineSystem({ name: 'pair', workloads: [], client: () => ({}) });
   const deployment = { system, module: pathOf('../nodejs/nothing.clew.ts'), mutant: null, settings: {} };
   const platform = servicePlatform({ deployment, runId: 'test', nodes: ['n1', 'n2'], seed: 1, directory: null });
@@ -34,8 +34,8 @@ async function seen(...troubles: readonly ConnectionTrouble[]) {
       const [server, client] = machines.all as [ServerMachine, ServerMachine];
       const command = ['node', pathOf('tcp/redial.mjs')];
       for (const machine of machines.all) await machine.write({});
-      await server.run([{ command }]);
-      await client.run([{ command, env: { HOST: server.host } }]);
+      await server.run([{ command, env }]);
+      await client.run([{ command, env: { ...env, HOST: server.host } }]);
       await under([], 1000);
       return { during: await under(troubles, 500), after: await under([], 300) };
     } finally {
@@ -43,6 +43,8 @@ async function seen(...troubles: readonly ConnectionTrouble[]) {
     }
   });
 }
+
+const seen = (...troubles: readonly ConnectionTrouble[]) => seenWith({}, troubles);
 
 it('a fault in the handshake spares an old connection, and hits the one that replaces it', async () => {
   const handshake = { hits: 'handshake', how: 'reset', share: 1, times: 2 } as const;
@@ -76,6 +78,26 @@ it('a client learns of a dropped connection only if it sends something', async (
     during: ['ECONNRESET'],
     after: [],
   });
+});
+
+it.each(['open', 'message'] as const)(
+  'a blackhole that hits %s is silent, and TCP retransmits after it',
+  async (hits) => {
+    const { during, after } = await seen({ hits, how: 'blackhole', ...once });
+    expect([during, new Set(after)]).toEqual([[], new Set([whole])]);
+  },
+);
+
+it('a blackhole also drops a reset', async () => {
+  const open = { hits: 'open', ...once } as const;
+  const { during, after } = await seen({ ...open, how: 'blackhole' }, { ...open, how: 'reset' });
+  expect([during, after[0]]).toEqual([[], 'ECONNRESET']);
+});
+
+it('a new connection works during a blackhole, and the old one delivers its request afterwards', async () => {
+  const { during, after } = await seenWith({ TIMEOUT_MS: '200' }, [{ hits: 'open', how: 'blackhole', ...once }]);
+  expect(during.slice(0, 2)).toEqual(['timeout', whole]);
+  expect([during, after].map((lines) => lines.includes('request on an old connection'))).toEqual([false, true]);
 });
 
 it('a fault on the connections from one machine spares the others', async () => {

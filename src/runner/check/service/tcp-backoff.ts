@@ -1,5 +1,5 @@
 /**
- * How long TCP may stay silent between two nodes after a partition or a power cut. It doubles its retransmission timeout
+ * How long TCP may stay silent between two nodes after a fault that drops packets. It doubles its retransmission timeout
  * with each loss, so the next attempt may take as long again as the losses have lasted.
  */
 

@@ -43,6 +43,8 @@ function timelineOf(
   const losesPackets = (a: NodeId, b: NodeId): boolean =>
     target.isPartitioned?.([a, b]) === true ||
     target.isPartitioned?.([b, a]) === true ||
+    target.hasBlackhole?.([a, b]) === true ||
+    target.hasBlackhole?.([b, a]) === true ||
     target.isOff?.(a) !== target.isOff?.(b);
   return new Timeline(subject.system, {
     tiers,

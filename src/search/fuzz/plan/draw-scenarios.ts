@@ -14,7 +14,7 @@ import { faultKinds } from '../../../../nemesis/index.ts';
 import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
 import { hasLayer } from '../../../runner/plan/policy.ts';
 import { resolveScenarios } from '../../../runner/plan/resolve-scenarios.ts';
-import type { ScenarioMix } from '../../../runner/plan/scenario-mixes.ts';
+import { withClockSkew, type ScenarioMix } from '../../../runner/plan/scenario-mixes.ts';
 import { drawKnobs } from '../../../sim/engine/draw-knobs.ts';
 import { simulatedWorld } from '../../../sim/capabilities.ts';
 
@@ -30,8 +30,14 @@ function drawSteady(setup: Setup, choices: Choices, pace: keyof typeof rates.cal
   return { ...plan, course: { ...plan.course, mix } };
 }
 
+const skewsClocks = (setup: Setup, { maySkewClocks = false }: ScenarioMix): boolean =>
+  maySkewClocks &&
+  setup.can.runPrograms &&
+  setup.can.inject('clock') &&
+  isEnabled(setup, swarm.scenarios.clockSkewOdds, 'clock skew');
+
 const drawScenarios = (setup: Setup, mix: ScenarioMix): ScenarioPlan =>
-  resolveScenarios(setup.policy, mix, {
+  resolveScenarios(setup.policy, skewsClocks(setup, mix) ? withClockSkew(mix) : mix, {
     seed: setup.seed,
     canDirectLoad: setup.can.directLoad,
     hasMovingSessions: setup.workload.workload.hasMovingSessions,

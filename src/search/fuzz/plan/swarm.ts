@@ -57,6 +57,8 @@ export const swarm = {
   operationsPerList: 40,
   /** Fault scenarios under a steady load. */
   scenarios: {
+    /** Skew excuses an outage unless the definition bounds it, so most runs keep true clocks. */
+    clockSkewOdds: 1 / 3,
     lengthsMs: { programs: 30_000, protocols: 15_000 },
     /** Per second. A long outage has the sparse rate. */
     rates: { calls: { usual: 20, sparse: 1 }, commands: { usual: 3, sparse: 0.3 } },

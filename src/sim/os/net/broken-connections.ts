@@ -10,6 +10,8 @@ const handshakeResponses = 4;
 export interface Breakable {
   readonly remoteName: string;
   sever(how: Break['how']): void;
+  /** Drops all packets of the connection, until the result is called. */
+  blackhole(): () => void;
 }
 
 /** What happens to one write. */
@@ -17,7 +19,7 @@ export interface Break {
   /** This many of its bytes get through first. */
   readonly bytes: number;
   readonly how: ConnectionTrouble['how'] | 'drop';
-  /** For `late`: registers what to do when the fault ends. */
+  /** For `late` and `blackhole`: registers what to do when the fault ends. */
   onEnd(action: () => void): void;
 }
 
@@ -52,9 +54,11 @@ export class ConnectionFaults {
       const active: Active = { left: trouble.times, atEnd: [] };
       this.#active.set(trouble, active);
       if (trouble.hits !== 'open') continue;
-      for (const one of [...this.established])
-        if (one.remoteName === (trouble.from ?? one.remoteName) && this.#strikes(trouble, active))
-          one.sever(howOf(trouble));
+      for (const one of [...this.established]) {
+        if (one.remoteName !== (trouble.from ?? one.remoteName) || !this.#strikes(trouble, active)) continue;
+        if (trouble.how === 'blackhole') active.atEnd.push(one.blackhole());
+        else one.sever(howOf(trouble));
+      }
     }
     return before;
   }

@@ -57,6 +57,8 @@ export interface Wires {
 interface WireEvents {
   /** Whether the program has closed this socket. */
   isOrphan(): boolean;
+  /** Whether this connection loses all packets, whatever its link does. */
+  isBlackholed(): boolean;
   /** `TCP_USER_TIMEOUT`; infinite if it is not set. */
   userTimeoutUs(): number;
   /** Called when the kernel gives up retransmitting. */
@@ -141,7 +143,7 @@ interface Network extends Omit<WiresOptions, 'os'> {
 }
 
 /** Makes single attempts to send segments, and keeps their arrivals in order. */
-function sender({ time, netOf, linkOf, latencyOf }: Network, from: Station, to: Station) {
+function sender({ time, netOf, linkOf, latencyOf }: Network, from: Station, to: Station, events: WireEvents) {
   const { nowUs } = time;
   const link = linkOf(from, to);
   let lastUs = 0;
@@ -149,6 +151,7 @@ function sender({ time, netOf, linkOf, latencyOf }: Network, from: Station, to: 
     inFlightUs: (): number => lastUs - nowUs(),
     /** Returns false if the segment is lost. */
     sendOnce(segment: Segment): boolean {
+      if (events.isBlackholed()) return false;
       if (link.bytesPerS > 0 && from !== to) {
         segment.left -= netOf(from, to).admit(link, segment.left, nowUs());
         if (segment.left > 0) return false;
@@ -218,7 +221,7 @@ function makeWire(network: Network, from: Station, to: Station, events: WireEven
   const there = linkOf(from, to);
   const back = linkOf(to, from);
   const { cuts } = from;
-  const { sendOnce, inFlightUs } = sender(network, from, to);
+  const { sendOnce, inFlightUs } = sender(network, from, to, events);
   /** The retransmission queue. It goes out before any new segment. */
   let waiting: Segment[] = [];
   let isStuck = false;
@@ -227,7 +230,8 @@ function makeWire(network: Network, from: Station, to: Station, events: WireEven
   let cancel: (() => void) | null = null;
   let isAckDue = false;
 
-  const isAcknowledged = (): boolean => from === to || (!back.cut && !back.clogged && to.isOn);
+  const isAcknowledged = (): boolean =>
+    from === to || (!back.cut && !back.clogged && to.isOn && !events.isBlackholed());
   const again = (): void => {
     if (tries === 0) givesUpUs = time.nowUs() + userTimeoutUs();
     cancel = time.control(Math.min(rtoMinUs * 2 ** tries, rtoMaxUs, givesUpUs - time.nowUs()), retry);

@@ -83,6 +83,8 @@ export class TcpSocket implements Connection {
   /** How often this end has begun to respond, and whether it has received anything since. */
   #responses = 0;
   #isAsked = true;
+  /** How many faults at this end drop the packets of both directions. */
+  #blackholes = 0;
   #handler: SocketHandler | null = null;
   #keepAlive: KeepAlive | null = null;
   readonly #closeOnExit = (): void => this.close();
@@ -131,6 +133,7 @@ export class TcpSocket implements Connection {
     this.#powerCuts = owner.host.cuts;
     this.#wire = wires.wire(owner.host, route.host, {
       isOrphan: () => this.#isClosed,
+      isBlackholed: () => this.#isBlackholed(),
       userTimeoutUs: () => this.#keepAlive?.userTimeoutUs ?? Infinity,
       onTimeout: () => this.timeOut(),
     });
@@ -230,7 +233,7 @@ export class TcpSocket implements Connection {
     this.#wire.afterSegments(() => {
       if (this.#isAborted) this.#wire.end();
       this.#world.wires.pass(owner.host, this.#remote, cause, 0, (latencyUs) => {
-        if (latencyUs < 0) return;
+        if (latencyUs < 0 || this.#isBlackholed()) return;
         peer?.deliver(Math.max(latencyUs, this.#wire.inFlightUs()), cause, 'reset', (exists) => {
           if (exists) peer.fail(peer.#peerFin === null ? 'ECONNRESET' : 'EPIPE');
         });
@@ -350,8 +353,8 @@ export class TcpSocket implements Connection {
   #breakWrite({ chunk, messages }: Write, { bytes, how, onEnd }: Break): void {
     const isWhole = bytes === chunk.length;
     if (bytes > 0) this.#sendData({ bytes: chunk.subarray(0, bytes), awaitsAck: false }, isWhole ? messages : []);
-    if (how === 'late') {
-      onEnd(this.#wire.stop());
+    if (how === 'late' || how === 'blackhole') {
+      onEnd(how === 'late' ? this.#wire.stop() : this.blackhole());
       if (!isWhole) this.#sendData({ bytes: chunk.subarray(bytes), awaitsAck: false }, messages);
       return;
     }
@@ -372,6 +375,14 @@ export class TcpSocket implements Connection {
     this.#error = 'ECONNRESET';
     this.#dropOverflow();
     this.#schedule();
+  }
+  /** As behind a firewall that has forgotten the connection: neither end is told. */
+  blackhole(): () => void {
+    this.#blackholes++;
+    return () => void this.#blackholes--;
+  }
+  #isBlackholed(): boolean {
+    return this.#blackholes > 0 || (this.peer !== null && this.peer.#blackholes > 0);
   }
   waitingBytes(): number {
     const overflowBytes = this.#overflow.reduce((sum, { chunk }) => sum + chunk.length, 0);
@@ -493,7 +504,7 @@ export class TcpSocket implements Connection {
     const { host } = this.owner;
     const cause = causes.next();
     wires.pass(host, this.#remote, cause, 0, (thereUs) => {
-      if (thereUs < 0) return;
+      if (thereUs < 0 || this.#isBlackholed()) return;
       const { peer } = this;
       if (peer !== null && (peer.#isAborted || this.#remote.cuts !== peer.#powerCuts)) peer.#sendReset();
       else {

@@ -2,10 +2,15 @@
 // what happens to its connection, and connects again when it has ended.
 import { connect, createServer } from 'node:net';
 
-const { HOST } = process.env;
+const { HOST, TIMEOUT_MS } = process.env;
 
 function dial() {
   const socket = connect(80, HOST, () => socket.write('?'));
+  if (TIMEOUT_MS !== undefined)
+    socket.setTimeout(Number(TIMEOUT_MS), () => {
+      console.log('timeout');
+      socket.destroy();
+    });
   let received = 0;
   socket.on('data', (data) => {
     console.log(String(data));
@@ -17,5 +22,15 @@ function dial() {
   socket.on('close', () => setTimeout(dial, 10));
 }
 
+let newest;
+function serve(socket) {
+  newest = socket;
+  socket.on('error', () => {});
+  socket.on('data', () => {
+    if (socket !== newest) console.log('request on an old connection');
+    socket.write('0123456789');
+  });
+}
+
 if (HOST !== undefined) dial();
-else createServer((socket) => socket.on('error', () => {}).on('data', () => socket.write('0123456789'))).listen(80);
+else createServer(serve).listen(80);
