@@ -4,13 +4,19 @@ import { hash } from 'node:crypto';
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type * as Library from '../../nemesis/scenarios/library.ts';
+import type { CampaignRecord } from '../../src/store/campaign.ts';
+import type { PairTable } from '../../src/store/pairs.ts';
+import type { SeedResult } from '../../src/store/seed-results.ts';
 import { writeJson } from '../../src/store/write.ts';
 import { jsonLines, watchCampaign } from '../known-bugs/campaign.ts';
 import { filesOf, foldersOf, type Case, type Failure } from '../known-bugs/cases.ts';
 import type { Patch } from '../known-bugs/registries.ts';
+import { importFrom } from '../lib/checkout.ts';
+import { sum } from '../lib/statistics.ts';
 import type { Hit } from './canary.ts';
 
-/** What decides a measurement, apart from its budget. */
+/** What decides a measurement, apart from a budget of CPU time. */
 export interface CampaignKey {
   readonly name: string;
   /** From `projectHash`. */
@@ -20,6 +26,8 @@ export interface CampaignKey {
   readonly processor: string;
   readonly flags: readonly string[];
   readonly firstSeed: number;
+  /** Present if the campaign makes this many runs, whatever time they take. */
+  readonly runs?: number | undefined;
 }
 
 export interface TimedHit extends Hit {
@@ -31,6 +39,8 @@ export interface TimedRun {
   readonly hash: string;
   readonly failures: readonly Failure[];
   readonly hasVerdict: boolean;
+  /** How many scenarios it played, also as extra steps. Absent if its result lists none. */
+  readonly scenarios?: number;
   readonly cpuSeconds: number;
 }
 
@@ -39,6 +49,8 @@ export interface Measurement {
   readonly budgetSeconds: number;
   readonly hits: readonly TimedHit[];
   readonly runs: readonly TimedRun[];
+  /** Present after a fixed number of runs, if the checkout counts pairs. */
+  readonly pairs?: PairTable;
 }
 
 /** Whether a campaign needs no more of its budget. */
@@ -52,7 +64,8 @@ export function projectHash(base: Case, patch: Patch): string {
   return hash('sha256', JSON.stringify([base.bad, base.dependencies, contents, patch.id]));
 }
 
-const folderOf = (results: string, key: CampaignKey): string =>
+/** Has the campaign's own files, Clew's output and the hits. */
+export const folderOf = (results: string, key: CampaignKey): string =>
   join(results, key.name, `from-${key.firstSeed}-${hash('sha256', JSON.stringify(key)).slice(0, 12)}`);
 
 /** Null if no stored campaign had at least this budget, or is complete. */
@@ -65,6 +78,7 @@ export function storedMeasurement(
   const path = `${folderOf(results, key)}.json`;
   if (!existsSync(path)) return null;
   const stored = JSON.parse(readFileSync(path, 'utf8')) as Measurement;
+  if (key.runs !== undefined) return stored;
   if (stored.budgetSeconds < budgetSeconds && isComplete?.(stored) !== true) return null;
   const isInBudget = ({ cpuSeconds }: TimedHit | TimedRun): boolean => cpuSeconds <= budgetSeconds;
   return { budgetSeconds, hits: stored.hits.filter(isInBudget), runs: stored.runs.filter(isInBudget) };
@@ -78,6 +92,18 @@ interface MeasureOptions {
   readonly isComplete?: IsComplete;
 }
 
+/** `plays` also has the conditions under which scenarios were played. Only the checkout can tell their names apart. */
+async function countScenarios(checkout: string, plays: SeedResult['plays']): Promise<Pick<TimedRun, 'scenarios'>> {
+  if (plays === undefined) return {};
+  const { scenarios } = (await importFrom(checkout, 'nemesis/scenarios/library.ts')) as typeof Library;
+  return { scenarios: sum(Object.keys(scenarios).map((name) => plays[name] ?? 0)) };
+}
+
+function pairsIn(store: string): PairTable | undefined {
+  const [file] = globSync('**/campaign-*/campaign.json', { cwd: store });
+  return file === undefined ? undefined : (JSON.parse(readFileSync(join(store, file), 'utf8')) as CampaignRecord).pairs;
+}
+
 /** Throws, and stores nothing, if the campaign ends before its budget or hits no probe. */
 export async function measure(key: CampaignKey, options: MeasureOptions, signal: AbortSignal): Promise<void> {
   const { results, checkout, project, isComplete } = options;
@@ -86,18 +112,25 @@ export async function measure(key: CampaignKey, options: MeasureOptions, signal:
   const hitsFile = join(store, 'hits.jsonl');
   const parameters = new URLSearchParams({ hits: hitsFile, checkout: pathToFileURL(checkout).href });
   const preload = new URL(`counter.ts?${parameters.toString()}`, import.meta.url).href;
-  const campaign = { checkout, project, store, preload, flags: key.flags, firstSeed: key.firstSeed };
+  const campaign = { checkout, project, store, preload, flags: key.flags, firstSeed: key.firstSeed, runs: key.runs };
   const hits: TimedHit[] = [];
-  const runs: TimedRun[] = [];
+  const runs: (TimedRun & { readonly plays: SeedResult['plays'] })[] = [];
   const output = await watchCampaign(campaign, signal, (finished, cpuSeconds) => {
     for (const hit of jsonLines<Hit>(hitsFile).slice(hits.length)) hits.push({ ...hit, cpuSeconds });
-    for (const { seed, hash, failures, unknown } of finished.slice(runs.length))
-      runs.push({ seed, hash, failures, hasVerdict: unknown === null || failures.length > 0, cpuSeconds });
+    for (const { seed, hash, failures, unknown, plays } of finished.slice(runs.length))
+      runs.push({ seed, hash, failures, hasVerdict: unknown === null || failures.length > 0, plays, cpuSeconds });
+    if (key.runs !== undefined) return true;
     if (isComplete?.({ budgetSeconds, hits, runs }) === true) budgetSeconds = Math.min(budgetSeconds, cpuSeconds);
     return cpuSeconds < budgetSeconds;
   });
-  if (output !== null) throw new Error(`the campaign in ${store} ended before its budget:\n${output}`);
+  if (output !== null && runs.length !== key.runs)
+    throw new Error(`the campaign in ${store} ended before its budget:\n${output}`);
   if (hits.length === 0)
     throw new Error(`the campaign in ${store} hit no probe: its budget is too small, or its nodes do not start`);
-  await writeJson(`${store}.json`, { key, budgetSeconds, hits, runs });
+  const counted = await Promise.all(
+    runs.map(async ({ plays, ...run }) => ({ ...run, ...(await countScenarios(checkout, plays)) })),
+  );
+  const totals =
+    key.runs === undefined ? { budgetSeconds } : { budgetSeconds: runs.at(-1)?.cpuSeconds, pairs: pairsIn(store) };
+  await writeJson(`${store}.json`, { key, ...totals, hits, runs: counted });
 }

@@ -2,7 +2,7 @@
 
 import { availableParallelism, cpus } from 'node:os';
 import { join, resolve } from 'node:path';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { messageOf } from '../../src/core/errors.ts';
 import { count } from '../../src/history/format.ts';
 import { readCases, selectCases, type Case } from '../known-bugs/cases.ts';
@@ -10,13 +10,14 @@ import { defaultCache, install } from '../known-bugs/install.ts';
 import { codeOf, describeSide, parseSides, positiveInteger, seedList, type Side } from '../lib/sides.ts';
 import type { CanaryCase } from './canary.ts';
 import { canaryCases } from './cases/index.ts';
-import { measure, projectHash, storedMeasurement, type CampaignKey, type Measurement } from './measure.ts';
+import { folderOf, measure, projectHash, storedMeasurement, type CampaignKey, type Measurement } from './measure.ts';
 import { patchOf } from './plant.ts';
 import { canaryTable, hasReportedAll, haveSameRuns, scoreTable, type SideResults } from './scores.ts';
 
 interface Flags {
   readonly cases?: readonly CanaryCase[];
   readonly seconds: number;
+  readonly runs?: number;
   readonly firstSeeds: readonly number[];
   readonly jobs: number;
   readonly cache: string;
@@ -42,6 +43,11 @@ const command = new Command('npm run bench -- canaries')
   )
   .option('--cases <names>', `all, or some of ${caseNames.join(', ')} (default: the first)`, caseList)
   .option('--seconds <s>', 'CPU time of each campaign', positiveInteger, 200)
+  .addOption(
+    new Option('--runs <n>', 'runs of each campaign, in place of a CPU time')
+      .argParser(positiveInteger)
+      .conflicts(['seconds', 'untilReported']),
+  )
   .option('--first-seeds <seeds>', 'where the ranges of seeds start', seedList, [1, 1001, 2001])
   .option('--jobs <n>', 'campaigns at a time', positiveInteger, availableParallelism())
   .option('--cache <dir>', 'where installations and results are kept', (text) => resolve(text), defaultCache)
@@ -49,7 +55,7 @@ const command = new Command('npm run bench -- canaries')
     '--until-reported',
     'end a campaign when it has reported all unmarked bugs; its other counts are then too low',
   )
-  .option('--details', 'also print the CPU seconds until the first hit of each canary')
+  .option('--details', 'also print the CPU seconds until the first hit of each canary, and the folder of each campaign')
   .option('--dry-run', 'say how many campaigns are not stored yet, and measure nothing')
   .option('--install-only', 'install the cases, and measure nothing')
   .parse();
@@ -69,7 +75,7 @@ for (const signal of ['SIGINT', 'SIGTERM'])
 
 function keyOf(one: CanaryCase, side: Side, firstSeed: number): CampaignKey {
   const project = projectHash(baseOf(one), patchOf(one));
-  return { name: one.name, project, code: side.code, processor, flags: side.flags, firstSeed };
+  return { name: one.name, project, code: side.code, processor, flags: side.flags, firstSeed, runs: flags.runs };
 }
 
 /** All sides share the project, since a definition's imports of `clew` get the Clew that runs it. */
@@ -127,8 +133,11 @@ function resultsOf(side: Side): SideResults {
   };
 }
 
+const describeBudget = (campaigns: number): string =>
+  flags.runs === undefined ? `${campaigns * flags.seconds} CPU seconds` : count(campaigns * flags.runs, 'run');
+
 function print(sides: readonly Side[]): void {
-  console.log(`${flags.seconds} CPU seconds for each campaign, on ${processor}. Their files are in ${results}.\n`);
+  console.log(`${describeBudget(1)} for each campaign, on ${processor}. Their files are in ${results}.\n`);
   for (const side of sides) console.log(describeSide(side));
   const measured = sides.map(resultsOf);
   for (const side of measured.slice(1))
@@ -138,7 +147,10 @@ function print(sides: readonly Side[]): void {
       );
   for (const one of cases) {
     console.log(`\n## ${one.name}\n\n${scoreTable([one], measured)}`);
-    if (flags.details) console.log(`\n${canaryTable(one, measured)}`);
+    if (!flags.details) continue;
+    console.log(`\n${canaryTable(one, measured)}\n`);
+    for (const side of sides)
+      for (const seed of side.firstSeeds) console.log(`- ${side.label}: ${folderOf(results, keyOf(one, side, seed))}`);
   }
   if (cases.length > 1) console.log(`\n## Together\n\n${scoreTable(cases, measured)}`);
 }
@@ -150,7 +162,7 @@ async function main(): Promise<void> {
   }
   const sides = await parseSides(command.args.length > 0 ? command.args : [root], flags.firstSeeds);
   const missing = missingCampaigns(sides);
-  console.error(`To measure: ${count(missing.length, 'campaign')}, ${missing.length * flags.seconds} CPU seconds.`);
+  console.error(`To measure: ${count(missing.length, 'campaign')}, ${describeBudget(missing.length)}.`);
   if (flags.dryRun) return;
   await measureAll(missing);
   print(sides);

@@ -1,5 +1,6 @@
 /** Counts the canaries of campaigns, and compares the sides, as Markdown. */
 
+import { isPossible } from '../../src/store/pairs.ts';
 import { isTheBug } from '../known-bugs/cases.ts';
 import { comparisonHeader, comparisonRows, table } from '../lib/comparison-table.ts';
 import { sum } from '../lib/statistics.ts';
@@ -46,6 +47,22 @@ const runCounts: Readonly<Record<string, (run: TimedRun) => boolean>> = {
   'runs without a verdict': ({ hasVerdict }) => !hasVerdict,
 };
 
+const secondsOf = (campaigns: readonly Measurement[]): number =>
+  sum(campaigns.map(({ runs }) => runs.at(-1)?.cpuSeconds ?? 0));
+const scenariosOf = (campaigns: readonly Measurement[]): number[] =>
+  campaigns.flatMap(({ runs }) => runs.flatMap(({ scenarios }) => scenarios ?? []));
+const cellsOf = (campaigns: readonly Measurement[]) => campaigns.flatMap(({ pairs = [] }) => pairs.filter(isPossible));
+
+/** Each is null if the campaigns have not recorded it. */
+const campaignFigures: Readonly<Record<string, (campaigns: readonly Measurement[]) => number | null>> = {
+  'CPU seconds of the runs': (all) => Math.round(secondsOf(all)),
+  'scenarios per CPU minute': (all) =>
+    scenariosOf(all).length === 0 ? null : Number(((60 * sum(scenariosOf(all))) / secondsOf(all)).toFixed(1)),
+  'possible cells of pairs': (all) => (cellsOf(all).length === 0 ? null : cellsOf(all).length),
+  'filled cells of pairs': (all) =>
+    cellsOf(all).length === 0 ? null : cellsOf(all).filter(({ runs }) => runs > 0).length,
+};
+
 /** The scores of these cases together. A canary that two copies of a release have counts once. */
 export function scoreTable(cases: readonly CanaryCase[], sides: readonly SideResults[]): string {
   const campaignsOf = (sample: Sample) => [...sample].filter(([one]) => cases.includes(one));
@@ -71,8 +88,17 @@ export function scoreTable(cases: readonly CanaryCase[], sides: readonly SideRes
   const runs = Object.entries(runCounts).flatMap(([title, counts]) =>
     rowsOf(title, (sample) => sum(campaignsOf(sample).map(([, campaign]) => campaign.runs.filter(counts).length))),
   );
+  const figures = Object.entries(campaignFigures).flatMap(([title, figureOf]) =>
+    comparisonRows(
+      title,
+      sides.flatMap(({ label, samples }) => {
+        const values = samples.map((sample) => figureOf(campaignsOf(sample).map(([, campaign]) => campaign)));
+        return values.every((value) => value !== null) ? [{ label, values }] : [];
+      }),
+    ),
+  );
   // More runs, or more failures of unknown causes, are neither better nor worse.
-  const withoutVerdicts = runs.map((row) => row.slice(0, -1));
+  const withoutVerdicts = [...runs, ...figures].map((row) => row.slice(0, -1));
   return table([comparisonHeader, ...scores, ...withoutVerdicts]);
 }
 

@@ -45,6 +45,8 @@ export interface CampaignOptions {
   readonly firstSeed: number;
   /** The first seed of an earlier campaign that this one continues. */
   readonly openingSeed?: number;
+  /** The campaign ends by itself after this many runs. */
+  readonly runs?: number | undefined;
   /** The first run may take until this much CPU time is used, if that is more than the budget. */
   readonly firstRunSeconds?: number;
   /** Further arguments of `clew fuzz`. */
@@ -154,11 +156,12 @@ export async function runSharedCampaign(
 export function seedFlags({
   firstSeed,
   openingSeed = firstSeed,
-}: Pick<CampaignOptions, 'firstSeed' | 'openingSeed'>): string[] {
+  runs = seeds + 1,
+}: Pick<CampaignOptions, 'firstSeed' | 'openingSeed' | 'runs'>): string[] {
   const shards = firstSeed - openingSeed + 1;
   return [
     '--seeds',
-    `${openingSeed}..${firstSeed + seeds * shards}`,
+    `${openingSeed}..${firstSeed + (runs - 1) * shards}`,
     ...(shards > 1 ? ['--shard', `${shards}/${shards}`] : []),
   ];
 }

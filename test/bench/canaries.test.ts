@@ -166,6 +166,32 @@ describe.runIf(process.platform === 'linux')('measuring', { tags: ['long'] }, ()
     expect(storedMeasurement(folder, keyOf(program), 1000)).toBeNull();
   });
 
+  it('makes a fixed number of runs in any time, and counts their scenarios and possible pairs', async () => {
+    write('nemesis/scenarios/library.ts', 'export const scenarios = { failover: {}, storm: {} };');
+    write('system.clew.mjs', '');
+    write(
+      'src/cli/clew.mjs',
+      `import fs from 'node:fs';
+      process.chdir(process.argv.at(-1));
+      fs.writeFileSync('hits.jsonl', '{"probe":"reached/gap","seed":1}\\n');
+      fs.mkdirSync('campaign-1');
+      const run = JSON.stringify({ failures: [], unknown: null, plays: { failover: 3, slowDisks: 1 } }) + '\\n';
+      fs.writeFileSync('campaign-1/results.jsonl', run.repeat(process.argv.includes('1..2') ? 2 : 1));
+      const pairs = [{ runs: 2 }, { runs: 0 }, { runs: 0, ruledOut: 'no upgrade' }];
+      fs.writeFileSync('campaign-1/campaign.json', JSON.stringify({ pairs }));`,
+    );
+    const key = { ...keyOf('fixed'), runs: 2 };
+    const options = { results: folder, checkout: folder, project: folder, budgetSeconds: 0 };
+    const { signal } = new AbortController();
+    await measure(key, options, signal);
+    const stored = storedMeasurement(folder, key, 1000) as Measurement;
+    const one = caseWith({});
+    const runs = stored.runs.map((run) => ({ ...run, cpuSeconds: 30 }));
+    const table = scoreTable([one], [{ label: 'A', samples: [new Map([[one, { ...stored, runs }]])] }]);
+    expect(table).toMatch(/per CPU minute .* 12 .*\n.*possible cells .* 2 .*\n.*filled cells .* 1 /);
+    await expect(measure({ ...key, runs: 3 }, options, signal)).rejects.toThrow('ended before its budget');
+  });
+
   it.each([
     ['console.error("no such option")', 1000, 'no such option'],
     ['for (;;);', 0.1, 'hit no probe'],
