@@ -14,6 +14,7 @@ import { isFixed } from './settings.ts';
 export const system = defineSystem({
   name: 'catalogue',
   workloads: ['register'],
+  recognizableValues: true,
   sizes: [3],
   port: 8080,
   needs: { redis: redis() },

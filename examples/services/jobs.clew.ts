@@ -14,6 +14,7 @@ import { isFixed } from './settings.ts';
 export const system = defineSystem({
   name: 'jobs',
   workloads: ['at-least-once'],
+  recognizableValues: true,
   sizes: [3],
   port: 8080,
   // An unfinished job is redelivered after two seconds.

@@ -44,7 +44,7 @@ const clauseFor = (nodes: readonly string[], singular: string, plural: string): 
   nodes.length === 1 ? singular : `${nodeList(nodes)} ${plural}`;
 
 /** The roles of servers are polled, so a change may be this much older than its record. */
-const pollLagNs = 2e9;
+export const pollLagNs = 2e9;
 /** How long after a restart a node's reads count as its recovery. */
 const recoveryNs = 10e9;
 

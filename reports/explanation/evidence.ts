@@ -10,6 +10,8 @@ export interface Candidate extends ExplanationStep {
   readonly longer?: string;
   /** The invocation index of the operation that it describes. */
   readonly operation?: number;
+  /** The command that it applies, with its effects, as the JSON that every replica reports. */
+  readonly command?: string;
   /** A message that one selected step sends and another receives becomes a link. */
   readonly sent?: readonly Message[];
   readonly received?: readonly Message[];

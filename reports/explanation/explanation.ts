@@ -1,4 +1,4 @@
-/** The few steps that led to a violation. The diagram, the list and the plain text are views of this record. */
+/** The few steps that led to a violation. The banner's cause, the diagram, the list and the plain text are views of this record. */
 
 import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 
@@ -27,6 +27,8 @@ export interface ExplanationLink {
 
 export interface Explanation {
   readonly subject: ViolationSubject;
+  /** A few sentences on what the steps show: the cause as far as it is known, or else who responded. */
+  readonly cause?: string;
   /** Sorted by `ns`. Views number them from 1. */
   readonly steps: readonly ExplanationStep[];
   readonly links: readonly ExplanationLink[];

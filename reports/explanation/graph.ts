@@ -125,7 +125,7 @@ export function earlierSteps({ previous, starts }: NodeStep, most: number): read
 }
 
 /** How many of a node's steps are searched for the request of a sync, and for the messages of a quorum. */
-const nearMax = 60;
+export const nearMax = 60;
 const quorumNs = 1e9;
 
 /**

@@ -8,6 +8,9 @@ import { clientOf, isLostUpdate, type Call } from '../run/operations.ts';
 import type { Summary } from '../run/summary.ts';
 import type { Candidate } from './evidence.ts';
 import { firstWords } from './wording.ts';
+import { workloads } from '../../src/workloads/index.ts';
+import { accessesIn, isUpdate as isUpdateAccess } from '../../src/store/damaged-values.ts';
+import { fieldsOf, listOf } from '../../src/core/json.ts';
 
 const operationMax = 60;
 const labelMax = 20;
@@ -16,7 +19,24 @@ const errorWordsMax = 6;
 const othersMax = 3;
 
 export const endOf = ({ invocation, completion }: Call): number => (completion ?? invocation).time;
-export const isUpdate = ({ invocation }: Call): boolean => invocation.value !== null && invocation.f !== 'read';
+
+export type UpdateTest = (call: Call) => boolean;
+
+/** Tells updates by what the workload declares. Reports load no module, so for a user's workload they go by the call's argument. */
+export function updateTestOf(workloadName: string | null | undefined): UpdateTest {
+  const {
+    accessesOf,
+    reads,
+    updates,
+    conditionalUpdates = [],
+  } = workloads.find(({ name }) => name === workloadName) ?? {};
+  const names = [...(updates ?? []), ...conditionalUpdates];
+  if (accessesOf === undefined && updates === undefined)
+    return ({ invocation }) => invocation.value !== null && invocation.f !== 'read';
+  return (call) =>
+    (names.includes(call.invocation.f) && reads?.isRead(call.invocation) !== true) ||
+    (accessesOf !== undefined && accessesIn(call, accessesOf).some(isUpdateAccess));
+}
 
 /** The operation that `finding` blames is the violation. */
 export function operationStep(call: Call, subject: ViolationSubject, finding: Finding | null): Candidate {
@@ -26,7 +46,9 @@ export function operationStep(call: Call, subject: ViolationSubject, finding: Fi
     finding.unmet === undefined &&
     [invocation.index, completion?.index].includes(finding.operation);
   const brief = operation(invocation, completion);
-  const label = operationAbout(call, subject, operationMax, true);
+  // The messages of a feed's streams don't fit a row.
+  const hasStreams = listOf(completion?.value).some((part) => 'stream' in fieldsOf(part));
+  const label = hasStreams ? operation(invocation, null) : operationAbout(call, subject, operationMax, true);
   const whole = operation(invocation, completion, true);
   const error = completion?.error === undefined ? '' : ` (${firstWords(completion.error, errorWordsMax)})`;
   const success = isWrong && isLostUpdate(call, finding.kind) ? ', acknowledged and later lost' : '';
@@ -50,6 +72,7 @@ export function callsBehind(
   wrong: Call,
   subject: ViolationSubject,
   { byIndex, calls }: Summary,
+  isUpdate: UpdateTest,
 ): readonly Call[] {
   const values = new Set(subject.values?.map(value));
   const ofKey = calls.filter(

@@ -10,9 +10,12 @@ import type { Candidate, Evidence } from './evidence.ts';
 import type { Explanation, ExplanationLink, ExplanationStep } from './explanation.ts';
 import { operationStep } from './operation-steps.ts';
 import { protocolEvidence } from './protocol/evidence.ts';
-import { symptomOf, type ExplainedRun, type Symptom } from './symptom.ts';
+import type { ExplainedRun, Symptom } from './symptom.ts';
 import { plainSentence, wordCount } from './wording.ts';
 import { keyStory } from './servers/key-story.ts';
+import { analyse, type Analysis } from './analysis.ts';
+import { selectCause, type Cause } from './cause.ts';
+import { isDataAccess, programSteps } from './program-steps.ts';
 
 interface Size {
   readonly steps: number;
@@ -27,6 +30,12 @@ const evidenceLimit: Size = { steps: 9, words: 135 };
 const minimalRoom: Size = { steps: 6, words: 80 };
 /** A shrunk run with more operations and faults than this is far from minimal. */
 const minimalMax = 20;
+const unlimited: Size = { steps: Infinity, words: Infinity };
+/** A section of its own has all actions of a program. */
+const programStepsMax = 7;
+
+const noStoryNote =
+  'Clew follows no value for this kind of result. These are the operations that show it, and what happened around them, which need not be the cause.';
 
 type Choice = Candidate & Partial<ClusterStep>;
 
@@ -93,11 +102,38 @@ function clusterStepsOf(
 /** Only servers have a `promise`. */
 const isProtocol = ({ recording }: ExplainedRun): boolean => recording !== null && recording.test.promise === undefined;
 
-function evidenceOf(run: ExplainedRun, summary: Summary, finding: Finding | null, symptom: Symptom): Evidence {
+function evidenceOf(
+  run: ExplainedRun,
+  summary: Summary,
+  finding: Finding | null,
+  symptom: Symptom,
+  { focused }: Analysis,
+): Evidence {
   if (isProtocol(run)) return protocolEvidence(run, summary, finding, symptom);
   const plain = { required: symptom.steps, optional: [], isTraced: false, untilNs: symptom.untilNs, notes: [] };
   const eventsUntil = (untilNs: number) => clusterStepsOf(run, summary, symptom, { ...plain, untilNs });
-  return keyStory(run, summary, finding, symptom, eventsUntil) ?? plain;
+  const story = keyStory(run, summary, finding, symptom, eventsUntil);
+  if (story !== null) return story;
+  const actions = focused?.actions.filter(isDataAccess);
+  const optional = programSteps(actions ?? [], run.recording?.records ?? [])
+    .slice(-programStepsMax)
+    .reverse();
+  const isWrongResult = symptom.calls.at(-1)?.completion?.type === 'ok' && finding?.isTimeout !== true;
+  return { ...plain, optional, notes: run.servers !== undefined && isWrongResult ? [noStoryNote] : [] };
+}
+
+function withCause(evidence: Evidence, { steps, untilNs = Infinity }: Cause): Evidence {
+  const { required, optional } = evidence;
+  return {
+    ...evidence,
+    required: filled(
+      required,
+      steps.filter((step) => !required.includes(step)),
+      unlimited,
+    ),
+    optional: optional.filter(({ ns }) => ns <= untilNs),
+    notes: evidence.notes.filter((note) => note !== noStoryNote || steps.length === 0),
+  };
 }
 
 /** The operations and faults of a shrunk schedule. Those that the proof does not need are the ones that trigger the bug. */
@@ -119,7 +155,7 @@ function scheduleOf(
 
 function choose(evidence: Evidence, cluster: readonly ClusterStep[], schedule: readonly Choice[]): readonly Choice[] {
   const { optional, isTraced, untilNs, notes } = evidence;
-  const required = filled(evidence.required, schedule, { steps: Infinity, words: Infinity });
+  const required = filled(evidence.required, schedule, unlimited);
   const size = { ...limit, words: limit.words - wordCount(notes.join(' ')) };
   const room = {
     steps: Math.max(size.steps, required.length + minimalRoom.steps),
@@ -170,11 +206,21 @@ const finished = (
   details: [...details, ...moreDetails],
 });
 
-/** Null unless a run failed, and more is known than its symptom. `finding` is the one that the page leads with. */
-export function explanationOf(run: ExplainedRun, summary: Summary, finding: Finding | null): Explanation | null {
+/** Null unless a run failed, and there is more to say than its symptom. `finding` is the one that the page leads with. */
+export function explanationOf(
+  run: ExplainedRun,
+  summary: Summary,
+  finding: Finding | null,
+  known?: Analysis,
+): Explanation | null {
   if (summary.answer !== 'invalid' || run.nodes.length === 0) return null;
-  const symptom = symptomOf(run, summary, finding);
-  const evidence = evidenceOf(run, summary, finding, symptom);
+  const analysis = known ?? analyse(run, summary, finding);
+  const { symptom } = analysis;
+  if (symptom === null) return null;
+  const found = evidenceOf(run, summary, finding, symptom, analysis);
+  const records = run.recording?.records ?? [];
+  const cause = selectCause({ ...analysis, evidence: found, records, finding, hasFaults: summary.faults.length > 0 });
+  const evidence = withCause(found, cause);
   const all = clusterStepsOf(run, summary, symptom, evidence);
   // The crash that is the violation has its step already, which gets the node's last output.
   const { record } = symptom;
@@ -184,12 +230,18 @@ export function explanationOf(run: ExplainedRun, summary: Summary, finding: Find
   );
   const cluster = all.filter((step) => step !== crash);
   const schedule = run.isShrunk === true ? scheduleOf(run, summary, symptom, cluster) : [];
-  const chosen = choose(evidence, cluster, schedule.length <= minimalMax ? schedule : []);
-  if (schedule.length === 0 && chosen.every((step) => symptom.steps.includes(step))) return null;
+  const context = cluster.filter(({ ns }) => ns <= (cause.untilNs ?? Infinity));
+  const chosen = choose(evidence, context, schedule.length <= minimalMax ? schedule : []);
+  const hasRemark = cause.sentences.length > 0 || evidence.notes.includes(noStoryNote);
+  if (!hasRemark && schedule.length === 0 && chosen.every((step) => symptom.steps.includes(step))) return null;
   const steps = chosen.toSorted((a, b) => a.ns - b.ns || orderOf(a) - orderOf(b));
   const clocks = summary.faults.flatMap(clockChanges);
   const damage = steps.findIndex((step) => step === evidence.damage);
+  // Without a finding, `answered` says what clients noticed of a node's violation.
+  const answered = cause.isElsewhere && finding !== null ? null : summary.answered;
+  const sentences = [...cause.sentences, answered ?? []].flat();
   return {
+    ...(sentences.length > 0 && { cause: sentences.join(' ') }),
     subject: { ...symptom.subject, ...evidence.subject },
     steps: steps.map((step) =>
       finished(step, [

@@ -17,7 +17,7 @@ import { outageStartIn } from '../run/outage-start.ts';
 import type { ReportSubject } from '../run/subject.ts';
 import type { Summary } from '../run/summary.ts';
 import type { Candidate } from './evidence.ts';
-import { callsBehind, endOf, operationStep } from './operation-steps.ts';
+import { callsBehind, endOf, operationStep, updateTestOf } from './operation-steps.ts';
 
 export type ExplainedRun = Pick<ReportSubject, 'nodes' | 'trace' | 'recording' | 'term'> & Partial<ReportSubject>;
 
@@ -53,7 +53,7 @@ export function symptomOf(run: ExplainedRun, summary: Summary, finding: Finding 
   const wrong = summary.byIndex.get(finding?.operation ?? -1);
   if (finding !== null && wrong !== undefined && finding.unmet === undefined) {
     const subject = subjectOfFinding(finding, summary.byIndex, vocabulary);
-    const calls = [...callsBehind(finding, wrong, subject, summary), wrong];
+    const calls = [...callsBehind(finding, wrong, subject, summary, updateTestOf(run.workload)), wrong];
     const lastNs = Math.max(...calls.map(endOf));
     const untilNs = isLostUpdate(wrong, finding.kind) && lastNs === endOf(wrong) ? summary.endNs : lastNs;
     const steps = [...calls.map((call) => operationStep(call, subject, finding)), ...outageStart(summary)];

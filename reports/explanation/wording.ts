@@ -23,6 +23,7 @@ export const nodeList = (nodes: Iterable<string>): string =>
 /** Random ids and digests. A timestamp in ms is shorter, and stays whole so that it can be compared. */
 const longId =
   /(?<![\w./-])(?:\d{14,}|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{12,}|(?=(?:[a-z]*\d+[a-z]){3})[\da-z]{16,})(?![\w-]|\.[a-z])/gi;
+const uuid = /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi;
 
 /** Nodes quote JSON and ids in their own texts. An id keeps enough characters to tell it from others. */
 export const plainText = (text: string): string =>
@@ -33,6 +34,7 @@ export const plainText = (text: string): string =>
     .replaceAll('{', '(')
     .replaceAll('}', ')')
     .replaceAll(/,(?=[a-z([])/gi, ', ')
+    .replaceAll(uuid, (id) => `…${id.slice(-4)}`)
     .replaceAll(longId, (id) => `…${id.slice(-4)}`)
     .replaceAll(/(\d\.\d{3})\d{4,}|(\d{10})\.\d+/g, '$1$2');
 

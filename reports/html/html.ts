@@ -55,3 +55,6 @@ export function colour(text: string | undefined, otherwise: string): string {
   const plain = /^(#[0-9a-f]{3,8}|[a-z]{3,30}|(rgb|hsl|oklch|lab)a?\([\d\s.,%/a-z]{1,60}\))$/i;
   return text !== undefined && plain.test(text) ? text : otherwise;
 }
+
+/** For a kind of fault that has no colour of its own. */
+export const quietGrey = '#8a8f98';

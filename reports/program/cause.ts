@@ -13,6 +13,8 @@ export interface Cause {
   readonly sentence: string;
   /** The action that made the response wrong. */
   readonly by: Action;
+  /** All the actions that the sentence rests on, if there are several. */
+  readonly actions?: readonly Action[];
 }
 
 const textMax = 80;
@@ -39,7 +41,7 @@ function executedTwice(all: readonly Action[], own: readonly Action[]): Cause | 
     const often = times > 2 ? `${times} times` : 'twice';
     const lost = times > 2 ? 'responses were lost' : 'the first response was lost';
     const sentence = `${other} executed ${quoted(again)} from ${node}${forClient(again)} ${often}: ${lost}, and ${who} retried.`;
-    return { sentence, by: again };
+    return { sentence, by: again, actions: [before, again] };
   }
   return null;
 }
@@ -85,7 +87,7 @@ function overwritten(all: readonly Action[], own: readonly Action[], right: read
       : others.find(({ request }) => isRight.has(request));
     if (between === undefined) continue;
     const sentence = `${write.node}${forClient(write)} wrote ${quoted(write)} based on what it had read before ${between.node}${forClient(between)} wrote ${quoted(between)}.`;
-    const cause = { sentence, by: isOwn.has(write.request) ? between : write };
+    const cause = { sentence, by: isOwn.has(write.request) ? between : write, actions: [read, between, write] };
     if (isOwn.has(write.request) && isOwn.has(between.request)) return cause;
     found ??= cause;
   }
@@ -108,7 +110,7 @@ function staleRead(all: readonly Action[], own: readonly Action[]): Cause | null
     );
     if (since === undefined) continue;
     const sentence = `${node} received the result of ${quoted(read)}, “${truncateText(answer.text, textMax)}”, only at ${moment(answer.ns)}; by then it had executed ${quoted(since)}${forClient(since)}.`;
-    return { sentence, by: since };
+    return { sentence, by: since, actions: [read, since] };
   }
   return null;
 }

@@ -42,7 +42,7 @@ export function removedMeanwhile(all: readonly Action[], own: readonly Action[])
     const by = all.findLast((one) => one.node === node && fileOf(one, 'removes') === file && one.at.seq < at.seq);
     if (by === undefined || by.request === request || by.at.seq < (request ?? Infinity)) continue;
     const sentence = `While ${node} served ${client}, a request of ${by.client} removed ${file} at ${moment(by.at.ns)}. ${node} then tried to open that file for ${client}.`;
-    return { sentence, by };
+    return { sentence, by, actions: [by, action] };
   }
   return null;
 }

@@ -2,7 +2,7 @@
 
 import type { TraceRecord } from '../../src/store/run.ts';
 import { missedIn } from '../format/truncate.ts';
-import { clientOf, isLostUpdate, type Call } from '../run/operations.ts';
+import { clientOf, isDuring, isLostUpdate, type Call } from '../run/operations.ts';
 import { brokenIn, type Violated } from '../space-time/diagram.ts';
 import { compare } from '../space-time/messages.ts';
 import { naming } from '../space-time/named.ts';
@@ -72,18 +72,16 @@ function requestsBehind(
   return [...others, ...(named.size <= namingMax ? named : [])];
 }
 
+const isOf =
+  (calls: readonly Call[]) =>
+  ({ client, at }: Action): boolean =>
+    calls.some((call) => client === clientOf(call) && isDuring(call, at.ns));
+
 /** The requests of the finding's operations, and related requests. */
 function requestsThatShow(earlier: readonly Action[], focus: Focus): ReadonlySet<number> {
   const { violated, shownBy, calls } = focus;
   const missed = missedIn(violated?.subject);
   const adding = missed === null ? [] : calls.filter(({ invocation }) => value(invocation.value) === missed);
-  const isOf =
-    (some: readonly Call[]) =>
-    ({ client, at }: Action): boolean =>
-      some.some((call) => {
-        const { invocation, completion } = call;
-        return client === clientOf(call) && at.ns >= invocation.time && at.ns <= (completion?.time ?? Infinity);
-      });
   const wrong = shownBy.slice(-1);
   const named = earlier.filter(isOf(adding.length > 0 ? [...adding, ...wrong] : shownBy));
   return new Set([...named.flatMap(({ request }) => request ?? []), ...requestsBehind(earlier, isOf(wrong), focus)]);
@@ -93,14 +91,7 @@ function requestsThatShow(earlier: readonly Action[], focus: Focus): ReadonlySet
 function causeIn(earlier: readonly Action[], { shownBy }: Focus): Cause | null {
   const wrong = shownBy.at(-1);
   if (wrong === undefined || lostIn(shownBy) !== null) return null;
-  const doneFor = (call: Call | undefined): readonly Action[] =>
-    call === undefined
-      ? []
-      : earlier.filter(({ client, at }) => {
-          const { invocation, completion } = call;
-          return client === clientOf(call) && at.ns >= invocation.time && at.ns <= (completion?.time ?? Infinity);
-        });
-  return causeOf(earlier, doneFor(wrong), doneFor(shownBy.at(-2)));
+  return causeOf(earlier, earlier.filter(isOf([wrong])), earlier.filter(isOf(shownBy.slice(-2, -1))));
 }
 
 /** The requests that a node was still serving when it crashed or violated an invariant. */

@@ -4,7 +4,7 @@
  */
 
 import type { Finding } from '../../checkers/finding.ts';
-import { fieldsOf, isList, formatValue, type Fields, type Json } from '../../src/core/json.ts';
+import { fieldsOf, formatValue, isList, jsonText, type Fields, type Json } from '../../src/core/json.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import { answeringNode, clientOf, type Call } from '../run/operations.ts';
 import { withProcesses } from '../space-time/diagram.ts';
@@ -18,6 +18,8 @@ export interface Taken {
   readonly brief: string;
   readonly at: Moment;
   readonly node: string;
+  /** As in `Candidate.command`. */
+  readonly command: string;
   /** The operation that removed it, or whose lease expired; null if unknown. */
   readonly by: Call | null;
   /** Operations of clients that had given up and were still counted. */
@@ -32,6 +34,7 @@ interface Thing {
 }
 
 interface Change {
+  readonly command: string;
   readonly at: Moment;
   readonly node: string;
   readonly key: string;
@@ -98,7 +101,19 @@ function changesIn(records: readonly TraceRecord[]): readonly Change[] {
     const names = isList(came) ? came.map((thing) => textIn(fieldsOf(thing), 'name')) : [];
     const things = isList(went) ? went.map(fieldsOf).map(thingOf) : [];
     const gone = things.filter(({ name }) => !names.includes(name));
-    return [{ at: { seq, ns }, node, key, f: textIn(change, 'f'), value, client, went: gone, came: names }];
+    return [
+      {
+        command: jsonText(detail),
+        at: { seq, ns },
+        node,
+        key,
+        f: textIn(change, 'f'),
+        value,
+        client,
+        went: gone,
+        came: names,
+      },
+    ];
   });
 }
 
@@ -152,7 +167,7 @@ function takenBy(change: Change, misses: readonly string[], around: Around): Tak
 }
 
 function endedLease(change: Change, misses: readonly string[], { calls, shownBy, earlier }: Around): Taken {
-  const { at, node, key, went } = change;
+  const { command, at, node, key, went } = change;
   const what = went.find(({ name }) => misses.includes(name)) as Thing;
   const given = earlier.findLast(({ came }) => came.includes(what.name));
   const holder = what.owner ?? given?.client ?? null;
@@ -170,6 +185,7 @@ function endedLease(change: Change, misses: readonly string[], { calls, shownBy,
   return {
     sentence: `At ${moment(at.ns)} ${lease} expired, which ${did}.${wrong}`,
     brief: `lease expires, ${what.name} is gone`,
+    command,
     at,
     node,
     gone: [],
@@ -184,7 +200,7 @@ function describeEnd({ f, client }: Change, whose: string | null): string {
 }
 
 function takenByClient(change: Change, misses: readonly string[], { calls, earlier }: Around): Taken {
-  const { at, node, f, value, client, went } = change;
+  const { command, at, node, f, value, client, went } = change;
   const what = went.find(({ name }) => misses.includes(name)) as Thing;
   const by = callOf(change, calls);
   // A client may count from the end; the command has the resulting absolute number.
@@ -201,6 +217,7 @@ function takenByClient(change: Change, misses: readonly string[], { calls, earli
   return {
     sentence: `At ${moment(at.ns)} “${doing}”${who}${old} ${did}${where}.`,
     brief: what.owner === null ? `${what.name} is gone` : `${what.name} taken${from}`,
+    command,
     at,
     node,
     by,
@@ -209,11 +226,11 @@ function takenByClient(change: Change, misses: readonly string[], { calls, earli
 }
 
 function countedBy(change: Change, calls: readonly Call[]): Taken {
-  const { at, node, went, client } = change;
+  const { command, at, node, went, client } = change;
   const owners = went.flatMap(({ isOver, owner }) => (isOver && owner !== null ? [owner] : []));
   const gone = owners.flatMap(
     (owner) => calls.findLast((call) => clientOf(call) === owner && call.invocation.time <= at.ns) ?? [],
   );
   const sentence = `At ${moment(at.ns)} ${node} counted ${client ?? ''} together with ${listed(owners)}, which had already given up.`;
-  return { sentence, at, node, by: null, gone, brief: `counts ${listed(owners)}, which had given up` };
+  return { sentence, command, at, node, by: null, gone, brief: `counts ${listed(owners)}, which had given up` };
 }

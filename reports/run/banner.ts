@@ -54,6 +54,7 @@ export function banner(
     ...summary.remarks.filter((remark) => remark !== subject.cut),
     ...(answer === 'invalid' || isBrief ? [] : describeSkipped(summary.skipped).map((line) => `Not checked: ${line}.`)),
   ];
+  const cause = explanation === null ? summary.answered : (explanation.cause ?? null);
   const unsure = counts.info + counts.open;
   const issue = issueText(subject, summary, explanation);
   const debug = subject.debugCommand(summary, explanation);
@@ -79,7 +80,7 @@ export function banner(
       <p class="reason ${beginsWithWord(summary.reason) ? 'sentence' : ''}">
         ${withLinks(readable(shortReason(summary)))}
       </p>
-      ${summary.answered !== null && html`<p class="answered">${withLinks(readable(summary.answered))}</p>`}
+      ${cause !== null && html`<p class="answered">${withLinks(readable(cause))}</p>`}
       ${summary.advice !== null && html`<p class="advice"><strong>What to do:</strong> ${summary.advice}</p>`}
       ${remarks.length > 0 && html`<div class="remarks">${remarks.map((remark) => html`<p>${remark}</p>`)}</div>`}
       ${isBrief && untestedView(summary)}

@@ -8,7 +8,6 @@ import { heldTable } from '../protocols/node-state.ts';
 import { anomaliesTable, lossPlot } from './lead-view.ts';
 import { html, type Html } from '../html/html.ts';
 import { pictureBody } from './picture.ts';
-import { cutOf } from '../space-time/cut.ts';
 import { cutView } from '../space-time/cut-view.ts';
 import { leadersCard } from '../protocols/leaders.ts';
 import { programView } from '../program/section.ts';
@@ -132,13 +131,8 @@ export function spansSection({ subject: { recording }, focused }: View): Section
   return body === null ? null : { id: 'spans', title: 'Spans of these requests', body };
 }
 
-export function cutSection({
-  subject: { recording, ending, nodes },
-  quoted,
-  summary: { byIndex },
-}: View): Section | null {
-  const found = cutOf(recording?.records ?? ending, nodes, byIndex.get(quoted?.operation ?? -1) ?? null);
-  return found === null ? null : { id: 'cut', title: `The cut of snapshot ${found.snapshot}`, body: cutView(found) };
+export function cutSection({ cut }: View): Section | null {
+  return cut && { id: 'cut', title: `The cut of snapshot ${cut.snapshot}`, body: cutView(cut) };
 }
 
 export function nodeStateSection({ subject: { recording }, summary, violation, faults }: View): Section | null {

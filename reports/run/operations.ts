@@ -10,6 +10,10 @@ import type { Pair } from '../../src/history/pairs.ts';
 /** The name of the calling client, as it appears in traces. */
 export const clientOf = ({ invocation }: Call): string => `process ${String(invocation.process)}`;
 
+/** Whether the call was open at this time. */
+export const isDuring = ({ invocation, completion }: Call, ns: number): boolean =>
+  ns >= invocation.time && ns <= (completion?.time ?? Infinity);
+
 /** Maps the index of each invocation and completion to its call, since a checker may use either. */
 export const callsByIndex = (calls: readonly Call[]): ReadonlyMap<number, Call> =>
   new Map(

@@ -1,34 +1,30 @@
 /** Works out, once, what several sections of a run's page need. */
 
-import { symptomOf } from '../explanation/symptom.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { statisticsOf, type Statistics } from './shown-run.ts';
 import { timesOfCalls } from './statistics.ts';
 import type { PageCharts } from '../charts/page-charts.ts';
-import { asShownBy, findingsIn, quotedFinding } from './evidence.ts';
+import { findingsIn, quotedFinding } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
 import { faultLabel, type ColouredFault } from './fault-intervals.ts';
 import type { Rows } from './links.ts';
-import { colour } from '../html/html.ts';
+import { colour, quietGrey } from '../html/html.ts';
 import { clientOf, type Call } from './operations.ts';
 import { picturesOf } from './pictures.ts';
-import { focusOn, type Focused } from '../program/focus.ts';
 import type { Action } from '../program/actions.ts';
-import { violationOf, type Violation } from '../space-time/section.ts';
 import type { ReportSubject } from './subject.ts';
 import { summarise, type Summary, timeOfViolation } from './summary.ts';
-import { takenFrom, type Taken } from '../protocols/removals.ts';
 import { answeredBy } from '../protocols/responder.ts';
-import { sideBySide, type SideBySide } from '../transactions/side-by-side.ts';
 import { inLines } from '../format/values.ts';
 import type { Explanation } from '../explanation/explanation.ts';
 import { explanationOf } from '../explanation/select.ts';
 import { shortReason } from './short-reason.ts';
 import { scenarioAt } from './fault-lanes.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
+import { analyse, type Analysis } from '../explanation/analysis.ts';
 
 /** Everything that several sections of the page need. */
-export interface View {
+export interface View extends Analysis {
   readonly subject: ReportSubject;
   readonly summary: Summary;
   readonly statistics: Statistics;
@@ -38,14 +34,6 @@ export interface View {
   readonly quoted: Finding | null;
   /** The steps that led to the violation; null if no more is known than its symptom. */
   readonly explanation: Explanation | null;
-  /** The first violation, if the run's messages were recorded. */
-  readonly violation: Violation | null;
-  /** What removed the data that the wrong result lacks; null if unknown. */
-  readonly taken: Taken | null;
-  /** What programs did before the violation; null if the trace has no source lines. */
-  readonly focused: Focused | null;
-  /** The overlapping PostgreSQL transactions involved; null if there are none. */
-  readonly overlapping: SideBySide | null;
   readonly faults: readonly ColouredFault[];
   /** The operations that have a table row to link to. Grows while the page is built. */
   readonly rows: Rows;
@@ -57,7 +45,6 @@ export interface View {
 }
 
 const marksMax = 12;
-const quietGrey = '#8a8f98';
 
 export function viewOf(subject: ReportSubject, charts: PageCharts): View {
   const { colours } = subject;
@@ -70,34 +57,18 @@ export function viewOf(subject: ReportSubject, charts: PageCharts): View {
   const { byIndex } = summary;
   const ends = findings.flatMap(({ operation: index }) => byIndex.get(index)?.completion ?? []);
   const wrong = [...new Set(ends)].sort((a, b) => a.index - b.index);
-  const { recording } = subject;
   const first = quotedFinding(summary.checkers.map(({ verdict }) => verdict));
   const quoted = first === null ? null : { ...first, reason: inLines(first.reason, subject.lineOf) };
   const crashed = summary.stories.flatMap(({ crashes }) => crashes.map(({ atNs }) => atNs));
-  const otherwise = summary.answer === 'invalid' ? summary.reason : null;
-  const taken =
-    recording === null || first === null ? null : takenFrom(first, recording.records, summary.calls, byIndex);
-  const about = summary.answer === 'invalid' ? symptomOf(subject, summary, quoted).subject : {};
-  const found = recording === null ? null : violationOf(quoted, findings, byIndex, recording.records, otherwise, about);
-  const violation = found === null || taken === null ? found : withTaken(found, taken);
-  const focused =
-    recording === null || violation === null || summary.answer !== 'invalid'
-      ? null
-      : focusOn(recording.records, { calls: asShownBy(quoted, summary.calls), ...violation });
+  const analysis = analyse(subject, summary, quoted);
   return {
+    ...analysis,
     subject,
     summary,
     statistics: subject.long?.statistics ?? statisticsOf(timesOfCalls(summary.calls), summary.endNs),
     findings,
     quoted,
-    explanation: explanationOf(subject, summary, quoted),
-    violation,
-    taken,
-    focused,
-    overlapping:
-      recording === null || violation === null || focused === null
-        ? null
-        : sideBySide(recording.records, violation.shownBy, violation.violated?.at.ns ?? Infinity),
+    explanation: explanationOf(subject, summary, quoted, analysis),
     faults: summary.faults.map((fault) => ({
       ...fault,
       colour: colour(colours[fault.kind], quietGrey),
@@ -105,18 +76,9 @@ export function viewOf(subject: ReportSubject, charts: PageCharts): View {
     })),
     rows: new Set(),
     charts,
-    timelines: picturesOf(subject, summary.endNs, about),
+    timelines: picturesOf(subject, summary.endNs, analysis.symptom?.subject ?? {}),
     marks: marksOf(summary, [...wrong.map(({ time }) => time), ...crashed]),
   };
-}
-
-/** Inserts the operation that removed the data before the one with the wrong result. */
-function withTaken(violation: Violation, { by }: Taken): Violation {
-  const { shownBy } = violation;
-  const others = shownBy.slice(0, -1).filter((call) => call !== by);
-  return by === null || shownBy.length === 0 || shownBy.at(-1) === by
-    ? violation
-    : { ...violation, shownBy: [...others, by, ...shownBy.slice(-1)] };
 }
 
 /** The first violation of each checker, and the earliest of the `others`. */

@@ -41,7 +41,6 @@ import {
   settingsSection,
 } from './detail-sections.ts';
 import { logsSection } from './logs-section.ts';
-import { describeCause } from './cause-sentence.ts';
 
 /** The page for a run, as far as the run got. `charts` receives the specifications of its charts. */
 export function renderReport(run: ShownRun, charts = new PageCharts()): Promise<string> {
@@ -54,10 +53,9 @@ export function renderHistoryReport(checked: CheckedHistory): Promise<string> {
   return charts.drawInto(pageWithClients(render(subjectOfHistory(shareableHistory(checked)), charts), checked.clients));
 }
 
-function headerOf(view: View): Html {
-  const { subject, summary } = view;
+function headerOf({ subject, summary, rows, explanation }: View): Html {
   const reason = sessionNaming(subject.recording?.records ?? [], summary.calls)(summary.reason);
-  return banner(subject, { ...summary, reason, answered: describeCause(view) }, view.rows, view.explanation);
+  return banner(subject, { ...summary, reason }, rows, explanation);
 }
 
 /**

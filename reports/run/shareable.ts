@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { quote } from '../../src/core/shell.ts';
 import type { ShownRun } from './shown-run.ts';
 import type { CheckedHistory } from './subject.ts';
+import { escapeRegExp } from '../../src/core/escape-regexp.ts';
 
 const clewDirectory = fileURLToPath(new URL('../..', import.meta.url)).replace(/[\\/]$/, '');
 
@@ -16,8 +17,6 @@ const foldersInStackTrace = /(?<![\w./:])(?:file:\/\/|[…~])?\/(?:[^\s"'()\\/:]
 
 /** Of these directories, only a package's are kept: `client.js:694` alone does not say whose file it is. */
 const packageIn = (folders: string): string => /^.*\/(node_modules\/.*)/.exec(folders)?.[1] ?? '';
-
-const literally = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
 
 /** Makes paths in a text relative. `directory` is the one that the report is about. */
 function relativePaths(directory: string): (text: string) => string {
@@ -30,7 +29,7 @@ function relativePaths(directory: string): (text: string) => string {
   ]
     .filter(({ path }) => dirname(path) !== path)
     .map(({ path, ...names }) => {
-      const pattern = new RegExp(`(?<![\\w.-])(?:file://)?${literally(path)}(?:([/\\\\])|(?![\\w.-]))`, 'g');
+      const pattern = new RegExp(`(?<![\\w.-])(?:file://)?${escapeRegExp(path)}(?:([/\\\\])|(?![\\w.-]))`, 'g');
       return { ...names, pattern };
     });
   return (text) => {

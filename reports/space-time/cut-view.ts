@@ -5,7 +5,7 @@ import { column } from '../html/column.ts';
 import { html, type Html } from '../html/html.ts';
 import { legend } from '../run/tables.ts';
 import { number } from '../format/values.ts';
-import type { Cut, CutMessage } from './cut.ts';
+import { describeOrder, type Cut, type CutMessage } from './cut.ts';
 import { seconds } from './svg.ts';
 import { gap } from './layout.ts';
 import type { Moment } from './messages.ts';
@@ -23,17 +23,6 @@ const colours = { before: 'grey', across: 'amber', after: 'blue', backwards: 're
 const colourOf = ({ side, wrong }: CutMessage): string => (wrong === null ? colours[side] : 'red');
 
 const describeWrong = ({ from, to, wrong }: CutMessage): string => `in flight from ${from} to ${to}: ${wrong}`;
-
-/** How a message and the marker on its channel were ordered at both ends. */
-function describeOrder({ from, to, number: position, received }: CutMessage, { markers }: Cut): string {
-  const marker = markers.find((one) => one.from === from && one.to === to);
-  if (marker === undefined) return '';
-  if (marker.received === null) return '. The marker on that channel had not arrived.';
-  const isSentFirst = position < marker.number;
-  const isReceivedFirst =
-    received !== null && (received.seq === marker.received.seq ? isSentFirst : received.seq < marker.received.seq);
-  return `. It was sent ${isSentFirst ? 'before' : 'after'} the marker on that channel, ${isSentFirst === isReceivedFirst ? 'and' : 'but'} received ${isReceivedFirst ? 'before' : 'after'} it.`;
-}
 
 export function cutView(cut: Cut): Html {
   const { messages, nodes, moving } = cut;

@@ -203,3 +203,14 @@ function near(messages: readonly CutMessage[], recorded: readonly Recorded[]): r
   ]);
   return messages.filter((message) => chosen.has(message));
 }
+
+/** How a message and the marker on its channel were ordered at both ends. */
+export function describeOrder({ from, to, number: position, received }: CutMessage, { markers }: Cut): string {
+  const marker = markers.find((one) => one.from === from && one.to === to);
+  if (marker === undefined) return '';
+  if (marker.received === null) return '. The marker on that channel had not arrived.';
+  const isSentFirst = position < marker.number;
+  const isReceivedFirst =
+    received !== null && (received.seq === marker.received.seq ? isSentFirst : received.seq < marker.received.seq);
+  return `. It was sent ${isSentFirst ? 'before' : 'after'} the marker on that channel, ${isSentFirst === isReceivedFirst ? 'and' : 'but'} received ${isReceivedFirst ? 'before' : 'after'} it.`;
+}

@@ -3,7 +3,7 @@
 import type { ViolationSubject } from '../../src/core/violation-subject.ts';
 import type { TestRecord, TraceRecord } from '../../src/store/run.ts';
 import type { FaultInterval } from '../run/fault-intervals.ts';
-import { colour, html, type Html } from '../html/html.ts';
+import { colour, html, quietGrey, type Html } from '../html/html.ts';
 import { linked } from '../run/links.ts';
 import { isLostUpdate, type Call } from '../run/operations.ts';
 import { roleKey } from '../protocols/timeline.ts';
@@ -36,7 +36,6 @@ export interface SpaceTime {
   readonly rows: ReadonlySet<number>;
 }
 
-const quietGrey = '#8a8f98';
 /** Up to this width, in pixels, a wide screen shows the entire diagram, scaled down if necessary. */
 const fitsMax = 1110;
 /** Up to this width it does so by extending beyond the text column. */

@@ -25,6 +25,7 @@ export function issueText(subject: ReportSubject, summary: Summary, explanation:
   const faults = subject.faults === null ? null : faultLines(subject, summary, untilNs);
   return [
     `**${readableMarkdown(subject.title)}**: ${[...leadSentences(summary.lead, subject.hasTimes), summary.reason].map(readableMarkdown).join(' ')}`,
+    ...(explanation?.cause === undefined ? [] : ['', readableMarkdown(explanation.cause)]),
     ...section('The servers:', serverLines(subject)),
     // The story of a key has its operations.
     ...(explanation?.focus === undefined

@@ -4,7 +4,7 @@
  */
 
 import type { TraceRecord } from '../../src/store/run.ts';
-import { clientOf, type Call } from '../run/operations.ts';
+import { clientOf, isDuring, type Call } from '../run/operations.ts';
 import { compare, type Moment } from '../space-time/messages.ts';
 import { naming } from '../space-time/named.ts';
 import { racesIn, type Race } from './races.ts';
@@ -131,11 +131,9 @@ export function sideBySide(
   const shown =
     shownBy.length === 0
       ? all.filter(isHindered).slice(-1)
-      : shownBy.flatMap((call) => {
-          const { invocation, completion } = call;
-          const isThen = (ns = -1): boolean => ns >= invocation.time && ns <= (completion?.time ?? Infinity);
-          return all.filter(({ who, request }) => who === clientOf(call) && isThen(request?.at.ns));
-        });
+      : shownBy.flatMap((call) =>
+          all.filter(({ who, request }) => who === clientOf(call) && isDuring(call, request?.at.ns ?? -1)),
+        );
   const keys = shownBy.flatMap(({ invocation: { key } }) => (key === undefined ? [] : [naming(key)]));
   const isAbout = (work: Work): boolean =>
     work.statements.some(({ text }) => keys.some((isNamed) => isNamed(text))) ||

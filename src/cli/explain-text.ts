@@ -18,13 +18,10 @@ interface Shown {
   readonly report: string;
   readonly schedule: string;
   readonly isFull: boolean;
-  /** The steps that the report shows, as lines; null to print the record's outline instead. */
-  readonly steps: readonly string[] | null;
 }
 
 export function explanationText(record: ExplanationRecord, shown: Shown, colours: Colours): string {
-  const { failure, reason, transactions } = record;
-  const outline = shown.steps ?? record.outline ?? [];
+  const { failure, reason, transactions, outline = [] } = record;
   const { bold, dim, red } = colours;
   return joinLines([
     `${red(bold(`✗ ${failure}`))}  ${dim(shown.subject)}`,

@@ -82,10 +82,10 @@ async function explainRun(run: string, flags: Flags): Promise<void> {
     });
     return { found, record };
   }, progressLine.say).finally(progressLine.end);
-  const { directory, problem } = await keep(run, found, record, flags.store);
+  const { directory, saved, problem } = await keep(run, found, record, flags);
   const isInterrupted = interrupted.signal.aborted;
   if (isInterrupted && flags.json !== true) stdout.write('interrupted: the results are partial\n');
-  stdout.write(`${await textOf(run, record, found.plan, directory, flags)}\n`);
+  stdout.write(`${await textOf(run, saved, found.plan, directory, flags)}\n`);
   if (problem !== null) printLoss(problem, directory, (line) => stderr.write(`${line}\n`));
   if (isInterrupted || problem !== null) process.exitCode = exitCodes.crash;
 }
@@ -113,8 +113,8 @@ async function keep(
   run: string,
   { plan, isShrunk }: { readonly plan: RunPlan; readonly isShrunk: boolean },
   record: ExplanationRecord,
-  store: string | undefined,
-): Promise<{ readonly directory: string; readonly problem: unknown }> {
+  flags: Flags,
+): Promise<{ readonly directory: string; readonly saved: ExplanationRecord; readonly problem: unknown }> {
   const [{ runFile }, { writeJson }, { losses }, { silentObserver }] = await Promise.all([
     import('../store/layout.ts'),
     import('../store/write.ts'),
@@ -129,19 +129,20 @@ async function keep(
   ]);
   const runDirectory = directoryOf(run);
   const isThere = !isShrunk && existsSync(runFile(runDirectory, 'test'));
-  const place = { store: resolve(store ?? defaults.storeDirectory) };
+  const place = { store: resolve(flags.store ?? defaults.storeDirectory) };
   const { aboutPack } = await import('../runner/replay/replay.ts');
   const about = plan.pack === undefined ? {} : { ...aboutPack(run), ...(isShrunk && { pack: null }) };
   const kept = isThere ? null : await keepRun(plan, await subjectOf(plan), place, silentObserver, { about });
   const directory = kept?.directory ?? runDirectory;
   const lost = losses(kept?.lost?.problem);
-  await lost.attempt(() => writeJson(runFile(directory, 'explanation'), record));
+  const saved = { ...record, outline: await stepLines(directory, flags) };
+  await lost.attempt(() => writeJson(runFile(directory, 'explanation'), saved));
   await lost.attempt(() => report(directory, silentObserver).then(() => undefined));
-  return { directory, problem: lost.first() };
+  return { directory, saved, problem: lost.first() };
 }
 
-/** "What led to it" of the stored run. Null for a service, whose outline has its statements and their source lines. */
-async function stepLines(directory: string, { full = false }: Flags): Promise<readonly string[] | null> {
+/** "What led to it" of the stored run, and its cause. */
+async function stepLines(directory: string, { full = false }: Flags): Promise<readonly string[]> {
   const [
     { readRun },
     { forReport, quotedFinding },
@@ -159,11 +160,13 @@ async function stepLines(directory: string, { full = false }: Flags): Promise<re
   ]);
   // If the run could not be stored, the command says so afterwards.
   const run = await readRun(directory, forReport).catch(() => null);
-  if (run?.course === undefined || run.course.some(({ origin }) => origin?.lines[0] !== undefined)) return null;
+  if (run === null) return [];
   const subject = subjectOfRun(run);
   const summary = summarise(subject);
   const explanation = explanationOf(subject, summary, quotedFinding(summary.checkers.map(({ verdict }) => verdict)));
-  return explanation && explanationLines(explanation, { withDetails: full });
+  if (explanation === null) return [];
+  const notes = [...explanation.notes, explanation.cause ?? []].flat();
+  return explanationLines({ ...explanation, notes }, { withDetails: full });
 }
 
 async function textOf(
@@ -193,6 +196,5 @@ async function textOf(
         ? `${quote(run)} --trust`
         : `${shortPath(runFile(directory, 'schedule'))}${extensionOptions(extensionsOf(plan))}`,
   };
-  const steps = await stepLines(directory, flags);
-  return explanationText(record, { subject, ...where, steps, isFull: flags.full === true }, coloursOf(process.stdout));
+  return explanationText(record, { subject, ...where, isFull: flags.full === true }, coloursOf(process.stdout));
 }

@@ -83,7 +83,7 @@ export interface ExplanationRecord {
   readonly good?: GoodRun | null;
   /** The overlapping PostgreSQL transactions behind the failure, as a text table; absent if there are none. */
   readonly transactions?: string;
-  /** The dozen most important lines of the transcript. Absent in explanations that an earlier version of Clew wrote. */
+  /** The report's "What led to it", as lines. Releases up to 0.8.0 stored lines of the transcript here, or nothing. */
   readonly outline?: readonly string[];
   /** How many runs it took. */
   readonly runs: number;

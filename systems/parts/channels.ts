@@ -133,7 +133,7 @@ export function idiomOverChannels(idiom: Idiom & Required<Pick<Idiom, 'message'>
       return {
         kind: 'again',
         text: `${first.text}, ${again}`,
-        brief: `${first.brief}, +${more.length}`,
+        brief: `${first.brief} (1 of ${more.length + 1} resent)`,
         routine: false,
       };
     },

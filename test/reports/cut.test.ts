@@ -5,6 +5,7 @@ import { cutOf } from '../../reports/space-time/cut.ts';
 import { cutView } from '../../reports/space-time/cut-view.ts';
 import type { Json } from '../../src/history/operation.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
+import { explained } from './explanation/explained.ts';
 
 const at = (time: number, node: string, kind: string, name: string, detail: Json = null): TraceRecord => {
   return { time: time * 1e6, node, kind, name, detail };
@@ -98,4 +99,18 @@ it('a retransmitted message counts once, and is received when all earlier ones h
   const [early, ...rest] = come(3, 'a', 'b', 0, 1, move(2));
   const unordered = [...records.slice(0, 2), early as TraceRecord, at(3, 'b', 'probe', 'recorded', 'x'), ...rest];
   expect(channelMessagesIn(unordered).map(({ received }) => received?.ns)).toEqual([undefined, 3e6]);
+});
+
+it('the explanation has the message that a snapshot misses, and no other', () => {
+  const value = { a: { held: 9, moving: { b: 0 } }, b: { held: 6, moving: {} } };
+  const { cause, rows } = explained(
+    run(0),
+    [
+      [0, 'invoke', 'snapshot', null, { time: 4e6 }],
+      [0, 'ok', 'snapshot', value, { time: 11e6 }],
+    ],
+    ['a', 'b'],
+  );
+  expect(cause).toContain('sends 5 to a, which in the snapshot is not counted');
+  expect(rows.map((row) => row.split(' ', 2).join(' '))).toEqual(['b Sends', 'a Records', 'b Records']);
 });

@@ -11,6 +11,7 @@ import type { Json } from '../../src/history/operation.ts';
 import { pairs } from '../../src/history/pairs.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import { history, type Line } from '../checkers/build.ts';
+import { explained } from './explanation/explained.ts';
 
 /** A trace that is told in ms. */
 function trace() {
@@ -170,6 +171,18 @@ describe('the cause of a wrong response', () => {
     expect(causeIn(records())).toBe(
       'n1 for process 0 wrote “set sum 3” based on what it had read before n2 for process 1 wrote “set sum 5”.',
     );
+    const lines: Line[] = [
+      [0, 'invoke', 'add', 1, { time: 69e6 }],
+      [0, 'ok', 'add', 3, { time: 73e6 }],
+    ];
+    expect(explained(records(), lines, ['n1', 'n2'])).toEqual({
+      cause: causeIn(records()),
+      rows: [
+        'n1 Its “get sum” reaches redis, which returns “2” (process 0, shop.ts:1).',
+        'n2 Its “set sum 5” reaches redis, which returns “OK” (process 1, shop.ts:1).',
+        'n1 Its “set sum 3” reaches redis, which returns “OK” (process 0, shop.ts:1).',
+      ],
+    });
   });
 
   it('is the race between the two contradicting responses, not another race at that time', () => {

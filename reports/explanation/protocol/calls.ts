@@ -7,7 +7,6 @@ import type { Message } from '../../space-time/messages.ts';
 import { naming } from '../../space-time/named.ts';
 import type { Candidate } from '../evidence.ts';
 import { bodyOf, chainTo, quorumOf, removedBy, typeOf, type NodeStep } from '../graph.ts';
-import { isUpdate } from '../operation-steps.ts';
 import { nodeList } from '../wording.ts';
 import { contains, hasKey, isOfOtherKey, type Focus, type ProtocolTrace } from './focus.ts';
 import { describeState, messageDetails, stepCandidates } from './step-text.ts';
@@ -159,7 +158,7 @@ function describeResponse(
   { request, reply, attempts, call }: Handling,
   peers: readonly string[],
   holders: ReturnType<typeof holdersOf>,
-  { nodes, hasDisk, hasRoles }: ProtocolTrace,
+  { nodes, hasDisk, hasRoles, isUpdate }: ProtocolTrace,
 ): string {
   if (reply === undefined) return '';
   if (reply === request) {

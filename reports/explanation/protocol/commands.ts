@@ -4,7 +4,7 @@ import { fieldsOf, jsonText, listOf, textOf, type Json } from '../../../src/core
 import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
 import { isOfThings } from '../../../src/store/trace.ts';
 import { listed, value } from '../../format/values.ts';
-import { clientOf, type Call } from '../../run/operations.ts';
+import { clientOf, isDuring, type Call } from '../../run/operations.ts';
 import type { Candidate } from '../evidence.ts';
 import { firstWords, shortened, wordCount } from '../wording.ts';
 import type { ProtocolTrace } from './focus.ts';
@@ -77,12 +77,7 @@ function commandsOn(
         describeEffect('removes', before, after, client),
         describeEffect('adds', after, before, client),
       ].flat();
-      const call = byClient
-        .get(client ?? '')
-        ?.find(
-          ({ invocation, completion }) =>
-            invocation.f === f && invocation.time <= ns && ns <= (completion?.time ?? Infinity),
-        );
+      const call = byClient.get(client ?? '')?.find((one) => one.invocation.f === f && isDuring(one, ns));
       const command = [value(f), record.name, f === 'expire' && 'lease', argument !== null && value(argument)]
         .filter(Boolean)
         .join(' ');
@@ -106,6 +101,7 @@ function commandsOn(
         removed: before.map(({ name }) => name).filter((name) => !after.some((one) => one.name === name)),
         step: {
           ...base,
+          command: jsonText(record.detail),
           ns,
           // One step may apply several commands, after its decisions.
           seq: seq + 0.9 + records.indexOf(record) / (10 * records.length),

@@ -10,7 +10,7 @@ import type { Summary } from '../../run/summary.ts';
 import { withProcesses } from '../../space-time/diagram.ts';
 import type { Candidate, Evidence } from '../evidence.ts';
 import { bodyOf, stepsOf, type NodeStep } from '../graph.ts';
-import { endOf, isUpdate, operationStep } from '../operation-steps.ts';
+import { endOf, operationStep, updateTestOf } from '../operation-steps.ts';
 import type { ExplainedRun, Symptom } from '../symptom.ts';
 import { value } from '../../format/values.ts';
 import { plainSentence } from '../wording.ts';
@@ -21,7 +21,11 @@ import { narratedSteps } from './narrated.ts';
 import { decisionsAbout, electionBefore, rankBySubject, rankRepeated, rareSteps, sharedVotes } from './ranking.ts';
 import { describeState, overtakenBy, stepCandidate, stepCandidates } from './step-text.ts';
 
-function protocolTrace({ recording, nodes, term }: ExplainedRun, { calls }: Summary, untilNs: number): ProtocolTrace {
+function protocolTrace(
+  { recording, nodes, term, workload }: ExplainedRun,
+  { calls }: Summary,
+  untilNs: number,
+): ProtocolTrace {
   const all = recording?.records ?? [];
   const broken = all.findIndex((record) => wentWrong(record) && record.time === untilNs);
   const records = withProcesses(
@@ -31,6 +35,7 @@ function protocolTrace({ recording, nodes, term }: ExplainedRun, { calls }: Summ
   return {
     steps: stepsOf(records),
     nodes,
+    isUpdate: updateTestOf(workload),
     hasDisk: all.some(({ kind }) => kind === 'sync' || kind === 'file'),
     hasRoles: all.some(({ kind, name, detail }) => kind === 'probe' && name === 'role' && isLeading(detail)),
     termName: term,
@@ -117,12 +122,12 @@ function rank(trace: ProtocolTrace, summary: Summary, finding: Finding | null, s
   const handling = followed.flatMap((one) => one.handling);
   const handlers = [...new Set([reader ?? [], ...handling.map(({ node }) => node)].flat())];
   const fromNs = Math.min(...calls.map(({ invocation }) => invocation.time));
-  const isAlone = calls.every((call) => call === wrong || !isUpdate(call));
+  const isAlone = calls.every((call) => call === wrong || !trace.isUpdate(call));
   const elections = new Set(handling.flatMap((step) => electionBefore(step, trace) ?? []));
   const optional = [
     ...commands.slice(0, 4),
     ...(finding?.isTimeout === true && commands.length === 0 ? lastLoss(trace, focus) : []),
-    ...(calls.length === 1 && !isUpdate(wrong) && commands.length === 0 ? originOf(wrong, trace, focus) : []),
+    ...(calls.length === 1 && !trace.isUpdate(wrong) && commands.length === 0 ? originOf(wrong, trace, focus) : []),
     ...described(handlers.flatMap(decisions.valuesAt).slice(0, 3)),
     ...followed.flatMap(({ fate, repeats }) => [...fate, ...(commands.length > 0 ? [] : repeats)]),
     ...described([

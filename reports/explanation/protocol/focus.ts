@@ -5,11 +5,13 @@ import { fieldOfTopic, type ViolationSubject } from '../../../src/core/violation
 import { value } from '../../format/values.ts';
 import { naming, wordsIn } from '../../space-time/named.ts';
 import type { NodeStep } from '../graph.ts';
+import type { UpdateTest } from '../operation-steps.ts';
 
 /** The steps of a run up to its violation, with the system's words for them. */
 export interface ProtocolTrace {
   readonly steps: readonly NodeStep[];
   readonly nodes: readonly string[];
+  readonly isUpdate: UpdateTest;
   readonly hasDisk: boolean;
   readonly hasRoles: boolean;
   /** What the system calls a term, and a place of its state. */

@@ -7,7 +7,7 @@ import { fieldsOf, listOf, type Json } from '../../../src/core/json.ts';
 import { isNarrated } from '../../../src/store/trace.ts';
 import { dataKinds } from '../../../src/workloads/index.ts';
 import { listed, moment } from '../../format/values.ts';
-import { clientOf, type Call } from '../../run/operations.ts';
+import { clientOf, isDuring, type Call } from '../../run/operations.ts';
 import type { Summary } from '../../run/summary.ts';
 import type { Moment } from '../../space-time/messages.ts';
 import { naming, wordsIn } from '../../space-time/named.ts';
@@ -208,12 +208,9 @@ function namedIn(flaw: string, all: readonly Step[]): readonly string[] {
 }
 
 const begunBy = (calls: readonly Call[], all: readonly Step[]): readonly string[] =>
-  calls.flatMap((call) => {
-    const { invocation, completion } = call;
-    const isOfCall = ({ client, at }: Step): boolean =>
-      client === clientOf(call) && at.ns >= invocation.time && at.ns <= (completion?.time ?? Infinity);
-    return all.findLast(isOfCall)?.about ?? [];
-  });
+  calls.flatMap(
+    (call) => all.findLast(({ client, at }) => client === clientOf(call) && isDuring(call, at.ns))?.about ?? [],
+  );
 
 const mentions = ({ text }: Step, keys: readonly string[]): boolean =>
   wordsIn(text).some((word) => keys.includes(word));

@@ -7,9 +7,20 @@ import { duration, shorten, value } from '../../format/values.ts';
 import type { Message } from '../../space-time/messages.ts';
 import { naming, wordsIn } from '../../space-time/named.ts';
 import type { Candidate } from '../evidence.ts';
-import { bodyOf, causeOf, quorumOf, removedBy, typeOf, type NodeStep, type StateChange } from '../graph.ts';
+import {
+  bodyOf,
+  causeOf,
+  chainTo,
+  earlierSteps,
+  nearMax,
+  quorumOf,
+  removedBy,
+  typeOf,
+  type NodeStep,
+  type StateChange,
+} from '../graph.ts';
 import { firstWords, labelOf, nodeList, plainText, wordCount } from '../wording.ts';
-import type { Focus, ProtocolTrace } from './focus.ts';
+import { isOfOtherKey, type Focus, type ProtocolTrace } from './focus.ts';
 
 /** Clauses are added while the sentence stays within this. */
 const wordsMax = 20;
@@ -201,6 +212,33 @@ function describeTrigger(step: NodeStep, input: string): string {
   return remarkOn(step) !== '' || step.records.some(wentWrong) ? `when it ${input}` : '';
 }
 
+/** If a decision names peers whose last responses are of an earlier term than the node's own messages: those terms. Otherwise empty. */
+function describeOldResponses(
+  step: NodeStep,
+  decisions: readonly string[],
+  { termName }: ProtocolTrace,
+  { keys }: Focus,
+): string {
+  const termOf = (message?: Message | null): number => Number(fieldsOf(message?.body)[termName]);
+  const hasTerm = (message: Message | null): boolean =>
+    termOf(message) >= 0 && !isOfOtherKey(message?.body ?? null, keys);
+  const recent = [step, ...earlierSteps(step, nearMax)];
+  const ownTerm = termOf(recent.flatMap(({ sent }) => sent).find(hasTerm));
+  const byPeer = Map.groupBy(
+    recent.filter(({ received }) => hasTerm(received)),
+    ({ received }) => received?.from ?? '',
+  );
+  const old = [...byPeer].flatMap(([peer, [last]]) => {
+    const isResponse = chainTo(last, 3).some(({ node, received }) => node === peer && received?.from === step.node);
+    const term = termOf(last?.received);
+    return isResponse && term < ownTerm && decisions.some(naming(peer)) ? [{ peer, term }] : [];
+  });
+  const parts = [...Map.groupBy(old, ({ term }) => term)].map(
+    ([term, same]) => `${nodeList(same.map(({ peer }) => peer))} last responded in ${termName} ${term}`,
+  );
+  return parts.join(', ');
+}
+
 /** Joins clauses to sentences, and begins another where one would get long. */
 const sentencesOf = (clauses: readonly string[], subordinate: string): readonly string[] =>
   clauses.reduce<readonly string[]>((all, clause) => {
@@ -237,6 +275,7 @@ export function stepCandidate(
     ({ place, before, after }) => focus.places.has(place) && before.length + after.length > 0,
   );
   const decisions = describeDecisions(step, trace, focus);
+  const terms = describeOldResponses(step, decisions, trace, focus);
   const response = respondsUndecided(step, trace, focus)
     ? `in the same step ${[describeReports(step), describeOutput(step, [], trace)].filter(Boolean).join(' and ')}`
     : '';
@@ -258,8 +297,8 @@ export function stepCandidate(
           fitting([input, change, isReply || preferred !== undefined ? output : ''], [role, output, reports], most),
         ]
       : [
-          [...decisions, trigger, change, response || output],
-          fitting([...decisions, response, isChangeNeeded ? change : ''], [trigger, change, output], most),
+          [...decisions, trigger, terms, change, response || output],
+          fitting([...decisions, terms, response, isChangeNeeded ? change : ''], [trigger, change, output], most),
         ];
   const cause = step.input?.kind === 'sync' ? causeOf(step, message?.to) : null;
   const quorum = quorumOf(step)

@@ -5,7 +5,8 @@ import { count } from '../../format/values.ts';
 import type { Call } from '../../run/operations.ts';
 import type { Candidate } from '../evidence.ts';
 import { callStep, describeResult, describeUpdate, resultLabel, updateLabel } from './call-steps.ts';
-import { endOf, nodeOf, present, startOf, type Period } from './story.ts';
+import { nodeOf, present, startOf, type Period } from './story.ts';
+import { endOf } from '../operation-steps.ts';
 
 const incrementsMax = 4;
 /** Each read is compared with all increments. */

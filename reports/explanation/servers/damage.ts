@@ -10,10 +10,11 @@ import { describeSighting, fileOf, sightingStep, togetherNs } from './byte-steps
 import { carries, isBetweenNodes, type ByteTrail, type TimedSighting } from './byte-trail.ts';
 import type { Observations } from './observations.ts';
 import { exitsOf, failoversIn } from './relevant-events.ts';
-import { endOf, nodeOf, present, shown, startOf, type Period } from './story.ts';
+import { nodeOf, present, shown, startOf, type Period } from './story.ts';
 import type { Wording } from './update-steps.ts';
 import type { ClusterStep } from '../cluster-steps.ts';
 import { duration } from '../../format/values.ts';
+import { endOf } from '../operation-steps.ts';
 
 export interface ByteEvidence {
   readonly anomaly: KeyAnomaly;

@@ -7,7 +7,9 @@ import {
   anomalyOfReplicas,
   citedIndices,
   isAcknowledged,
+  occurrences,
   overlap,
+  precedes,
   type Access,
   type KeyAnomaly,
 } from '../../../src/store/damaged-values.ts';
@@ -23,10 +25,12 @@ import { lastRight } from './last-right.ts';
 import { logSteps } from './log-steps.ts';
 import { observationsOf, type Observations } from './observations.ts';
 import { exitsOf, relevantEvents } from './relevant-events.ts';
-import { endOf, nodeOf, present, shown, startOf, type Period } from './story.ts';
+import { nodeOf, present, shown, startOf, type Period } from './story.ts';
 import { updateSteps } from './update-steps.ts';
 import { valueStory } from './value-story.ts';
 import { ByteTrail } from './byte-trail.ts';
+import { endOf } from '../operation-steps.ts';
+import { callStep, describeUpdate, updateLabel } from './call-steps.ts';
 
 interface Context {
   readonly run: ExplainedRun;
@@ -93,6 +97,27 @@ function wrongFromNs({ update, result }: KeyAnomaly, { run, namesClients }: Cont
   return trail.at(nodeOf(result.call))[0]?.ns ?? -Infinity;
 }
 
+/** A later element that outlived the same exit shows that the node has not simply lost its last writes. */
+function survivorSteps(
+  { update, result }: KeyAnomaly,
+  accesses: readonly Access[],
+  exit: ClusterStep | undefined,
+): readonly Candidate[] {
+  if (exit === undefined || result?.kind !== 'read' || occurrences(result, update) > 0) return [];
+  const survivor = accesses.find(
+    (one) =>
+      one.kind === 'add' &&
+      isAcknowledged(one) &&
+      precedes(update, one) &&
+      endOf(one.call) < exit.ns &&
+      nodeOf(one.call) === nodeOf(update.call) &&
+      occurrences(result, one) > 0,
+  );
+  if (survivor === undefined) return [];
+  const clause = `${describeUpdate(survivor)}, which survives, although it is newer than ${shown(update.value)}`;
+  return [callStep(survivor.call, updateLabel(survivor), clause)];
+}
+
 function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
   const { run, cited, namesClients } = context;
   const { update, other } = anomaly;
@@ -102,7 +127,8 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
   const events = context.eventsUntil(whole.badNs);
   const bytes = valueStory(run.valuePath, { anomaly, observations: seen, period: whole, events });
   const nodes = bytes.nodes ?? whole.nodes;
-  const hasExits = exitsOf(events, nodes, whole.goodNs, whole.badNs).length > 0;
+  const [firstExit] = exitsOf(events, nodes, whole.goodNs, whole.badNs);
+  const hasExits = firstExit !== undefined;
   const mayBeRace = (bytes.nodes === undefined || bytes.mayBeRace === true) && !(hasExits && seen.lastGood);
   const observations = { ...seen, concurrent: mayBeRace ? seen.concurrent : undefined };
   const isRelated = ({ kind, call }: Access): boolean =>
@@ -150,6 +176,7 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
       ...faults.slice(0, 2),
       ...(bytes.arrivals ?? []),
       ...own,
+      ...(damage === undefined ? survivorSteps(anomaly, accesses, firstExit) : []),
       ...faults,
       ...logSteps(run.trace, update.key, values, period),
     ],

@@ -11,7 +11,8 @@ import {
   type Access,
   type KeyAnomaly,
 } from '../../../src/store/damaged-values.ts';
-import { endOf, nodeOf } from './story.ts';
+import { nodeOf } from './story.ts';
+import { endOf } from '../operation-steps.ts';
 
 export interface Observations {
   /** At the node of `firstBad` if it has one. */

@@ -1,9 +1,10 @@
 /** Chooses the faults, restarts and failovers that can have touched a value between its update and its first wrong result. */
 
 import { count } from '../../format/values.ts';
-import type { ClusterStep } from '../cluster-steps.ts';
+import { pollLagNs, type ClusterStep } from '../cluster-steps.ts';
 import type { Candidate } from '../evidence.ts';
-import { endOf, present, startOf, type Period } from './story.ts';
+import { present, startOf, type Period } from './story.ts';
+import { endOf } from '../operation-steps.ts';
 
 const faultsMax = 2;
 
@@ -13,9 +14,6 @@ export const exitsOf = (events: readonly ClusterStep[], nodes: readonly string[]
     ({ kind, ns, nodes: hit }) =>
       kind === 'down' && ns >= fromNs && ns <= toNs && hit.some((node) => nodes.includes(node)),
   );
-
-/** Roles are polled, so a failover may show only after the result that it has caused. */
-const pollLagNs = 2e9;
 
 export const failoversIn = (events: readonly ClusterStep[], { first, badNs }: Period): readonly ClusterStep[] =>
   events.filter(({ failover, ns }) => failover !== undefined && ns >= startOf(first) && ns <= badNs + pollLagNs);

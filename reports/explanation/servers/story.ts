@@ -20,7 +20,6 @@ const valueLengthMax = 24;
 export const shown = (json: Json): string => (json === null ? 'nothing' : shorten(value(json), valueLengthMax));
 
 export const startOf = ({ invocation }: Call): number => invocation.time;
-export const endOf = ({ invocation, completion }: Call): number => (completion ?? invocation).time;
 export const nodeOf = ({ invocation, completion }: Call): string | null => completion?.node ?? invocation.node ?? null;
 
 export const present = <Item>(items: readonly (Item | null | undefined | false)[]): readonly Item[] =>

@@ -16,7 +16,8 @@ import { clientOf, type Call } from '../../run/operations.ts';
 import type { Candidate } from '../evidence.ts';
 import { callStep, describeResult, describeUpdate, resultLabel, updateLabel } from './call-steps.ts';
 import type { Observations } from './observations.ts';
-import { endOf, nodeOf, present, shown, startOf } from './story.ts';
+import { nodeOf, present, shown, startOf } from './story.ts';
+import { endOf } from '../operation-steps.ts';
 
 export interface Wording {
   /** The guarantee is about sessions, so it matters who made a call. */

@@ -2,7 +2,7 @@
 
 import type { TraceRecord } from '../../../src/store/run.ts';
 import { heldTable } from '../../protocols/node-state.ts';
-import { colour, html, type Html } from '../../html/html.ts';
+import { colour, html, quietGrey, type Html } from '../../html/html.ts';
 import { clientOf, type Call } from '../../run/operations.ts';
 import { diagramOf } from '../../space-time/diagram.ts';
 import { draw } from '../../space-time/svg.ts';
@@ -27,7 +27,6 @@ export interface StepView {
 const arrowsMax = 24;
 /** Each client has a lane. */
 const clientsMax = 3;
-const quietGrey = '#8a8f98';
 
 /** `place` is the step's index in the part, from 0, and `at` its number in the run, from 1. */
 export function stepView(about: TraceAbout, part: TracePart, place: number, at: number): StepView {

@@ -120,7 +120,7 @@ export function answers(
   if (ended === commits) return of(transaction, `${who} ${commits ? 'commits' : 'aborts'} it`);
   const state =
     ended === undefined
-      ? 'it is long over there'
+      ? 'it had finished that transaction long before'
       : ended === null
         ? 'it is not prepared there, so nothing is written'
         : `it has ${ended ? 'committed' : 'aborted'} it before`;

@@ -121,6 +121,7 @@ function explain({
     rows,
     damage: rows[explanation?.damage ?? -1],
     notes: explanation?.notes,
+    cause: explanation?.cause,
     debug: subject.debugCommand(summary, explanation),
     issue: issueText(subject, summary, explanation),
   };
@@ -158,6 +159,30 @@ describe('the story of a key, from the history', () => {
     expect(damage).toBeUndefined();
     expect(debug).toMatch(/--node n1 --at 0\.3s$/);
     expect(issue).toMatch(/Version of n1: not known.*0\.200–0\.210 s +n1 +Acknowledges the add/s);
+  });
+
+  it('has a newer element that outlived the restart', () => {
+    const calls: Call[] = [
+      [100, 'n1', 'add', 1],
+      [200, 'n1', 'add', 2],
+      [450, 'n1', 'add', 3],
+      [500, 'n1', 'read', [2, 3]],
+    ];
+    expect(explain({ ...lostElement, calls, cited: [3, 0] }).rows.filter((row) => row.includes('survives'))).toEqual([
+      '200 n1 Acknowledges the add of 2 to k1, which survives, although it is newer than 1.',
+    ]);
+  });
+
+  it.each(['locks', './own.ts'])('is replaced by the calls of the finding and a note for %s', (workload) => {
+    const calls: Call[] = [
+      [100, 'n1', 'acquire', 1],
+      [500, 'n1', 'acquire', 1],
+    ];
+    for (const trace of [[], restart(300, 'n1')]) {
+      const { rows, notes } = explain({ workload, calls, cited: [1, 0], trace });
+      expect(rows.map((row) => parseInt(row))).toEqual([100, ...trace.map(({ time }) => time / 1e6), 500]);
+      expect(notes?.[0]).toContain('follows no value');
+    }
   });
 
   it('blames a read whose node returns the update later', () => {
@@ -493,4 +518,14 @@ it('says that the kept files have another value, but not the lost one', () => {
   expect(explain({ ...lostElement, source: 'files', seen: [[0, 'n1', 'stored', 1, 'wal']] }).notes).toContain(
     'After the run, 2 was not found in the kept files, although 1 was found in the files of n1 (wal).',
   );
+});
+
+it('the cause in the banner and the issue text is the marked step', () => {
+  const seen: Seen[] = [
+    [205, 'n1', 'write', 2, 'log'],
+    [400, 'n1', 'lost', 2, 'log'],
+  ];
+  const { cause, damage, issue } = explain({ ...lostElement, seen });
+  expect(cause).toBe(damage?.replace('400 n1', 'It goes wrong on n1 at 0.400 s:'));
+  expect(issue).toContain('It goes wrong on n1');
 });

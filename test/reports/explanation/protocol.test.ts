@@ -297,3 +297,20 @@ it.each([
 ])('the label of “%s” is “%s”', (clause, label) => {
   expect(labelOf(clause)).toBe(label);
 });
+
+it.each([
+  [1, true],
+  [2, false],
+])('a decision in term 2 on a response of term %i says so: %s', (term, isOld) => {
+  const records = [
+    ...message(1, 'n2', 'n1', { type: 'ask', term }),
+    ...message(2, 'n1', 'n2', { type: 'yes', term }),
+    decides(3, 'n2', 'slot 1', 'counts the vote of n1'),
+    ...message(3, 'n2', 'n3', { type: 'won', term: 2 }),
+  ];
+  expect(
+    explain(records, { slots: [1] })
+      .rows.join()
+      .includes('n1 last responded in term'),
+  ).toBe(isOld);
+});

@@ -27,7 +27,6 @@ import { sampleFutures } from './futures.ts';
 import { goodRun } from './good-run.ts';
 import { wrongStep } from './wrong-step.ts';
 import type { Likelihoods } from './likelihood.ts';
-import { outlineOf } from './outline.ts';
 import { runTranscript } from './run-transcript.ts';
 import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 import { causeIn, withCause } from '../../../core/subclass.ts';
@@ -129,11 +128,10 @@ export async function explainFailure(
     lastQuestions: (keys) => subject.workload.finalGenerator(plan, keys),
   });
   const marks = step === null ? [] : [{ atMs: step.atMs, text: `${wrongStepTitle(step)}: ${step.text}` }];
-  const outline = outlineOf(recorded.lines);
   if (plan.course.kind === 'steps') {
     const why = 'the run follows a fixed list of steps and makes no random choices';
-    const texts = { outline, transcript: recorded.text(marks) };
-    return { version: 1, failure, reason: found.reason, likelihoods: [], jump: null, why, step, runs: 1, ...texts };
+    const transcript = recorded.text(marks);
+    return { version: 1, failure, reason: found.reason, likelihoods: [], jump: null, why, step, runs: 1, transcript };
   }
   const began = now();
   const isOver = (share: number): boolean => now() >= began + share * budgetMs || signal?.aborted === true;
@@ -178,7 +176,6 @@ export async function explainFailure(
     step,
     good,
     ...(overlapping === null ? {} : { transactions: sideBySideText(overlapping) }),
-    outline,
     runs: result.runs,
     transcript: recorded.text([...notes, ...marks].sort((a, b) => a.atMs - b.atMs)),
   };

@@ -123,7 +123,7 @@ function aboutKey(lines: readonly Line[], key: string | null): readonly Line[] {
   return lines.filter(({ kind, text }) => !messageKinds.has(kind) || isNamed(text));
 }
 
-export const lineText = ({ atMs, who, kind, text }: Line): string =>
+const lineText = ({ atMs, who, kind, text }: Line): string =>
   `${atMs.toFixed(1)} ms  ${[who, kind, text].join(' ').trim()}`;
 
 /** Null where none was found. */

@@ -239,8 +239,6 @@ describe('an explanation', () => {
     expect(record.jump).toBeNull();
     expect(record.why).toContain('in 10 of 10 futures, regardless of random choices');
     expect(record.runs).toBe(10);
-    expect(record.outline?.length).toBeLessThanOrEqual(12);
-    expect(record.outline).toContain('3000.0 ms  p0 ? k1: append 1, at n1');
   });
 
   it('names exactly the faults that the failure needs', async () => {
