@@ -34,10 +34,15 @@ export interface Detector {
   onOperation?(operation: Operation, isUpdate: (invocation: Operation) => boolean): void;
 }
 
-/** For a condition that never holds again once it has ended. If it holds at a server's next poll, it holds now. */
+/**
+ * For a condition that never holds again once it has ended. If it holds at a server's next poll, it holds now. If it held at a
+ * poll during a call on a file that is still waiting, then that call belongs to the activity, which is therefore unfinished.
+ */
 export function whileStatus(group: GroupState, node: NodeId, holds: (status: Fields) => boolean): Proof | null {
   if (!holds(group.statusOf(node))) return null;
   if (!group.isPolled) return certain;
-  const poll = group.processOf(node).nextPoll(group.nowMs());
+  const process = group.processOf(node);
+  if ([...process.heldAtFiles.values()].some((sinceMs) => sinceMs <= process.polledMs)) return certain;
+  const poll = process.nextPoll(group.nowMs());
   return () => poll.status !== null && holds(poll.status);
 }

@@ -4,6 +4,7 @@
  */
 
 import type { Edge, FaultControl } from '../../src/cluster/faults.ts';
+import type { HeldSite } from '../../src/cluster/sites.ts';
 import type { Fields } from '../../src/core/checks.ts';
 import { isLeading, termProbes } from '../../src/core/roles.ts';
 import type { NodeId } from '../../systems/protocol.ts';
@@ -27,6 +28,8 @@ export class NodeProcess {
   status: Record<string, unknown> = {};
   /** When the poll for that status was sent. */
   polledMs = -Infinity;
+  /** The calls on files at which its threads wait, each with the time since which it does. */
+  readonly heldAtFiles = new Map<HeldSite, number>();
   #awaited: AwaitedPoll[] = [];
 
   onStatus(status: Fields, sentMs: number): void {

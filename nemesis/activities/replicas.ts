@@ -106,16 +106,17 @@ function sentSnapshot(group: GroupState): Detector {
 /** Not by its folder, where a server may keep its database too. Snappy is a compressor. */
 const snapshotNames = /snap(?!py)|checkpoint/i;
 
+export const isSnapshotSite = ({ onDisk, name }: Site): boolean =>
+  onDisk !== undefined && /open|write|sync|rename/.test(onDisk.call) && snapshotNames.test(name);
+
 function writtenSnapshot(group: GroupState): Detector {
   const holds = new Map<HeldSite, NodeProcess>();
   let hasWritten = false;
-  const isSnapshot = (node: NodeId, { onDisk, name }: Site): boolean =>
-    onDisk !== undefined &&
-    /open|write|sync|rename/.test(onDisk.call) &&
-    snapshotNames.test(name) &&
+  const isSnapshot = (node: NodeId, site: Site): boolean =>
+    isSnapshotSite(site) &&
     // A server that starts only prepares the place for its snapshots.
     group.cluster.listens?.(node) !== false &&
-    (onDisk.call !== 'open' || group.processOf(node).polledMs > -Infinity);
+    (site.onDisk?.call !== 'open' || group.processOf(node).polledMs > -Infinity);
   return {
     isObservable: () => hasWritten,
     onSite: (node, site) => void (hasWritten ||= isSnapshot(node, site)),

@@ -143,6 +143,7 @@ export class ActivityWatch {
     const { node, stops, fails = 'hang' } = held;
     if (!this.#group.nodes.includes(node) || (stops === 'thread' && fails !== 'hang')) return;
     for (const detector of this.#detectors) detector.onHeld?.(held, site);
+    if (site.onDisk !== undefined) this.#group.processOf(node).heldAtFiles.set(held, this.#group.nowMs());
     if (stops === 'node') this.#setPaused(node, true);
     else this.#setStalled(held, node, true);
   }
@@ -150,6 +151,7 @@ export class ActivityWatch {
   onReleased(held: HeldSite): void {
     if (!this.#group.nodes.includes(held.node)) return;
     for (const detector of this.#detectors) detector.onReleased?.(held);
+    this.#group.processOf(held.node).heldAtFiles.delete(held);
     if (held.stops === 'node') this.#setPaused(held.node, false);
     else this.#setStalled(held, held.node, false);
   }

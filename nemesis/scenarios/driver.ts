@@ -12,6 +12,7 @@ import { surveyFunctions } from './at-sites.ts';
 import { divergeClocks } from './clocks.ts';
 import { playComposed, type Choice } from './compose.ts';
 import { conditions, firstConditions, type Condition } from './conditions.ts';
+import { weightOfActivity } from './interruptions.ts';
 import {
   essentials,
   isPossible,
@@ -331,7 +332,10 @@ export class ScenarioDriver {
   }
 
   #choices(names: readonly string[]): readonly Choice[] {
-    return this.#possible(names).map((name) => ({ name, weight: 1 }));
+    return this.#possible(names).map((name) => {
+      const { interrupts }: Scenario = scenarios[name];
+      return { name, weight: interrupts === undefined ? 1 : weightOfActivity(this.#stage, interrupts) };
+    });
   }
 
   #hasTime(): boolean {

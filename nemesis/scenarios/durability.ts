@@ -1,7 +1,9 @@
 /** Scenarios that test what a crash leaves on the disks. */
 
 import type { NodeId } from '../../systems/protocol.ts';
+import { isSnapshotSite } from '../activities/replicas.ts';
 import { anyFollower, fallBehind } from './catch-up.ts';
+import { interrupt, type Activity } from './interruptions.ts';
 import { durationsMs, renameOdds, updateCounts } from './odds.ts';
 import type { SiteStage, Stage } from './stage.ts';
 import {
@@ -14,6 +16,7 @@ import {
   remove,
   runCommand,
   slowDisks,
+  someCall,
   type Drive,
   type Target,
 } from './steps.ts';
@@ -95,4 +98,22 @@ export async function crashBetweenRenames(stage: SiteStage): Promise<boolean> {
   }
   await release();
   return node !== null;
+}
+
+/** Other rare calls on files count too, since they belong to background work, such as the purge that follows a snapshot. */
+export function interruptedSnapshot(stage: SiteStage): Promise<boolean> {
+  const { view, sites } = stage;
+  const enter: Activity['enter'] = async (stops, endFault) => {
+    await endFault?.();
+    // The calls of a start or an election are rare too.
+    for (const node of view.nodes) await stage.untilListens(node);
+    await stage.load.untilServed(view.nodes);
+    const target = someCall(
+      stage,
+      (site, node) =>
+        view.nodes.includes(node) && site.onDisk !== undefined && (isSnapshotSite(site) || sites.catalog.isRare(site)),
+    );
+    return holdDuring(stage, target, stops, await prepareDrive(stage));
+  };
+  return interrupt(stage, { name: 'snapshot', enter, turnsMax: 2 });
 }

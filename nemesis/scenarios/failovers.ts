@@ -30,7 +30,7 @@ import {
 const race = ({ load }: Stage, node: NodeId) => load.burst('any', node, updateCounts.racing, durationsMs.call);
 
 /** Leaves updates in flight at a leader that has lost its majority. */
-const writeUncommitted = ({ load, random }: Stage, leader: NodeId) =>
+export const writeUncommitted = ({ load, random }: Stage, leader: NodeId) =>
   load.burst('update', leader, random.pick(updateCounts.uncommitted), durationsMs.gap);
 
 const untilSteppedDown = ({ view, wait }: Stage, node: NodeId) =>
@@ -199,7 +199,7 @@ export async function muteNode(stage: Stage): Promise<void> {
  * An election may take milliseconds, which no poll of a status can aim at. But it begins with a message or a sync that
  * followers don't make under a leader. This watches them for a while, and returns a test for such a call.
  */
-async function electionCalls({ sites, wait }: SiteStage, followers: readonly NodeId[]) {
+export async function electionCalls({ sites, wait }: SiteStage, followers: readonly NodeId[]) {
   const usual = new Set<string>();
   const unlisten = sites.listen({
     onSite(node, { name }) {
@@ -212,43 +212,18 @@ async function electionCalls({ sites, wait }: SiteStage, followers: readonly Nod
     followers.includes(node) && (kind === 'message' || kind === 'sync') && !usual.has(name);
 }
 
-/** Takes the leader out, and stops a voter at one of the first system calls of the election. */
-async function holdInElection(stage: SiteStage, leader: NodeId, voters: readonly NodeId[]) {
-  const { wait, random } = stage;
-  const isOfElection = await electionCalls(stage, voters);
-  let hasBegun = false;
-  let left = random.int(failoverOdds.electionCalls * voters.length);
-  const matches = (node: NodeId, site: Site): boolean => {
-    hasBegun ||= isOfElection(node, site);
-    return hasBegun && voters.includes(node) && left-- === 0;
-  };
-  return holdDuring(stage, { site: null, matches }, 'node', async (isHeld) => {
-    await remove(stage, 'any', [leader]);
-    await wait.until(isHeld, wait.electionMs());
-  });
-}
-
-/** The same without sites: waits for a voter whose status changes. An election may be over before any does. */
-async function pollForElection(stage: Stage, leader: NodeId, voters: readonly NodeId[]) {
-  const { view, wait, random } = stage;
+/** A node crashes as soon as its status shows the election, when it may have voted and not stored that. */
+export async function crashInElection(stage: Stage): Promise<void> {
+  const { view, load, wait, random } = stage;
+  const leader = leaderOf(stage);
+  const voters = othersThan(stage, leader);
   const before = voters.map((node) => view.statusOf(node));
   const involved = () => voters.find((node, i) => view.statusOf(node) !== before[i]);
   await remove(stage, 'crash', [leader]);
   await wait.until(() => involved() !== undefined, wait.failoverMs() * (0.5 + random.next()));
-  return { node: involved(), release: noRelease };
-}
-
-/** A node crashes as soon as it takes part in the election, when it may have voted and not stored that. */
-export async function crashInElection(stage: Stage): Promise<void> {
-  const leader = leaderOf(stage);
-  const voters = othersThan(stage, leader);
-  const { node, release } = hasSites(stage)
-    ? await holdInElection(stage, leader, voters)
-    : await pollForElection(stage, leader, voters);
-  const restart = await remove(stage, 'crash', [node ?? stage.random.pick(voters)]);
-  await release();
+  const restart = await remove(stage, 'crash', [involved() ?? random.pick(voters)]);
   await restart();
-  await stage.load.untilServed(voters);
+  await load.untilServed(voters);
 }
 
 /**
@@ -345,7 +320,7 @@ export async function lateMessages(stage: Stage): Promise<void> {
 }
 
 /** Makes the node the most up-to-date one of the remaining majority. Most protocols then elect it. */
-async function promote(stage: Stage, node: NodeId): Promise<void> {
+export async function promote(stage: Stage, node: NodeId): Promise<void> {
   const { view, load, wait } = stage;
   const leader = leaderOf(stage);
   if (leader === node || !view.hasLeaders) return;

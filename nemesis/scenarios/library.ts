@@ -1,5 +1,6 @@
 /** All fault scenarios, with what each needs. A new one is a function, a row in `scenarios`, and its name in a mix. */
 
+import type { ActivityName } from '../../src/core/pairs.ts';
 import type { NodeId } from '../../systems/protocol.ts';
 import { faultAtCall, faultAtFunction, faultInCommand } from './at-sites.ts';
 import * as extra from './extra-steps.ts';
@@ -10,7 +11,8 @@ import { coordinatorCrash } from './coordinators.ts';
 import { laggingReplicas } from './lagging-replicas.ts';
 import { movingSessions, writesOnBothSides } from './leaderless.ts';
 import { connectedMinority } from './connected-minority.ts';
-import { crashBetweenRenames, powerOutage, crashesInSyncs } from './durability.ts';
+import { crashBetweenRenames, powerOutage, crashesInSyncs, interruptedSnapshot } from './durability.ts';
+import { interruptedElection, interruptedNewLeader } from './elections.ts';
 import { storm } from './storm.ts';
 import * as failovers from './failovers.ts';
 import * as maintenance from './maintenance.ts';
@@ -57,6 +59,8 @@ const capabilities = {
   directedLoad: ({ load }) => load.kind === 'directed',
   maintenance: ({ load }) => load.prepareMaintenance !== undefined,
   sites: hasSites,
+  // Sites show an election even if no node reports its role.
+  elections: (stage) => stage.view.hasLeaders || hasSites(stage),
   errors: survives('errors'),
   hangs: survives('hangs'),
   corruption: survives('corruption'),
@@ -75,6 +79,8 @@ export interface Scenario {
   readonly minNodes: number;
   /** Its odds are multiplied by this whenever it finds no site. */
   readonly decay?: number;
+  /** The row of the table of pairs that it aims at. */
+  readonly interrupts?: ActivityName;
 }
 
 const atSites = (
@@ -125,7 +131,27 @@ export const scenarios = {
   storm: { run: storm, needs: ['remove'], minNodes: 2 },
   powerOutage: { run: powerOutage, needs: ['power'], minNodes: 1 },
   farBehind: { run: catchUp.farBehind, needs: ['partition'], minNodes: 3 },
-  interruptedCatchUp: { run: catchUp.interruptedCatchUp, needs: ['partition'], minNodes: 3 },
+  interruptedCatchUp: { run: catchUp.interruptedCatchUp, needs: ['partition'], minNodes: 3, interrupts: 'catchUp' },
+  interruptedRecovery: { run: catchUp.interruptedRecovery, needs: ['crash'], minNodes: 2, interrupts: 'recovery' },
+  interruptedElection: {
+    run: interruptedElection,
+    needs: ['remove', 'elections'],
+    minNodes: 3,
+    interrupts: 'election',
+  },
+  interruptedNewLeader: {
+    run: interruptedNewLeader,
+    needs: ['remove', 'elections'],
+    minNodes: 3,
+    interrupts: 'newLeader',
+  },
+  interruptedSnapshot: { ...atSites(interruptedSnapshot, 0.3, 'remove'), minNodes: 3, interrupts: 'snapshot' },
+  interruptedMemberChange: {
+    run: maintenance.interruptedMemberChange,
+    needs: ['membership', 'remove'],
+    minNodes: 3,
+    interrupts: 'membership',
+  },
   rollingRestart: { run: maintenance.rollingRestart, needs: ['shutdown'], minNodes: 1 },
   crashAfterCommand: { run: maintenance.crashAfterCommand, needs: ['crash', 'command'], minNodes: 1 },
   crashInMaintenance: { run: maintenance.crashInMaintenance, needs: ['crash', 'maintenance'], minNodes: 1 },

@@ -3,7 +3,8 @@
 import type { NodeId } from '../../systems/protocol.ts';
 import type { Release } from '../fault.ts';
 import { membersLeast } from '../faults/membership.ts';
-import { durationsMs, maintenanceSyncs, updateCounts, minorityOdds } from './odds.ts';
+import { interrupt, type Activity } from './interruptions.ts';
+import { durationsMs, maintenanceSyncs, memberChangeOdds, updateCounts, minorityOdds } from './odds.ts';
 import { hasSites, type Stage } from './stage.ts';
 import {
   chance,
@@ -16,6 +17,7 @@ import {
   remove,
   runCommand,
   shutDown,
+  someCall,
   upgrade,
   type Target,
   resetConnections,
@@ -195,6 +197,41 @@ export async function changeMembers(stage: Stage): Promise<void> {
   await untilChanged();
   await reconnect();
   await keepCalling(stage, wait.electionMs());
+}
+
+/** No client calls meanwhile, so the first files that change after the request store the new members. */
+export async function interruptedMemberChange(stage: Stage): Promise<void> {
+  const { view, faults, load, wait, random } = stage;
+  const leader = leaderOf(stage);
+  const adds = chance(stage, memberChangeOdds.adds);
+  const [subject = leader] = !adds && chance(stage, memberChangeOdds.leaderLeaves) ? [] : othersThan(stage, leader);
+  const members = view.nodes.filter((node) => node !== subject);
+  if (adds) {
+    const untilChanged = await askForMembers(stage, [members]);
+    await untilChanged();
+    if (!(await load.untilServed(members))) return;
+  }
+  const request = () =>
+    adds
+      ? faults.start('membership', { shape: 'add', from: members, steps: [view.nodes], isUrgent: true })
+      : askForMembers(stage, [members]);
+  const node = chance(stage, memberChangeOdds.atLeader) ? leader : subject;
+  const enter: Activity['enter'] = async (stops) => {
+    if (!hasSites(stage)) {
+      await request();
+      await wait.sleep(random.int(durationsMs.slack) * random.next());
+      return { node, release: noRelease };
+    }
+    let hasBegun = false;
+    const target = someCall(stage, ({ onDisk }, at) => at === node && (hasBegun ||= onDisk !== undefined));
+    return holdDuring(stage, target, stops, async (isHeld) => {
+      const before = view.members;
+      await request();
+      await wait.until(() => isHeld() || view.members !== before, durationsMs.memberChange);
+    });
+  };
+  await interrupt(stage, { name: 'membership', enter, turnsMax: 1 });
+  await keepCalling(stage, wait.failoverMs());
 }
 
 /** Later scenarios count on all nodes. Resolves to whether those that have left are back. */

@@ -10,6 +10,8 @@ export const odds = {
   /** The same for a node that catches up after a failover: where it turns to another file, and elsewhere. */
   takeBetweenFiles: 0.45,
   takeWithinFile: 0.04,
+  /** The same within a procedure that may have few sites or many. */
+  takesInProcedure: [0.12, 0.3, 0.7],
   /** A restart or healing has another scenario within its recovery. Without functions to try, restarts are left for more. */
   recovery: { withFunctions: 0.25, without: 0.4 },
   /** That scenario leaves out the node's start, and waits until it catches up. */
@@ -22,6 +24,8 @@ export const odds = {
   afterSync: 0.75,
   /** A node that has crashed restarts with its new version, where it has one. */
   upgrade: 0.5,
+  /** The nodes that a scenario has hit restart after its checks, which are then repeated. */
+  restartAfterwards: 0.2,
 } as const;
 
 export const failoverOdds = {
@@ -33,23 +37,66 @@ export const failoverOdds = {
   leaderFunction: 0.85,
   /** That thread goes on only when its node has learnt of the successor. */
   learnsFirst: 0.75,
-  /** A crash in an election comes at one of its first system calls: this many for each voter. */
-  electionCalls: 8,
   /** The node that can no longer send is the leader. */
   muteLeader: 0.3,
   /** The requests around late messages are reads, which may bypass the log and its checks. */
   lateRead: 0.75,
 } as const;
 
+/** Lengths are multiples of a failover's duration. */
+export const interruptionOdds = {
+  /** How often in a row an activity is interrupted. */
+  turns: [1, 1, 2, 3, 4],
+  sameFault: 0.6,
+  /** A pair that the campaign lacks is tried this many times as often. Some can't be proven, and must not take all runs. */
+  emptyPairFactor: 3,
+  /** A node is lost by a pause, and not by a crash. */
+  pause: 0.2,
+  dropsBacklog: 0.5,
+  /** A thread waits for a while before the fault, or until after its end. */
+  stallsFirst: 0.25,
+  stallOutlastsFault: 0.35,
+  stallLengths: [0.3, 1, 2],
+  /** Clients call the node just as it is interrupted. */
+  calls: 0.6,
+  /** The longer ones outlast the timeout of a transfer, so that the leader retries. */
+  faultLengths: [0.05, 0.3, 1.5, 4],
+  /** The fault lasts until the others have committed updates, perhaps enough for another snapshot. */
+  staysAway: 0.4,
+  missedUpdates: [1, 3, 8, 24, 60],
+  afterMissedUpdates: [0, 0, 2],
+  leadsAfterwards: 0.2,
+} as const;
+
+export const electionOdds = {
+  /** How long the old leader has for its last updates. */
+  lastUpdatesMs: [2, 10, 500, 500],
+  uncommitted: 0.4,
+  /** An election is interrupted at one of this many first system calls of each voter. */
+  callsPerVoter: 8,
+  /** The syncs and messages that its winner gets through. */
+  callsOfWinner: [0, 0, 1, 2, 3, 4, 6],
+} as const;
+
+export const memberChangeOdds = {
+  /** The change adds a node, which has left before. */
+  adds: 0.4,
+  leaderLeaves: 0.4,
+  /** It stops at the leader, and not at the node that joins or leaves. */
+  atLeader: 0.4,
+} as const;
+
 export const catchUpOdds = {
-  /** How often one catch-up is interrupted. A follower that has not finished still lags, so further turns need no updates. */
-  turns: 3,
+  /** The node was the leader, and has entries that it must drop. */
+  wasLeader: 0.3,
+  /** With the smaller numbers, most systems send entries and no snapshot. */
+  missedUpdates: [12, 40, 40, 130],
+  /** A restarting node has missed some updates. */
+  missesWhileDown: 0.5,
   /** The follower stops at a file, and not at a message. */
   atFile: 0.5,
   /** The messages that it sends before it stops. */
   messages: [1, 2, 3, 4, 5, 6, 8, 10, 13, 17],
-  /** A fault has to outlast the timeout of a transfer, or the leader does not retry. These are multiples of a failover's duration. */
-  lengths: [0.3, 1.5, 4],
 } as const;
 
 /** How scenarios are combined with extra steps. */

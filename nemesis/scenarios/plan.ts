@@ -23,6 +23,8 @@ export interface ScenarioPlan {
   readonly faults: 'bundled' | 'primitive';
   /** Present if scenarios may stop programs at sites. It has the ids of those that earlier runs have tried. */
   readonly triedSites?: readonly number[];
+  /** The pairs of an activity and a fault that earlier runs could observe, and have not had. Scenarios prefer them. */
+  readonly emptyPairs?: readonly string[];
   /** The run begins with those of these that a group of its nodes needs, and with each kind of fault at each role. */
   readonly essentials: readonly string[];
   /** These follow in order, without extra steps. */

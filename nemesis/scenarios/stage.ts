@@ -87,7 +87,7 @@ export interface Load {
   call(mix: Mix, node?: NodeId): Promise<boolean>;
   /** Starts calls at once, and waits up to `ms` for them. */
   burst(mix: Mix, node: NodeId, count: number, ms: number): Promise<unknown>;
-  /** One update after the other. */
+  /** Makes updates at one of these nodes that accepts them, until this many have succeeded. */
   write(at: readonly NodeId[], count: number): Promise<unknown>;
   /** Calls random nodes for this time. With `sparse`, the pauses are that many times as long. */
   run(mix: Mix, ms: number, options?: { isDone?: () => boolean; sparse?: number }): Promise<unknown>;
@@ -146,6 +146,8 @@ export interface Stage extends Group {
   /** A slow system has time for only the first scenarios, so those take the hardest fault. */
   readonly isHardest: boolean;
   readonly hasOptionalSteps: boolean;
+  /** See `ScenarioPlan`. */
+  readonly emptyPairs: readonly string[];
   /** How long a long outage lasts. */
   readonly outageMs: number;
 }

@@ -136,12 +136,17 @@ export type Target = Omit<OpenSiteHold, 'stops'>;
 export type Drive = (isHeld: () => boolean) => Promise<unknown>;
 
 /** `node` is null if the hold was not reached. It has to be released in either case. */
+export interface Held {
+  readonly node: NodeId | null;
+  readonly release: Release;
+}
+
 export async function holdDuring(
   { sites, wait }: SiteStage,
   target: Target,
   stops: OpenSiteHold['stops'],
   drive: Drive,
-) {
+): Promise<Held> {
   const { held, end } = await sites.hold({ ...target, stops });
   await drive(() => held() !== null);
   const place = held();
@@ -177,6 +182,16 @@ export const anyCall = (stage: SiteStage, take: number, isWanted: (site: Site, n
   matches: (node, site, skip) =>
     isWanted(site, node) && takes(stage, take * stage.sites.catalog.novelty(site), site, skip),
 });
+
+/** Like `anyCall`, for a procedure that is costly to start again. It seldom misses, also when all its sites have been tried. */
+export function someCall(stage: SiteStage, isWanted: (site: Site, node: NodeId) => boolean): Target {
+  const take = stage.random.pick(odds.takesInProcedure);
+  return {
+    site: null,
+    matches: (node, site, skip) =>
+      isWanted(site, node) && takes(stage, take * Math.sqrt(stage.sites.catalog.novelty(site)), site, skip),
+  };
+}
 
 /** The function on this node, or on the first that enters it. */
 export const atFunction = ({ name }: Site, node?: NodeId): Target => ({

@@ -10,6 +10,7 @@ export const scenarioPlanCheck = (moment: Check): Check =>
     load: oneOf(['steady', 'directed']),
     faults: oneOf(['bundled', 'primitive']),
     triedSites: optional(list('a list of whole numbers', Number.isInteger)),
+    emptyPairs: optional(texts),
     essentials: texts,
     first: texts,
     firstConditions: texts,

@@ -138,6 +138,27 @@ describe('among servers', () => {
   });
 
   it.each([
+    { ageMs: 0, isReleased: false, isProven: true },
+    { ageMs: 200, isReleased: false, isProven: false },
+    { ageMs: 0, isReleased: true, isProven: false },
+  ])(
+    'a crash is in a catch-up if a poll during a waiting write showed the lag: %j',
+    ({ ageMs, isReleased, isProven }) => {
+      const { watch, isolate, heal, report, kill, wait, proven } = group(true);
+      const held = { node: 'n3', site: 'write log', stops: 'thread', reachedMs: 0 } as const;
+      isolate('n3');
+      report('n1', { ...leader, commit: 9 });
+      heal();
+      watch.onHeld(held, { kind: 'write', name: held.site, onDisk: { call: 'write', path: '/log' } });
+      wait();
+      report('n3', follower, ageMs);
+      if (isReleased) watch.onReleased(held);
+      kill('n3');
+      expect(proven().includes('catchUp/nodeLoss')).toBe(isProven);
+    },
+  );
+
+  it.each([
     [1, ['election/nodeLoss']],
     [2, []],
   ])('a second crash, after which the survivor has term %i, gives %j', (term, pairs) => {

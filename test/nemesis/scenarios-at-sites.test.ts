@@ -103,13 +103,41 @@ describe.runIf(canCompile)('with sites', () => {
 
   it('a voter crashes within an election that no status shows', async () => {
     const fields = `
+      survives: ['kill'],
       run: ({ name, nodes }) => ({ command: [program, name.slice(1), ...nodes.map(({ host }) => host)] }),
       client: ((last) => () => ({ generate: async () => ++last }))(0)`;
     const { faults, holds } = await play(define('election', 'electing.c', [], fields), 'plainFailovers', 1, {
-      first: ['crashInElection'],
+      first: ['interruptedElection'],
+      hasOptionalSteps: false,
     });
-    expect(holds).toMatchObject([{ stops: 'node', site: expect.stringContaining('elect') as string }]);
-    expect(faults.at(-1)).toMatchObject({ kind: expect.stringMatching(/kill|power/) as string, node: holds[0]?.node });
-    expect(faults.at(-1)?.atMs).toBeLessThan(holds[0]?.untilMs ?? 0);
+    const [hold] = holds;
+    const [, crash] = faults.filter(({ kind }) => kind === 'kill');
+    expect(hold).toMatchObject({ stops: 'node', site: expect.stringContaining('elect') as string });
+    expect(crash).toMatchObject({ node: hold?.node });
+    expect(crash?.atMs).toBeLessThan(hold?.untilMs ?? 0);
+  });
+
+  it('interrupted background work ends all its faults and holds, and replays from its list', async () => {
+    const outcome = await play(correct('snapshots'), 'interruptions', 3, {
+      first: [],
+      random: ['interruptedSnapshot'],
+    });
+    expect(outcome).toMatchObject({ failures: [], unknown: null });
+    expect(outcome.holds.map(({ site }) => site).join()).toContain('compact');
+    expect(outcome.faults.filter(({ untilMs }) => untilMs === null)).toEqual([]);
+    expect(responses(await run(outcome.listed()))).toEqual(responses(outcome));
+  });
+
+  it('after some scenarios, the node that was hit restarts', async () => {
+    const { faults, scenarios } = await play(correct('restarts'), 'interruptions', 25, {
+      first: [],
+      random: ['suspend'],
+    });
+    const crashes = faults.filter(({ kind }) => kind === 'kill' || kind === 'power');
+    const following = scenarios
+      .slice(1)
+      .filter(({ fromMs }, i) => crashes.some(({ atMs }) => atMs > (scenarios[i]?.toMs ?? 0) && atMs < fromMs));
+    expect(following.length).toBeGreaterThan(0);
+    expect(following.length).toBeLessThan(scenarios.length / 2);
   });
 });

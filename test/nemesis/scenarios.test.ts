@@ -25,7 +25,7 @@ const ids = {
 
 async function planOf(profile: ProfileName, options: FuzzOptions, course: object = {}): Promise<RunPlan> {
   const setup = drawSetup(await swarmOptionsOf((await resolveFuzz(options)).asked), 1);
-  const plan = profiles[profile].draw(setup, true);
+  const plan = withScenarioChanges(profiles[profile].draw(setup, true), { firstConditions: [] });
   return planFrom(JSON.parse(formatPlan({ ...plan, course: { ...plan.course, ...course } })), 'the plan');
 }
 
@@ -51,6 +51,7 @@ const groups = [
   'interruptedCatchUp muteNode sharedVoter connectedMinority storm',
   'clockJumpsUnderLoad staleLease writesOnBothSides movingSessions coordinatorCrash',
   'blackholeConnection crashesInSyncs',
+  'interruptedElection interruptedNewLeader interruptedRecovery',
 ].map((names) => names.split(' '));
 
 it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady'] as const]))(

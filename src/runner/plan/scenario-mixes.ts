@@ -83,8 +83,6 @@ const common: readonly ScenarioName[] = [
   ...basic,
   'tierCut',
   'bareMajority',
-  'crashInElection',
-  'crashInRecovery',
   'sharedVoter',
   'deafLeader',
   'muteNode',
@@ -92,13 +90,15 @@ const common: readonly ScenarioName[] = [
   'changeMembers',
   'minorityShrinks',
   'minorityGrows',
-  'farBehind',
-  'interruptedCatchUp',
   'rollingRestart',
   'crashAfterCommand',
 ];
 const underSteadyLoad: readonly ScenarioName[] = [
   ...common,
+  'crashInElection',
+  'crashInRecovery',
+  'farBehind',
+  'interruptedCatchUp',
   'storm',
   'connectedMinority',
   'leaderHandsOver',
@@ -107,6 +107,15 @@ const underSteadyLoad: readonly ScenarioName[] = [
   'flappingLinks',
   'restart',
   'anyFault',
+];
+/** One for each row of the table of pairs. */
+const interruptions: readonly ScenarioName[] = [
+  'interruptedElection',
+  'interruptedNewLeader',
+  'interruptedCatchUp',
+  'interruptedSnapshot',
+  'interruptedRecovery',
+  'interruptedMemberChange',
 ];
 const atSites: readonly ScenarioName[] = [
   'atFunction',
@@ -202,7 +211,7 @@ const directedFailovers: ScenarioMix = {
 const failoversAtSites: ScenarioMix = {
   ...directedFailovers,
   crashFirstOdds: 0.4,
-  random: [...common, 'crashInMaintenance', 'slowSync', 'partialCut', 'blackholeConnection'],
+  random: [...common, ...interruptions, 'crashInMaintenance', 'slowSync', 'partialCut', 'blackholeConnection'],
   extraStepOdds,
 };
 
@@ -244,11 +253,12 @@ export const scenarioMixes = {
   renames: { ...directed, random: ['crashBetweenRenames'] },
   /** A plain failover first measures the timeouts, which the durations follow. Storms seldom abandon a change of the members. */
   storms: { ...directedFailovers, first: ['bareMajority', 'minorityShrinks'], random: ['storm'] },
+  interruptions: { ...directedFailovers, first: ['bareMajority'], random: interruptions },
   connectedMinorities: { ...directedFailovers, random: ['connectedMinority'] },
   /** Only scenarios with elections. A few catch-ups would use up the run's calls. */
   stalledSyncs: {
     ...directedFailovers,
-    random: ['deposedLeader', 'divergingLogs', 'laggardLeads', 'bareMajority', 'crashInElection'],
+    random: ['deposedLeader', 'divergingLogs', 'laggardLeads', 'bareMajority', 'interruptedElection'],
     conditions: ['stalledSyncs'],
   },
   failoversAtSites,

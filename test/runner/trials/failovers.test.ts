@@ -6,6 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { siteHoldsIn } from '../../../nemesis/target/troubles.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { lateAttemptsOf } from '../../../src/runner/check/service/majority-progress.ts';
 import type { ScenarioName } from '../../../nemesis/scenarios/library.ts';
@@ -95,7 +96,9 @@ describe.runIf(canCompile)('trials with failovers', () => {
   it('inject only the faults that are allowed, and upgrade nodes that crash', async () => {
     const faults = faultsOf(await runWith('upgrading', ['kill', 'upgrade']));
     expect(new Set(['hold', ...faults.map(({ kind }) => kind)])).toEqual(new Set(['hold', 'kill', 'upgrade']));
-    expect(faults).not.toContainEqual(expect.objectContaining({ stops: 'thread' }));
+    // Without pauses, a thread waits only until another fault has begun.
+    for (const { stops, atMs, reachedMs = 0, untilMs } of siteHoldsIn(faults))
+      if (stops === 'thread') expect((untilMs ?? Infinity) - atMs - reachedMs).toBeLessThan(10);
   });
 
   it('deliver late messages to the old leader link by link, the oldest last', async () => {

@@ -205,3 +205,9 @@ describe('stored plans', () => {
     },
   );
 });
+
+it('later runs learn which pairs of the observable activities are missing', () => {
+  const pairs = { seen: ['catchUp/stall', 'catchUp/partition'], observable: ['catchUp'], hasLeaders: true } as const;
+  const lists = campaign(etcd, 60, () => ({ pairs })).flatMap((plan) => scenariosOf(plan)?.emptyPairs?.join() ?? []);
+  expect(new Set(lists)).toEqual(new Set(['catchUp/nodeLoss,catchUp/leaderLoss']));
+});

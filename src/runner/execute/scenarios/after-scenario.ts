@@ -3,8 +3,9 @@
  * scenario repairs a replica, and the later scenarios make the run hard to shrink.
  */
 
-import { durationsMs, updateCounts } from '../../../../nemesis/scenarios/odds.ts';
+import { durationsMs, odds, updateCounts } from '../../../../nemesis/scenarios/odds.ts';
 import type { Stage } from '../../../../nemesis/scenarios/stage.ts';
+import { chance, remove, waysToRemove } from '../../../../nemesis/scenarios/steps.ts';
 import { canonical } from '../../../core/json.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 import { areNodesBack } from '../../check/service/restarts.ts';
@@ -46,22 +47,37 @@ export async function settle(run: Run, { groups, wait, struck, untilListens }: S
   return true;
 }
 
-/** Under a directed load, reads what the faults have left. After `suspect`, the check of progress and the final reads decide. */
-export async function inspect(
-  directed: Directed,
-  stage: Stage,
-  hasFailovers: boolean,
-): Promise<'healthy' | 'suspect' | 'diverged'> {
+/** After `suspect`, the check of progress and the final reads decide. */
+type Health = 'healthy' | 'suspect' | 'diverged';
+
+/**
+ * Under a directed load, reads what the faults have left. A node serves from its memory, so wrong files show only if it restarts
+ * before its next snapshot. That restart comes second, since it would erase what is wrong only in memory.
+ */
+export async function inspect(directed: Directed, stage: Stage, hasFailovers: boolean): Promise<Health> {
+  const health = await checkNodes(directed, stage, hasFailovers);
+  const mayRestart = hasFailovers && stage.disk === undefined && waysToRemove(stage, 'crash').length > 0;
+  if (health !== 'healthy' || !mayRestart || !chance(stage, odds.restartAfterwards)) return health;
+  if (directed.source.isInvalid()) return health;
+  const restart = await remove(
+    stage,
+    'crash',
+    stage.view.nodes.filter((node) => stage.struck.has(node)),
+  );
+  await restart();
+  return checkNodes(directed, stage, hasFailovers);
+}
+
+async function checkNodes(directed: Directed, stage: Stage, hasFailovers: boolean): Promise<Health> {
   const { run, load } = directed;
   const { view, wait, struck } = stage;
   if (hasGivenUp(stage)) return 'suspect';
-  let serves = false;
   for (const node of struck)
     await stage.untilListens(node, () => run.notes.exceptions.sinceStart(node)?.isUncaught === true);
   if (!(await areNodesBack(run))) return 'suspect';
-  for (const node of view.nodes.filter((one) => struck.has(one))) serves = await load.readBack(node);
+  const reads = await Promise.all(view.nodes.filter((node) => struck.has(node)).map((node) => load.readBack(node)));
   if (!hasFailovers) {
-    if (!serves && !(await recovers(directed))) return 'suspect';
+    if (!reads.includes(true) && !(await recovers(directed))) return 'suspect';
     await load.run('any', durationsMs.afterFault);
     return run.notes.replication.digests.unresolved === null || (await statusesAgree(run, stage))
       ? 'healthy'

@@ -19,6 +19,8 @@ const readsMax = 4;
 /** An update goes to any node, also to one whose latest update has failed. */
 const anyNodeOdds = 0.1;
 const racingGapMs = 0.1;
+/** Concurrent updates share messages and syncs, so they cost less. The last ones of a series come singly. */
+const writes = { atOnce: 4, singly: 8 } as const;
 const probeMs = { first: 100, growth: 1.3, max: 1000 } as const;
 
 const never = (): boolean => false;
@@ -26,11 +28,12 @@ const never = (): boolean => false;
 /** Starts single calls, and remembers which nodes accept updates. */
 function caller({ run, clients, prng }: TrialParts, source: WorkloadSource) {
   const { nodes } = run.plan;
+  const { view } = run.notes.replication;
   const latestUpdates = new Map<NodeId, Call>();
   const refuses = (node: NodeId): boolean => latestUpdates.get(node)?.completion?.type === 'fail';
   const state = { started: 0, key: null as string | null, latestUpdate: null as Call | null };
   const nodeFor = (mix: Mix | What): NodeId => {
-    const accepting = nodes.filter((node) => mix === 'read' || !refuses(node));
+    const accepting = nodes.filter((node) => mix === 'read' || !refuses(node) || view.leaders().includes(node));
     return prng.pick(accepting.length > 0 && prng.next() >= anyNodeOdds ? accepting : nodes);
   };
   const draw = (mix: Mix, thread: number): What | null =>
@@ -49,6 +52,7 @@ function caller({ run, clients, prng }: TrialParts, source: WorkloadSource) {
     if (what !== mix) state.key = keysOf(what).at(-1) ?? state.key;
     const call = clients.start(thread, what);
     if (mix === 'update') latestUpdates.set(node, (state.latestUpdate = call));
+    else if (view.isUpdate(call.invocation)) latestUpdates.set(node, call);
     return [call];
   };
   return { start, refuses, state };
@@ -88,13 +92,19 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
     const endMs = time.nowMs() + ms;
     while (time.nowMs() < endMs && !isDone() && !ending.signal.aborted) await clients.until(isDone, round());
   };
-  /** Tries updates at these nodes, ever less often. */
+  /** Tries updates at these nodes, ever less often. Each leader that they report gets one out of turn. */
   const untilServed = async (at: readonly NodeId[], isDone = never): Promise<boolean> => {
     const calls: Call[] = [];
     const isOver = (): boolean => isDone() || calls.some(isOk);
+    const triedLeaders = new Set<NodeId>();
     let round = 0;
     await repeat(run.timeouts.failoverMs + service.backoffMs(time.nowMs()) + overrunMs, isOver, () => {
-      calls.push(...start('update', at[round % at.length]));
+      const leader = replication.view.leaders().find((node) => at.includes(node) && !triedLeaders.has(node));
+      calls.push(...start('update', leader ?? at[round % at.length]));
+      if (leader !== undefined) {
+        triedLeaders.add(leader);
+        return probeMs.first;
+      }
       return Math.min(probeMs.max, Math.round(probeMs.first * probeMs.growth ** round++));
     });
     return finish(calls, 0);
@@ -124,7 +134,15 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
     },
     async write(at, count) {
       let left = count;
-      for (const node of at) while (left > 0 && (await load.call('update', node))) left--;
+      const acceptingFirst = at.toSorted((a, b) => Number(refuses(a)) - Number(refuses(b)));
+      for (const node of acceptingFirst)
+        while (left > 0) {
+          const calls = Array.from({ length: left > writes.singly ? writes.atOnce : 1 }, () =>
+            start('update', node),
+          ).flat();
+          if (!(await finish(calls, durationsMs.call))) break;
+          left -= calls.filter(isOk).length;
+        }
     },
     async readLatest(node, count) {
       const updates = run.notes.log.history.filter((one) => one.type === 'ok' && replication.view.isUpdate(one));
@@ -152,13 +170,24 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
     start,
     finish,
     started: (): number => state.started,
-    /** Reads at the node before another update can repair what it has lost. A follower may never serve. */
-    async readBack(node: NodeId): Promise<boolean> {
-      for (let i = 0; i < readsMax; i++) {
-        await clients.sleep(retryMs * 2 ** i);
-        if (await finish(start('read', node), durationsMs.call * 2 ** i)) return true;
-      }
-      return false;
-    },
+    readBack: readsAfterFaults(parts, (node, ms) => finish(start('read', node), ms)),
+  };
+}
+
+/** Returns a function that reads at a node before another update can repair what it has lost. A follower may never serve. */
+function readsAfterFaults({ run, clients }: TrialParts, read: (node: NodeId, ms: number) => Promise<boolean>) {
+  const { view } = run.notes.replication;
+  /** Null until a follower has served a read, or has failed all retries. */
+  let followersServe: boolean | null = null;
+  const isFollower = (node: NodeId): boolean => view.follows(node) && view.leaders().length > 0;
+  return async (node: NodeId): Promise<boolean> => {
+    for (let i = 0; i < readsMax; i++) {
+      await clients.sleep(retryMs * 2 ** i);
+      const isServed = await read(node, durationsMs.call * 2 ** i);
+      if (isServed && isFollower(node)) followersServe = true;
+      if (isServed || (followersServe === false && isFollower(node))) return isServed;
+    }
+    if (isFollower(node)) followersServe ??= false;
+    return false;
   };
 }

@@ -137,6 +137,7 @@ async function play(
     toleratesOneWayCuts: toleratesOneWayCuts(subject.system),
     isHardest: false,
     hasOptionalSteps: false,
+    emptyPairs: scenarios.emptyPairs ?? [],
     outageMs: scenarios.outageMs,
   };
   const unlisten = watch?.listen({ onSite: (node, site) => catalog.add(node, site, time.nowMs()) });

@@ -4,6 +4,7 @@ import { hasLayer } from '../../../runner/plan/policy.ts';
 import { isServerCluster } from '../../../runner/resolve/abilities.ts';
 import type { CampaignAsked } from '../../../store/campaign.ts';
 import { drawSetup, type SwarmOptions } from './draw-setup.ts';
+import { emptyPairs } from './empty-pairs.ts';
 import { feedback } from './feedback.ts';
 import { knownStalls } from './known-stalls.ts';
 import { profiles } from './profiles.ts';
@@ -67,6 +68,7 @@ export function strategiesFor(
     ...(hasSites && hasLayer(policy, 'triedSites') ? [triedSites(draw, earlierSites)] : []),
     ...(hasLayer(policy, 'knownStalls') ? [knownStalls(draw)] : []),
     unplayedScenarios(draw),
+    emptyPairs(draw),
     ...(hasLayer(policy, 'steering') ? [steering(draw, isAccepted, openVariations(options))] : []),
   ];
 }

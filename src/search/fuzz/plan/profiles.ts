@@ -122,6 +122,8 @@ export const profiles = {
     appliesTo: (setup) => allowsDirectedFailovers(setup) && allowsFiveNodes(setup),
     draw: directedFailovers('fiveNodes', 5),
   },
+  interruptions: failoversOfAnySystem('interruptions', 3, hasMinority),
+  fiveNodeInterruptions: failoversOfAnySystem('fiveNodeInterruptions', 5, allowsFiveNodes),
   storms: failoversOfAnySystem('storms', 3, () => true),
   fiveNodeStorms: failoversOfAnySystem('fiveNodeStorms', 5, allowsFiveNodes),
   /** Of three nodes, a minority has only one. */

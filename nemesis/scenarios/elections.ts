@@ -1,0 +1,114 @@
+/**
+ * Scenarios that interrupt an election, or its winner before the first commit. Both may take only milliseconds, which no
+ * poll of a status can aim at. So with sites they are recognized by the nodes' system calls.
+ */
+
+import type { NodeId } from '../../systems/protocol.ts';
+import type { Release } from '../fault.ts';
+import { majorityOf } from '../topology.ts';
+import { electionCalls, writeUncommitted } from './failovers.ts';
+import { interrupt } from './interruptions.ts';
+import { durationsMs, electionOdds, updateCounts } from './odds.ts';
+import { hasSites, type Stage } from './stage.ts';
+import { chance, holdDuring, leaderOf, noRelease, othersThan, remove, slowDisks, type Target } from './steps.ts';
+
+/**
+ * Matches the syncs and messages of a node that has won. A candidate stores its term and asks for votes, and then each voter
+ * stores its vote and responds. A split vote looks the same, and a system that stores no votes never matches.
+ */
+export function callsOfWinner(nodes: number): Target['matches'] {
+  const synced = new Set<NodeId>();
+  const voted = new Set<NodeId>();
+  return (node, { kind }) => {
+    const [candidate] = synced;
+    if (voted.size >= majorityOf(nodes)) return node === candidate && (kind === 'sync' || kind === 'message');
+    if (kind === 'sync') synced.add(node);
+    else if (kind === 'message' && synced.has(node)) voted.add(node);
+    return false;
+  };
+}
+
+/** The followers may not know that the last updates are committed, and the leader may have more. */
+async function removeLeader(stage: Stage, leader: NodeId): Promise<Release> {
+  const { load, random } = stage;
+  await load.burst('update', leader, 1 + random.int(updateCounts.racing), random.pick(electionOdds.lastUpdatesMs));
+  const bringBack = await remove(stage, 'any', [leader]);
+  if (chance(stage, electionOdds.uncommitted)) await writeUncommitted(stage, leader);
+  return bringBack;
+}
+
+/** Each function is called anew for each election. */
+interface Recognizer {
+  readonly bySites: () => Target['matches'];
+  readonly byStatus: () => () => NodeId | undefined;
+}
+
+async function interruptFailovers(stage: Stage, name: 'election' | 'newLeader', recognizer: Recognizer): Promise<void> {
+  const { view, wait } = stage;
+  let absent = { node: leaderOf(stage), bringBack: noRelease };
+  let latest = absent.node;
+  /** The node that was interrupted last stays out, and the one before it returns. */
+  const causeElection = async (endFault: Release | null): Promise<void> => {
+    const { node, bringBack } = absent;
+    absent = { node: latest, bringBack: endFault ?? (await removeLeader(stage, latest)) };
+    await bringBack();
+    if (endFault !== null && node !== latest) await stage.untilListens(node);
+  };
+  await interrupt(stage, {
+    name,
+    async bringBackLeader() {
+      await absent.bringBack();
+      absent.bringBack = noRelease;
+    },
+    async enter(stops, endFault) {
+      await causeElection(endFault);
+      if (!hasSites(stage)) {
+        const find = recognizer.byStatus();
+        await wait.until(() => find() !== undefined, wait.electionMs());
+        latest = find() ?? latest;
+        return { node: find() ?? null, release: noRelease };
+      }
+      // The syncs of the last updates, or of a start, would pass for votes.
+      await wait.sleep(durationsMs.slack);
+      const matches = recognizer.bySites();
+      const target: Target = {
+        site: null,
+        matches: (node, ...place) => node !== absent.node && view.nodes.includes(node) && matches(node, ...place),
+      };
+      const held = await holdDuring(stage, target, stops, (isHeld) => wait.until(isHeld, wait.electionMs()));
+      latest = held.node ?? latest;
+      return held;
+    },
+  });
+}
+
+export async function interruptedElection(stage: Stage): Promise<void> {
+  const { view, random } = stage;
+  const isOfElection = hasSites(stage) ? await electionCalls(stage, othersThan(stage, leaderOf(stage))) : null;
+  await interruptFailovers(stage, 'election', {
+    bySites() {
+      let hasBegun = false;
+      let left = random.int(electionOdds.callsPerVoter * (view.nodes.length - 1));
+      return (node, site) => (hasBegun ||= isOfElection?.(node, site) === true) && left-- === 0;
+    },
+    byStatus() {
+      const before = view.nodes.map((node) => view.statusOf(node));
+      return () => view.nodes.find((node, i) => view.isAvailable(node) && view.statusOf(node) !== before[i]);
+    },
+  });
+}
+
+export async function interruptedNewLeader(stage: Stage): Promise<void> {
+  const { view, faults, wait, random } = stage;
+  // Otherwise the first commit is over before a status shows the leader.
+  if (!hasSites(stage) && faults.allows('slowSync'))
+    await slowDisks(stage, view.nodes, () => Math.ceil(wait.failoverMs() / 10));
+  await interruptFailovers(stage, 'newLeader', {
+    bySites() {
+      const isOfWinner = callsOfWinner(view.nodes.length);
+      let left: number = random.pick(electionOdds.callsOfWinner);
+      return (...place) => isOfWinner(...place) && left-- === 0;
+    },
+    byStatus: () => view.watchSuccessor([]),
+  });
+}
