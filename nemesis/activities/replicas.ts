@@ -41,13 +41,23 @@ export function recovery(group: GroupState): Detector {
   const restarts = new Map<NodeId, { readonly atMs: number; readonly position: number }>();
   /** A server that has only UDP never listens. */
   const listeners = new Set<NodeId>();
+  /** The process of each node that has last sent to a peer, in runs with sites. Some servers listen before they read their disk. */
+  const senders = new Map<NodeId, NodeProcess>();
   const isStarting = (node: NodeId, sinceMs: number): boolean => {
-    if (group.isPolled)
-      return listeners.has(node) && group.processOf(node).polledMs < sinceMs && group.cluster.listens?.(node) === false;
+    if (group.isPolled) {
+      const process = group.processOf(node);
+      const isSilent = (senders.get(node) ?? process) !== process;
+      return (
+        process.polledMs < sinceMs && (isSilent || (listeners.has(node) && group.cluster.listens?.(node) === false))
+      );
+    }
     const silences = Object.values(group.cluster.peek?.(node)?.heardMs ?? {});
     return silences.length > 0 && silences.every((ms) => ms > group.nowMs() - sinceMs);
   };
   return {
+    onSite(node, { kind }) {
+      if (kind === 'message') senders.set(node, group.processOf(node));
+    },
     onStop(node) {
       positions.set(node, positionIn(group.statusOf(node)) ?? positions.get(node) ?? 0);
       if (group.cluster.listens?.(node) === true) listeners.add(node);

@@ -4,7 +4,7 @@ import type { NodeId } from '../../systems/protocol.ts';
 import { isSnapshotSite } from '../activities/replicas.ts';
 import { anyFollower, fallBehind } from './catch-up.ts';
 import { interrupt, type Activity } from './interruptions.ts';
-import { durationsMs, renameOdds, updateCounts } from './odds.ts';
+import { durationsMs, odds, renameOdds, updateCounts } from './odds.ts';
 import type { SiteStage, Stage } from './stage.ts';
 import {
   chance,
@@ -102,17 +102,20 @@ export async function crashBetweenRenames(stage: SiteStage): Promise<boolean> {
 
 /** Other rare calls on files count too, since they belong to background work, such as the purge that follows a snapshot. */
 export function interruptedSnapshot(stage: SiteStage): Promise<boolean> {
-  const { view, sites } = stage;
+  const { view, sites, random } = stage;
   const enter: Activity['enter'] = async (stops, endFault) => {
     await endFault?.();
     // The calls of a start or an election are rare too.
     for (const node of view.nodes) await stage.untilListens(node);
     await stage.load.untilServed(view.nodes);
-    const target = someCall(
-      stage,
-      (site, node) =>
-        view.nodes.includes(node) && site.onDisk !== undefined && (isSnapshotSite(site) || sites.catalog.isRare(site)),
-    );
+    const snapshotting = new Set<NodeId>();
+    const target = someCall(stage, (site, node) => {
+      if (!view.nodes.includes(node) || site.onDisk === undefined) return false;
+      if (!isSnapshotSite(site))
+        return sites.catalog.isRare(site) && (snapshotting.has(node) || random.next() < odds.unnamedSnapshot);
+      snapshotting.add(node);
+      return true;
+    });
     return holdDuring(stage, target, stops, await prepareDrive(stage));
   };
   return interrupt(stage, { name: 'snapshot', enter, turnsMax: 2 });

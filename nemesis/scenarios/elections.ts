@@ -10,7 +10,17 @@ import { electionCalls, writeUncommitted } from './failovers.ts';
 import { interrupt } from './interruptions.ts';
 import { durationsMs, electionOdds, updateCounts } from './odds.ts';
 import { hasSites, type Stage } from './stage.ts';
-import { chance, holdDuring, leaderOf, noRelease, othersThan, remove, slowDisks, type Target } from './steps.ts';
+import {
+  chance,
+  holdDuring,
+  leaderOf,
+  logUniform,
+  noRelease,
+  othersThan,
+  remove,
+  slowDisks,
+  type Target,
+} from './steps.ts';
 
 /**
  * Matches the syncs and messages of a node that has won. A candidate stores its term and asks for votes, and then each voter
@@ -83,13 +93,15 @@ async function interruptFailovers(stage: Stage, name: 'election' | 'newLeader', 
 }
 
 export async function interruptedElection(stage: Stage): Promise<void> {
-  const { view, random } = stage;
+  const { view } = stage;
   const isOfElection = hasSites(stage) ? await electionCalls(stage, othersThan(stage, leaderOf(stage))) : null;
   await interruptFailovers(stage, 'election', {
     bySites() {
       let hasBegun = false;
-      let left = random.int(electionOdds.callsPerVoter * (view.nodes.length - 1));
-      return (node, site) => (hasBegun ||= isOfElection?.(node, site) === true) && left-- === 0;
+      let left = Math.floor(
+        logUniform(stage, { least: 1, most: electionOdds.callsPerVoter * (view.nodes.length - 1) }),
+      );
+      return (node, site) => (hasBegun ||= isOfElection?.(node, site) === true) && --left === 0;
     },
     byStatus() {
       const before = view.nodes.map((node) => view.statusOf(node));

@@ -12,6 +12,8 @@ export const odds = {
   takeWithinFile: 0.04,
   /** The same within a procedure that may have few sites or many. */
   takesInProcedure: [0.12, 0.3, 0.7],
+  /** A rare call on a file passes for a snapshot's, although no name has shown one. */
+  unnamedSnapshot: 0.25,
   /** A restart or healing has another scenario within its recovery. Without functions to try, restarts are left for more. */
   recovery: { withFunctions: 0.25, without: 0.4 },
   /** That scenario leaves out the node's start, and waits until it catches up. */
@@ -72,8 +74,8 @@ export const electionOdds = {
   /** How long the old leader has for its last updates. */
   lastUpdatesMs: [2, 10, 500, 500],
   uncommitted: 0.4,
-  /** An election is interrupted at one of this many first system calls of each voter. */
-  callsPerVoter: 8,
+  /** An election is interrupted at one of this many first system calls of each voter. Some elections have only two. */
+  callsPerVoter: 12,
   /** The syncs and messages that its winner gets through. */
   callsOfWinner: [0, 0, 1, 2, 3, 4, 6],
 } as const;

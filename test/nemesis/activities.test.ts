@@ -185,6 +185,21 @@ describe('among servers', () => {
   });
 
   it.each([
+    [false, ['recovery/nodeLoss']],
+    [true, []],
+  ])('a crash of a server that listens again, with a message since its restart = %s, gives %j', (hasSent, pairs) => {
+    const { watch, kill, start, wait, proven } = group(true, 'leader', { listens: () => true });
+    const send = () => watch.onSite('n2', { kind: 'message', name: 'send to port 1' });
+    send();
+    kill('n2');
+    wait();
+    start('n2');
+    if (hasSent) send();
+    kill('n2');
+    expect(proven()).toEqual(pairs);
+  });
+
+  it.each([
     ['fsync #.snap', ['snapshot/stall']],
     ['open #.snap', ['snapshot/stall']],
     ['unlink #.snap', []],
