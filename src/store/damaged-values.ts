@@ -5,7 +5,7 @@
 
 import type { Finding } from '../../checkers/finding.ts';
 import { canonical, equal, isList, listOf, type Json } from '../core/json.ts';
-import { callsOf, compactOf, type AnyHistory } from '../history/compact-history.ts';
+import { callsOf, compactOf, type AnyHistory, type CompactHistory } from '../history/compact-history.ts';
 import type { Pair } from '../history/pairs.ts';
 import type { AccessesOf, KeyAccess } from '../workloads/accesses.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
@@ -288,6 +288,17 @@ export interface DamagedValues {
   readonly fromNs: number;
 }
 
+const nearbyCalls = 100_000;
+
+/** An object for each call of a long run would take longer than its check. */
+function* callsAround(history: CompactHistory, rows: readonly number[]): Generator<Pair> {
+  let next = 0;
+  for (const row of rows.toSorted((a, b) => a - b)) {
+    const end = Math.min(history.callCount, row + nearbyCalls);
+    for (next = Math.max(next, row - nearbyCalls); next < end; next++) yield history.call(next);
+  }
+}
+
 /** The key and the values whose bytes are worth following. Null if there are none, as for a counter. */
 export function damagedValues(
   failure: Finding | Verdict,
@@ -296,12 +307,13 @@ export function damagedValues(
 ): DamagedValues | null {
   if (accessesOf === undefined) return null;
   const compact = compactOf(history);
-  const rows = new Set(('valid' in failure ? [] : citedIndices(failure)).map((index) => compact.rowAt(index)));
-  const cited = [...rows].filter((row) => row >= 0).map((row) => compact.call(row));
+  const indices = 'valid' in failure ? [] : citedIndices(failure);
+  const rows = [...new Set(indices.map((index) => compact.rowAt(index)))].filter((row) => row >= 0);
+  const cited = rows.map((row) => compact.call(row));
   const anomaly =
     'valid' in failure
       ? anomalyOfReplicas(failure.subject, callsOf(compact), accessesOf)
-      : anomalyOf(failure, cited, callsOf(compact), accessesOf);
+      : anomalyOf(failure, cited, callsAround(compact, rows), accessesOf);
   if (anomaly === null) return null;
   const updates = [anomaly.update, anomaly.other ?? anomaly.previous, anomaly.next].filter(
     (update) => update !== undefined,
