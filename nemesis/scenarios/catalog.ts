@@ -48,20 +48,21 @@ export class Catalog {
     const period = Math.floor(nowMs / periodMs);
     const known = this.#seen.get(site.name);
     const seen: SeenSite = known ?? {
-      ...site,
       id: idOf(site.name),
       activity,
       nodes: new Set(),
       isAfterSync: true,
       periods: new Map(),
+      ...site,
     };
-    this.#seen.set(site.name, seen);
+    if (known === undefined) this.#seen.set(site.name, seen);
     if (activity === 'update' && site.kind === 'sync') this.#synced.add(node);
     if (seen.activity === activity) {
       seen.nodes.add(node);
       seen.isAfterSync &&= this.#synced.has(node);
     }
     this.hasFunctions ||= site.kind === 'function';
+    if (seen.periods.get(node)?.has(period) === true) return;
     const periods = (seen.periods.get(node) ?? new Set<number>()).add(period);
     seen.periods.set(node, periods);
     this.#mostPeriods.set(groupOf(site), Math.max(periods.size, this.#mostPeriods.get(groupOf(site)) ?? 0));

@@ -61,7 +61,7 @@ export interface Link {
   /** A token bucket: the bytes that could pass at once at the time `roomUs`. */
   room: number;
   roomUs: number;
-  readonly family: number;
+  family: number;
   /** The number of messages so far. */
   ordinal: number;
   /** The arrival time of the last in-order message. */
@@ -75,10 +75,7 @@ export interface Link {
 
 export interface SimulatedNetwork {
   link(from: number, to: number): Link;
-  /**
-   * A temporary view of a link for one message: it has the link's faults, but the given PRNG stream. The next call
-   * reuses the object.
-   */
+  /** Gives a link this PRNG stream in place of its own, for a network in which each message has one. */
   lane(from: number, to: number, family: number, ordinal: number): Link;
   /** How many of `bytes` the bandwidth limit lets through now. The rest are dropped. */
   admit(link: Link, bytes: number, nowUs: number): number;
@@ -189,7 +186,6 @@ function linkFaults(
 export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: NetworkOptions): SimulatedNetwork {
   const index = new Map(nodes.map((node, position) => [node, position]));
   const links = linksBetween(nodes, rng);
-  const lanes = new Map<Link, Link>();
   const troubled = { cut: 0, loss: 0, bandwidth: 0, duplicate: 0, reorder: 0, other: 0 };
   const at = (from: number, to: number): Link => {
     const link = links[from]?.[to];
@@ -222,10 +218,9 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
     link: at,
     lane(from, to, family, ordinal) {
       const link = at(from, to);
-      // All other properties are read from the link, its prototype.
-      const lane = lanes.get(link) ?? (Object.create(link) as Link);
-      lanes.set(link, lane);
-      return Object.assign(lane, { family, ordinal });
+      link.family = family;
+      link.ordinal = ordinal;
+      return link;
     },
     admit(link, bytes, nowUs) {
       // The burst size is one second of bandwidth.

@@ -1,14 +1,11 @@
 /** Runs on real clusters whose rate is so high that the speed of Clew's own code matters. */
 
-import { setFlagsFromString } from 'node:v8';
+import { optimizeEarly } from '../../core/optimize-early.ts';
 import { rateVerdict } from '../check/rate-limit.ts';
 import type { Run } from './run.ts';
 
 /** Operations a second. */
 const highRate = 1000;
-
-/** The defaults of V8. With those of `src/cli/clew.mjs`, some hundred thousand calls would run in slower code. */
-const compilerThresholds = ['--invocation-count-for-maglev=400', '--invocation-count-for-turbofan=3000'];
 
 /**
  * Lets V8 optimize early, and measures how busy Clew is until the returned function is called. Returns null for other
@@ -17,7 +14,7 @@ const compilerThresholds = ['--invocation-count-for-maglev=400', '--invocation-c
 export function beginHighRate({ cluster, plan: { course }, notes, time }: Run): (() => Promise<void>) | null {
   if (cluster.kind === 'sim' || course.kind !== 'drawn' || course.trials !== undefined) return null;
   if (course.rate > 0 && course.rate < highRate) return null;
-  for (const flag of compilerThresholds) setFlagsFromString(flag);
+  optimizeEarly();
   const idleTimes = async () => ({
     control: performance.eventLoopUtilization().idle,
     clients: (await cluster.clients?.idleMs?.()) ?? null,

@@ -1,9 +1,10 @@
 /** The constants and the encoding of C values on x86-64 Linux. */
 
 import { isUtf8 } from 'node:buffer';
+import { allocate } from '../os/posix.ts';
 
 export { getLong } from '../os/code-tables.ts';
-export { E, fail, has, noBytes, O, POLL, resultOf, S, type ErrorName } from '../os/posix.ts';
+export { allocate, E, fail, has, noBytes, O, POLL, resultOf, S, type ErrorName } from '../os/posix.ts';
 
 /** A signal has interrupted the call. It starts again if the handler has `SA_RESTART`. Programs never see this number. */
 export const ERESTARTSYS = -512;
@@ -26,19 +27,19 @@ export function setLong(bytes: Buffer, at: number, value: number): void {
 }
 
 export function longs(...values: readonly number[]): Buffer {
-  const bytes = Buffer.allocUnsafe(8 * values.length);
+  const bytes = allocate(8 * values.length);
   for (let i = 0; i < values.length; i++) setLong(bytes, 8 * i, values[i] as number);
   return bytes;
 }
 
 export function ints(...values: readonly number[]): Buffer {
-  const bytes = Buffer.allocUnsafe(4 * values.length);
+  const bytes = allocate(4 * values.length);
   for (let i = 0; i < values.length; i++) setInt(bytes, 4 * i, (values[i] as number) | 0);
   return bytes;
 }
 
 export function shorts(...values: readonly number[]): Buffer {
-  const bytes = Buffer.allocUnsafe(2 * values.length);
+  const bytes = allocate(2 * values.length);
   values.forEach((value, i) => bytes.writeUInt16LE(value & 0xffff, 2 * i));
   return bytes;
 }

@@ -17,6 +17,8 @@ interface Addon {
   readonly clearTraps: () => void;
   /** A `write` and a `read`. Returns how many bytes it has read, or a negative errno. */
   readonly exchange: (writeFd: number, readFd: number, length: number, from: Uint8Array, into: Uint8Array) => number;
+  /** A `pread`, with the same result. */
+  readonly readAt: (fd: number, offset: number, into: Uint8Array) => number;
 }
 
 let loaded: Addon | null | undefined;
@@ -27,10 +29,10 @@ type Exports = Omit<Addon, 'setTraps'> & { readonly setTraps: (last: number) => 
 function load(): Addon {
   const module = { exports: {} as Exports };
   realProcess.dlopen(module, join(dirname(stubFile()), 'addon-x64.so'));
-  const { setTraps, clearTraps, exchange } = module.exports;
+  const { setTraps, clearTraps, exchange, readAt } = module.exports;
   thread.clearTraps = clearTraps;
   let last = -1;
-  return { setTraps: () => void (last = setTraps(last)), clearTraps, exchange };
+  return { setTraps: () => void (last = setTraps(last)), clearTraps, exchange, readAt };
 }
 
 /** V8's profiler reads the clock in a signal handler, where a trap would end the process. */

@@ -1,7 +1,7 @@
 /** The memory of a process: its mappings, and the saved registers of its threads. Clew chooses every address. */
 
 import type { RegularFile } from '../os/fs/regular-file.ts';
-import { decodeName, fail, getLong, has, longs, noBytes, pageBytes, pageUp, PROT } from './abi.ts';
+import { allocate, decodeName, fail, getLong, has, longs, noBytes, pageBytes, pageUp, PROT } from './abi.ts';
 import { BreakpointTable } from './breakpoint-table.ts';
 import { accessFailure } from './real-process.ts';
 import { slots, Stub } from './stub.ts';
@@ -141,7 +141,7 @@ export class AddressSpace {
     }
   }
   readSlot(slot: number, length = slots.xsaveOffset + Stub.root().xsaveBytes): Buffer {
-    const bytes = Buffer.allocUnsafe(length);
+    const bytes = allocate(length);
     this.stub.mustTransfer('read', slots.address + slot * slots.bytes, bytes);
     return bytes;
   }
@@ -157,10 +157,10 @@ export class AddressSpace {
 
   // Access on behalf of the program. A bad address fails with EFAULT.
 
-  read(address: number, length: number): Buffer {
+  read(address: number, length: number, makeBuffer = allocate): Buffer {
     if (length === 0) return noBytes;
     if (length < 0 || !this.isMapped(address, length, PROT.READ | PROT.WRITE)) fail('EFAULT');
-    const bytes = Buffer.allocUnsafe(length);
+    const bytes = makeBuffer(length);
     return this.forceTransfer('read', address, bytes) ? bytes : fail('EFAULT');
   }
   readInt(address: number): number {

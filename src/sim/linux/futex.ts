@@ -42,8 +42,11 @@ class Waiters {
   }
   remove(waiter: Waiter): void {
     const queue = this.queueOf(waiter.key);
-    if (queue.at(-1) === waiter) queue.pop();
-    else if (queue.includes(waiter)) queue.splice(queue.indexOf(waiter), 1);
+    const index = queue.indexOf(waiter);
+    if (index >= 0) {
+      for (let i = index + 1; i < queue.length; i++) queue[i - 1] = queue[i] as Waiter;
+      queue.pop();
+    }
     waiter.thread.memory.stub.setFutex(waiter.thread.slot, 0);
   }
 }

@@ -27,7 +27,7 @@ export function readVectors({ memory }: Thread, address: number, count: number):
 }
 
 export const totalLength = (vectors: Vectors): number =>
-  vectors.reduce((sum, [, length]) => sum + (length < 0 ? fail('EINVAL') : length), 0);
+  vectors.reduce((sum, { 1: length }) => sum + (length < 0 ? fail('EINVAL') : length), 0);
 
 /** The part of the buffers that begins after `skip` bytes, with at most `most` bytes. */
 function slice(vectors: Vectors, skip: number, most: number): Vectors {
@@ -52,10 +52,16 @@ export function scatter({ memory }: Thread, vectors: Vectors, bytes: Buffer, ski
   return done;
 }
 
+/** A Node.js program may receive these bytes, and expects no others in their `ArrayBuffer`. */
+const unpooled = (length: number): Buffer => Buffer.alloc(length);
+
 /** All that a program writes enters the hash of the run. */
 export function gather({ memory, kernel }: Thread, vectors: Vectors, skip = 0, most = Infinity): Buffer {
-  const parts = slice(vectors, skip, most).map(([address, length]) => memory.read(address, length));
-  const bytes = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
+  const only = vectors.length === 1 ? vectors[0] : undefined;
+  const bytes =
+    only !== undefined && skip < only[1]
+      ? memory.read(only[0] + skip, Math.min(only[1] - skip, most), unpooled)
+      : Buffer.concat(slice(vectors, skip, most).map(([address, length]) => memory.read(address, length)));
   kernel.owner.world.hash.integer(crc32(bytes) | 0);
   return bytes;
 }

@@ -234,7 +234,6 @@ export class Kernel {
   }
   addProcess(parent: LinuxProcess | null, inherited: Inherited, pid = this.nextPid()): LinuxProcess {
     const process: LinuxProcess = {
-      ...inherited,
       pid,
       parent,
       threads: [],
@@ -248,6 +247,8 @@ export class Kernel {
       childrenCpuNs: 0,
       isSubreaper: false,
       onExec: [],
+      // Last, since V8 gives each object that begins with a spread a shape of its own, which slows every access.
+      ...inherited,
     };
     this.processes.set(pid, process);
     return process;

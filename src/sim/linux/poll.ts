@@ -1,6 +1,6 @@
 /** `poll`, `select` and epoll. */
 
-import { E, fail, has, longs, O, POLL, timespec, timeval } from './abi.ts';
+import { allocate, E, fail, has, longs, O, POLL, timespec, timeval } from './abi.ts';
 import { deadlineAfter, deadlineAfterMs } from './clocks.ts';
 import type { Blocking, Kernel, Syscalls, Thread } from './kernel.ts';
 import { OpenFile } from '../os/descriptors.ts';
@@ -168,7 +168,7 @@ class Epoll extends OpenFile {
   /** Writes an array of `struct epoll_event`, and returns its length. */
   collect({ memory }: Thread, address: number, most: number): number {
     if (this.poll() === 0) return 0;
-    const bytes = Buffer.allocUnsafe(epollEventBytes * Math.min(most, this.#ready.length));
+    const bytes = allocate(epollEventBytes * Math.min(most, this.#ready.length));
     let count = 0;
     for (let left = this.#ready.length; left > 0 && count < most; left--) {
       const interest = this.#dequeue();

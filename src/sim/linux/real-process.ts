@@ -5,6 +5,7 @@ import { closeSync, existsSync, openSync, readFileSync, readSync, writeSync } fr
 import realProcess from 'node:process';
 import { getSystemErrorName } from 'node:util';
 import { attempt, messageOf, RunError } from '../../core/errors.ts';
+import { optimizeEarly } from '../../core/optimize-early.ts';
 import { thread } from '../thread.ts';
 import { getLong, longs, padded } from './abi.ts';
 import { addon } from './addon.ts';
@@ -89,6 +90,8 @@ export class RealProcess implements Channel {
 
   /** Starts an empty stub, and reads its first stop into `report`. It ends with this thread, and so do its copies. */
   static spawn(report: Buffer): RealProcess {
+    // That pays from a thread's second run on. Later would be too late: a function keeps the threshold that it began with.
+    if (thread.isForRuns) optimizeEarly();
     const child = spawn(stubFile(), [String(realProcess.pid)], { stdio: 'ignore', env: {} });
     child.on('error', () => undefined).unref();
     const { pid } = child;
@@ -156,8 +159,10 @@ export class RealProcess implements Channel {
   transfer(direction: 'read' | 'write', address: number, bytes: Uint8Array): boolean {
     const { length } = bytes;
     try {
-      if (direction === 'read') return readSync(this.#memory, bytes, 0, length, address) === length;
-      return writeSync(this.#memory, bytes, 0, length, address) === length;
+      if (direction === 'write') return writeSync(this.#memory, bytes, 0, length, address) === length;
+      return (
+        (addon()?.readAt(this.#memory, address, bytes) ?? readSync(this.#memory, bytes, 0, length, address)) === length
+      );
     } catch {
       return false;
     }

@@ -72,6 +72,7 @@ export class RunQueue<Thread extends Queued> {
   }
 
   runnableCompiler(canRun: (thread: Thread) => boolean): Thread | undefined {
+    if (this.compilers.size === 0) return undefined;
     for (const thread of this.compilers)
       if (!thread.isParked && !thread.process.isStopped && canRun(thread)) return thread;
     return undefined;

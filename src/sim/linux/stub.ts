@@ -58,6 +58,12 @@ let windowsOf: RealProcess | StartingProcess | null = null;
 const reported = (index: number): number =>
   (reportInts[2 * index + 1] as number) * 2 ** 32 + ((reportInts[2 * index] as number) >>> 0);
 
+/** `set` calls into C++, which costs more than a short loop. */
+function copyInto(to: Uint8Array, at: number, bytes: Uint8Array): void {
+  if (bytes.length > 160) to.set(bytes, at);
+  else for (let i = 0; i < bytes.length; i++) to[at + i] = bytes[i] as number;
+}
+
 /** Returns false unless a window has all the bytes. */
 function readWindows(address: number, bytes: Uint8Array): boolean {
   for (let index = windowsIndex, at = stopBytes; index < windowsIndex + 4; index += 2) {
@@ -129,7 +135,7 @@ export class Stub {
   readonly #queueView = new DataView(this.#queue.buffer);
   #queued = 0;
   /** The queued writes to its memory. */
-  readonly #stores: { readonly address: number; readonly length: number }[] = [];
+  #stores: { readonly address: number; readonly length: number }[] = [];
   /** A queued command may change its mappings. */
   #isRemapping = false;
   /** For each slot, the address of the futex that its thread waits on, as a long. */
@@ -203,7 +209,7 @@ export class Stub {
     this.#setLong(at + 24, drained);
     this.#setLong(at + 32, memoryBytesMax);
     this.#setLong(at + 40, hasFutexes ? futexes.length / 8 : -1);
-    if (hasFutexes) this.#queue.set(futexes, at + runBytes);
+    if (hasFutexes) copyInto(this.#queue, at + runBytes, futexes);
     this.#send();
   }
   /** Call it when a thread begins to wait on a futex, and with 0 when it leaves the queue. */
@@ -274,7 +280,7 @@ export class Stub {
   }
 
   #enqueue(kind: number, args: readonly number[], data: Uint8Array): void {
-    this.#queue.set(data, this.#reserve(kind, args, data.length));
+    copyInto(this.#queue, this.#reserve(kind, args, data.length), data);
   }
   /** Queues a command, and returns where its data belongs. */
   #reserve(kind: number, args: readonly number[], dataBytes: number): number {
@@ -296,7 +302,7 @@ export class Stub {
     const queued = this.#queued;
     this.#queued = 0;
     this.#isRemapping = false;
-    if (this.#stores.length > 0) this.#stores.length = 0;
+    if (this.#stores.length > 0) this.#stores = [];
     const length = this.#process.exchange(this.#queue, queued, report);
     const hasWindows =
       length > stopBytes && length === stopBytes + reported(windowsIndex + 1) + reported(windowsIndex + 3);

@@ -96,5 +96,8 @@ const table = new Map(
   ]),
 );
 
+/** Faster than the map. */
+const byNumber = Array.from({ length: Math.max(...table.keys()) + 1 }, (_, number) => table.get(number));
+
 export const syscallNumbered = (number: number): TableEntry =>
-  table.get(number) ?? { name: String(number), isInt: [], handler: unknown(String(number)) };
+  byNumber[number] ?? { name: String(number), isInt: [], handler: unknown(String(number)) };

@@ -206,11 +206,11 @@ export class ByteQueue {
     this.length += bytes.length;
   }
   take(most: number, peeks = false): Buffer {
-    const [first] = this.#chunks;
+    const first = this.#chunks[0];
     const isEnough = first !== undefined && (first.length >= most || this.#chunks.length === 1);
     if (!isEnough) this.#chunks = [Buffer.concat(this.#chunks)];
     const head = this.#chunks[0] as Buffer;
-    const taken = head.subarray(0, most);
+    const taken = head.length > most ? head.subarray(0, most) : head;
     if (peeks) return taken;
     if (taken.length === head.length) this.#chunks.shift();
     else this.#chunks[0] = head.subarray(most);

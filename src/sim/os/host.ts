@@ -71,14 +71,14 @@ const cachedUs = [20, 25, 30, 40, 60, 90, 140, 220];
 export function makeHost(options: HostOptions): SimulatedHost {
   const { name, position, address, time, rng, causes, knobs } = options;
   const counters = { process: 0, unixSocket: 0 };
-  const power = { isOn: true, cuts: 0, bootedMs: 0 };
+  let bootedMs = 0;
   const turn = turns(time, (isBlocked) => {
     if (!isBlocked) disk.settle();
     waiting.block(isBlocked);
   });
   const clock = nodeClock(turn.nowUs, drawClockRate(options));
   const wallMs = (): number => Math.floor(epochMs + turn.nowUs() / 1000 + clock.skewMs());
-  const monotonicUs = (): number => (clock.monotonicMs() - power.bootedMs) * 1000;
+  const monotonicUs = (): number => (clock.monotonicMs() - bootedMs) * 1000;
 
   const { storage, disk } = hostDisk(options, turn, wallMs);
   const processes = new Set<Owner>();
@@ -96,7 +96,7 @@ export function makeHost(options: HostOptions): SimulatedHost {
     if (clock.rate() !== 1) rescheduleTimers();
   });
 
-  const host: SimulatedHost = {
+  const host: SimulatedHost & { isOn: boolean; cuts: number } = {
     id: name,
     name,
     position,
@@ -106,12 +106,9 @@ export function makeHost(options: HostOptions): SimulatedHost {
     wallMs,
     monotonicUs,
     wallUs: () => Math.floor(epochMs * 1000 + turn.nowUs() + clock.skewMs() * 1000),
-    get isOn() {
-      return power.isOn;
-    },
-    get cuts() {
-      return power.cuts;
-    },
+    // Not getters, with which V8 would keep this object as a slow dictionary.
+    isOn: true,
+    cuts: 0,
     ports: new PortTable(),
     next: (kind) => counters[kind]++,
     timerDelayUs(us) {
@@ -148,16 +145,16 @@ export function makeHost(options: HostOptions): SimulatedHost {
     },
     trouble: storage.trouble,
     losePower(onTear) {
-      power.isOn = false;
-      disk.losePower({ ...drawPowerCut(rng, name, power.cuts++, knobs.disk.tornPerMille), onTear });
+      host.isOn = false;
+      disk.losePower({ ...drawPowerCut(rng, name, host.cuts++, knobs.disk.tornPerMille), onTear });
       host.observer?.lostPower();
     },
     boot() {
-      if (!power.isOn) {
-        power.bootedMs = Math.floor(clock.monotonicMs());
+      if (!host.isOn) {
+        bootedMs = Math.floor(clock.monotonicMs());
         counters.process = 0;
       }
-      power.isOn = true;
+      host.isOn = true;
       storage.forget();
       host.observer?.booted();
     },

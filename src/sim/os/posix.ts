@@ -28,6 +28,11 @@ export function resultOf(thrown: unknown): number {
 }
 
 export const noBytes: Buffer = Buffer.alloc(0);
+/**
+ * Uninitialized bytes, which the caller has to fill. In a program's turn, `Buffer.allocUnsafe` gives up Node's pool for zeroed
+ * memory, which costs a `calloc` and a finalizer each time.
+ */
+export const allocate: (length: number) => Buffer = Buffer.allocUnsafe.bind(Buffer);
 export const has = (flags: number, bits: number): boolean => (flags & bits) !== 0;
 
 // prettier-ignore

@@ -402,7 +402,7 @@ export class Process implements Owner {
       for (const { context, action, given } of this.#ticks) {
         this.#run(() => context.runInAsyncScope(action, undefined, ...given), context);
       }
-      this.#ticks = [];
+      if (this.#ticks.length > 0) this.#ticks = [];
       runMicrotasks();
       if (this.#ticks.length > 0 || this.#rejections.length === 0) continue;
       this.#reject();

@@ -10,6 +10,7 @@ import type {
   SiteListener,
   SiteWatch,
 } from '../../cluster/sites.ts';
+import { remembered } from '../../core/memoize.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 
 type Hold = SiteHold | OpenSiteHold;
@@ -22,8 +23,8 @@ interface Owner {
 
 interface Active {
   readonly sinceUs: number;
-  /** By node and site. */
-  readonly arrivals: Map<string, number>;
+  /** By node and by site. */
+  readonly arrivals: Map<string, Map<string, number>>;
   held: { readonly site: HeldSite; readonly releases: readonly Release[] } | null;
 }
 
@@ -102,12 +103,12 @@ export class SiteHolds implements SiteWatch {
     stopThread: () => Release,
   ): CallFailure | undefined {
     const node = owner.host.name;
-    const place = `${node} ${site.name}`;
     for (const { onSite } of this.#listeners) onSite?.(node, site);
     for (const [hold, state] of this.#active) {
       if (state.held !== null || (hold.site === null ? site.kind === 'function' : hold.site !== site.name)) continue;
-      const skip = state.arrivals.get(place) ?? 0;
-      state.arrivals.set(place, skip + 1);
+      const arrivals = remembered(state.arrivals, node, () => new Map());
+      const skip = arrivals.get(site.name) ?? 0;
+      arrivals.set(site.name, skip + 1);
       if (!(isOpen(hold) ? hold.matches(node, site, skip) : hold.node === node && skip >= (hold.skip ?? 0))) continue;
       const { fails } = hold;
       const held: HeldSite = {

@@ -166,7 +166,10 @@ it('a minority of the runs of a cluster have large values, and the clock skew of
     expect(some).not.toContain(plans[0]);
   }
   expect(plans.filter((plan) => scenariosOf(plan)?.ending.completesSkew === true)).toEqual([]);
-  const withTrueClocks = { ...etcd, system: { ...system, excludedFaults: ['clock'] } };
+  const withTrueClocks = {
+    ...etcd,
+    system: { ...system, survives: system.survives.filter((name) => name !== 'clock') },
+  };
   expect(range(1, 80).filter((seed) => isSkewed(planOfSeed(withTrueClocks, seed)))).toEqual([]);
 });
 

@@ -3,6 +3,7 @@
 import { basename } from 'node:path';
 import { frameSeparator, withoutNumbers, type CallFailure, type Site } from '../../../cluster/sites.ts';
 import { attempt } from '../../../core/errors.ts';
+import { memoized, remembered } from '../../../core/memoize.ts';
 import { E, has, O } from '../abi.ts';
 import { DiskFile } from '../fs/disk-file.ts';
 import type { Blocking, Syscall, Thread, Wait } from '../kernel.ts';
@@ -10,7 +11,8 @@ import { TcpSocket } from '../net/tcp.ts';
 import { UdpSocket } from '../net/udp.ts';
 import { threadHold } from '../tracing.ts';
 import { runsInterpreter } from './code-file.ts';
-import { ownFrames, sourceLines, stoppedRegisters, type Registers } from './stack.ts';
+import type { ProgramFunction } from './elf-symbols.ts';
+import { ownFrames, sourceLines, stoppedRegisters, type Frame, type Registers } from './stack.ts';
 
 /** Returns the site of a call without its stack; null if the call is none. */
 type Namer = (thread: Thread, call: string, args: readonly number[]) => Site | null;
@@ -24,7 +26,7 @@ const isJvmCounters = (path: string): boolean => path.includes('/hsperfdata_');
 const notOnDisk = /^\/(?:dev|proc|sys|run)\/|^\/?memfd:|^$/;
 
 /** The write to an empty file has a name of its own. It is rare, and would pass for one of the common writes after it. */
-function fileSite(call: string, path: string, isEmpty = false): Site | null {
+function makeFileSite(call: string, path: string, isEmpty: boolean): Site | null {
   if (isJvmCounters(path)) return null;
   const file = withoutNumbers(basename(path).replace(randomSuffix, '#'));
   return {
@@ -36,18 +38,27 @@ function fileSite(call: string, path: string, isEmpty = false): Site | null {
   };
 }
 
+/** Sites are reached again and again, so each is made once. Its long name is then also hashed only once. */
+const fileSites = memoized((path: string) => memoized((call: string) => makeFileSite(call, path, false)), 256);
+const sendsTo = memoized((port: number): Site => ({ kind: 'message', name: `send to port ${port}` }));
+const sendsFrom = memoized((port: number): Site => ({ kind: 'message', name: `send from port ${port}` }));
+const sendsDatagram: Site = { kind: 'message', name: 'send a datagram' };
+
+const fileSite = (call: string, path: string, isEmpty = false): Site | null =>
+  isEmpty ? makeFileSite(call, path, true) : fileSites(path)(call);
+
 /** Nodes are alike, so the port that was connected to says more about a message than the peer's name. */
 function messageSite({ kernel: { owner, host } }: Thread, { socket, accepted }: TcpSocket): Site | null {
-  const { own, remote } = socket;
+  const { remote } = socket;
   const peer = owner.world.find(remote?.address ?? '');
   if (peer === undefined || peer === host || owner.world.holds.roleOf(peer.name) === 'clients') return null;
-  return { kind: 'message', name: accepted === null ? `send to port ${remote?.port}` : `send from port ${own.port}` };
+  return accepted === null ? sendsTo(remote?.port ?? 0) : sendsFrom(socket.own.port);
 }
 
-const onDescriptor: Namer = (thread, call, [fd = -1]) => {
-  const file = thread.files.find(fd);
+const onDescriptor: Namer = (thread, call, args) => {
+  const file = thread.files.find(args[0] ?? -1);
   if (file instanceof DiskFile) return fileSite(call, file.name, call.includes('write') && file.size === 0);
-  if (file instanceof UdpSocket) return { kind: 'message', name: 'send a datagram' };
+  if (file instanceof UdpSocket) return sendsDatagram;
   return file instanceof TcpSocket ? messageSite(thread, file) : null;
 };
 
@@ -81,15 +92,36 @@ export interface Arrival {
   readonly failure: CallFailure | undefined;
 }
 
+/** A node in the tree of the stacks that have made a call. */
+interface Stacks {
+  site: Site | null;
+  readonly callers: WeakMap<ProgramFunction, Stacks>;
+}
+
+const noStacks = (): Stacks => ({ site: null, callers: new WeakMap() });
+const stacksOf = new WeakMap<Site, Stacks>();
+const isInterpreter = new WeakMap<Thread['process']['program'], boolean>();
+
+function withStack(bare: Site, frames: readonly Frame[]): Site {
+  let stacks = remembered(stacksOf, bare, noStacks);
+  for (const frame of frames) stacks = remembered(stacks.callers, frame.function, noStacks);
+  return (stacks.site ??= {
+    ...bare,
+    name: `${bare.name} in ${frames.map((frame) => frame.function.name).join(frameSeparator)}`,
+  });
+}
+
 function reach(thread: Thread, registers: Registers, bare: Site | null): Arrival | null {
   if (bare === null) return null;
   const { owner, host } = thread.kernel;
   const frames = ownFrames(thread, registers);
-  const byStack = `${bare.name} in ${frames.map((frame) => frame.function.name).join(frameSeparator)}`;
+  const byStack = withStack(bare, frames);
   // Schedules of 0.5.0 may name the stack of an interpreter.
   const usesStack =
-    frames.length > 0 && (!runsInterpreter(thread) || owner.world.holds.sites.awaitedAt(host.name).includes(byStack));
-  const site = { ...bare, name: usesStack ? byStack : `${bare.name} in thread ${withoutNumbers(thread.name)}` };
+    frames.length > 0 &&
+    (!remembered(isInterpreter, thread.process.program, () => runsInterpreter(thread)) ||
+      owner.world.holds.sites.awaitedAt(host.name).includes(byStack.name));
+  const site = usesStack ? byStack : { ...bare, name: `${bare.name} in thread ${withoutNumbers(thread.name)}` };
   let failure: CallFailure | undefined;
   const wait = threadHold(thread, (stop) => {
     failure = owner.world.holds.sites.reach(owner, site, () => sourceLines(frames), stop);

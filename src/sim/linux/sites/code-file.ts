@@ -3,6 +3,7 @@
 import { hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { attempt } from '../../../core/errors.ts';
+import { memoized } from '../../../core/memoize.ts';
 import { has, PROT } from '../abi.ts';
 import type { MappedFile, Mapping } from '../address-space.ts';
 import type { Thread } from '../kernel.ts';
@@ -10,7 +11,7 @@ import { CallFrames, type FrameRule } from './call-frames.ts';
 import { elfFunctions, type ProgramFunction } from './elf-symbols.ts';
 import { goFunctions } from './go-symbols.ts';
 import { hasInterpreterMain, hasInterpreterName } from './interpreters.ts';
-import { readSections, type Section, type Sections } from './sections.ts';
+import { rangeAt, readSections, type Section, type Sections } from './sections.ts';
 
 function lazy<Value>(make: () => Value): () => Value {
   let made: { readonly value: Value } | undefined;
@@ -54,8 +55,11 @@ function codeFile(path: string, sections: Sections, text: Section) {
     hasInterpreterMain: lazy(() => attempt(() => hasInterpreterMain(sections), false)),
     /** By the name of their site. Static and generic functions may share one. */
     entries: lazy(() => Map.groupBy(functions(), entryName)),
-    ruleAt: (address: number): FrameRule | null =>
-      attempt(() => frames()?.ruleAt(address), null) ?? (ofGo() === null ? null : framePointer),
+    functionAt: memoized((address: number) => rangeAt(functions(), address)),
+    ruleAt: memoized(
+      (address: number): FrameRule | null =>
+        attempt(() => frames()?.ruleAt(address), null) ?? (ofGo() === null ? null : framePointer),
+    ),
   };
 }
 

@@ -2,14 +2,13 @@
 
 import { frameSeparator } from '../../../cluster/sites.ts';
 import { attempt } from '../../../core/errors.ts';
-import { getLong, noBytes } from '../abi.ts';
-import type { AddressSpace } from '../address-space.ts';
+import { getLong, has, PROT } from '../abi.ts';
+import type { AddressSpace, Mapping } from '../address-space.ts';
 import type { Thread } from '../kernel.ts';
 import { lastStop, REG } from '../stub.ts';
 import type { FrameRule } from './call-frames.ts';
 import { codeIn, type LoadedCode } from './code-file.ts';
 import type { ProgramFunction } from './elf-symbols.ts';
-import { rangeAt } from './sections.ts';
 
 export type Registers = Readonly<Record<'rip' | 'rsp' | 'rbp', number>>;
 
@@ -24,7 +23,7 @@ export const runtimeLibrary = /^(?:ld|libc|libpthread|libgcc_s|libstdc\+\+|libc\
 /** More would tell apart sites that differ only in how a request has come in. */
 const framesMax = 6;
 const depthMax = 48;
-const chunkBytes = 4096;
+const chunkBytes = 2048;
 const atEntry: FrameRule = { base: 'rsp', offset: 8, savedRbp: null };
 
 export const stoppedRegisters = (): Registers => ({
@@ -39,18 +38,31 @@ export function savedRegisters({ memory, slot }: Thread): Registers {
   return { rip: read('rip'), rsp: read('rsp'), rbp: read('rbp') };
 }
 
-/** Each read is a real system call, so it takes many words at once. A bad address reads as 0. */
-function wordReader(memory: AddressSpace): (address: number) => number {
-  let start = 0;
-  let chunk: Buffer = noBytes;
-  return (address) => {
-    if (address < start || address + 8 > start + chunk.length) {
-      const length = Math.min(chunkBytes, (memory.mappingAt(address)?.end ?? address) - address);
-      start = address;
-      chunk = attempt(() => memory.read(address, length), noBytes);
+/** Each read is a real system call, so it takes many words at once. Walks never overlap, and share one buffer. */
+class StackReader {
+  static readonly #chunk = Buffer.alloc(chunkBytes);
+  readonly #memory: AddressSpace;
+  #start = 0;
+  #end = 0;
+
+  constructor(memory: AddressSpace) {
+    this.#memory = memory;
+  }
+  /** A bad address reads as 0. */
+  wordAt(address: number): number {
+    if (address < this.#start || address + 8 > this.#end) {
+      this.#start = address;
+      this.#end = address + this.#fill(address);
     }
-    return chunk.length < 8 ? 0 : getLong(chunk, address - start);
-  };
+    return address + 8 > this.#end ? 0 : getLong(StackReader.#chunk, address - this.#start);
+  }
+  #fill(address: number): number {
+    const mapping = this.#memory.mappingAt(address);
+    if (mapping === undefined || !has(mapping.protection, PROT.READ | PROT.WRITE)) return 0;
+    const length = Math.min(chunkBytes, mapping.end - address);
+    const into = length === chunkBytes ? StackReader.#chunk : StackReader.#chunk.subarray(0, length);
+    return attempt(() => this.#memory.forceTransfer('read', address, into), false) ? length : 0;
+  }
 }
 
 /**
@@ -62,21 +74,27 @@ export function walkStack(
   stopped: Registers,
   visit: (address: number, own: ProgramFunction | undefined, code: LoadedCode, path: string) => boolean,
 ): void {
-  const wordAt = wordReader(memory);
-  let registers = stopped;
+  const stack = new StackReader(memory);
+  let { rip, rsp, rbp } = stopped;
+  let mapping: Mapping | undefined;
+  let code: LoadedCode | null = null;
+  let isExecutable = false;
   for (let depth = 0; depth < depthMax; depth++) {
-    const mapping = memory.mappingAt(registers.rip);
-    const code = codeIn(mapping);
+    if (mapping === undefined || rip < mapping.start || rip >= mapping.end) {
+      mapping = memory.mappingAt(rip);
+      code = codeIn(mapping);
+      isExecutable = mapping?.name === process.program.path;
+    }
     if (code === null) break;
     // `rip` is behind the call or breakpoint, and may belong to the next line or function.
-    const address = registers.rip - 1 - code.bias;
-    const own = mapping?.name === process.program.path ? rangeAt(code.file.functions(), address) : undefined;
+    const address = rip - 1 - code.bias;
+    const own = isExecutable ? code.file.functionAt(address) : undefined;
     if (!visit(address, own, code, mapping?.name ?? '')) break;
     const rule = own?.start === address ? atEntry : code.file.ruleAt(address);
     if (!rule?.base) break;
-    const rsp = registers[rule.base] + rule.offset;
-    const rbp = rule.savedRbp === null ? registers.rbp : wordAt(rsp + rule.savedRbp);
-    registers = { rip: wordAt(rsp - 8), rsp, rbp };
+    rsp = (rule.base === 'rsp' ? rsp : rbp) + rule.offset;
+    if (rule.savedRbp !== null) rbp = stack.wordAt(rsp + rule.savedRbp);
+    rip = stack.wordAt(rsp - 8);
   }
 }
 

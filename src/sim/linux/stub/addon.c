@@ -21,6 +21,7 @@ int napi_create_function(void *env, const char *name, size_t length, callback *,
 int napi_set_named_property(void *env, void *object, const char *name, void *value);
 int napi_get_cb_info(void *env, void *info, size_t *count, void **args, void **this, void **data);
 int napi_get_value_int32(void *env, void *value, int *result);
+int napi_get_value_int64(void *env, void *value, long *result);
 int napi_get_buffer_info(void *env, void *value, void **bytes, size_t *length);
 int napi_create_int32(void *env, int value, void **result);
 /* What `pthread_atfork` calls in glibc. */
@@ -93,6 +94,19 @@ static void *exchange(void *env, void *info) {
   return napi_create_int32(env, done, &result) == 0 ? result : NULL;
 }
 
+static void *read_at(void *env, void *info) {
+  void *args[3], *into, *result;
+  size_t count = 3, length;
+  int fd;
+  long offset, done = SYS_pread64;
+  if (napi_get_cb_info(env, info, &count, args, NULL, NULL) || napi_get_value_int32(env, args[0], &fd) ||
+      napi_get_value_int64(env, args[1], &offset) || napi_get_buffer_info(env, args[2], &into, &length))
+    return NULL;
+  register long fourth __asm__("r10") = offset;
+  __asm__ volatile("syscall" : "+a"(done) : "D"((long)fd), "S"(into), "d"(length), "r"(fourth) : "rcx", "r11", "memory");
+  return napi_create_int32(env, done, &result) == 0 ? result : NULL;
+}
+
 static void export(void *env, void *exports, const char *name, callback *body) {
   void *function;
   if (napi_create_function(env, name, -1, body, NULL, &function) == 0) napi_set_named_property(env, exports, name, function);
@@ -101,5 +115,6 @@ void *napi_register_module_v1(void *env, void *exports) {
   export(env, exports, "setTraps", set_traps);
   export(env, exports, "clearTraps", clear_traps);
   export(env, exports, "exchange", exchange);
+  export(env, exports, "readAt", read_at);
   return exports;
 }

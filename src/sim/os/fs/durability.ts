@@ -42,6 +42,8 @@ export interface SyncScope {
 /** The defaults of Linux: `dirty_expire_centisecs` and `dirty_writeback_centisecs`. */
 const [expiresUs, writeBackEveryUs] = [30_000_000, 5_000_000];
 
+const noTransactions: ReadonlySet<Transaction> = new Set();
+
 interface Dirty {
   readonly pages: Set<number>;
   readonly sinceUs: number;
@@ -78,14 +80,17 @@ function flushOf(
 ): Flush {
   const { data } = file;
   const size = Math.min(file.size, Math.max(allocated, pageBytes * Math.ceil(to / pageBytes)));
-  const isInRange = (at: number): boolean => at + pageBytes > from && at < Math.min(size, to);
-  const offsets = Array.from(pages, (page) => page * pageBytes).filter(isInRange);
-  const copyAt = (at: number): Buffer => Buffer.from(data.subarray(at, Math.min(size, at + pageBytes)));
+  const copies = new Map<number, Buffer>();
+  for (const page of pages) {
+    const at = page * pageBytes;
+    if (at + pageBytes > from && at < Math.min(size, to))
+      copies.set(at, Buffer.from(data.subarray(at, Math.min(size, at + pageBytes))));
+  }
   return {
     file,
     size,
-    bytes: Math.min(bytes, offsets.length * pageBytes),
-    pages: new Map(offsets.map((at) => [at, copyAt(at)])),
+    bytes: Math.min(bytes, copies.size * pageBytes),
+    pages: copies,
   };
 }
 
@@ -190,6 +195,7 @@ export class PageCache {
 
   /** Which of these transactions a sync commits. On ext4 that is all of them, except for `fdatasync` of unchanged metadata. */
   #committedBy(entry: Entry, isDataOnly: boolean, journal: readonly Transaction[]): ReadonlySet<Transaction> {
+    if (journal.length === 0) return noTransactions;
     if (this.#scope === 'journal' && !isDataOnly) return new Set(journal);
     const needed = neededBy(entry, journal);
     return this.#scope === 'journal' && needed.size > 0 ? new Set(journal) : needed;

@@ -215,7 +215,7 @@ export class StreamSocket<File extends SocketFile<File>> {
     if (error !== 0) return error;
     if (this.connection === null || this.#isWriteShut) return E.EPIPE;
     if (!this.#hasRoom) return E.EAGAIN;
-    const taken = bytes.subarray(0, sendBytes);
+    const taken = bytes.length > sendBytes ? bytes.subarray(0, sendBytes) : bytes;
     if (taken.length > 0) this.#hasRoom = this.connection.write(taken);
     return taken.length;
   }

@@ -38,9 +38,10 @@ export class Segmenter {
     const start = this.#wire.isIdle() ? 0 : this.#burstBytes;
     this.#burstBytes = start + chunk.length;
     const cuts = this.#drawCuts(start, chunk.length);
+    if (cuts.length === 0) return [{ bytes: chunk, awaitsAck: false }];
     const windowBytes = initialWindowSegments * this.#os.segmentBytes;
     return [0, ...cuts].map((from, i) => ({
-      bytes: cuts.length === 0 ? chunk : chunk.subarray(from, cuts[i]),
+      bytes: chunk.subarray(from, cuts[i]),
       awaitsAck: from >= windowBytes && (cuts[i - 2] ?? 0) < windowBytes,
     }));
   }

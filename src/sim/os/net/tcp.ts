@@ -307,8 +307,12 @@ export class TcpSocket implements Connection {
       this.#breakWrite({ chunk, messages }, fault);
       return true;
     }
-    this.#overflow.push({ chunk, messages });
-    this.#fillSendBuffer();
+    if (this.#overflow.length === 0 && this.#unreadBytes + chunk.length < this.#sendBufferBytes)
+      this.#sendPieces(chunk, messages);
+    else {
+      this.#overflow.push({ chunk, messages });
+      this.#fillSendBuffer();
+    }
     this.#watchWindow();
     if (this.#unreadBytes > this.#windowBytes) this.#writer = 'blocked';
     return this.#writer === null;
@@ -329,9 +333,12 @@ export class TcpSocket implements Connection {
       const roomBytes = this.#sendBufferBytes - this.#unreadBytes;
       const fits = chunk.length <= roomBytes;
       if (!fits) this.#overflow.unshift({ chunk: chunk.subarray(roomBytes), messages });
-      const pieces = this.#split(fits ? chunk : chunk.subarray(0, roomBytes));
-      for (const piece of pieces) this.#sendData(piece, fits && piece === pieces.at(-1) ? messages : []);
+      this.#sendPieces(fits ? chunk : chunk.subarray(0, roomBytes), fits ? messages : []);
     }
+  }
+  #sendPieces(chunk: Buffer, messages: readonly TracedMessage[]): void {
+    const pieces = this.#split(chunk);
+    for (const piece of pieces) this.#sendData(piece, piece === pieces.at(-1) ? messages : []);
   }
   #split(chunk: Buffer): readonly Piece[] {
     return this.#segmenter?.split(chunk) ?? [{ bytes: chunk, awaitsAck: false }];
@@ -379,7 +386,9 @@ export class TcpSocket implements Connection {
   /** As behind a firewall that has forgotten the connection: neither end is told. */
   blackhole(): () => void {
     this.#blackholes++;
-    return () => void this.#blackholes--;
+    return () => {
+      this.#blackholes--;
+    };
   }
   #isBlackholed(): boolean {
     return this.#blackholes > 0 || (this.peer !== null && this.peer.#blackholes > 0);
@@ -603,7 +612,7 @@ export class TcpSocket implements Connection {
     const queue = this.#receiveQueue;
     const all = queue.length === 1 ? (queue[0] as Buffer) : Buffer.concat(queue);
     this.#receiveQueue = all.length > readBytes ? [all.subarray(readBytes)] : [];
-    return all.subarray(0, readBytes);
+    return all.length > readBytes ? all.subarray(0, readBytes) : all;
   }
   #reportError(code: string): void {
     const handler = this.#handler;
@@ -620,9 +629,10 @@ export class TcpSocket implements Connection {
   }
   #traceArrival(messages: readonly TracedMessage[]): void {
     if (this.#isClosed) this.#traceLost(messages);
-    else this.#receivedMessages.push(...messages);
+    else if (messages.length > 0) this.#receivedMessages.push(...messages);
   }
   #traceRead(): void {
+    if (this.#receivedMessages.length === 0) return;
     for (const message of this.#receivedMessages.splice(0)) this.tracer?.delivered(message);
   }
   #traceLost(messages: readonly TracedMessage[]): void {
