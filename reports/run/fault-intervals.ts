@@ -133,6 +133,7 @@ const shapeDescriptions: ReadonlyMap<string, string> = new Map([
   ['disk io-error', 'disk errors'],
   ['pause slow', 'slow process'],
   ['packet clog', 'packets held back'],
+  ['connection blackhole', 'connection losing all packets'],
   ['membership', 'membership change'],
   ['move', 'move of shards'],
 ]);
@@ -143,7 +144,8 @@ const targetChoice = /(?:^|-)(?:listed|one|some|many|all|random|minority|majorit
 /** A plan lists a fault without a shape, but with what it did. */
 function listedShape(done: Json): string {
   const [first = done] = listOf(fieldsOf(done)['parts']);
-  const { trouble, clogged, perEventMs } = fieldsOf(first);
+  const { trouble, clogged, perEventMs, how } = fieldsOf(first);
+  if (how === 'blackhole') return how;
   if (clogged !== undefined) return 'clog';
   const rules = listOf(fieldsOf(first)['rules']).map(fieldsOf);
   const effects = packetEffectNames.filter((name) => rules.some((rule) => Number(rule[name]) > 0));
