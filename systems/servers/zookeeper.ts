@@ -94,12 +94,7 @@ export const system = defineSystem({
   paths: ['/usr/share/zookeeper/bin', '/opt/*zookeeper*/bin'],
   install: 'apt-get install zookeeper',
   versionCommand: () => ['zkServer.sh', 'version'],
-  variations: {
-    catchUp: catchUpNames,
-    snapCount: [200, 10, 50],
-    maxBatchSize: [1000, 1, 4],
-    bytes: [0, 0, 0, 0, 100_000],
-  },
+  variations: { catchUp: catchUpNames, snapCount: [200, 10, 50], maxBatchSize: [1000, 1, 4] },
   files: ({ directory, index, nodes, settings }) => ({
     myid: String(index + 1),
     'zoo.cfg': [

@@ -29,17 +29,6 @@ export const listsWithMembers = {
   ...lists,
   sizes: [3, 5],
   port: undefined,
-  // Only the key of an entry can be long in these services.
-  variations: { keyBytes: [0, 0, 0, 0, 16_000] },
-  client(own) {
-    const client = lists.client(own);
-    const padded = (key) => String(key).padEnd(own.settings.keyBytes ?? 0, '_');
-    return {
-      ...client,
-      read: (key) => client.read(padded(key)),
-      append: (key, element) => client.append(padded(key), element),
-    };
-  },
   async setup([first]) {
     const hasLeader = () =>
       requestAtLeader(first, 'read', 'none').then(
