@@ -95,7 +95,8 @@ export const blackhole = ({ faults, random }: Stage, node: NodeId): Promise<Rele
     kind: 'connection',
     node,
     hits: random.pick(['open', 'message']),
-    how: 'blackhole',
+    how: 'late',
+    losesPackets: true,
     share: 0.5,
     times: 1,
   });

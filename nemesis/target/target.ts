@@ -125,7 +125,7 @@ export function nemesisTarget(
 const hasBlackhole = (merged: MergedTroubles, [client, server]: Edge): boolean =>
   merged
     .present('connection', server)
-    .some(({ how, hits, from = client }) => how === 'blackhole' && (hits !== 'open' || from === client));
+    .some(({ losesPackets, hits, from = client }) => losesPackets === true && (hits !== 'open' || from === client));
 
 function delayOf(merged: MergedTroubles, edge: Edge) {
   const rules = mergeRules(merged.present('packet.rules').flatMap((one) => one.rules));

@@ -293,15 +293,16 @@ export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } =
       share: number(1),
       times: whole(0),
       hits: oneOf(['open', 'handshake', 'message']),
-      how: oneOf(['close', 'reset', 'late', 'blackhole']),
+      how: oneOf(['close', 'reset', 'late']),
+      losesPackets: optional(oneOf([true, false])),
       isSilent: optional(oneOf([true, false])),
       from: optional(node),
       at: optional(oneOf(['before', 'inside', 'after'])),
     }),
     merged: { on: 'node', door: 'breakConnections', of: (all) => all, isRare: true },
-    describe({ node, from, hits, how, isSilent, at = 'before', times }) {
+    describe({ node, from, hits, how, isSilent, losesPackets, at = 'before', times }) {
       const route = `${from === undefined || hits !== 'open' ? '' : `from ${from} `}to ${node}`;
-      if (how === 'blackhole')
+      if (how === 'late' && losesPackets === true)
         return `${times === 1 ? `one connection ${route} loses` : `up to ${times} connections ${route} lose`} all packets`;
       const effect = {
         close: 'are closed',

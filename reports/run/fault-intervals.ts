@@ -144,8 +144,8 @@ const targetChoice = /(?:^|-)(?:listed|one|some|many|all|random|minority|majorit
 /** A plan lists a fault without a shape, but with what it did. */
 function listedShape(done: Json): string {
   const [first = done] = listOf(fieldsOf(done)['parts']);
-  const { trouble, clogged, perEventMs, how } = fieldsOf(first);
-  if (how === 'blackhole') return how;
+  const { trouble, clogged, perEventMs, losesPackets } = fieldsOf(first);
+  if (losesPackets === true) return 'blackhole';
   if (clogged !== undefined) return 'clog';
   const rules = listOf(fieldsOf(first)['rules']).map(fieldsOf);
   const effects = packetEffectNames.filter((name) => rules.some((rule) => Number(rule[name]) > 0));

@@ -170,8 +170,8 @@ export const system = defineSystem({
   install: 'apt-get install etcd-server',
   versionCommand: () => ['etcd', '--version'],
   image: 'quay.io/coreos/etcd:v3.5.21',
-  // Eleven large values fill a Raft message of 1 MiB. They cost CPU time, so few runs have them.
-  variations: { ...thresholds, bytes: [0, 0, 0, 0, 100_000] },
+  // About 35 large values fill a Raft message of 1 MiB. They cost CPU time, so few runs have them.
+  variations: { ...thresholds, bytes: [0, 0, 0, 0, 30_000] },
   files: (node) => configurationFiles(node),
   run(node, _isRestart, joined?: string) {
     // Only clients use these two, but an error there would look like an outage.

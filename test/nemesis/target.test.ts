@@ -461,8 +461,8 @@ test('a blackhole may be on each edge from which it can select a connection, whi
   await cluster.clock.drive(async () => {
     await holdOf(target)({ ...one, how: 'reset' });
     expect(clients()).toEqual([]);
-    await holdOf(target)({ ...one, how: 'blackhole', from: 'n1' });
-    const { release } = await holdOf(target)({ ...one, how: 'blackhole' });
+    await holdOf(target)({ ...one, how: 'late', losesPackets: true, from: 'n1' });
+    const { release } = await holdOf(target)({ ...one, how: 'late', losesPackets: true });
     expect(clients()).toEqual(['n1', 'n3']);
     await release();
     expect(clients()).toEqual(['n1']);

@@ -160,7 +160,7 @@ it('most runs of a cluster have small snapshot thresholds and a drawn network', 
 it('a minority of the runs of a cluster have large values, and the clock skew of tests if it survives that', () => {
   const plans = range(1, 80).map((seed) => planOfSeed(etcd, seed));
   const isSkewed = (plan: RunPlan) => scenariosOf(plan)?.firstConditions.includes('divergingClocks') === true;
-  for (const some of [plans.filter(isSkewed), plans.filter(({ settings }) => settings['bytes'] === 100_000)]) {
+  for (const some of [plans.filter(isSkewed), plans.filter(({ settings }) => settings['bytes'] === 30_000)]) {
     expect(some.length).toBeGreaterThan(0);
     expect(some.length).toBeLessThan(40);
     expect(some).not.toContain(plans[0]);

@@ -83,19 +83,21 @@ it('a client learns of a dropped connection only if it sends something', async (
 it.each(['open', 'message'] as const)(
   'a blackhole that hits %s is silent, and TCP retransmits after it',
   async (hits) => {
-    const { during, after } = await seen({ hits, how: 'blackhole', ...once });
+    const { during, after } = await seen({ hits, how: 'late', losesPackets: true, ...once });
     expect([during, new Set(after)]).toEqual([[], new Set([whole])]);
   },
 );
 
 it('a blackhole also drops a reset', async () => {
   const open = { hits: 'open', ...once } as const;
-  const { during, after } = await seen({ ...open, how: 'blackhole' }, { ...open, how: 'reset' });
+  const { during, after } = await seen({ ...open, how: 'late', losesPackets: true }, { ...open, how: 'reset' });
   expect([during, after[0]]).toEqual([[], 'ECONNRESET']);
 });
 
 it('a new connection works during a blackhole, and the old one delivers its request afterwards', async () => {
-  const { during, after } = await seenWith({ TIMEOUT_MS: '200' }, [{ hits: 'open', how: 'blackhole', ...once }]);
+  const { during, after } = await seenWith({ TIMEOUT_MS: '200' }, [
+    { hits: 'open', how: 'late', losesPackets: true, ...once },
+  ]);
   expect(during.slice(0, 2)).toEqual(['timeout', whole]);
   expect([during, after].map((lines) => lines.includes('request on an old connection'))).toEqual([false, true]);
 });

@@ -23,7 +23,7 @@ const configuration = (node, cluster, state) =>
 /** Clew's own definition of etcd, with the installed program, frequent snapshots and all its administrator's actions. */
 export const etcd = {
   ...system,
-  variations: { bytes: [0, 0, 0, 0, 100_000] },
+  variations: { bytes: [0, 0, 0, 0, 30_000] },
   excludedFaults: [],
   // With a file, etcd ignores its flags. So there is a file for each cluster that the node may join.
   files(node) {

@@ -10,8 +10,6 @@ export const system = defineSystem({
   answersWithinS: 1,
   recoversWithinS: 15,
   everyNodeRecovers: true,
-  // Only the key of an entry can be long in this service.
-  variations: { keyBytes: [0, 0, 0, 0, 16_000] },
   run: ({ name, nodes }) => ({
     command: [`${import.meta.dirname}/env/bin/lists`, name, ...nodes.map((node) => `${node.name}=${node.host}`)],
   }),
@@ -29,10 +27,9 @@ export const system = defineSystem({
       }
       throw new Refused('no node leads');
     }
-    const padded = (key) => String(key).padEnd(own.settings.keyBytes ?? 0, '_');
     return {
-      read: (key) => requestAtLeader('read', padded(key)),
-      append: (key, element) => requestAtLeader('append', padded(key), element),
+      read: (key) => requestAtLeader('read', key),
+      append: (key, element) => requestAtLeader('append', key, element),
       host: () => nodes[at % nodes.length].host,
     };
   },

@@ -18,13 +18,15 @@ export interface Breakable {
 export interface Break {
   /** This many of its bytes get through first. */
   readonly bytes: number;
-  readonly how: ConnectionTrouble['how'] | 'drop';
+  readonly how: ConnectionTrouble['how'] | 'drop' | 'blackhole';
   /** For `late` and `blackhole`: registers what to do when the fault ends. */
   onEnd(action: () => void): void;
 }
 
-const howOf = ({ how, isSilent }: ConnectionTrouble): Break['how'] =>
-  how === 'reset' && isSilent === true ? 'drop' : how;
+function howOf({ how, isSilent, losesPackets }: ConnectionTrouble): Break['how'] {
+  if (how === 'late' && losesPackets === true) return 'blackhole';
+  return how === 'reset' && isSilent === true ? 'drop' : how;
+}
 
 interface Active {
   left: number;
@@ -56,7 +58,7 @@ export class ConnectionFaults {
       if (trouble.hits !== 'open') continue;
       for (const one of [...this.established]) {
         if (one.remoteName !== (trouble.from ?? one.remoteName) || !this.#strikes(trouble, active)) continue;
-        if (trouble.how === 'blackhole') active.atEnd.push(one.blackhole());
+        if (howOf(trouble) === 'blackhole') active.atEnd.push(one.blackhole());
         else one.sever(howOf(trouble));
       }
     }
