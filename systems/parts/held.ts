@@ -7,6 +7,8 @@ interface HeldEntry {
   readonly round: string;
   /** Null is a no-op. */
   readonly command: Command | null;
+  /** Describes an entry that has no command, yet is no no-op. */
+  readonly text?: string | undefined;
 }
 
 export interface HeldLog {
@@ -26,8 +28,8 @@ export function heldLog({ compacted, last, at, decided }: HeldLog, most: number)
   for (let index = from; index <= last; index++) {
     const entry = at(index);
     if (entry === undefined) continue;
-    const { round, command } = entry;
-    const what = command === null ? describeCommand(null) : formatCached(command);
+    const { round, command, text } = entry;
+    const what = command === null ? (text ?? describeCommand(null)) : formatCached(command);
     places.set(index, [{ what, round, isDecided: index <= decided }]);
   }
   return { from, places };

@@ -4,6 +4,7 @@
 
 import { heldLog } from '../../parts/held.ts';
 import type { Idiom } from '../../protocol.ts';
+import { configurationText } from './configuration.ts';
 import type { RaftState } from './inspection.ts';
 import type { RaftMessage } from './messages.ts';
 
@@ -31,8 +32,8 @@ export const idiom: Idiom = {
     look(state, most) {
       const { log, commitIndex } = state as RaftState;
       const at = (index: number) => {
-        const { term, command } = log.entry(index);
-        return { round: String(term), command };
+        const { term, command, members } = log.entry(index);
+        return { round: String(term), command, text: members && `members ${configurationText(members)}` };
       };
       return heldLog({ compacted: log.first, last: log.lastIndex, at, decided: commitIndex }, most);
     },

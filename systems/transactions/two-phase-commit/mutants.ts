@@ -10,7 +10,7 @@ import { creating, TwoPhaseCommit, type Ballot } from './two-phase-commit.ts';
 
 class EarlyDecision extends TwoPhaseCommit {
   protected override decide(parts: readonly string[], decision: Decision): void {
-    this.finish(decision.transaction, parts, decision.commits);
+    this.finish('coordinator', decision.transaction, parts, decision.commits);
     super.decide(parts, decision);
   }
 }
@@ -24,14 +24,14 @@ class SilenceIsYes extends TwoPhaseCommit {
 
 class AbortsAlone extends TwoPhaseCommit {
   protected override inquire(part: string, transaction: number): void {
-    this.finish(transaction, [part], false);
+    this.finish(part, transaction, [part], false);
   }
 }
 
 class CommitsAlone extends TwoPhaseCommit {
   protected override inquire(part: string, transaction: number): void {
     super.inquire(part, transaction, () => {
-      this.finish(transaction, [part], true);
+      this.finish(part, transaction, [part], true);
     });
   }
 }
@@ -46,13 +46,14 @@ class RollsBack extends TwoPhaseCommit {
   readonly #left = new Map<string, { readonly transaction: number; readonly parts: Set<string> }>();
 
   protected override finish(
+    sender: string,
     transaction: number,
     parts: readonly string[],
     commits: boolean,
     acknowledged: (part: string) => void = () => undefined,
   ): void {
     const left = new Set(parts);
-    super.finish(transaction, parts, commits, (part) => {
+    super.finish(sender, transaction, parts, commits, (part) => {
       left.delete(part);
       acknowledged(part);
     });
@@ -63,7 +64,7 @@ class RollsBack extends TwoPhaseCommit {
 
   override onTimer(name: string): void {
     const { transaction, parts } = this.#left.get(name) ?? { transaction: 0, parts: [] };
-    this.finish(transaction, [...parts], false);
+    this.finish('coordinator', transaction, [...parts], false);
     super.onTimer(name);
   }
 }

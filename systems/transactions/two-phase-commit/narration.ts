@@ -80,10 +80,19 @@ export const doubts = (number: number, part: string, ms: number): Narrated =>
 export const learnsOutcome = (number: number, part: string, outcome: string): Narrated =>
   of(number, `participant ${part} has asked the coordinator, which says: ${outcome}`);
 
-export const sendsDecision = ({ transaction, commits }: Finish, parts: readonly string[]): Narrated | null =>
-  parts.length === 0
-    ? null
-    : of(transaction, `this node sends “${commits ? 'commit' : 'abort'}” to ${parts.join(', ')}`);
+/** A node hosts several parts. `sender` is the coordinator, or a participant that ends its own doubt. */
+export function sendsDecision(
+  { transaction, commits }: Finish,
+  parts: readonly string[],
+  sender: string,
+): Narrated | null {
+  if (parts.length === 0) return null;
+  const sends = `sends “${commits ? 'commit' : 'abort'}” to`;
+  return of(
+    transaction,
+    sender === 'coordinator' ? `the coordinator ${sends} ${parts.join(', ')}` : `participant ${sender} ${sends} itself`,
+  );
+}
 
 /** The other prepared transactions that need one of the same keys, where either of them writes it. */
 function rivalOf(transaction: number, prepared: Participant['prepared']): Pick<Narrated, 'flaw' | 'otherFlaws'> {

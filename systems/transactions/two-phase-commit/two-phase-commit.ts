@@ -235,7 +235,8 @@ export class TwoPhaseCommit extends Nest {
   /** The decision counts once it is in the coordinator's replicated state, and is not sent before that. */
   protected decide(parts: readonly string[], decision: Decision): void {
     this.ask('coordinator', { f: 'decide', value: decision }, (response) => {
-      if (response.type === 'ok' && response.value === 'abort') this.finish(decision.transaction, parts, false);
+      if (response.type === 'ok' && response.value === 'abort')
+        this.finish('coordinator', decision.transaction, parts, false);
     });
   }
 
@@ -246,7 +247,7 @@ export class TwoPhaseCommit extends Nest {
     this.narrator.tell(() => says.findsCommitted(number));
     const parts = this.partsOf(transaction);
     const left = new Set(parts);
-    this.finish(number, parts, true, (part) => {
+    this.finish('coordinator', number, parts, true, (part) => {
       left.delete(part);
       if (!this.mayForget(left.size)) return;
       this.narrator.tell(() => says.forgets(number, left));
@@ -259,13 +260,14 @@ export class TwoPhaseCommit extends Nest {
   }
 
   protected finish(
+    sender: string,
     transaction: number,
     parts: readonly string[],
     commits: boolean,
     acknowledged: (part: string) => void = () => undefined,
   ): void {
     const value: Finish = { transaction, commits };
-    this.narrator.tell(() => says.sendsDecision(value, parts));
+    this.narrator.tell(() => says.sendsDecision(value, parts, sender));
     for (const part of parts) {
       this.ask(part, { f: 'finish', value }, () => {
         acknowledged(part);
@@ -305,7 +307,7 @@ export class TwoPhaseCommit extends Nest {
       const outcome = response.type === 'ok' ? (response.value as Outcome) : 'open';
       this.narrator.tell(() => says.learnsOutcome(transaction, part, outcome));
       if (outcome === 'open') stillOpen();
-      else this.finish(transaction, [part], outcome === 'commit');
+      else this.finish(part, transaction, [part], outcome === 'commit');
     });
   }
 }

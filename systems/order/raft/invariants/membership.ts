@@ -140,7 +140,7 @@ export const committedByMembers = invariant(
         const having = servers.nodes.filter((node) => holds(servers.disk(node), index, term));
         if (wasQuorum(leader, new Set(having))) return null;
         return {
-          reason: `${id} considers entry ${index} committed, which only ${having.join(', ')} has on disk, no quorum of ${configurationText(membership.current)}`,
+          reason: `${id} considers entry ${index} committed, which is on disk only at ${having.join(', ')}, no quorum of ${configurationText(membership.current)}`,
           nodes: having,
           slots: [index],
         };

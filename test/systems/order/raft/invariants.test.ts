@@ -432,7 +432,7 @@ describe('while the members change', () => {
     stores('a', { entries });
     stores('d', { entries });
     expect(is('a', leads(learning, learning, commits))).toContain(
-      'which only a, d has on disk, no quorum of a b c (d)',
+      'which is on disk only at a, d, no quorum of a b c (d)',
     );
     stores('b', { entries });
     expect(is('b', leads(learning, learning, commits))).toBeNull();

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { idiom } from '../../../../systems/order/raft/idiom.ts';
 import type { Json, NodeId } from '../../../../systems/protocol.ts';
 import { testCluster, type ClusterOptions, type TestCluster } from './cluster.ts';
 
@@ -186,4 +187,10 @@ describe('an administrator', () => {
     expect(cluster.ask(leader, { f: 'transfer-leadership', value: next })).toMatchObject({ type: 'info' });
     expect(cluster.ask(leader, write(1))).toEqual({ type: 'ok' });
   });
+});
+
+it('reports show a change of members as that, not as a no-op', () => {
+  const entry = () => ({ term: 1, command: null, members: { voters: ['a', 'b'], learners: [] } });
+  const held = idiom.holdings?.look({ log: { first: 0, lastIndex: 1, entry }, commitIndex: 0 }, 1);
+  expect(held?.places.get(1)?.[0]?.what).toBe('members a b');
 });
