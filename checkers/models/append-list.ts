@@ -9,7 +9,7 @@
 
 import { addTo } from '../../src/core/arrays.ts';
 import type { Json } from '../../src/history/operation.ts';
-import { canonical, equal, isList, formatValue } from '../../src/core/json.ts';
+import { canonical, equal, isList, formatKeeping, formatValue } from '../../src/core/json.ts';
 import {
   bundled,
   byKey,
@@ -59,9 +59,9 @@ export const appendList: Model<List> = bundled({
   from: listFrom,
   equal: areEqual,
   hash: ({ hash }) => hash,
-  describe: (state) => formatValue(elements(state)),
-  describeOperation({ f, key, input, output }) {
-    if (f === 'read') return `read ${keyValueText(key, output === null ? '[]' : formatValue(output))}`;
+  describe: (state, kept) => formatKeeping(elements(state), kept),
+  describeOperation({ f, key, input, output }, kept) {
+    if (f === 'read') return `read ${keyValueText(key, output === null ? '[]' : formatKeeping(output, kept))}`;
     return `appended ${formatValue(input)}${key === null ? '' : ` to ${key}`}`;
   },
   explain: (failed, others) => explainAppendList([], failed, others),

@@ -12,7 +12,7 @@
  */
 
 import type { Json } from '../../src/history/operation.ts';
-import { canonical, isList, formatValue, equal } from '../../src/core/json.ts';
+import { canonical, isList, formatKeeping, formatValue, equal } from '../../src/core/json.ts';
 import { added, bagHash, countOf, elementOf, equalBags, removed, sizeOf, bagElements, type Bag } from './bag.ts';
 import {
   bundled,
@@ -59,8 +59,8 @@ export const set: Model<Bag> = bundled({
   from: setFrom,
   equal: equalBags,
   hash: bagHash,
-  describe: (state) => formatValue(bagElements(state)),
-  describeOperation({ f, key, input, output }) {
+  describe: (state, kept) => formatKeeping(bagElements(state), kept),
+  describeOperation({ f, key, input, output }, kept) {
     const changed = reportedChange(input, output);
     const result = changed === undefined ? '' : `, which returned ${changed}`;
     switch (setCalls.known(f)) {
@@ -71,7 +71,7 @@ export const set: Model<Bag> = bundled({
       case 'contains':
         return `${output === true ? 'found' : 'missed'} ${formatValue(input)}${key === null ? '' : ` in ${key}`}`;
       case 'read':
-        return `read ${keyValueText(key, output === null ? '[]' : formatValue(output))}`;
+        return `read ${keyValueText(key, output === null ? '[]' : formatKeeping(output, kept))}`;
     }
   },
   explain: (failed, others) => explainSet(null, failed, others),

@@ -199,3 +199,13 @@ test('a divergence is blamed on the first read that contradicts an earlier one',
   const { findings } = plain(history(...appends, ...read(0, [1]), ...read(0, [2]), ...read(0, [2, 3])));
   expect(findings).toMatchObject([{ kind: 'diverged', operation: 5, others: [3] }]);
 });
+
+test('long lists in an explanation keep the element at issue', () => {
+  const all = Array.from({ length: 20 }, (_, i) => 1000 + i);
+  const without = all.filter((element) => element !== 1010);
+  const reasonOf = (written: readonly number[], list: readonly number[]) =>
+    search(history(...written.flatMap((element) => appended(0, element)), ...read(1, list))).reason;
+  const shown = '[1000,1001,... 8 more ...,1010,... 5 more ...,1016,1017,1018,1019]';
+  expect(reasonOf(without, all)).toContain(`read x = ${shown}`);
+  expect(reasonOf(all, without)).toContain(`possible state: ${shown}`);
+});

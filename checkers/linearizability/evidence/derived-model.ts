@@ -25,7 +25,7 @@ export function withOperations(
     step: (state, operation) => model.step(state, original(operation)),
     matters: (operation) => model.matters(original(operation)),
     observes: (operation) => model.observes(original(operation)),
-    describeOperation: (operation) => model.describeOperation(original(operation)),
+    describeOperation: (operation, kept) => model.describeOperation(original(operation), kept),
     ...(model.admits && { admits: (state, later) => model.admits?.(state, original(later)) ?? true }),
   };
 }

@@ -15,6 +15,7 @@ import { operationAt, subPart, type Part } from '../part.ts';
 import { settledPrefix, type FailingPrefix } from './prefix.ts';
 
 export interface PossibleState {
+  readonly state: unknown;
   readonly description: string;
   /** Positions of the invocations in the order in which they take effect. */
   readonly order: readonly number[];
@@ -65,7 +66,7 @@ function witnessed(model: CompleteModel<unknown>, part: Part): PossibleStates {
     if (next === impossible) return { states: [], complete: false };
     state = next;
   }
-  return { states: [{ description: model.describe(state), order: invocations(part, order) }], complete: false };
+  return { states: [{ state, description: model.describe(state), order: invocations(part, order) }], complete: false };
 }
 
 function withoutOperation(part: Part, row: number): Part {
@@ -78,6 +79,7 @@ function endings(model: CompleteModel<unknown>, part: Part, statesMax: number, s
   const search = finals(model, part, { statesMax: statesMax + 1 });
   const outcome = search.advance(stop);
   const states = search.found().map(({ state, order }) => ({
+    state,
     description: model.describe(state),
     order: invocations(part, order),
   }));
@@ -123,7 +125,7 @@ function probed(
     if (answer === null) return null;
     if (answer.kind !== 'valid') continue;
     const order = answer.witness().filter((index) => index !== part.count);
-    states.push({ description: model.describe(values[value]), order: invocations(part, order) });
+    states.push({ state: values[value], description: model.describe(values[value]), order: invocations(part, order) });
   }
   states.sort((a, b) => byLength(a.description, b.description));
   return { states, complete };

@@ -161,7 +161,7 @@ describe('the possible states', () => {
     const prefix = smallestOf(model, part);
     const late = { deadline: 0, now: () => 0 };
     const expected = {
-      states: [{ description: '3999', order: Array.from({ length: 4000 }, (_, i) => 2 * i) }],
+      states: [{ state: 3999, description: '3999', order: Array.from({ length: 4000 }, (_, i) => 2 * i) }],
       complete: false,
     };
     expect(possibleStates(model, prefix, dependence(model, prefix.part), 10, late)).toEqual(expected);
