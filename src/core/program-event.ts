@@ -5,6 +5,7 @@ export type FileAccess = {
     | 'reads'
     | 'opens'
     | 'writes'
+    | 'fails to write'
     | 'appends to'
     | 'cuts'
     | 'syncs'

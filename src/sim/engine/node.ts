@@ -92,7 +92,9 @@ export function simulatedNode(world: NodeWorld, id: NodeId, position: number, fo
   /** Handles a sync that is due. Returns false while the disk is stalled. */
   const synced = ({ protocol, traced }: SimulatedProcess, { incarnation, ticket }: Synced): boolean => {
     if (incarnation !== machine.incarnation) return false;
-    const outcome = storage.finishSync(ticket);
+    // At this event the trace records the state after the previous step, which must not include this sync.
+    const emit = full ? () => world.emit(id, 'sync', String(ticket), traced?.takeWrites(ticket)) : undefined;
+    const outcome = storage.finishSync(ticket, emit);
     if (outcome === 'stalled') return false;
     hash.integer(position);
     hash.integer(ticket);
@@ -101,7 +103,6 @@ export function simulatedNode(world: NodeWorld, id: NodeId, position: number, fo
       powerFails();
       return true;
     }
-    if (full) world.emit(id, 'sync', String(ticket), traced?.takeWrites(ticket));
     protocol.onSynced(ticket);
     return true;
   };

@@ -16,7 +16,7 @@ export interface Storage extends Omit<SimulatedDisk, 'completeSync' | 'crash'> {
    * Called when the oldest pending sync is due, to make its writes durable. A stalled sync is due again when the stall
    * ends.
    */
-  finishSync(ticket: SyncTicket): 'completed' | 'stalled' | 'failed';
+  finishSync(ticket: SyncTicket, beforeDurable?: () => void): 'completed' | 'stalled' | 'failed';
   /** Replaces the active disk faults. */
   trouble(troubles: readonly DiskTrouble[]): void;
   /**
@@ -61,9 +61,10 @@ export function nodeStorage(
       if (recovery.kind === 'recovered') ({ droppedBytes } = recovery);
       return recovery;
     },
-    finishSync(ticket) {
+    finishSync(ticket, beforeDurable) {
       if (kinds.has('io-error')) return 'failed';
       if (!syncs.isDone(ticket)) return 'stalled';
+      beforeDurable?.();
       disk.completeSync();
       return 'completed';
     },

@@ -186,3 +186,26 @@ require('node:http').createServer((_request, response) => fs.open('a', 'a', (_er
   const touched = run.events.filter(({ kind }) => kind === fileEvent).map(({ name }) => name);
   expect(touched).toEqual(['appends to a', 'syncs a', 'has an unhandled rejection']);
 });
+
+it('a write to a full disk is traced as failed', async () => {
+  const program = join(folder, 'full.mjs');
+  writeFileSync(
+    program,
+    `import { createServer } from 'node:http';
+import { writeFileSync } from 'node:fs';
+createServer((_request, response) => {
+  try { writeFileSync('a', '7'); } catch {}
+  response.end('7');
+}).listen(8080);
+`,
+  );
+  const work = async (cluster: Cluster) => {
+    await cluster.faults.disk?.('n1', [{ kind: 'full' }]);
+    await cluster.connect('n1', 'process 0').request({ f: 'read', key: 'a' }, 5000);
+  };
+  const { events } = await heard([origins, './origins.clew.ts'], work, { settings: { program } });
+  expect(events.filter(({ kind }) => kind === fileEvent).map(({ name }) => name)).toEqual([
+    'writes a',
+    'fails to write a',
+  ]);
+});

@@ -84,6 +84,10 @@ function atOnce(name: Name, does = files[name] as Call): Call {
       const { code, syscall: known, path: found } = thrown as Partial<SystemError>;
       // Not a system error, or one that has its syscall and paths already.
       if (code === undefined || known === undefined) throw thrown;
+      if (world.tracer !== null && name.startsWith('write') && (code === 'ENOSPC' || code === 'EIO')) {
+        const file = typeof args[0] === 'number' ? openFile(args[0]).name : String(args[0]);
+        world.tracer.touches(host, { verb: 'fails to write', file });
+      }
       if (known !== '' && (paths === 0 || found === undefined)) throw thrown;
       const [path, dest] = args.slice(0, paths).map(nameOf);
       throw fileError(code, syscall, path, dest);
