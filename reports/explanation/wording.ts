@@ -12,6 +12,8 @@ export function firstWords(text: string, most: number): string {
   const kept = `${words
     .slice(0, most)
     .join(' ')
+    // A number without the rest of its item would read as a whole item.
+    .replace(/, \d+$/, '')
     .replace(/[,;:]$/, '')} …`;
   const isOpen = (opening: string, closing: string): boolean => kept.lastIndexOf(opening) > kept.lastIndexOf(closing);
   return `${kept}${isOpen('“', '”') ? '”' : ''}${isOpen('(', ')') ? ')' : ''}`;

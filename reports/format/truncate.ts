@@ -5,6 +5,7 @@ import type { Json, Operation } from '../../src/history/operation.ts';
 import {
   count,
   isReadsAndWrites,
+  listLengthMax,
   operation,
   readOrWrite,
   shorten,
@@ -13,7 +14,7 @@ import {
   type ReadOrWrite,
 } from './values.ts';
 import { shortenSql } from './sql.ts';
-import { isFields } from '../../src/core/json.ts';
+import { isFields, isList } from '../../src/core/json.ts';
 import { isOwnCall } from '../../src/workloads/service/calls.ts';
 
 /** The keys, values and other names of a subject, as they are formatted. */
@@ -93,9 +94,12 @@ export function operationAbout(
   const answer = completion?.type === 'ok' ? completion.value : undefined;
   const done = answer ?? invocation.value;
   if (whole.length <= max) return whole;
-  if (completion !== null && isFields(answer) && !isOwnCall(invocation.value) && invocation.f !== 'watch') {
+  const hasFields =
+    isFields(done) ||
+    (isList(done) && done.length <= listLengthMax && done.every(isFields) && listAbout(done, about, max) === null);
+  if (completion !== null && done === answer && hasFields && !isOwnCall(invocation.value) && invocation.f !== 'watch') {
     const withFields = (most: number): string =>
-      operation(invocation, { ...completion, value: partAbout(answer, namesOf(about), most) }, keyed).replaceAll(
+      operation(invocation, { ...completion, value: partAbout(done, namesOf(about), most) }, keyed).replaceAll(
         /"…":"…"|… "…"|"…"/g,
         '…',
       );

@@ -51,20 +51,36 @@ const writtenOut = (character: string): string =>
     .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
     .join('');
 
-/** Cuts at `max` characters and marks the cut. */
-export function shorten(text: string, max: number): string {
-  const characters = Array.from(text);
-  return characters.length <= max ? text : `${characters.slice(0, max - 1).join('')}…`;
+/** What a cut should not split, the largest first. */
+const units = [/"[^"]*"|“[^“”]*”/g, /-?\d+(?:\.\d+)?\b|[\p{L}\p{N}]+/gu];
+const retreatMax = 16;
+
+/** Moves a cut towards `edge`, out of a quotation, word or number, unless that loses too much of what is between them. */
+function cleanCut(text: string, at: number, edge: number): number {
+  for (const unit of units)
+    for (const { index, 0: part } of text.matchAll(unit)) {
+      if (index >= at) break;
+      const moved = edge < at ? index : index + part.length;
+      if (index + part.length > at && Math.abs(moved - at) <= Math.min(retreatMax, Math.abs(edge - at) / 2))
+        return moved;
+    }
+  return at;
 }
 
-/** Cuts out the middle, because long values often share a prefix. Does not split short words, such as list elements. */
+/** Cuts to at most `max` characters and marks the cut. */
+export function shorten(text: string, max: number): string {
+  const characters = Array.from(text);
+  if (characters.length <= max) return text;
+  return `${text.slice(0, cleanCut(text, characters.slice(0, max - 1).join('').length, 0))}…`;
+}
+
+/** Cuts out the middle, because long values often share a prefix. */
 export function shortenMiddle(text: string, max: number): string {
   const characters = Array.from(text);
   if (characters.length <= max) return text;
   const end = Math.floor((max - 1) / 2);
-  const head = characters.slice(0, max - 1 - end).join('');
-  const tail = characters.slice(-end).join('');
-  return `${head.replace(/(?<= )\S{1,5}$/, '')}…${tail.replace(/^\S{1,5}(?= )/, '')}`;
+  const tailStart = text.length - characters.slice(-end).join('').length;
+  return `${shorten(text, max - end)}${text.slice(cleanCut(text, tailStart, text.length))}`;
 }
 
 /** The final read of a long run may have millions of elements. */

@@ -219,7 +219,7 @@ rect.fault { fill: var(--muted); opacity: .12; }
 /* Not by colour alone: what is wrong has a line around it, and what is worth a look a dashed one. */
 .activity.red rect, .activity.red path { stroke: var(--text); stroke-width: 1; } .activity.amber rect, .activity.amber path { stroke: var(--text); stroke-width: .7; stroke-dasharray: 2 2; }
 .branches path { fill: none; stroke: var(--muted); stroke-width: 1.2; } .branches text { font-size: 11px; fill: var(--muted); }
-.activity text, .sign text { font-size: 11px; fill: var(--text); } .activity.blue text, .activity.red text { fill: var(--leader-text); }
+.activity text, .sign text { font-size: 11px; fill: var(--text); } .activity.blue text, .activity.green text, .activity.red text { fill: var(--leader-text); }
 .sign text { font-weight: 700; } .sign.red text { fill: var(--invalid); } .sign.amber text { fill: var(--info); } .sign.blue text { fill: var(--leader); } .sign.green text { fill: var(--valid); }
 .role.down rect, .swatch.down { fill: var(--down); } .role.down text { fill: #fff; } .role.other rect, .swatch.other { fill: var(--other); }
 .paused rect, .swatch.paused { fill: var(--info); } .paused text { font-size: 11px; fill: var(--text); stroke: var(--page); stroke-width: 4px; paint-order: stroke; } .crash path { stroke: var(--invalid); stroke-width: 2; } .crash text { fill: var(--invalid); font-weight: 700; }

@@ -6,6 +6,7 @@
 import type { Lane, Mark, Picture } from '../../checkers/picture.ts';
 import { fieldsOf } from '../../src/core/json.ts';
 import type { ActivitiesIdiom, TraceRecord } from '../../src/store/run.ts';
+import { wentWrong } from '../../src/store/trace.ts';
 
 interface Block {
   readonly name: string;
@@ -28,11 +29,17 @@ const isHeavier = (one: Weight, other: Weight): boolean =>
 /**
  * One row per branch: first the chain with the most blocks in the first state, then its forks. A block's bar lasts
  * until the next block of its branch; the last block's bar lasts until its last state change. A block is drawn in the
- * first of the idiom's states that any node has it in at the end.
+ * first of the idiom's states that any node has it in at the end, or at a node's first violation, which later blocks would hide.
  */
-export function blocksIn(trace: readonly TraceRecord[], idiom: ActivitiesIdiom, endNs: number): Picture {
+export function blocksIn(trace: readonly TraceRecord[], idiom: ActivitiesIdiom, runEndNs: number): Picture {
+  const violation = trace.find(wentWrong);
+  const endNs = Math.min(runEndNs, violation?.time ?? Infinity);
   const names = Object.keys(idiom.states);
-  const blocks = reportedIn(trace, names, endNs);
+  const blocks = reportedIn(
+    violation === undefined ? trace : trace.filter(({ time }) => time <= violation.time),
+    names,
+    endNs,
+  );
   const rankOf = ({ ranks }: Block): number => Math.min(...ranks.values());
   const children = Map.groupBy(blocks.values(), ({ parent }) => parent);
   const roots = [...blocks.values()].filter(({ parent }) => !blocks.has(parent));
@@ -72,7 +79,7 @@ export function blocksIn(trace: readonly TraceRecord[], idiom: ActivitiesIdiom, 
     };
   });
   const lanes: readonly Lane[] = [{ name: '', marks }];
-  return { ...idiom, lanes };
+  return { ...idiom, ...(violation && { legend: `${idiom.legend} The tree ends at the first violation.` }), lanes };
 }
 
 function reportedIn(

@@ -67,6 +67,7 @@ export function describeWrong(
   if (completion === null || completion.type === 'info') return 'should have received a response';
   if (completion.type === 'fail') return 'should not have been rejected';
   if (isTimeout === true) return 'shows that the system made no progress';
+  if (kind === 'diverged') return 'differs from another read';
   return isLostUpdate({ invocation, completion }, kind) ? 'was acknowledged and then lost' : 'returned a wrong result';
 }
 

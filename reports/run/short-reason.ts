@@ -10,7 +10,8 @@ const listMax = 24;
 
 /** `[1,2,…,9]`. It keeps the elements that the rest of the sentence names. */
 function shortList(list: string, named: ReadonlySet<string>): string {
-  if (list.length <= listMax) return list;
+  // The checker may have shortened it already.
+  if (list.length <= listMax || list.includes('...')) return list;
   const items = list.slice(1, -1).split(',');
   const kept = items.map((item, i) => (i < 2 || i === items.length - 1 || named.has(item.trim()) ? item : '…'));
   return `[${kept.filter((item, i) => item !== '…' || kept[i - 1] !== '…').join(',')}]`;

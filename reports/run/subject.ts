@@ -19,6 +19,7 @@ import {
   type ScenarioPeriod,
 } from '../../src/store/run.ts';
 import { debugCommand, runArguments } from './debug-command.ts';
+import { withDivergedRead } from './diverged-read.ts';
 import type { ShownRun } from './shown-run.ts';
 import type { Summary, Summarised } from './summary.ts';
 import { failingHistory } from './evidence.ts';
@@ -127,7 +128,7 @@ export function subjectOfRun(run: ShownRun & { readonly place?: string }): Repor
   const cut = describeCut(run);
   return {
     history,
-    results,
+    results: withDivergedRead(run),
     ...(run.long !== undefined && { long: run.long }),
     workload: test.workload,
     kept: results?.kept,

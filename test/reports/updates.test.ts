@@ -207,7 +207,11 @@ describe('the open part of a report', { tags: ['long'] }, () => {
       'lww-wall-clock',
       /Causal consistency was violated.*Fault: clock .*(?:ahead|behind).*Discards k\d/,
     ],
-    ['two-phase-commit', 'aborts-alone', /Participant \w has waited .* Participant \w aborts it/],
+    [
+      'two-phase-commit',
+      'aborts-alone',
+      /Participant \w has waited .* Participant \w sends “abort” to itself.* Participant \w aborts it/,
+    ],
     ['multi-paxos', 'own-value', /The invariant “.*” was violated.*in the promises for slot \d+/],
     [
       'locks',
@@ -217,6 +221,7 @@ describe('the open part of a report', { tags: ['long'] }, () => {
     ['semaphore', 'newcomers-first', /of \d permits free.*waiting: process \d+ for/],
     ['ben-or', 'tosses-anyway', /Counts the proposals of round \d+ for k\d+ \([^)]*: [01][^)]*\); tosses/],
     ['quorum-store', 'ack-before-sync', /only in memory, not yet synced/],
+    ['quorum-store', 'quorums-apart', /^(?!.*Gets “[^”]*” from n\d; has key [^.]*, on disk).*Syncs k\d[^.]*, on disk/s],
     ['raft', 'no-own-vote', /syncs hard-state = \(term \d+, votedFor null\)/i],
   ])('of %s with %s shows the cause', async (system, mutant, cause) => {
     const page = await failingPage({

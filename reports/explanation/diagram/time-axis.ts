@@ -54,7 +54,8 @@ function anchorsOf({ steps }: Explanation, lanes: readonly Lane[]) {
   const boundary = (ns: number, node: string | null): Anchor => {
     if (ns < start.ns) return start;
     if (ns > end.ns) return end;
-    const own = extents.findLast(({ step }) => step.ns === ns && step.node === node)?.from;
+    const simultaneous = extents.filter(({ step }) => step.ns === ns && step.node === node);
+    const own = (simultaneous.find(({ step }) => step.kind === 'up') ?? simultaneous.at(-1))?.from;
     const found = own ?? [...all].find((other) => other.ns === ns) ?? anchor(ns, -1);
     all.add(found);
     return found;

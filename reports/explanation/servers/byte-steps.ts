@@ -63,12 +63,16 @@ export function arrivalAt(node: string, trail: ByteTrail, untilNs: number): Arri
   // A response to the sender may quote the value.
   const sends = soon.filter(({ action, peer }) => action === 'send' && peer !== first?.peer);
   const firstOf = (action: SightingAction) => soon.find((one) => one.action === action);
-  const sync = firstOf('write') && own.find(({ action }) => action === 'sync');
-  const parts = own.filter((one) => [firstOf('receive'), firstOf('write'), sends[0], sync].includes(one));
+  const write = firstOf('write');
+  const sync = write && own.find(({ action }) => action === 'sync');
+  const copy = soon.find(({ action, file }) => action === 'write' && file !== write?.file);
+  const copySync = copy && soon.find(({ action, file }) => action === 'sync' && file === copy.file);
+  const parts = own.filter((one) => [firstOf('receive'), write, sends[0], sync, copy, copySync].includes(one));
   const clauses = parts.map((one, i) => {
     const what = i === 0 ? shown(trail.value) : 'it';
     if (one === sends[0]) return `sends ${what} to ${listed([...new Set(sends.map(peerOf))].sort())}`;
-    return `${describeSighting(one, what)}${soon.includes(one) ? '' : ` ${duration(one.ns - start.ns)} later`}`;
+    const object = copy !== undefined && one.action === 'sync' ? fileOf(one) : what;
+    return `${describeSighting(one, object)}${soon.includes(one) ? '' : ` ${duration(one.ns - start.ns)} later`}`;
   });
   if (parts[0] === undefined) return undefined;
   const step = sightingStep(parts[0], trail.value, clauses.join(', '));

@@ -69,7 +69,7 @@ export function counterSteps(wrong: Access, accesses: readonly Access[]) {
   };
   const omitted = since.length - chosen.length;
   const notes = [
-    `Increments look alike, so their bytes were not followed${omitted === 0 ? '' : `; ${omitted} more from this period ${omitted === 1 ? 'is' : 'are'} left out`}.`,
+    `Increments look alike, so their bytes were not followed${omitted === 0 ? '' : `; ${omitted} more from this period, worth ${sumOf(since) - sumOf(chosen)}, ${omitted === 1 ? 'is' : 'are'} left out`}.`,
   ];
   return { steps, period, notes };
 }

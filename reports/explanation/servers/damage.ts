@@ -156,7 +156,7 @@ function neverWritten(evidence: ByteEvidence): Diagnosis | undefined {
   const [exit] = exitsAt(evidence, source, evidence.period.goodNs);
   if (exit === undefined || trail.writers.length > 0 || !control.writers.includes(source ?? '')) return undefined;
   if (!isAcknowledged(anomaly.update)) return undefined;
-  const ofUpdate = `, but writes it to no file (unlike ${shown(control.value)})`;
+  const ofUpdate = `, but writes it to no file, although it writes another update's ${shown(control.value)}`;
   if (nodeOf(anomaly.update.call) === source) return { ofUpdate, damage: anomaly.update.call, lossNs: exit.ns };
   const [arrival] = trail.at(source);
   const step = arrival && sightingStep(arrival, trail.value, describeSighting(arrival, shown(trail.value)) + ofUpdate);

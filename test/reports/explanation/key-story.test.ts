@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../checkers/finding.ts';
 import { explanationOf } from '../../../reports/explanation/select.ts';
+import { quotedFinding } from '../../../reports/run/evidence.ts';
 import { subjectOfRun } from '../../../reports/run/subject.ts';
 import { summarise } from '../../../reports/run/summary.ts';
 import { issueText } from '../../../reports/text/issue-text.ts';
@@ -120,6 +121,10 @@ function explain({
     values,
     rows,
     damage: rows[explanation?.damage ?? -1],
+    marked: [
+      history[quotedFinding(summary.checkers.map((line) => line.verdict))?.operation ?? -1]?.node,
+      explanation?.steps.find((step) => step.kind === 'violation')?.node,
+    ],
     notes: explanation?.notes,
     cause: explanation?.cause,
     debug: subject.debugCommand(summary, explanation),
@@ -417,6 +422,13 @@ describe('a replica that ends without an element', () => {
   const loss: Seen = [500, 'n2', 'replace', 2, 'wal'];
   const snapshot: readonly Seen[] = [[499, 'n2', 'receive', 1, 'n1'], [500, 'n2', 'rename', 1, 'wal'], loss];
 
+  it.each([
+    [3, 4],
+    [4, 3],
+  ])('is marked in the charts and the rows, if the checker names call %i', (...cited) => {
+    expect(explain({ ...diverged, cited }).marked).toEqual(['n2', 'n2']);
+  });
+
   it('has lost it by installing a snapshot', () => {
     const { rows, damage } = explain({ ...diverged, seen: [...both, ...snapshot] });
     expect(damage).toMatch(/^500 n2 Replaces wal/);
@@ -528,4 +540,45 @@ it('the cause in the banner and the issue text is the marked step', () => {
   const { cause, damage, issue } = explain({ ...lostElement, seen });
   expect(cause).toBe(damage?.replace('400 n1', 'It goes wrong on n1 at 0.400 s:'));
   expect(issue).toContain('It goes wrong on n1');
+});
+
+it('states the sum of the increments that have no row', () => {
+  const increments = [16, 1, 2, 4, 8].map((by, i): Call => [100 * i, 'n1', 'increment', by]);
+  const { notes } = explain({ workload: 'counter', calls: [...increments, [900, 'n1', 'read', 0]], cited: [5] });
+  expect(notes?.[0]).toContain('1 more from this period, worth 16, is left out');
+});
+
+it('names a second file that gets the value', () => {
+  const { rows } = explain({
+    workload: 'append',
+    calls: [
+      [100, 'n1', 'append', 1],
+      [300, 'n1', 'read', [1, 1]],
+    ],
+    cited: [1, 0],
+    seen: [
+      [101, 'n1', 'write', 1, 'db'],
+      [102, 'n1', 'write', 1, 'wal'],
+      [103, 'n1', 'sync', 1, 'db'],
+    ],
+  });
+  expect(rows).toContain('101 n1 Writes 1 to db, writes it to wal, syncs db.');
+});
+
+it('says what the value is with which it compares an unwritten one', () => {
+  const { damage } = explain({
+    workload: 'set',
+    calls: [
+      [100, 'n1', 'add', 1],
+      [200, 'n1', 'add', 2],
+      [900, 'n1', 'read', [1]],
+    ],
+    cited: [2, 1],
+    trace: restart(400, 'n1'),
+    seen: [
+      [101, 'n1', 'write', 1, 'wal'],
+      [201, 'n1', 'receive', 2, 'clients'],
+    ],
+  });
+  expect(damage).toContain("writes it to no file, although it writes another update's 1.");
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lanesOf } from '../../../reports/explanation/diagram/lanes.ts';
 import { layoutOf } from '../../../reports/explanation/diagram/layout.ts';
+import { timeAxisOf } from '../../../reports/explanation/diagram/time-axis.ts';
 import { explanationLines } from '../../../reports/explanation/text.ts';
 import { explanationView } from '../../../reports/explanation/view.ts';
 import { contextWith, explanationWith, faultOn, randomExplanation, stepAt } from './sample-explanation.ts';
@@ -100,4 +101,12 @@ it.each([
       .map(({ ns }) => ns);
     expect(times).toEqual(times.toSorted((a, b) => a - b));
   }
+});
+
+it('a downtime ends at the restart, before what the node does in the same instant', () => {
+  const steps = [stepAt(1, 'n1', { kind: 'down' }), stepAt(2, 'n1', { kind: 'up' }), stepAt(2, 'n1', {})];
+  const down = { label: 'down', colour: '', fromNs: 1, toNs: 2 };
+  const lane = { node: 'n1', name: 'n1', periods: [down], hasMoreFaults: false };
+  const axis = timeAxisOf(explanationWith(steps), [lane], { kind: 'down', heightOf: () => 10 });
+  expect(axis.periods.get(down)?.to).toBe(axis.steps[1]?.from);
 });

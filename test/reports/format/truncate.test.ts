@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest';
-import { truncateNames, truncateText } from '../../../reports/format/truncate.ts';
+import { firstWords } from '../../../reports/explanation/wording.ts';
+import { operationAbout, truncateNames, truncateText } from '../../../reports/format/truncate.ts';
+import { shorten, shortenMiddle } from '../../../reports/format/values.ts';
+import { shortReason } from '../../../reports/run/short-reason.ts';
+import { pairs } from '../../../src/history/pairs.ts';
+import { did, history } from '../../checkers/build.ts';
 
 const table = '"oauth2_provider_grant"';
 const columns = ['id', 'user_id', 'code', 'expires', 'redirect_uri'].map((name) => `${table}."${name}"`).join(', ');
@@ -33,4 +38,27 @@ it('shortened names keep what tells them apart', () => {
     'GET /shops/:id/shelves/:id/items #2',
   ];
   expect(truncateNames(names, 20)).toEqual([names[0], names[1], 'GET /shops…/items #2']);
+});
+
+it('cuts neither a number nor a short quotation', () => {
+  const text = JSON.stringify(Array.from({ length: 9 }, () => [97_000_001, 'a b']).flat());
+  for (let max = 40; max < 80; max++)
+    for (const short of [shorten(text, max), shortenMiddle(text, max)]) {
+      expect(short.length).toBeLessThanOrEqual(max);
+      expect(short.replaceAll(/97000001|"a b"|[[\],]/g, '')).toBe('…');
+    }
+  expect(firstWords('1 by a, 2 by b', 4)).toBe('1 by a …');
+});
+
+it('shortens a list of objects by whole fields', () => {
+  const holders = [42, 77, 78, 79].map((token) => ({ token, as: null }));
+  const texts = pairs(history(...did(0, 'observe', null, holders))).map((call) =>
+    operationAbout(call, { values: [78] }, 55, false),
+  );
+  expect(texts).toEqual(['observe → [{"token":42,…} … {"token":78,…} …]']);
+});
+
+it('a headline does not shorten a list twice', () => {
+  const reason = `read [1001,... 7 more ...,1025,1034], but ${'it is wrong '.repeat(20)}`;
+  expect(shortReason({ reason, briefReason: reason })).toBe(reason);
 });

@@ -73,3 +73,9 @@ it('the timeline connects branches, and shows how many blocks each has', () => {
   const page = pictureBody(blocksIn(forked, words, 10e9), around)?.markup ?? '';
   expect(page).toMatch(/class="branches"[^>]*>\s*<path d="M[\d.]+ [\d.]+V[\d.]+H[\d.]+"\s*\/>\s*<text[^>]*>2<\/text/);
 });
+
+it('a branch that a node leaves only after a violation is drawn as kept', () => {
+  const trace = [...forked, { time: 4.8e9, node: 'n2', kind: 'violation', name: 'most-work' }];
+  const [lane] = blocksIn(trace, words, 10e9).lanes;
+  expect(lane?.marks.find(({ name }) => name === 'b3')).toMatchObject({ state: 'kept', to: 4.8e9 });
+});
