@@ -19,12 +19,16 @@ export interface Canary extends Probe {
   readonly source?: string;
   /** When its code is reached. In Go the default is the entry of the enclosing function. */
   readonly reached?: Probe;
+  /** Other places at which it is triggered. */
+  readonly alternatives?: readonly Probe[];
 }
 
 /** A canary for a bug that the release still has. */
 export interface Bug extends Canary {
   /** It is reported if a run triggers it, and has a failure that matches one of these. */
   readonly signatures: readonly Signature[];
+  /** Another bug that can lead to its condition or symptom. A run that triggers that one does not report this one. */
+  readonly alsoCausedBy?: string;
   /** Why no campaign is expected to report it. */
   readonly mark?: 'heals itself' | 'not reproduced';
 }
@@ -42,13 +46,13 @@ export interface CanaryCase {
   /** Canaries whose fix the release has. They make no run fail. */
   readonly fixes: readonly Canary[];
   readonly bugs: readonly Bug[];
-  /** State that the probes read, and repairs of bugs that would hide others. */
+  /** State that the probes read, planted bugs, and repairs of bugs that would hide others. */
   readonly insertions?: readonly Insertion[];
 }
 
 export type ProbeKind = 'reached' | 'triggered';
 
-export const probeId = ({ name }: Canary, kind: ProbeKind): string => `${kind}/${name}`;
+export const probeId = ({ name }: Pick<Canary, 'name'>, kind: ProbeKind): string => `${kind}/${name}`;
 
 /** A probe signals a hit by calling `access` for this prefix and its id. */
 export const probePathPrefix = '/clew-canary/';

@@ -21,11 +21,11 @@ function parseLocation(at: Location) {
   return { file, index: Number(line) - 1, anchor };
 }
 
-function probeEdit(id: string, { at, when = 'true' }: Probe): Edit {
+function probeEdit(id: string, { at, when = 'true' }: Probe, index = 0): Edit {
   const path = probePathPrefix + id;
   switch (extname(parseLocation(at).file)) {
     case '.go': {
-      const flag = `canary_${id.replaceAll(/\W/g, '_')}`;
+      const flag = `canary_${id.replaceAll(/\W/g, '_')}${index === 0 ? '' : `_at${index}`}`;
       const pointer = `uintptr(canaryUnsafe.Pointer(canaryUnsafe.StringData("${path}\\x00")))`;
       const access = `canarySyscall.RawSyscall(canarySyscall.SYS_ACCESS, ${pointer}, 0, 0)`;
       return { at, flag, code: `if !${flag} && (${when}) { ${flag} = true; ${access} };` };
@@ -52,7 +52,9 @@ const editsOf = ({ fixes, bugs, insertions = [] }: CanaryCase): readonly Edit[] 
   ...insertions,
   ...[...fixes, ...bugs].flatMap((canary) => [
     { ...probeEdit(probeId(canary, 'reached'), canary.reached ?? { at: canary.at }), isAtEntry: !canary.reached },
-    probeEdit(probeId(canary, 'triggered'), canary),
+    ...[canary, ...(canary.alternatives ?? [])].map((probe, index) =>
+      probeEdit(probeId(canary, 'triggered'), probe, index),
+    ),
   ]),
 ];
 

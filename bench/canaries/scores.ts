@@ -24,7 +24,9 @@ export function firstAt(canary: Canary | Bug, level: Level, { hits, runs }: Meas
   if (level === 'triggered') return triggers[0]?.cpuSeconds;
   if (level === 'reached') return hits.find(({ probe }) => probe === probeId(canary, level))?.cpuSeconds;
   if (!('signatures' in canary)) return undefined;
-  const triggering = runs.filter((run) => triggers.some(({ seed }) => seed === run.seed));
+  const hasTriggered = (run: TimedRun, name?: string): boolean =>
+    name !== undefined && hits.some(({ probe, seed }) => seed === run.seed && probe === probeId({ name }, 'triggered'));
+  const triggering = runs.filter((run) => hasTriggered(run, canary.name) && !hasTriggered(run, canary.alsoCausedBy));
   return triggering.find(({ failures }) => failures.some((failure) => isTheBug(canary, failure)))?.cpuSeconds;
 }
 

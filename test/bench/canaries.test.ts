@@ -66,6 +66,12 @@ describe('planting', () => {
     expect(lines.filter((line) => line.includes('func'))).toEqual(['func grant(']);
   });
 
+  it('gives each alternative a probe with the same name and its own flag', async () => {
+    const lines = await plant({ name: 'tie', at: 'vote.go:5 return', alternatives: [{ at: 'vote.go:4 last' }] });
+    expect(lines[3]).toContain('/clew-canary/triggered/tie\\x00');
+    expect(new Set(lines.at(-2)?.match(/canary_\w+/g)).size).toBe(3);
+  });
+
   it.each(['vote.go:4 return', 'vote.go:99 return'] as const)('fails for the missing anchor %s', async (at) => {
     await expect(plant({ name: 'tie', at })).rejects.toThrow(`${at}: that line does not have this anchor`);
   });
@@ -93,6 +99,11 @@ describe('scores', () => {
     expect(levels.map((level) => firstAt(bug, level, campaign(2, 'crashes')))).toEqual([1, 4, 7]);
     expect(firstAt(bug, 'reported', campaign(3, 'crashes'))).toBeUndefined();
     expect(firstAt(bug, 'reported', campaign(2, 'progress'))).toBeUndefined();
+  });
+
+  it('count no report from a run that has triggered another cause', () => {
+    const reportedAt = (alsoCausedBy: string) => firstAt({ ...bug, alsoCausedBy }, 'reported', campaign(2, 'crashes'));
+    expect(['lag', 'other'].map(reportedAt)).toEqual([undefined, 7]);
   });
 
   it('count a bug of two copies once, with and without the marked bugs', () => {

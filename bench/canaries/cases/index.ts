@@ -1,7 +1,9 @@
 import type { CanaryCase } from '../canary.ts';
 import { hashicorpRaft } from './hashicorp-raft.ts';
+import { plantedHashicorpRaft } from './hashicorp-raft-planted.ts';
 import { jraft, repairedJraft } from './jraft.ts';
 import { openraft, repairedOpenraft } from './openraft.ts';
+import { plantedOpenraft } from './openraft-planted.ts';
 import { ratis } from './ratis.ts';
 import { zookeeper } from './zookeeper.ts';
 
@@ -13,4 +15,6 @@ export const canaryCases: readonly CanaryCase[] = [
   openraft,
   repairedOpenraft,
   zookeeper,
+  plantedHashicorpRaft,
+  plantedOpenraft,
 ];
