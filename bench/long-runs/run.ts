@@ -29,6 +29,8 @@ const checkFlags: Readonly<Record<string, string>> = {
   'txn-list-append': '--consistency strict-serializable',
   'kv-sessions': '--consistency CCv',
 };
+/** With its default, `clew check` gives up half way through ten million operations. */
+const checkMemoryMb = 8000;
 const trialS = 10;
 /** The share of the first test's rate that the long one asks for. */
 const rateShare = 0.9;
@@ -106,7 +108,7 @@ try {
   const rate = values.rate === undefined ? await sustainedRate(join(temporary, 'trial')) : positiveInteger(values.rate);
   const run = await test(values.store ?? temporary, rate, Math.ceil(operations / rate), values.stale);
   const history = join(run.folder, 'history.jsonl');
-  const check = await clew(['check', history, ...flags.split(' ')]);
+  const check = await clew(['check', history, ...flags.split(' '), '--memory-budget', String(checkMemoryMb)]);
   const afterMs = run.endedAtMs - run.beganAtMs - (await lastEventMs(history));
   const bytes = globSync(`${run.folder}/**`).reduce((sum, path) => sum + statSync(path).size, 0);
   const hasReport = existsSync(join(run.folder, 'report.html'));

@@ -227,17 +227,22 @@ export class CompactHistory {
     const outcome = rows.outcome[row] as number;
     const keyNumber = rows.key[row] as number;
     const nodeNumber = this.#node[index] as number;
-    const operation = createOperation(
-      index,
-      rows.process[row] as number,
-      isInvocation ? 'invoke' : completionType(outcome),
-      names[rows.f[row] as number] as string,
-      keyNumber < 0 ? undefined : keys[keyNumber],
-      this.valueAt(index),
-      (isInvocation ? rows.invokedAt : rows.completedAt)[row] as number,
-      isInvocation ? undefined : outcome === outcomes.mismatch ? MISMATCH : errors.get(row),
-      nodeNumber < 0 ? undefined : this.#nodes[nodeNumber],
-    );
+    const process = rows.process[row] as number;
+    const type = isInvocation ? 'invoke' : completionType(outcome);
+    const f = names[rows.f[row] as number] as string;
+    const key = keyNumber < 0 ? undefined : keys[keyNumber];
+    const value = this.valueAt(index);
+    const time = (isInvocation ? rows.invokedAt : rows.completedAt)[row] as number;
+    const error = isInvocation ? undefined : outcome === outcomes.mismatch ? MISMATCH : errors.get(row);
+    const node = nodeNumber < 0 ? undefined : this.#nodes[nodeNumber];
+    // The first objects from `createOperation` were all kept, so V8 puts its later ones straight into the old generation.
+    // A pass over the history would pile up garbage there, unless the usual shapes have literals of their own.
+    const operation: Operation =
+      error !== undefined || node === undefined
+        ? createOperation(index, process, type, f, key, value, time, error, node)
+        : key === undefined
+          ? { index, process, type, f, value, time, node }
+          : { index, process, type, f, key, value, time, node };
     return this.#concurrentTies ? { ...operation, concurrentTies: true } : operation;
   }
 }
