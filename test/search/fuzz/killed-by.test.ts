@@ -68,7 +68,10 @@ const quick: Readonly<Record<string, readonly string[]>> = {
 };
 const seedsMax = 60;
 /** Seeds to try first, where the search from 1 takes long. */
-const knownSeeds: Readonly<Record<string, readonly number[]>> = { 'drops-what-is-read': [228] };
+const knownSeeds: Readonly<Record<string, readonly number[]>> = {
+  'drops-what-is-read': [228],
+  'any-heartbeat': [86, 223],
+};
 
 const cases = systems.flatMap(({ name: system, mutants }) =>
   mutants
@@ -87,7 +90,8 @@ describe('the check that a mutant names', () => {
     const { asked } = await resolveFuzz({ system, mutant });
     const draw = await drawFor(asked);
     const found = new Set<string>();
-    for (let seed = 1; seed <= seedsMax && !found.has(killedBy); seed++) {
+    for (const seed of [...(knownSeeds[mutant] ?? []), ...Array.from({ length: seedsMax }, (_, i) => i + 1)]) {
+      if (found.has(killedBy)) break;
       const { failures } = await runSeed(draw, seed);
       for (const { failure } of failures) found.add(checkOf(failure));
     }
