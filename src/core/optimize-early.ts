@@ -1,4 +1,4 @@
-/** Undoes the patience that `src/cli/clew.mjs` gives V8's optimizing compilers, for work in which they pay off. */
+/** Restores the compiler thresholds that `src/cli/clew.mjs` raises, for work that runs long enough to gain from optimization. */
 
 import { setFlagsFromString } from 'node:v8';
 

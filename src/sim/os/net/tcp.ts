@@ -383,7 +383,7 @@ export class TcpSocket implements Connection {
     this.#dropOverflow();
     this.#schedule();
   }
-  /** As behind a firewall that has forgotten the connection: neither end is told. */
+  /** Drops all packets and sends no reset, like a firewall whose entry for the connection has expired. */
   blackhole(): () => void {
     this.#blackholes++;
     return () => {
