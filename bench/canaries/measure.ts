@@ -119,7 +119,8 @@ export async function measure(key: CampaignKey, options: MeasureOptions, signal:
     for (const hit of jsonLines<Hit>(hitsFile).slice(hits.length)) hits.push({ ...hit, cpuSeconds });
     for (const { seed, hash, failures, unknown, plays } of finished.slice(runs.length))
       runs.push({ seed, hash, failures, hasVerdict: unknown === null || failures.length > 0, plays, cpuSeconds });
-    if (key.runs !== undefined) return true;
+    // After its last run, a campaign would spend minutes on the reports of its failures.
+    if (key.runs !== undefined) return runs.length < key.runs;
     if (isComplete?.({ budgetSeconds, hits, runs }) === true) budgetSeconds = Math.min(budgetSeconds, cpuSeconds);
     return cpuSeconds < budgetSeconds;
   });
