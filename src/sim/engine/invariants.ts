@@ -48,7 +48,12 @@ const ignored = (): void => undefined;
 const everything = -1;
 const always: Detector = { detect: () => everything, changed: everything };
 
-/** Calls `onViolation` once for each violated invariant. An invariant that throws counts as violated. */
+const noInspect = 'the invariant itself failed: it reads the state of nodes, but none has the method "inspect"';
+
+/**
+ * Calls `onViolation` once for each violated invariant. An invariant that throws counts as violated. So does one that asks
+ * for state which no node shows: it would take all nodes for down, and pass.
+ */
 export function invariantChecks(
   invariants: readonly Invariant[],
   state: ClusterState,
@@ -58,9 +63,15 @@ export function invariantChecks(
   let current: NodeId | null = null;
   let inspected: object | null = null;
   let stored: DiskImage | null = null;
+  /** Null once any node has shown its state: a node that has died in an event shows none either. */
+  let withoutInspect: Set<NodeId> | null = new Set();
+  let uselessReads = 0;
   const cachedState: ClusterState = {
     nodes: state.nodes,
-    node: (id) => (id === current ? inspected : state.node(id)),
+    node(id) {
+      if (withoutInspect?.size === state.nodes.length) uselessReads++;
+      return id === current ? inspected : state.node(id);
+    },
     disk: (id) => (id === current && stored !== null ? stored : state.disk(id)),
   };
   const detectors = new Map<unknown, Detector>();
@@ -100,12 +111,14 @@ export function invariantChecks(
   };
   /** Checks one invariant against a response or, without one, against an event at `node`. */
   const check = (each: Watched, node: NodeId, answer: Answer | null): void => {
+    const readsBefore = uselessReads;
     let why: ViolationReport | string | null;
     try {
       why = answer === null ? each.onEvent(node) : each.onReply(node, answer.request, answer.response);
     } catch (thrown) {
       why = `the invariant itself failed: ${messageOf(thrown)}`;
     }
+    if (uselessReads > readsBefore) why ??= noInspect;
     if (why !== null) broken(each, node, why);
   };
 
@@ -116,6 +129,8 @@ export function invariantChecks(
       for (const each of onRequests) each.onRequest(node, request);
     },
     happened(node, itsState, disk) {
+      if (itsState === null) withoutInspect?.add(node);
+      else withoutInspect = null;
       focusOn(node, itsState, disk);
       for (const detector of allDetectors) detector.changed = detector.detect(node);
       for (const each of onEvents) if ((each.detector.changed & each.reads) !== 0) check(each, node, null);

@@ -2,14 +2,15 @@ import { describe, expect, it } from 'vitest';
 import type { Invariant } from '../../../systems/protocol.ts';
 import type { NodeEvent } from '../../../src/cluster/cluster.ts';
 import { simulatedCluster } from '../../../src/sim/engine/cluster.ts';
+import { invariantChecks } from '../../../src/sim/engine/invariants.ts';
 import type { SimulatorOptions } from '../../../src/sim/engine/knobs.ts';
 import { system as chatter } from './chatter.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 
-function cluster(invariants: readonly Invariant[], simulator: Partial<SimulatorOptions> = {}) {
+function cluster(invariants: readonly Invariant[], simulator: Partial<SimulatorOptions> = {}, system = chatter) {
   const made = simulatedCluster({
-    deployment: { system: { ...chatter, invariants }, module: '', mutant: null, settings: {} },
+    deployment: { system: { ...system, invariants }, module: '', mutant: null, settings: {} },
     runId: 'test',
     nodes,
     seed: 1,
@@ -46,6 +47,34 @@ describe('invariants', () => {
       ['quiet', `${violations[0]?.node ?? ''} heard 11`],
     ]);
     expect(violations[0]?.at).toBeLessThan(made.clock.now());
+  });
+
+  it.each([
+    [nodes, [['quiet', expect.stringContaining('none has the method "inspect"')]]],
+    [['n1', 'n2'], []],
+  ])('that read state fail only if all nodes lack inspect: %j', async (lacking, expected) => {
+    const onDisk: Invariant = {
+      name: 'on-disk',
+      promise: 'few values are stored',
+      watch: (state) => ({ onEvent: (node) => (state.disk(node).values.size > 1000 ? 'too many' : null) }),
+    };
+    const create: typeof chatter.create = (env) =>
+      Object.assign(chatter.create(env), lacking.includes(env.self) && { inspect: undefined });
+    const { made, violations } = cluster([heardAtMost(1_000_000), onDisk], {}, { ...chatter, create });
+    await made.drive(async () => {
+      await made.start();
+      await made.clock.sleep(500);
+    });
+    expect(violations.map(({ name, detail }) => [name, detail])).toEqual(expected);
+  });
+
+  it('do not take a node that died in an event for one without inspect', () => {
+    const disk = { values: new Map(), logs: new Map() };
+    const reasons: string[] = [];
+    const state = { nodes: ['n1'], node: () => null, disk: () => disk };
+    const checks = invariantChecks([heardAtMost(1)], state, (_node, _name, why) => reasons.push(why));
+    for (const inspected of [{ heard: 0 }, null, { heard: 2 }]) checks.happened('n1', inspected, disk);
+    expect(reasons).toEqual(['n1 heard 2']);
   });
 
   it('see a down node as null, and its disk as it was durable at the crash', async () => {
