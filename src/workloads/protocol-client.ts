@@ -158,7 +158,8 @@ export function protocolClient(
     const answer = await ask(open, deadline, [], true);
     if (answer.kind === 'nobody') return answer.error;
     const { response } = answer;
-    if (response.type === 'ok') session = Number(response.value);
+    // A node that acknowledges whatever it does not know has opened no session.
+    if (response.type === 'ok') session = Number.isInteger(Number(response.value)) ? Number(response.value) : 'none';
     else if (response.error.startsWith('unknown operation')) session = 'none';
     else return response.error;
     sequence = 0;

@@ -64,6 +64,12 @@ describe('a query', () => {
 });
 
 describe('a command', () => {
+  it('has no session and no retry if open-session succeeds without an id', async () => {
+    const { client, asked } = scripted((_node, request) => (isOpen(request) ? ok : lost));
+    expect(await client.command(write)).toMatchObject({ type: 'info' });
+    expect(asked.slice(1)).toEqual([{ node: 'n1', request: write }]);
+  });
+
   it('is sent again with the same session and sequence after a lost connection', async () => {
     const { client, asked } = scripted((node, request) => (isOpen(request) ? opened : node === 'n1' ? lost : ok));
     expect(await client.command(write)).toEqual({ type: 'ok', value: 1, node: 'n2' });
