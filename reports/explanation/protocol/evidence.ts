@@ -39,7 +39,7 @@ function protocolTrace(
     hasDisk: all.some(({ kind }) => kind === 'sync' || kind === 'file'),
     hasRoles: all.some(({ kind, name, detail }) => kind === 'probe' && name === 'role' && isLeading(detail)),
     termName: term,
-    placeName: recording?.test.holdings?.place ?? 'place',
+    placeName: recording?.test.holdings?.place ?? 'slot',
     labels: recording?.test.holdings?.labels ?? { decided: 'decided', undecided: '' },
     keys: new Set(records.filter(({ kind }) => kind === 'request').map((record) => fieldsOf(bodyOf(record))['key'])),
     clients: clientsIn(records),

@@ -1,13 +1,13 @@
 /** Ranks the steps of a protocol by what they say about the subject of a violation. */
 
-import { fieldsOf, type Json } from '../../../src/core/json.ts';
+import { canonical, fieldsOf, type Json } from '../../../src/core/json.ts';
 import { isLeading } from '../../../src/core/roles.ts';
 import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
 import { wentWrong } from '../../../src/store/trace.ts';
 
 import { wordsIn } from '../../space-time/named.ts';
 import { chainTo, quorumOf, removedBy, typeOf, type NodeStep } from '../graph.ts';
-import { isOfOtherKey, type Focus, type ProtocolTrace } from './focus.ts';
+import { contains, isOfOtherKey, type Focus, type ProtocolTrace } from './focus.ts';
 import { isEventProbe, probeOf, respondsUndecided } from './step-text.ts';
 
 type Steps = readonly NodeStep[];
@@ -51,6 +51,18 @@ function milestonesOf({ steps }: ProtocolTrace, { places }: Focus): Steps {
     }
   }
   return distinct([...first.values()].reverse());
+}
+
+/** The first message with each value at issue. It stands in for the milestones of a protocol that does not describe its state. */
+function firstSends({ steps }: ProtocolTrace, { isRelevant }: Focus, values: readonly Json[] = []): Steps {
+  const first = (value: Json, test: Focus['isRelevant']) =>
+    steps.find(({ sent }) =>
+      sent.some(({ body }) => test(body) && contains(body, (part) => canonical(part) === canonical(value))),
+    );
+  // Messages may have another name for a slot. A number would then match any counter, but a string is distinctive.
+  return distinct(
+    values.slice(0, 2).map((value) => first(value, isRelevant) ?? first(value, () => typeof value === 'string')),
+  );
 }
 
 /** The same node's previous message of a type that this step sends, which it may contradict or repeat. One of an earlier term can't. */
@@ -223,7 +235,7 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
     duplicate && steps.find(({ received }) => received === duplicate.received),
     forgetting,
     changing.find((step) => respondsUndecided(step, trace, focus)),
-    ...milestones,
+    ...(milestones.length + decisions.at().length > 0 ? milestones : firstSends(trace, focus, subject.values)),
     firstReply,
     ...decisions.rivals(firstReply).slice(0, 2),
     decisions.alike(broken)[0],

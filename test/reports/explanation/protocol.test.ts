@@ -72,6 +72,16 @@ describe('the subject of a violation', () => {
     expect(explain(records, null, { reason: 'slot #2 differs' }).rows[0]).toContain('Has slot 2');
   });
 
+  it('finds each of its values in the messages of a protocol that describes no state', () => {
+    const sends = (ms: number, node: string, slot: number, value: string) =>
+      at(ms, node, 'send', 'n3', { type: 'chosen', slot, value });
+    const all = [sends(1, 'n1', 1, 'red'), sends(2, 'n1', 0, 'red'), sends(900, 'n2', 0, 'blue')];
+    expect(explain(all, { slots: [0], values: ['blue', 'red'] }).rows.slice(0, -1)).toEqual([
+      expect.stringMatching(/^n1 Sends.*slot 0.*red/),
+      expect.stringMatching(/^n2 Sends.*slot 0.*blue/),
+    ]);
+  });
+
   it('picks its own decision from the many of one step', () => {
     const decisions = Array.from({ length: 20 }, (_, slot) => decides(900, 'n2', `slot ${slot}`, `fills slot ${slot}`));
     expect(explain(decisions, { slots: [7] }).rows[0]).toBe('n2 Fills slot 7.');
