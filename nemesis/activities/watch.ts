@@ -110,10 +110,12 @@ export class ActivityWatch {
   onStatus(node: NodeId, status: Fields, sentMs: number): void {
     if (!this.#group.nodes.includes(node)) return;
     const process = this.#group.processOf(node);
-    if (status['role'] !== process.status['role']) this.#beforeChange();
+    const hasNewRole = status['role'] !== process.status['role'];
+    if (hasNewRole) this.#beforeChange();
     this.hasLeaders ||= isLeading(status['role']);
     for (const detector of this.#detectors) detector.onStatus?.(node, status);
     process.onStatus(status, sentMs);
+    if (hasNewRole) this.#countStalledWinner(node);
   }
 
   onOperation(operation: Operation, isUpdate: (invocation: Operation) => boolean): void {
@@ -225,6 +227,16 @@ export class ActivityWatch {
     } else if (!isStalled && known !== undefined) {
       known.untilMs ??= this.#group.nowMs();
       this.#stalls.delete(key);
+    }
+  }
+
+  /** A winner's first calls come before any poll can show that it leads, so their stalls count at that poll. */
+  #countStalledWinner(node: NodeId): void {
+    if (this.at('newLeader', node) === null) return;
+    const { polledMs } = this.#group.processOf(node);
+    for (const stall of this.#stalls.values()) {
+      if (stall.node !== node || stall.untilMs !== null || stall.sinceMs > polledMs) continue;
+      this.#candidates.push({ activity: 'newLeader', pair: 'newLeader/stall', isProven: certain, stall });
     }
   }
 

@@ -200,6 +200,21 @@ describe('among servers', () => {
   });
 
   it.each([
+    { commit: 5, isReleased: false, isProven: true },
+    { commit: 6, isReleased: false, isProven: false },
+    { commit: 5, isReleased: true, isProven: false },
+  ])('a stall is that of a new leader if a poll during it shows one: %j', ({ commit, isReleased, isProven }) => {
+    const { watch, report, kill, wait, proven } = group(true);
+    const held = { node: 'n2', site: 'fsync log', stops: 'thread', reachedMs: 0 } as const;
+    kill('n1');
+    watch.onHeld(held, { kind: 'sync', name: held.site, onDisk: { call: 'fsync', path: '/log' } });
+    wait();
+    if (isReleased) watch.onReleased(held);
+    report('n2', { role: 'leader', term: 2, commit });
+    expect(proven().includes('newLeader/stall')).toBe(isProven);
+  });
+
+  it.each([
     ['fsync #.snap', ['snapshot/stall']],
     ['open #.snap', ['snapshot/stall']],
     ['unlink #.snap', []],

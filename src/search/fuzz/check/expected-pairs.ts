@@ -18,7 +18,7 @@ const ofProtocols: ByActivity = {
   election: 'needs the probe "role" with the value "leader"',
   newLeader: 'needs the probes "role" and "commit" of a leader',
   catchUp: 'needs the probe "applied" or "commit"',
-  snapshot: 'needs the probe "snapshot-sent" with the receiver, which no run had',
+  snapshot: 'needs the probe "snapshot-sent" with the receiver and without a prefix, which no run had',
   membership: 'needs the probe "members", which no run had',
   transaction: 'needs the probe "phases"',
   byzantineLeader: 'needs the probe "leader"',
