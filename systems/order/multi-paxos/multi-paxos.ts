@@ -280,7 +280,7 @@ export class MultiPaxos extends Order<PaxosMessage, PaxosSettings> {
     const learned = Math.min(this.#learned.get(peer) ?? Infinity, this.delivered);
     if (learned < this.#accepted.forgotten) {
       if (!this.#flow.mayAsk(peer)) return;
-      this.cover('snapshot-sent');
+      this.env.probe('snapshot-sent', peer);
       this.env.send(peer, { type: 'snapshot', snapshot: this.#snapshot });
       return;
     }
