@@ -23,7 +23,7 @@ function fileAt(url: string): string | null {
 }
 
 beforeAll(async () => {
-  await run`npm ci --prefix site --no-audit --no-fund`;
+  await run`npm ci --prefix site --include=dev --no-audit --no-fund`;
 });
 
 it('the code in site has no type errors', async () => {
