@@ -145,6 +145,7 @@ describe('progress', () => {
           },
           onRequest: (id: number, request: Parameters<typeof inner.onRequest>[1]) => inner.onRequest(id, request),
           onSynced: (ticket: number) => inner.onSynced(ticket),
+          inspect: () => inner.inspect?.() ?? {},
         };
       },
     };
