@@ -102,7 +102,12 @@ export const declarations = {
     fields: { failsOn: ['unexpected-errors', 'slowdown'] },
     besides: { claims: [] },
   },
-  everyNodeRecovers: { bug: 'refuses-after-restart', fields: { everyNodeRecovers: true }, besides: { claims: [] } },
+  // Without any value, Clew would infer it from nodes that all serve.
+  everyNodeRecovers: {
+    bug: 'refuses-after-restart',
+    fields: { everyNodeRecovers: true },
+    besides: { claims: [], everyNodeRecovers: false },
+  },
   availability: { bug: 'refuses-often', fields: { availability: () => 0.3 }, besides: { claims: [] } },
   memoryLimitMb: { bug: 'leaks', fields: { memoryLimitMb: 64 } },
 } satisfies Partial<Record<keyof ServerDefinition, Declaration>>;
