@@ -1,6 +1,6 @@
 /** Ranks the steps of a protocol by what they say about the subject of a violation. */
 
-import { canonical, fieldsOf, type Json } from '../../../src/core/json.ts';
+import { equal, fieldsOf, type Json } from '../../../src/core/json.ts';
 import { isLeading } from '../../../src/core/roles.ts';
 import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
 import { wentWrong } from '../../../src/store/trace.ts';
@@ -56,9 +56,7 @@ function milestonesOf({ steps }: ProtocolTrace, { places }: Focus): Steps {
 /** The first message with each value at issue. It stands in for the milestones of a protocol that does not describe its state. */
 function firstSends({ steps }: ProtocolTrace, { isRelevant }: Focus, values: readonly Json[] = []): Steps {
   const first = (value: Json, test: Focus['isRelevant']) =>
-    steps.find(({ sent }) =>
-      sent.some(({ body }) => test(body) && contains(body, (part) => canonical(part) === canonical(value))),
-    );
+    steps.find(({ sent }) => sent.some(({ body }) => test(body) && contains(body, (part) => equal(part, value))));
   // Messages may have another name for a slot. A number would then match any counter, but a string is distinctive.
   return distinct(
     values.slice(0, 2).map((value) => first(value, isRelevant) ?? first(value, () => typeof value === 'string')),
