@@ -25,7 +25,7 @@ export interface PageOptions {
 
 /** The verdict of `checkOperations` or `checkEvents`. `valid` is true, false or `'unknown'`, so compare it with true. */
 export interface CheckResult extends LinearizableVerdict {
-  /** The index in the given operations or events of a position in this verdict, such as `failures[0].invocation`. */
+  /** The index in the given operations or events of a position in this verdict, such as `failures[0].invocation`, or -1. */
   readonly indexOf: (position: number) => number;
   /** A self-contained HTML page. Unless the check had `linearization: true`, this repeats it to get the order. */
   readonly page: (options?: PageOptions) => Promise<string>;
@@ -109,7 +109,10 @@ function check(
   };
   const verdict = decide({});
   const checking = performance.now() - began;
-  const indexOf = (position: number): number => indexOfSource(sources[position] as number);
+  const indexOf = (position: number): number => {
+    const source = sources[position];
+    return source === undefined ? -1 : indexOfSource(source);
+  };
 
   const usualUnit = typeof records[0]?.start === 'bigint' ? 'ns' : 'ms';
   const page = async ({ title = `Recorded ${form}`, timeUnit = usualUnit }: PageOptions = {}): Promise<string> => {

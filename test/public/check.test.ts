@@ -219,6 +219,7 @@ describe('checkEvents', () => {
     expect(checkEvents([writes, reads, { ...stale, value: 1 }], models.register).valid).toBe(true);
     const result = checkEvents([writes, written, reads, stale], cell);
     expect(result.failures.map(({ completion }) => result.indexOf(completion))).toEqual([3]);
+    expect(result.indexOf(1000)).toBe(-1);
     expect(await result.page()).toContain('in line 4');
   });
 
