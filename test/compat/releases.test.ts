@@ -37,6 +37,8 @@ describe('programs', () => {
     'nights',
     'sql',
     'archived',
+    'operations',
+    'weak',
   ];
   it.concurrent.each(scripts)('%s.ts runs', (name) => expectSuccess(run(project, process.execPath, [`${name}.ts`])));
 
