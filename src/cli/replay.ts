@@ -1,12 +1,13 @@
 /** `clew replay <run>`: repeats an earlier run, and checks a fix of its failure. */
 
+import { realpath } from 'node:fs/promises';
 import { Command } from 'commander';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { isPack } from '../runner/pack/name.ts';
 import type { OpenOptions } from '../runner/replay/replay.ts';
 import type { ReplayedFix } from '../search/fuzz/fixes/replay-fix.ts';
 import { parseCount, parseList, parseNumber, parseSeconds, withOpenOptions } from './option-values.ts';
-import { runAndReport } from './run-output.ts';
+import { runAndReport, shortPath } from './run-output.ts';
 import { joinLines, stdout } from './terminal.ts';
 
 interface Flags extends OpenOptions {
@@ -64,12 +65,14 @@ async function replayRun(run: string, { bisect, ...flags }: Flags): Promise<void
     });
   }
   const { replayFix } = await import('../search/fuzz/fixes/replay-fix.ts');
-  const { describeFix } = await import('../search/fuzz/fixes/describe-fix.ts');
+  const { describeReplayedFix } = await import('../search/fuzz/fixes/describe-fix.ts');
   const options = { run, named, ...omitUndefined({ hosts, sshConfig, runs, failFast, storeDirectory: store }) };
   const known = accept.map((failure) => ({ failure, reason: '--accept' }));
   // A pack has the old code, so its variations could not show a fix.
   const isOldCode = isPack(run) && named.system === undefined;
   const varying = variations === false || isOldCode ? null : { variations, budgetS: budget, accept: known };
+  // The replay moves `store/latest`, so the suggested commands need the run's own path.
+  const path = await realpath(run).then(shortPath, () => run);
   const result = await runAndReport((observer, signal) => replayFix(options, varying, observer, signal), {
     json,
     jsonFields,
@@ -78,7 +81,7 @@ async function replayRun(run: string, { bisect, ...flags }: Flags): Promise<void
   const { fix, outcome } = result;
   const lines = [
     ...(outcome === null ? [] : [outcome.sentence]),
-    ...(fix === undefined ? [] : describeFix(fix, run, named)),
+    ...(fix === undefined ? [] : describeReplayedFix(fix, path, named)),
   ];
   if (lines.length > 0) stdout.write(`${joinLines(lines)}\n`);
 }

@@ -54,7 +54,7 @@ function majorityVerdict({ plan, notes, subject }: Run, liveness: Verdict | unde
   const quorum = plan.progress?.quorum ?? plan.nodes;
   if (quorum.length < plan.nodes.length && isClaimed(subject.system, 'majority-progress')) {
     if (liveness?.valid !== true)
-      return notChecked('the check of progress, which decides it in this run, did not pass');
+      return notChecked('the check of progress, which decides it in this run, failed or did not finish');
     return { valid: true, summary: `${quorum.join(', ')} served while the other nodes stayed out.` };
   }
   const kinds = plannedFaults(plan).map(baseName);

@@ -64,6 +64,12 @@ export function describeFix(check: FixCheck, run: string, named: NamedExtensions
   ];
 }
 
+/** A failing variation becomes the latest run, but the measured rate stays with `run`. */
+export const describeReplayedFix = (check: FixCheck, run: string, named: NamedExtensions): readonly string[] => [
+  ...describeFix(check, run, named),
+  ...(check.failing === null ? [] : [`to check your next fix: ${commandOn('replay', run, named)}`]),
+];
+
 function conclusionOf({ valid, failure, tried, passed, isOutOfTime, isMeasured, failing }: FixCheck): string {
   if (failing !== null) {
     const found = failing.found?.failure ?? failure;

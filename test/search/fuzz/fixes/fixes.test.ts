@@ -2,7 +2,16 @@
 
 // @module-tag long
 
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -85,15 +94,22 @@ describe('replay', () => {
     const { code, stdout } = await replay('wrong');
     expect(stdout).toContain('is not fixed');
     expect(stdout).toContain('the hold before close on the disk of n1 has moved from step 4 to 7');
+    expect(stdout).toMatch(/^to check your next fix: .* replay \S*wrong.json --system /m);
     expect(code).toBe(1);
     expect((await run('replay', 'store/latest', '--system', system, '--no-variations')).code).toBe(1);
   });
 
   it('gives no verdict on a lock, unless the failure was measured', async () => {
-    const { code, stdout } = await replay('locked', '--variations', '3');
+    const store = join(project, 'linked');
+    mkdirSync(join(store, 'failed'), { recursive: true });
+    copyFileSync(schedule('locked'), join(store, 'failed/locked.json'));
+    symlinkSync('failed', join(store, 'latest'));
+    const words = ['--system', system, '--store', store, '--variations', '3'];
+    const { code, stdout } = await run('replay', join(store, 'latest/locked.json'), ...words);
     // One without faults; seven steps and one beyond them, with both kinds of pauses; three of seed and timing.
     expect(stdout).toContain('may still be there: 20 variations passed');
-    expect(stdout).toMatch(/on the code with the bug: .* keep .*locked.json --system /);
+    // By now, `latest` is the run that has passed.
+    expect(stdout).toMatch(/on the code with the bug: .* keep .*failed.locked.json --system /);
     expect(code).toBe(2);
   });
 
