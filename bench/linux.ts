@@ -17,6 +17,7 @@
 import { parseArgs } from 'node:util';
 import type { Json } from '../systems/protocol.ts';
 import { attempt } from '../src/core/errors.ts';
+import { withoutCheck } from '../src/runner/plan/rules.ts';
 import { subjectOf } from '../src/runner/resolve/extensions.ts';
 import { resolveFuzz } from '../src/search/fuzz/resolve/campaign-options.ts';
 import { simulate } from '../src/search/fuzz/execute/simulate.ts';
@@ -67,9 +68,11 @@ function adjusted(plan: RunPlan): RunPlan | null {
   const schedule = course.schedule
     .filter(({ atMs }) => atMs < lengthMs)
     .map((fault) => ({ ...fault, forMs: Math.min(fault.forMs, lengthMs - fault.atMs) }));
-  // Scenarios would go on after the schedule.
+  // Scenarios and the final restart would go on after the schedule.
   const { reactive: _reactive, scenarios: _scenarios, ...timed } = course;
-  return schedule.some(isFault) ? { ...plan, progress: null, course: { ...timed, schedule, lasting: [] } } : null;
+  return schedule.some(isFault)
+    ? { ...withoutCheck(plan, 'final-restart'), progress: null, course: { ...timed, schedule, lasting: [] } }
+    : null;
 }
 
 const settings = Object.fromEntries(
