@@ -52,7 +52,8 @@ export interface ConvergenceVerdict extends Verdict {
   readonly quietFrom: number;
   /**
    * How many ms after that the nodes agreed on all keys. `atLeast` runs to the invocation of the last read with another
-   * value, and `atMost` until every node had returned the final value. Null unless they agreed.
+   * value, and `atMost` until every node had returned the final value. Null unless they agreed. The final restart of a run
+   * does not start this time again.
    */
   readonly tookMs: { readonly atLeast: number; readonly atMost: number } | null;
 }
@@ -264,12 +265,12 @@ function ifForwarded(history: AnyHistory, unread: readonly (string | null)[]): s
 
 /** See `tookMs`. */
 function timeToAgree(
-  { quietFrom, reads }: Observations,
+  { convergingFromNs, reads }: Observations,
   finals: ReadonlyMap<string | null, ReadonlyMap<string, NodeRead>>,
   same: Comparable,
 ): { atLeast: number; atMost: number } {
-  let atLeast = quietFrom.time;
-  let atMost = quietFrom.time;
+  let atLeast = convergingFromNs;
+  let atMost = convergingFromNs;
   /**
    * By final read: whether all reads of its key and node so far returned the final value. The loop goes backward in
    * time.
@@ -285,5 +286,5 @@ function timeToAgree(
     else atLeast = Math.max(atLeast, read.invokedAt);
   }
   for (const time of firstFinal.values()) atMost = Math.max(atMost, time);
-  return { atLeast: (atLeast - quietFrom.time) / nsPerMs, atMost: (atMost - quietFrom.time) / nsPerMs };
+  return { atLeast: (atLeast - convergingFromNs) / nsPerMs, atMost: (atMost - convergingFromNs) / nsPerMs };
 }

@@ -3,12 +3,13 @@
  * constrains only the reads after that point.
  */
 
+import { fieldsOf } from '../../src/core/json.ts';
 import type { Json, Operation, Process } from '../../src/history/operation.ts';
 import type { Pair } from '../../src/history/pairs.ts';
 import { accessCalls } from '../dependencies/accesses.ts';
 import { earliestStarts, hasConcurrentTies } from '../../src/history/ties.ts';
 import { callsOf, sharedColumns, type AnyHistory } from '../../src/history/compact-history.ts';
-import { nemesisOf } from '../../src/history/nemesis-record.ts';
+import { finalRestartShape, nemesisOf } from '../../src/history/nemesis-record.ts';
 import { isConnectionChange } from '../../src/history/data-types.ts';
 
 interface Call {
@@ -42,6 +43,8 @@ export interface Update extends Call {
 export interface Observations {
   /** The index and time of the last update or nemesis operation; the index is -1 if there is none. */
   readonly quietFrom: { readonly index: number; readonly time: number };
+  /** The same time without the final restart, which begins only when the nodes have agreed. */
+  readonly convergingFromNs: number;
   /** The last operation of the nemesis; -1 for none. */
   readonly repairedAt: number;
   /** Successful reads whose node is known, in completion order. */
@@ -90,11 +93,15 @@ export function observations(history: AnyHistory): Observations {
       later(completion ?? invocation);
     }
   }
-  const repair = nemesisOf(history).at(-1);
+  const nemesis = nemesisOf(history);
+  const healed = nemesis.findLast(({ value }) => fieldsOf(value)['shape'] !== finalRestartShape);
+  const convergingFromNs = Math.max((quiet as Operation | null)?.time ?? 0, healed?.time ?? 0);
+  const repair = nemesis.at(-1);
   if (repair !== undefined) later(repair);
   const { index = -1, time = 0 } = (quiet as Operation | null) ?? {};
   return {
     quietFrom: { index, time },
+    convergingFromNs,
     repairedAt: repair?.index ?? -1,
     reads: reads.sort((a, b) => a.completed - b.completed),
     homeless,

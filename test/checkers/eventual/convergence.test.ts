@@ -98,6 +98,14 @@ describe('convergence', () => {
     expect(tookMs).toEqual({ atLeast: 3, atMost: 8 });
   });
 
+  test('measures that time from the last update, and not from the final restart', () => {
+    const finals = [read('a', 'x', 1), read('b', 'x', 1)];
+    const history = nodeHistory(write('a', 'x', 1), read('b', 'x', null), ...finals, heal, ...finals).map((one) =>
+      one.process === 'nemesis' ? { ...one, f: 'stop-kill', value: { shape: 'final-restart' } } : one,
+    );
+    expect(convergence().check(history).tookMs).toEqual({ atLeast: 1, atMost: 6 });
+  });
+
   test('does not count a node as converged before it reverts to an old value', () => {
     // b had the final answer at 5 ms, an old one at 6 ms, and the final one again at 9 ms.
     const { tookMs } = judge(
