@@ -32,14 +32,15 @@ export function* leaveOut(events: readonly Event[], attempt: Attempt): Generator
  * attempt.
  */
 export function* shrink(space: Space, finding: Finding): Generator<Finding, void> {
-  let best = finding;
+  // A search checks invariants only at the end of a run, so one may have broken before its finding.
+  let best = firstBroken(space, finding.events) ?? finding;
   const attempt: Attempt = (events) => {
     const found = firstBroken(space, events);
-    if (found === null || found.check !== finding.check || found.events.length > best.events.length) return null;
+    if (found === null || found.check !== best.check || found.events.length > best.events.length) return null;
     best = found;
     return found.events;
   };
-  for (const _ of leaveOut(finding.events, attempt)) yield best;
+  for (const _ of leaveOut(best.events, attempt)) yield best;
   for (let at = best.events.length - 1; at >= 0; at--) {
     const event = best.events[at] ?? 0;
     if (isLost(event)) attempt(best.events.with(at, event - lost));

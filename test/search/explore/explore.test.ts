@@ -113,6 +113,9 @@ it('random walks also find the bugs in Paxos', async () => {
   const { space, system } = await explored('paxos', 'own-value', 3);
   const found = [...randomWalks(space, unbounded, new Run(space))].at(-1);
   await confirmed(space, system, 'own-value', found?.finding ?? null);
+  // A walk may go on past a broken invariant, until another check fails.
+  const later = found?.finding && { ...found.finding, check: 'crashes' };
+  await confirmed(space, system, 'own-value', later ?? null);
 });
 
 it(
