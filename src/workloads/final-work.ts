@@ -3,7 +3,7 @@
  * queue.
  */
 
-import type { Generator } from './generator/generator.ts';
+import type { Generator, Thread } from './generator/generator.ts';
 import type { Operation, Process } from '../history/operation.ts';
 import type { What } from './mix.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
@@ -53,9 +53,14 @@ interface Job<State> {
   readonly notBefore: number;
   /** The positions of the nodes that it avoids. */
   readonly failedAt: readonly number[];
+  /**
+   * The threads that get a second attempt before others get one. After a restart, the first call of each idle client may only
+   * find that its connection is gone, so taking turns would fail once for each client.
+   */
+  readonly failedOnce: readonly number[];
 }
 
-const unstarted = { since: Infinity, attempts: 0, notBefore: 0, failedAt: [] } as const;
+const unstarted = { since: Infinity, attempts: 0, notBefore: 0, failedAt: [], failedOnce: [] } as const;
 
 /** For `failoverNodes`. The clients of a protocol fail over by themselves. */
 export const failoverNodesOf = ({ isServer = false, nodes, concurrency }: WorkloadOptions): number | undefined =>
@@ -123,11 +128,11 @@ function working<State>(
   const self: Generator = {
     next({ free, processOf, time }) {
       if (waiting.length + busy.size === 0) return { kind: 'done' };
-      const threadFor = ({ state, failedAt }: Job<State>) =>
-        free.find(
-          (thread) =>
-            thread !== 'nemesis' && !failedAt.includes(thread % failoverNodes) && work.isFor?.(state, thread) !== false,
-        );
+      const threadFor = ({ state, failedAt, failedOnce }: Job<State>) => {
+        const fits = (thread: Thread): boolean =>
+          thread !== 'nemesis' && !failedAt.includes(thread % failoverNodes) && work.isFor?.(state, thread) !== false;
+        return failedOnce.find((thread) => free.includes(thread) && fits(thread)) ?? free.find(fits);
+      };
       let soonest: Job<State> | undefined;
       for (const job of waiting)
         if ((soonest === undefined || job.notBefore < soonest.notBefore) && threadFor(job) !== undefined) soonest = job;
@@ -167,10 +172,12 @@ function working<State>(
         const abandoned = [...sequel.abandoned, { ...job, state, since: Infinity, attempts: 0, failedAt: [] }];
         return working(work, waiting, others, { ...sequel, abandoned });
       }
-      const node = Number(threadOf(context, event.process)) % failoverNodes;
-      const failed = event.type === 'ok' ? job.failedAt : [...job.failedAt, node];
+      const thread = Number(threadOf(context, event.process));
+      const failed = event.type === 'ok' ? job.failedAt : [...job.failedAt, thread % failoverNodes];
       const failedAt = failed.length < failoverNodes ? failed : [];
-      const next = { ...job, state, since, attempts, failedAt, notBefore: event.time + rest * 1e9 };
+      const isRetried = work.failoverNodes !== undefined && event.type !== 'ok' && !job.failedOnce.includes(thread);
+      const failedOnce = isRetried ? [...job.failedOnce, thread] : job.failedOnce.filter((one) => one !== thread);
+      const next = { ...job, state, since, attempts, failedAt, failedOnce, notBefore: event.time + rest * 1e9 };
       return working(work, [...waiting, next], others, sequel);
     },
   };

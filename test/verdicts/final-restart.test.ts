@@ -56,6 +56,14 @@ it('a wrong log shows only with the final restart, and that failure replays and 
   expect(shrunk.plan.course.operations.map(({ f }) => f)).toEqual(['append', 'read']);
 });
 
+it('the connections that the restart has closed are no outage, however many clients are idle', async () => {
+  const { outcome } = await calmRun(define('sizes: [1], recoversWithinS: 2'), { concurrency: 20, rate: 60 });
+  const { history, failures } = outcome;
+  const calls = history.slice(history.findLastIndex(({ process }) => process === 'nemesis') + 1);
+  expect(calls.slice(0, 4).map(({ type }) => type)).toEqual(['invoke', 'fail', 'invoke', 'ok']);
+  expect(failures).toEqual([]);
+});
+
 it.each<readonly [string, string, Shape, readonly string[]]>([
   ['kill', '', 'standbys', ['kill n1 n2 n3']],
   ['power', '', 'equal', ['power n1 n2 n3']],
