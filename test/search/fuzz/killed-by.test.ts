@@ -70,6 +70,7 @@ const seedsMax = 60;
 /** Seeds to try first, where the search from 1 takes long. */
 const knownSeeds: Readonly<Record<string, readonly number[]>> = {
   'drops-what-is-read': [228],
+  'heard-when-sent': [86, 97],
   'any-heartbeat': [86, 223],
 };
 
