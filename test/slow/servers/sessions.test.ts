@@ -27,7 +27,7 @@ it.for([
 it.for([
   ['postgres-standbys', { wait: false }],
   ['mongodb-sessions', { sessions: false }],
-  ['mongodb-sessions', { w: 1, read: 'local', mayLose: true }],
+  ['mongodb-sessions', { w: 1, read: 'local' }],
 ] as const)('%s is not causally consistent with %j', { timeout }, async ([example, settings]) => {
   const run = await lastRun(example, { settings, ...untilFound });
   expect(run?.valid, JSON.stringify(run)).toBe(false);
