@@ -13,6 +13,7 @@ import { nightlyWorkflowOf } from './workflow.ts';
 const root = temporaryFolder('ten-nights');
 
 const runs = (count: number, allowKnown = true) => ({ config: { jobs: 1, seeds: `1..${count}`, allowKnown } });
+const runsWith = (faults: string, count: number) => ({ config: { ...runs(count).config, faults } });
 
 it('each of ten nights has the right status, exit code and commit', { timeout: 7_200_000 }, async () => {
   const store = createQuorumStore(join(root, 'quorum'));
@@ -52,13 +53,14 @@ it('each of ten nights has the right status, exit code and commit', { timeout: 7
   commit('remove the assertion');
   plant('NO_WRITE_BACK');
   commit('skip the write-back');
-  await expectNight(runs(8), ['new', 'fixed'], 1, 'skip the write-back');
+  // Few runs show this bug, and most of those have lost packets.
+  await expectNight(runsWith('packet', 16), ['new', 'fixed'], 1, 'skip the write-back');
 
   edit('system.ts', 'sizes: [3]', 'sizes: [5]');
   commit('use five nodes');
   plant('NO_WRITE_BACK', 'SMALL_QUORUM');
   commit('wait for two replies');
-  await expectNight(runs(4), ['new', 'known'], 1, 'wait for two replies');
+  await expectNight(runsWith('partition', 4), ['new', 'known'], 1, 'wait for two replies');
 
   plant();
   commit('fix both bugs');
