@@ -53,7 +53,10 @@ it('a wrong log shows only with the final restart, and that failure replays and 
     onProgress: () => undefined,
   });
   expect(shrunk.plan.course.faults).toMatchObject([{ kind: 'kill', node: 'n1' }]);
-  expect(shrunk.plan.course.operations.map(({ f }) => f)).toEqual(['append', 'read']);
+  const { operations } = shrunk.plan.course;
+  // The client that has appended needs one more call, to find that its connection is gone.
+  const reads = operations[0]?.thread === operations.at(-1)?.thread ? ['read', 'read'] : ['read'];
+  expect(operations.map(({ f }) => f)).toEqual(['append', ...reads]);
 });
 
 it('the connections that the restart has closed are no outage, however many clients are idle', async () => {
