@@ -8,7 +8,7 @@ import { history, type Line } from './build.ts';
 import { subsetSum, wrongRead } from './linearizability/hard.ts';
 
 describe('the time budget', () => {
-  test('holds for a history that would take far longer', () => {
+  test('holds for a history that would take far longer', { tags: ['long'] }, () => {
     // Time passes with the work: a microsecond for each step of the model.
     let steps = 0;
     const now = (): number => steps / 1000;
@@ -52,7 +52,7 @@ describe('the time budget', () => {
 });
 
 describe('the memory budget', () => {
-  test('makes the largest part unknown when it is exceeded', () => {
+  test('makes the largest part unknown when it is exceeded', { tags: ['long'] }, () => {
     const checker = linearizable(counter, { budgetMs: 60_000, memoryBudgetBytes: 20_000_000 });
     expect(checker.check(history(...subsetSum('x'), ...wrongRead('y')))).toMatchObject({
       valid: false,

@@ -122,6 +122,7 @@ describe('every shape of every fault, on a simulated Raft', () => {
 
   it.each(everyShape.filter(({ n, shape }) => n === 5 && shape !== 'unseat' && shape !== 'last-words'))(
     '$name $shape is measured even if it is brief',
+    { tags: ['long'] },
     async ({ name, shape }) => {
       const plan = kindOf(name).draw(random(4), nodesOf(5), shape);
       // An immediate power cut tears a record only if one is being written.
@@ -205,62 +206,66 @@ it('the effect on a slow but idle node is unknown, not absent', async () => {
   });
 });
 
-it.each([1, 2, 3])('a long schedule of overlapping faults has effects, and is fully undone (seed %d)', async (seed) => {
-  const cluster = simulatedCluster({
-    deployment: { system: raft, module: '', mutant: null, settings: { snapshotEvery: 50 } },
-    runId: 'test',
-    nodes: nodesOf(5),
-    seed,
-    directory: null,
-  });
-  const { nodes, clock } = cluster;
-  const { capabilities } = cluster.faults;
-  const faults = schedule({
-    seed,
-    faults: faultKinds.filter(({ shapes }) => shapes(nodes, simulatorCapabilities).length > 0),
-    intervalMs: 1500,
-    timeLimitMs: 60_000,
-    nodes,
-    capabilities,
-    damageMax: 2,
-  });
-  const evidence: Ended[] = [];
-  await cluster.drive(async () => {
-    await cluster.start();
-    const startMs = clock.now();
-    let writing = true;
-    const writers = nodes.map(async (home) => {
-      const client = protocolClient(cluster, home);
-      for (let value = 1; writing; value++) {
-        await client.command({ f: 'write', key: 'k', value });
-        await clock.sleep(20);
-      }
+it.each([1, 2, 3])(
+  'a long schedule of overlapping faults has effects, and is fully undone (seed %d)',
+  { tags: ['long'] },
+  async (seed) => {
+    const cluster = simulatedCluster({
+      deployment: { system: raft, module: '', mutant: null, settings: { snapshotEvery: 50 } },
+      runId: 'test',
+      nodes: nodesOf(5),
+      seed,
+      directory: null,
     });
-    const made = makeNemesis(nemesisTarget(cluster.faults), faultKinds, faults);
-    const operations = faults
-      .flatMap(({ id, kind, atMs, forMs }) => [
-        { at: atMs, f: `start-${kind}`, value: { id } },
-        { at: atMs + forMs, f: `stop-${kind}`, value: { id } },
-      ])
-      .sort((a, b) => a.at - b.at);
-    for (const { at, f, value } of operations) {
-      await clock.sleep(Math.max(0, startMs + at - clock.now()));
-      const done = await made.invoke({ f, value });
-      expect([f, value, done.error]).toEqual([f, value, undefined]);
-      if (f.startsWith('stop')) evidence.push(done.value as Ended);
-    }
-    const healed = await made.heal();
-    expect(healed).toMatchObject({ silent: [], errors: [] });
-    expect(healed.lost ?? []).toEqual(damagedBy(faults, faultKinds).toSorted());
-    writing = false;
-    await Promise.all(writers);
-  });
-  expect(evidence).toHaveLength(faults.length);
-  expect(evidence.filter((ended) => ended.evidence.effect === 'absent')).toEqual([]);
-  expect(evidence.filter((ended) => ended.evidence.effect === 'observed').length / evidence.length).toBeGreaterThan(
-    0.6,
-  );
-});
+    const { nodes, clock } = cluster;
+    const { capabilities } = cluster.faults;
+    const faults = schedule({
+      seed,
+      faults: faultKinds.filter(({ shapes }) => shapes(nodes, simulatorCapabilities).length > 0),
+      intervalMs: 1500,
+      timeLimitMs: 60_000,
+      nodes,
+      capabilities,
+      damageMax: 2,
+    });
+    const evidence: Ended[] = [];
+    await cluster.drive(async () => {
+      await cluster.start();
+      const startMs = clock.now();
+      let writing = true;
+      const writers = nodes.map(async (home) => {
+        const client = protocolClient(cluster, home);
+        for (let value = 1; writing; value++) {
+          await client.command({ f: 'write', key: 'k', value });
+          await clock.sleep(20);
+        }
+      });
+      const made = makeNemesis(nemesisTarget(cluster.faults), faultKinds, faults);
+      const operations = faults
+        .flatMap(({ id, kind, atMs, forMs }) => [
+          { at: atMs, f: `start-${kind}`, value: { id } },
+          { at: atMs + forMs, f: `stop-${kind}`, value: { id } },
+        ])
+        .sort((a, b) => a.at - b.at);
+      for (const { at, f, value } of operations) {
+        await clock.sleep(Math.max(0, startMs + at - clock.now()));
+        const done = await made.invoke({ f, value });
+        expect([f, value, done.error]).toEqual([f, value, undefined]);
+        if (f.startsWith('stop')) evidence.push(done.value as Ended);
+      }
+      const healed = await made.heal();
+      expect(healed).toMatchObject({ silent: [], errors: [] });
+      expect(healed.lost ?? []).toEqual(damagedBy(faults, faultKinds).toSorted());
+      writing = false;
+      await Promise.all(writers);
+    });
+    expect(evidence).toHaveLength(faults.length);
+    expect(evidence.filter((ended) => ended.evidence.effect === 'absent')).toEqual([]);
+    expect(evidence.filter((ended) => ended.evidence.effect === 'observed').length / evidence.length).toBeGreaterThan(
+      0.6,
+    );
+  },
+);
 
 it('a real cluster does not wait long for idle disks once another has stalled', async () => {
   const cluster = simulatedCluster({

@@ -50,7 +50,7 @@ const cellTest = (
 const amount = { arguments: [fc.integer({ min: 1, max: 5 })] as const };
 
 describe('a correct object', () => {
-  test('passes a thousand schedules under its lock', async () => {
+  test('passes a thousand schedules under its lock', { tags: ['long'] }, async () => {
     const result = await checkConcurrent({
       create: lockedAccount,
       operations: {

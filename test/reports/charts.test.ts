@@ -148,7 +148,7 @@ describe('clock offsets', () => {
   });
 });
 
-it('the overview of nights plots the newest failures, and links to their reports', async () => {
+it('the overview of nights plots the newest failures, and links to their reports', { tags: ['long'] }, async () => {
   const [nights, charts] = [badYear(), new PageCharts()];
   const summary = summariseNight(nights, new Map(nights.failures.map(({ id }) => [id, { report: 'a/report.html' }])));
   const page = await charts.drawInto(

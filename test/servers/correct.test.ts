@@ -44,10 +44,14 @@ describe('a correct server', () => {
     expect(await run(name, { nodes: protocols.has(name) ? 3 : 1 })).toMatchObject(valid);
   });
 
-  it.each(['mutex', 'locks', 'semaphore', 'barrier', 'tasks'])('is valid under %s with pauses', async (name) => {
-    const paused = { faults: ['pause'], faultIntervalS: 3, timeLimitS: 10, rate: 12 };
-    expect(await run(name, paused)).toMatchObject(valid);
-  });
+  it.each(['mutex', 'locks', 'semaphore', 'barrier', 'tasks'])(
+    'is valid under %s with pauses',
+    { tags: ['long'] },
+    async (name) => {
+      const paused = { faults: ['pause'], faultIntervalS: 3, timeLimitS: 10, rate: 12 };
+      expect(await run(name, paused)).toMatchObject(valid);
+    },
+  );
 
   it('is refused only under the workloads that depend on the requests of a protocol', () => {
     const names = refused.map(({ name }) => name);

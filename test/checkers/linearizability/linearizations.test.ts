@@ -31,25 +31,29 @@ describe('the option linearization', () => {
     expect(checkLinearizable(stackHistory(1, { count: 10 }), ownStack)).not.toHaveProperty('linearizations');
   });
 
-  it.each([1, 4])('gives each key a valid order of all results before its failure, with %i events a tick', (tick) => {
-    const verdicts = new Set<boolean>();
-    for (let seed = 0; seed < 25; seed++) {
-      const history = stackHistory(seed, { count: 30, keys: 2, timeouts: 0.05, staleAfter: 20, tick });
-      const { linearizations = [], failures } = check(history);
-      expect(JSON.parse(JSON.stringify(linearizations))).toStrictEqual(linearizations);
-      expect(linearizations).toHaveLength(2);
-      for (const order of linearizations) {
-        const failure = failures.find(({ key }) => key === order.key);
-        const end = failure?.completion ?? Infinity;
-        const returned = history.filter(({ key, type, index }) => key === order.key && type === 'ok' && index < end);
-        expect(wrongSteps(history, order)).toEqual([]);
-        expect(order.steps.filter(({ isOpen }) => !isOpen)).toHaveLength(returned.length);
-        expect(order.failed?.operation).toBe(failure?.invocation);
-        verdicts.add(order.valid);
+  it.each([1, 4])(
+    'gives each key a valid order of all results before its failure, with %i events a tick',
+    { tags: ['long'] },
+    (tick) => {
+      const verdicts = new Set<boolean>();
+      for (let seed = 0; seed < 25; seed++) {
+        const history = stackHistory(seed, { count: 30, keys: 2, timeouts: 0.05, staleAfter: 20, tick });
+        const { linearizations = [], failures } = check(history);
+        expect(JSON.parse(JSON.stringify(linearizations))).toStrictEqual(linearizations);
+        expect(linearizations).toHaveLength(2);
+        for (const order of linearizations) {
+          const failure = failures.find(({ key }) => key === order.key);
+          const end = failure?.completion ?? Infinity;
+          const returned = history.filter(({ key, type, index }) => key === order.key && type === 'ok' && index < end);
+          expect(wrongSteps(history, order)).toEqual([]);
+          expect(order.steps.filter(({ isOpen }) => !isOpen)).toHaveLength(returned.length);
+          expect(order.failed?.operation).toBe(failure?.invocation);
+          verdicts.add(order.valid);
+        }
       }
-    }
-    expect(verdicts.size).toBe(2);
-  });
+      expect(verdicts.size).toBe(2);
+    },
+  );
 
   it('keeps the first steps of valid keys and the last of invalid ones, within its limits', () => {
     const history = stackHistory(1, { count: 6000, keys: 25, staleAfter: 5985 });

@@ -87,7 +87,7 @@ describe('an id that is handed out twice', () => {
   });
 });
 
-describe('a valid history with too many orders to try is not called invalid', () => {
+describe('a valid history with too many orders to try is not called invalid', { tags: ['long'] }, () => {
   class Log {
     readonly size: number;
     readonly #ids: readonly Json[];

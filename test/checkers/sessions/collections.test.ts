@@ -109,21 +109,25 @@ function bruteForce(type: CollectionType, given: readonly Call[]) {
 }
 
 describe.each(['set', 'list'] as const)('the models of a %s', (type) => {
-  it('agree with brute force, and each step of an explanation begins where the last one ended', () => {
-    const seen = new Set<string>();
-    const property = fc.property(histories, (calls) => {
-      const check = collectionChecks(columnsFor(type, calls), type, Infinity);
-      const expected = bruteForce(type, calls);
-      expect(expected.map(([model]) => [model, check(model).valid])).toEqual(expected);
-      for (const { pattern, steps } of expected.flatMap(([model]) => check(model).explanations ?? [])) {
-        seen.add(pattern);
-        expect(steps.slice(1).every(({ arrow }, i) => arrow.from === steps[i]?.arrow.to)).toBe(true);
-      }
-    });
-    fc.assert(property, { seed: 1, numRuns: Math.max(1500, rounds(10_000)) });
-    // Each pattern has occurred. Only lists have CyclicCF.
-    expect(seen.size).toBe(type === 'set' ? 8 : 9);
-  });
+  it(
+    'agree with brute force, and each step of an explanation begins where the last one ended',
+    { tags: ['long'] },
+    () => {
+      const seen = new Set<string>();
+      const property = fc.property(histories, (calls) => {
+        const check = collectionChecks(columnsFor(type, calls), type, Infinity);
+        const expected = bruteForce(type, calls);
+        expect(expected.map(([model]) => [model, check(model).valid])).toEqual(expected);
+        for (const { pattern, steps } of expected.flatMap(([model]) => check(model).explanations ?? [])) {
+          seen.add(pattern);
+          expect(steps.slice(1).every(({ arrow }, i) => arrow.from === steps[i]?.arrow.to)).toBe(true);
+        }
+      });
+      fc.assert(property, { seed: 1, numRuns: Math.max(1500, rounds(10_000)) });
+      // Each pattern has occurred. Only lists have CyclicCF.
+      expect(seen.size).toBe(type === 'set' ? 8 : 9);
+    },
+  );
 
   it('find a dependency through three sessions, which breaks no session guarantee', () => {
     const columns = columnsFor(type, [

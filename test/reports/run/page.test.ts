@@ -276,23 +276,27 @@ describe('hostile values', () => {
 });
 
 describe('charts', () => {
-  it('leave the page of 60,000 operations under 1.5 MB, with so few elements that it opens at once', async () => {
-    const run = sampleRun({ stale: true, ratePerS: 2_400 });
-    const { length } = run.history;
-    // Three minutes of it, one after the other.
-    const history = [0, 1, 2].flatMap((minute) =>
-      run.history.map((operation) => ({
-        ...operation,
-        index: operation.index + minute * length,
-        process: typeof operation.process === 'number' ? operation.process + 1_000 * minute : operation.process,
-        time: operation.time + minute * 60e9,
-      })),
-    );
-    expect(history.length).toBeGreaterThan(120_000);
-    const page = await renderReport({ ...run, history });
-    expect(Buffer.byteLength(page)).toBeLessThan(1.5e6);
-    expect(page.match(/<[a-z]/g)?.length).toBeLessThan(20_000);
-  });
+  it(
+    'leave the page of 60,000 operations under 1.5 MB, with so few elements that it opens at once',
+    { tags: ['long'] },
+    async () => {
+      const run = sampleRun({ stale: true, ratePerS: 2_400 });
+      const { length } = run.history;
+      // Three minutes of it, one after the other.
+      const history = [0, 1, 2].flatMap((minute) =>
+        run.history.map((operation) => ({
+          ...operation,
+          index: operation.index + minute * length,
+          process: typeof operation.process === 'number' ? operation.process + 1_000 * minute : operation.process,
+          time: operation.time + minute * 60e9,
+        })),
+      );
+      expect(history.length).toBeGreaterThan(120_000);
+      const page = await renderReport({ ...run, history });
+      expect(Buffer.byteLength(page)).toBeLessThan(1.5e6);
+      expect(page.match(/<[a-z]/g)?.length).toBeLessThan(20_000);
+    },
+  );
 });
 
 describe('the report of an imported history', () => {

@@ -96,18 +96,22 @@ it('invariants observe a request before its response', async () => {
   expect(answers).toBeGreaterThan(0);
 });
 
-it('Raft elects one leader per term with any two deviations, unless nodes forget their votes', async () => {
-  const { space } = await explored('raft', null, 0);
-  expect(until(deviations(space, unbounded), 2)).toMatchObject({ finding: null, bound: 2 });
-  expect(compareMerged(space.table, 100).difference).toBeNull();
-  const forgetful = await explored('raft', 'forget-vote', 0);
-  await confirmed(
-    forgetful.space,
-    forgetful.system,
-    'forget-vote',
-    until(deviations(forgetful.space, unbounded), 2).finding,
-  );
-});
+it(
+  'Raft elects one leader per term with any two deviations, unless nodes forget their votes',
+  { tags: ['long'] },
+  async () => {
+    const { space } = await explored('raft', null, 0);
+    expect(until(deviations(space, unbounded), 2)).toMatchObject({ finding: null, bound: 2 });
+    expect(compareMerged(space.table, 100).difference).toBeNull();
+    const forgetful = await explored('raft', 'forget-vote', 0);
+    await confirmed(
+      forgetful.space,
+      forgetful.system,
+      'forget-vote',
+      until(deviations(forgetful.space, unbounded), 2).finding,
+    );
+  },
+);
 
 it('random walks also find the bugs in Paxos', async () => {
   const { space, system } = await explored('paxos', 'own-value', 3);

@@ -89,17 +89,25 @@ describe('switches', () => {
   });
   const usual = campaign(etcd, 40, failing);
 
-  it.each(Object.keys(layers))('a campaign without the layer %s has other plans, and they are valid', (layer) => {
-    const plans = campaign(without(layer), 40, failing);
-    expect(JSON.stringify(plans) === JSON.stringify(usual)).toBe(false);
-    for (const plan of plans) planFrom(JSON.parse(formatPlan(plan)), 'the plan');
-  });
+  it.each(Object.keys(layers))(
+    'a campaign without the layer %s has other plans, and they are valid',
+    { tags: ['long'] },
+    (layer) => {
+      const plans = campaign(without(layer), 40, failing);
+      expect(JSON.stringify(plans) === JSON.stringify(usual)).toBe(false);
+      for (const plan of plans) planFrom(JSON.parse(formatPlan(plan)), 'the plan');
+    },
+  );
 
-  it.each(['deposedLeader', 'holdThread', 'slowDisks', 'partition'])('no run has %s if it is off', (name) => {
-    const has = (options: typeof etcd) =>
-      range(1, 80).some((seed) => namesIn(planOfSeed(options, seed)).includes(`"${name}"`));
-    expect([has(etcd), has(without(name))]).toEqual([true, false]);
-  });
+  it.each(['deposedLeader', 'holdThread', 'slowDisks', 'partition'])(
+    'no run has %s if it is off',
+    { tags: ['long'] },
+    (name) => {
+      const has = (options: typeof etcd) =>
+        range(1, 80).some((seed) => namesIn(planOfSeed(options, seed)).includes(`"${name}"`));
+      expect([has(etcd), has(without(name))]).toEqual([true, false]);
+    },
+  );
 
   it('a misspelt name is an error', async () => {
     await expect(resolveFuzz({ system: 'raft', policy: { off: ['stering'] } })).rejects.toThrow(/"off".*steering/);

@@ -61,7 +61,7 @@ describe('shrinking a run that fails', () => {
   ] as const)(littleIsLeft, { tags: ['long'] }, leavesLittle);
   it.each([['raft', 'stale-read', 12]] as const)(littleIsLeft, { tags: ['long', 'exhaustive'] }, leavesLittle);
 
-  it('removes drawn settings, but none that the user chose', async () => {
+  it('removes drawn settings, but none that the user chose', { tags: ['long'] }, async () => {
     const plan = { ...(await simulate(planOf('raft', null, 1), subjectOf(planOf('raft', null, 1)))).listed() };
     const settings = { fixed: true, order: 'raft', level: 2 };
     const always = { classesOf: () => Promise.resolve(['always']), failure: 'always', ...patient };
@@ -73,7 +73,7 @@ describe('shrinking a run that fails', () => {
     expect((await shrinkPlan({ ...plan, settings }, protocolPasses, always)).plan.settings).toEqual({});
   });
 
-  it('preserves the failure class, and rejects a plan that does not show it', async () => {
+  it('preserves the failure class, and rejects a plan that does not show it', { tags: ['long'] }, async () => {
     const plan = planOf('raft', null, 1);
     const { listed } = await simulate(plan, subjectOf(plan));
     const asked = { classesOf, failure: 'linearizable', ...patient };

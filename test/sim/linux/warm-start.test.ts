@@ -71,16 +71,20 @@ describe.runIf(canCompile)('a start that seeds share', () => {
     writeArchive('a');
   });
 
-  it('is skipped across forks and exits, under any knobs, and gives the same run as a real one', async () => {
-    await runShared({ seed: 1 });
-    for (let seed = 2; seed < 10; seed++) {
-      const simulator = { ...drawKnobs(seed), os: {} };
-      const warm = await runShared({ seed, simulator });
-      expect(warm).toMatchObject({ letter: 'a', skipped: 3 });
-      forgetStarts();
-      expect(await runShared({ seed, simulator })).toEqual({ ...warm, skipped: 0 });
-    }
-  });
+  it(
+    'is skipped across forks and exits, under any knobs, and gives the same run as a real one',
+    { tags: ['long'] },
+    async () => {
+      await runShared({ seed: 1 });
+      for (let seed = 2; seed < 10; seed++) {
+        const simulator = { ...drawKnobs(seed), os: {} };
+        const warm = await runShared({ seed, simulator });
+        expect(warm).toMatchObject({ letter: 'a', skipped: 3 });
+        forgetStarts();
+        expect(await runShared({ seed, simulator })).toEqual({ ...warm, skipped: 0 });
+      }
+    },
+  );
 
   it('gives way to the seed and the knobs of the run', async () => {
     const one = await runShared({ seed: 2 });

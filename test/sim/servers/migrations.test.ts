@@ -1,14 +1,13 @@
 /** Migrations run before the nodes start, each once. */
 
-import { beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { scenario } from '../../../src/public/scenario.ts';
 import { postgres } from '../../../src/sim/servers/postgres.ts';
 import { simulatedTool } from '../../../src/sim/programs/tools.ts';
 import { system } from './migrated/migrated.clew.ts';
 
-beforeAll(() => postgres().simulated?.load?.({}));
-
 it("Prisma's migrations are applied in order, by one node", { tags: ['long'] }, async () => {
+  await postgres().simulated?.load?.({});
   await scenario({ system, nodes: 2 }, async (t) => {
     await t.client('anna').look().isAcknowledged();
     await t.client('ben').at(2).look().isAcknowledged();

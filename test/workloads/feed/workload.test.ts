@@ -67,7 +67,7 @@ it.each([
   [{ later: 'closes', positions: 'none' }, 'feed: unavailable'],
   [{ later: 'hangs', positions: 'none' }, 'feed: stalled'],
   [{ later: 'compacts' }, 'feed: unrequested-compaction'],
-])('a run with %j fails as %s', async (settings, failure) => {
+])('a run with %j fails as %s', { tags: ['long'] }, async (settings, failure) => {
   const classesOf = async (seed: number) => (await run(settings, seed)).failures.map(classOf);
   await searchSeeds(seeds, classesOf, (classes) => classes.includes(failure));
 });
@@ -77,7 +77,7 @@ it.each([
   [{ positions: 'wide' }, { status: 'passed' }],
   [{ later: 'ends-after-each' }, { status: 'passed' }],
   [{ later: 'refuses' }, { status: 'not-checked', reason: 'n1 refused watches after the faults' }],
-])('a run with %j has no failure, and its final state is %j', async (settings, check) => {
+])('a run with %j has no failure, and its final state is %j', { tags: ['long'] }, async (settings, check) => {
   const { failures, history } = await run(settings);
   expect(failures).toEqual([]);
   expect(dataChecker('feed').check(history).checks).toMatchObject([check]);

@@ -76,7 +76,7 @@ describe("the window of a failure under a user's model", () => {
     ['concurrent calls', { clients: 5 }],
     ['timeouts', { clients: 5, timeouts: 0.1 }],
     ['a coarse clock', { clients: 4, tick: 4 }],
-  ])('has the states that brute force finds, with %s', (_, options) => {
+  ])('has the states that brute force finds, with %s', { tags: ['long'] }, (_, options) => {
     const seen = { known: 0, several: 0 };
     for (let seed = 0; seed < 50; seed++) {
       const history = stackHistory(seed, { count: 15, staleAfter: 7, readsLate: true, ...options });
@@ -109,7 +109,7 @@ describe("the window of a failure under a user's model", () => {
         throw new TypeError('no output');
       },
     ],
-  ])('uses the recorded results if the model %s a call without one', (_, otherwise) => {
+  ])('uses the recorded results if the model %s a call without one', { tags: ['long'] }, (_, otherwise) => {
     const model: Model<string> = {
       ...ownStack,
       step: (state, call) => (call.output === null ? otherwise(state) : ownStack.step(state, call)),

@@ -107,7 +107,7 @@ describe.each(hard)('%s', (_name, model, width, call, reads, end) => {
   });
 });
 
-test('a search that is stopped at 2 MB holds at most 3 MB', () => {
+test('a search that is stopped at 2 MB holds at most 3 MB', { tags: ['long'] }, () => {
   const model = complete(register) as CompleteModel<unknown>;
   const part = crowd(
     model,
@@ -139,25 +139,29 @@ test('a read of an unreachable state is refuted without trying all orders', () =
   expect(way.visited()).toBeLessThan(1000);
 });
 
-test.each(['ok', 'pending'] as const)('20,000 open writes cost no more than their number (%s)', (end) => {
-  const model = complete(register) as CompleteModel<unknown>;
-  const part = crowd(
-    model,
-    20_000,
-    (i) => ['write', i],
-    [
-      ['read', 19_999],
-      ['read', 5],
-    ],
-    end,
-  );
-  const way = search(model, part);
-  expect(way.advance(never)).toBe('valid');
-  expect(way.visited()).toBeLessThan(50_000);
-  expect([...way.witness().subarray(0, 4)].filter((place) => place >= 20_000)).toEqual([20_000, 20_001]);
-});
+test.each(['ok', 'pending'] as const)(
+  '20,000 open writes cost no more than their number (%s)',
+  { tags: ['long'] },
+  (end) => {
+    const model = complete(register) as CompleteModel<unknown>;
+    const part = crowd(
+      model,
+      20_000,
+      (i) => ['write', i],
+      [
+        ['read', 19_999],
+        ['read', 5],
+      ],
+      end,
+    );
+    const way = search(model, part);
+    expect(way.advance(never)).toBe('valid');
+    expect(way.visited()).toBeLessThan(50_000);
+    expect([...way.witness().subarray(0, 4)].filter((place) => place >= 20_000)).toEqual([20_000, 20_001]);
+  },
+);
 
-test('100,000 identical pending operations are just a count', () => {
+test('100,000 identical pending operations are just a count', { tags: ['long'] }, () => {
   const model = complete(counter) as CompleteModel<unknown>;
   const part = crowd(model, 100_000, () => ['add', 1], [['read', 30_000]], 'pending');
   const way = search(model, part);

@@ -130,7 +130,7 @@ describe.each(['fifo-queue', 'stack', 'priority-queue'] as const)('the method fo
     );
   });
 
-  it('can be stopped between the cases for sizes, and continues in the next time slice', () => {
+  it('can be stopped between the cases for sizes, and continues in the next time slice', { tags: ['long'] }, () => {
     const rng = random(1, name);
     const names = Array.from({ length: 2000 }, (_, i) => (i % 500 === 499 ? 'size' : rng.pick(peeks)));
     const calls = drawCalls(name, rng, { names, init: [], width: 10, unknown: 0, moved: 0 });
@@ -147,7 +147,7 @@ describe.each(['fifo-queue', 'stack', 'priority-queue'] as const)('the method fo
     ['many peeks', 0, false],
     ['many peeks and some timeouts', 0.01, false],
     ['many peeks and a few sizes', 0, true],
-  ])('decides 2,000 calls of ten clients with %s', (_what, unknown, hasSizes) => {
+  ])('decides 2,000 calls of ten clients with %s', { tags: ['long'] }, (_what, unknown, hasSizes) => {
     const rng = random(1, name);
     const names = Array.from({ length: 2000 }, (_, i) => (hasSizes && i % 500 === 499 ? 'size' : rng.pick(peeks)));
     const calls = drawCalls(name, rng, { names, init: [], width: 10, unknown, moved: 0 });

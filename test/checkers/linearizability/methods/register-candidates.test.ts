@@ -96,6 +96,7 @@ test.each<[string, Trial<Json>]>([
 
 test.each(Object.entries(longerTrials))(
   'a block is admitted exactly if it fits, among many chains: %s',
+  { tags: ['long'] },
   (name, trial) => {
     // Many of these histories clash from the start, and give no case.
     const { admitted, refused, tooMany } = compare(trial, rounds(400), name, rounds(8));

@@ -22,8 +22,11 @@ async function firstFailure(traitor: string, mutant: string | null, runs: number
 
 describe('PBFT', () => {
   const survives = async (traitor: string): Promise<void> => expect(await firstFailure(traitor, null, 3)).toBeNull();
-  it.each(['twins', 'silent'])('survives a replica of the kind %s', survives);
-  it.each(['equivocator', 'forger'])('survives a replica of the kind %s', { tags: ['long'] }, survives);
+  it.each(['twins', 'silent', 'equivocator', 'forger'])(
+    'survives a replica of the kind %s',
+    { tags: ['long'] },
+    survives,
+  );
 });
 
 describe('PBFT would not survive if replicas', () => {
