@@ -48,6 +48,7 @@ describe.skipIf(process.getuid?.() !== 0)('real servers', () => {
   );
 
   it.skipIf(missingProgram(etcdLocks) !== null)('a lock of etcd has one holder while its lease lasts', async () => {
-    await validRun('etcd-locks', { workload: 'mutex', faults: ['pause:one'], faultIntervalS: 6 });
+    // Not a pause: after one, a deposed leader of etcd 3.4.23 revokes leases that were just renewed (etcd's issue 15247).
+    await validRun('etcd-locks', { workload: 'mutex', faults: ['kill:leader'], faultIntervalS: 6 });
   });
 });
