@@ -1,5 +1,5 @@
 // nats-server 2.15.3. Mended in: none.
-// Needs `nats-server` 2.10 or later, or else Go, and the right to attach strace, which only delays a write.
+// Needs `nats-server` 2.14 or later, or else Go, and the right to attach strace, which only delays a write.
 // With `--control` a write to the Raft log hangs instead.
 import { globSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';

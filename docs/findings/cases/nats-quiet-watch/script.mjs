@@ -1,5 +1,5 @@
 // @nats-io/kv 3.4.0. Mended in: none.
-// Needs `nats-server` 2.10 or later, or else Go.
+// Needs `nats-server` 2.14 or later, or else Go.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kvm } from '@nats-io/kv';
 import { connect } from '@nats-io/transport-node';

@@ -1,5 +1,5 @@
 // nats-server 2.14.10. Mended in: none.
-// Needs `nats-server` 2.10 or later, or else Go.
+// Needs `nats-server` 2.14 or later, or else Go.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until, verdict } from '../servers.mjs';
 import { hold, leaderAt, servers } from './cluster.mjs';

@@ -12,8 +12,9 @@ process.on('exit', () => {
 });
 
 function serverProgram() {
-  // Before 2.10 a pair of servers had only one connection.
-  if (/v2\.\d\d/.test(spawnSync('nats-server', ['-v']).stdout ?? '')) return 'nats-server';
+  // Older servers lack some of the bugs, so a script would report that the guarantee holds.
+  const minor = /v2\.(\d+)/.exec(spawnSync('nats-server', ['-v']).stdout ?? '')?.[1];
+  if (Number(minor) >= 14) return 'nats-server';
   const env = { ...process.env, GOBIN: folder };
   execFileSync('go', ['install', 'github.com/nats-io/nats-server/v2@v2.14.10'], { env, stdio: 'ignore' });
   return join(folder, 'nats-server');
