@@ -47,7 +47,8 @@ test.each<[string, Trial<Json>, number]>([
   ...Object.entries(longerTrials).map(([name, trial]): [string, Trial<Json>, number] => [
     `longer, ${name}`,
     trial,
-    100,
+    // Only a tenth of these histories need rounds. In a small sample, one costly history would decide the mean.
+    name.startsWith('failing cas') ? 400 : 100,
   ]),
 ])('rounds alone decide nearly all histories, with few arrangements: %s', (name, trial, count) => {
   const { valid, invalid, open, arrangements } = tally(trial, rounds(5 * count), name);
