@@ -4,7 +4,7 @@
 const ours = '^(src|nemesis|checkers|systems|reports|bench|test)/';
 const core = '^src/core/';
 const systemApi =
-  '^systems/((protocol|server|define|definition|server-node|fault-commands|feed|refused|bad-disk|roles|groups|operator|version-phases|sql-statement|test-suite)\\.ts$|operations/)';
+  '^systems/((protocol|server|define|definition|server-node|fault-commands|feed|refused|bad-disk|roles|groups|operator|version-phases|sql-statement|test-suite|own-parts|workload-client)\\.ts$|operations/)';
 /** The table that says how troubles are written down and told. */
 const troubles = '^nemesis/target/troubles\\.ts$';
 /** What judges and draws one kind of data. What judges a service's own operations calls its developer's class. */

@@ -32,14 +32,14 @@ export function withDistinctNames(checkers: readonly Checker[]): readonly Checke
   return checkers.map((checker) => {
     const name = freeName(checker.name, taken);
     taken.push(name);
-    return name === checker.name ? checker : renamed(checker, name);
+    return name === checker.name ? checker : { ...copyOf(checker), name };
   });
 }
 
 /** A checker may be an instance of a class, whose methods a copy would lack. */
-const renamed = (checker: Checker, name: string): Checker => ({
+export const copyOf = (checker: Checker): Checker => ({
   ...checker,
-  name,
+  name: checker.name,
   ...(!takesCompact(checker) && { check: checker.check.bind(checker) }),
   ...(checker.summary && { summary: checker.summary.bind(checker) }),
   ...(checker.watch && { watch: checker.watch.bind(checker) }),

@@ -63,7 +63,11 @@ export type FaultBearer = Pick<System, 'traitors' | 'moves' | 'budget' | 'advers
   Administered &
   Needing &
   Upgradable &
-  Pick<ServerSystem, 'faultCommands' | 'damage' | 'badDisk' | 'excludedFaults'> & { readonly runsGo?: boolean };
+  Pick<ServerSystem, 'faultCommands' | 'damage' | 'badDisk' | 'excludedFaults'> & {
+    readonly runsGo?: boolean;
+    /** The user's faults that a loaded definition holds. */
+    readonly ownFaults?: readonly FaultKind[];
+  };
 
 function adaptedTo({ needs, maxClockSkewMs }: FaultBearer, kind: FaultKind): FaultKind {
   if (kind === kill && needs !== undefined) return killBeside(Object.keys(needs));
@@ -94,6 +98,7 @@ export const faultKindsOf = (system: FaultBearer): readonly FaultKind[] =>
     ...((system.damage ?? system.badDisk) === undefined ? [] : [damage]),
     ...(system.runsGo === true || runsGo(system) ? [stall(Object.keys(system.needs ?? {}))] : []),
     ...definedFaults(system),
+    ...(system.ownFaults ?? []),
   ].map((kind) => sparing(kind, system));
 
 /** The faults that apply to services but not to protocols. `needed` names the service's dependencies. */

@@ -11,6 +11,9 @@ import type { Json, NodeId } from '../systems/protocol.ts';
 import { messageOf, RunError } from '../src/core/errors.ts';
 import { omitUndefined } from '../src/core/omit-undefined.ts';
 import { messageWithPlace } from '../src/core/user-code.ts';
+import { fieldsOf, listOf } from '../src/core/json.ts';
+import { any } from '../src/workloads/generator/choice.ts';
+import { aimedAt, playScript } from './scripts/play.ts';
 import { scheduled } from '../src/workloads/generator/time.ts';
 import { baseName, faultStep } from '../src/history/nemesis-record.ts';
 import type { Generator, Invocation } from '../src/workloads/generator/generator.ts';
@@ -54,8 +57,8 @@ export type Healed = {
 };
 
 export interface Nemesis {
-  /** The operations of the schedule at their times; ends by itself, and does not heal. */
-  generator(): Generator;
+  /** The operations of the schedule at their times; ends by itself, and does not heal. A script begins no round that would outlast `untilMs`. */
+  generator(untilMs?: number): Generator;
   /**
    * Adds a fault that is in no schedule, and returns the id with which operations start and stop it. Without `isMeasured`
    * its end does not wait for an effect, and only samples can show one.
@@ -96,6 +99,25 @@ const isShownBySamples = (kind: string, { shape }: FaultPlan): boolean =>
 /** How long healing waits for nodes to respond. */
 const healTimeoutMs = 15_000;
 
+function generatorOf(schedule: readonly ScheduledFault[], untilMs: number): ReturnType<Nemesis['generator']> {
+  const { timed = [], scripted } = Object.groupBy(schedule, ({ step }) => (step === undefined ? 'timed' : 'scripted'));
+  const atTimes = scheduled(
+    timed.flatMap(({ id, kind, atMs, forMs }) => [
+      { atMs, template: { f: `start-${kind}`, value: { id } } },
+      { atMs: atMs + forMs, template: { f: `stop-${kind}`, value: { id } } },
+    ]),
+  );
+  return scripted === undefined ? atTimes : any(playScript(scripted, untilMs), atTimes);
+}
+
+/** Applies the `at` of a script's step. `hit` are the nodes of the fault before it. */
+function aimed(fault: Fault, hit: readonly unknown[], kinds: readonly FaultKind[], target: NemesisTarget): Fault {
+  const at = fault.step?.at;
+  if (at === undefined) return fault;
+  const nodes = target.nodes.filter((node) => hit.includes(node) === (at === 'same'));
+  return { ...fault, plan: aimedAt(nodes, kindOf(kinds, fault.kind), fault.plan, target) };
+}
+
 /**
  * Runs a `schedule` whose faults are all among `kinds`. Without `measures` faults end exactly on time, and their effects
  * are unknown.
@@ -110,10 +132,13 @@ export function makeNemesis(
   const active = new Map<number, Active>();
   /** The errors of faults that failed to start. */
   const failed = new Map<number, string>();
+  /** The nodes that the latest fault has hit. */
+  let hit: readonly unknown[] = [];
 
   const start = async (fault: Fault): Promise<NemesisCompletion> => {
     const { id, kind, plan, isMeasured = true } = fault;
     const identity = { id, kind, shape: plan.shape };
+    byId.set(id, fault);
     try {
       const known = kindOf(kinds, kind);
       // A fault that nodes start with has affected them, whether or not they are up now.
@@ -123,6 +148,7 @@ export function makeNemesis(
       const applied = await known.apply(measures ? plan : endingOnTime(fault, nowMs?.()), sampling?.target ?? target);
       const miss = missed(applied.done, down, target.nodes);
       const first = measures && known.isInborn === true ? applied.observe().catch(() => null) : null;
+      hit = listOf(fieldsOf(applied.done)['nodes']);
       active.set(id, { applied, sampling, miss, first });
       return { type: 'info', value: { ...identity, done: applied.done } };
     } catch (thrown) {
@@ -180,13 +206,7 @@ export function makeNemesis(
   };
 
   return {
-    generator: () =>
-      scheduled(
-        schedule.flatMap(({ id, kind, atMs, forMs }) => [
-          { atMs, template: { f: `start-${kind}`, value: { id } } },
-          { atMs: atMs + forMs, template: { f: `stop-${kind}`, value: { id } } },
-        ]),
-      ),
+    generator: (untilMs = Infinity) => generatorOf(schedule, untilMs),
     add(kind, plan, isMeasured = true) {
       let id = byId.size;
       while (byId.has(id)) id++;
@@ -201,7 +221,7 @@ export function makeNemesis(
         const error = `the nemesis does not know the operation ${f} ${JSON.stringify(value)}`;
         return { type: 'info', value: null, error };
       }
-      if (step.verb === 'start') return start(fault);
+      if (step.verb === 'start') return start(aimed(fault, hit, kinds, target));
       const ended = await stop(fault);
       return { type: 'info', value: ended, ...(ended.error === undefined ? {} : { error: ended.error }) };
     },

@@ -6,6 +6,7 @@ import { UsageError } from '../src/core/errors.ts';
 import { key, random, uniform } from '../src/core/random.ts';
 import { count } from '../src/history/format.ts';
 import { traitorsIn } from './faults/byzantine.ts';
+import { scriptSchedule } from './scripts/play.ts';
 import type { FaultKind, ScheduledFault } from './fault.ts';
 
 export interface ScheduleOptions {
@@ -60,7 +61,17 @@ const measuredPace: Pace = { firstAtMs: 1000, shortestMs: 500, shortestIntervalM
  * this cluster or the time limit is too short.
  */
 export function schedule(options: ScheduleOptions): readonly ScheduledFault[] {
-  const { faults, seed, nodes, capabilities, timeLimitMs } = options;
+  const { seed, nodes, capabilities, timeLimitMs, pace: { firstAtMs, tailMs } = measuredPace } = options;
+  const [only, ...others] = options.faults;
+  if (only?.bound !== undefined && others.length === 0)
+    return scriptSchedule(only.name, only.bound, {
+      seed,
+      nodes,
+      capabilities,
+      fromMs: firstAtMs,
+      untilMs: timeLimitMs - tailMs,
+    });
+  const faults = options.faults.filter(({ script }) => script === undefined);
   const inborn = faults
     .filter(({ isInborn = false }) => isInborn)
     .flatMap((kind) => {

@@ -13,8 +13,9 @@ import { build, type Plugin } from 'esbuild';
 
 /** Modules that are loaded on demand, and only for command lines that the launcher keeps from the bundles. */
 const unbundled = [
-  // --read, --config and a model's file load the user's code, which may import Clew.
+  // --read, --config and the file of a model or a checker load the user's code, which may import Clew.
   'src/cli/check/model-file.js',
+  'src/cli/check/of-module.js',
   'src/runner/resolve/load-module.js',
   'src/runner/resolve/exports.js',
   // So may a stored run.

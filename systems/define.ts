@@ -1,7 +1,22 @@
 /** `defineSystem`, which creates a system from a definition of servers or of a service. */
 
 import { type AnyServiceDefinition, type ServiceDefinition, withClients } from './operations/service.ts';
+import { withNamedParts, type OwnPart } from './own-parts.ts';
 import { declaredFaults, type ServerDefinition, type ServerSystem } from './server.ts';
+
+/**
+ * A definition of servers that holds workloads and faults of its own. It needs no `client` if each workload brings one.
+ * @inline
+ */
+type SuiteDefinition = Omit<ServerDefinition, 'workloads' | 'survives' | 'client'> &
+  Partial<Pick<ServerDefinition, 'client'>> & {
+    readonly workloads: readonly (string | OwnPart)[];
+    readonly survives?: readonly (string | OwnPart)[];
+  };
+
+/** No name of a bundled workload has a dot or a slash. */
+const mayBringClients = ({ workloads }: { readonly workloads?: unknown }): boolean =>
+  Array.isArray(workloads) && workloads.some((one) => typeof one !== 'string' || /[./\\]/.test(one));
 
 /** A system that knows the types of its own operations, for scenarios to call them. */
 export type DefinedSystem<Model> = ServerSystem & { readonly promises?: { readonly promise?: new () => Model } };
@@ -28,16 +43,18 @@ function survivedBy(definition: ServerDefinition | ServiceDefinition<object, str
  * result as `system`, and name the module on the command line.
  */
 export function defineSystem<Model = object, Each extends string = string>(
-  given: ServerDefinition | AnyServiceDefinition<Model, Each>,
+  given: SuiteDefinition | AnyServiceDefinition<Model, Each>,
 ): DefinedSystem<Model> {
   const definition = given as ServerDefinition | ServiceDefinition<object, string>;
   const { compose } = definition;
   const system = {
     description: 'real servers',
+    ...(mayBringClients(definition) && { client: () => ({}) }),
     // If it is not a list, validating the definition reports that.
     ...(Array.isArray(compose?.nodes) ? { sizes: [compose.nodes.length] } : {}),
     ...('operations' in definition ? withClients(definition) : definition),
     survives: survivedBy(definition),
+    ...withNamedParts(definition),
   };
   // Not enumerable, so a modified copy lacks it: the defining module exports the original, not the copy.
   return Object.defineProperty(system as DefinedSystem<Model>, definedIn, { value: callingModule() });

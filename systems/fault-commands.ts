@@ -31,6 +31,11 @@ export interface FaultCommands {
   readonly shapes?: readonly ('one' | 'minority' | 'majority' | 'all' | 'leader')[];
   /** Afterwards a majority of the nodes may be no quorum, as when it removes a member. Later outages do not count against `majority-progress`. */
   readonly changesQuorum?: boolean;
+  /**
+   * The commands kill, pause or cut off their node, and `stop` returns when it is back. `majority-progress` is then checked
+   * under this fault, also with `--cluster existing`.
+   */
+  readonly actsAs?: 'kill' | 'pause' | 'partition';
   /** The command that begins the fault. It has to end within 30 s. */
   readonly start: (node: FaultedNode) => readonly string[];
   /**

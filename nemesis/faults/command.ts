@@ -32,7 +32,7 @@ export interface CommandNode extends NodePlace {
 }
 
 /** The argument of `commandFault`. */
-export interface CommandFaultDefinition extends Pick<FaultKind, 'name' | 'description' | 'changesQuorum'> {
+export interface CommandFaultDefinition extends Pick<FaultKind, 'name' | 'description' | 'changesQuorum' | 'actsAs'> {
   /** The colour of its bars in the report, as `#rrggbb`; blue-grey by default. */
   readonly colour?: string;
   /** Whom it hits; by default one node or the leader. */
@@ -62,6 +62,8 @@ const strikeWindow = 1.25;
 export function commandFault(definition: CommandFaultDefinition): FaultKind {
   if (typeof definition.start !== 'function')
     throw new UsageError(`the fault ${definition.name} needs "start" (function)`);
+  if (definition.actsAs !== undefined && definition.stop === undefined)
+    throw new UsageError(`the fault ${definition.name} has "actsAs", so it needs a "stop" that brings the node back`);
   return actionFault({
     ...definition,
     // Its functions run in this process, where the simulator controls neither time nor the network.
@@ -106,6 +108,7 @@ export function actionFault(action: Action): FaultKind {
     colour,
     needs,
     changesQuorum: action.changesQuorum === true,
+    ...(action.actsAs && { actsAs: action.actsAs }),
     aimed: ['primaries'],
     shapes(nodes, capabilities) {
       if (needs.some((need) => capabilities[need] !== true)) return [];
@@ -120,8 +123,42 @@ export function actionFault(action: Action): FaultKind {
       seed: prng.int(2 ** 31),
       isStruck: prng.next() < struckShare,
     }),
-    apply: async (plan, target) => new Injection(action, plan, target).start(await resolveGroup(plan, target)),
+    async apply(plan, target) {
+      const nodes = await resolveGroup(plan, target);
+      if (action.actsAs !== undefined) return takeOut(action, nodes, planNumber(plan, 'seed'), target);
+      return new Injection(action, plan, target).start(nodes);
+    },
   };
+}
+
+/** The fault begins only when its commands have ended, since service is judged from then on. After a failed one, nobody knows who is out. */
+async function takeOut(
+  action: Action,
+  nodes: readonly NodeId[],
+  seed: number,
+  target: NemesisTarget,
+): Promise<ActiveFault> {
+  const running: RunningAction[] = [];
+  const undo = (): Promise<undefined> => allDone(running.map(({ stop }) => stop())).then(() => undefined);
+  try {
+    const findings = await allDone(
+      nodes.map(async (subject) => {
+        const begun = await action.begin(target, subject, seed);
+        running.push(begun);
+        return { subject, finding: await findingOf(begun) };
+      }),
+    );
+    const evidence = weigh(findings);
+    const isUncertain = findings.some(({ finding }) => finding.effect !== 'observed');
+    return {
+      done: isUncertain ? { nodes, isUncertain } : { nodes },
+      observe: () => Promise.resolve(evidence.effect === 'observed' ? evidence : { ...evidence, isRefused: true }),
+      undo,
+    };
+  } catch (thrown) {
+    await undo();
+    throw thrown;
+  }
 }
 
 /**

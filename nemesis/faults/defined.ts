@@ -7,11 +7,19 @@ import type { FaultKind } from '../fault.ts';
 import { holdOf } from '../hold.ts';
 
 function definedFault(name: string, action: FaultAction): FaultKind {
-  const { description = 'runs commands of the definition', shapes, request, stop, changesQuorum = false } = action;
+  const {
+    description = 'runs commands of the definition',
+    shapes,
+    request,
+    stop,
+    actsAs,
+    changesQuorum = false,
+  } = action;
   return actionFault({
     name,
     description,
     changesQuorum,
+    ...(actsAs && { actsAs }),
     ...(shapes === undefined ? {} : { shapes }),
     needs: request !== undefined && stop === undefined ? [] : [commandsCapability],
     hasStop: stop !== undefined,

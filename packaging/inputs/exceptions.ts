@@ -5,8 +5,10 @@ import type { Schema } from '../../src/core/inputs/schema.ts';
 /** Any other exported function gets a signature, and a test then demands that it checks its arguments. */
 export const uncheckedFunctions: readonly string[] = [
   // Their definitions are checked when Clew loads or uses them.
-  ...['defineConfig', 'defineSystem', 'promised', 'linearizableAs', 'nondeterministic', 'withInit'],
-  ...['lift', 'phases', 'repeat'],
+  ...['defineConfig', 'defineSystem', 'defineWorkload', 'promised', 'linearizableAs', 'nondeterministic', 'withInit'],
+  ...['lift', 'phases', 'repeat', 'any', 'cycle', 'eachThread'],
+  // They check their own arguments, and `lift` their generators.
+  ...['reserve', 'independentKeys'],
   // Its options depend on its first argument.
   'dataChecker',
   // They run inside the system under test, which does not load the schemas.
@@ -59,6 +61,20 @@ export const fieldSchemas: Readonly<Record<string, Schema>> = {
   ...each(['Program.env', 'ClientProgram.env'], { record: 'json' }),
   'Model.key': { returns: ['string', 'number', 'bigint', 'boolean', 'null'] },
   'LinearizableOptions.budgetMs': ['number', 'undefined'],
+
+  // The loader checks each of these.
+  ...each(['System.checkers', 'ServerSystem.checkers'], { list: ['string', 'object'] }),
+  'ScriptStep.start': ['string', 'object'],
+  ...each(['FaultKind.script', 'FaultKind.bound', 'Workload.ownClient', 'Workload.declaredOperations'], 'object'),
+  ...each(['WorkloadDefinition.model', 'TypedOperation.types'], 'object'),
+  'WorkloadDefinition.operations': { record: { type: 'TypedOperation' } },
+  'WorkloadDefinition.settings': { record: 'json' },
+  'WorkloadDefinition.checkers': {
+    record: [{ returns: [{ list: { type: 'WrongCall' } }, { type: 'Verdict' }] }, { type: 'Checker' }],
+  },
+  'WrongCall.call': 'object',
+  'WrongCall.others': { list: 'object' },
+  'WorkloadDefinition.client': 'function',
 
   // Their types say less than Clew relies on.
   ...each(['ServerSystem.status', 'Role.status'], { returns: { type: 'ServerStatus' }, awaited: true }),

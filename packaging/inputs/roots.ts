@@ -12,6 +12,7 @@ export type { WrapOptions } from '../../src/search/concurrency/schedule.ts';
 export type { AnyScenarioOptions as ScenarioOptions } from '../../src/search/scenario/scenario-options.ts';
 export type { MessageChoice } from '../../src/search/scenario/script.ts';
 export type { Template } from '../../src/workloads/generator/lift.ts';
+export type { TypedOperation, WorkloadDefinition, WrongCall } from '../../src/workloads/definition.ts';
 export type { Workload } from '../../src/workloads/workload.ts';
 export type { FaultAction } from '../../systems/fault-commands.ts';
 export type { RequestOptions } from '../../systems/operations/promises.ts';

@@ -8,7 +8,7 @@ import { clientOf, isLostUpdate, type Call } from '../run/operations.ts';
 import type { Summary } from '../run/summary.ts';
 import type { Candidate } from './evidence.ts';
 import { firstWords } from './wording.ts';
-import { workloads } from '../../src/workloads/index.ts';
+import { bundledWorkloadOf, updatesOf, type NamedWorkload } from '../run/workload.ts';
 import { accessesIn, isUpdate as isUpdateAccess } from '../../src/store/damaged-values.ts';
 import { fieldsOf, listOf } from '../../src/core/json.ts';
 
@@ -22,19 +22,14 @@ export const endOf = ({ invocation, completion }: Call): number => (completion ?
 
 export type UpdateTest = (call: Call) => boolean;
 
-/** Tells updates by what the workload declares. Reports load no module, so for a user's workload they go by the call's argument. */
-export function updateTestOf(workloadName: string | null | undefined): UpdateTest {
-  const {
-    accessesOf,
-    reads,
-    updates,
-    conditionalUpdates = [],
-  } = workloads.find(({ name }) => name === workloadName) ?? {};
-  const names = [...(updates ?? []), ...conditionalUpdates];
-  if (accessesOf === undefined && updates === undefined)
+/** Tells updates by what the workload declares, and otherwise by the call's argument. */
+export function updateTestOf(run: NamedWorkload): UpdateTest {
+  const { accessesOf, reads } = bundledWorkloadOf(run) ?? {};
+  const names = updatesOf(run);
+  if (accessesOf === undefined && names === undefined)
     return ({ invocation }) => invocation.value !== null && invocation.f !== 'read';
   return (call) =>
-    (names.includes(call.invocation.f) && reads?.isRead(call.invocation) !== true) ||
+    (names?.includes(call.invocation.f) === true && reads?.isRead(call.invocation) !== true) ||
     (accessesOf !== undefined && accessesIn(call, accessesOf).some(isUpdateAccess));
 }
 

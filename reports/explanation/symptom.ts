@@ -55,7 +55,7 @@ export function symptomOf(run: ExplainedRun, summary: Summary, finding: Finding 
   const wrong = summary.byIndex.get(finding?.operation ?? -1);
   if (finding !== null && wrong !== undefined && finding.unmet === undefined) {
     const subject = subjectOfFinding(finding, summary.byIndex, vocabulary);
-    const calls = [...callsBehind(finding, wrong, subject, summary, updateTestOf(run.workload)), wrong];
+    const calls = [...callsBehind(finding, wrong, subject, summary, updateTestOf(run)), wrong];
     const lastNs = Math.max(...calls.map(endOf));
     const untilNs = isLostUpdate(wrong, finding.kind) && lastNs === endOf(wrong) ? summary.endNs : lastNs;
     const steps = [...calls.map((call) => operationStep(call, subject, finding)), ...outageStart(summary)];

@@ -3,13 +3,13 @@
 import { callsByIndex } from './operations.ts';
 import { pairs } from '../../src/history/pairs.ts';
 import { anomalyOf, citedIndices } from '../../src/store/damaged-values.ts';
-import { workloads } from '../../src/workloads/index.ts';
+import { bundledWorkloadOf } from './workload.ts';
 import { findingsIn, quotedFinding } from './evidence.ts';
 import type { ShownRun } from './shown-run.ts';
 
 export function withDivergedRead({ results, history, test }: ShownRun): ShownRun['results'] {
   const quoted = quotedFinding(Object.values(results?.checkers ?? {}));
-  const accessesOf = workloads.find(({ name }) => name === test.workload)?.accessesOf;
+  const accessesOf = bundledWorkloadOf(test)?.accessesOf;
   if (results === null || quoted?.kind !== 'diverged' || accessesOf === undefined) return results;
   const calls = pairs(history);
   const byIndex = callsByIndex(calls);

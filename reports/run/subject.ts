@@ -49,6 +49,7 @@ export interface ReportSubject extends Pick<Summarised, 'polledRoles' | 'long'> 
   readonly servers?: { readonly test: TestRecord; readonly records: ResultsRecord['servers'] };
   /** Null for an imported history. */
   readonly workload: string | null;
+  readonly ownWorkload?: TestRecord['ownWorkload'];
   /** Timelines drawn by a user's workload or checker. Not validated yet. */
   readonly pictures: readonly Picture[];
   /** The percentage of keys on which replicas agreed, over time; empty if unknown. */
@@ -133,6 +134,7 @@ export function subjectOfRun(run: ShownRun & { readonly place?: string }): Repor
     results: withDivergedRead(run),
     ...(run.long !== undefined && { long: run.long }),
     workload: test.workload,
+    ownWorkload: test.ownWorkload,
     kept: results?.kept,
     stacks: run.stacks,
     valuePath: run.valuePath,

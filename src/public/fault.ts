@@ -5,6 +5,7 @@
 
 import { checking } from '../core/inputs/check.ts';
 import { commandFault as plainCommandFault } from '../../nemesis/faults/command.ts';
+import { faultScript as plainFaultScript } from '../../nemesis/scripts/script.ts';
 import { weigh as plainWeigh } from '../../nemesis/effects/measure.ts';
 import { observeSilence as plainObserveSilence } from '../../nemesis/effects/silence.ts';
 
@@ -25,6 +26,8 @@ export { random } from '../core/random.ts';
 
 export type { CommandFaultDefinition, CommandNode } from '../../nemesis/faults/command.ts';
 export const commandFault = checking('commandFault', plainCommandFault);
+export type { FaultScript, ScriptStep } from '../../nemesis/fault.ts';
+export const faultScript = checking('faultScript', plainFaultScript);
 export { Violation } from '../../systems/fault-commands.ts';
 export { allDone, background } from '../../nemesis/background.ts';
 export { type Finding, untilObserved } from '../../nemesis/effects/measure.ts';

@@ -4,6 +4,7 @@ import type { Json, Settings } from '../../systems/protocol.ts';
 import { UsageError } from '../core/errors.ts';
 import type { Combination } from '../store/test-all.ts';
 import { loadAnySystem } from './resolve/extensions.ts';
+import { scriptsOfSystem } from './resolve/scripts.ts';
 import { prepareTest, type PreparedTest } from './run-test.ts';
 import { settingArg } from '../core/shell.ts';
 import { randomSeed, type TestOptions } from './resolve/test-options.ts';
@@ -45,7 +46,8 @@ async function faultSetsOf(
     throw new UsageError('--faults: "each" stands alone');
   if (!asked.some(isEach)) return unique(asked);
   const { course } = (await prepareTest({ ...test, faults: ['all'] })).next(0).plan;
-  const each = (course.kind === 'drawn' ? (course.asked ?? []) : []).map((name) => [name]);
+  const scripts = scriptsOfSystem((await loadAnySystem(test.system)).system);
+  const each = [...(course.kind === 'drawn' ? (course.asked ?? []) : []), ...scripts].map((name) => [name]);
   if (each.length === 0)
     throw new UsageError(`--faults each: this cluster can inject no fault that ${test.system} survives`);
   return unique(asked.flatMap((faults) => (isEach(faults) ? each : [faults])));

@@ -204,6 +204,13 @@ const mixes: Readonly<Record<keyof WorkloadMix, Check>> = {
   unusual: share,
 };
 
+const scriptStep = object({
+  script: text,
+  round: whole(0),
+  order: list('two whole numbers', Number.isInteger, 2, 2),
+  at: optional(oneOf(['same', 'others'])),
+});
+
 function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
   const ids = new Set<unknown>();
   const id: Check = (found, place) => {
@@ -212,7 +219,14 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     return number()(found, place);
   };
   const hit = object({ plan: object({ nodes: nodesOutOf(nodes) }) });
-  const fault = { id, kind: text, atMs: moment, forMs: moment, plan: object({ shape: text }) };
+  const fault = {
+    id,
+    kind: text,
+    atMs: moment,
+    forMs: moment,
+    plan: object({ shape: text }),
+    step: optional(scriptStep),
+  };
   const schedule = object(fault, (found, place) => {
     const { kind, plan } = found as { readonly kind: string; readonly plan: Fields };
     // Only the fault kind knows what its other fields mean.
@@ -283,6 +297,7 @@ function listedCourse(nodes: readonly NodeId[], threads: number): Check {
     healMs: list(`a list of numbers from 0 to ${momentMax}`, (atMs) => isAmount(atMs, 0, momentMax)),
     comparedAtMs: optional(moment),
     rolesWithoutStandbys: optional(list('a list of texts', (role) => typeof role === 'string')),
+    generated: optional(object({ mix: only(mixes), valueOffset: optional(whole(0, 2 ** 30)) })),
     settles: optional((found) => found === true || 'true'),
     operations: objects('operation', object(operation)),
     faults: objects('fault', fault),

@@ -74,6 +74,8 @@ export interface TestRecord extends OfPlan, Pick<DrawnCourse, 'rate' | 'schedule
   readonly nodes: readonly string[];
   /** The requested operation mix. Absent: the default. */
   readonly mix?: WorkloadMix;
+  /** Present for a workload of the user's, whose name may be that of a bundled one. `updates` is absent if it names none. */
+  readonly ownWorkload?: { readonly updates?: readonly string[]; readonly extends?: string };
   readonly timeLimitS: number;
   /** Absent for real clusters, and for simulated runs of versions that always drew the world. */
   readonly world?: World;

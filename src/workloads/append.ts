@@ -9,7 +9,8 @@ import { appendList as model } from '../../checkers/models/append-list.ts';
 import { finalReads } from './final-reads.ts';
 import { mixesOfKeys, readsAndUpdates, type ReadsAndUpdates } from './mix.ts';
 import { linearizableKeys } from './promises.ts';
-import { requestClient } from './request-client.ts';
+import { plainRead, plainUpdate } from './declarations.ts';
+import { declaring } from './request-client.ts';
 import type { Workload } from './workload.ts';
 import { plainReads } from './reads.ts';
 import { contentionOf } from './contention.ts';
@@ -29,14 +30,13 @@ export const append: Workload = {
   operatesOn: 'collections',
   needs: ['read', 'append'],
   mixes: mixesOfKeys,
-  updates: ['append'],
+  ...declaring({ read: plainRead, append: plainUpdate }),
   contention: contentionOf('append'),
   finalConflicts: { updates: ['append'] },
   generator: (options) => readsAndUpdates(appends, options),
   reads: { ...plainReads, showsAllUpdates: true },
   accessesOf: plainAccesses({ read: 'read', append: 'add' }),
   finalGenerator: (options, keys) => finalReads(options, keys, 'list'),
-  open: requestClient,
   promise: linearizableKeys,
   checkers: (budgetMs) => [linearizable(model, { budgetMs }), appendChecker()],
 };

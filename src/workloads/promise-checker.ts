@@ -6,8 +6,8 @@ import type { Workload } from './workload.ts';
 
 export function withPromiseChecked(workload: Workload): Workload {
   if (workload.checkers(0).length > 0) return workload;
-  const checkers: Workload['checkers'] = (budgetMs, tests) => {
-    const own = workload.checkers(budgetMs, tests);
+  const checkers: Workload['checkers'] = (budgetMs, tests, settings) => {
+    const own = workload.checkers(budgetMs, tests, settings);
     return own.length > 0 ? own : [checkerBehind(workload.promise, budgetMs) ?? asChecker(workload.promise)];
   };
   // The workload may be an instance of a class.

@@ -3,6 +3,7 @@
 import { omitUndefined } from '../core/omit-undefined.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Pair } from '../history/pairs.ts';
+import { isRead, isUsersWorkload } from './declared.ts';
 import { fromStates, type FinalWork } from './final-work.ts';
 import type { Generator } from './generator/generator.ts';
 import type { What } from './mix.ts';
@@ -14,15 +15,27 @@ const defaultTimeoutS = 10;
 const backoffS = { first: 0.5, max: 8 } as const;
 
 /** See `Workload.isFinalRead`. */
-export const isFinalReadOf = ({ reads, isFinalRead }: Workload, call: Operation): boolean =>
-  isFinalRead?.(call) ?? (call.f === 'read' || reads?.isRead(call) === true);
+export const isFinalReadOf = (workload: Workload, call: Operation): boolean =>
+  workload.isFinalRead?.(call) ?? isRead(workload, call);
+
+/**
+ * A user's workload that lists its updates has said that its other operations change nothing. Such a final call is
+ * retried, but one that has succeeded is not repeated after the restart.
+ */
+function mayBeFinalRead(workload: Workload, { invocation: { f }, completion }: Pair): boolean {
+  const { updates, conditionalUpdates = [], refusals = [], isFinalRead, declaredOperations } = workload;
+  if (!isUsersWorkload(workload) || updates === undefined || (isFinalRead ?? declaredOperations) !== undefined)
+    return false;
+  return ![...updates, ...conditionalUpdates].includes(f) && !refusals.includes(completion?.error ?? '');
+}
 
 /** One invocation for each read in `final`, the operations of the final phase, that succeeded at no node. */
 export function failedReads(workload: Workload, final: Iterable<Pair>): readonly Operation[] {
   /** The last attempt of each read; null once one has succeeded. */
   const attempts = new Map<string, Operation | null>();
-  for (const { invocation, completion } of final) {
-    if (!isFinalReadOf(workload, invocation)) continue;
+  for (const call of final) {
+    const { invocation, completion } = call;
+    if (!isFinalReadOf(workload, invocation) && !mayBeFinalRead(workload, call)) continue;
     const name = JSON.stringify([invocation.f, keysOf(invocation)]);
     if (attempts.get(name) !== null) attempts.set(name, completion?.type === 'ok' ? null : invocation);
   }

@@ -3,14 +3,12 @@
 import type { Json, NodeId, Request } from '../../systems/protocol.ts';
 import { NoAnswer, type Answerer, type Cluster } from '../cluster/cluster.ts';
 import { formatValue } from '../core/json.ts';
+import { declarationOf, plainDeclarations, type OperationDeclarations } from './declarations.ts';
 import type { Answered, ProtocolClient } from './protocol-client.ts';
 import type { ExpectedResults } from './results.ts';
 import type { Client } from './workload.ts';
 
 const answersWithinMs = 5_000;
-
-/** Operations whose return value is ignored. */
-const updates = ['write', 'append', 'cas', 'add', 'broadcast', 'increment', 'enqueue', 'transfer'];
 
 /** Each request is one call of the method with its name. A result that is not as `results` expect ends the run. */
 export function serverServiceClient(
@@ -18,13 +16,20 @@ export function serverServiceClient(
   node: NodeId,
   results: ExpectedResults = {},
 ): ProtocolClient {
+  const { call, close } = serverCalls(cluster, node, results);
+  const command = (request: Request): Promise<Answered> => call(request, null);
+  return { query: command, command, close };
+}
+
+function serverCalls(cluster: Pick<Cluster, 'connect' | 'clients'>, node: NodeId, results: ExpectedResults) {
   const connection = cluster.connect(node);
   const completion = (type: Answered['type'], value: Json, { node }: Answerer = {}): Answered => {
     const plain = node === undefined ? { type, value } : { type, value, node };
     const statements = connection.statements?.();
     return statements === undefined ? plain : { ...plain, statements };
   };
-  const command = async (request: Request): Promise<Answered> => {
+  /** `withoutResult` is recorded for a method that returns nothing. */
+  const call = async (request: Request, withoutResult: Json): Promise<Answered> => {
     const { f, value = null } = request;
     try {
       const answer = await connection.request(request, cluster.clients?.answersWithinMs ?? answersWithinMs);
@@ -33,7 +38,7 @@ export function serverServiceClient(
           ...completion('fail', value, answer),
           error: answer.type === 'redirect' ? 'sent elsewhere' : answer.error,
         };
-      const result = answer.value ?? null;
+      const result = answer.lacksResult === true && withoutResult !== null ? withoutResult : (answer.value ?? null);
       const wanted = results[f];
       if (wanted === undefined || wanted.accepts(result)) return completion('ok', result, answer);
       const error = `"${f}" returned ${result === null ? 'nothing' : formatValue(result)}, and has to ${wanted.expected}`;
@@ -44,20 +49,27 @@ export function serverServiceClient(
       return { ...completion(thrown.sent ? 'info' : 'fail', value), error: thrown.message };
     }
   };
-  return { query: command, command, close: connection.close };
+  return { call, close: connection.close };
 }
 
-export function serverClient(cluster: Pick<Cluster, 'connect' | 'clients'>, node: NodeId): Client {
-  const { command, close } = serverServiceClient(cluster, node);
+/** Without declarations, `read` is the only read, and all results are recorded. */
+export function serverClient(
+  cluster: Pick<Cluster, 'connect' | 'clients'>,
+  node: NodeId,
+  declared: OperationDeclarations = plainDeclarations,
+): Client {
+  const { call, close } = serverCalls(cluster, node, {});
   return {
     async invoke({ f, key, value: asked, node: meant }) {
       const value = asked as Json;
+      const { kind, ignoresResult = false, readsOwnCopy = false } = declarationOf(declared, f) ?? {};
       // A read that names a node must show that node's own state, so it uses the method `final`.
-      const method = f === 'read' && meant !== undefined ? 'final' : f;
-      const answer = await command(key === undefined ? { f: method, value } : { f: method, key, value });
-      if (answer.type === 'ok') return updates.includes(f) ? { ...answer, value } : answer;
+      const method = readsOwnCopy && meant !== undefined ? 'final' : f;
+      const request = key === undefined ? { f: method, value } : { f: method, key, value };
+      const answer = await call(request, kind === 'read' ? null : value);
+      if (answer.type === 'ok') return ignoresResult ? { ...answer, value } : answer;
       // A read has no effect, so an unknown outcome counts as a failure.
-      return f === 'read' ? { ...answer, type: 'fail' } : answer;
+      return kind === 'read' ? { ...answer, type: 'fail' } : answer;
     },
     close,
   };

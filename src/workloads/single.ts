@@ -12,7 +12,8 @@ import { counter } from './counter/workload.ts';
 import { finalReadsByAll } from './final-reads.ts';
 import { readsAndUpdates } from './mix.ts';
 import { passes } from './promises.ts';
-import { requestClient } from './request-client.ts';
+import { plainRead, plainUpdate } from './declarations.ts';
+import { declaredClient, requestClient } from './request-client.ts';
 import { setFullKind } from './set/checker.ts';
 import type { Client, Workload } from './workload.ts';
 import { noReads, plainReads } from './reads.ts';
@@ -34,6 +35,7 @@ function single(
   update: (ordinal: number, value: number) => Template & { readonly f: string },
 ) {
   const { f } = update(1, 1);
+  const declaredOperations = { read: plainRead, [f]: plainUpdate };
   return {
     name,
     description,
@@ -50,7 +52,8 @@ function single(
     reads: plainReads,
     accessesOf: plainAccesses({ read: 'read', [f]: f === 'increment' ? 'increment' : 'add' }),
     finalGenerator: (options, keys) => finalReadsByAll(options, keys, typesByUpdate.get(f)),
-    open: (cluster, node, process) => unnamed(requestClient(cluster, node, process)),
+    declaredOperations,
+    open: (cluster, node, process) => unnamed(declaredClient(declaredOperations)(cluster, node, process)),
   } satisfies Partial<Workload>;
 }
 

@@ -12,6 +12,7 @@ import * as index from '../../src/public/index.ts';
 import * as scenario from '../../src/public/scenario.ts';
 import * as system from '../../src/public/system.ts';
 import * as matchers from '../../src/public/vitest.ts';
+import * as workload from '../../src/public/workload.ts';
 import { remarksOf } from './remarks.ts';
 
 const primitives = {
@@ -98,26 +99,29 @@ it.each(Object.keys(objects) as TypeName[])('%s names each wrong field and each 
   }
 });
 
-describe.each(Object.entries({ index, check, system, matchers, concurrency, scenario, fault }))('in %s', (_, entry) => {
-  it.each(Object.entries(signatures).filter(([name]) => name in entry))(
-    '%s checks its arguments',
-    async (name, { parameters }) => {
-      const exported = Reflect.get(entry, name) as (...args: unknown[]) => unknown;
-      const known: Record<string, unknown> = {
-        model: name === 'toBeConsistent' ? 'causal' : index.models.register,
-        operations: [],
-        events: [],
-      };
-      const args = parameters.map(([parameter, schema]) => known[parameter] ?? valueOf(schema));
-      const checked = [...parameters.entries()].filter(([, [, schema]]) => schema !== 'any');
-      expect(checked).not.toEqual([]);
-      for (const [i, [parameter]] of checked) {
-        const remarks = await remarksOf(() => exported.apply({}, args.with(i, Promise.resolve())));
-        expect(remarks).toContain(`is wrong: "${parameter}" is a promise`);
-      }
-    },
-  );
-});
+describe.each(Object.entries({ index, check, system, matchers, concurrency, scenario, fault, workload }))(
+  'in %s',
+  (_, entry) => {
+    it.each(Object.entries(signatures).filter(([name]) => name in entry))(
+      '%s checks its arguments',
+      async (name, { parameters }) => {
+        const exported = Reflect.get(entry, name) as (...args: unknown[]) => unknown;
+        const known: Record<string, unknown> = {
+          model: name === 'toBeConsistent' ? 'causal' : index.models.register,
+          operations: [],
+          events: [],
+        };
+        const args = parameters.map(([parameter, schema]) => known[parameter] ?? valueOf(schema));
+        const checked = [...parameters.entries()].filter(([, [, schema]]) => schema !== 'any');
+        expect(checked).not.toEqual([]);
+        for (const [i, [parameter]] of checked) {
+          const remarks = await remarksOf(() => exported.apply({}, args.with(i, Promise.resolve())));
+          expect(remarks).toContain(`is wrong: "${parameter}" is a promise`);
+        }
+      },
+    );
+  },
+);
 
 it(
   'the schemas are those of the current types: "npm run inputs" writes them',

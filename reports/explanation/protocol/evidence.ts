@@ -21,7 +21,7 @@ import { decisionsAbout, electionBefore, rankBySubject, rankRepeated, rareSteps,
 import { describeState, overtakenBy, stepCandidate, stepCandidates } from './step-text.ts';
 
 function protocolTrace(
-  { recording, nodes, term, workload }: ExplainedRun,
+  { recording, nodes, term, workload, ownWorkload }: ExplainedRun,
   { calls }: Summary,
   untilNs: number,
 ): ProtocolTrace {
@@ -34,7 +34,7 @@ function protocolTrace(
   return {
     steps: stepsOf(records),
     nodes,
-    isUpdate: updateTestOf(workload),
+    isUpdate: updateTestOf({ workload, ownWorkload }),
     hasDisk: all.some(({ kind }) => kind === 'sync' || kind === 'file'),
     hasRoles: all.some(({ kind, name, detail }) => kind === 'probe' && name === 'role' && isLeading(detail)),
     termName: term,

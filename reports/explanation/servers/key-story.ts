@@ -13,7 +13,7 @@ import {
   type Access,
   type KeyAnomaly,
 } from '../../../src/store/damaged-values.ts';
-import { workloads } from '../../../src/workloads/index.ts';
+import { bundledWorkloadOf } from '../../run/workload.ts';
 import type { Call } from '../../run/operations.ts';
 import type { Summary } from '../../run/summary.ts';
 import type { ClusterStep } from '../cluster-steps.ts';
@@ -231,7 +231,7 @@ export function keyStory(
   symptom: Symptom,
   eventsUntil: Context['eventsUntil'],
 ): Evidence | null {
-  const accessesOf = workloads.find(({ name }) => name === run.workload)?.accessesOf;
+  const accessesOf = bundledWorkloadOf(run)?.accessesOf;
   const wrong = byIndex.get(finding?.operation ?? -1);
   if (accessesOf === undefined || run.servers === undefined) return null;
   const citedCalls = [

@@ -6,6 +6,7 @@
 import type { Json } from '../../../systems/protocol.ts';
 import { describeValue } from '../../core/inputs/describe.ts';
 import { isInputError } from '../../core/inputs/place.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
 import { isMissingAwait, nonDataIn, tagOf } from '../../core/inputs/values.ts';
 
 /** The methods whose results are checked. For those that must return a value, a description of it. */
@@ -34,8 +35,12 @@ export function mistakeIn(f: string, answer: unknown): string | null {
   return found === null ? null : `"${f}" returned ${found}`;
 }
 
-/** Clew does not record the results of these, so they may be whatever a driver returns. */
+/** The bundled workloads don't record the results of these, so they may be whatever a driver returns. */
 const unrecorded = ['write', 'append', 'add', 'broadcast', 'increment', 'enqueue', 'resumeSession'];
+
+/** Whether the result says only that the call has succeeded, as a driver's own object does. */
+export const isAcknowledgement = (f: string, answer: unknown): boolean =>
+  f === 'cas' || f === 'transfer' ? answer === true : unrecorded.includes(f) && nonDataIn(answer) !== null;
 
 /** Describes a result that a client may intend, but that does not reach the history as it is; null for any other. */
 export function doubtAbout(f: string, answer: unknown): string | null {
@@ -120,6 +125,11 @@ export class Answers {
       this.#updated.add(key);
       this.#bugs.delete(f);
     }
+  }
+
+  /** The same for the client of a workload, whose results may be any data. */
+  recordOwn(f: string, { mistake, bug }: CallResult): void {
+    this.record(f, '', omitUndefined({ mistake, bug }));
   }
 
   report(mistake: string): void {

@@ -18,9 +18,10 @@ import {
   type ServerSystem,
 } from '../../../systems/server.ts';
 import type { SqlStatement } from '../../../systems/sql-statement.ts';
+import type { ClientParts, WorkloadClient } from '../../../systems/workload-client.ts';
 import { messageOf, withoutStack } from '../../core/errors.ts';
 import type { HttpTrouble } from '../faults.ts';
-import { asksItself, doubtAbout, isBug, isMistake, mistakeIn } from './answers.ts';
+import { asksItself, doubtAbout, isAcknowledgement, isBug, isMistake, mistakeIn } from './answers.ts';
 import { FeedStreams } from './feed-streams.ts';
 import { answerOutside } from './outside.ts';
 import { dataTypeOf } from '../../history/data-types.ts';
@@ -30,6 +31,8 @@ import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
 import { warnOnce } from '../../core/inputs/warnings.ts';
 import { invariantAt, transferable } from './observations.ts';
 import { sendingRemarks } from './remarks.ts';
+import { ownClientsOf, type OwnClients } from './own-clients.ts';
+import { nonDataIn } from '../../core/inputs/values.ts';
 
 /** The configuration of the client process. */
 export interface ClientsConfig {
@@ -37,6 +40,7 @@ export interface ClientsConfig {
   readonly module: string;
   readonly places: readonly ServerPlace[];
   readonly settings: Readonly<Record<string, Json>>;
+  readonly workloadClient?: WorkloadClient;
   /** A certificate that the clients trust besides those of Node.js. */
   readonly trusts?: string;
 }
@@ -96,6 +100,7 @@ export type Invoked = {
   readonly value: Json;
   readonly host: string | null;
   readonly isNothing?: boolean;
+  readonly isAcknowledgement?: boolean;
   readonly mistake?: string;
   readonly bug?: string;
   /** The message of an `Aborted`. */
@@ -125,13 +130,17 @@ export interface Driver {
   close(): void;
 }
 
-type CallsConfig = Pick<ClientsConfig, 'places' | 'settings'> & { readonly module?: string };
+type CallsConfig = Pick<ClientsConfig, 'places' | 'settings' | 'workloadClient'> & {
+  readonly module?: string;
+  /** What the module of `workloadClient` exports, if it has one. */
+  readonly workload?: ClientParts | undefined;
+};
 
 /** Executes calls, and checks what the definition's functions return. The control process needs `takeRemarks` for the results. */
 export function answering(given: ServerSystem, config: CallsConfig, control: Orders): (call: Call) => Promise<unknown> {
   const system = checkInput('ServerSystem', given, { subject: `the definition in ${config.module ?? given.name}` });
   watchSettingsOf(system, settingsWatcher(system.name));
-  return sendingRemarks(system.name, executing(system, config, control));
+  return sendingRemarks(system.name, executing(system, config, control, ownClientsOf(given, config)));
 }
 
 /** It keeps the open clients by name. */
@@ -139,13 +148,15 @@ function executing(
   system: ServerSystem,
   { places, settings, module = system.name }: CallsConfig,
   control: Orders,
+  own: OwnClients | null,
 ): (call: Call) => Promise<unknown> {
   const outside = answerOutside(system);
   const parts = partsOf(system, places, settings, (needed) => (typeof needed === 'function' ? { port: 80 } : needed));
   const nodes = parts[0]?.server.nodes ?? [];
   const clients = new Map<string, ServerClient>();
   const feeds = system.workloads.includes('feed') ? new FeedStreams() : null;
-  const open = (node: ServerNode) => feeds?.open(() => system.client(node)) ?? system.client(node);
+  const clientOf = (node: ServerNode) => (own?.replacesClient === true ? {} : system.client(node));
+  const open = (node: ServerNode) => feeds?.open(() => clientOf(node)) ?? clientOf(node);
   const partOf = (name: string): ServerPart => {
     const part = parts.find(({ server }) => server.name === name);
     if (part === undefined) throw new Error(`no node ${name}`);
@@ -167,11 +178,8 @@ function executing(
       }
       case 'status':
         return (await partOf(call.node).runs.status?.(nodeOf(call.node), statusCommands(call.node))) ?? {};
-      case 'time': {
-        const before = Date.now();
-        const time = await system.time?.(nodeOf(call.node));
-        return time === undefined ? null : time - (before + Date.now()) / 2;
-      }
+      case 'time':
+        return clockOffset(system, nodeOf(call.node));
       case 'invariant':
         return invariantAt(system, nodeOf(call.node), module);
       case 'replicaDigest':
@@ -192,7 +200,8 @@ function executing(
         return restartGroup(partOf(call.node), control);
       case 'setup':
         if (call.resets === true) await system.reset?.(nodes);
-        return (await system.setup?.(nodes), null);
+        await system.setup?.(nodes);
+        return (await own?.setUp(nodes), null);
       case 'role-setup':
         return (await system.roles?.[call.role]?.setup?.(nodes.filter(({ role }) => role === call.role)), null);
       case 'load':
@@ -209,14 +218,16 @@ function executing(
         return outside.disturb(call.service, call.troubles);
       case 'open':
         clients.set(call.client, await open(nodeOf(call.node)));
+        await own?.open(call.client, nodeOf(call.node));
         return clients.get(call.client)?.takeStatements === undefined ? null : true;
       case 'idle-time':
         return performance.eventLoopUtilization().idle;
       case 'statements':
         return clients.get(call.client)?.takeStatements?.() ?? [];
       case 'methods':
-        return inspectClient(system, nodeOf(call.node));
+        return inspectClient(clientOf, own, nodeOf(call.node));
       case 'invoke':
+        if (own?.has(call.f) === true) return invokeOwn(own, call);
         return invoke(
           feeds?.receiver(clients.get(call.client), call.f) ?? clients.get(call.client),
           call,
@@ -226,10 +237,17 @@ function executing(
         const client = clients.get(call.client);
         clients.delete(call.client);
         feeds?.close(client);
+        await own?.close(call.client);
         return (await client?.close?.(), null);
       }
     }
   };
+}
+
+async function clockOffset(system: ServerSystem, node: ServerNode): Promise<number | null> {
+  const before = Date.now();
+  const time = await system.time?.(node);
+  return time === undefined ? null : time - (before + Date.now()) / 2;
 }
 
 /** Polls go on after a timeout, and would fill a node that hangs with processes. */
@@ -284,12 +302,16 @@ async function restartGroup({ server, runs }: ServerPart, control: Orders): Prom
   }
 }
 
-async function inspectClient(system: ServerSystem, node: ServerNode): Promise<Inspected> {
+async function inspectClient(
+  open: ServerSystem['client'],
+  own: OwnClients | null,
+  node: ServerNode,
+): Promise<Inspected> {
   try {
-    const client = await system.client(node);
+    const client = await open(node);
     const methods = methodsOf(client);
     await client.close?.();
-    return { methods };
+    return { methods: [...methods, ...((await own?.inspect(node)) ?? [])] };
   } catch (thrown) {
     if (!isBug(thrown) && !isMistake(thrown)) throw thrown;
     return { bug: reasonOf(thrown) };
@@ -312,6 +334,8 @@ function reasonOf(thrown: unknown): string {
   return cause === undefined ? messageOf(thrown) : `${messageOf(thrown)} (${messageOf(cause)})`;
 }
 
+const nothing = { value: null, host: null };
+
 async function invoke(
   client: ServerClient | undefined,
   { f, key, value }: Extract<Call, { what: 'invoke' }>,
@@ -321,7 +345,6 @@ async function invoke(
   const methods = client as Readonly<Record<string, ((...given: readonly Json[]) => unknown) | undefined>>;
   const isOwn = f === 'final' && client.final !== undefined;
   const method = methods[f === 'final' && !isOwn ? 'read' : f];
-  const nothing = { value: null, host: null };
   if (typeof method !== 'function')
     return { ...nothing, mistake: `the workload calls "${f}", but the clients have no such method` };
   const hasArguments = f === 'cas' || (hasDataTypes && isList(value) && dataTypeOf(key) !== undefined);
@@ -331,12 +354,9 @@ async function invoke(
   try {
     answer = await method.call(client, ...given);
   } catch (thrown) {
-    const reason = reasonOf(thrown);
-    if (isMistake(thrown)) return { ...nothing, mistake: reason };
     if (thrown instanceof Error && 'replacesClient' in thrown)
-      return { ...nothing, aborted: reason, statements: client.takeStatements?.() ?? [] };
-    if (!isBug(thrown) && !asksItself(reason)) throw thrown;
-    return { ...nothing, bug: reason };
+      return { ...nothing, aborted: reasonOf(thrown), statements: client.takeStatements?.() ?? [] };
+    return clientErrorIn(thrown);
   }
   const mistake = mistakeIn(f, answer);
   if (mistake !== null) return { ...nothing, mistake };
@@ -344,13 +364,34 @@ async function invoke(
   if (doubt !== null) warnOnce(`the client's "${f}" returned ${doubt}`, `client ${f}`);
   const host = isOwn ? null : (client.host?.() ?? null);
   const statements = client.takeStatements?.();
-  if (statements === undefined && answer !== undefined) return { value: answer as Json, host };
   return {
     value: (answer ?? null) as Json,
     host,
     ...(statements && { statements }),
-    ...(answer === undefined ? { isNothing: true } : {}),
+    ...(answer === undefined ? { isNothing: true } : isAcknowledgement(f, answer) && { isAcknowledgement: true }),
   };
+}
+
+async function invokeOwn(own: OwnClients, call: Extract<Call, { what: 'invoke' }>): Promise<Invoked> {
+  let answer: unknown;
+  try {
+    answer = await own.invoke(call);
+  } catch (thrown) {
+    return clientErrorIn(thrown);
+  }
+  if (answer === undefined) return { ...nothing, isNothing: true };
+  const found = nonDataIn(answer);
+  return found === null
+    ? { value: answer as Json, host: null }
+    : { ...nothing, mistake: `"${call.f}" returned ${found}` };
+}
+
+/** Throws the error again unless the client's own code has caused it. */
+function clientErrorIn(thrown: unknown): Invoked {
+  const reason = reasonOf(thrown);
+  if (isMistake(thrown)) return { ...nothing, mistake: reason };
+  if (!isBug(thrown) && !asksItself(reason)) throw thrown;
+  return { ...nothing, bug: reason };
 }
 
 async function reach({ host }: ServerNode, port: number | undefined): Promise<void> {

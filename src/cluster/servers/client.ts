@@ -14,17 +14,25 @@ export interface ClientOptions {
   /** Shared by all clients. */
   readonly answers: Answers;
   readonly connectsWithinMs: number;
+  /** The operations of the workload's own client, whose names mean nothing. */
+  readonly ownOperations: readonly string[];
   /** Returns a unique client name. */
   readonly nextName: () => string;
   /** The node at an address that a client library has reported. */
   readonly nodeAt: (host: string) => NodeId | undefined;
 }
 
+/** The methods of a `ServerClient` that refuse by returning false. */
+const refusalsByFalse = new Map([
+  ['cas', 'mismatch'],
+  ['transfer', 'not enough'],
+]);
+
 const isRefusal = (thrown: unknown): boolean => thrown instanceof CallFailed && thrown.isRefused;
 
 /** Connects a client to one node. After any error other than a refusal, the client is replaced by a new one. */
 export function connectClient(
-  { driver, answers, connectsWithinMs, nextName, nodeAt }: ClientOptions,
+  { driver, answers, connectsWithinMs, ownOperations, nextName, nodeAt }: ClientOptions,
   node: NodeId,
 ): Connection {
   let client: string | null = null;
@@ -63,13 +71,16 @@ export function connectClient(
           drop();
           return { type: 'fail', error };
         }
-        answers.record(f, key, answer, value);
+        const isOwn = ownOperations.includes(f);
+        if (isOwn) answers.recordOwn(f, answer);
+        else answers.record(f, key, answer, value);
         const wrong = answer.mistake ?? answer.bug;
         if (wrong !== undefined) throw new Error(wrong);
         const answerer = answer.host === null ? node : (nodeAt(answer.host) ?? node);
-        if (f === 'cas' && answer.value === false) return { type: 'fail', error: 'mismatch', node: answerer };
-        if (f === 'transfer' && answer.value === false) return { type: 'fail', error: 'not enough', node: answerer };
-        return { type: 'ok', value: answer.value, node: answerer };
+        const refusal = !isOwn && answer.value === false ? refusalsByFalse.get(f) : undefined;
+        if (refusal !== undefined) return { type: 'fail', error: refusal, node: answerer };
+        const hasResult = answer.isNothing !== true && answer.isAcknowledgement !== true;
+        return { type: 'ok', value: answer.value, node: answerer, ...(!hasResult && { lacksResult: true }) };
       } catch (thrown) {
         if (recordsStatements) {
           const fetched = driver.call({ what: 'statements', client: call.client }, closesWithinMs);

@@ -80,6 +80,12 @@ function numberedNames(): (name: string) => string {
   };
 }
 
+const clientsConfig = ({ module, settings, workloadClient }: ServerOptions['deployment']) => ({
+  module,
+  settings,
+  ...(workloadClient && { workloadClient }),
+});
+
 function controlSide(
   { machines: { all }, emit }: Site<ServerMachines>,
   parts: Parts,
@@ -152,7 +158,7 @@ const machineObservers = (site: () => Site<ServerMachines> | null): Pick<Cluster
 
 /** The clients of a definition: how to connect one, and the bugs that their results show. */
 function clientsOf(
-  { system, module, settings }: ServerOptions['deployment'],
+  { system, module, settings, workloadClient }: ServerOptions['deployment'],
   site: () => Site<ServerMachines>,
   driver: () => Driver,
 ) {
@@ -199,6 +205,7 @@ function clientsOf(
           driver: driver(),
           answers,
           connectsWithinMs: 1000 * connectsWithinS(system),
+          ownOperations: workloadClient?.operations ?? [],
           nextName: () => numbered(client),
           nodeAt: (host) => site().machines.all.find((machine) => machine.host === host)?.name,
         },
@@ -212,7 +219,7 @@ function servers(
   platform: Platform<ServerMachines>,
   { statusMs }: Supervision,
 ): Software<ServerMachines> {
-  const { system, module, settings } = deployment;
+  const { system } = deployment;
   const connectsWithinMs = 1000 * connectsWithinS(system);
   const startsWithinMs = 1000 * (system.startsWithinS ?? limits.startsWithinS);
   let site: Site<ServerMachines> | null = null;
@@ -272,9 +279,9 @@ function servers(
     async start(started) {
       site = started;
       assertions = watchAssertions(started, (node) => hasFailed(node) || damage.mayExit(node), tests?.onSetUp);
-      const assigned = await parts.assign(started.machines.all);
+      const config = { ...clientsConfig(deployment), ...(await parts.assign(started.machines.all)) };
       const connecting = started.machines
-        .startClients({ module, settings, ...assigned }, controlSide(started, parts, groups), startsWithinMs)
+        .startClients(config, controlSide(started, parts, groups), startsWithinMs)
         .then((connected) => (driver = clients.listeningTo(connected)));
       const start = { system, site: started, driver: connecting, parts, serving, startsWithinMs, connectsWithinMs };
       const names = await startServers(start).catch((thrown: unknown) => {

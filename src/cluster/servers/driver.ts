@@ -7,6 +7,7 @@ import { createServer } from 'node:net';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { pathToFileURL } from 'node:url';
 import type { ServerSystem } from '../../../systems/server.ts';
+import type { ClientParts } from '../../../systems/workload-client.ts';
 import { messageOf } from '../../core/errors.ts';
 import { provideEntries } from '../../core/user-modules.ts';
 import { takeDetours } from './detour.ts';
@@ -26,7 +27,7 @@ export type Order =
 
 /** Serves calls until the process is ended. */
 export async function runDriver(config: DriverConfig): Promise<void> {
-  const { socketPath, detours, module, places, settings, trusts } = config;
+  const { socketPath, detours, module, places, settings, trusts, workloadClient } = config;
   if (detours !== null) takeDetours(detours);
   provideEntries();
   if (trusts !== undefined) setDefaultCACertificates([...getCACertificates(), trusts]);
@@ -38,10 +39,13 @@ export async function runDriver(config: DriverConfig): Promise<void> {
   process.on('disconnect', () => process.exit());
   if (process.send !== undefined && !process.connected) process.exit();
   const { system } = (await import(pathToFileURL(module).href)) as { readonly system: ServerSystem };
+  const { workload } = (
+    workloadClient?.module === undefined ? {} : await import(pathToFileURL(workloadClient.module).href)
+  ) as { readonly workload?: ClientParts };
   let control: DriverChannel<Order, Call>;
   const answer = answering(
     system,
-    { places, settings, module },
+    { places, settings, module, workload, ...(workloadClient && { workloadClient }) },
     {
       run: async (node, command, isQuiet = false) =>
         (await control.call({ what: 'run', node, command, isQuiet })) as string,

@@ -46,7 +46,8 @@ const set = 'write "settings"';
 const initial = each(['initial', 'initialValue', 'initialState'], 'write "init"');
 const withoutInit = { init: 'the model has the initial state: write "withInit(model, …)"' };
 const inWatch = each(['onEvent', 'onReply', 'onRequest'], 'it belongs in the object that "watch" returns');
-const withoutCheckers = each(['checkers', 'checker'], 'checkers belong to a workload');
+const withoutCheckers = each(['checkers', 'checker'], 'checkers belong to a workload or a definition');
+const oneChecker = { checker: 'write "checkers", with a list' };
 
 function contradiction({ valid, findings, checks, models }: Readonly<Record<string, unknown>>): string | null {
   // A spectrum also has findings for the models that nobody has promised.
@@ -74,7 +75,7 @@ export const rules: Readonly<Partial<Record<TypeName, Rules>>> = {
     ],
     extraNames: ['races', 'cookies', 'isError'],
     movedNames: ofService,
-    elsewhere: { ...each(ofService, 'it belongs in a call of defineSystem that has "operations"'), ...withoutCheckers },
+    elsewhere: { ...each(ofService, 'it belongs in a call of defineSystem that has "operations"'), ...oneChecker },
     limits: {
       ...each(['maxClockSkewMs', 'memoryLimitMb', 'crashesAtOnce'], whole),
       ...each(['startsWithinS', 'connectsWithinS', 'answersWithinS', 'recoversWithinS'], amount),
@@ -138,7 +139,7 @@ export const rules: Readonly<Partial<Record<TypeName, Rules>>> = {
   System: {
     argumentMayLack: ['description', 'survives', 'mutants', 'workloads'],
     lenient: ['promise', 'paper', 'family', 'dataTypes', 'idiom', 'figures', 'notPlanted', 'coverage'],
-    elsewhere: withoutCheckers,
+    elsewhere: oneChecker,
     limits: { maxClockSkewMs: whole },
   },
   Mutant: {
@@ -163,6 +164,11 @@ export const rules: Readonly<Partial<Record<TypeName, Rules>>> = {
   ViolationReport: { lenient: 'optional', ...own },
 
   Workload: { lenient: ['picture'] },
+  WorkloadDefinition: closed,
+  TypedOperation: closed,
+  OperationOptions: closed,
+  FaultScript: closed,
+  ScriptStep: closed,
   Generator: { ...own, unwrapped: 'all' },
   Template: { elsewhere: each(['val', 'input', 'args', 'arguments'], 'write "value"') },
   Client: { ...own, lenient: ['close'] },

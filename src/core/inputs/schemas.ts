@@ -106,6 +106,7 @@ export const objects = lazyTable<Fields>()({
     "env": ["undefined",{"record":"json"}]
   }`,
   'CommandFaultDefinition': `{
+    "actsAs": ["undefined",{"oneOf":["kill","partition","pause"]}],
     "changesQuorum": ["boolean","undefined"],
     "colour": ["string","undefined"],
     "description": "string",
@@ -229,6 +230,7 @@ export const objects = lazyTable<Fields>()({
     "witnesses": {"list":"object"}
   }`,
   'FaultAction': `{
+    "actsAs": ["undefined",{"oneOf":["kill","partition","pause"]}],
     "changesQuorum": ["boolean","undefined"],
     "check": ["undefined",{"returns":["string","undefined"]}],
     "description": ["string","undefined"],
@@ -247,9 +249,11 @@ export const objects = lazyTable<Fields>()({
     "traitors": ["undefined",{"returns":"number"}]
   }`,
   'FaultKind': `{
+    "actsAs": ["undefined",{"oneOf":["kill","partition","pause"]}],
     "aimed": ["undefined",{"list":"string"}],
     "amnesiaCampaigns": ["undefined",{"record":{"list":"string"}}],
     "apply": {"returns":{"type":"ActiveFault"},"awaited":true},
+    "bound": ["object","undefined"],
     "campaigns": ["undefined",{"record":{"list":"string"}}],
     "changesQuorum": ["boolean","undefined"],
     "colour": "string",
@@ -267,12 +271,19 @@ export const objects = lazyTable<Fields>()({
     "notFirst": ["undefined",{"list":"string"}],
     "opensRuns": ["boolean","undefined"],
     "repeating": ["undefined",{"list":"string"}],
+    "script": ["object","undefined"],
     "shapes": {"returns":{"list":"string"}},
     "takesMs": ["number","undefined"],
     "workloads": ["undefined",{"list":"string"}]
   }`,
   'FaultPlan': `{
     "shape": "string"
+  }`,
+  'FaultScript': `{
+    "description": ["string","undefined"],
+    "name": "string",
+    "repeats": ["boolean","undefined"],
+    "steps": {"list":{"type":"ScriptStep"}}
   }`,
   'FeedOptions': `{
     "atLeastOnce": ["boolean","undefined"],
@@ -575,6 +586,9 @@ export const objects = lazyTable<Fields>()({
     "trust": ["boolean","undefined"],
     "workload": ["string","undefined"]
   }`,
+  'OperationOptions': `{
+    "refusals": ["undefined",{"list":"string"}]
+  }`,
   'OrderOptions': `{
     "description": ["string","undefined"],
     "keepsOrder": ["boolean","undefined"],
@@ -769,6 +783,13 @@ export const objects = lazyTable<Fields>()({
     "still": ["boolean","undefined"],
     "system": [{"type":"ServerSystem"},{"type":"System"}]
   }`,
+  'ScriptStep': `{
+    "at": ["undefined",{"oneOf":["others","same"]}],
+    "forS": ["number","undefined"],
+    "start": ["object","string","undefined"],
+    "stop": ["string","undefined"],
+    "waitS": ["number","undefined"]
+  }`,
   'ServerClient': `{
     "add": ["function","undefined"],
     "append": ["function","undefined"],
@@ -807,6 +828,7 @@ export const objects = lazyTable<Fields>()({
     "availability": ["undefined",{"returns":["number","undefined"],"settingsAt":0}],
     "badDisk": ["undefined",{"type":"BadDisk"}],
     "budget": ["undefined",{"type":"FaultBudget"}],
+    "checkers": ["undefined",{"list":["string","object"]}],
     "claims": ["undefined",{"list":{"oneOf":["majority-progress","monotonic-commits","monotonic-terms","one-leader-per-term","replicas-agree"]}}],
     "client": {"returns":{"type":"ServerClient"},"awaited":true},
     "compose": ["undefined",{"type":"ComposeProject"}],
@@ -983,6 +1005,11 @@ export const objects = lazyTable<Fields>()({
     "atMs": "number",
     "text": "string"
   }`,
+  'StatefulOptions': `{
+    "after": "function",
+    "initial": "any",
+    "next": "function"
+  }`,
   'StreamingOptions': `{
     "evidenceMs": ["number","undefined"],
     "evidenceNow": ["undefined",{"returns":"number"}],
@@ -992,6 +1019,7 @@ export const objects = lazyTable<Fields>()({
   'System': `{
     "adversary": ["undefined",{"returns":{"type":"Adversary"}}],
     "budget": ["undefined",{"type":"FaultBudget"}],
+    "checkers": ["undefined",{"list":["string","object"]}],
     "claims": ["undefined",{"list":{"oneOf":["majority-progress","monotonic-commits","monotonic-terms","one-leader-per-term","replicas-agree"]}}],
     "consistency": ["string","undefined",{"list":"string"},{"returns":["string",{"list":"string"}],"settingsAt":1}],
     "coverage": ["undefined",{"list":"string"}],
@@ -1059,6 +1087,11 @@ export const objects = lazyTable<Fields>()({
     "workload": ["string","undefined"],
     "world": ["undefined",{"oneOf":["drawn","plain"]}]
   }`,
+  'TypedOperation': `{
+    "kind": {"oneOf":["read","update"]},
+    "refusals": ["undefined",{"list":"string"}],
+    "types": ["object","undefined"]
+  }`,
   'Upgrade': `{
     "canRollBack": ["boolean","undefined"],
     "image": ["string","undefined"],
@@ -1118,21 +1151,25 @@ export const objects = lazyTable<Fields>()({
     "background": ["undefined",{"list":"string"}],
     "beforeFaults": ["function","undefined"],
     "canRepeatFinalPhase": ["boolean","undefined"],
-    "checkers": {"returns":{"list":{"type":"Checker"}}},
+    "checkers": {"returns":{"list":{"type":"Checker"}},"settingsAt":2},
     "comparesNodes": ["boolean","undefined"],
     "compoundOperations": ["undefined",{"record":{"list":"string"}}],
     "conditionalUpdates": ["undefined",{"list":"string"}],
     "contention": ["undefined",{"type":"Contention"}],
+    "declaredOperations": ["object","undefined"],
     "defaultConsistency": ["undefined",{"list":"string"}],
     "description": "string",
+    "extended": ["string","undefined"],
     "finalConflicts": ["undefined",{"type":"FinalConflicts"}],
     "finalGenerator": {"returns":{"type":"Generator"}},
     "generator": {"returns":{"type":"Generator"}},
     "hasMovingSessions": ["boolean","undefined"],
+    "ignoresConsistency": ["boolean","undefined"],
     "isExcused": ["undefined",{"returns":"boolean"}],
     "isFinalRead": ["undefined",{"returns":"boolean"}],
     "isStateless": ["boolean","undefined"],
     "maintenance": ["undefined",{"type":"Workload.maintenance"}],
+    "minConcurrency": ["undefined",{"returns":"number"}],
     "mixes": ["undefined",{"list":{"oneOf":["activeKeys","keySkew","operationsPerKey","readers","reads","transactionLength","transactionLengthMin","unusual"]}}],
     "name": "string",
     "needs": ["undefined",{"list":"string"}],
@@ -1142,11 +1179,13 @@ export const objects = lazyTable<Fields>()({
     "open": {"returns":{"type":"Client"}},
     "operatesOn": ["undefined",{"oneOf":["collections","other","queues","registers","transactions"]}],
     "operationsPerKey": ["undefined",{"list":"number"}],
+    "ownClient": ["object","undefined"],
     "partitionOf": ["undefined",{"returns":["string","undefined"]}],
     "picture": ["undefined",{"returns":["null",{"type":"Picture"}]}],
     "promise": {"type":"HistoryPromise"},
     "reads": ["undefined",{"type":"WorkloadReads"}],
     "refusals": ["undefined",{"list":"string"}],
+    "settingNames": ["undefined",{"list":"string"}],
     "settledFor": ["undefined",{"returns":["null",{"returns":"boolean"}]}],
     "steadyClocks": ["boolean","undefined"],
     "updates": ["undefined",{"list":"string"}]
@@ -1154,6 +1193,25 @@ export const objects = lazyTable<Fields>()({
   'Workload.maintenance': `{
     "draw": {"returns":{"type":"Maintenance"}},
     "f": "string"
+  }`,
+  'WorkloadDefinition': `{
+    "checkers": ["undefined",{"record":[{"returns":[{"list":{"type":"WrongCall"}},{"type":"Verdict"}]},{"type":"Checker"}]}],
+    "client": ["function","undefined"],
+    "description": ["string","undefined"],
+    "extends": ["string","undefined"],
+    "finalGenerator": ["function","undefined"],
+    "generator": ["function","undefined"],
+    "independentCalls": ["undefined",{"type":"WorkloadDefinition.independentCalls"}],
+    "minConcurrency": ["undefined",{"returns":"number"}],
+    "model": ["object","undefined"],
+    "name": "string",
+    "operatesOn": ["undefined",{"oneOf":["collections","queues","registers","transactions"]}],
+    "operations": ["undefined",{"record":{"type":"TypedOperation"}}],
+    "settings": ["undefined",{"record":"json"}],
+    "setup": ["function","undefined"]
+  }`,
+  'WorkloadDefinition.independentCalls': `{
+    "readOf": {"returns":["null",{"type":"Template"}]}
   }`,
   'WorkloadMix': `{
     "activeKeys": ["number","undefined"],
@@ -1174,6 +1232,11 @@ export const objects = lazyTable<Fields>()({
   'WrapOptions': `{
     "delays": ["undefined",{"oneOf":["both","request","response"]}],
     "name": ["string","undefined"]
+  }`,
+  'WrongCall': `{
+    "call": "object",
+    "others": ["undefined",{"list":"object"}],
+    "reason": "string"
   }`,
   'consistency.options': `{
     "allowed": ["undefined",{"list":{"oneOf":["G1a","G1b","cyclic-versions","dirty-update","duplicate-elements","future-read","garbage-read","incompatible-order","internal","lost-update"]}}],
@@ -1236,18 +1299,24 @@ export const signatures = lazyTable<Signature>()({
   'createSqlTables': `{"parameters":[["connection","object"],["dialect",{"type":"SqlDialect"}]],"isAsync":true}`,
   'eachJobRuns': `{"parameters":[["options",{"type":"LibraryOptions"}]]}`,
   'eachMessageArrives': `{"parameters":[["options",{"type":"LibraryOptions"}]]}`,
+  'eachNode': `{"parameters":[["nodes",{"list":"string"}],["generator","any"]]}`,
+  'faultScript': `{"parameters":[["script",{"type":"FaultScript"}]]}`,
   'fileStaysWhole': `{"parameters":[["options",{"type":"OrderOptions"}]]}`,
+  'filter': `{"parameters":[["accepts",{"returns":"boolean"}],["generator","any"]]}`,
   'forgetsForGood': `{"parameters":[["options",{"type":"LibraryOptions"}]]}`,
   'fromHar': `{"parameters":[["path","string"],["options",["undefined",{"type":"HarOptions"}]]]}`,
   'fromOpenApi': `{"parameters":[["path","string"],["options",["undefined",{"type":"OpenApiOptions"}]]],"isAsync":true}`,
   'limit': `{"parameters":[["count","number"],["generator","any"]]}`,
   'linearizable': `{"parameters":[["model","any"],["options",{"type":"LinearizableOptions"}]]}`,
+  'map': `{"parameters":[["change",{"returns":{"type":"Invocation"}}],["generator","any"]]}`,
   'mix': `{"parameters":[["generators",{"list":"any"}],["options",["undefined",{"type":"Salted"}]]]}`,
   'observeSilence': `{"parameters":[["target","object"],["edges",{"list":{"list":"string"}}],["cutAt","number"],["options",["undefined",{"type":"SilenceLabels"}]]],"isAsync":true}`,
   'oneHolder': `{"parameters":[["options",{"type":"LockOptions"}]]}`,
   'passes': `{"parameters":[["checker",{"type":"Checker"}],["options",["undefined",{"type":"passes.options"}]]]}`,
+  'processLimit': `{"parameters":[["count","number"],["generator","any"]]}`,
   'protocolClient': `{"parameters":[["cluster","object"],["home","string"],["options",["undefined",{"type":"ProtocolClientOptions"}]]]}`,
   'raftDisk': `{"parameters":[["log","string"],["options",["undefined",{"type":"RaftDisk"}]]]}`,
+  'read': `{"parameters":[["options",["undefined",{"type":"OperationOptions"}]]]}`,
   'readColumns': `{"parameters":[["source","any"],["options",["undefined",{"type":"ReadColumnsOptions"}]]],"isAsync":true}`,
   'readHistoryFile': `{"parameters":[["path","string"],["options",["undefined",{"type":"ReadHistoryOptions"}]]]}`,
   'readRun': `{"parameters":[["path","string"],["options",["undefined",{"type":"ReadOptions"}]]],"isAsync":true}`,
@@ -1256,12 +1325,17 @@ export const signatures = lazyTable<Signature>()({
   'replay': `{"parameters":[["options",{"type":"ReplayOptions"}],["observer",{"type":"RunObserver"}],["signal","object"]],"isAsync":true}`,
   'runTest': `{"parameters":[["request",{"type":"TestOptions"}],["observer",["undefined",{"type":"RunObserver"}]],["signal",["object","undefined"]]],"isAsync":true}`,
   'scenario': `{"parameters":[["options",{"type":"ScenarioOptions"}],["body","function"]],"isAsync":true}`,
+  'sleep': `{"parameters":[["seconds","number"]]}`,
   'sqlClient': `{"parameters":[["connection","object"],["dialect",{"type":"SqlDialect"}],["options",["undefined",{"type":"SqlClientOptions"}]]],"isAsync":true}`,
+  'stagger': `{"parameters":[["seconds","number"],["generator","any"],["options",["undefined",{"type":"Salted"}]]]}`,
+  'stateful': `{"parameters":[["options",{"type":"StatefulOptions"}]]}`,
   'streaming': `{"parameters":[["model","any"],["options",["undefined",{"type":"StreamingOptions"}]]]}`,
+  'timeLimit': `{"parameters":[["seconds","number"],["generator","any"]]}`,
   'toBeConsistent': `{"parameters":[["received","any"],["model","string"],["options",["undefined",{"type":"ConsistencyOptions"}]]]}`,
   'toBeLinearizable': `{"parameters":[["received","any"],["model","any"],["options",["undefined",{"type":"MatcherOptions"}]]]}`,
   'toBeSerializable': `{"parameters":[["received","any"],["options",["undefined",{"type":"ConsistencyOptions"}]]]}`,
   'toPass': `{"parameters":[["received","any"],["asked",["string",{"type":"Checker"}]],["options",["undefined",{"type":"toPass.options"}]]]}`,
+  'update': `{"parameters":[["options",["undefined",{"type":"OperationOptions"}]]]}`,
   'weigh': `{"parameters":[["findings",{"list":{"type":"weigh.findings"}}]]}`,
 });
 

@@ -32,7 +32,9 @@ export const simulatorOf = (
   trace,
 });
 
-type LoadedSystem = Pick<Subject, 'system' | 'module' | 'hosts'>;
+type LoadedSystem = Pick<Subject, 'system' | 'module' | 'hosts'> & Partial<Pick<Subject, 'workload'>>;
+
+const workloadClientOf = ({ workload }: LoadedSystem) => workload?.ownClient && { workloadClient: workload.ownClient };
 
 const engine = async () => (await import('../../cluster/docker/probe.ts')).probeEngine();
 
@@ -51,10 +53,14 @@ export async function clusterOf(
   const { system, module = '' } = subject;
   const rest = { ...own, nodes: machinesOf(plan), seed, recordsInputs: plan.without?.includes('invariants') !== true };
   if (isRemote(kind))
-    return remoteCluster(kind, { ...rest, deployment: { system, module, mutant, settings } }, subject.hosts);
+    return remoteCluster(
+      kind,
+      { ...rest, deployment: { system, module, mutant, settings, ...workloadClientOf(subject) } },
+      subject.hosts,
+    );
   if (system.systemKind === 'servers') {
     const { serverCluster } = await import('../../cluster/servers/cluster.ts');
-    const options = { ...rest, deployment: { system, module, mutant, settings } };
+    const options = { ...rest, deployment: { system, module, mutant, settings, ...workloadClientOf(subject) } };
     const platform =
       kind === 'docker'
         ? (await import('../../cluster/servers/containers.ts')).containerPlatform(options, await engine())
@@ -100,11 +106,12 @@ export type ExactCluster = Pick<SimulatedCluster, 'hash' | 'events' | 'rng'> & C
 /** Always the simulator, also where the plan names another cluster. It loads the code for services only if the system needs it: that is slow. */
 export async function exactCluster(
   plan: ClusterPlan,
-  { system, module = '' }: LoadedSystem,
+  subject: LoadedSystem,
   own: Pick<SimulatedClusterOptions, 'runId' | 'directory' | 'simulator' | 'onStep'> & {
     readonly realFiles?: RealFiles;
   },
 ): Promise<ExactCluster> {
+  const { system, module = '' } = subject;
   const { mutant, settings, seed } = plan;
   const options = { ...own, nodes: machinesOf(plan), seed };
   if (system.systemKind === 'servers') {
@@ -117,7 +124,7 @@ export async function exactCluster(
       ...options,
       startSeed: plan.startSeed,
       realFiles: own.realFiles ?? realFilesFor(plan, { system, module, settings }),
-      deployment: { system, module, mutant, settings },
+      deployment: { system, module, mutant, settings, ...workloadClientOf(subject) },
     });
   }
   const simulated =

@@ -120,6 +120,7 @@ function judgeRun(run: Run, results: Results) {
   results.addAll(claimVerdicts(run, progress));
   results.add('final-reads', finalReadsVerdict(run), { isQuiet: true });
   addOperationsServed(results, run, progress);
+  results.add('undeclared-refusals', notes.service.refusals.verdict());
   results.add('recovery-time', notes.service.slow.verdict());
   results.add('error-rate', notes.service.reliability.verdict());
   results.annotate((verdict, name) => aboutLimit(run, name, verdict));

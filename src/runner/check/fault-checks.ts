@@ -45,10 +45,16 @@ export function faultChecks(run: Run): readonly Check[] {
     // Trials and scenarios may use the faults of their plan, and don't have to.
     return isScheduled ? { status: 'not-checked', reason: 'it never began' } : null;
   };
-  return [...new Set([...plannedFaults(plan), ...faultsOfClasses(plan.badDisk)])].flatMap((name): readonly Check[] => {
-    const result = resultOf(name);
-    return result === null ? [] : [{ kind: 'fault', name, isRequired: false, ...result }];
-  });
+  const scripts = new Set(plan.course.schedule.flatMap(({ step }) => step?.script ?? []));
+  // Its faults have results of their own.
+  const ofScript = (): CheckResult =>
+    byKind.size > 0 ? { status: 'passed' } : { status: 'not-checked', reason: 'it never began' };
+  return [...new Set([...scripts, ...plannedFaults(plan), ...faultsOfClasses(plan.badDisk)])].flatMap(
+    (name): readonly Check[] => {
+      const result = scripts.has(name) ? ofScript() : resultOf(name);
+      return result === null ? [] : [{ kind: 'fault', name, isRequired: false, ...result }];
+    },
+  );
 }
 
 /** Campaigns don't measure effects, which would change the timing of their faults. */

@@ -6,7 +6,9 @@ import { duplicateRows } from '../../../checkers/duplicate-rows.ts';
 import { everyRun, type Observed } from '../../../checkers/every-run.ts';
 import { hungCalls } from '../../../checkers/hung-calls.ts';
 import { serverErrors } from '../../../checkers/server-errors.ts';
-import type { Checker } from '../../../checkers/verdict.ts';
+import { lattice, modelFor } from '../../../checkers/spectrum/lattice.ts';
+import { isUndeclared } from '../../workloads/declared.ts';
+import { notApplicable, type Checker } from '../../../checkers/verdict.ts';
 import { isModelFree } from '../../../systems/operations/promises.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
@@ -18,7 +20,7 @@ import type { Operation } from '../../history/operation.ts';
 import { callText } from '../../workloads/service/call-text.ts';
 import { parseInvocation } from '../../workloads/service/calls.ts';
 import type { Run } from '../execute/run.ts';
-import { recoveryMs } from '../plan/timeouts.ts';
+import { recoveryMs } from '../resolve/recovery-time.ts';
 import { serverInvariants } from './server-invariants.ts';
 import { contentionChecker } from '../../workloads/contention.ts';
 import { finalConflicts } from '../../../checkers/eventual/final-conflicts.ts';
@@ -67,7 +69,8 @@ export function checkersOfRun(
   const { contention } = subject.workload;
   const coverage = rules.requiresCoverage && contention !== undefined ? [contentionChecker(contention)] : [];
   const ofSql = hasStatements ? [duplicateRows] : [];
-  return everyRun([...ofSql, ...demands.checkers, ...coverage, ...conflictCounts(run)], {
+  const misfit = inapplicableModel(run, history);
+  return everyRun([...ofSql, ...demands.checkers, ...misfit, ...coverage, ...conflictCounts(run)], {
     crashes,
     broken,
     servers: isServer
@@ -86,10 +89,23 @@ export function checkersOfRun(
           ...omitUndefined({ traffic }),
         }
       : null,
-    consistency: isPlaced
-      ? { atLeast, alsoPromised, timeBudgetMs: budgetMs, stoppedNodes, ...settling, ...modelsToPlace(run) }
-      : null,
+    consistency:
+      isPlaced && misfit.length === 0
+        ? { atLeast, alsoPromised, timeBudgetMs: budgetMs, stoppedNodes, ...settling, ...modelsToPlace(run) }
+        : null,
   });
+}
+
+/** A definition's level of isolation says nothing about a user's workload without transactions, whose own checkers then decide. */
+function inapplicableModel(
+  { plan, subject: { workload }, demands: { atLeast, checkers } }: Pick<Run, 'plan' | 'subject' | 'demands'>,
+  history: CompactHistory,
+): readonly Checker[] {
+  if (atLeast === null || plan.consistency !== undefined || !isUndeclared(workload) || checkers.length === 0) return [];
+  const isForOperations = lattice.some(({ model }) => model === modelFor(atLeast, 'operations'));
+  if (isForOperations || history.some(({ f }) => f === 'txn')) return [];
+  const verdict = notApplicable(`${atLeast} is for transactions, and the workload has made none`);
+  return [{ name: 'consistency', check: () => verdict }];
 }
 
 const conflictCounts = ({ rules, demands, subject }: Pick<Run, 'rules' | 'demands' | 'subject'>): readonly Checker[] =>

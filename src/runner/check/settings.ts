@@ -6,7 +6,7 @@ import type { Run } from '../execute/run.ts';
 import { declaredSettings } from '../resolve/extensions.ts';
 
 /** Null if there is none. After a misspelling the wrong system was tested, so the run is no pass. */
-export function settingsVerdict({ plan, cluster, subject: { system } }: Run): Verdict | null {
+export function settingsVerdict({ plan, cluster, subject: { system, workload } }: Run): Verdict | null {
   // Then the names were checked before the run.
   if (system.settingNames !== undefined) return null;
   // Its nodes read their settings in other processes.
@@ -15,7 +15,7 @@ export function settingsVerdict({ plan, cluster, subject: { system } }: Run): Ve
     system.systemKind === 'protocol' ? system.testSettings : system.badDisk?.settings,
     ...system.mutants.map(({ variations }) => variations),
   ].flatMap((settings = {}) => Object.keys(settings));
-  const unread = unreadSettings(system.name, plan.settings, [...declaredSettings(system), ...fromDefinition]);
+  const unread = unreadSettings(system.name, plan.settings, [...declaredSettings(system, workload), ...fromDefinition]);
   if (unread === null) return null;
   const { text, isMisspelt } = unread;
   return isMisspelt ? { valid: 'unknown', reason: text } : { valid: true, summary: text, warning: text };

@@ -1,5 +1,6 @@
 /** A running cluster whose clients are driven one step at a time. All their calls go into the run's history. */
 
+import { isRead } from '../../workloads/declared.ts';
 import { roleGroups, type NodeGroup } from '../../../systems/groups.ts';
 import type { Json, NodeId } from '../../../systems/protocol.ts';
 import { roleOf } from '../../../systems/roles.ts';
@@ -202,9 +203,10 @@ export class Session {
   }
 
   isUpdate(call: Call): boolean {
-    const { updates, reads, background = [] } = this.run.subject.workload;
+    const { workload } = this.run.subject;
+    const { updates, background = [] } = workload;
     if (updates !== undefined) return isAmong(updates, call);
-    return !(reads?.isRead(call) ?? call.f === 'read') && !background.includes(call.f);
+    return !isRead(workload, call) && !background.includes(call.f);
   }
 
   /** Unlike `isUpdate`, it is false where the workload does not say. */

@@ -12,6 +12,7 @@ import type { Generator } from '../../workloads/generator/generator.ts';
 import { gated } from '../../workloads/generator/gate.ts';
 import { baseName, beginsHealing, faultStep, lostNodes } from '../../history/nemesis-record.ts';
 import {
+  loadOptionsOf,
   plannedFaults,
   type DrawnCourse,
   type ListedCourse,
@@ -19,7 +20,8 @@ import {
   type StepsCourse,
 } from '../../store/plan.ts';
 import { completionOf } from '../../workloads/completion.ts';
-import { withMethods } from '../../workloads/methods.ts';
+import { atTimesOf, callable, loadOf } from './load.ts';
+import { settingsFor } from '../resolve/demands.ts';
 import type { WorkloadOptions } from '../../workloads/workload.ts';
 import { progressEndMs } from '../check/service/progress.ts';
 import { choosesCalls } from './ending/caller.ts';
@@ -38,7 +40,7 @@ import { replayComparison, stepPauseMs } from './ending/final-restart.ts';
 import { beginFinalPhase, finalRetries } from './ending/final-phase.ts';
 import { readBack } from './scenarios/read-back.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
-import { recoveryMs } from '../plan/timeouts.ts';
+import { recoveryMs } from '../resolve/recovery-time.ts';
 import { withConflictingUpdates } from '../../workloads/contention.ts';
 import { withFinalConflicts } from '../../workloads/final-conflicts.ts';
 
@@ -86,7 +88,8 @@ export function optionsOf(
     nodes,
     mix,
     hostile,
-    valueOffset: plan.course.kind === 'drawn' ? plan.course.valueOffset : undefined,
+    settings: settingsFor(system, plan.settings),
+    valueOffset: loadOptionsOf(plan)?.valueOffset,
     drainsGroups: rules.checks.includes('service'),
     methods: cluster.clients?.methods,
     ...promised,
@@ -109,13 +112,12 @@ export const finalReads = (run: Run, options: WorkloadOptions): Generator =>
 
 /** A random run: clients and faults; healing, first of all but the lasting faults, then of those too; and the ending. */
 function drawnCourse(run: Run, course: DrawnCourse): Course {
-  const { plan, cluster, faults, scenarios } = run;
-  const { workload } = run.subject;
+  const { plan, faults, scenarios } = run;
   const options = scenarios === null ? optionsOf(run, course.mix) : withReaders(run, course.mix);
   const reads = readBack(run, options);
-  const all = reads.withoutRetired(workload.generator(options));
-  const callable = cluster.clients === undefined ? all : withMethods(workload, all, cluster.clients.methods);
-  const overlapping = course.hasConflictingUpdates === true ? withConflicts(run, course, callable) : callable;
+  const all = reads.withoutRetired(loadOf(run, options));
+  const load = callable(run, all);
+  const overlapping = course.hasConflictingUpdates === true ? withConflicts(run, course, load) : load;
   const evidence = new EvidenceKeys(run);
   const operations = withEndingKeys(run, course, overlapping, evidence);
   const caller = new SteadyCaller(run, scenarios === null ? operations : reads.within(operations), course.rate);
@@ -127,7 +129,7 @@ function drawnCourse(run: Run, course: DrawnCourse): Course {
   const mayBeLate = (plan.simulator.process?.killWaitMs ?? 0) > 0;
   const isCutOff = (): boolean => run.cutoff.record !== null;
   const timedFaults = (): Generator =>
-    unless(() => isCutOff() || (mayBeLate && run.time.nowMs() >= healAtMs), faults.nemesis.generator());
+    unless(() => isCutOff() || (mayBeLate && run.time.nowMs() >= healAtMs), faults.nemesis.generator(healAtMs));
   // The timed faults of a campaign may be meant for the first election.
   const isAskedFirst = course.timeLimitS !== undefined && asksServers(run);
   const broken =
@@ -245,7 +247,11 @@ function listedCourse(run: Run, course: ListedCourse): Generator {
     });
   }
   const endMs = Math.max(0, plan.progress === null ? 0 : progressEndMs(plan.progress), ...course.healMs);
-  const operations = listedOperations(course.operations.toSorted((a, b) => a.atMs - b.atMs));
+  const records = course.operations.toSorted((a, b) => a.atMs - b.atMs);
+  const operations =
+    course.generated === undefined
+      ? listedOperations(records)
+      : atTimesOf(records, callable(run, loadOf(run, optionsOf(run, course.generated.mix))));
   const lastFaultMs = course.faults.reduce((last, { atMs, untilMs }) => Math.max(last, untilMs ?? atMs), 0);
   if (course.comparedAtMs !== undefined) replayComparison(run, course.comparedAtMs);
   if (course.settles === undefined) {

@@ -6,7 +6,7 @@
 import { takesCompact } from '../../../checkers/verdict.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { RunPlan } from '../../store/plan.ts';
+import { loadOptionsOf, type RunPlan } from '../../store/plan.ts';
 import { cameTrue } from '../../workloads/service/statements.ts';
 import { courseOf } from './course.ts';
 import { describeCutoff } from '../check/cutoff.ts';
@@ -256,6 +256,8 @@ function outcomeOf(run: Run, ranMs: number, checked: CheckedRun) {
       return history.toArray();
     },
     listed: () => listedPlan(run),
+    /** The options of the workload's generator, and when its calls gave way to the final phase. */
+    load: { options: loadOptionsOf(run.plan), endMs: notes.end.finalPhaseMs ?? Infinity },
     /** Null unless the run was cut short at a limit of memory or disk. */
     cutoff: run.cutoff.record,
     end: { historyLength: history.length, isComplete: notes.end.isComplete, stoppedNodes: notes.end.stopped },

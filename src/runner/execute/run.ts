@@ -236,6 +236,8 @@ function finalRecords() {
     isComplete: false,
     /** Where the final reads begin in the history. */
     finalPhaseIndex: null as number | null,
+    /** When the first of those phases began. */
+    finalPhaseMs: null as number | null,
     replicas: notChecked('the run ended before the replicas were compared'),
     /** When that comparison began, if the final restart has followed it. */
     comparedAtMs: null as number | null,

@@ -1,6 +1,6 @@
 /** Reports the progress of a run, and what it is waiting for once its faults should be over. */
 
-import { recoveryMs } from '../plan/timeouts.ts';
+import { recoveryMs } from '../resolve/recovery-time.ts';
 import type { Run } from './run.ts';
 
 const tickMs = 100;

@@ -19,6 +19,7 @@ import { readCompactRun } from '../../store/read.ts';
 import { runFiles } from '../../store/run.ts';
 import { executePlan } from '../execute/execute-plan.ts';
 import { subjectOf } from '../resolve/extensions.ts';
+import { ownPartsOf } from '../resolve/own-parts.ts';
 import { classOf } from '../check/failures.ts';
 import { isModulePath, type NamedExtensions } from '../resolve/modules.ts';
 import { outcomeOf, recordedOf, type ReplayOutcome } from '../replay/replay-outcome.ts';
@@ -91,7 +92,8 @@ export async function packRun({
   const program = plan.system === 'maelstrom' && typeof bin === 'string' ? locate(bin) : null;
   if (program !== null) realFiles.read(program);
   if (program !== null && innerCommand(program) === null) scripts.push(program);
-  for (const path of await codeOf([...Object.values(modules), ...scripts])) realFiles.read(path);
+  for (const path of await codeOf([...Object.values(modules), ...(ownPartsOf(system).ownModules ?? []), ...scripts]))
+    realFiles.read(path);
 
   // The processor stays that of the run, since its hash is what a replay compares.
   const installation = repeated.installation && { ...repeated.installation, ...processorOf(plan) };

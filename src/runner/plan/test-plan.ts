@@ -4,6 +4,7 @@ import { damageableOf } from '../../../nemesis/faults/damage.ts';
 import type { ScheduledFault } from '../../../nemesis/fault.ts';
 import { damageMaxOf } from '../../../nemesis/faults/membership.ts';
 import { capabilitiesWithin } from '../../../nemesis/selection/memory.ts';
+import { withScriptedKinds } from '../../../nemesis/scripts/bind.ts';
 import { schedule, shortestLimitMs } from '../../../nemesis/schedule.ts';
 import type { Capabilities } from '../../cluster/faults.ts';
 import { lateCopiesUs } from '../../cluster/network-model/network.ts';
@@ -31,7 +32,7 @@ import { mixOf, testPolicy, type SearchPolicy } from './policy.ts';
 import { resolveScenarios } from './resolve-scenarios.ts';
 import { drawVariations } from './variations.ts';
 import { testRules } from './rules.ts';
-import { recoveryMs } from './timeouts.ts';
+import { recoveryMs } from '../resolve/recovery-time.ts';
 import { omittedPacketEffects } from '../resolve/omitted-packets.ts';
 import { unusedDeclarations } from '../resolve/declarations.ts';
 import { declaredDiskFaults, planDisks } from './test-disks.ts';
@@ -131,12 +132,13 @@ function resolveRun(test: ResolvedOptions, cluster: Omit<FaultTarget, 'machines'
   const capabilities = capabilitiesWithin(cluster.capabilities, system.budget, plan.nodes.length);
   const whole = { kind, machines: machinesOf(plan), capabilities };
   const target = can.runPrograms ? whole : withinTimeLimit(test, system, whole);
-  const mayReact = test.faultIntervalS === null && can.failOver;
-  const disks = planDisks({ ...test, system, faults: faultsFor(test, system, target) }, target, mayReact);
+  const faults = faultsFor(test, system, target);
+  const mayReact = test.faultIntervalS === null && can.failOver && faults.every(({ script }) => script === undefined);
+  const disks = planDisks({ ...test, system, faults }, target, mayReact);
   const hasDefaultFaults = test.faultSource === 'all';
   const omitted = [
     ...(hasDefaultFaults ? omittedFaults(system, target) : []),
-    ...omittedPacketEffects(disks.faults, kind, cluster.capabilities),
+    ...omittedPacketEffects(withScriptedKinds(disks.faults), kind, cluster.capabilities),
     ...unusedDeclarations({ system, command: 'test', cluster: kind, hasDefaultFaults, whyNoDiskFault: disks.whyNot }),
   ];
   return { options: { ...test, system, faults: disks.faults }, can, mayReact, settings, capabilities, disks, omitted };
@@ -171,12 +173,14 @@ export function planTest(
     policy,
   );
   const { plan: common, system, faults, world } = options;
-  const kinds = faults.map(({ name }) => name);
+  const injected = withScriptedKinds(faults);
+  const kinds = injected.map(({ name }) => name);
+  const isScripted = faults.some(({ script }) => script !== undefined);
 
   const badDisk = disks.classes;
   const isOnBadDisk = badDisk.length > 0 && !disks.areLast;
   const hasVersionPhases =
-    can.playVersionPhases && kinds.includes('upgrade') && test.faultIntervalS === null && !isOnBadDisk;
+    can.playVersionPhases && kinds.includes('upgrade') && test.faultIntervalS === null && !isOnBadDisk && !isScripted;
   const hasScenarios =
     hasVersionPhases || (mayReact && (disks.areLast || faults.some(({ isInborn }) => isInborn !== true)));
   const mix = mixOf(policy, isOnBadDisk ? 'badDisk' : familyOf(system));
@@ -235,11 +239,11 @@ export function planTest(
     clusterReason: reason,
     omittedFaults: omitted,
     command: commandOf({ ...options, cluster: kind, seed, needsDefaultFaults: disks.areLast }),
-    faultIntervalS: hasScenarios ? 0 : intervalS,
+    faultIntervalS: hasScenarios || isScripted ? 0 : intervalS,
     ...(kind === 'sim' ? { world: { kind: world, traits: traitsOf(plan.simulator) } } : {}),
   };
   const ofDisks = disks.areLast ? declaredDiskFaults(test) : [];
-  return { plan, subject: judgedBy(plan, { ...options, faults: [...faults, ...ofDisks] }), about };
+  return { plan, subject: judgedBy(plan, { ...options, faults: [...injected, ...ofDisks] }), about };
 }
 
 /**

@@ -131,6 +131,7 @@ export const declarations = {
 
   promises: triedCheck,
   claims: triedCheck,
+  checkers: check,
   invariant: triedCheck,
   dataTypes: { ...check, whyUnused: unusedDataTypes },
   availability: check,
@@ -195,8 +196,8 @@ const protocolDeclarations = {
   traitors: defines('byzantine'),
 } as const satisfies Record<Exclude<keyof System, keyof ServerSystem>, Row<System>>;
 
-const { workloads, claims, survives, dataTypes } = declarations;
-const sharedDeclarations = { workloads, claims, survives, dataTypes };
+const { workloads, claims, checkers, survives, dataTypes } = declarations;
+const sharedDeclarations = { workloads, claims, checkers, survives, dataTypes };
 
 const isSet = (value: unknown): boolean =>
   value !== undefined && value !== null && value !== false && !(Array.isArray(value) && value.length === 0);

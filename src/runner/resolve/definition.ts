@@ -15,6 +15,7 @@ import { checkDataTypes } from './definition-data-types.ts';
 import { checkInput } from '../../core/inputs/check.ts';
 import { isInputError } from '../../core/inputs/place.ts';
 import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
+import { ownValuesOf } from '../../../systems/own-parts.ts';
 import { definedIn } from '../../../systems/define.ts';
 import { faultActionsOf } from '../../../systems/fault-commands.ts';
 
@@ -123,8 +124,10 @@ export function checkDefinition(module: string, definition: unknown): System | S
   return system;
 }
 
-function checkModelsAndFaults({ consistency, survives }: ServerSystem, refuse: Refuse): void {
-  const fault = survives.find((one) => nearFault(one) !== undefined);
+function checkModelsAndFaults(system: ServerSystem, refuse: Refuse): void {
+  const { consistency, survives } = system;
+  const own = ownValuesOf(system).faults.map(({ name }) => name);
+  const fault = survives.find((one) => !own.includes(one) && nearFault(one) !== undefined);
   if (fault !== undefined) refuse(`"survives": unknown fault "${fault}"; did you mean "${nearFault(fault) ?? ''}"?`);
   for (const name of [consistency].flat()) {
     if (typeof name === 'string' && spectrumModelNamed(name) === null)
@@ -159,11 +162,13 @@ function checkRepair(system: ServerSystem, refuse: Refuse): void {
 }
 
 function checkFaultCommands(system: ServerSystem, refuse: Refuse): void {
-  for (const [name, { start, request }] of Object.entries(faultActionsOf(system))) {
+  for (const [name, { start, request, stop, actsAs }] of Object.entries(faultActionsOf(system))) {
     const wrong = (why: string): never => refuse(`"${name}" in "faultCommands" ${why}`);
     const bundled = faultKindsOf({ ...system, faultCommands: {} }).map((kind) => kind.name);
     if (!/^[a-z][\w-]*$/i.test(name)) wrong('needs a name of letters, digits and hyphens');
     if ([...bundled, 'all', 'none', 'each'].includes(name)) wrong('has the name of a bundled fault: choose another');
+    if (actsAs !== undefined && stop === undefined)
+      wrong('has "actsAs", so it needs a "stop" that brings the node back');
     if (request !== undefined && start !== undefined) wrong('has both "start" and "request": keep one');
     if (request === undefined && start === undefined)
       wrong(`needs functions that return commands: write "start: ({ host }) => ['ping', host]"`);
@@ -172,7 +177,7 @@ function checkFaultCommands(system: ServerSystem, refuse: Refuse): void {
 
 function checkExcludedFaults(system: ServerSystem, refuse: Refuse): void {
   if (system.excludedFaults === undefined) return;
-  const known = [...faultKindsOf(system), ...serviceFaults([])].map(({ name }) => name);
+  const known = [...faultKindsOf(system), ...serviceFaults([]), ...ownValuesOf(system).faults].map(({ name }) => name);
   const unknown = system.excludedFaults.find((name) => !known.includes(name));
   if (unknown !== undefined) refuse(`"excludedFaults": ${unknownName('fault', unknown, known).message}`);
 }

@@ -4,11 +4,15 @@ import { withDistinctNames } from '../../../checkers/names.ts';
 import { modelFor, type SpectrumModel, spectrumModelNamed, spectrumNames } from '../../../checkers/spectrum/lattice.ts';
 import type { Checker, LesserPromise } from '../../../checkers/verdict.ts';
 import type { SystemFace } from '../../../systems/protocol.ts';
-import { isServerSystem } from '../../../systems/server.ts';
+import { isServerSystem, withDefaultSettings } from '../../../systems/server.ts';
 import type { TestRunner } from '../../cluster/cluster.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { RunPlan } from '../../store/plan.ts';
+import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
+import { isUndeclared } from '../../workloads/declared.ts';
+import { withEarlierResults } from '../../workloads/earlier-results.ts';
+import { ownPartsOf } from './own-parts.ts';
 import type { Workload } from '../../workloads/workload.ts';
 
 export interface Demands {
@@ -44,7 +48,11 @@ export function demandsOf(
   const isServer = isServerSystem(system);
   const isOwn = isServer || (system.consistency ?? workload.defaultConsistency) !== undefined;
   const isLess = isOwn && atLeast !== null && !models.some(isLinearizable);
-  const all = workload.checkers(budgetMs, tests);
+  const ofWorkload = workload.checkers(budgetMs, tests, settingsFor(system, settings));
+  const all = [
+    ...(isServer && isUndeclared(workload) ? ofWorkload.map(withEarlierResults) : ofWorkload),
+    ...(ownPartsOf(system).ownCheckers ?? []),
+  ];
   const checkers = withDistinctNames(isLess ? checkersOfLess(all, { mayLose: system.mayLose ?? false }) : all);
   const isConvergence = isServer && models.includes('convergence');
   const settling = isServer
@@ -53,6 +61,10 @@ export function demandsOf(
   const isPlaced = consistency !== undefined || atLeast !== null;
   return { checkers, atLeast, alsoPromised, isPlaced, isLess, isConvergence, settling, budgetMs };
 }
+
+/** The settings as a workload gets them. */
+export const settingsFor = (system: SystemFace, settings: RunPlan['settings']): RunPlan['settings'] =>
+  settingsWatcher(system.name)(isServerSystem(system) ? withDefaultSettings(system, settings) : settings);
 
 /** The checkers that apply to a system that guarantees less than linearizability. */
 export const checkersOfLess = (all: readonly Checker[], promise: LesserPromise): readonly Checker[] =>
@@ -82,6 +94,7 @@ export function promisedBy(
   workload: Workload,
   settings: RunPlan['settings'] = {},
 ): readonly SpectrumModel[] {
+  if (workload.ignoresConsistency === true) return [];
   const { consistency = workload.defaultConsistency ?? 'linearizable' } = system;
   const names = typeof consistency === 'function' ? consistency(workload.name, settings) : consistency;
   const models = [...new Set([names].flat().map(modelNamed))];

@@ -1,8 +1,7 @@
 /** Loads and validates the systems, workloads and faults that users name, by bundled name or by module path. */
 
 import { existsSync, readdirSync } from 'node:fs';
-import { access, constants, readFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import { restrictedTo } from '../../../nemesis/selection/restrict.ts';
@@ -21,67 +20,29 @@ import { modulePath } from '../../core/package.ts';
 import type { CampaignAsked } from '../../store/campaign.ts';
 import { extensionsOf, type RunPlan } from '../../store/plan.ts';
 import { listedWorkloads, workloadOf, workloads } from '../../workloads/index.ts';
-import { withPromiseChecked } from '../../workloads/promise-checker.ts';
+import { isWorkloadDefinition } from '../../workloads/definition.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import { exportsOf, isExported } from './exports.ts';
-import { importModule } from './load-module.ts';
+import { exportOf, moduleAt } from './export-of.ts';
+import { checkFault, checkWorkload, loadOwnParts, ownPartsOf, withOwnParts, type OwnParts } from './own-parts.ts';
+import { withScriptedKinds } from '../../../nemesis/scripts/bind.ts';
 import { isModulePath } from './modules.ts';
-import { clewCommand } from '../../core/shell.ts';
 import { isComposeFile } from '../../../systems/test-suite.ts';
 import { checkInput } from '../../core/inputs/check.ts';
 import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
 
-/** The absolute path of a module. Throws a UsageError if it can't be read. */
-async function moduleAt(path: string, name: string): Promise<string> {
-  const module = resolve(path);
-  await access(module, constants.R_OK).catch((thrown: unknown) => {
-    if ((thrown as NodeJS.ErrnoException).code === 'EACCES')
-      throw new UsageError(`this user may not read the ${name} file ${module}`);
-    throw new UsageError(`no such ${name} file: ${module}`);
-  });
-  return module;
-}
-
 /** Each run loads its modules, and what runs share is kept by the identity of their exports. */
 const checkedExports = new WeakMap<object, unknown>();
 
-/** The export `name` of the module at `path`, as `check` returns it. Throws a UsageError if it is missing or wrong. */
-async function exportOf<Value>(
+/** The export as `check` returns it. Throws a UsageError if it is missing or wrong. */
+async function checkedExport<Value>(
   path: string,
-  name: 'system' | 'workload' | 'fault',
+  name: 'system' | 'workload',
   check: (module: string, value: unknown) => Value,
 ): Promise<{ readonly module: string; readonly value: Value }> {
-  const module = await moduleAt(path, name);
-  // Check before importing: a service's own entry point would start the service.
-  if ((await isExported(module, name)) === false) throw await notExported(module, name);
-  const value = (await importModule(module))[name];
-  if (value === undefined) throw await notExported(module, name);
-  if (!isObject(value)) return { module, value: check(module, value) };
+  const { module, value } = await exportOf(path, name);
+  // A definition of a workload may depend on the system.
+  if (!isObject(value) || isWorkloadDefinition(value)) return { module, value: check(module, value) };
   return { module, value: remembered(checkedExports, value, () => check(module, value)) as Value };
-}
-
-function checkWorkload(module: string, value: unknown): Workload {
-  const workload = checkInput('Workload', value as Workload, { subject: `the workload in ${module}`, isExport: true });
-  // This calls `checkers`, so a wrong checker shows before the run.
-  return withPromiseChecked(workload);
-}
-
-const checkFault = (module: string, value: unknown): FaultKind =>
-  checkInput('FaultKind', value as FaultKind, { subject: `the fault in ${module}`, isExport: true });
-
-/** Says what a module exports instead, and how to get what is missing. */
-async function notExported(module: string, name: 'system' | 'workload' | 'fault'): Promise<UsageError> {
-  const text = await readFile(module, 'utf8');
-  const exported = await exportsOf(text);
-  const others = (typeof exported === 'string' ? [] : exported).join(', ') || 'nothing';
-  const what = `${module} does not export "${name}" (it exports ${others})`;
-  if (name !== 'system') return new UsageError(what);
-  if (/\bdefineSystem\s*\(/.test(text))
-    return new UsageError(`${what}: write "export const system = defineSystem({ … })"`);
-  return new UsageError(
-    `${what}, and was not run. A service needs a separate definition that says how to start and call it: ` +
-      `"${clewCommand()} init --service my-tests" makes a project with one`,
-  );
 }
 
 /** A system, and the path of the module that exports it. */
@@ -92,6 +53,8 @@ export interface LoadedSystem<Kind extends SystemFace = System & Definition> {
 
 /** Each run loads its system, and what runs share, such as migrations, is kept by the identity of that object. */
 const normalizedServers = onceEach((system: ServerSystem) => normalize(system));
+
+const loadedParts = new WeakMap<object, Promise<OwnParts | null>>();
 
 /** A bundled protocol or server by name, or one from a module of the user's. */
 export async function loadAnySystem(argument: string): Promise<LoadedSystem<Definition>> {
@@ -109,12 +72,16 @@ async function findSystem(argument: string): Promise<LoadedSystem<Definition>> {
   if (isModulePath(argument)) {
     // It loads the servers for `needs`, which a bundled system can do without.
     const { checkDefinition } = await import('./definition.ts');
-    const { module, value: system } = await exportOf(argument, 'system', checkDefinition);
-    if (!isServerSystem(system)) return { module, system: await withRequestedWorkloads(normalize(system)) };
-    if (system.compose === undefined)
-      return { module, system: await withRequestedWorkloads(normalizedServers(system)) };
+    const { module, value: system } = await checkedExport(argument, 'system', checkDefinition);
+    const parts = await remembered(loadedParts, system, () => loadOwnParts(normalize(system), module));
+    const complete = async (loaded: Definition) => ({
+      module,
+      system: await withRequestedWorkloads(withOwnParts(loaded, parts)),
+    });
+    if (!isServerSystem(system)) return complete(normalize(system));
+    if (system.compose === undefined) return complete(normalizedServers(system));
     const { withProject } = await import('../../cluster/servers/compose/definition.ts');
-    return { module, system: await withRequestedWorkloads(await withProject(system, system.compose, module)) };
+    return complete(await withProject(system, system.compose, module));
   }
   const module = protocolModule(argument);
   if (module !== null) {
@@ -199,7 +166,9 @@ function forServer(workload: Workload, system: ServerSystem): Workload {
 
 /** Loads a bundled workload, which `system` must support, or a user's module, which is assumed to fit. */
 export async function loadWorkload(argument: string, system: SystemFace): Promise<Workload> {
-  if (isModulePath(argument)) return (await exportOf(argument, 'workload', checkWorkload)).value;
+  if (isModulePath(argument))
+    return (await checkedExport(argument, 'workload', (module, value) => checkWorkload(value, system, module, module)))
+      .value;
   if (system.workloads.includes(argument)) {
     const served = workloadOf(system, argument);
     if (served !== undefined) return isServerSystem(system) ? forServer(served, system) : served;
@@ -212,7 +181,7 @@ export async function loadWorkload(argument: string, system: SystemFace): Promis
       `the workload ${argument} of ${system.name} does not come with Clew: name its module, as in --workload ./${argument}.ts${typo}`,
     );
   }
-  named('workload', argument, workloads);
+  named('workload', argument, [...workloads, ...(ownPartsOf(system).ownWorkloads ?? [])]);
   throw new UsageError(`${system.name} has no workload ${argument} (it has: ${system.workloads.join(', ')})`);
 }
 
@@ -247,17 +216,20 @@ function withoutHints(mutant: Mutant): Mutant {
 }
 
 /** The settings that a definition lists, or that Clew itself reads. */
-export const declaredSettings = (system: Definition): readonly string[] => [
+export const declaredSettings = (system: Definition, workload?: Workload): readonly string[] => [
+  ...[workload, ...(ownPartsOf(system).ownWorkloads ?? [])].flatMap((one) => one?.settingNames ?? []),
   ...(system.settingNames ?? []),
   ...Object.keys(system.variations),
   ...(system.mayLose === undefined ? [] : ['mayLose']),
 ];
 
 /** Throws a UsageError for a setting that the definition does not list. Stored plans may have such settings, and are not checked. */
-export function checkSettingNames(system: Definition, settings: Settings = {}): void {
+export function checkSettingNames(system: Definition, settings: Settings = {}, workload?: Workload): void {
+  // This checks the values of the workload's own settings.
+  if (workload?.settingNames !== undefined) workload.checkers(0, undefined, settings);
   if (system.settingNames === undefined) return;
   // A needed server is chosen by a setting of its name, such as `postgres`.
-  const known = [...declaredSettings(system), ...Object.keys(settingsHere(system, {}))];
+  const known = [...declaredSettings(system, workload), ...Object.keys(settingsHere(system, {}))];
   const unknown = Object.keys(settings).find((name) => !known.includes(name));
   if (unknown !== undefined) throw unknownName('setting', unknown, known);
 }
@@ -273,7 +245,7 @@ export function systemUnder(system: Definition, settings: Settings): Definition 
   if (system.mayLose === true && settings['mayLose'] === false) return { ...system, mayLose: false };
   try {
     return system.systemKind === 'protocol' && system.under !== undefined
-      ? normalize(system.under(settingsWatcher(system.name)(settings)))
+      ? withOwnParts(normalize(system.under(settingsWatcher(system.name)(settings))), ownPartsOf(system))
       : system;
   } catch (thrown) {
     throw thrown instanceof SettingError ? new UsageError(thrown.message) : thrown;
@@ -314,16 +286,8 @@ async function loadFault(argument: string, system: Bearer): Promise<FaultKind> {
   if (argument === 'stall' && !bundled.some(({ name }) => name === argument))
     throw new UsageError(`the fault stall is for programs that start with "go run", and ${system.name} has none`);
   if (!isModulePath(argument)) return bundledFault(argument, bundled, others);
-  const { module, value: fault } = await exportOf(argument, 'fault', checkFault);
-  if (!/^[a-z][a-z0-9-]*$/.test(fault.name)) {
-    throw new UsageError(
-      `the fault in ${module} has the name ${JSON.stringify(fault.name)}; use lowercase letters, digits and hyphens`,
-    );
-  }
-  if (others.includes(fault.name) || bundled.some(({ name }) => name === fault.name)) {
-    throw new UsageError(`the fault in ${module} has the name ${fault.name}, which is taken: give it another one`);
-  }
-  return sparing(fault, system);
+  const { module, value } = await exportOf(argument, 'fault');
+  return sparing(checkFault(value, system, module), system);
 }
 
 /** The chosen faults, and the module path of each that is not bundled. */
@@ -377,7 +341,7 @@ export async function subjectOf(plan: RunPlan) {
     system,
     module,
     workload,
-    faults: [...faultKindsOf(system), ...kinds],
+    faults: withScriptedKinds([...faultKindsOf(system), ...kinds]),
     faultModules: modules,
   } satisfies Subject);
 }

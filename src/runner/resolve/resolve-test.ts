@@ -13,6 +13,7 @@ import { planLimits } from '../../store/read-plan.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
 import { checkModels } from './checkable-models.ts';
 import { chooseFaults, checkSettingNames, loadSubject } from './extensions.ts';
+import { defaultFaults, withTimeForScript } from './scripts.ts';
 import type { FaultRequest } from './fault-selection.ts';
 import { moduleRecords } from './modules.ts';
 import { isRemote, namedHosts } from './remote-clusters.ts';
@@ -51,7 +52,7 @@ function nodesOf(system: Definition, { nodes: asked, hosts, settings = {} }: Tes
 export async function resolveOptions(asked: TestOptions) {
   const loaded = await loadSubject({ mutant: null, workload: null, ...asked });
   const { system, module, mutant, workload } = loaded;
-  checkSettingNames(system, asked.settings);
+  checkSettingNames(system, asked.settings, workload);
   if (isModelFree(system.promises) && workload === ownWorkload(system)) {
     throw new UsageError(
       `${system.name} has no "promise" class, so only the short trials of a campaign can be judged: run "${clewCommand()} fuzz ${quote(asked.system)}"`,
@@ -69,9 +70,9 @@ export async function resolveOptions(asked: TestOptions) {
   const nodes = nodesOf(system, asked);
   const needs = machinesWithoutClients(system, asked.settings ?? {});
   const needed = mutant?.faults ?? [];
-  const wanted = asked.faults ?? (needed.length > 0 ? needed : ['all']);
+  const wanted = asked.faults ?? (needed.length > 0 ? needed : defaultFaults(system));
   const faultSource: FaultRequest['faultSource'] =
-    wanted[0] === 'all' ? 'all' : asked.faults === undefined ? 'mutant' : 'user';
+    wanted[0] === 'all' ? 'all' : asked.faults === undefined && needed.length > 0 ? 'mutant' : 'user';
   const { kinds: faults, modules: faultModules } = await chooseFaults(wanted, system, workload);
   const named = { system: asked.system, workload: loaded.workloadArgument, faults: Object.values(faultModules) };
   const test = { system, mutant, workload, nodes, cluster: cluster.kind };
@@ -90,7 +91,7 @@ export async function resolveOptions(asked: TestOptions) {
     progress: null,
     course: {
       kind: 'drawn',
-      ...partsOf('course', asked, test),
+      ...partsOf('course', withTimeForScript(asked, faults), test),
       asked: [],
       schedule: [],
       lasting: [],

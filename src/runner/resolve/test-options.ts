@@ -370,7 +370,13 @@ export const testOptions = {
   concurrency: {
     flag: '--concurrency <n>',
     help: `number of client threads; 2n is two per node (default: ${defaults.concurrency})`,
-    plan: (asked = defaults.concurrency, { nodes }) => ({ concurrency: concurrencyOf(asked, nodes.length) }),
+    plan(asked, { nodes, workload }) {
+      const least = workload.minConcurrency?.(nodes.length) ?? 1;
+      const concurrency = concurrencyOf(asked ?? defaults.concurrency, nodes.length);
+      if (asked !== undefined && concurrency < least)
+        throw new UsageError(`the workload ${workload.name} needs a --concurrency of at least ${least}`);
+      return { concurrency: Math.max(least, concurrency) };
+    },
     again: ({ plan }) => unless(2 * plan.nodes.length, plan.concurrency),
   },
   rate: {

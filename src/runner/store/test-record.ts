@@ -15,6 +15,7 @@ import type { Subject } from '../resolve/extensions.ts';
 import { extensionOptions } from '../resolve/modules.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
+import { isUsersWorkload } from '../../workloads/declared.ts';
 import type { Check } from '../../../checkers/checks.ts';
 
 /** Facts about a run that its plan does not hold. Whatever the caller leaves out is derived from the plan. */
@@ -43,6 +44,7 @@ export function recordOf(
     ...omitUndefined({ modules }),
     mutant: plan.mutant,
     workload: plan.workload,
+    ...ownWorkloadOf(subject),
     cluster,
     clusterReason: 'as the plan says',
     nodes: machinesOf(plan),
@@ -68,6 +70,19 @@ export function recordOf(
     command: `${clewCommand()} replay ${quote(runFile(run.directory, 'schedule'))}${extensionOptions(extensionsOf(plan))}`,
     host: { node: process.version, platform: `${process.platform} ${process.arch}`, cpus: cpus().length },
     ...about,
+  };
+}
+
+/** What reports need of a user's workload, since they load no module. */
+function ownWorkloadOf({ workload }: Subject): Pick<TestRecord, 'ownWorkload'> {
+  if (!isUsersWorkload(workload)) return {};
+  const { updates, conditionalUpdates = [], declaredOperations, extended } = workload;
+  const isDeclared = (updates ?? declaredOperations) !== undefined;
+  return {
+    ownWorkload: omitUndefined({
+      updates: isDeclared ? [...(updates ?? []), ...conditionalUpdates] : undefined,
+      extends: extended,
+    }),
   };
 }
 
@@ -106,6 +121,8 @@ function promiseOf({ settings }: RunPlan, { system, workload }: Subject): Pick<T
   if (system.systemKind === 'protocol') return {};
   const { promise: words = null, paper: source = null, promises } = system;
   if (workload.name === testsWorkload) return { promise: { model: 'its tests', words, source } };
+  if (workload.ignoresConsistency === true)
+    return { promise: { model: `the checks of ${workload.name}`, words, source } };
   const model =
     promises === undefined
       ? promisedBy(system, workload, settings).join(', ') || 'linearizable'

@@ -13,6 +13,7 @@ import { programsOfNodes } from '../../cluster/servers/defined-programs.ts';
 import { envFilesOf, foldersOf, isNative, scriptsOf, whyNotSimulated } from '../../sim/programs/index.ts';
 import { loadAnySystem } from '../../runner/resolve/extensions.ts';
 import { isModulePath } from '../../runner/resolve/modules.ts';
+import { ownPartsOf } from '../../runner/resolve/own-parts.ts';
 import { scriptOf } from '../../cluster/nodejs/scripts.ts';
 import { packProject, unpackProject } from './project.ts';
 import type { Connection, QueueOf } from './queue.ts';
@@ -66,14 +67,17 @@ interface Service {
 export async function serviceOf(name: string, settings: Settings): Promise<Service | null> {
   if (!isModulePath(name)) return null;
   const { system, module } = await loadAnySystem(name);
+  const { ownModules = [] } = ownPartsOf(system);
+  // A bundle would lack the modules that the definition names by their paths.
+  const withoutScripts = ownModules.length === 0 ? null : { name, scripts: ownModules, folders: [], files: [] };
   if (
     system.systemKind === 'protocol' ||
     system.compose !== undefined ||
     whyNotSimulated(system, module, settings) !== null
   )
-    return null;
+    return withoutScripts;
   // Workers have their own installation of a native program.
-  if (programsOfNodes(system, settings).some((program) => isNative(program, module))) return null;
+  if (programsOfNodes(system, settings).some((program) => isNative(program, module))) return withoutScripts;
   const other = programsOfNodes(system, settings).find((program) => scriptOf(program, module) === null);
   if (other !== undefined)
     throw new UsageError(
@@ -81,7 +85,7 @@ export async function serviceOf(name: string, settings: Settings): Promise<Servi
     );
   return {
     name,
-    scripts: scriptsOf(system, module, settings),
+    scripts: [...scriptsOf(system, module, settings), ...ownModules],
     folders: foldersOf(system, module, settings),
     files: envFilesOf(system, module, settings),
   };

@@ -1,5 +1,6 @@
 /** Identifies the code that a night tests: its commit, and a hash of its programs. */
 
+import { ownPartsOf } from '../../runner/resolve/own-parts.ts';
 import { createHash } from 'node:crypto';
 import { createReadStream, globSync, statSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
@@ -29,7 +30,11 @@ export async function currentRevision(system: string, settings: Settings): Promi
 export async function filesOfPrograms(reference: string, settings: Settings): Promise<readonly string[]> {
   const { system, module } = await loadAnySystem(reference);
   const programs = system.systemKind === 'servers' ? await namedFiles(system, module, settings) : [];
-  const named = [...(isModulePath(reference) ? [module] : []), ...programs].filter(isFile);
+  const named = [
+    ...(isModulePath(reference) ? [module] : []),
+    ...(ownPartsOf(system).ownModules ?? []),
+    ...programs,
+  ].filter(isFile);
   const scripts = named.filter((path) => /\.[cm]?[jt]s$/.test(path));
   const { projectFiles } = await import('../farm/project.ts');
   // A script that can't be parsed is for its run to report.

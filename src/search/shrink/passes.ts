@@ -337,6 +337,27 @@ export const clusterPasses: readonly Pass[] = [
   finish,
 ];
 
+const reduceGenerated = repeated(removeFaults, removeOperations, removeThreads, removeHeals, simplifyWorld);
+
+/** For a plan whose calls the generator makes. These change only how many there are, and when they come. */
+export const generatedPasses: readonly Pass[] = [
+  // The calls of trials were drawn ahead of their times, so the generator may now make others.
+  withEffort(
+    { otherSeeds: 4 },
+    trying((plan) => [plan]),
+  ),
+  confirm,
+  removeProgress,
+  cutEnd,
+  reduceGenerated,
+  withEffort({ longerThan: few, otherSeeds: 4 }, reduceGenerated),
+  startEarly,
+  roundTimes,
+];
+
+/** For calls that depend on each other, and that the generator does not make again. Only the end of such a run can go. */
+export const prefixPasses: readonly Pass[] = [confirm, removeProgress, cutEnd];
+
 /** Keeps half of the faults, and the commands that may have met them: those that begin meanwhile, and each thread's last before. */
 const halveFaults = repeated(
   trying((plan) => {

@@ -4,6 +4,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { withoutValueOffset } from '../../core/value-offset.ts';
 import type { Json } from '../../../systems/protocol.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
+import type { ClientParts } from '../../../systems/workload-client.ts';
 import { messageOf, RunError, withoutStack } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';
 import {
@@ -33,13 +34,15 @@ type FailureOf = (thrown: unknown) => CallFailed;
 const provided = 'clew:clients';
 const calls = modulePath(import.meta.url, '../../cluster/servers/calls');
 
-/** Compiles the user's module and the call dispatcher into one program. */
-export const compileClients = (module: string): Promise<Program> =>
+/** Compiles the user's modules and the call dispatcher into one program. */
+export const compileClients = (module: string, workloadModule?: string): Promise<Program> =>
   compileText(
     `import ready from ${JSON.stringify(provided)};\n` +
       `import { system } from ${JSON.stringify(module)};\n` +
       `import { answering, failureOf } from ${JSON.stringify(calls)};\n` +
-      'ready(system, answering, failureOf);',
+      (workloadModule === undefined
+        ? 'ready(system, answering, failureOf);'
+        : `import { workload } from ${JSON.stringify(workloadModule)};\nready(system, answering, failureOf, workload);`),
     module,
   );
 
@@ -62,7 +65,7 @@ export function startClients(
   const { clock } = world.time;
   return new Promise((resolve, reject) => {
     const command = { argv: ['/usr/bin/node'], env: clientEnvironment(), directory: '/' };
-    const ready = (system: ServerSystem, answers: Answering, failureOf: FailureOf): void => {
+    const ready = (system: ServerSystem, answers: Answering, failureOf: FailureOf, workload?: ClientParts): void => {
       Object.assign(process.self, { [starterKey]: simulatedStarter(process, config.module) });
       const atControl = <Result>(order: () => Promise<Result>): Promise<Result> =>
         new Promise((done, failed) => {
@@ -74,10 +77,14 @@ export function startClients(
             );
           });
         });
-      const answer = answers(system, config, {
-        run: (...order) => atControl(() => control.run(...order)),
-        operate: (step) => atControl(() => control.operate(step)),
-      });
+      const answer = answers(
+        system,
+        { ...config, workload },
+        {
+          run: (...order) => atControl(() => control.run(...order)),
+          operate: (step) => atControl(() => control.operate(step)),
+        },
+      );
       // An uncaught error in one client's library must not kill the clients of the other nodes.
       process.self.on('uncaughtException', (thrown) => {
         process.say(`an error that no client has caught: ${failureOf(thrown).message}`);

@@ -79,7 +79,8 @@ export function servicePlatform(options: ServicePlatformOptions): ServicePlatfor
       },
     };
     world.memory.onExceeded = given.outOfMemory;
-    const program = isComposeFile(module) ? null : await compiled(world, compileClients(module));
+    const workload = options.deployment.workloadClient?.module;
+    const program = isComposeFile(module) ? null : await compiled(world, compileClients(module, workload));
     const all = machines.map((host) => serverMachine(simulation, act, host, listener));
     const containers = simulation.project && (await containerMachines(simulation, simulation.project, all, listener));
     const restore = replaceGlobals(ownGlobals);

@@ -12,7 +12,8 @@ import { random } from '../../core/random.ts';
 import { eachThread, lift } from '../generator/index.ts';
 import { typedClient, type Doing } from '../typed-client.ts';
 import { passes } from '../promises.ts';
-import { requestClient } from '../request-client.ts';
+import { plainUpdate } from '../declarations.ts';
+import { declaredClient } from '../request-client.ts';
 import type { Client, Workload } from '../workload.ts';
 import { bankKind } from './checker.ts';
 import { Transactions } from './client.ts';
@@ -63,6 +64,8 @@ const transferring: Doing = (client) => {
   };
 };
 
+const bankClient = declaredClient({ transfer: plainUpdate });
+
 const banking: Workload = {
   name: 'bank',
   description: 'transfers between accounts and reads of all accounts; money only moves, and no account is overdrawn',
@@ -83,10 +86,10 @@ const banking: Workload = {
   reads: { ...transactionReads, of: () => readAll },
   finalGenerator: () => eachThread(readAll),
   open(cluster, node, process) {
-    const client = requestClient(cluster, node, process);
+    const client = bankClient(cluster, node, process);
     async function setup(): Promise<void> {
       if (cluster.runsServers !== true) return open(client, process);
-      const anywhere = failoverClient(cluster, node, (at) => requestClient(cluster, at, process));
+      const anywhere = failoverClient(cluster, node, (at) => bankClient(cluster, at, process));
       return open(anywhere, process).finally(() => anywhere.close());
     }
     return { ...client, setup };

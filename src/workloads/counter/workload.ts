@@ -4,7 +4,8 @@ import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import { finalReadsByAll } from '../final-reads.ts';
 import { mixesOfKeys, readsAndUpdates, type ReadsAndUpdates } from '../mix.ts';
 import { passes } from '../promises.ts';
-import { requestClient } from '../request-client.ts';
+import { plainRead, plainUpdate } from '../declarations.ts';
+import { declaring } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { counterKind, pnCounterKind, settledCounter } from './checker.ts';
 import { plainReads } from '../reads.ts';
@@ -29,14 +30,13 @@ export const counter: Workload = {
   operatesOn: 'other',
   needs: ['read', 'increment'],
   mixes: mixesOfKeys,
-  updates: ['increment'],
+  ...declaring({ read: plainRead, increment: plainUpdate }),
   contention: contentionOf('increment'),
   finalConflicts: { updates: ['increment'] },
   generator: (options) => readsAndUpdates(increments, options),
   reads: plainReads,
   accessesOf: plainAccesses({ read: 'read', increment: 'increment' }),
   finalGenerator: (options, keys) => finalReadsByAll(options, keys, 'counter'),
-  open: requestClient,
   promise: passes(checkerOf('counter', counterKind)),
   checkers: () => [
     { ...checkerOf('counter', counterKind), holdsIf: 'linearizable' },

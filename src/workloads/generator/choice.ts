@@ -21,6 +21,16 @@ const advance = (all: readonly Branch[], branch: Branch, rest: Generator | null)
     ? all.filter((other) => other.id !== branch.id)
     : all.map((other) => (other.id === branch.id ? { id: other.id, generator: rest } : other));
 
+/** The same list if the event changes no generator. */
+function updated(all: readonly Branch[], context: Context, event: Operation): readonly Branch[] {
+  let after = all;
+  for (const branch of all) {
+    const generator = branch.generator.update(reseed(context, branch.id), event);
+    if (generator !== branch.generator) after = advance(after, branch, generator);
+  }
+  return after;
+}
+
 /** A salt makes the random choices of otherwise identical generators differ. */
 export interface Salted {
   readonly salt?: string | number;
@@ -28,7 +38,7 @@ export interface Salted {
 
 /**
  * Takes each operation from one of the generators, chosen uniformly among those that are not exhausted. While the
- * chosen one is pending, so is the mix. Events are not passed on, which keeps broad mixes cheap.
+ * chosen one is pending, so is the mix. All of them receive every event.
  */
 export function mix(generators: readonly GeneratorLike[], { salt = 0 }: Salted = {}): Generator {
   return mixed(salt, 0, branches(generators));
@@ -52,7 +62,10 @@ function mixed(salt: string | number, ordinal: number, all: readonly Branch[]): 
         }
       }
     },
-    update: () => self,
+    update(context, event) {
+      const after = updated(all, context, event);
+      return after === all ? self : mixed(salt, ordinal, after);
+    },
   };
   return self;
 }
@@ -93,11 +106,7 @@ class Earliest implements Generator {
   }
 
   update(context: Context, event: Operation): Generator {
-    let all = this.#all;
-    for (const branch of this.#all) {
-      const updated = branch.generator.update(reseed(context, branch.id), event);
-      if (updated !== branch.generator) all = advance(all, branch, updated);
-    }
+    const all = updated(this.#all, context, event);
     return all === this.#all ? this : new Earliest(this.#ordinal, all);
   }
 }

@@ -1,11 +1,13 @@
 /** Generators: the combinators, and what counts as a generator. */
 
 export type { Context, Generator, Invocation, Step, Thread } from './generator.ts';
-export { limit } from './bounds.ts';
+export { limit, processLimit } from './bounds.ts';
 export { any, mix, type Salted } from './choice.ts';
+export { eachNode, independentKeys, reserve } from './groups.ts';
 export { lift, nothing, sleep, type GeneratorLike, type Make, type Template } from './lift.ts';
 export { scheduled, type ScheduledOperation } from './time.ts';
-export { phases, repeat, synchronize } from './sequence.ts';
+export { cycle, phases, repeat, synchronize } from './sequence.ts';
+export { stateful, type StatefulOptions } from './stateful.ts';
 export { clients, eachThread, nemesis, onThreads } from './threads.ts';
 export { stagger, timeLimit } from './time.ts';
 export { filter, map } from './transform.ts';

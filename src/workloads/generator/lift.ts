@@ -84,7 +84,7 @@ function processFor(blank: Template, context: Context): Process | null {
 }
 
 function called(make: Make, ordinal: number, current: Generator | null): Generator {
-  return {
+  const self: Generator = {
     next(context) {
       const again = ordinal + 1;
       const step = current?.next(reseed(context, ordinal)) ?? done;
@@ -105,10 +105,10 @@ function called(make: Make, ordinal: number, current: Generator | null): Generat
           return { ...first, rest: first.rest ? called(make, fresh, first.rest) : called(make, fresh + 1, null) };
       }
     },
-    update(context, event) {
-      return called(make, ordinal, current?.update(reseed(context, ordinal), event) ?? null);
-    },
+    update: (context, event) =>
+      current === null ? self : called(make, ordinal, current.update(reseed(context, ordinal), event)),
   };
+  return self;
 }
 
 /** `items` from index `at` on, where `current` is the state of the first. Only that one receives events. */

@@ -45,3 +45,6 @@ function repeated(times: number, count: number, inner: Generator): Generator {
     update: (context, event) => repeated(times, count, inner.update(reseed(context, count), event)),
   };
 }
+
+/** Runs the generator to its end, again and again, with new random choices. It ends if a round yields nothing. */
+export const cycle = (generator: GeneratorLike): Generator => lift(() => generator);

@@ -64,3 +64,16 @@ class Filtered implements Generator {
     return updated === this.#inner ? this : new Filtered(this.#accepts, updated);
   }
 }
+
+/** Makes the generator's random choices depend on `seed` alone, and not on the combinators around it. */
+export function withSeed(seed: number, inner: Generator): Generator {
+  return {
+    next(context) {
+      const step = inner.next({ ...context, seed });
+      if (step.kind === 'done') return done;
+      if (step.kind === 'pending') return { kind: 'pending', rest: withSeed(seed, step.rest) };
+      return withRest(step, step.rest && withSeed(seed, step.rest));
+    },
+    update: (context, event) => withSeed(seed, inner.update({ ...context, seed }, event)),
+  };
+}

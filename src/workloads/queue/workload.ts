@@ -9,7 +9,8 @@ import { canonical } from '../../core/json.ts';
 import { failoverNodesOf, fromStates, settlingTimeout } from '../final-work.ts';
 import { mixesOfKeys, readsAndUpdates, type ReadsAndUpdates } from '../mix.ts';
 import { passes } from '../promises.ts';
-import { requestClient } from '../request-client.ts';
+import { plainUpdate } from '../declarations.ts';
+import { declaring } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { totalQueueKind } from './checker.ts';
 import { noReads } from '../reads.ts';
@@ -89,14 +90,13 @@ const queues = (name: string, description: string, checker: Checker, mayComeBack
   operatesOn: 'queues',
   needs: ['enqueue', 'dequeue'],
   mixes: mixesOfKeys,
-  updates: ['enqueue'],
+  ...declaring({ enqueue: plainUpdate }),
   contention: contentionOf('enqueue', 'dequeue'),
   generator: (options) => readsAndUpdates(enqueues, options),
   reads: { ...noReads, needsFinalReads: true },
   accessesOf: plainAccesses({ enqueue: 'add', dequeue: 'take' }),
   finalGenerator: emptied(mayComeBack),
   canRepeatFinalPhase: true,
-  open: requestClient,
   promise: passes(checker),
   checkers: () => [checker],
 });

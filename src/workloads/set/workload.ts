@@ -7,7 +7,8 @@ import { set as model } from '../../../checkers/models/set.ts';
 import { finalReadsByAll } from '../final-reads.ts';
 import { mixesOfKeys, readsAndUpdates, type ReadsAndUpdates } from '../mix.ts';
 import { linearizableAs } from '../promises.ts';
-import { requestClient } from '../request-client.ts';
+import { plainRead, plainUpdate } from '../declarations.ts';
+import { declaring } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { setFullKind } from './checker.ts';
 import { plainReads } from '../reads.ts';
@@ -29,14 +30,13 @@ export const set: Workload = {
   operatesOn: 'collections',
   needs: ['read', 'add'],
   mixes: mixesOfKeys,
-  updates: ['add'],
+  ...declaring({ read: plainRead, add: plainUpdate }),
   contention: contentionOf('add'),
   finalConflicts: { updates: ['add'] },
   generator: (options) => readsAndUpdates(adds, options),
   reads: { ...plainReads, showsAllUpdates: true },
   accessesOf: plainAccesses({ read: 'read', add: 'add' }),
   finalGenerator: (options, keys) => finalReadsByAll(options, keys, 'set'),
-  open: requestClient,
   promise: linearizableAs(model),
   checkers: (budgetMs) => [
     linearizable(model, { budgetMs }),

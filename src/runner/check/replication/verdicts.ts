@@ -2,6 +2,7 @@
 
 import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import { isRemoval, removalKinds } from '../../../../nemesis/scenarios/stage.ts';
+import { actingAs } from '../../../../nemesis/scenarios/declared-outages.ts';
 import type { Claim } from '../../../../systems/protocol.ts';
 import { duration } from '../../../history/format.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
@@ -57,7 +58,8 @@ function majorityVerdict({ plan, notes, subject }: Run, liveness: Verdict | unde
       return notChecked('the check of progress, which decides it in this run, failed or did not finish');
     return { valid: true, summary: `${quorum.join(', ')} served while the other nodes stayed out.` };
   }
-  const kinds = plannedFaults(plan).map(baseName);
-  if (!kinds.some(isRemoval)) return notApplicable(`it needs one of the faults ${removalKinds.join(', ')}`);
+  const kinds = plannedFaults(plan).map((name) => actingAs(subject.faults, name) ?? baseName(name));
+  if (!kinds.some(isRemoval))
+    return notApplicable(`it needs one of the faults ${removalKinds.join(', ')}, or one with "actsAs"`);
   return verdict ?? notChecked('no node stayed out while progress was checked');
 }

@@ -10,6 +10,8 @@ import type { Operation } from '../../../history/operation.ts';
 import type { Coverage } from '../../../store/coverage.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { Subject } from '../../resolve/extensions.ts';
+import { DeclaredOutages } from '../../../../nemesis/scenarios/declared-outages.ts';
+import { isRead } from '../../../workloads/declared.ts';
 import { isAmong } from '../../../workloads/reads.ts';
 import { coverageWatch, snapshotProbe } from './coverage.ts';
 import { DigestWatch } from './digests.ts';
@@ -28,19 +30,21 @@ export interface Election {
 
 export function replicationWatch(
   plan: RunPlan,
-  { system, workload: { updates, reads } }: Subject,
+  { system, workload, faults }: Subject,
   target: NemesisTarget,
   can: Pick<Abilities, 'runPrograms' | 'readStatus' | 'observeService'>,
 ) {
+  const { updates } = workload;
+  const outages = new DeclaredOutages(target, faults);
   /** In a workload that only reads, reads have to show that the system serves. */
   let onlyReads = true;
   const isUpdate = (operation: Operation): boolean => {
     if (updates !== undefined) return isAmong(updates, operation);
-    const isRead = reads?.isRead(operation) ?? operation.f === 'read';
-    onlyReads &&= isRead;
-    return onlyReads || !isRead;
+    const changesNothing = isRead(workload, operation);
+    onlyReads &&= changesNothing;
+    return onlyReads || !changesNothing;
   };
-  const withView = (group: NodeGroup) => ({ ...group, view: new ClusterView(group.nodes, target, isUpdate) });
+  const withView = (group: NodeGroup) => ({ ...group, view: new ClusterView(group.nodes, outages, isUpdate) });
   const [first, ...others] = scenarioGroups(system, plan);
   const groups = [withView(first), ...others.map(withView)] as const;
   const [{ view }] = groups;
@@ -84,7 +88,9 @@ export function replicationWatch(
       if (needsView) for (const group of groups) group.view.onNodeEvent(event);
       coverage?.onNodeEvent(event, atMs);
     },
+    outages,
     onOperation(operation: Operation): void {
+      if (operation.process === 'nemesis') outages.onNemesis(operation);
       if (!needsView) return;
       const seen = can.observeService ? operation : { ...operation, node: '' };
       const [update = null] = groups.map((group) => group.view.onOperation(seen));

@@ -5,7 +5,8 @@ import type { NodeId } from '../../../../systems/protocol.ts';
 import type { PhaseName } from '../../../../systems/version-phases.ts';
 import { generalized } from '../../../core/cause.ts';
 import { count } from '../../../history/format.ts';
-import { MISMATCH, type Operation } from '../../../history/operation.ts';
+import type { Operation } from '../../../history/operation.ts';
+import { isExpectedRefusal } from '../../../workloads/declared.ts';
 import { isAmong, keysOf, transactionReads } from '../../../workloads/reads.ts';
 import type { Workload } from '../../../workloads/workload.ts';
 
@@ -129,12 +130,11 @@ export interface TableOptions {
     | 'background'
     | 'refusals'
     | 'reads'
+    | 'declaredOperations'
     | 'partitionOf'
     | 'finalConflicts'
     | 'hasMovingSessions'
   >;
-  /** In a workload of the user's, a failure may mean "sold out". */
-  readonly isUsersWorkload?: boolean;
   readonly isUpdate: (call: Operation) => boolean;
   /** What a node acknowledges without its majority says nothing about that majority. */
   readonly isAvailable?: (node: NodeId) => boolean;
@@ -173,9 +173,7 @@ export class ServiceTable {
 
   /** It succeeded, or got a response with which a working system refuses. */
   isServed({ type, f, error = '' }: Operation): boolean {
-    if (type !== 'fail') return type === 'ok';
-    const { workload, isUsersWorkload = false } = this.#options;
-    return error === MISMATCH || (workload.refusals?.includes(error) ?? (isUsersWorkload && f !== 'read'));
+    return type === 'fail' ? isExpectedRefusal(this.#options.workload, f, error) : type === 'ok';
   }
 
   enterPhase(name: PhaseName, fromMs: number): void {
@@ -197,8 +195,9 @@ export class ServiceTable {
     this.pending.delete(event.process);
     attempt.completion = event;
     const { workload, isAvailable } = this.#options;
-    const isOk = event.type === 'ok';
     const isServed = (attempt.isServed = this.isServed(event));
+    // If a working system may refuse every update, only its refusals may be left to show that it serves.
+    const isOk = event.type === 'ok' || (isServed && hasOnlyConditionalUpdates(workload));
     if (isOk && workload.hasMovingSessions === true) this.#withToken.add(event.process);
     let isUpdate = workload.conditionalUpdates?.includes(event.f) === true;
     for (const row of attempt.rows) {
@@ -259,6 +258,13 @@ export class ServiceTable {
     ]);
   }
 }
+
+const hasOnlyConditionalUpdates = ({
+  declaredOperations,
+  updates,
+  conditionalUpdates,
+}: TableOptions['workload']): boolean =>
+  declaredOperations !== undefined && updates === undefined && conditionalUpdates !== undefined;
 
 function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => Value): Value {
   if (!map.has(key)) map.set(key, create());

@@ -1,6 +1,7 @@
 /** Says which nodes owe service, and since when. Every fault that excuses an outage does so here. */
 
 import type { FaultKind } from '../../../../nemesis/fault.ts';
+import { actingAs, startedKind } from '../../../../nemesis/scenarios/declared-outages.ts';
 import { isRemoval } from '../../../../nemesis/scenarios/stage.ts';
 import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import { majorityOf } from '../../../../nemesis/topology.ts';
@@ -102,12 +103,14 @@ export class Timeline {
     else if (kind === 'start' && this.#down.delete(node)) this.#lastStartMs = atMs;
   }
 
-  #onStart(name: string, { id, shape = null, done }: Fields): void {
-    const { name: command, nodes, parts = [done ?? null] } = fieldsOf(done);
-    // A listed plan has all of a definition's commands under one kind.
-    const kind = name === 'command' && typeof command === 'string' ? command : baseName(name);
+  #onStart(name: string, value: Fields): void {
+    const { id, shape = null, done } = value;
+    const { nodes, isUncertain, parts = [done ?? null] } = fieldsOf(done);
+    const kind = startedKind(name, value);
+    const isDeclared =
+      actingAs(this.#options.faults ?? [], kind) !== undefined && done !== null && isUncertain !== true;
     const harms = this.#options.hasBadDisk === true && ['disk', 'damage', 'reboot'].includes(kind);
-    this.#active.set(id, { onlyRemoves: harms || onlyRemoves(kind, shape, fieldsOf(done)) });
+    this.#active.set(id, { onlyRemoves: harms || isDeclared || onlyRemoves(kind, shape, fieldsOf(done)) });
     if (harms) for (const node of listOf(nodes)) this.#harmed.add(node);
     if (harms || listOf(parts).every((part) => onlyDelays(fieldsOf(fieldsOf(part)['trouble'])))) return;
     if (this.#options.faults?.some((one) => one.changesQuorum === true && baseName(one.name) === kind))

@@ -14,12 +14,12 @@ import type { Timeouts } from '../../plan/timeouts.ts';
 import type { Abilities } from '../../resolve/abilities.ts';
 import { isClaimed, toleratesMinority } from '../../resolve/claims.ts';
 import type { Subject } from '../../resolve/extensions.ts';
-import { isModulePath } from '../../resolve/modules.ts';
 import type { replicationWatch } from '../replication/watch.ts';
 import { calmSince, startedAtMs, type Calm, type Observations } from './calm.ts';
 import { majorityProgress } from './majority-progress.ts';
 import { OperationsWatch } from './operations.ts';
 import { progressWatch } from './progress.ts';
+import { UndeclaredRefusals } from './refusals.ts';
 import { ReliabilityWatch } from './reliability.ts';
 import { RestartWatch } from './restart-watch.ts';
 import { SlowRecoveries } from './slow-recoveries.ts';
@@ -41,10 +41,11 @@ type Replication = ReturnType<typeof replicationWatch>;
 
 function timelineOf(
   { plan, subject, cluster, rules, can, faults: { target } }: Parts,
-  { tiers, groups }: Replication,
+  { tiers, groups, outages }: Replication,
 ): Timeline {
   // If both ends lose power, no connection is left to back off.
   const losesPackets = (a: NodeId, b: NodeId): boolean =>
+    outages.isPartitioned([a, b]) ||
     target.isPartitioned?.([a, b]) === true ||
     target.isPartitioned?.([b, a]) === true ||
     target.hasBlackhole?.([a, b]) === true ||
@@ -135,7 +136,6 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
   const restarts = new RestartWatch({ startsWithinS: system.startsWithinS, grace: timeouts.grace.start, slow });
   const table = new ServiceTable({
     workload,
-    isUsersWorkload: isModulePath(plan.workload),
     isUpdate: view.isUpdate,
     isAvailable: (node) => !hasMajority || view.isAvailable(node),
   });
@@ -143,6 +143,7 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
   const seen = { system, checks, timeouts, servers, timeline, table, restarts };
   const standbys = new StandbyWatch(system, table, storedRoles(plan, system));
   const reliability = new ReliabilityWatch();
+  const refusals = new UndeclaredRefusals(workload);
   const majority = hasMajority
     ? majorityProgress(system, view, timeline, table, {
         judgesAll: checks.includes('whole-cluster-progress'),
@@ -180,6 +181,7 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
     if (attempt?.completion?.type === 'ok') progress?.onSuccess(attempt);
     if (attempt?.completion === undefined) return;
     operations.onCompletion(attempt, nowMs);
+    refusals.onCompletion(attempt.completion, attempt.isServed === true);
     if (can.runPrograms) reliability.onCompletion(attempt);
     timeRecovery(nowMs);
   };
@@ -189,6 +191,7 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
     restarts,
     standbys,
     reliability,
+    refusals,
     slow,
     operations,
     calm,

@@ -3,6 +3,9 @@
 import { judge } from '../../../../checkers/verdict.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
+import { isUsersWorkload } from '../../../workloads/declared.ts';
+import { untilAgreed } from '../../../workloads/final-reads.ts';
+import { phases } from '../../../workloads/generator/sequence.ts';
 import { onThreads } from '../../../workloads/generator/threads.ts';
 import type { What } from '../../../workloads/mix.ts';
 import { isFinalReadOf, retryReads } from '../../../workloads/read-retries.ts';
@@ -19,6 +22,8 @@ import { untilJudged } from './recovery.ts';
 export function beginFinalPhase(run: Run, options: WorkloadOptions, keys: readonly string[]): Generator {
   const { subject, notes } = run;
   notes.end.finalPhaseIndex = notes.log.history.length;
+  // As the history has its times.
+  notes.end.finalPhaseMs ??= Math.round(run.time.nowMs() * 1e6) / 1e6;
   const reads = subject.workload.finalGenerator(
     {
       ...options,
@@ -29,7 +34,14 @@ export function beginFinalPhase(run: Run, options: WorkloadOptions, keys: readon
     },
     keys,
   );
-  return withoutStandbys(run, reads, keys);
+  const own = withoutStandbys(run, reads, keys);
+  return comparesByRead(run) ? phases(own, untilAgreed(options, keys)) : own;
+}
+
+/** Convergence is judged by the operation `read` at every node, and a user's final reads may ask only one. */
+function comparesByRead({ subject: { workload }, demands, cluster }: Run): boolean {
+  if (!demands.isConvergence || !isUsersWorkload(workload) || workload.extended !== undefined) return false;
+  return cluster.clients?.methods.has('read') === true;
 }
 
 /** A standby would refuse each key in turn. */

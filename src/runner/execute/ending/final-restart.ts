@@ -11,6 +11,7 @@ import { startTimeout } from '../../../cluster/timeouts.ts';
 import { finalRestartShape } from '../../../history/nemesis-record.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { eachThread, lift } from '../../../workloads/generator/index.ts';
+import { isUndeclared } from '../../../workloads/declared.ts';
 import { retryReads } from '../../../workloads/read-retries.ts';
 import type { WorkloadOptions } from '../../../workloads/workload.ts';
 import { checkFailedRestarts } from '../../check/service/restarts.ts';
@@ -45,9 +46,7 @@ export async function finalRestart(run: Run, { call, options, ...earlier }: Rest
   const { reads, isRepeatable } = earlier.finalCalls();
   const obstacle =
     whyNoRestart(run) ??
-    (reads.length + missingReads(run).reads.length === 0 && !isRepeatable
-      ? 'the workload has no final reads to repeat'
-      : null) ??
+    (reads.length + missingReads(run).reads.length === 0 && !isRepeatable ? withoutReads(run) : null) ??
     (hasFailed(run) || !(await areNodesHealthy(run)) ? alreadyFailed : null);
   notes.end.restart.obstacle = obstacle ?? 'another node had not come back';
   if (obstacle !== null) return false;
@@ -67,6 +66,11 @@ export async function finalRestart(run: Run, { call, options, ...earlier }: Rest
   await call(finalRetries(run, options));
   return true;
 }
+
+const withoutReads = ({ notes: { end, log }, subject: { workload } }: Run): string =>
+  isUndeclared(workload) && (end.finalPhaseIndex ?? Infinity) < log.history.length
+    ? 'no final call of the workload may be repeated; "isFinalRead" allows that'
+    : 'the workload has no final reads to repeat';
 
 /** The checks that end every run. */
 async function checkNodes(run: Run): Promise<Verdict> {

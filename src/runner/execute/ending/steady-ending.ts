@@ -1,7 +1,7 @@
 /** Decides when the steady load of a drawn run is over, and runs the first part of the ending beside it. */
 
 import type { DrawnCourse } from '../../../store/plan.ts';
-import { recoveryMs } from '../../plan/timeouts.ts';
+import { recoveryMs } from '../../resolve/recovery-time.ts';
 import type { Run } from '../run.ts';
 import {
   callsAfterHealing,

@@ -7,9 +7,9 @@ import { judge } from '../../../../checkers/verdict.ts';
 import type { Random } from '../../../core/random.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { nothing } from '../../../workloads/generator/lift.ts';
-import { withMethods } from '../../../workloads/methods.ts';
 import type { What } from '../../../workloads/mix.ts';
 import type { Maintenance, WorkloadOptions } from '../../../workloads/workload.ts';
+import { callable, loadOf } from '../load.ts';
 import type { Run } from '../run.ts';
 import type { Call, TrialClients } from './clients.ts';
 import { checkSchedule, type CallSource } from './source.ts';
@@ -84,8 +84,7 @@ export function workloadSource(
 ): WorkloadSource {
   const { plan, cluster, demands, notes } = run;
   const { workload } = run.subject;
-  const all = workload.generator(options);
-  const next = drawer(run, clients, cluster.clients ? withMethods(workload, all, cluster.clients.methods) : all);
+  const next = drawer(run, clients, callable(run, loadOf(run, options)));
   const draw = startingBackground(run, clients, prng, next);
   const { reads, updates } = workload;
   const read = (key: string | null): What | null => (key === null ? null : (reads?.of(key, prng.int(2 ** 30)) ?? null));

@@ -3,6 +3,7 @@
  * earlier commit too, which says nothing about the other violations of that run.
  */
 
+import { hasDependentCalls } from '../../../workloads/declared.ts';
 import { checkOf, isOfClass, leadingWith } from '../../../runner/check/failures.ts';
 import { findingsIn } from '../../../runner/check/final-state.ts';
 import { withoutFinalState } from '../../../runner/plan/rules.ts';
@@ -29,6 +30,8 @@ export async function excerptsOf(
   const hasTime = (): boolean => threadCpuMs() < endMs && !signal.aborted;
   if (!hasTime()) return [];
   const subject = await subjectOf(plan);
+  // An excerpt leaves out calls.
+  if (hasDependentCalls(subject.workload)) return [];
   const run = (one: RunPlan) => simulate(one, subject, { signal, replicas: 'skip' });
   const outcome = await run(plan);
   const listed = withoutFinalState(withOpenEnd({ ...outcome.listed(), progress: null }, subject, failure));

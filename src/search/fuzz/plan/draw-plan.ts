@@ -99,7 +99,8 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
 function drawConcurrency({ options, can, nodes, workload, draw }: Setup, { clients }: Choices): number {
   // Clients of servers only talk to their own node, so every node needs one: any of them may be the leader.
   const { comparesNodes = false, hasMovingSessions = false } = workload.workload;
-  const least = comparesNodes || hasMovingSessions || can.runPrograms ? nodes.length : 1;
+  const forNodes = comparesNodes || hasMovingSessions || can.runPrograms ? nodes.length : 1;
+  const least = Math.max(forNodes, workload.workload.minConcurrency?.(nodes.length) ?? 1);
   if (options.concurrency !== undefined) return Math.max(least, concurrencyOf(options.concurrency, nodes.length));
   const crowd = clients ?? (can.runPrograms ? draw('crowd').pick(swarm.serviceClients) : 1);
   return Math.max(least, crowd, draw('load').pick(swarm.clientsPerNode) * nodes.length - draw('odd').int(2));

@@ -89,7 +89,7 @@ export async function resolveFuzz(options: FuzzOptions) {
     workload,
     settings,
   });
-  checkSettingNames(system, settings);
+  checkSettingNames(system, settings, defaultWorkload);
   for (const one of workload === null ? defaultWorkloads(system) : [defaultWorkload])
     checkModels({ settings, consistency: { atLeast: options.consistency ?? null } }, system, one);
   const can = abilitiesOfSystem(system);

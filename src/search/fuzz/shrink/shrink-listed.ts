@@ -15,9 +15,18 @@ import { thread } from '../../../sim/thread.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { isListed, type ListedPlan } from '../../shrink/edits.ts';
 import { evidenceOf, type Evidence } from '../../shrink/focus.ts';
-import { clusterPasses, protocolPasses, servicePasses, testCommandPasses } from '../../shrink/passes.ts';
+import { hasDependentCalls, isRead, isUsersWorkload } from '../../../workloads/declared.ts';
+import { keepsCalls, withCallsOf, withGeneratedCalls, withOwnFinalPhase } from './users-workload.ts';
+import {
+  clusterPasses,
+  generatedPasses,
+  prefixPasses,
+  protocolPasses,
+  servicePasses,
+  testCommandPasses,
+} from '../../shrink/passes.ts';
 import { shortWaitsMs, withShortProgress } from '../../shrink/short-check.ts';
-import { shrinkPlan, type Pass, type ShrinkProgress, type ShrunkPlan } from '../../shrink/shrinker.ts';
+import { DoesNotFail, shrinkPlan, type Pass, type ShrinkProgress, type ShrunkPlan } from '../../shrink/shrinker.ts';
 import { lastingSymptoms, shownSymptoms } from '../../shrink/symptoms.ts';
 import { withNamedHolds } from './name-holds.ts';
 import { simulate, type SimulateOptions } from '../execute/simulate.ts';
@@ -39,7 +48,7 @@ export interface ShrinkListedOptions {
 
 /** What shrinking needs of a failing run. */
 export type FailingRun = Pick<Outcome, 'listed' | 'history' | 'verdicts' | 'trialStartsMs'> &
-  Partial<Pick<Outcome, 'elections' | 'sites' | 'startMs' | 'lastLines'>> & {
+  Partial<Pick<Outcome, 'elections' | 'sites' | 'startMs' | 'lastLines' | 'load'>> & {
     readonly confirmed?: ReadonlyMap<string, FailingRun>;
   };
 
@@ -57,19 +66,50 @@ export async function shrinkListed(
   failing: FailingRun,
   subject: Subject,
   failure: string,
-  { budgetMs, onProgress, signal }: ShrinkListedOptions,
+  options: ShrinkListedOptions,
 ): Promise<ShrunkPlan> {
-  signal?.throwIfAborted();
+  options.signal?.throwIfAborted();
   const run = failing.confirmed?.get(failure) ?? failing;
   const listed = run.listed();
-  const original = withShrinkableEnd(
-    withOpenEnd(listed, subject, failure),
-    leadingWith(failure, run.verdicts)[checkOf(failure)],
+  if (!isListed(listed)) throw new RangeError('only a listed plan can be shrunk');
+  const { workload } = subject;
+  const from = (original: ListedPlan) => shrinkFrom({ listed, original, run }, subject, failure, options);
+  if (!isUsersWorkload(workload)) {
+    const verdict = leadingWith(failure, run.verdicts)[checkOf(failure)];
+    return from(withShrinkableEnd(withOpenEnd(listed, subject, failure), subject, verdict));
+  }
+  const settling = withOwnFinalPhase(listed, run);
+  const attempts = [...(hasDependentCalls(workload) ? [withGeneratedCalls(settling, run)] : []), settling];
+  for (const original of attempts) {
+    try {
+      return await from(original);
+    } catch (thrown) {
+      if (!(thrown instanceof DoesNotFail)) throw thrown;
+    }
+  }
+  // The failure needs the final phase exactly as it was.
+  return shrinkFrom(
+    { listed, original: listed, run, passes: [(shrinker) => shrinker.confirm()] },
+    subject,
+    failure,
+    options,
   );
-  if (!isListed(listed) || !isListed(original)) throw new RangeError('only a listed plan can be shrunk');
-  const candidates = candidateRuns({ listed, original, run }, subject, failure);
-  const found = (plan: ListedPlan): ListedPlan => ({ ...plan, found: { failure, reason: candidates.reasonOf(plan) } });
-  const passes = [removeOtherFactors(subject), ...passesFor(subject, original, run)];
+}
+
+async function shrinkFrom(
+  start: Start,
+  subject: Subject,
+  failure: string,
+  { budgetMs, onProgress, signal }: ShrinkListedOptions,
+): Promise<ShrunkPlan> {
+  const { original, run } = start;
+  const candidates = candidateRuns(start, subject, failure);
+  const found = (plan: ListedPlan): ListedPlan => ({
+    ...candidates.withCallsMade(plan),
+    found: { failure, reason: candidates.reasonOf(plan) },
+  });
+  const usual = passesFor(subject, original, run);
+  const passes = start.passes ?? (usual === prefixPasses ? usual : [removeOtherFactors(subject), ...usual]);
   const { plan, ...rest } = await shrinkPlan(original, passes, {
     ...candidates,
     classesOf(candidate, waitMs) {
@@ -104,6 +144,8 @@ interface Start {
   readonly listed: ListedPlan;
   /** The plan that is shrunk, which may lack the final reads. */
   readonly original: ListedPlan;
+  /** In place of those for its system and workload. */
+  readonly passes?: readonly Pass[];
 }
 
 /** Runs the candidates for a failure, and remembers what they have shown. */
@@ -116,6 +158,8 @@ function candidateRuns({ run, listed, original }: Start, subject: Subject, failu
   let symptoms = fullMs === null ? [] : lastingSymptoms(original, run, waitsMs[0] ?? fullMs / 2);
   const reference = new ReferenceInstance();
   const reasons = new WeakMap<RunPlan, string>();
+  const made = new WeakMap<RunPlan, ListedPlan>();
+  const hasKnownCalls = isUsersWorkload(subject.workload) ? keepsCalls(original) : () => true;
   const evidence = new WeakMap<RunPlan, Evidence>();
   const injected = new WeakMap<RunPlan, readonly FaultRecord[]>();
 
@@ -131,7 +175,8 @@ function candidateRuns({ run, listed, original }: Start, subject: Subject, failu
     (abilitiesOfSystem(system).chooseSize || candidate.nodes.join() === original.nodes.join()) &&
     // With fewer nodes, a system tolerates fewer Byzantine ones.
     survivesTraitors(system.budget, Object.keys(traitorsOf(candidate)), candidate.nodes) &&
-    harmsOneNode(candidate, original);
+    harmsOneNode(candidate, original) &&
+    hasKnownCalls(candidate);
 
   async function classesOf(candidate: ListedPlan, waitMs: number | undefined): Promise<readonly string[]> {
     if (!isAllowed(candidate)) return [];
@@ -152,6 +197,7 @@ function candidateRuns({ run, listed, original }: Start, subject: Subject, failu
     if (!symptoms.every((one) => shown.has(one))) return [];
     if (candidate !== original && !(await keepsCause({ plan, outcome }, subject, failure, execute))) return [];
     reasons.set(candidate, same.reason);
+    if (candidate.course.generated !== undefined) made.set(candidate, withCallsOf(candidate, outcome.history));
     evidence.set(candidate, evidenceIn(plan, outcome));
     return [failure];
   }
@@ -161,6 +207,7 @@ function candidateRuns({ run, listed, original }: Start, subject: Subject, failu
     shortWaitsMs: waitsMs,
     evidence: (plan: ListedPlan): Evidence => evidence.get(plan) ?? firstEvidence,
     injectedBy: async (plan: RunPlan) => injected.get(plan) ?? probeHolds(plan, subject),
+    withCallsMade: (plan: ListedPlan): ListedPlan => made.get(plan) ?? plan,
     injectedIn: (plan: RunPlan) => injected.get(plan),
     reasonOf: (plan: RunPlan): string => reasons.get(plan) ?? run.verdicts[checkOf(failure)]?.reason ?? '',
     stop: () => reference.stop(),
@@ -198,7 +245,8 @@ async function probeHolds(plan: RunPlan, subject: Subject): Promise<readonly Fau
   return outcome?.injected() ?? [];
 }
 
-function passesFor(subject: Subject, plan: RunPlan, { trialStartsMs, sites }: FailingRun): readonly Pass[] {
+function passesFor(subject: Subject, plan: ListedPlan, { trialStartsMs, sites }: FailingRun): readonly Pass[] {
+  if (hasDependentCalls(subject.workload)) return plan.course.generated === undefined ? prefixPasses : generatedPasses;
   const can = abilitiesOfPlan(plan, subject);
   if (!can.runPrograms) return protocolPasses;
   if (!can.observeService) return testCommandPasses;
@@ -208,7 +256,7 @@ function passesFor(subject: Subject, plan: RunPlan, { trialStartsMs, sites }: Fa
 }
 
 /** Keeps the final reads out of shrinking: even a correct system would fail if it had no time to finish its work. */
-export function withOpenEnd(plan: RunPlan, { workload }: Subject, failure: string): RunPlan {
+export function withOpenEnd<Plan extends RunPlan>(plan: Plan, { workload }: Subject, failure: string): Plan {
   const isLast = workload.settledFor?.(checkOf(failure), kindOfClass(failure)) ?? null;
   if (isLast === null || plan.course.kind !== 'listed') return plan;
   const operations = plan.course.operations.filter((operation) => !isLast(operation));
@@ -219,10 +267,10 @@ export function withOpenEnd(plan: RunPlan, { workload }: Subject, failure: strin
  * Shrinking would remove the final reads, and leave a read of a busy system as the last one. So a failure of the final
  * state gets a whole final phase in each run, and the plan of any other failure gives up that check.
  */
-function withShrinkableEnd(plan: RunPlan, verdict: Verdict | undefined): RunPlan {
+function withShrinkableEnd(plan: ListedPlan, { workload }: Subject, verdict: Verdict | undefined): ListedPlan {
   const { course } = plan;
-  if (course.kind !== 'listed' || course.settles === true) return plan;
+  if (course.settles === true) return plan;
   if (!needsFinalState(verdict)) return withoutFinalState(plan);
-  const operations = course.operations.slice(0, course.operations.findLastIndex(({ f }) => f !== 'read') + 1);
+  const operations = course.operations.slice(0, course.operations.findLastIndex((call) => !isRead(workload, call)) + 1);
   return { ...plan, course: { ...course, operations, settles: true } };
 }

@@ -1,0 +1,88 @@
+/** `clew check --checker ./mine.ts`: runs the user's own checker, or the checkers of a workload. */
+
+import { resolve } from 'node:path';
+import { proofLines } from '../../../checkers/data/data-checker.ts';
+import type { Finding } from '../../../checkers/finding.ts';
+import { withDistinctNames } from '../../../checkers/names.ts';
+import { judge, mergeValid, type Checker, type Verdict } from '../../../checkers/verdict.ts';
+import type { Settings } from '../../../systems/protocol.ts';
+import { withIndices } from '../../check/renumber.ts';
+import { unknownName, UsageError } from '../../core/errors.ts';
+import { linesOf, wholeHistoryOf } from '../../history/history-of.ts';
+import type { ReadColumnsOptions } from '../../history/read-columns.ts';
+import { moduleAt } from '../../runner/resolve/export-of.ts';
+import { importModule } from '../../runner/resolve/load-module.ts';
+import { checkChecker, checkWorkload } from '../../runner/resolve/own-parts.ts';
+import { isWorkloadDefinition } from '../../workloads/definition.ts';
+import type { Question } from './question.ts';
+
+export interface ModuleOptions {
+  readonly read: ReadColumnsOptions;
+  /** A path, which may end with `#` and the name of an export. */
+  readonly argument: string;
+  readonly settings: Readonly<Record<string, unknown>>;
+  readonly budgetMs: number;
+}
+
+async function checkersIn({ argument, settings, budgetMs }: ModuleOptions): Promise<readonly Checker[]> {
+  const [, path = argument, wanted] = /^(.*)#([\w$]+)$/s.exec(argument) ?? [];
+  const exports = await importModule(await moduleAt(path, 'checker'));
+  const name = wanted ?? ['workload', 'checker'].find((one) => one in exports);
+  const value = exports[name ?? ''];
+  if (value === undefined) {
+    const expected = wanted === undefined ? 'neither "checker" nor "workload"' : `no "${wanted}"`;
+    throw new UsageError(`${path} exports ${expected} (it exports ${Object.keys(exports).join(', ') || 'nothing'})`);
+  }
+  const isWorkload =
+    isWorkloadDefinition(value) || (typeof value === 'object' && value !== null && 'checkers' in value);
+  const workload = isWorkload ? checkWorkload(value, null, resolve(path)) : null;
+  const known = workload === null ? [] : workload.settingNames;
+  const unknown = Object.keys(settings).find((setting) => known?.includes(setting) === false);
+  if (unknown !== undefined) throw unknownName(`setting of ${argument}`, unknown, known ?? []);
+  const checkers = workload?.checkers(budgetMs, undefined, settings as Settings) ?? [
+    checkChecker(value, resolve(path)),
+  ];
+  if (checkers.length === 0)
+    throw new UsageError(`the workload in ${path} has no checkers of its own: use --consistency`);
+  return withDistinctNames(checkers);
+}
+
+export async function ofModule(options: ModuleOptions): Promise<Question> {
+  const checkers = await checkersIn(options);
+  return {
+    read: { ...options.read, run: true, internsValues: false },
+    decide(read) {
+      const { history, clientOf } = wholeHistoryOf(read.columns);
+      const lineOf = linesOf(read);
+      const all = checkers.map((checker) => {
+        const found: Verdict & { readonly findings?: readonly Finding[] } = judge(checker, history);
+        return { name: checker.name, found: { ...found, findings: found.findings ?? [] } };
+      });
+      const valid = mergeValid(all.map(({ found }) => found.valid));
+      const { name, found } = all.find((one) => one.found.valid === valid) as (typeof all)[number];
+      const [unread] = read.columns.unread ?? [];
+      const doubt = unread &&
+        valid === true && { valid: 'unknown' as const, reason: `"${unread.name}" ${unread.place} was not understood` };
+      const verdict = { ...withIndices(found, clientOf), ...doubt };
+      return {
+        verdict,
+        asked: valid === true ? all.map((one) => one.name).join(', ') : name,
+        isPromise: true,
+        operations: read.columns.count,
+        hints: [],
+        decidedBy: name,
+        lines: () => ({
+          says: [verdict.reason ?? verdict.summary, verdict.advice, verdict.warning].filter(
+            (sentence) => sentence !== undefined,
+          ),
+          proof: proofLines(found, history, (index) => lineOf(clientOf(index))),
+          how: ' checked',
+        }),
+        json: () => ({ checker: name, ...verdict }),
+        lineOf,
+        checker: name,
+        hasPositions: false,
+      };
+    },
+  };
+}

@@ -1,0 +1,50 @@
+/** The calls that a workload's generator makes in a run. */
+
+import { key } from '../../core/random.ts';
+import type { OperationRecord } from '../../store/plan.ts';
+import { hasDependentCalls } from '../../workloads/declared.ts';
+import type { Generator } from '../../workloads/generator/generator.ts';
+import { done, nothing, withRest } from '../../workloads/generator/lift.ts';
+import { withSeed } from '../../workloads/generator/transform.ts';
+import { withMethods } from '../../workloads/methods.ts';
+import type { WorkloadOptions } from '../../workloads/workload.ts';
+import type { Run } from './run.ts';
+
+/** A generator that has had no call for this long is waiting for one that shrinking has removed. */
+const overdueNs = 5e9;
+
+/** Shrinking runs the generator of dependent calls again, where it has to make the same random choices. */
+export function loadOf({ plan, subject: { workload } }: Run, options: WorkloadOptions): Generator {
+  const load = workload.generator(options);
+  return hasDependentCalls(workload) ? withSeed(key(plan.seed, 'load'), load) : load;
+}
+
+/** Without the calls for which a server's client has no method. */
+export const callable = ({ cluster, subject }: Run, load: Generator): Generator =>
+  cluster.clients === undefined ? load : withMethods(subject.workload, load, cluster.clients.methods);
+
+/** Takes one call from `load` at the time of each record, and offers it to that record's thread first. `records` are sorted by time. */
+export function atTimesOf(records: readonly OperationRecord[], load: Generator, position = 0): Generator {
+  const record = records[position];
+  if (record === undefined) return nothing;
+  const dueNs = Math.round(record.atMs * 1e6);
+  const self: Generator = {
+    next(context) {
+      const place = context.free.indexOf(record.thread);
+      if (place < 0) return { kind: 'pending', rest: self };
+      const step = load.next({ ...context, free: [record.thread, ...context.free.toSpliced(place, 1)] });
+      if (step.kind === 'done') return done;
+      if (step.kind === 'pending')
+        return {
+          kind: 'pending',
+          rest: atTimesOf(records, step.rest, position + Number(context.time > dueNs + overdueNs)),
+        };
+      const { operation, rest } = step;
+      if (operation.type !== 'invoke') return withRest(step, atTimesOf(records, rest ?? nothing, position));
+      const timed = { ...operation, time: Math.max(operation.time, dueNs) };
+      return { kind: 'operation', operation: timed, rest: atTimesOf(records, rest ?? nothing, position + 1) };
+    },
+    update: (context, event) => atTimesOf(records, load.update(context, event), position),
+  };
+  return self;
+}

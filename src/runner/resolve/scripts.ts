@@ -1,0 +1,35 @@
+/** What a script of faults means for the options of a test. */
+
+import type { FaultKind } from '../../../nemesis/fault.ts';
+import { survivedFaults } from '../../../nemesis/index.ts';
+import type { Definition } from '../../../systems/definition.ts';
+import { UsageError } from '../../core/errors.ts';
+import { recoveryMs } from './recovery-time.ts';
+import { defaults, type TestOptions } from './test-options.ts';
+
+export const scriptsOfSystem = (system: Definition): readonly string[] =>
+  survivedFaults(system).flatMap(({ name, script }) => (script === undefined ? [] : name));
+
+/** A system that lists only scripts gets the first of them. */
+export function defaultFaults(system: Definition): readonly string[] {
+  const scripts = scriptsOfSystem(system);
+  return scripts.length > 0 && scripts.length === system.survives.length ? scripts.slice(0, 1) : ['all'];
+}
+
+/** Extends the default time limit to one round. Throws a UsageError for options that contradict the script. */
+export function withTimeForScript(asked: TestOptions, faults: readonly FaultKind[]): TestOptions {
+  const { name, takesMs = 0 } = faults.find(({ script }) => script !== undefined) ?? {};
+  if (name === undefined || asked.faults?.[0] === 'all' || (asked.faults === undefined && faults.length > 1))
+    return asked;
+  const refuse = (why: string): never => {
+    throw new UsageError(`the script ${name} ${why}`);
+  };
+  if (faults.length > 1) refuse('is the whole schedule of a test: name it alone, or give it the other faults as steps');
+  if (asked.faultIntervalS !== undefined) refuse('has its own times, so --fault-interval does not apply');
+  let neededS = Math.ceil(takesMs / 1000);
+  while (1000 * neededS - recoveryMs(neededS) < takesMs) neededS++;
+  if (asked.timeLimitS === undefined) return { ...asked, timeLimitS: Math.max(neededS, defaults.timeLimitS) };
+  return asked.timeLimitS >= neededS
+    ? asked
+    : refuse(`does not fit into so short a run: ask for --time-limit ${neededS}`);
+}
