@@ -45,5 +45,7 @@ export function requireObservation<Evidence extends Verdict>(
   const reason = columns.outcome.includes(outcomes.ok)
     ? 'nothing was read'
     : `none of ${count(columns.count, 'operation')} succeeded`;
-  return { ...verdict, ...notChecked(reason) };
+  // Only a valid or an invalid verdict can be confirmed.
+  const { confirmed: _confirmed, ...rest } = verdict as Evidence & { readonly confirmed?: boolean };
+  return { ...rest, ...notChecked(reason) } as Evidence;
 }

@@ -7,15 +7,28 @@ import { jsonText, type Json } from '../core/json.ts';
 const textMax = 2000;
 /** A list or an object with more elements than this, at all levels together, becomes such a text. */
 const elementsMax = 10_000;
+/** So does one with more characters than this in its names and texts, after those texts are cut. */
+const charactersMax = 50_000;
 
-function elementsIn(value: unknown): number {
-  if (typeof value !== 'object' || value === null) return 1;
-  return Object.values(value).reduce((sum: number, item) => sum + elementsIn(item), 1);
+function isHuge(value: Json): boolean {
+  let [elements, characters] = [0, 0];
+  const visit = (item: unknown): void => {
+    elements++;
+    if (typeof item === 'string') characters += Math.min(item.length, textMax);
+    else if (Array.isArray(item)) item.forEach(visit);
+    else if (typeof item === 'object' && item !== null)
+      for (const [name, inner] of Object.entries(item)) {
+        characters += name.length;
+        visit(inner);
+      }
+  };
+  visit(value);
+  return elements > elementsMax || characters > charactersMax;
 }
 
 /** `keepsStructure` is for checkers whose evidence refers to the elements of values. */
 export function abridgeValue(value: Json, keepsStructure: boolean): Json {
-  if (!keepsStructure && elementsIn(value) > elementsMax) return clipped(jsonText(value), textMax);
+  if (!keepsStructure && isHuge(value)) return clipped(jsonText(value), textMax);
   return abridge(value, true);
 }
 

@@ -27,6 +27,9 @@ export function checkFieldNames(
       meanings.set(name, meant);
       const missing = meant.find((field) => !(field in record));
       if (missing !== undefined) return `has "${name}" but no "${missing}": rename that field`;
+      // Jepsen's name for the outcome. With any other value it may be a field of the user's.
+      if (name === 'type' && !('outcome' in record) && ['fail', 'info'].includes(Reflect.get(record, name) as string))
+        return 'has "type" but no "outcome": rename that field';
       if (isNew) warnOnce(`Clew does not read the field "${name}" of an operation, only ${[...known].join(', ')}`);
     }
     return null;

@@ -1,3 +1,5 @@
+/** A module of its own, so that `clew/check` loads the file system only when it writes a page. */
+
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 

@@ -74,7 +74,7 @@ it('an existing cluster gives one reason for all the faults that it lacks', () =
   const { capabilities } = existingPlatform(options, { hosts: ['a.invalid'] });
   const faults = faultKinds.filter(({ name }) => ['kill', 'packet', 'pause', 'clock'].includes(name));
   expect([...new Set(faults.map((fault) => whyImpossible(fault, options.nodes, capabilities)))]).toEqual([
-    'Clew does not control servers that it has not started: add "faultCommands" to the definition',
+    'Clew does not control servers that it has not started, except by the "faultCommands" of the definition',
   ]);
 });
 

@@ -273,6 +273,8 @@ describe('a page', () => {
   it.each([
     ['text', 'x'.repeat(2e6)],
     ['list', Array.from({ length: 200_000 }, (_, i) => i)],
+    ['property name', { ['k'.repeat(1e6)]: 1 }],
+    ['list of long texts', Array.from({ length: 1000 }, (_, i) => String(i).padEnd(1500, 'y'))],
   ])('stays small with a huge %s', async (_, huge) => {
     const page = await checkOperations(writeAndRead(huge, 1), cell).page();
     expect(page).toMatch(/ \.\.\. #[\da-f]+ \.\.\. /);
@@ -358,4 +360,11 @@ it('the guide quotes the example as it is', () => {
   const [, quoted = 'no example'] =
     /```ts\n(.*?)```/s.exec(readFileSync(`${packageRoot}docs/guides/porcupine.md`, 'utf8')) ?? [];
   expect(readFileSync(`${packageRoot}examples/own-model.test.ts`, 'utf8')).toContain(quoted);
+});
+
+it('refuses an outcome in the field type, and confirms no verdict on nothing', () => {
+  expect(() => checkOperations([{ ...write, type: 'fail' }, read] as never, models.register)).toThrow(
+    'has "type" but no "outcome"',
+  );
+  expect(checkOperations([], models.register)).not.toHaveProperty('confirmed');
 });

@@ -29,7 +29,8 @@ beforeAll(() => {
   const folder = join(storeDirectory, 'image');
   const libraries = execFileSync('ldd', ['/usr/bin/etcd'], { encoding: 'utf8' }).match(/\/\S+/g) ?? [];
   mkdirSync(folder);
-  for (const path of ['/usr/bin/etcd', ...libraries]) cpSync(path, join(folder, 'root', path), { dereference: true });
+  for (const path of ['/usr/bin/etcd', ...libraries])
+    cpSync(path, join(folder, 'root', path), { dereference: true, recursive: true });
   writeFileSync(join(folder, 'Dockerfile'), 'FROM scratch\nCOPY root /\n');
   execFileSync('docker', ['build', '--quiet', '--network', 'none', '--tag', image, folder]);
   vi.stubEnv('ETCD_IMAGE', image);

@@ -18,7 +18,8 @@ import { executeOn } from './commands.ts';
 import { checkedHosts, type NamedHosts } from './hosts.ts';
 import { startSession } from './session.ts';
 
-const notOurs = 'Clew does not control servers that it has not started: add "faultCommands" to the definition';
+const notOurs =
+  'Clew does not control servers that it has not started, except by the "faultCommands" of the definition';
 
 /** Clew sees neither processes nor links. The cluster adds what the definition's `status` reports. */
 const unobserved: Observation = { incarnation: '', skewMs: 0, heardMs: {}, rttMs: {}, probes: {} };
