@@ -78,7 +78,7 @@ describe('a cluster that exists already', { tags: ['posix'] }, () => {
 
   it('can not have its servers killed', async () => {
     const { code, stderr } = await clew([...words, '--faults', 'kill'], {}, undefined, folder);
-    expect([code, stderr]).toEqual([254, expect.stringContaining('add "faultCommands" to the definition')]);
+    expect([code, stderr]).toEqual([254, expect.stringContaining('except by the "faultCommands" of the definition')]);
   });
 
   it('has its fault undone after kill -9 of Clew', async () => {
