@@ -1,5 +1,5 @@
 /**
- * Runs `npm test` with NUMBER added to a constant of the PRNG, which shows the tests that need a lucky seed. It changes a
+ * Runs the quick and the long tests with NUMBER added to a constant of the PRNG, which shows the tests that need a lucky seed. It changes a
  * temporary copy of the checkout, so child processes, workers and bundles all get the same constant.
  */
 
@@ -10,6 +10,7 @@ import { execa } from 'execa';
 
 const constant = '0x9747b28c';
 const file = 'src/core/random.ts';
+const allTests = ['run', '--project', 'unit', '--project', 'unit-vite', '--tags-filter=!exhaustive'];
 const root = resolve(import.meta.dirname, '..');
 
 const [offset = '1', ...vitestArguments] = process.argv.slice(2);
@@ -24,8 +25,9 @@ try {
   const omitted = new Set(['store', 'dist', 'release', 'node_modules/.cache'].map((name) => join(root, name)));
   cpSync(root, copy, { recursive: true, verbatimSymlinks: true, filter: (path) => !omitted.has(path) });
   writeFileSync(join(copy, file), source.replace(constant, `${constant} + ${offset}`));
-  const { exitCode = 1 } = await execa('npm', ['test', '--', ...vitestArguments], {
+  const { exitCode = 1 } = await execa('vitest', [...allTests, ...vitestArguments], {
     cwd: copy,
+    preferLocal: true,
     env: { CLEW_OTHER_PRNG: offset },
     stdio: 'inherit',
     reject: false,
