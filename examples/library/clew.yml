@@ -7,7 +7,7 @@ permissions:
   pull-requests: write
 jobs:
   campaign:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     # More than the limits of the steps together. A step that times out fails, so its runs are still uploaded.
     timeout-minutes: 130
     steps:

@@ -12,7 +12,7 @@ permissions:
 concurrency: clew-nights-my-system
 jobs:
   search:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     # More than the limits of the steps together, so that the runs are uploaded after a step has timed out.
     timeout-minutes: 70
     strategy:
@@ -74,7 +74,7 @@ jobs:
     needs: search
     # A shard that broke does not hide what the others found.
     if: ${{ !cancelled() }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 160
     steps:
       - uses: actions/checkout@v7

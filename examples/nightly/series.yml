@@ -12,7 +12,7 @@ permissions:
 concurrency: clew-series-my-system
 jobs:
   series:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     # More than the limits of the steps together, so that the runs are uploaded after a step has timed out.
     timeout-minutes: 150
     steps:

@@ -6,7 +6,7 @@ permissions:
   contents: read
 jobs:
   test:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     # More than the limits of the steps together. A step that times out fails, so its runs are still uploaded.
     timeout-minutes: 100
     steps:
