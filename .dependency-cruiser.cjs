@@ -305,7 +305,7 @@ module.exports = {
       '^reports/run/(page|subject)\\.ts$',
       core,
     ]),
-    ...only('core', 'The lowest layer imports no other.', core, [core], [systemApi]),
+    ...only('core', 'The lowest layer imports no other.', core, [core]),
     ...only('history', 'Histories are at the bottom.', '^src/history/', ['^src/history/', core], [systemApi]),
     ...only('generator', 'Generators are pure values over histories.', '^src/workloads/generator/', [
       '^src/workloads/generator/',
