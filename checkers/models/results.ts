@@ -8,6 +8,7 @@ import { ABSENT, outcomes, type HistoryColumns } from '../../src/history/columns
 import { MISMATCH, RETURNED_FALSE, type Operation } from '../../src/history/operation.ts';
 import { lineConverter, withDeclaredForms } from './conversions.ts';
 import { impossible, isBundled, NOBODY, operationReader, originOf, type Model } from './model.ts';
+import type { ModelName } from './names.ts';
 import {
   counterCalls,
   inspectionCalls,
@@ -43,12 +44,16 @@ const kindsOf =
     return inspectionCalls.of(f) === 'is-empty' ? 'test' : undefined;
   };
 
+const ofRegister = kindsOf(registerCalls, { cas: 'comparison' });
 const ofQueue = kindsOf(queueCalls, { enqueue: 'attempt', dequeue: 'removal' });
 const ofLock = kindsOf(lockCalls, { release: 'attempt' });
 
 /** By the name of the model. A plain write is no attempt: its false may be the previous value, or say that it had none. */
-const kindsByModel: Readonly<Record<string, KindOf>> = {
-  register: kindsOf(registerCalls, { cas: 'comparison' }),
+const kindsByModel: Readonly<Record<ModelName, KindOf | undefined>> = {
+  register: ofRegister,
+  'cas-register': ofRegister,
+  // Its transactions have no result but their reads.
+  'multi-register': undefined,
   kv: kindsOf(kvCalls, { cas: 'comparison' }),
   'guarded-register': kindsOf(registerCalls, { write: 'attempt' }),
   'append-list': kindsOf(kvCalls, { append: 'attempt' }),
@@ -72,7 +77,7 @@ const kindsByModel: Readonly<Record<string, KindOf>> = {
 
 /** Undefined for a user's model, which gets its results as they were written. */
 const resultKinds = (model: Model<unknown>): KindOf | undefined =>
-  isBundled(model) ? kindsByModel[originOf(model)?.name ?? ''] : undefined;
+  isBundled(model) ? kindsByModel[originOf(model)?.name as ModelName] : undefined;
 
 /** The successful operations of one name. */
 interface Group {
