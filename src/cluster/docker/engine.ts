@@ -61,10 +61,9 @@ export async function openEngine({ isBrief = false } = {}): Promise<Engine> {
   let docker: Docker;
   const request = new AbortController();
   try {
-    docker = new Docker({ ...connectionTo(address), ...(isBrief && { timeout: answersWithinMs + 500 }) });
-    // The types of dockerode lack these options.
-    const ask = docker.info.bind(docker) as (options: { abortSignal: AbortSignal }) => Promise<EngineInfo>;
-    info = await withinSeconds(ask({ abortSignal: request.signal }));
+    const connection = { ...connectionTo(address), ...(isBrief && { timeout: answersWithinMs + 500 }) };
+    docker = new Docker({ ...connection, ...(await apiVersionOf(new Docker(connection), request.signal)) });
+    info = await withinSeconds((docker.info.bind(docker) as Abortable<EngineInfo>)({ abortSignal: request.signal }));
   } catch (error) {
     // The request would otherwise keep this process alive.
     request.abort();
@@ -74,6 +73,16 @@ export async function openEngine({ isBrief = false } = {}): Promise<Engine> {
     throw new RunError(`the Docker engine at ${name} runs ${info.OSType ?? 'unknown'} containers; switch it to Linux`);
   }
   return { docker, address, ...engineTraits(info, { platform: platform(), architecture: arch() }) };
+}
+
+/** The types of dockerode lack these options. */
+type Abortable<Result> = (options: { abortSignal: AbortSignal }) => Promise<Result>;
+
+/** The engine's own version of the API. Docker has deprecated requests without one, except this one. */
+async function apiVersionOf(docker: Docker, abortSignal: AbortSignal): Promise<{ readonly version?: string }> {
+  const ask = docker.version.bind(docker) as Abortable<{ readonly ApiVersion?: string }>;
+  const { ApiVersion } = await withinSeconds(ask({ abortSignal }));
+  return ApiVersion === undefined ? {} : { version: `v${ApiVersion}` };
 }
 
 /** Waits for a response of the engine, with a timeout. */
