@@ -6,7 +6,7 @@
 
 import type { NodeId } from '../../systems/protocol.ts';
 import { RunError, UsageError } from '../core/errors.ts';
-import type { Edge, PacketCause, PacketRule } from './faults.ts';
+import { packetCausesBy, type Edge, type PacketCause, type PacketEffectBy, type PacketRule } from './faults.ts';
 
 export interface BridgeTableOptions {
   /** The table's name, unique within the network namespace. `[a-zA-Z0-9_]+`. */
@@ -22,16 +22,16 @@ export interface BridgeTableOptions {
 /** All links of nine nodes. A transaction with many more rules could exceed an ordinary user's netlink buffer. */
 const countedLinksMax = 72;
 
-/** The resolution of probabilities. */
-const steps = 1_000_000;
+/** `meta random` has 32 bits. Unlike `numgen` it is part of nf_tables itself, and some kernels lack that module. */
+const steps = 2 ** 32;
 
 /** The nftables expression, with a trailing space, that matches this fraction of packets. `share` must be above 0. */
 export function someOf(share: number): string {
   const drawn = Math.max(1, Math.round(share * steps));
-  return drawn < steps ? `numgen random mod ${steps} < ${drawn} ` : '';
+  return drawn < steps ? `meta random < ${drawn} ` : '';
 }
 
-export const bridgeCauses: readonly PacketCause[] = ['cut', 'loss', 'bandwidth'];
+export const bridgeCauses = packetCausesBy('bridge');
 
 /** Declares a table's counters. */
 export const countersOf = (causes: readonly PacketCause[]): string =>
@@ -93,6 +93,10 @@ export function bridgeTable({ name, family = 'bridge', addresses, run }: BridgeT
         `add rule ${table} lose ip saddr ${addressOf(from)} ip daddr ${addressOf(to)} ${limit} counter name by_bandwidth drop`,
     );
   };
+  const rulesOf: Readonly<Record<PacketEffectBy<'bridge'>, (rule: PacketRule) => readonly string[]>> = {
+    loss: lossRule,
+    bandwidthKbps: limitRules,
+  };
 
   return {
     /** Creates the empty table, replacing any earlier one of this name. */
@@ -112,9 +116,8 @@ export function bridgeTable({ name, family = 'bridge', addresses, run }: BridgeT
     },
     /** Applies exactly the losses and bandwidth limits of these rules. `node-tables.ts` handles the other effects. */
     async shape(rules: readonly PacketRule[]): Promise<void> {
-      await run(
-        `${[`flush chain ${table} lose`, ...rules.flatMap(lossRule), ...rules.flatMap(limitRules)].join('\n')}\n`,
-      );
+      const added = Object.values(rulesOf).flatMap((rulesFor) => rules.flatMap(rulesFor));
+      await run(`${[`flush chain ${table} lose`, ...added].join('\n')}\n`);
     },
     /** Packets dropped since `install`. */
     async dropped(cause?: PacketCause, edges?: readonly Edge[]): Promise<number> {

@@ -196,10 +196,15 @@ exec @ARGV, fileno $socket or die "$ARGV[0]: $!\n";`;
 
 /**
  * The command line that runs `program` for some network namespaces. The program must pass its arguments to
- * `delayPackets`.
+ * `delayPackets`. Null stands for the namespace in which the command starts.
  */
-export function delayCommand(program: string, namespaces: readonly string[]): readonly [string, ...string[]] {
-  const opened = namespaces.flatMap((path) => ['nsenter', `--net=${path}`, 'perl', '-e', openSocket]);
+export function delayCommand(program: string, namespaces: readonly (string | null)[]): readonly [string, ...string[]] {
+  const opened = namespaces.flatMap((path) => [
+    ...(path === null ? [] : ['nsenter', `--net=${path}`]),
+    'perl',
+    '-e',
+    openSocket,
+  ]);
   // Each socket blocks one thread while it waits for packets.
   return ['env', `UV_THREADPOOL_SIZE=${namespaces.length + 1}`, ...opened, process.execPath, program];
 }

@@ -11,7 +11,7 @@ export const nodeProbes = (device: string) => ({
 table ip clew {
   chain hold {
     type filter hook postrouting priority mangle; policy accept;
-    ip daddr 10.0.0.2 numgen random mod 1000000 < 5 meta mark set 1 meta priority set 1:2
+    ip daddr 10.0.0.2 meta random < 5 meta mark set 1 meta priority set 1:2
   }
 }
 END`,

@@ -11,21 +11,21 @@ import { bridgeCauses, countersOf, packetsIn, someOf, type bridgeTable } from '.
 import { delayCommand, markFor, markOfOurs, queueScript } from './delay-queue.ts';
 import {
   checkRules,
+  packetCausesBy,
   packetEffects,
   type Capabilities,
   type Edge,
   type NetworkFaults,
   type PacketCapability,
   type PacketCause,
-  type PacketEffect,
+  type PacketEffectBy,
   type PacketRule,
 } from './faults.ts';
 import { assignBands, netemOptions, type Bands } from './netem.ts';
 import { settled } from './settled.ts';
 import type { Command } from './tools.ts';
 
-/** The bridge's table handles the other effects. */
-type NodeEffect = Exclude<PacketEffect, 'loss' | 'bandwidthKbps'>;
+type NodeEffect = PacketEffectBy<'node'>;
 type Amounts = Readonly<Record<NodeEffect, number>>;
 const none: Amounts = { delayMs: 0, jitterMs: 0, duplicate: 0, reorder: 0 };
 const effects = Object.keys(none) as readonly NodeEffect[];
@@ -41,7 +41,7 @@ export interface NodeTablesOptions {
   readonly addresses: Readonly<Record<NodeId, string>>;
   /** What delays packets. */
   readonly delayedBy: 'netem' | 'queue';
-  /** The path of the node's network namespace; null while it has none. */
+  /** The path of the node's network namespace, or with `enter` any name of it; null while it has none. */
   readonly namespaceOf: (node: NodeId) => Promise<string | null>;
   /** Runs a command, and resolves to what it printed. */
   readonly run: (command: Command) => Promise<string>;
@@ -50,8 +50,15 @@ export interface NodeTablesOptions {
    * any case.
    */
   readonly serve: (argv: Command['argv']) => Promise<() => void>;
+  /** Starts tools inside a namespace. Without it, `run` and `serve` enter namespaces with nsenter. */
+  readonly enter?: ((namespace: string) => Promise<NamespaceTools>) | undefined;
   /** Repeats an update that has failed, where a namespace may vanish before `namespaceOf` knows that. */
   readonly retrying?: (update: () => Promise<void>) => Promise<void>;
+}
+
+/** Runs commands inside one network namespace. */
+export interface NamespaceTools extends Pick<NodeTablesOptions, 'run' | 'serve'> {
+  readonly close: () => void;
 }
 
 /** Combines the bridge's table and the nodes' tables. */
@@ -82,7 +89,7 @@ const hooks = {
 
 /** Only packets without our mark go through `shape`, so that a duplicate, which has the mark, is not shaped again. */
 const table = (hook: string): string => `table ip clew {
-  ${countersOf(['duplicate', 'reorder'])}
+  ${countersOf(packetCausesBy('node'))}
   chain shape { }
   chain pass {
     type filter hook ${hook} priority mangle - 10; policy accept;
@@ -97,6 +104,7 @@ const table = (hook: string): string => `table ip clew {
 /** One node's network namespace, with a table in it. */
 interface Network {
   readonly path: string;
+  readonly tools: NamespaceTools | undefined;
   /** The last listing of its counters. */
   counters: string;
   /** Whether the current rules count packets. */
@@ -112,22 +120,21 @@ interface Queue {
 }
 
 export function nodeTables(options: NodeTablesOptions) {
-  const { delayedBy, namespaceOf, run, serve, retrying = (once: () => Promise<void>) => once() } = options;
+  const { delayedBy, namespaceOf, run, serve, enter, retrying = (once: () => Promise<void>) => once() } = options;
   const networks = new Map<NodeId, Network>();
   let wanted: Wanted = new Map();
   /** The counters of namespaces that no longer exist. */
   let pastCounters = '';
 
-  const inside = ({ path }: Network, argv: Command['argv'], input = ''): Command => ({
-    argv: ['nsenter', `--net=${path}`, ...argv],
-    input,
-  });
-  const nft = (network: Network, script: string): Command => inside(network, ['nft', '-f', '-'], script);
+  const inside = ({ path, tools }: Network, argv: Command['argv'], input = ''): Promise<string> =>
+    tools?.run({ argv, input }) ?? run({ argv: ['nsenter', `--net=${path}`, ...argv], input });
+  const nft = (network: Network, script: string): Promise<string> => inside(network, ['nft', '-f', '-'], script);
 
-  const forget = (node: NodeId, { counters, queue }: Network): void => {
+  const forget = (node: NodeId, { counters, queue, tools }: Network): void => {
     pastCounters += counters;
     networks.delete(node);
     if (queue !== null && --queue.networks === 0) queue.end();
+    tools?.close();
   };
   const networkOf = async (node: NodeId): Promise<Network | null> => {
     const known = networks.get(node);
@@ -136,11 +143,18 @@ export function nodeTables(options: NodeTablesOptions) {
     if (known?.path === path) return known;
     if (known !== undefined) forget(node, known);
     if (path === null || !wanted.has(node)) return null;
-    const made = { path, counters: '', isCounting: false, bands: new Map(), queue: null };
-    await run(nft(made, table(hooks[delayedBy].hook)));
+    const tools = await enter?.(path);
+    const made = { path, tools, counters: '', isCounting: false, bands: new Map(), queue: null };
+    try {
+      await nft(made, table(hooks[delayedBy].hook));
+    } catch (thrown) {
+      tools?.close();
+      throw thrown;
+    }
     networks.set(node, made);
     return made;
   };
+  /** One program serves all of them, so with `tools` there can be only one. */
   const addQueues = async (without: readonly Network[]): Promise<void> => {
     if (without.length === 0) return;
     // Start the program first: packets pass through a queue that has no listener.
@@ -148,11 +162,11 @@ export function nodeTables(options: NodeTablesOptions) {
     const program = await bundleCall('delay-queue', modulePath(import.meta.url, './delay-queue'), call);
     const command = delayCommand(
       program.path,
-      without.map(({ path }) => path),
+      without.map(({ path, tools }) => (tools === undefined ? path : null)),
     );
-    const queue = { end: await serve(command), networks: without.length };
+    const queue = { end: await (without[0]?.tools?.serve ?? serve)(command), networks: without.length };
     try {
-      await settled(without.map((network) => run(inside(network, ['sh', '-c', queueScript]))));
+      await settled(without.map((network) => inside(network, ['sh', '-c', queueScript])));
     } catch (thrown) {
       // A queue can have only one listener, and a retry starts another.
       queue.end();
@@ -178,15 +192,16 @@ export function nodeTables(options: NodeTablesOptions) {
     );
     const all = found.flat();
     if (delayedBy === 'queue') {
-      await addQueues(all.flatMap(({ network, isLate }) => (isLate && network.queue === null ? [network] : [])));
+      const without = all.flatMap(({ network, isLate }) => (isLate && network.queue === null ? [network] : []));
+      await settled((enter === undefined ? [without] : without.map((network) => [network])).map(addQueues));
     }
     await settled(
       all.map(async ({ network, rules, netem }) => {
         // Before the rules that send packets to these bands.
-        if (netem.commands.length > 0) await run(inside(network, ['tc', '-batch', '-'], lines(netem.commands)));
+        if (netem.commands.length > 0) await inside(network, ['tc', '-batch', '-'], lines(netem.commands));
         network.bands = netem.bands;
         network.isCounting = rules.some((rule) => rule.includes('counter'));
-        await run(nft(network, lines(['flush chain ip clew shape', ...rules])));
+        await nft(network, lines(['flush chain ip clew shape', ...rules]));
       }),
     );
   };
@@ -205,15 +220,18 @@ export function nodeTables(options: NodeTablesOptions) {
         [...networks.values()].map(async (network) => {
           if (!network.isCounting) return;
           // A node that has just exited keeps its last count.
-          const listing = await run(nft(network, 'list counters table ip clew\n')).catch(() => '');
+          const listing = await nft(network, 'list counters table ip clew\n').catch(() => '');
           if (packetsIn(listing) !== null) network.counters = listing;
         }),
       );
       return packetsIn(pastCounters + [...networks.values()].map(({ counters }) => counters).join(''), cause) ?? 0;
     },
-    /** Kills the queue programs. */
+    /** Kills the queue programs, and the tools of `enter`. */
     close(): void {
-      for (const { queue } of networks.values()) queue?.end();
+      for (const { queue, tools } of networks.values()) {
+        queue?.end();
+        tools?.close();
+      }
     },
   };
 }

@@ -42,7 +42,7 @@ test('loss is drawn per packet; total loss needs no draw, and zero loss no rule'
   ]);
   expect(scripts[0]?.trim().split('\n')).toEqual([
     'flush chain bridge clew_run_7 lose',
-    'add rule bridge clew_run_7 lose ip saddr . ip daddr { 10.0.0.2 . 10.0.0.3 } numgen random mod 1000000 < 300000 counter name by_loss drop',
+    'add rule bridge clew_run_7 lose ip saddr . ip daddr { 10.0.0.2 . 10.0.0.3 } meta random < 1288490189 counter name by_loss drop',
     'add rule bridge clew_run_7 lose ip saddr . ip daddr { 10.0.0.3 . 10.0.0.2, 10.0.0.3 . 10.0.0.4 } counter name by_loss drop',
   ]);
 });

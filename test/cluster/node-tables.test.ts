@@ -50,12 +50,12 @@ describe('with netem', () => {
       nsenter --net=/net/n2 nft -f -
       flush chain ip clew shape
       add rule ip clew shape ip daddr 10.0.0.2 meta mark set 2147483648
-      add rule ip clew shape ip daddr 10.0.0.2 numgen random mod 1000000 < 100000 counter name by_duplicate dup to ip daddr
+      add rule ip clew shape ip daddr 10.0.0.2 meta random < 429496730 counter name by_duplicate dup to ip daddr
       nsenter --net=/net/n1 nft -f -
       flush chain ip clew shape
       add rule ip clew shape ip daddr 10.0.0.3 meta mark set 2147483648 meta priority set 1:2
       add rule ip clew shape ip daddr 10.0.0.4 meta mark set 2147483648 meta priority set 1:3
-      add rule ip clew shape ip daddr 10.0.0.4 numgen random mod 1000000 < 250000 counter name by_reorder meta mark set 2147483648 meta priority set 1:4
+      add rule ip clew shape ip daddr 10.0.0.4 meta random < 1073741824 counter name by_reorder meta mark set 2147483648 meta priority set 1:4
       nsenter --net=/net/n1 nft -f -
       flush chain ip clew shape
       nsenter --net=/net/n2 nft -f -
@@ -96,7 +96,7 @@ describe('with the queue', () => {
       nsenter --net=/net/n2 nft -f -
       flush chain ip clew shape
       add rule ip clew shape ip saddr 10.0.0.2 meta mark set 2149449738
-      add rule ip clew shape ip saddr 10.0.0.2 numgen random mod 1000000 < 500000 counter name by_reorder meta mark set 2152726538
+      add rule ip clew shape ip saddr 10.0.0.2 meta random < 2147483648 counter name by_reorder meta mark set 2152726538
 
       nsenter --net=/net/n2 nft -f -
       flush chain ip clew shape

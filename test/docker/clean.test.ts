@@ -100,9 +100,16 @@ test.each([
   const runId = `table-${Object.keys(environment).length}-${pid}`;
   const child = await controlNode(runId, environment);
   const programs = childrenOf(child.pid ?? 0);
-  const ofNft = async () => (await inventory(runId)).filter((line) => /^table.*table_|sidecar/.test(line));
+  const ofNft = async () => (await inventory(runId)).filter((line) => /^table.*table_|sidecar|packets/.test(line));
   const root = process.getuid?.() === 0;
-  expect(await ofNft()).toHaveLength((root ? 1 : 0) + ('CLEW_DOCKER_SIDECAR' in environment || !root ? 1 : 0));
+  const isHelped = 'CLEW_DOCKER_SIDECAR' in environment || !root;
+  // The sidecar, and the container that delays packets.
+  expect(await ofNft()).toHaveLength((root ? 1 : 0) + (isHelped ? 2 : 0));
+  const containers = await docker.listContainers({ filters: { name: [runId] } });
+  const rights = await Promise.all(
+    containers.map(async ({ Id }) => (await docker.getContainer(Id).inspect()).HostConfig),
+  );
+  expect(rights.filter(({ PidMode, CapAdd }) => PidMode === 'host' || /SYS_/.test(String(CapAdd)))).toEqual([]);
   await killed(child);
   await expect.poll(ofNft).toEqual([]);
   await expect.poll(() => programs.filter(isAlive)).toEqual([]);

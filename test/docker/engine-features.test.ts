@@ -42,7 +42,7 @@ it.each([
 
 it('packet loss that the kernel refuses is left out by default, and refused on request', async () => {
   const standIn = join(folder, 'nft');
-  writeFileSync(standIn, '#!/bin/sh\nsed -u s/numgen/no_such_module/ | /real/nft "$@"\n', { mode: 0o755 });
+  writeFileSync(standIn, '#!/bin/sh\nsed -u s/random/no_such_key/ | /real/nft "$@"\n', { mode: 0o755 });
   const programs = {
     '/bin/sh': '/bin/sh',
     '/bin/sed': '/bin/sed',
@@ -55,7 +55,7 @@ it('packet loss that the kernel refuses is left out by default, and refused on r
   });
 
   const refused = await clewAlone([...raft, '--faults', 'packet:loss-all'], env);
-  expect(refused.stderr).toMatch(/can't do the fault packet.* refuses rules for packet loss .* nft_numgen/);
+  expect(refused.stderr).toMatch(/can't do the fault packet.* refuses rules for packet loss .* nft_meta/);
   const { code, stdout } = await clewAlone([...raft, '--faults', 'packet', '--time-limit', '8'], env);
   expect(stdout).toMatch(/packet \(loss\).* refuses rules for packet loss/);
   expect(code, stdout).toBe(0);

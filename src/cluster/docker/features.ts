@@ -17,7 +17,7 @@ export interface EngineFeatures extends Readonly<Record<'cut' | 'pause' | Packet
   readonly processes: Support;
   /** Where `nft` runs: beside this process, or in a container on the engine's own network. */
   readonly nft: 'host' | 'sidecar';
-  /** Who enters the network namespaces of nodes: this process, or the container of `packet-helper.ts`. */
+  /** Who changes the network namespaces of nodes: this process, or the containers of `packet-helper.ts`. */
   readonly enteredBy: 'host' | 'helper';
   readonly delayedBy: 'netem' | 'queue';
 }

@@ -75,11 +75,11 @@ export function dockerMachine(options: DockerMachineOptions): HostMachine & Comp
     output = ofMachine(script),
   ): Promise<void> => {
     container ??= await make(script, env, output);
-    const { launch, ended, pid, runs } = container;
+    const { launch, ended, runs } = container;
     await launch();
     machines.waitOnStop(ended());
     // A started container has a new network interface, unless its process has exited already.
-    await machines.joined(name, pid).catch((thrown: unknown) => {
+    await machines.joined(name, container).catch((thrown: unknown) => {
       if (runs()) throw thrown;
     });
   };

@@ -4,6 +4,8 @@
  * this process has died.
  */
 
+import { dirname } from 'node:path/posix';
+
 import type { NodeId } from '../../../systems/protocol.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
 import { addressesIn, lastOf } from '../addresses.ts';
@@ -13,7 +15,7 @@ import type { ClusterOptions } from '../cluster.ts';
 import type { NetworkFaults } from '../faults.ts';
 import { diskFolders, noDisk, type Disk } from '../disks.ts';
 import { withRetries } from '../machines/slow-nodes.ts';
-import { faultsOf, nodeTables } from '../node-tables.ts';
+import { faultsOf, nodeTables, type NamespaceTools } from '../node-tables.ts';
 import { removeLeftovers, removeRun, removeTables } from './clean.ts';
 import { dockerCapabilities, type EngineFeatures, type ProbedEngine } from './features.ts';
 import { nodeImage } from './image.ts';
@@ -24,7 +26,7 @@ import { runCommand, serveCommand } from '../tools.ts';
 import { ownerLabel, runLabel, tableNameFor, type EngineRun } from './owner.ts';
 import { formatOwner, thisMachine } from '../owner.ts';
 import { makeWorkspace, removeWorkspace } from '../workspace.ts';
-import { startPacketHelper, type PacketHelper } from './packet-helper.ts';
+import { startPacketHelper } from './packet-helper.ts';
 import { startRelay, type Relay } from './relay.ts';
 import { startSidecar } from './sidecar.ts';
 
@@ -56,6 +58,7 @@ export async function startMachines(options: MachinesOptions) {
   /** Null if this process can reach the containers directly. */
   let relay: Relay | null = null;
   let endPrograms = (): void => undefined;
+  let isStopped = false;
   const underWay = new Set<Promise<unknown>>();
   /** Makes `stop` wait for a request to the engine, which would otherwise create something after everything was removed. */
   const making = <Value>(work: Promise<Value>): Promise<Value> => {
@@ -67,6 +70,7 @@ export async function startMachines(options: MachinesOptions) {
   const ends: Promise<unknown>[] = [];
   /** Stops and removes everything with this run's labels. `clear` then removes what containers left in `home`. */
   const stop = async (clear?: () => Promise<unknown>): Promise<void> => {
+    isStopped = true;
     await devices?.heal();
     while (underWay.size > 0) await Promise.allSettled(underWay);
     endPrograms();
@@ -88,12 +92,13 @@ export async function startMachines(options: MachinesOptions) {
     if (can.cut === true) table = await openTable(run, runId, engine.features.nft, addresses);
     await cleaning;
     const [image, disks] = [await imaging, await disking];
-    const tools = packetTools(engine.features, () => making(startPacketHelper(run)));
-    const { inNodes, joined, left } = tablesInNodes(addresses, engine.features, tools);
-    endPrograms = () => {
-      inNodes.close();
-      tools.close();
-    };
+    let helpers = 0;
+    const startHelperIn = (container: string): Promise<NamespaceTools> =>
+      isStopped
+        ? Promise.reject(new RunError('the cluster has been stopped'))
+        : making(startPacketHelper(run, `packets-${++helpers}`, `container:${container}`));
+    const { inNodes, joined, left } = tablesInNodes(addresses, engine.features, startHelperIn);
+    endPrograms = inNodes.close;
     const network = table === null ? noFaults(String(can.cut)) : faultsOf(table, inNodes, can);
     return {
       ...run,
@@ -137,53 +142,44 @@ async function openTable(
   return { ...table, close: nft.close };
 }
 
-/** The helper has wide rights, so only a run that needs it starts it. */
-function packetTools({ enteredBy }: EngineFeatures, start: () => Promise<PacketHelper>): PacketHelper {
-  if (enteredBy === 'host') return { run: runCommand, serve: serveCommand, close: () => undefined };
-  let helper: Promise<PacketHelper> | undefined;
-  let isClosed = false;
-  const started = (): Promise<PacketHelper> =>
-    isClosed ? Promise.reject(new RunError('the cluster has been stopped')) : (helper ??= start());
-  return {
-    run: async (command) => (await started()).run(command),
-    serve: async (argv) => (await started()).serve(argv),
-    close() {
-      isClosed = true;
-      helper?.then(({ close }) => close()).catch(() => undefined);
-    },
-  };
+/** A node's container that has been started. */
+interface Started {
+  readonly handle: { readonly id: string };
+  pid(): Promise<number>;
 }
 
 /** The nftables tables inside the containers' network namespaces, which the engine recreates at every start. */
 function tablesInNodes(
   addresses: Readonly<Record<NodeId, string>>,
-  { delayedBy }: EngineFeatures,
-  { run, serve }: PacketHelper,
+  { delayedBy, enteredBy }: EngineFeatures,
+  startHelperIn: (container: string) => Promise<NamespaceTools>,
 ) {
-  const pids = new Map<NodeId, () => Promise<number>>();
+  const containers = new Map<NodeId, Started>();
+  const isHelped = enteredBy === 'helper';
   const inNodes = nodeTables({
     addresses,
     delayedBy,
     async namespaceOf(node) {
-      const pid = await pids.get(node)?.();
-      return pid === undefined ? null : `/proc/${pid}/ns/net`;
+      const container = containers.get(node);
+      if (container === undefined) return null;
+      const pid = await container.pid();
+      // The pid tells a container's starts apart.
+      return isHelped ? `${container.handle.id}/${pid}` : `/proc/${pid}/ns/net`;
     },
-    run,
-    serve,
+    run: runCommand,
+    serve: serveCommand,
+    enter: isHelped ? (namespace) => startHelperIn(dirname(namespace)) : undefined,
     retrying: (update) => withRetries(realClock, null, update),
   });
   return {
     inNodes,
-    /**
-     * Call this whenever a node's container has started, since it has a new network interface. `pid` returns a process
-     * in it.
-     */
-    async joined(node: NodeId, pid: () => Promise<number>): Promise<void> {
-      pids.set(node, pid);
+    /** Call this whenever a node's container has started, since it has a new network interface. */
+    async joined(node: NodeId, container: Started): Promise<void> {
+      containers.set(node, container);
       await inNodes.renew(node);
     },
     /** Call this when the container has exited. */
-    left: (node: NodeId): void => void pids.delete(node),
+    left: (node: NodeId): void => void containers.delete(node),
   };
 }
 

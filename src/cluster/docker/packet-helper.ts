@@ -1,6 +1,6 @@
 /**
- * Runs the commands of `node-tables.ts` in a container that may enter the nodes' network namespaces, for users who are
- * not root or whose engine runs elsewhere. One container serves all nodes, since each restart makes a new namespace.
+ * Runs the commands of `node-tables.ts` in a container that shares one node's network namespace, for users who are not
+ * root or whose engine runs elsewhere. Each start of the node makes a new namespace, and so needs a new container.
  */
 
 import { globSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { basename } from 'node:path';
 import { RunError } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';
 import { callsByLine } from '../calls-by-line.ts';
-import type { NodeTablesOptions } from '../node-tables.ts';
+import type { NamespaceTools } from '../node-tables.ts';
 import { bundleCall } from '../protocol-host/bundle.ts';
 import { within } from '../settled.ts';
 import { findTool } from '../tools.ts';
@@ -20,29 +20,21 @@ import { aptInstall, derivedImage, imageOf, registryImage } from './image.ts';
 import type { EngineRun } from './owner.ts';
 import type { PacketOrders } from './packet-agent.ts';
 
-export interface PacketHelper extends Pick<NodeTablesOptions, 'run' | 'serve'> {
-  readonly close: () => void;
-}
-
 const name = 'the container that delays packets';
 const answersWithinMs = 60_000;
 
-export async function startPacketHelper(run: EngineRun): Promise<PacketHelper> {
+/** `network` is a network mode of Docker. */
+export async function startPacketHelper(run: EngineRun, role: string, network: string): Promise<NamespaceTools> {
   const agent = await bundleCall('packet-agent', modulePath(import.meta.url, './packet-agent'), 'runPacketAgent()');
   const { image, variables } = await helperImage(run.engine);
-  const stream = await startHelper(run, 'packets', {
+  const stream = await startHelper(run, role, {
     Image: image,
     // Its stderr would be mixed with its responses.
     Entrypoint: ['/bin/sh', '-c', 'exec node -e "$0" 2>/dev/null', await readFile(agent.path, 'utf8')],
     Env: variables,
     User: '0',
-    HostConfig: {
-      NetworkMode: 'none',
-      PidMode: 'host',
-      UsernsMode: 'host',
-      // To open a node's namespace, to enter it, and for nft, tc and iptables there.
-      CapAdd: ['SYS_PTRACE', 'SYS_ADMIN', 'NET_ADMIN', 'NET_RAW'],
-    },
+    // iptables needs NET_RAW.
+    HostConfig: { NetworkMode: network, UsernsMode: 'host', CapAdd: ['NET_ADMIN', 'NET_RAW'] },
   });
   const { theirs, end } = callsByLine<PacketOrders, object>({}, stream, stream);
   for (const event of ['end', 'close', 'error']) stream.on(event, () => end(new RunError(`${name} has ended`)));
@@ -61,7 +53,7 @@ export async function startPacketHelper(run: EngineRun): Promise<PacketHelper> {
 }
 
 /** The engine's probe reports a tool that is needed and missing. */
-const tools = ['sh', 'env', 'head', 'nsenter', 'nft', 'tc', 'perl', 'iptables'];
+const tools = ['sh', 'env', 'head', 'nft', 'tc', 'perl', 'iptables'];
 /** iptables loads these while it runs, so `ldd` does not list them. */
 const iptablesExtensions = '/usr/{lib,lib64,lib/*-linux-*}/xtables/libxt_{standard,mark,NFQUEUE}.so';
 

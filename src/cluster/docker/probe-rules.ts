@@ -23,11 +23,14 @@ const pollMs = 20;
 
 const noRules = (why: string): BridgeRules => ({ cut: why, loss: why, bandwidth: why });
 
-/** The container of `pid` must be broadcasting from the last address of `subnet`. CLEW_DOCKER_SIDECAR=1 forces a sidecar. */
+/** Until `probeInContainer` has run. A fault that uses one of these without declaring it fails if the kernel refuses. */
+const untried: NodeFeatures = { delay: true, reorder: true, duplicate: true, queue: true, netem: 'it was not tried' };
+
+/** A container must be broadcasting from the last address of `subnet`. CLEW_DOCKER_SIDECAR=1 forces a sidecar. */
 export async function probeRules(
   run: EngineRun,
   runId: string,
-  { subnet, pid }: { readonly subnet: string; readonly pid: number },
+  subnet: string,
   { addresses, processes }: Pick<EngineFeatures, 'addresses' | 'processes'>,
 ): Promise<Pick<EngineFeatures, 'nft' | 'enteredBy' | 'delayedBy' | 'cut' | PacketCapability>> {
   const { CLEW_DOCKER_SIDECAR: forced, CLEW_SIDECAR_IMAGE: image = '' } = process.env;
@@ -42,36 +45,37 @@ export async function probeRules(
     onBridge = await tryRules(run, nft, name, subnet);
   } catch (thrown) {
     const mayInstall = image === '' && run.engine.runsOurPrograms && findTool('nft') === null;
-    const step = mayInstall ? 'install the package nftables' : 'set CLEW_SIDECAR_IMAGE to an image with sh and nft';
+    const step = mayInstall
+      ? 'install the package nftables'
+      : 'use an engine that allows --network=host, or set CLEW_SIDECAR_IMAGE to an image with sh and nft';
     onBridge = noRules(`nft does not run (${messageOf(thrown)}): ${step}`);
   } finally {
     await nft?.close();
   }
   // Containers whose processes are visible run on this kernel, so its own probes apply.
   const canEnter = processes === true && findTool('nft') !== null && forced !== '1';
-  const { delay, reorder, duplicate, netem } =
-    onBridge.cut !== true ? noFeatures(onBridge.cut) : canEnter ? features() : await tryInContainer(run, pid);
+  const inNodes = onBridge.cut !== true ? noFeatures(onBridge.cut) : canEnter ? features() : untried;
   return {
     nft: isHere ? 'host' : 'sidecar',
     enteredBy: canEnter ? 'host' : 'helper',
-    delayedBy: netem === true ? 'netem' : 'queue',
     ...onBridge,
-    delay,
-    reorder,
-    duplicate,
+    ...packetFeatures(inNodes),
   };
 }
 
-async function tryInContainer(run: EngineRun, pid: number): Promise<NodeFeatures> {
+const packetFeatures = ({ delay, reorder, duplicate, netem }: NodeFeatures) =>
+  ({ delay, reorder, duplicate, delayedBy: netem === true ? 'netem' : 'queue' }) as const;
+
+/** Tries the rules of `node-tables.ts` in a container that has a network namespace of its own. */
+export async function probeInContainer(run: EngineRun): Promise<ReturnType<typeof packetFeatures>> {
   try {
-    const helper = await startPacketHelper(run);
-    const argv = ['nsenter', `--net=/proc/${pid}/ns/net`, 'sh'] as const;
-    const stdout = await helper.run({ argv, input: probeScript(nodeProbes('eth0')) }).finally(helper.close);
-    return nodeFeatures({ stdout });
+    const helper = await startPacketHelper(run, 'packets', 'none');
+    const stdout = await helper.run({ argv: ['sh'], input: probeScript(nodeProbes('lo')) }).finally(helper.close);
+    return packetFeatures(nodeFeatures({ stdout }));
   } catch (thrown) {
-    return noFeatures(
-      `no container can enter the network namespaces of nodes (${messageOf(thrown)}): use an engine that allows --pid=host and --cap-add=SYS_ADMIN, or run Clew as root on its machine`,
-    );
+    const step =
+      'use an engine that can fetch node:24-slim and allows --cap-add=NET_ADMIN, or run Clew as root on its machine';
+    return packetFeatures(noFeatures(`the container that delays packets does not run (${messageOf(thrown)}): ${step}`));
   }
 }
 
@@ -98,7 +102,7 @@ async function tryRules({ engine }: EngineRun, nft: Nft, name: string, subnet: s
   const shape = (effect: Omit<PacketRule, 'edges'>): Promise<void> => table.shape([{ edges, ...effect }]);
   return {
     cut,
-    loss: await load('packet loss', 'nft_numgen', shape({ loss: 0.5 })),
+    loss: await load('packet loss', 'nft_meta', shape({ loss: 0.5 })),
     bandwidth: await load('bandwidth limits', 'nft_limit', shape({ bandwidthKbps: 64 })),
   };
 }

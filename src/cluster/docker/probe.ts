@@ -31,7 +31,7 @@ import { startHelper } from './helper.ts';
 import { nodeImage } from './image.ts';
 import { createNetwork } from './network.ts';
 import { ownerLabel, runLabel, type EngineRun } from './owner.ts';
-import { probeRules } from './probe-rules.ts';
+import { probeInContainer, probeRules } from './probe-rules.ts';
 
 const port = 7000;
 const startTimeoutMs = 60_000;
@@ -57,8 +57,24 @@ net.createServer((client) => client.on('error', () => {}).end('${token}')).liste
 
 const probes = new Map<string, Promise<ProbedEngine>>();
 
-/** Probes once per process. Rejects with a RunError that has advice if the engine can't run nodes. */
-export function probeEngine(): Promise<ProbedEngine> {
+const withPackets = new Map<ProbedEngine, Promise<ProbedEngine>>();
+
+/**
+ * Probes once per process. Rejects with a RunError that has advice if the engine can't run nodes. Without root,
+ * delays, reordering and duplicates need a container with added capabilities, which only `triesPackets` starts.
+ */
+export async function probeEngine({ triesPackets = true } = {}): Promise<ProbedEngine> {
+  const engine = await probeBasics();
+  const { enteredBy, cut } = engine.features;
+  if (!triesPackets || enteredBy === 'host' || cut !== true) return engine;
+  return remembered(withPackets, engine, async () => {
+    const { runId, run } = newProbe(engine);
+    const found = await probeInContainer(run).finally(() => removeRun(engine, runId));
+    return { ...engine, features: { ...engine.features, ...found } };
+  });
+}
+
+function probeBasics(): Promise<ProbedEngine> {
   const settings = ['CLEW_DOCKER_APART', 'CLEW_DOCKER_SIDECAR', 'CLEW_SIDECAR_IMAGE'].map((name) => process.env[name]);
   const key = JSON.stringify([engineAddress(process.env), tmpdir(), settings]);
   return remembered(probes, key, async () => {
@@ -79,17 +95,21 @@ export function probeEngine(): Promise<ProbedEngine> {
 /** True if Docker can be used, else one line that says why not and what to do. */
 export async function dockerSupport(): Promise<Support> {
   try {
-    await probeEngine();
+    await probeBasics();
     return true;
   } catch (thrown) {
     return messageOf(thrown);
   }
 }
 
-async function featuresOf(engine: Engine): Promise<EngineFeatures> {
+function newProbe(engine: Engine): { readonly runId: string; readonly run: EngineRun } {
   const runId = `probe-${randomBytes(6).toString('hex')}`;
   const labels = { [runLabel]: runId, [ownerLabel]: formatOwner(thisMachine().self) };
-  const run = { engine, name: `clew-${runId}`, labels };
+  return { runId, run: { engine, name: `clew-${runId}`, labels } };
+}
+
+async function featuresOf(engine: Engine): Promise<EngineFeatures> {
+  const { runId, run } = newProbe(engine);
   const home = makeWorkspace(runId);
   let stream: Duplex | undefined;
   try {
@@ -105,7 +125,7 @@ async function featuresOf(engine: Engine): Promise<EngineFeatures> {
       addresses: await isReachable(subnet, run.name),
       processes: isVisible(pid, run.name),
     });
-    const rules = await probeRules(run, runId, { subnet, pid }, access);
+    const rules = await probeRules(run, runId, subnet, access);
     return { ...access, ...rules, pause: await tryPause(started.container) };
   } finally {
     stream?.destroy();

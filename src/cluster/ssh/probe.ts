@@ -38,7 +38,7 @@ try reaper as_reaper true
 say ptrace "$(cat /proc/sys/kernel/yama/ptrace_scope 2>/dev/null)"
 if [ "$(id -u)" = 0 ]; then root=; say root itself; elif sudo -n true 2>/dev/null; then root='sudo -n'; say root sudo; else exit 0; fi
 table='add table ip clew; add chain ip clew hold { type filter hook prerouting priority 0; }'
-try filter $root nft -c "$table; add rule ip clew hold numgen random mod 9 < 5 limit rate over 9 bytes/second drop"
+try filter $root nft -c "$table; add rule ip clew hold meta random < 5 limit rate over 9 bytes/second drop"
 try duplicate $root nft -c "$table; add rule ip clew hold dup to ip daddr"
 try delay $root unshare -n sh -ec "perl -e 1; nsenter -V >/dev/null; nft '$table'; $(cat <<'END'
 ${queueScript}

@@ -8,7 +8,7 @@ import {
   type ClusterOptions,
   sshCluster,
 } from '../../cluster/cluster.ts';
-import type { Capabilities } from '../../cluster/faults.ts';
+import { packetCapabilitiesBy, type Capabilities } from '../../cluster/faults.ts';
 import type { RealFiles } from '../../cluster/real-files/view.ts';
 import type { SimulatedCluster, SimulatedClusterOptions } from '../../sim/engine/cluster.ts';
 import type { SimulatorKnobs } from '../../sim/engine/knobs.ts';
@@ -36,7 +36,11 @@ type LoadedSystem = Pick<Subject, 'system' | 'module' | 'hosts'> & Partial<Pick<
 
 const workloadClientOf = ({ workload }: LoadedSystem) => workload?.ownClient && { workloadClient: workload.ownClient };
 
-const engine = async () => (await import('../../cluster/docker/probe.ts')).probeEngine();
+async function engineFor({ faultNeeds }: Pick<ClusterOptions, 'faultNeeds'>) {
+  const inNodes: readonly string[] = packetCapabilitiesBy('node');
+  const { probeEngine } = await import('../../cluster/docker/probe.ts');
+  return probeEngine({ triesPackets: faultNeeds?.some((need) => inNodes.includes(need)) ?? true });
+}
 
 /** The plan's cluster; nothing is started yet. `trace` is for the simulator. */
 export async function clusterOf(
@@ -63,7 +67,7 @@ export async function clusterOf(
     const options = { ...rest, deployment: { system, module, mutant, settings, ...workloadClientOf(subject) } };
     const platform =
       kind === 'docker'
-        ? (await import('../../cluster/servers/containers.ts')).containerPlatform(options, await engine())
+        ? (await import('../../cluster/servers/containers.ts')).containerPlatform(options, await engineFor(own))
         : kind === localCluster
           ? (await import('../../cluster/local/platform.ts')).localPlatform(options)
           : (await import('../../cluster/netns/platform.ts')).netnsPlatform({ ...options, runsServers: true });
@@ -71,7 +75,7 @@ export async function clusterOf(
   }
   const options: ClusterOptions = { ...rest, deployment: { system, module, mutant, settings } };
   return kind === 'docker'
-    ? (await import('../../cluster/docker/platform.ts')).dockerCluster(options, await engine())
+    ? (await import('../../cluster/docker/platform.ts')).dockerCluster(options, await engineFor(own))
     : (await import('../../cluster/netns/platform.ts')).netnsCluster(options);
 }
 

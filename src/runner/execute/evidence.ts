@@ -34,7 +34,8 @@ export async function checkEvidence({ capture = false, leave }: EvidenceOptions,
 async function captureOn(kind: ClusterKind): Promise<true | string> {
   if (kind === 'netns') return captureSupport();
   if (kind !== 'docker') return 'it needs --cluster netns or docker';
-  const { addresses } = (await (await import('../../cluster/docker/probe.ts')).probeEngine()).features;
+  const { addresses } = (await (await import('../../cluster/docker/probe.ts')).probeEngine({ triesPackets: false }))
+    .features;
   return addresses === true ? captureSupport() : addresses;
 }
 

@@ -3,9 +3,9 @@
 import type { Check } from '../../../checkers/checks.ts';
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import { localCluster, type ClusterKind } from '../../cluster/cluster.ts';
-import type { Capabilities, PacketCapability } from '../../cluster/faults.ts';
+import { packetCapabilitiesBy, type Capabilities } from '../../cluster/faults.ts';
 
-const effects: readonly PacketCapability[] = ['loss', 'bandwidth', 'delay', 'reorder', 'duplicate'];
+const effects = [...packetCapabilitiesBy('bridge'), ...packetCapabilitiesBy('node')];
 
 /** `faults` are those of a run. There is one entry for each reason. */
 export function omittedPacketEffects(

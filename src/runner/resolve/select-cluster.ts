@@ -35,7 +35,9 @@ export async function clusterSupport(kind: ClusterKind): Promise<true | string> 
 
 /** True, or why a cluster that runs here has no partitions. */
 async function partitionSupport(kind: ClusterKind): Promise<true | string> {
-  return kind === 'docker' ? (await (await import('../../cluster/docker/probe.ts')).probeEngine()).features.cut : true;
+  return kind === 'docker'
+    ? (await (await import('../../cluster/docker/probe.ts')).probeEngine({ triesPackets: false })).features.cut
+    : true;
 }
 
 /**
