@@ -60,7 +60,7 @@ export function availability({
 function summary({ before, recoveredAfterMs: after }: AvailabilityVerdict): string {
   if (before === null) return 'There were too few operations to measure availability.';
   const healed = after === null ? '' : `; the first ok came ${duration(after * 1e6)} after healing`;
-  return `The longest time without an ok was ${duration(before.ms * 1e6)}${healed}.`;
+  return `${after === null ? 'The' : 'Before healing, the'} longest time without an ok was ${duration(before.ms * 1e6)}${healed}.`;
 }
 
 function recovery(history: CompactHistory, background: readonly string[]): AvailabilityVerdict {

@@ -77,7 +77,7 @@ export function linearizableSummary({ operations, parts }: LinearizableVerdict):
   const keys = parts.valid + parts.invalid + parts.unknown;
   // If no operation has a known outcome, there may be no keys to count.
   const over = keys === 0 ? '' : ` over ${count(keys, 'key')}`;
-  return `${count(operations, 'operation')}${over} have a valid linearization.`;
+  return `${count(operations, 'operation')}${over} ${operations === 1 ? 'has' : 'have'} a valid linearization.`;
 }
 
 function answer(

@@ -6,6 +6,10 @@ import { count, number, shorten } from './values.ts';
 const namesMax = 8;
 const reasonMax = 300;
 
+/** Such a name stands for assertions that Clew could not read, and is no message of one. */
+const isAssertionLoss = (name: string): boolean =>
+  /^(?:unreadable|overwritten|malformed|surplus) assertions$/.test(name);
+
 export const describeSkippedCount = ({ length }: readonly SkippedCheck[]): string =>
   `${count(length, 'check')} did not run`;
 
@@ -14,6 +18,8 @@ export function describeSkipped(checks: readonly SkippedCheck[]): readonly strin
   const sorted = checks.toSorted((a, b) => Number(b.isRequired) - Number(a.isRequired));
   return [...Map.groupBy(sorted, ({ kind, reason }) => `${kind} ${reason}`).values()].map((group) => {
     const { kind, reason } = group[0] as SkippedCheck;
+    if (kind === 'assertion' && group.every(({ name }) => isAssertionLoss(name)))
+      return `${group.map(({ name }) => name).join(', ')}: ${shorten(reason, reasonMax)}`;
     const names = group
       .slice(0, namesMax)
       .map(({ name }) => (kind === 'assertion' || kind === 'command' ? `"${name}"` : name));
