@@ -4,9 +4,9 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { History, Verdict } from 'clew';
+import type { Verdict } from 'clew';
 import type { FaultRequest } from 'clew/system';
-import { defineWorkload, eachThread, read, update, type Call, type WrongCall } from 'clew/workload';
+import { defineWorkload, eachThread, read, update, type Call, type FaultSpan, type WrongCall } from 'clew/workload';
 import { encode, numberIn, post, put, rangeOf, type Entry, type Range } from './api.ts';
 
 /** The client process keeps it, as an operator's machine would. */
@@ -52,11 +52,12 @@ export const commands: Readonly<Record<'back-up' | 'restore', FaultRequest>> = {
 
 const operations = { count: update<number>(), 'read-restored': read<null, Record<string, number>>() };
 
-const timeOf = (history: History, f: string) => history.find((operation) => operation.f === f)?.time;
-
-function checkRestored(calls: readonly Call<typeof operations>[], history: History): readonly WrongCall[] | Verdict {
+function checkRestored(
+  calls: readonly Call<typeof operations>[],
+  faults: readonly FaultSpan[],
+): readonly WrongCall[] | Verdict {
   const restored = calls.findLast((call) => call.f === 'read-restored' && call.outcome === 'ok');
-  const [begin, end] = [timeOf(history, 'start-back-up'), timeOf(history, 'start-restore')];
+  const [begin, end] = ['back-up', 'restore'].map((command) => faults.find(({ name }) => name === command)?.start);
   const state = restored?.f === 'read-restored' ? restored.output : {};
   if (restored === undefined || begin === undefined || end === undefined || Object.keys(state).length === 0)
     return { valid: 'unknown', isChecked: false, reason: 'no backup was restored; run it with --faults backup' };
@@ -96,5 +97,5 @@ export const counters = defineWorkload({
   generator: ({ call }) =>
     eachThread(({ threads }, ordinal) => call.count({ key: `thread${threads.join()}`, input: ordinal + 1 })),
   finalGenerator: ({ call }) => call['read-restored'](),
-  checkers: { 'restored-state': (calls, { history }) => checkRestored(calls, history) },
+  checkers: { 'restored-state': (calls, { faults }) => checkRestored(calls, faults) },
 });

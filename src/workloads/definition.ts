@@ -110,13 +110,32 @@ export interface WrongCall {
   readonly others?: readonly Pick<CallFields, 'index'>[];
 }
 
-/**
- * Gets the calls of the declared operations in the order of their invocations, and returns the violations, or a whole
- * verdict. `allCalls` also has those of the workload that this one extends.
- */
+/** A fault of a run. */
+export interface FaultSpan {
+  /** Such as `kill`, or the name of a fault command. A minimal run has what your own fault did, such as a `kill`, in its place. */
+  readonly name: string;
+  /** When it was requested, in ns since the test started. */
+  readonly start: number;
+  /** When it was over. Infinite if it lasted until the end. */
+  readonly end: number;
+}
+
+/** What a checker gets besides its calls. */
+export interface CheckedRun<Own> {
+  /** With the calls of the workload that this one extends. */
+  readonly allCalls: readonly Call<Operations>[];
+  /** In the order in which they began. */
+  readonly faults: readonly FaultSpan[];
+  /** The history as it is stored. */
+  readonly history: History;
+  /** The workload's settings. */
+  readonly settings: Own;
+}
+
+/** Gets the calls of the declared operations in the order of their invocations, and returns the violations, or a whole verdict. */
 export type CallChecker<Declared extends Operations, Own> = (
   calls: readonly Call<Declared>[],
-  run: { readonly history: History; readonly allCalls: readonly Call<Operations>[]; readonly settings: Own },
+  run: CheckedRun<Own>,
 ) => readonly WrongCall[] | Verdict;
 
 /** A sequential specification, against which the history has to be linearizable. */
@@ -129,6 +148,9 @@ export interface TypedModel<Declared extends Operations, State> extends Pick<
   /** Calls of different parts don't affect each other. `byKey` makes each key a part. */
   partition?(call: ModelCall<Declared>): string | null;
 }
+
+/** A default of `false` would otherwise have the type `false`. */
+type Widened<Own> = { readonly [Name in keyof Own]: Own[Name] extends boolean ? boolean : Own[Name] };
 
 /**
  * The argument of `defineWorkload`.
@@ -156,13 +178,19 @@ export interface WorkloadDefinition<Declared extends Operations = Operations, Ow
   /** The fewest client threads with which its generators work on this many nodes. */
   minConcurrency?(nodes: number): number;
   /** Makes a client of a server. Without it, calls go to the definition's client, or to a protocol as requests. */
-  client?(node: ServerNode, settings: NoInfer<Own>): ClientOf<NoInfer<Declared>> | Promise<ClientOf<NoInfer<Declared>>>;
+  client?(
+    node: ServerNode,
+    settings: NoInfer<Widened<Own>>,
+  ): ClientOf<NoInfer<Declared>> | Promise<ClientOf<NoInfer<Declared>>>;
   /** Called once, after the `setup` of a server's definition. */
-  setup?(nodes: readonly ServerNode[], settings: NoInfer<Own>): Promise<unknown>;
+  setup?(nodes: readonly ServerNode[], settings: NoInfer<Widened<Own>>): Promise<unknown>;
   /** Returns an endless generator. Clew decides how fast its calls come, and when they end. */
-  generator?(options: GeneratorOptions<NoInfer<Declared>, NoInfer<Own>>): GeneratorLike;
+  generator?(options: GeneratorOptions<NoInfer<Declared>, NoInfer<Widened<Own>>>): GeneratorLike;
   /** The calls after healing, which show what has survived. `keys` are all that were used. A read that fails is retried. */
-  finalGenerator?(options: GeneratorOptions<NoInfer<Declared>, NoInfer<Own>>, keys: readonly string[]): GeneratorLike;
+  finalGenerator?(
+    options: GeneratorOptions<NoInfer<Declared>, NoInfer<Widened<Own>>>,
+    keys: readonly string[],
+  ): GeneratorLike;
   /**
    * Says that no call relies on an earlier one, and that the checkers accept any subset of the calls. Clew may then
    * leave calls out, and choose their nodes. `readOf` returns the call that reads a key.
@@ -173,7 +201,7 @@ export interface WorkloadDefinition<Declared extends Operations = Operations, Ow
   /** The history has to be linearizable for it. */
   readonly model?: TypedModel<NoInfer<Declared>, State>;
   /** Further checks, by name. */
-  readonly checkers?: Readonly<Record<string, CallChecker<NoInfer<Declared>, NoInfer<Own>> | Checker>>;
+  readonly checkers?: Readonly<Record<string, CallChecker<NoInfer<Declared>, NoInfer<Widened<Own>>> | Checker>>;
 }
 
 /** A workload for the list `workloads` of a definition, or for a module that exports it as `workload`. */

@@ -12,9 +12,11 @@ import { formatValue } from '../core/json.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { callOf } from '../history/call.ts';
 import type { History } from '../history/operation.ts';
+import { fieldsOf } from '../core/json.ts';
+import { baseName, nemesisRecord } from '../history/nemesis-record.ts';
 import { pairs } from '../history/pairs.ts';
 import { declarationOf, plainDeclarations } from './declarations.ts';
-import type { CallChecker, CallTemplates, Operations, WorkloadDefinition, WrongCall } from './definition.ts';
+import type { CallChecker, FaultSpan, CallTemplates, Operations, WorkloadDefinition, WrongCall } from './definition.ts';
 import { lift, map, nothing, type Generator } from './generator/index.ts';
 import { linearizableKeys, passes } from './promises.ts';
 import { declaring } from './request-client.ts';
@@ -210,6 +212,13 @@ function seeing(isShown: (f: string) => boolean, checker: Checker): Checker {
   };
 }
 
+/** A minimal run lists every fault command under the kind `command`. */
+const faultsIn = (history: History): readonly FaultSpan[] =>
+  nemesisRecord(history).faults.map(({ kind, done, fromNs, overNs }) => {
+    const command = kind === 'command' ? fieldsOf(done)['name'] : undefined;
+    return { name: typeof command === 'string' ? command : baseName(kind), start: fromNs, end: overNs };
+  });
+
 function checkerOfCalls(
   name: string,
   check: CallChecker<Operations, Settings>,
@@ -224,7 +233,7 @@ function checkerOfCalls(
         base === undefined || operations === undefined
           ? allCalls
           : allCalls.filter(({ f }) => Object.hasOwn(operations, f));
-      const found = check(calls, { history, allCalls, settings });
+      const found = check(calls, { history, allCalls, faults: faultsIn(history), settings });
       if (!Array.isArray(found)) return found as Verdict;
       const findings = (found as readonly WrongCall[]).map(({ reason, call, others = [] }) => {
         return { kind: 'violation', reason, operation: call.index, others: others.map(({ index }) => index) };

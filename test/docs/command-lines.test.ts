@@ -63,6 +63,7 @@ const standIns: (readonly [RegExp, string])[] = [
   [/\.\/(seats|notes|shop|test\/library|examples\/services\/NAME)\.clew\.\w+/, './examples/services/seats.clew.ts'],
   [/\.\/(etcd|my-server)\.ts/, './examples/etcd.ts'],
   [/\.\/broadcast(\.js)?/, './examples/maelstrom/broadcast.ts'],
+  [/(?<=--checker )\.\/examples\//, inCheckout('examples/')],
   [/\.\/test\//g, inCheckout('test/')],
   [/\S+\/failures\/[\w…-]+|<run>/, 'store/latest'],
   [/(?<=^(replay|debug|explain|keep|pack) )store\/latest(?!\S* --system)/, 'bundled/latest'],

@@ -1,9 +1,11 @@
 // @module-tag long
 
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { defineWorkload, read, update } from '../../src/public/workload.ts';
+import type { Json } from '../../src/core/json.ts';
+import { workloadFrom } from '../../src/workloads/from-definition.ts';
+import { defineWorkload, read, update, type CheckedRun } from '../../src/public/workload.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
@@ -92,6 +94,22 @@ describe('a workload of defineWorkload', () => {
     writeFileSync(file, lines.map((line, index) => `${JSON.stringify({ index, time: index, ...line })}\n`).join(''));
     const { code, stdout } = await clew(['check', file, '--checker', join(import.meta.dirname, 'suite/offsets.ts')]);
     expect([code, stdout]).toEqual([1, expect.stringContaining('an offset repeats')]);
+
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"read"', '"get"'));
+    const renamed = await clew(['check', file, '--checker', join(import.meta.dirname, 'suite/offsets.ts')]);
+    expect([renamed.code, renamed.stderr]).toEqual([254, expect.stringContaining('line 1 has the operation "get"')]);
+  });
+
+  it('tells its checkers the faults by the same names in a minimal run', async () => {
+    const seen: unknown[] = [];
+    const checkers = { spy: (_: unknown, { faults }: CheckedRun<unknown>) => (seen.push(faults), []) };
+    const definition = { name: 'spy', operations: { put: update() }, generator: () => null, checkers };
+    const [checker] = workloadFrom(definition, null).checkers(0);
+    const start = (f: string, value: Json) =>
+      ({ index: 0, process: 'nemesis', type: 'info', f, value, time: 7 }) as const;
+    checker?.check([start('start-back-up', { id: 0 })]);
+    checker?.check([start('start-command', { id: 0, done: { name: 'back-up' } })]);
+    expect(seen).toEqual(Array(2).fill([{ name: 'back-up', start: 7, end: Infinity }]));
   });
 
   it.each([
@@ -123,7 +141,12 @@ describe('a workload of defineWorkload', () => {
       // @ts-expect-error no call has that name
       checkers: { none: (calls) => ({ valid: calls.some(({ f }) => f === 'gett') }) },
     });
-    expect(workload.name).toBe('typed');
+    const flagged = defineWorkload({
+      name: 'flagged',
+      settings: { weak: false },
+      checkers: { none: (_, { settings }) => ({ valid: true as const satisfies typeof settings.weak }) },
+    });
+    expect([workload.name, flagged.name]).toEqual(['typed', 'flagged']);
   });
 });
 

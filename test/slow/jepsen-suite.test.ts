@@ -40,7 +40,7 @@ afterAll(() => void execFileSync('docker', ['rmi', '--force', image]));
 describe.for(['netns', 'docker', 'sim'] as const)('on %s', (cluster) => {
   it.for(tests)('$workload is valid, and invalid when weakened', { timeout }, async (test) => {
     const correct = await decided({ ...test, cluster });
-    expect([correct.valid, correct.runs[0]?.reason]).toEqual([true, undefined]);
+    expect([correct.valid, correct.runs[0]?.reason]).toEqual([true, null]);
     expect((await decided({ ...test, cluster, ...weak, ...untilFound })).valid).toBe(false);
   });
 });

@@ -24,7 +24,13 @@ export interface ModuleOptions {
   readonly budgetMs: number;
 }
 
-async function checkersIn({ argument, settings, budgetMs }: ModuleOptions): Promise<readonly Checker[]> {
+interface Loaded {
+  readonly checkers: readonly Checker[];
+  /** All operations that its checkers know; null if the module does not say. */
+  readonly operations: readonly string[] | null;
+}
+
+async function load({ argument, settings, budgetMs }: ModuleOptions): Promise<Loaded> {
   const [, path = argument, wanted] = /^(.*)#([\w$]+)$/s.exec(argument) ?? [];
   const exports = await importModule(await moduleAt(path, 'checker'));
   const name = wanted ?? ['workload', 'checker'].find((one) => one in exports);
@@ -44,16 +50,22 @@ async function checkersIn({ argument, settings, budgetMs }: ModuleOptions): Prom
   ];
   if (checkers.length === 0)
     throw new UsageError(`the workload in ${path} has no checkers of its own: use --consistency`);
-  return withDistinctNames(checkers);
+  const isComplete = isWorkloadDefinition(value) && value.extends === undefined;
+  return { checkers: withDistinctNames(checkers), operations: isComplete ? Object.keys(value.operations ?? {}) : null };
 }
 
 export async function ofModule(options: ModuleOptions): Promise<Question> {
-  const checkers = await checkersIn(options);
+  const { checkers, operations } = await load(options);
   return {
     read: { ...options.read, run: true, internsValues: false },
     decide(read) {
       const { history, clientOf } = wholeHistoryOf(read.columns);
       const lineOf = linesOf(read);
+      const other = history.find(({ process, f }) => process !== 'nemesis' && operations?.includes(f) === false);
+      if (other !== undefined)
+        throw new UsageError(
+          `line ${lineOf(clientOf(other.index))} has the operation "${other.f}", and the workload in ${options.argument} declares only ${operations?.join(', ')}`,
+        );
       const all = checkers.map((checker) => {
         const found: Verdict & { readonly findings?: readonly Finding[] } = judge(checker, history);
         return { name: checker.name, found: { ...found, findings: found.findings ?? [] } };
