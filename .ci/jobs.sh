@@ -84,6 +84,8 @@ with_dist() { # <command…>
 # Clusters wait more than they compute: what computes runs beside them. Jobs that use one core come first, and those
 # with many small files last, so that no core is idle at the end.
 run_gate() {
+  # Only root can link and remove another user's files.
+  if [ "$(id -u)" -eq 0 ]; then export CLEW_SHARED_MODULES=$work/modules; fi
   beside package compat
   beside go browser quick
   in_front netns docker raft-docker raft-netns readme user
