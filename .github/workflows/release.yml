@@ -8,12 +8,31 @@ permissions:
 jobs:
   ci:
     uses: ./.github/workflows/ci.yml
-  release-suite:
+  release-jobs:
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 5
+    outputs:
+      jobs: ${{ steps.list.outputs.jobs }}
+    steps:
+      - uses: actions/checkout@v7
+      - id: list
+        run: echo "jobs=$(.ci/run release --list | jq --raw-input --null-input --compact-output '[inputs | split(" ")[0]]')" >> "$GITHUB_OUTPUT"
+  # A job that fails can be repeated alone.
+  release-suite:
+    name: ${{ matrix.job }}
+    needs: release-jobs
+    strategy:
+      fail-fast: false
+      matrix:
+        job: ${{ fromJson(needs.release-jobs.outputs.jobs) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/release-suite
+        with:
+          job: ${{ matrix.job }}
+          seed: ${{ github.run_number }}
   release:
     needs: [ci, release-suite]
     runs-on: ubuntu-24.04

@@ -127,7 +127,7 @@ it('ci.yml runs every job of .ci/run', async () => {
 it('the release suite runs every night, and a release needs both suites', () => {
   for (const workflow of ['nightly', 'release'])
     expect(jobsOf(workflow)['release-suite']?.steps.at(-1)?.uses).toBe('./.github/actions/release-suite');
-  expect(read('.github/actions/release-suite/action.yml')).toMatch(/ sudo .* \.ci\/run release$/m);
+  expect(read('.github/actions/release-suite/action.yml')).toMatch(/ sudo .* \.ci\/run release \$\{JOB:\+"\$JOB"\}$/m);
   expect(jobsOf('release')['release']?.needs).toEqual(['ci', 'release-suite']);
 });
 

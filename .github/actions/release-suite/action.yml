@@ -1,6 +1,8 @@
 name: release-suite
 description: Runs .ci/run release, and keeps the logs of its jobs
 inputs:
+  job:
+    description: One job of the suite; by default all
   seed:
     description: Selects the sample of repeated cases; by default the number of the day
 runs:
@@ -17,14 +19,15 @@ runs:
         chmod o+x "$HOME"
         sudo git config --global --add safe.directory "$PWD"
         sudo git config --global --add safe.directory "$PWD/.git"
-        sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" "CLEW_SAMPLE=$SEED" .ci/run release
+        sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" "CLEW_SAMPLE=$SEED" .ci/run release ${JOB:+"$JOB"}
       shell: bash
       env:
         SEED: ${{ inputs.seed }}
+        JOB: ${{ inputs.job }}
     - uses: actions/upload-artifact@v7
       if: always()
       with:
-        name: release-suite
+        name: release-suite-${{ inputs.job || 'all' }}
         path: .ci/results/
         include-hidden-files: true
         retention-days: 14
