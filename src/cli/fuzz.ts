@@ -1,6 +1,6 @@
 /** `clew fuzz <system>`: simulates many runs with different seeds and shrinks each class of failure to a small schedule. */
 
-import { basename, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { CampaignAnswer } from '../../reports/campaign/summary.ts';
 import type { Settings } from '../../systems/protocol.ts';
@@ -473,10 +473,20 @@ async function optionsToResume(
   }
   const { workload: _workload, faults: _faults, ...rest } = optionsOf(system, flags);
   return {
+    ...(flags.resume !== undefined && (await storeAround(directory, system))),
     ...rest,
     ...(workload === null ? {} : { workload }),
     ...(asked.faults === null ? {} : { faults: faults.length === 0 ? ['none'] : faults }),
   };
+}
+
+/** The store in which a campaign was made, unless it has been moved out of it. */
+async function storeAround(campaign: string, system: string): Promise<Pick<FuzzOptions, 'storeDirectory'>> {
+  const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
+  const { fileName } = await import('../store/layout.ts');
+  const folder = dirname(resolve(campaign));
+  const { name } = (await loadAnySystem(system)).system;
+  return basename(folder) === fileName(name) ? { storeDirectory: shortPath(dirname(folder)) } : {};
 }
 
 /** A campaign keeps its options, but its modules are those that were found to be trusted. */

@@ -62,28 +62,46 @@ async function packAll(run: string, flags: Flags, signal: AbortSignal): Promise<
   if (output !== undefined) throw new UsageError(`--output is for one run, and ${run} is not the directory of a run`);
   const failed = await failedRunsIn(run);
   if (failed.length === 0) print([`nothing to pack: ${run} has no simulated run that failed`]);
-  for (const directory of failed) {
-    await packOne(directory, flags, signal).catch((thrown: unknown) => {
+  for (const runs of failed) {
+    await packFirst(runs, flags, signal).catch((thrown: unknown) => {
       signal.throwIfAborted();
       process.exitCode = printError(thrown, say);
     });
   }
 }
 
-/** The smallest simulated run for each failure of each system. */
-async function failedRunsIn(folder: string): Promise<readonly string[]> {
+/** A store may still have runs of an earlier definition, which can't be repeated. */
+async function packFirst(runs: readonly string[], flags: Flags, signal: AbortSignal): Promise<void> {
+  const { ChangedModule } = await import('../runner/resolve/modules.ts');
+  for (const run of runs) {
+    try {
+      return await packOne(run, flags, signal);
+    } catch (thrown) {
+      if (!(thrown instanceof ChangedModule)) throw thrown;
+      print([`not packed: ${run}, whose definition, workload or fault has changed since`]);
+    }
+  }
+}
+
+/** For each failure of each system, its simulated runs, the smallest first. */
+async function failedRunsIn(folder: string): Promise<readonly (readonly string[])[]> {
   const { readPlan } = await import('../store/read-plan.ts');
   const files = globSync(`**/${runFiles.schedule}`, { cwd: folder, exclude: ['**/latest', '**/node_modules'] });
-  const smallest = new Map<string, { readonly directory: string; readonly size: number }>();
-  for (const file of files.toSorted().map((name) => join(folder, name))) {
+  const runs: { readonly key: string; readonly directory: string; readonly size: number }[] = [];
+  for (const file of files
+    .toSorted()
+    .toReversed()
+    .map((name) => join(folder, name))) {
     const directory = dirname(file);
     const plan = await readPlan(file).catch(() => null);
     const history = statSync(runFile(directory, 'history'), { throwIfNoEntry: false });
     if (plan?.found === undefined || (plan.cluster ?? 'sim') !== 'sim' || history === undefined) continue;
     const key = JSON.stringify([plan.system, plan.mutant, plan.found.failure]);
-    if (history.size <= (smallest.get(key)?.size ?? Infinity)) smallest.set(key, { directory, size: history.size });
+    runs.push({ key, directory, size: history.size });
   }
-  return Array.from(smallest.values(), ({ directory }) => directory);
+  return Array.from(Map.groupBy(runs, ({ key }) => key).values(), (same) =>
+    same.sort((a, b) => a.size - b.size).map(({ directory }) => directory),
+  );
 }
 
 async function packOne(run: string, flags: Flags, signal: AbortSignal): Promise<void> {

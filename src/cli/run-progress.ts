@@ -94,6 +94,8 @@ export function runProgress({ write, live, columns, colours, now, isBrief = fals
   };
 
   const onPhase = (event: Extract<RunEvent, { kind: 'phase' }>): void => {
+    // A run heals again after each crash of its final phase.
+    if (phase === 'heal' && event.phase === 'heal') return;
     phase = event.phase;
     const line = `${phaseLabels[phase]}${event.detail === undefined ? '' : `: ${event.detail}`}`;
     // With many runs their phases are noise; the cluster is chosen once for all of them.

@@ -69,6 +69,13 @@ describe('the progress line', () => {
     expect(text().endsWith(emptied)).toBe(true);
   });
 
+  it('announces the healing once', () => {
+    const { shown, text } = watched(false);
+    shown.onEvent({ kind: 'phase', phase: 'heal' });
+    shown.onEvent({ kind: 'phase', phase: 'heal' });
+    expect(text().match(/healing/g)).toHaveLength(1);
+  });
+
   it('comes back below a message', () => {
     const { shown, text } = watched(true);
     shown.onEvent(tick(1));

@@ -14,6 +14,9 @@ import { quote } from '../../core/shell.ts';
 import { isComposeFile } from '../../../systems/test-suite.ts';
 import { isModulePath } from './module-path.ts';
 
+/** A stored run is of an earlier version of the user's module. */
+export class ChangedModule extends UsageError {}
+
 /** The kinds of module, which are also the names of their exports. */
 export type ModuleKind = 'system' | 'workload' | 'fault';
 
@@ -40,8 +43,8 @@ export async function trustedReference(
   { source, modules }: Source,
 ): Promise<string> {
   if (!isModulePath(reference)) return reference;
-  const refused = (why: string): UsageError =>
-    new UsageError(
+  const refused = (why: string, Kind = UsageError): UsageError =>
+    new Kind(
       `${source} names the ${kind} module ${reference}, which is not loaded: ${why}. ` +
         `If you know and trust that code, name it yourself: --${kind === 'fault' ? 'faults' : kind} <path>`,
     );
@@ -63,7 +66,7 @@ export async function trustedReference(
     throw refused('it lies in the same folder as the run and may have come with it');
   }
   const text = await readFile(realModule);
-  if (hashOf(text) !== record.sha256) throw refused('it has changed since the run');
+  if (hashOf(text) !== record.sha256) throw refused('it has changed since the run', ChangedModule);
   // Many modules have side effects on import, so load only one that has the expected export.
   // A compose file runs only if it has tests.
   const exported = kind === 'system' && isComposeFile(module) ? [kind] : await exportsOf(text.toString());

@@ -50,12 +50,26 @@ it('a night without all of its shards has no verdict, and another merge replaces
   expect(nights()).toEqual(merged);
 });
 
+it('a resumed night writes into the store of its campaign', async () => {
+  const { folder, run } = projectWith('resumed');
+  await clewInterrupted(`${fuzz} --seeds 1..1 --faults none --store other`.split(' '), {}, folder);
+  const [cut = ''] = globSync('other/*/campaign-*', { cwd: folder });
+  expect((await run(`${fuzz} --resume ${cut}`)).code).toBe(0);
+  expect(globSync('store', { cwd: folder })).toEqual([]);
+});
+
 it('without git a failure is new and then known, and is not fixed without a check', async () => {
   const { folder, plant, run, runAlone, nights } = projectWith('no-git');
   const night = `${fuzz} --seeds 1..3 --faults none --allow-known`;
   plant({ cachesReads: true });
   expect((await run(night)).code).toBe(1);
   const [schedule = ''] = globSync('store/*/*/schedules/1.json', { cwd: folder });
+  const definition = join(folder, 'registers.clew.mjs');
+  const source = readFileSync(definition, 'utf8');
+  writeFileSync(definition, `${source}\n`);
+  const { code, stdout } = await run('pack store');
+  expect([code, stdout]).toEqual([0, expect.stringMatching(/^not packed: .* has changed since$/m)]);
+  writeFileSync(definition, source);
   const bisect = `replay ${schedule} --system registers.clew.mjs --bisect`;
   expect([(await run(bisect)).code, (await run(`${bisect} false`)).code]).toEqual([1, 125]);
 

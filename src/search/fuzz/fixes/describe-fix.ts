@@ -33,7 +33,7 @@ export function describeMeasurement(
       : [`the run no longer fails; ${none}`, `to measure the rate, on the code with the bug: ${again}`];
   }
   return [
-    `${describeRate(rate)}, so a fix has to pass at least ${runsNeeded(rate)}: ${duration(checkMs / 1000)} of CPU time or more`,
+    `${describeRate(rate)}, so a fix has to pass at least ${runsNeeded(rate)}: ${duration(checkMs / 1000)} of CPU time or more${plan.scenario === undefined ? '' : ', and then some runs as large as the one that found the failure'}`,
     ...(rate.failures < fewFailures ? [`a longer measurement makes that check shorter: ${again} --budget 30m`] : []),
   ];
 }
