@@ -1,7 +1,9 @@
 /** Checks that the requested faults had a measured effect. A run without effective faults proves nothing. */
 
+import { fieldsOf, listOf, type Json } from '../src/core/json.ts';
 import { omitUndefined } from '../src/core/omit-undefined.ts';
 import {
+  baseName,
   finalRestartShape,
   idleFate,
   nemesisRecord,
@@ -42,6 +44,16 @@ const advice =
 const moreNodes =
   'Give nodes the time to come back before the next fault: a longer --fault-interval, and a longer --time-limit. More --nodes help if some nodes stay down permanently.';
 
+const killedBy = ({ kind, done }: RecordedFault): readonly Json[] =>
+  ['kill', 'power'].includes(baseName(kind)) ? listOf(fieldsOf(done)['nodes']) : [];
+
+/** A storm kills nodes that its other kills still keep down, dozens of times in a few seconds. That says nothing about the rest of the run. */
+function repeatsKill(fault: RecordedFault, all: readonly RecordedFault[]): boolean {
+  if (fault.isMissed !== true || killedBy(fault).length === 0) return false;
+  const active = all.filter(({ start, toNs }) => start < fault.start && fault.fromNs <= toNs);
+  return killedBy(fault).every((node) => active.some((other) => killedBy(other).includes(node)));
+}
+
 /**
  * Unknown if a requested kind of fault (`asked`) never had a measured effect, if any fault measurably had none, if one
  * could not be started or stopped, or if most faults hit only nodes that were already down. If the run `endsEarly`,
@@ -73,9 +85,10 @@ export function faults(
           return explained ? [] : [`${kind} was requested but its effect was never observed`];
         }),
       ];
-      const missed = all.filter((fault) => fault.isMissed === true).length;
-      if (missed > all.length / 2) {
-        const reason = `most of the run tested nothing: ${number(missed)} of ${count(all.length, 'fault')} hit only nodes that were down already`;
+      const distinct = recorded.filter((fault) => !repeatsKill(fault, recorded));
+      const missed = distinct.filter((fault) => fault.isMissed === true).length;
+      if (missed > distinct.length / 2) {
+        const reason = `most of the run tested nothing: ${number(missed)} of ${count(distinct.length, 'fault')} hit only nodes that were down already`;
         return { valid: 'unknown', reason, advice: moreNodes, ...evidence };
       }
       const [problem] = problems;

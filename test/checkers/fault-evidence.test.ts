@@ -192,3 +192,24 @@ test('a run that ended early is not blamed for faults that were still to come or
   );
   expect(checker.summary(checker.check(history()))).toBe('The run ended early. No fault had begun.');
 });
+
+test.for([
+  ['n1', true],
+  ['n2', 'unknown'],
+] as const)('kills of %s that miss while a kill of n1 is active give %s', ([node, valid]) => {
+  const step = (verb: string, id: number, more: Record<string, Json>): Line => [
+    'nemesis',
+    'info',
+    `${verb}-kill`,
+    { id, kind: 'kill', ...more },
+  ];
+  const misses = [1, 2].flatMap((id) => [
+    step('start', id, { done: { nodes: [node] } }),
+    step('stop', id, { evidence: { effect: 'unknown', detail: '', isMissed: true } }),
+  ]);
+  const first = [
+    step('start', 0, { done: { nodes: ['n1'] } }),
+    step('stop', 0, { evidence: { effect: 'observed', detail: '' } }),
+  ] as const;
+  expect(faults(['kill']).check(history(first[0], ...misses, first[1])).valid).toBe(valid);
+});
