@@ -228,10 +228,7 @@ module.exports = {
         '^src/history/',
         '^src/core/(json|numeric|omit-undefined|arrays|components|tuples|delta-debugging)\\.ts$',
       ],
-      [
-        '^src/core/(assertion-results|crash-output|violation-subject)\\.ts$',
-        '^systems/(sql-statement|test-suite)\\.ts$',
-      ],
+      ['^src/core/(assertion-results|crash-output)\\.ts$', '^systems/(sql-statement|test-suite)\\.ts$'],
     ),
     {
       name: 'dependencies-below-properties',
@@ -316,7 +313,13 @@ module.exports = {
       'node',
       'A node’s process knows nothing of the test around it.',
       '^src/cluster/protocol-host/',
-      ['^src/cluster/protocol-host/', '^systems/', '^src/cluster/clock\\.ts$', core],
+      [
+        '^src/cluster/protocol-host/',
+        '^systems/',
+        '^src/history/violation-subject\\.ts$',
+        '^src/cluster/clock\\.ts$',
+        core,
+      ],
       ['^src/cluster/faults\\.ts$'],
     ),
     ...only('cluster', 'A cluster knows nodes, not what is tested with them.', '^src/cluster/', [

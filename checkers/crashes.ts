@@ -8,7 +8,7 @@ import { notApplicable, readsAny, type Checker, type Verdict } from './verdict.t
 import { andMoreViolations, count } from '../src/history/format.ts';
 import { serverInvariantName } from '../src/history/server-invariant.ts';
 import type { ProgramFailure } from '../src/core/crash-output.ts';
-import type { ViolationSubject } from '../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../src/history/violation-subject.ts';
 
 /** An exception in a node's protocol. `atMs` is the time since the test started. */
 export interface Crash {

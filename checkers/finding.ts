@@ -7,7 +7,7 @@ import type { SqlStatement } from '../systems/sql-statement.ts';
 import { renumberedWindow, type FailureWindow } from './explanation/linearization.ts';
 import type { SubHistory } from './explanation/sub-history.ts';
 import { firstWithEveryKind } from '../src/core/arrays.ts';
-import type { ViolationSubject } from '../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../src/history/violation-subject.ts';
 
 /** One contradiction. Operations are named by the indices of their invocations. */
 export interface Finding {

@@ -1,7 +1,7 @@
 /** Compares what the nodes hold after healing: each has to catch up, and have the same data as the others. */
 
 import { canonical, type Json, isList, listOf } from '../src/core/json.ts';
-import type { ViolationSubject } from '../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../src/history/violation-subject.ts';
 
 /** What one node holds of something that several nodes replicate. */
 export interface Replica {

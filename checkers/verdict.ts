@@ -7,7 +7,7 @@ import type { History, Operation } from '../src/history/operation.ts';
 import type { Reading } from '../src/history/written.ts';
 import type { Check } from './checks.ts';
 import { compactOf, arrayOf, type AnyHistory, type CompactHistory } from '../src/history/compact-history.ts';
-import type { ViolationSubject } from '../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../src/history/violation-subject.ts';
 
 /** Whether a history passes a check. `'unknown'` means that the check could not decide, and is no pass. */
 export type Valid = true | false | 'unknown';

@@ -1,6 +1,6 @@
 /** The few steps that led to a violation. The banner's cause, the diagram, the list and the plain text are views of this record. */
 
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 
 export interface ExplanationStep {
   readonly kind: 'step' | 'operation' | 'leader' | 'fault' | 'down' | 'up' | 'violation';

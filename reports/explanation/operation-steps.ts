@@ -1,7 +1,7 @@
 /** The operations of a history as steps of an explanation. */
 
 import type { Finding } from '../../checkers/finding.ts';
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import { operationAbout } from '../format/truncate.ts';
 import { operation, shorten, value } from '../format/values.ts';
 import { clientOf, isLostUpdate, type Call } from '../run/operations.ts';

@@ -2,7 +2,7 @@
 
 import type { Finding } from '../../checkers/finding.ts';
 import { textOf } from '../../src/core/json.ts';
-import { validSubject, type ViolationSubject } from '../../src/core/violation-subject.ts';
+import { validSubject, type ViolationSubject } from '../../src/history/violation-subject.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import { wentWrong } from '../../src/store/trace.ts';
 import {

@@ -1,6 +1,6 @@
 /** The section "What led to it": the diagram of an explanation, and a row for each of its steps. */
 
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import { value } from '../format/values.ts';
 import { html, type Html, type HtmlContent } from '../html/html.ts';
 import type { LaneContext } from './diagram/lanes.ts';

@@ -1,6 +1,6 @@
 /** Truncates long values and operations, keeping the parts that a violation is about. */
 
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import type { Json, Operation } from '../../src/history/operation.ts';
 import {
   count,

@@ -3,7 +3,7 @@
  * output.
  */
 
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import { fieldsOf } from '../../src/core/json.ts';
 import type { ProgramEvent } from '../../src/core/program-event.ts';
 import type { Origin, TraceRecord } from '../../src/store/run.ts';

@@ -1,7 +1,7 @@
 /** Draws a dependency cycle from top to bottom: each operation, and the labelled edge that leads to the next one. */
 
 import { subjectOfSentence } from '../../src/store/violation-subject.ts';
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import type { Finding, FindingArrow } from '../../checkers/finding.ts';
 import { operationAbout } from '../format/truncate.ts';
 import { inLines, sentence, value } from '../format/values.ts';

@@ -19,7 +19,7 @@ import type { ReadOptions } from '../../src/store/read.ts';
 import { callsByIndex } from './operations.ts';
 import { withEarlierBrief } from '../../src/store/earlier-sentences.ts';
 import { countLeading } from './intervals.ts';
-import { validSubject } from '../../src/core/violation-subject.ts';
+import { validSubject } from '../../src/history/violation-subject.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,6 @@
 /** Renders the operations of a violation as a timeline and as a table. */
 
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import { baseName } from '../../src/history/nemesis-record.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { isTestCommand } from '../../src/core/tests-workload.ts';

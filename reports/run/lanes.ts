@@ -3,7 +3,7 @@
  * Positions follow the order of events and leave room for labels. They are not to scale, since only the order matters.
  */
 
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { operationAbout } from '../format/truncate.ts';
 import { thinned } from '../html/axis.ts';

@@ -4,7 +4,7 @@
  * `comes-after`.
  */
 
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import { flawIn, type Lane, type Mark, type Picture } from '../../checkers/picture.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
 import { fieldsOf, isFields, type Fields } from '../../src/core/json.ts';

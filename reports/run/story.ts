@@ -1,6 +1,6 @@
 /** Lists the operations of a timeline vertically, for screens that are too narrow for lanes. */
 
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import { html, type Html } from '../html/html.ts';
 import type { LaneFault } from './lanes.ts';
 import { answeringNode, type Call } from './operations.ts';

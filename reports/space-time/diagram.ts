@@ -1,6 +1,6 @@
 /** Builds the contents of a space-time diagram from a trace: lanes, arrows, operation bars, and the time range. */
 
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import { isTestCommand } from '../../src/core/tests-workload.ts';
 import { fieldsOf, textOf, type Fields } from '../../src/core/json.ts';
 import type { TraceRecord } from '../../src/store/run.ts';

@@ -3,7 +3,7 @@
  * `session:set1`, so the difference from the previous value is more informative than the value.
  */
 
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import { isFields, isList } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { missedIn } from '../format/truncate.ts';

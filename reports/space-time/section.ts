@@ -1,6 +1,6 @@
 /** The report section with the space-time diagram of a small run's messages. */
 
-import type { ViolationSubject } from '../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../src/history/violation-subject.ts';
 import type { TestRecord, TraceRecord } from '../../src/store/run.ts';
 import type { FaultInterval } from '../run/fault-intervals.ts';
 import { colour, html, quietGrey, type Html } from '../html/html.ts';

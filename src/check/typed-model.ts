@@ -58,4 +58,4 @@ export const withInit = jsonWithInit as typeof jsonWithInit &
   (<State, Input, Output>(model: Model<State, Input, Output>, init: Json) => Model<State, Input, Output>);
 
 /** The partition of models in which operations with different `key`s don't affect each other. */
-export const byKey = jsonByKey as (operation: Pick<JsonOperation, 'key'>) => string | null;
+export const byKey: (operation: Pick<JsonOperation, 'key'>) => string | null = jsonByKey;

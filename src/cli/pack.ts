@@ -75,7 +75,8 @@ async function packFirst(runs: readonly string[], flags: Flags, signal: AbortSig
   const { ChangedModule } = await import('../runner/resolve/modules.ts');
   for (const run of runs) {
     try {
-      return await packOne(run, flags, signal);
+      await packOne(run, flags, signal);
+      return;
     } catch (thrown) {
       if (!(thrown instanceof ChangedModule)) throw thrown;
       print([`not packed: ${run}, whose definition, workload or fault has changed since`]);

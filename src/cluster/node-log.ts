@@ -6,7 +6,7 @@ import type { Json, NodeId } from '../../systems/protocol.ts';
 import { attempt } from '../core/errors.ts';
 import { realClock } from './clock.ts';
 import type { NodeEvent, ClusterOptions } from './cluster.ts';
-import { validSubject } from '../core/violation-subject.ts';
+import { validSubject } from '../history/violation-subject.ts';
 
 const kinds: ReadonlySet<string> = new Set<NodeEvent['kind']>([
   'probe',

@@ -145,12 +145,10 @@ export function nodeTables(options: NodeTablesOptions) {
     if (path === null || !wanted.has(node)) return null;
     const tools = await enter?.(path);
     const made = { path, tools, counters: '', isCounting: false, bands: new Map(), queue: null };
-    try {
-      await nft(made, table(hooks[delayedBy].hook));
-    } catch (thrown) {
+    await nft(made, table(hooks[delayedBy].hook)).catch((thrown: unknown) => {
       tools?.close();
       throw thrown;
-    }
+    });
     networks.set(node, made);
     return made;
   };
@@ -228,10 +226,7 @@ export function nodeTables(options: NodeTablesOptions) {
     },
     /** Kills the queue programs, and the tools of `enter`. */
     close(): void {
-      for (const { queue, tools } of networks.values()) {
-        queue?.end();
-        tools?.close();
-      }
+      for (const [node, network] of networks) forget(node, network);
     },
   };
 }

@@ -69,7 +69,7 @@ export type {
   Traitor,
   ViolationReport,
 } from '../../systems/protocol.ts';
-export type { ViolationSubject } from '../core/violation-subject.ts';
+export type { ViolationSubject } from '../history/violation-subject.ts';
 export { invariant, InvariantViolation } from '../../systems/protocol.ts';
 export { isSignedByClient } from '../../systems/parts/signed.ts';
 export { silent, twins } from '../../systems/parts/traitors.ts';

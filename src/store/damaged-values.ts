@@ -9,7 +9,7 @@ import { callsOf, compactOf, type AnyHistory, type CompactHistory } from '../his
 import type { Pair } from '../history/pairs.ts';
 import type { AccessesOf, KeyAccess } from '../workloads/accesses.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
-import { validSubject } from '../core/violation-subject.ts';
+import { validSubject } from '../history/violation-subject.ts';
 
 export interface Access extends KeyAccess {
   readonly call: Pair;

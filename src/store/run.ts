@@ -15,7 +15,7 @@ import type { DrawnCourse, RunPlan } from './plan.ts';
 import type { Coverage, RoleFaults } from './coverage.ts';
 import type { Check } from '../../checkers/checks.ts';
 import type { PolledRole } from '../core/roles.ts';
-import type { ViolationSubject } from '../core/violation-subject.ts';
+import type { ViolationSubject } from '../history/violation-subject.ts';
 
 /** The names of the files in a run directory. */
 export const runFiles = {

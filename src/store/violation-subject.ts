@@ -7,7 +7,7 @@ import type { Finding } from '../../checkers/finding.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
 import { fieldsOf, listOf, textOf, type Json } from '../core/json.ts';
 import { termProbes } from '../core/roles.ts';
-import { validSubject, type ViolationSubject } from '../core/violation-subject.ts';
+import { validSubject, type ViolationSubject } from '../history/violation-subject.ts';
 import type { Pair } from '../history/pairs.ts';
 import type { TraceRecord } from './run.ts';
 import { escapeRegExp } from '../core/escape-regexp.ts';

@@ -109,7 +109,7 @@ test.each([
   const rights = await Promise.all(
     containers.map(async ({ Id }) => (await docker.getContainer(Id).inspect()).HostConfig),
   );
-  expect(rights.filter(({ PidMode, CapAdd }) => PidMode === 'host' || /SYS_/.test(String(CapAdd)))).toEqual([]);
+  expect(rights.filter(({ PidMode, CapAdd }) => PidMode === 'host' || String(CapAdd).includes('SYS_'))).toEqual([]);
   await killed(child);
   await expect.poll(ofNft).toEqual([]);
   await expect.poll(() => programs.filter(isAlive)).toEqual([]);

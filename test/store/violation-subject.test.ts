@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { renumbered, type Finding } from '../../checkers/finding.ts';
-import { validSubject } from '../../src/core/violation-subject.ts';
+import { validSubject } from '../../src/history/violation-subject.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { subjectOfFinding, subjectOfSentence, subjectOfViolation } from '../../src/store/violation-subject.ts';
 

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { validSubject } from '../../src/core/violation-subject.ts';
+import { validSubject } from '../../src/history/violation-subject.ts';
 import type { ViolationReport } from '../../systems/protocol.ts';
 
 /** The sentence of a bundled invariant's violation, which must also state its subject. */

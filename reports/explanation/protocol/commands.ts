@@ -1,7 +1,7 @@
 /** The commands that a replicated service applied to the keys at issue, such as the grants and expiries of a lock. */
 
 import { fieldsOf, jsonText, listOf, textOf, type Json } from '../../../src/core/json.ts';
-import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../../src/history/violation-subject.ts';
 import { isOfThings } from '../../../src/store/trace.ts';
 import { listed, value } from '../../format/values.ts';
 import { clientOf, isDuring, type Call } from '../../run/operations.ts';

@@ -1,7 +1,7 @@
 /** Recognizes the subject of a violation in the messages, states and decisions of any protocol. */
 
 import { isFields, isList, type Json } from '../../../src/core/json.ts';
-import { fieldOfTopic, type ViolationSubject } from '../../../src/core/violation-subject.ts';
+import { fieldOfTopic, type ViolationSubject } from '../../../src/history/violation-subject.ts';
 import { value } from '../../format/values.ts';
 import { naming, wordsIn } from '../../space-time/named.ts';
 import type { NodeStep } from '../graph.ts';

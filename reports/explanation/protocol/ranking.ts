@@ -2,7 +2,7 @@
 
 import { equal, fieldsOf, type Json } from '../../../src/core/json.ts';
 import { isLeading } from '../../../src/core/roles.ts';
-import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../../src/history/violation-subject.ts';
 import { wentWrong } from '../../../src/store/trace.ts';
 
 import { wordsIn } from '../../space-time/named.ts';

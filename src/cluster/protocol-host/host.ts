@@ -16,7 +16,7 @@ import { writesOf } from './disk-image.ts';
 import { protocolProcess, type Input } from './process.ts';
 import type { ClockReading, Recorder } from './recorder.ts';
 import { replicaProbes } from './replica-probes.ts';
-import type { ViolationSubject } from '../../core/violation-subject.ts';
+import type { ViolationSubject } from '../../history/violation-subject.ts';
 
 /** One line of the node's log. */
 export interface LogLine {

@@ -13,7 +13,7 @@ import { messageOf } from '../../core/errors.ts';
 import type { HostConfig } from './config.ts';
 import { type Host, type LogLine, startHost } from './host.ts';
 import { inputRecorder, noRecorder } from './recorder.ts';
-import { subjectOfError } from '../../core/violation-subject.ts';
+import { subjectOfError } from '../../history/violation-subject.ts';
 
 const exitCodes = { asked: 0, protocol: 70, host: 71, disk: 74 } as const;
 /** After this long, a graceful stop exits anyway. */

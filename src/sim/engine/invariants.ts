@@ -10,7 +10,7 @@ import type {
   ViolationReport,
 } from '../../../systems/protocol.ts';
 import { messageOf } from '../../core/errors.ts';
-import { validSubject, type ViolationSubject } from '../../core/violation-subject.ts';
+import { validSubject, type ViolationSubject } from '../../history/violation-subject.ts';
 import { checkResult } from '../../core/inputs/check.ts';
 import { isInputError } from '../../core/inputs/place.ts';
 import { isFailedAssertion } from '../../core/inputs/values.ts';

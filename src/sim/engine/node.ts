@@ -11,7 +11,7 @@ import { observationOf, simulatedMachine, type Machine } from './machine.ts';
 import type { NodeWorld } from './node-world.ts';
 import { simulatedProcess, type SimulatedProcess } from './process.ts';
 import { traceLoss, traceRecovery } from './disk-trace.ts';
-import { subjectOfError } from '../../core/violation-subject.ts';
+import { subjectOfError } from '../../history/violation-subject.ts';
 import { isInputError } from '../../core/inputs/place.ts';
 
 type Synced = Extract<NodeInput, { readonly kind: 'synced' }>;

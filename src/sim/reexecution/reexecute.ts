@@ -13,7 +13,7 @@ import { messageWithPlace } from '../../core/user-code.ts';
 import { invariantChecks } from '../engine/invariants.ts';
 import { causalOrder, type Effects, type Step } from './causal-order.ts';
 import { reexecutedNode, type ReexecutedNode, type ReexecutedWorld } from './node.ts';
-import type { ViolationSubject } from '../../core/violation-subject.ts';
+import type { ViolationSubject } from '../../history/violation-subject.ts';
 
 /** Why a re-execution ended before the run did. */
 export interface EarlyEnd {

@@ -7,7 +7,7 @@ import { summarise } from '../../../reports/run/summary.ts';
 import { issueText } from '../../../reports/text/issue-text.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { Sighting } from '../../../src/core/sighting.ts';
-import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../../src/history/violation-subject.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { damagedValues } from '../../../src/store/damaged-values.ts';
 import type { TraceRecord } from '../../../src/store/run.ts';

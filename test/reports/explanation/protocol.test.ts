@@ -7,7 +7,7 @@ import { labelOf, plainSentence, wordCount } from '../../../reports/explanation/
 import { subjectOfRun } from '../../../reports/run/subject.ts';
 import { summarise } from '../../../reports/run/summary.ts';
 import type { Json } from '../../../src/core/json.ts';
-import type { ViolationSubject } from '../../../src/core/violation-subject.ts';
+import type { ViolationSubject } from '../../../src/history/violation-subject.ts';
 import type { History } from '../../../src/history/operation.ts';
 import type { TraceRecord } from '../../../src/store/run.ts';
 import { isNodeRecord } from '../../../src/store/trace.ts';

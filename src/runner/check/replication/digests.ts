@@ -8,7 +8,7 @@ import type { Definition } from '../../../../systems/definition.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { canonical, type Fields } from '../../../core/json.ts';
 import { positionsIn } from './positions.ts';
-import type { ViolationSubject } from '../../../core/violation-subject.ts';
+import type { ViolationSubject } from '../../../history/violation-subject.ts';
 
 interface Report extends Replica {
   readonly atomic: unknown;

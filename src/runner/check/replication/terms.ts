@@ -7,7 +7,7 @@ import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { isLeading } from '../../../core/roles.ts';
 import { count, duration } from '../../../history/format.ts';
 import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';
-import type { ViolationSubject } from '../../../core/violation-subject.ts';
+import type { ViolationSubject } from '../../../history/violation-subject.ts';
 
 interface Counters {
   term?: number;

@@ -1,10 +1,10 @@
 /** What a violation is about, in fields. Reports select their evidence by these, so its wording does not matter. */
 
-import { isObject, jsonText, parseExact, type Json } from './json.ts';
-import type { SubjectFields } from './subject-fields.ts';
+import type { ViolationSubject as SubjectWith } from '../../systems/protocol.ts';
+import { isObject, jsonText, parseExact, type Json } from '../core/json.ts';
 
 /** What a violation is about: its nodes, keys, values, slots and more. The values are those of histories, which may be bigints. */
-export type ViolationSubject = SubjectFields<Json>;
+export type ViolationSubject = SubjectWith<Json>;
 
 const isString = (item: Json): boolean => typeof item === 'string';
 const isNumber = (item: Json): boolean => typeof item === 'number';
