@@ -2,8 +2,8 @@
  * Bundles `clew check` and `clew/check`. A small history takes less time to check than its 150 modules take to load.
  *
  * A bundle is a second copy of those modules. The command line recognises errors by their class, so the launcher
- * (src/cli/clew.mjs) takes a bundle only for command lines that need no other module in this thread. Worker threads load the
- * ordinary modules, and exchange only plain data with it. Models do pass between `clew/check` and the modules: whatever
+ * (src/cli/clew.mjs) takes a bundle only for command lines that need no other module in this thread. Worker threads have their own
+ * modules, and exchange only plain data with it. Models do pass between `clew/check` and the modules: whatever
  * identifies a model, a state or a model's error has to be a registered symbol or plain data.
  */
 
@@ -33,6 +33,9 @@ interface Bundle {
   readonly leftOut: readonly string[];
 }
 
+/** It would load 300 modules, which takes a fifth of the time for 100,000 operations. */
+const consistencyWorker = 'src/cli/check/workers/place-worker.js';
+
 const bundles: readonly Bundle[] = [
   {
     entry: 'src/cli/main.js',
@@ -40,6 +43,7 @@ const bundles: readonly Bundle[] = [
     leftOut: [...unbundled, 'src/cli/check/of-consistency.js', 'checkers/spectrum/lattice.js'],
   },
   { entry: 'src/cli/main.js', file: 'src/cli/consistency-bundle.js', leftOut: unbundled },
+  { entry: consistencyWorker, file: consistencyWorker, leftOut: [] },
   { entry: 'src/public/check.js', file: 'src/public/check.js', leftOut: ['src/check/page.js'] },
 ];
 
