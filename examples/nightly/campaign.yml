@@ -18,6 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
+        # Aim at 400 runs or more in all. If the merge counts fewer, add shards.
         shard: [1, 2]
     steps:
       - uses: actions/checkout@v7

@@ -26,6 +26,7 @@ import {
 import { comparedSection } from './compared.ts';
 import { exercisedSection } from './exercised.ts';
 import { figureSections } from './figures.ts';
+import { lengthSection } from './length.ts';
 import { document, type Document, type Section } from '../html/document.ts';
 import { html, type Html } from '../html/html.ts';
 import { symbols } from '../run/summary.ts';
@@ -66,6 +67,7 @@ export function campaignDocument(
     acceptedFailures(record),
     undecided(record, reportAt),
     warningsSection(record),
+    lengthSection(record, charts),
     pairsSection(record),
     unreachedSection(record),
     comparedSection(record),

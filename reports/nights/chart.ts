@@ -1,6 +1,7 @@
-/** The chart of a nights file: how often each failure occurred in each night. */
+/** The charts of a nights file: how often each failure occurred in each night, and when each was first found. */
 
 import { resultIn, type Nights } from '../../src/store/nights.ts';
+import { discoveriesChart } from '../campaign/length.ts';
 import { seriesColour } from '../charts/colours.ts';
 import { colourBy, type PageCharts } from '../charts/page-charts.ts';
 import { shorten } from '../format/values.ts';
@@ -11,7 +12,21 @@ const nightsMin = 3;
 const nightsMax = 60;
 const failuresMax = 7;
 
-export function nightsChart({ nights, failures }: Nights, charts: PageCharts): Html | null {
+export function nightsChart(all: Nights, charts: PageCharts): Html | null {
+  const drawn = [ratesChart(all, charts), lengthChart(all, charts)].filter((chart) => chart !== null);
+  return drawn.length === 0 ? null : html`${drawn}`;
+}
+
+/** A failure counts from the end of its first night. Nights test different code, so they get no common bound. */
+function lengthChart({ nights, failures }: Nights, charts: PageCharts): Html | null {
+  if (nights.length < nightsMin) return null;
+  const runsUpTo = (last: number): number =>
+    nights.reduce((sum, { number, runs }) => sum + (number <= last ? runs : 0), 0);
+  const firsts = failures.map(({ firstNight }) => runsUpTo(firstNight)).sort((a, b) => a - b);
+  return discoveriesChart({ failures: firsts, coverage: [] }, runsUpTo(Infinity), charts);
+}
+
+function ratesChart({ nights, failures }: Nights, charts: PageCharts): Html | null {
   const shown = nights.filter(({ runs }) => runs > 0).slice(-nightsMax);
   if (shown.length < nightsMin || failures.length === 0) return null;
   // Two bugs may have the same class.

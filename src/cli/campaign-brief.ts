@@ -1,6 +1,7 @@
 /** The verdict of a campaign within one screen of a terminal, unless it has many failures. campaign-text.ts has the full text. */
 
 import { dirname } from 'node:path';
+import { describeLength } from '../../reports/campaign/length.ts';
 import { byHeadline, describeClassSkew, describeRuns, describeSize } from '../../reports/campaign/failure-text.ts';
 import { describeWarnings } from '../../reports/campaign/observations.ts';
 import { commandToRepeat, describeUndecided } from '../../reports/campaign/summary.ts';
@@ -102,6 +103,7 @@ export async function campaignBrief(
   const remarks = [...(record.unmatched ?? []).map(describeUnmatched), ...describeWarnings(record)];
   const named = extensionOptions({ ...asked, faults: asked.faults ?? [] });
   const first = groups[0]?.[0];
+  const length = describeLength(record);
   const stored = first === undefined ? null : storedRunOf(first, directory);
   const seed = first?.seeds[0] ?? record.undecided?.[0]?.seed;
   const next =
@@ -122,7 +124,9 @@ export async function campaignBrief(
     ...describeUndecided(record).map((line) => shortenable(`  ${yellow('?')} ${line}`, 2)),
     ...skippedLines(checkedInNoRun(record.checks), colours),
     // A failure says more than what the search has missed.
-    ...(first === undefined ? coverageLines(record) : []),
+    ...(first === undefined
+      ? [...coverageLines(record), ...(length === null ? [] : [shortenable(`  length: ${length}`, 2)])]
+      : []),
     ...(stored === null || groups.length > 1
       ? [labelledRow(first === undefined ? 'report' : 'all', where.report, colours)]
       : []),

@@ -201,6 +201,14 @@ export interface Undecided {
   readonly seed: number;
 }
 
+/** The runs in which something first appeared, ascending. Runs count from 1, in the order of their seeds. */
+export interface Discoveries {
+  /** One for each class of failure. */
+  readonly failures: readonly number[];
+  /** One for each coverage point that was reached. */
+  readonly coverage: readonly number[];
+}
+
 /** `campaign.json`. */
 export interface CampaignRecord extends CampaignObservations {
   readonly version: 1;
@@ -231,6 +239,8 @@ export interface CampaignRecord extends CampaignObservations {
   readonly failures: readonly FailureClass[];
   /** All probes that were reached or that the system declares, sorted by name. */
   readonly coverage: readonly Reached[];
+  /** Absent in campaigns up to 0.9.0. */
+  readonly discoveries?: Discoveries;
   /** Present for a cluster, except in campaigns up to 0.8.0. */
   readonly pairs?: PairTable;
   /** The faults that never took effect. Absent if there are none. */

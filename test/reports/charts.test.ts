@@ -156,7 +156,7 @@ it('the overview of nights plots the newest failures, and links to their reports
     nightsPage(nights, summary, nightsChart(nights, charts), (path) => `../${path}`).body.markup,
   );
   expect(page).toContain('<a href="../a/report.html">');
-  expect(page.match(/class="mark-line /g)).toHaveLength(2 * 7);
+  expect(page.match(/class="mark-line /g)).toHaveLength(2 * (7 + 1));
 });
 
 it('a campaign’s histogram has a bar for each value and group', async () => {

@@ -13,6 +13,7 @@ import type { SeedResult } from '../../../store/seed-results.ts';
 import type { Shrunk } from '../campaign-api.ts';
 import { sumOfObservations } from '../../../store/observations.ts';
 import type { SkippedCheck } from '../../../../checkers/checks.ts';
+import { sumOfDiscoveries } from './discoveries.ts';
 import { unreachedIn } from './unreached.ts';
 import { sumOfFunctions } from '../../../store/function-coverage.ts';
 import { failureClasses } from './failure-classes.ts';
@@ -56,6 +57,7 @@ export function tally(
   const observations = sumOfObservations(expectedChecks);
   const pairs = sumOfPairs(expectedPairs);
   const functions = sumOfFunctions();
+  const discoveries = sumOfDiscoveries();
   const notJudged = ({ seed, error }: SeedResult, reason: string): void => {
     sums.unknown++;
     const name = generalized(reason);
@@ -91,8 +93,12 @@ export function tally(
       const doubt = unknown ?? (hasFailed ? undefined : (result.unknownIfAccepted ?? doubtAbout(comparison)));
       if (doubt !== undefined) notJudged(result, doubt);
       if (broke === true) sums.broke++;
-      for (const [probe, times] of Object.entries(coverage)) {
-        if (isStateProbe(probe)) continue;
+      const probes = Object.entries(coverage).filter(([probe]) => !isStateProbe(probe));
+      discoveries.add(
+        result.seed,
+        probes.flatMap(([probe, times]) => (times > 0 ? probe : [])),
+      );
+      for (const [probe, times] of probes) {
         const sum = reached.get(probe) ?? { runs: 0, times: 0 };
         reached.set(probe, { runs: sum.runs + Number(times > 0), times: sum.times + times });
       }
@@ -129,6 +135,7 @@ export function tally(
       coverage: [...reached]
         .map(([probe, sum]): Reached => ({ probe, ...sum }))
         .sort((a, b) => (a.probe < b.probe ? -1 : 1)),
+      discoveries: discoveries.all(counts().map(classOf)),
       ...(exercised.all().length === 0 ? {} : { exercised: exercised.all() }),
       ...omitUndefined({ compared }),
       ...observations.all(),
