@@ -39,7 +39,7 @@ export interface FaultsVerdict extends Verdict {
 }
 
 const advice =
-  'A fault that never took effect tests nothing. If it only lacked time, run the test longer (--time-limit) or inject faults more often (--fault-interval). If servers were still recovering from an earlier fault, raise "recoversWithinS". The command "doctor" shows which faults this machine cannot do.';
+  'A fault that never took effect tests nothing. If it only lacked time, run the test longer (--time-limit) or inject faults more often (--fault-interval). If servers were still starting or recovering after an earlier fault, ask for a --fault-interval well above that time, or raise "recoversWithinS". The command "doctor" shows which faults this machine cannot do.';
 
 const moreNodes =
   'Give nodes the time to come back before the next fault: a longer --fault-interval, and a longer --time-limit. More --nodes help if some nodes stay down permanently.';

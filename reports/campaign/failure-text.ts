@@ -1,5 +1,6 @@
 /** Describes a class of failures, for the terminal and for the report. */
 
+import { causeIn } from '../../src/core/subclass.ts';
 import { howToAccept } from '../../src/store/acceptance.ts';
 import type { FailureClass, Smallest } from '../../src/store/campaign.ts';
 import { count } from '../format/values.ts';
@@ -30,9 +31,9 @@ export const byHeadline = (classes: readonly FailureClass[]): readonly (readonly
 export const describeVariants = ({ length }: readonly FailureClass[]): string =>
   `${count(length, 'variant')}, which may be one bug or several`;
 
-/** Null if clocks were true, if the shrunk run fails without a clock fault, or if nothing points to a small skew. */
-export function describeClassSkew({ clockOffset, smallest }: FailureClass): string | null {
-  const needsSkew = smallest?.faultKinds?.includes('clock');
+/** Null if clocks were true, if the shrunk run or the class's cause needs no clock fault, or if nothing points to a small skew. */
+export function describeClassSkew({ failure, clockOffset, smallest }: FailureClass): string | null {
+  const needsSkew = (smallest?.faultKinds ?? causeIn(failure)?.needs)?.includes('clock');
   if (clockOffset === undefined || needsSkew === false || !isSuspect(clockOffset, needsSkew === true)) return null;
   return describeSkew(clockOffset, `the run of seed ${clockOffset.seed}`);
 }

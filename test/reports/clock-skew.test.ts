@@ -55,6 +55,7 @@ it('a class names its offset and maxClockSkewMs, unless its shrunk run has no cl
   };
   expect(describeClassSkew(found)).toMatch(/seed 7: n1’s was 2 h ahead.*maxClockSkewMs/);
   expect(describeClassSkew({ ...found, smallest })).toBeNull();
+  expect(describeClassSkew({ ...found, failure: 'linearizable › stale read, needs only timing' })).toBeNull();
 });
 
 it('a small skew gets no advice, unless shrinking has kept it', () => {

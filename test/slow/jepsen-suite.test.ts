@@ -52,5 +52,5 @@ it.for(tests)('a shrunk failure of $workload passes on the correct server', { ti
   const shrunk = await shrinkListed(failing, subject, failure, { budgetMs: 45_000, onProgress: () => undefined });
   const correct = { ...shrunk.plan, settings: {} };
   expect((await simulate(correct, await subjectOf(correct))).failures).toEqual([]);
-  expect(shrunk.plan.course.operations.length).toBeLessThan(failing.listed().course.operations.length);
+  expect(shrunk.plan.course.operations.length).toBeLessThan(0.9 * failing.compactHistory.callCount);
 });

@@ -33,6 +33,19 @@ function unmatchedIn(
   return unused.length === 0 ? {} : { unmatched: unused };
 }
 
+/** Returns the probes that the run has reached. */
+function addCoverage(
+  reached: Map<string, Omit<Reached, 'probe'>>,
+  coverage: SeedResult['coverage'],
+): readonly string[] {
+  const probes = Object.entries(coverage).filter(([probe]) => !isStateProbe(probe));
+  for (const [probe, times] of probes) {
+    const sum = reached.get(probe) ?? { runs: 0, times: 0 };
+    reached.set(probe, { runs: sum.runs + Number(times > 0), times: sum.times + times });
+  }
+  return probes.flatMap(([probe, times]) => (times > 0 ? probe : []));
+}
+
 /** The record has the `expected` probes and the `declared` operations even if no run reached them. */
 export function tally(
   expected: readonly string[],
@@ -93,15 +106,7 @@ export function tally(
       const doubt = unknown ?? (hasFailed ? undefined : (result.unknownIfAccepted ?? doubtAbout(comparison)));
       if (doubt !== undefined) notJudged(result, doubt);
       if (broke === true) sums.broke++;
-      const probes = Object.entries(coverage).filter(([probe]) => !isStateProbe(probe));
-      discoveries.add(
-        result.seed,
-        probes.flatMap(([probe, times]) => (times > 0 ? probe : [])),
-      );
-      for (const [probe, times] of probes) {
-        const sum = reached.get(probe) ?? { runs: 0, times: 0 };
-        reached.set(probe, { runs: sum.runs + Number(times > 0), times: sum.times + times });
-      }
+      discoveries.add(result.seed, addCoverage(reached, coverage));
       classes.add(result);
       if (hasFailed) sums.failed++;
       else if (failures.length > 0) accepted++;
