@@ -27,8 +27,16 @@ it('the table has each workload that a server can have', () => {
 });
 
 it('the table has a bug for each field that asks for a check or a fault', () => {
-  // `leave` comes with `join`. Services, which have `promises` and `outageS`, have their own tests, as `dataTypes` has.
-  const covered = ['workloads', 'leave', 'promises', 'outageS', 'dataTypes', ...fieldCells.map(({ field }) => field)];
+  // `leave` comes with `join`. Services, which have `promises` and `outageS`, have their own tests, as `dataTypes` and `checkers` have.
+  const covered = [
+    'workloads',
+    'leave',
+    'promises',
+    'outageS',
+    'dataTypes',
+    'checkers',
+    ...fieldCells.map(({ field }) => field),
+  ];
   const asking = Object.entries(declarations).flatMap(([name, { asksFor }]) => (asksFor === 'nothing' ? [] : name));
   expect(new Set(covered)).toEqual(new Set(asking));
 });

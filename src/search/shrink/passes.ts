@@ -337,9 +337,16 @@ export const clusterPasses: readonly Pass[] = [
   finish,
 ];
 
-const reduceGenerated = repeated(removeFaults, removeOperations, removeThreads, removeHeals, simplifyWorld);
+const reduceGenerated = repeated(
+  removeFaults,
+  removeOperations,
+  removeThreads,
+  removeHeals,
+  removeNodes,
+  simplifyWorld,
+);
 
-/** For a plan whose calls the generator makes. These change only how many there are, and when they come. */
+/** For a plan whose calls the generator makes. These change how many there are and when they come, but no call. */
 export const generatedPasses: readonly Pass[] = [
   // The calls of trials were drawn ahead of their times, so the generator may now make others.
   withEffort(

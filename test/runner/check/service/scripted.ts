@@ -40,7 +40,11 @@ export function scripted({ fields = {}, workload = {}, plan = {}, without = [] }
     can: { runPrograms: true, observeService: true },
     faults: { target },
   };
-  const service = serviceWatch(run as never, { view, tiers: [view], groups: [{ nodes }] } as never, () => false);
+  const service = serviceWatch(
+    run as never,
+    { view, tiers: [view], groups: [{ nodes }], outages: { isPartitioned: () => false } } as never,
+    () => false,
+  );
   let nowMs = 0;
   let index = 0;
   let calls = 0;
