@@ -63,6 +63,7 @@ const standIns: (readonly [RegExp, string])[] = [
   [/\.\/(seats|notes|shop|test\/library|examples\/services\/NAME)\.clew\.\w+/, './examples/services/seats.clew.ts'],
   [/\.\/(etcd|my-server)\.ts/, './examples/etcd.ts'],
   [/\.\/broadcast(\.js)?/, './examples/maelstrom/broadcast.ts'],
+  [/\S+(?= --checker \S+#tables)/, 'tables.edn'],
   [/(?<=--checker )\.\/examples\//, inCheckout('examples/')],
   [/\.\/test\//g, inCheckout('test/')],
   [/\S+\/failures\/[\w…-]+|<run>/, 'store/latest'],
@@ -101,6 +102,7 @@ beforeAll(async () => {
   copyFileSync(inCheckout('examples/histories/register.jsonl'), join(project, 'history.jsonl'));
   writeFileSync(join(project, 'model.ts'), "import { models } from 'clew/check'; export default models.register;");
   writeEdn('history.edn', ':f :txn, :value [[:append 1 1]]');
+  writeEdn('tables.edn', ':f :create, :value 1');
   writeEdn('keys.edn', ':f :append, :value [1 1]');
   for (const folder of [project, join(project, 'backend')]) {
     mkdirSync(folder, { recursive: true });
