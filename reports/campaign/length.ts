@@ -15,7 +15,7 @@ const chartedRunsMin = 50;
 export const rarestFound = (runs: number): number => Math.floor(1 / (1 - missProbability ** (1 / runs)));
 
 /** Only runs that passed count, since a failure may hide another, and a run without a verdict shows none. */
-export function describeBound(passed: number): string {
+function describeBound(passed: number): string {
   const rarest = passed === 0 ? 0 : rarestFound(passed);
   return rarest < 2
     ? 'too few runs passed to rule out even a frequent failure'

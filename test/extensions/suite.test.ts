@@ -178,7 +178,7 @@ describe('a workload that declares nothing', () => {
     ]);
   });
 
-  it('is told that service was not checked if an operation stays refused', async () => {
+  it('lists operations-served as not checked if the server keeps refusing an operation', async () => {
     const workload = plain(
       lost,
       `generator: () => mix([adding('add'), repeat({ f: 'read', key: 's' })]), checkers: () => [dataChecker('set-full')]`,
