@@ -34,10 +34,8 @@ export interface Observations {
 }
 
 /** When each restarted node was started that has neither reported a status nor served a call. */
-const unservingSinceMs = ({ restarts, table }: Observations, nodes?: readonly NodeId[]): readonly number[] =>
-  [...restarts.silentSinceMs].flatMap(([node, atMs]) =>
-    nodes?.includes(node) === false || table.nodes.get(node)?.hasServedSince(atMs) ? [] : atMs,
-  );
+const unservingSinceMs = ({ restarts, table }: Observations): readonly number[] =>
+  [...restarts.silentSinceMs].flatMap(([node, atMs]) => (table.nodes.get(node)?.hasServedSince(atMs) ? [] : atMs));
 
 /**
  * When the last of these nodes had started, or at the latest has to. Without a status, a node that refuses calls counts as
@@ -46,8 +44,7 @@ const unservingSinceMs = ({ restarts, table }: Observations, nodes?: readonly No
 export function startedAtMs(seen: Observations, nodes = seen.timeline.nodes): number {
   const { system, checks, restarts } = seen;
   if (!checks.includes('asks-nodes')) return 0;
-  const unserving = system.startsWithinS === undefined ? [] : unservingSinceMs(seen, nodes);
-  return Math.max(restarts.statusAtMs(nodes), ...unserving.map((atMs) => atMs + restarts.limitMs()));
+  return Math.max(restarts.statusAtMs(nodes), system.startsWithinS === undefined ? 0 : restarts.servedAtMs(nodes));
 }
 
 /** `sinceMs` is when the faults ended. With `isDamaged`, an earlier fault or crash may explain an outage. */

@@ -9,7 +9,7 @@ import type { Calm } from './calm.ts';
 import { outageStart } from './outage-start.ts';
 import type { SlowRecoveries } from './slow-recoveries.ts';
 import type { Obligation, StandbyWatch } from './standbys.ts';
-import { errorsOf, type Attempt, type Outage, type Row, type ServiceTable } from './table.ts';
+import { commonKey, errorsOf, type Attempt, type Outage, type Row, type ServiceTable } from './table.ts';
 
 /** A row that has been served since the faults is suspect again after this many failures in a row. */
 const failuresToSuspect = 5;
@@ -271,13 +271,13 @@ export class OperationsWatch {
     };
   }
 
-  #describe(row: Row, { attempts, lengthMs }: Outage, span = 'without a fault'): string {
+  #describe(row: Row, { attempts: all, lengthMs }: Outage, span = 'without a fault'): string {
     const { phase, writtenMs } = this.#table;
     const age =
       (writtenMs.get(row.scope.key ?? '') ?? Infinity) < phase.fromMs ? ', after an earlier one wrote it' : '';
     const when = phase.name === 'old' ? '' : ` in the upgrade's phase "${phase.name}"${age}`;
-    const keys = new Set(attempts.map(({ call }) => call.key));
-    const [only] = keys.size === 1 && row.scope.key === undefined && writtenMs.size > 1 ? keys : [];
+    const only = row.scope.key === undefined && writtenMs.size > 1 ? commonKey(all) : undefined;
+    const attempts = only === undefined ? all : all.filter(({ call }) => call.key === only);
     // The refusal of a standby says nothing about a key.
     const atServer =
       only === undefined ? undefined : attempts.findLast(({ call }) => call.node === row.last?.call.node);

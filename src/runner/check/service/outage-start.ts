@@ -3,7 +3,7 @@
 import type { Verdict } from '../../../../checkers/verdict.ts';
 import { firstWhere } from '../../../core/arrays.ts';
 import type { Operation } from '../../../history/operation.ts';
-import type { ServiceTable } from './table.ts';
+import { commonKey, type ServiceTable } from './table.ts';
 
 /** An outage must have lasted this long when the fault begins. */
 const leadMs = 3000;
@@ -27,11 +27,16 @@ export function isOutage(
 }
 
 /** Empty unless updates have been failing for a while. */
-export function outageStart({ updates, all }: ServiceTable, nowMs: number): Pick<Verdict, 'outageStart'> {
+export function outageStart(table: ServiceTable, nowMs: number): Pick<Verdict, 'outageStart'> {
+  const { updates, all, keyUpdates } = table;
   const { atMs: fromMs = 0, call } = updates.last ?? {};
+  if (nowMs - fromMs < leadMs) return {};
+  const { served, failedMs = Infinity } = keyUpdates.get(commonKey(updates.attempts) ?? '') ?? {};
+  // Other keys were served until Clew began to retry this one.
+  if (failedMs < fromMs) return served === undefined ? {} : { outageStart: { fromMs: served.atMs, toMs: failedMs } };
   // Reads count, since they replace the updates after some crashes.
   const later = [...updates.attempts, ...all.attempts].sort((a, b) => a.atMs - b.atMs);
   // A standby refuses updates all the time.
   const first = later.find((one) => one.call.node === call?.node) ?? later[0];
-  return first === undefined || nowMs - fromMs < leadMs ? {} : { outageStart: { fromMs, toMs: first.atMs } };
+  return first === undefined ? {} : { outageStart: { fromMs, toMs: first.atMs } };
 }

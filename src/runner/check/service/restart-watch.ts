@@ -29,6 +29,8 @@ export class RestartWatch {
   readonly #options: RestartOptions;
   /** When each restarted node reported its first status. */
   readonly #firstStatusMs = new Map<NodeId, number>();
+  /** When each restarted node served its first call. */
+  readonly #firstServedMs = new Map<NodeId, number>();
   readonly #lastLines = new Map<NodeId, string>();
   /** The latest exits that the definition's `restarts` has excused. */
   readonly #exits = new Map<NodeId, readonly { readonly atMs: number; readonly text: string }[]>();
@@ -45,6 +47,7 @@ export class RestartWatch {
     else if (kind === 'exit') this.silentSinceMs.delete(node);
     else if (kind === 'start') {
       this.#lastLines.delete(node);
+      this.#firstServedMs.delete(node);
       if (atMs > 0) this.silentSinceMs.set(node, atMs);
       else this.#firstStartMs = Math.max(this.#firstStartMs, -atMs);
     }
@@ -68,6 +71,19 @@ export class RestartWatch {
     this.withStatus.add(node);
     if (this.silentSinceMs.has(node)) this.#firstStatusMs.set(node, atMs);
     this.onReady(node, atMs);
+  }
+
+  onServed(node: NodeId, invokedMs: number, atMs: number): void {
+    const sinceMs = this.silentSinceMs.get(node) ?? Infinity;
+    if (invokedMs >= sinceMs && !this.#firstServedMs.has(node))
+      this.#firstServedMs.set(node, Math.min(atMs, sinceMs + this.limitMs()));
+  }
+
+  /** When the last of these nodes served its first call after a restart, or at the latest has to. */
+  servedAtMs(nodes: readonly NodeId[]): number {
+    const timeOf = (node: NodeId): number =>
+      this.#firstServedMs.get(node) ?? (this.silentSinceMs.get(node) ?? -Infinity) + this.limitMs();
+    return Math.max(0, ...nodes.map(timeOf));
   }
 
   onReady(node: NodeId, atMs: number): void {

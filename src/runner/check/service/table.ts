@@ -105,6 +105,12 @@ export class Row {
   }
 }
 
+/** The key of nearly all of these calls. Clew sends all updates to a key that it retries, but others may still be in flight. */
+export function commonKey(attempts: readonly Attempt[]): string | undefined {
+  const key = attempts.at(-1)?.call.key;
+  return attempts.filter(({ call }) => call.key === key).length >= 0.9 * attempts.length ? key : undefined;
+}
+
 /** `"no leader" (2 times)`, the most frequent first. */
 export function errorsOf({ attempts }: Outage): readonly string[] {
   const errors = attempts.flatMap(({ completion }) => completion?.error ?? []);
@@ -140,6 +146,12 @@ export interface TableOptions {
   readonly isAvailable?: (node: NodeId) => boolean;
 }
 
+/** When a key last took an update, and when the first update after that failed at the same node. */
+export interface KeyUpdates {
+  readonly served?: { readonly node: NodeId; readonly atMs: number };
+  failedMs?: number;
+}
+
 export class ServiceTable {
   /** Without the workload's background operations, like the rows of `nodes`. */
   readonly all = new Row();
@@ -153,6 +165,8 @@ export class ServiceTable {
   readonly keys = new Map<string, Row>();
   /** By node, the keys whose latest update there was not served, the most recent last. Only for updates that may go to any key. */
   readonly failedKeys = new Map<NodeId, Set<string>>();
+  /** For the same updates. */
+  readonly keyUpdates = new Map<string, KeyUpdates>();
   /** When each key had its first successful update. */
   readonly writtenMs = new Map<string, number>();
   readonly pending = new Map<Operation['process'], Attempt>();
@@ -216,10 +230,14 @@ export class ServiceTable {
     return keysOf(call).flatMap((key) => this.keys.get(key) ?? []);
   }
 
-  #onUpdate({ call: { key, node = '' }, isServed }: Attempt, completion: Operation): void {
+  #onUpdate({ call: { key, node = '' }, atMs, isServed }: Attempt, completion: Operation): void {
     if (completion.type === 'ok')
       for (const written of keysOf(completion)) entryOf(this.writtenMs, written, () => completion.time / 1e6);
     if (key === undefined || this.#options.workload.finalConflicts === undefined) return;
+    const latest = entryOf(this.keyUpdates, key, (): KeyUpdates => ({}));
+    if (completion.type === 'ok') this.keyUpdates.set(key, { served: { node, atMs } });
+    // A standby refuses updates all the time.
+    else if (isServed !== true && (latest.served?.node ?? node) === node) latest.failedMs ??= atMs;
     const failed = entryOf(this.failedKeys, node, () => new Set<string>());
     failed.delete(key);
     if (isServed !== true && failed.add(key).size > failedKeysMax) failed.delete(failed.values().next().value ?? '');

@@ -180,12 +180,15 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
     majority?.onCall(nowMs);
     if (attempt?.completion?.type === 'ok') progress?.onSuccess(attempt);
     if (attempt?.completion === undefined) return;
+    const { node = '' } = attempt.call;
+    if (table.nodes.get(node)?.last === attempt) restarts.onServed(node, attempt.atMs, nowMs);
     operations.onCompletion(attempt, nowMs);
     refusals.onCompletion(attempt.completion, attempt.isServed === true);
     if (can.runPrograms) reliability.onCompletion(attempt);
     timeRecovery(nowMs);
   };
   return {
+    servers,
     timeline,
     table,
     restarts,

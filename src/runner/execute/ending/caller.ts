@@ -40,8 +40,7 @@ export const choosesCalls = ({ rules, can, plan, subject: { system, workload } }
   (system.promises === undefined || trialsOf(plan) === undefined);
 
 /** The servers with clients of their own. */
-export const serversOf = ({ plan, can }: Run): readonly NodeId[] =>
-  can.runPrograms ? plan.nodes.slice(0, plan.concurrency) : [];
+export const serversOf = ({ notes }: Run): readonly NodeId[] => notes.service.servers;
 
 /** Null if the workload can't read a key without changing it. */
 export function readOf({ plan, subject: { workload }, cluster }: Run, key: string): What | null {

@@ -99,6 +99,22 @@ describe('after the healing', () => {
   });
 
   it.each([
+    ['within', 40, 20, undefined],
+    ['beyond', 8, 20, /no update succeeded for 12 s/],
+    ['without', undefined, 20, /no update succeeded for 20 s/],
+  ])('a start %s "startsWithinS" of servers that have no status', (_, startsWithinS, lastsS, warning) => {
+    const script = scripted({ fields: { startsWithinS } });
+    script.until(2);
+    for (const node of nodes) script.kill(node);
+    for (const node of nodes) script.restart(node);
+    script.wait(0.1);
+    script.nemesis('heal', {});
+    script.until(2 + lastsS, () => true);
+    script.until(4 + lastsS);
+    expect(script.slow.verdict()?.warning).toEqual(warning && expect.stringMatching(warning));
+  });
+
+  it.each([
     ['begins again for a node that is starting', 27, undefined],
     ['fails if that node has been ready for long', 3, 'no-progress'],
   ])('the liveness phase %s', (_, statusS, failure) => {
@@ -189,4 +205,35 @@ it('only a change of version begins a phase of an upgrade', () => {
   expect(script.table.phase.name).toBe('old');
   script.event('n1', 'probe', versionProbe, 'new');
   expect(script.table.phase.name).toBe('mixed');
+});
+
+describe('the start of an outage', () => {
+  /** The key k1 is locked at 5 s. From 20 s on, all updates go to `retried`, after one of k0 that fails too. */
+  function retrying(retried: string) {
+    const script = scripted({ fields: { recoversWithinS: 10 } });
+    script.until(5);
+    script.blip();
+    script.until(20, ({ f, key }) => f === 'write' && key === 'k1');
+    script.call('write', 'n1', retried, 'locked');
+    script.wait(0.25);
+    script.call('write', 'n1', 'k2');
+    script.call('write', 'n1', 'k0', 'refused');
+    while (script.nowMs() < 45_000) {
+      script.wait(0.25);
+      script.call('read', 'n1', 'k0');
+      for (const node of nodes) script.call('write', node, retried, 'locked');
+    }
+    return script.operations.violation;
+  }
+
+  it('of one key is when that key stopped, and not when Clew began to retry it', () => {
+    const violation = retrying('k1');
+    expect(violation?.reason).toMatch(/^"write" is not served for the key k1: /);
+    expect(violation?.outageStart).toEqual({ fromMs: 5000, toMs: 5750 });
+  });
+
+  it('is unknown for a key that never took an update', () => {
+    expect(retrying('k9')).toMatchObject({ valid: false });
+    expect(retrying('k9')?.outageStart).toBeUndefined();
+  });
 });
