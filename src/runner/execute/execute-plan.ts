@@ -155,7 +155,10 @@ function operate(run: Run): Promise<void> {
   return interpret({ ...options, nemesis: nemesisOf(run, aroundFault), startMs: run.time.startMs(), ...generated });
 }
 
-function nemesisOf({ emit, faults }: Run, aroundFault?: Course['aroundFault']): NonNullable<InterpretOptions['nemesis']> {
+function nemesisOf(
+  { emit, faults }: Run,
+  aroundFault?: Course['aroundFault'],
+): NonNullable<InterpretOptions['nemesis']> {
   return {
     invoke(operation) {
       if (operation.f === 'heal') emit({ kind: 'phase', phase: 'heal' });

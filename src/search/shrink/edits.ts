@@ -167,29 +167,27 @@ export function simplerWorlds(
   const savings = omitUndefined({ statusMs: os.statusMs, slowBusyLinks: os.slowBusyLinks });
   const without = <T extends object>(all: T, names = Object.keys(all)): readonly T[] =>
     names.map((name) => Object.fromEntries(Object.entries(all).filter(([other]) => other !== name)) as T);
-  return (
-    [
-      // A run that ends at its violation is shorter to read.
-      ...(rulesOf(plan).onViolation === 'continue' ? [withRules(plan, reactions.search)] : []),
-      ...(plan.startFault === undefined ? [] : without(plan, ['startFault'])),
-      ...(Object.keys(plan.simulator).length > 1 ? [{ ...plan, simulator: {} }] : []),
-      ...(left.length > 1 ? [{ ...plan, settings: few }] : []),
-      ...without(plan.simulator).map((simulator) => ({ ...plan, simulator })),
-      // So that the report names only those traits of the operating system that the failure needs.
-      ...(Object.keys(os).length > 1
-        ? without(os).map((less) => ({ ...plan, simulator: { ...plan.simulator, os: less } }))
-        : []),
-      ...without(plan.settings, left).map((settings) => ({ ...plan, settings })),
-    ]
-      // With the defaults, each further candidate would ask the nodes for their status more often, and run loops of retries at full speed.
-      .map((simpler: ListedPlan) =>
-        Object.keys(savings).length === 0
-          ? simpler
-          : { ...simpler, simulator: { ...simpler.simulator, os: { ...simpler.simulator.os, ...savings } } },
-      )
-      // The WebAssembly build is another program, and has no sites.
-      .filter((simpler) => simpler.simulator.os?.nativeGo === os.nativeGo && !isDeepStrictEqual(simpler, plan))
-  );
+  return [
+    // A run that ends at its violation is shorter to read.
+    ...(rulesOf(plan).onViolation === 'continue' ? [withRules(plan, reactions.search)] : []),
+    ...(plan.startFault === undefined ? [] : without(plan, ['startFault'])),
+    ...(Object.keys(plan.simulator).length > 1 ? [{ ...plan, simulator: {} }] : []),
+    ...(left.length > 1 ? [{ ...plan, settings: few }] : []),
+    ...without(plan.simulator).map((simulator) => ({ ...plan, simulator })),
+    // So that the report names only those traits of the operating system that the failure needs.
+    ...(Object.keys(os).length > 1
+      ? without(os).map((less) => ({ ...plan, simulator: { ...plan.simulator, os: less } }))
+      : []),
+    ...without(plan.settings, left).map((settings) => ({ ...plan, settings })),
+  ]
+    // With the defaults, each further candidate would ask the nodes for their status more often, and run loops of retries at full speed.
+    .map((simpler: ListedPlan) =>
+      Object.keys(savings).length === 0
+        ? simpler
+        : { ...simpler, simulator: { ...simpler.simulator, os: { ...simpler.simulator.os, ...savings } } },
+    )
+    // The WebAssembly build is another program, and has no sites.
+    .filter((simpler) => simpler.simulator.os?.nativeGo === os.nativeGo && !isDeepStrictEqual(simpler, plan));
 }
 
 /**
