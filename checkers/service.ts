@@ -47,6 +47,16 @@ export function serviceUnderFaults(history: AnyHistory, background: readonly str
   return { tested, idle };
 }
 
+/** An interval of twice the outage leaves half of it for calls, and ten intervals leave room for each kind of fault. */
+function moreTime(idle: readonly Stretch[]): string {
+  const longestNs = idle.reduce((longest, stretch) => Math.max(longest, lengthOf(stretch)), 0);
+  const intervalS = 10 * Math.ceil((2 * longestNs) / 1e10);
+  return (
+    `Give the system time to recover between faults, as with --fault-interval ${intervalS} --time-limit ${10 * intervalS}. ` +
+    'For a server with several nodes, a higher "recoversWithinS" does that too. If it never recovers by itself, look at the last log lines of its nodes.'
+  );
+}
+
 /**
  * If the system stayed down by itself for most of the time under faults, returns the reason why the run tested nothing,
  * with advice. Otherwise null. A checker that found no violation uses this for an `unknown` verdict.
@@ -69,8 +79,7 @@ export function untested(
     };
   return {
     reason: `most of the run tested nothing: for ${duration(idleNs)} of the ${duration(testedNs)} under faults no operation succeeded, though the fault that had stopped the system was over`,
-    advice:
-      'Give the system time to recover between faults: "recoversWithinS" in the definition of a server, or a --fault-interval well above the time that it needs, and a longer --time-limit. If it never recovers by itself, look at the last log lines of its nodes.',
+    advice: moreTime(service.idle),
   };
 }
 

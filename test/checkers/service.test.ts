@@ -48,7 +48,7 @@ test('faults test nothing if an earlier fault has left the system down', () => {
     idle: [{ fromNs: 4e9, toNs: 20e9 }],
   });
   expect(untested(dead)?.reason).toMatch(/for 16 s of the 19 s under faults no operation succeeded/);
-  expect(untested(dead)?.advice).toMatch(/--fault-interval/);
+  expect(untested(dead)?.advice).toContain('--fault-interval 40 --time-limit 400');
 });
 
 test('no fault is blamed for an outage that began before the first one', () => {
