@@ -87,6 +87,15 @@ it('standbys cost no wait and few calls, and the primary is updated after the fi
   expect(last.filter(({ type }) => type !== 'ok').length).toBeLessThan(20);
 });
 
+it('each standby gets one final read, even if the load has made no read since the healing', async () => {
+  const mix = { reads: 0, activeKeys: 20, operationsPerKey: 2 };
+  const { outcome } = await run(define('false', 'everyNodeRecovers: false', 'standbys'), { rate: 40 }, { mix });
+  expect(outcome.failures).toEqual([]);
+  const reads = outcome.history.filter(({ f, type }) => f === 'read' && type !== 'invoke');
+  expect(reads.filter(({ type }) => type === 'ok').length).toBeGreaterThan(30);
+  expect(reads.filter(({ type }) => type === 'fail').length).toBeLessThan(15);
+});
+
 it('a weak model needs no wait once all nodes return the same values', async () => {
   const weak = "consistency: 'read-your-writes', recoversWithinS: 60";
   const { outcome } = await run(define('false', weak), { faults: ['pause'], timeLimitS: 8 }, {});

@@ -56,12 +56,19 @@ export class StandbyWatch {
     return (now >= 2 || now < this.#countPeers(this.#beforeFaults?.serving ?? [], node, operation)) && 'possibly';
   }
 
-  /** The nodes that have served this operation since `sinceMs`, if they are as many as before the faults. Otherwise null. */
+  /** The nodes that have served this operation since `sinceMs`, if no other is expected to. Otherwise null. */
   nodesServing(operation: string, sinceMs: number): readonly NodeId[] | null {
     const nodesOf = (rows: readonly Row[]) =>
       rows.flatMap(({ scope }) => (scope.operation === operation ? (scope.node ?? []) : []));
     const [now, before] = [nodesOf(this.#serving(sinceMs)), nodesOf(this.#beforeFaults?.serving ?? [])];
-    return before.length > 0 && now.length >= before.length ? now : null;
+    if (before.length > 0) return now.length >= before.length ? now : null;
+    // The first fault came too early to tell, so each of the others must have refused it throughout the run.
+    const refusesAll = (node: NodeId): boolean => {
+      const row = this.#table.operations.get(`${operation} at ${node}`);
+      return row?.served === 0 && row.attempts.some(({ atMs, isServed }) => atMs >= sinceMs && isServed === false);
+    };
+    const others = [...this.#table.nodes.keys()].filter((node) => !now.includes(node));
+    return now.length > 0 && others.every(refusesAll) ? now : null;
   }
 
   /** Without answers of the nodes, the calls of the load have to show it. */

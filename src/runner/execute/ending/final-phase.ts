@@ -5,6 +5,7 @@ import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { isUsersWorkload } from '../../../workloads/declared.ts';
 import { untilAgreed } from '../../../workloads/final-reads.ts';
+import { eachThread, lift } from '../../../workloads/generator/index.ts';
 import { phases } from '../../../workloads/generator/sequence.ts';
 import { onThreads } from '../../../workloads/generator/threads.ts';
 import type { What } from '../../../workloads/mix.ts';
@@ -45,16 +46,28 @@ function comparesByRead({ subject: { workload }, demands, cluster }: Run): boole
 }
 
 /** A standby would refuse each key in turn. */
-function withoutStandbys(run: Run, reads: Generator, [key]: readonly string[]): Generator {
+function withoutStandbys(run: Run, reads: Generator, keys: readonly string[]): Generator {
+  const [key] = keys;
   const { plan, subject, demands, notes, can } = run;
   const { standbys, calm } = notes.service;
   // A workload's own final phase may need the client of each node.
   const mayChoose = choosesCalls(run) && can.runPrograms && !demands.isConvergence;
   const isPlain = subject.system.promises === undefined && subject.workload.background === undefined;
   const read = mayChoose && isPlain && key !== undefined ? readOf(run, key) : null;
-  const serving = read && standbys.nodesServing(operationOf(read), calm()?.sinceMs ?? Infinity);
-  if (serving === null) return reads;
-  return onThreads((thread) => serving.includes(plan.nodes[Number(thread) % plan.nodes.length] ?? ''), reads);
+  if (read === null) return reads;
+  const serving = () => standbys.nodesServing(operationOf(read), calm()?.sinceMs ?? Infinity);
+  const atServing = (): Generator => {
+    const nodes = serving();
+    if (nodes === null) return reads;
+    return onThreads((thread) => nodes.includes(plan.nodes[Number(thread) % plan.nodes.length] ?? ''), reads);
+  };
+  if (serving() !== null || keys.length <= plan.nodes.length) return atServing();
+  // The calls since the healing were too few to show it.
+  const atEachNode = onThreads((thread) => Number(thread) < plan.nodes.length, eachThread(lift([read])));
+  return phases(
+    atEachNode,
+    lift((_, ordinal) => (ordinal === 0 ? atServing() : null)),
+  );
 }
 
 /** Null if no read has to be repeated. */

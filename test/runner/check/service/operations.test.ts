@@ -313,3 +313,14 @@ it.each<[string, Refuses, readonly string[] | null]>([
   script.until(4, refuses);
   expect(script.standbys.nodesServing('read', 2100)).toEqual(expected);
 });
+
+it.each<[string, Refuses, Refuses, readonly string[] | null]>([
+  ['the only node that has ever served', ({ node }) => node !== 'n1', ({ node }) => node !== 'n1', ['n1']],
+  ['all nodes if another has served once', ({ node }) => node !== 'n2', ({ node }) => node !== 'n1', null],
+])('after a fault at the very start, the final reads go to %s', (_, refusesFirst, refusesLater, expected) => {
+  const script = scripted();
+  script.blip();
+  script.until(2, refusesFirst);
+  script.until(4, refusesLater);
+  expect(script.standbys.nodesServing('read', 2100)).toEqual(expected);
+});
