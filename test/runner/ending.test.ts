@@ -103,8 +103,12 @@ it('a weak model needs no wait once all nodes return the same values', async () 
   expect(outcome.lastedMs).toBeLessThan(15_000);
 });
 
-it('a fault meets updates in flight, whose keys get no later update', async () => {
-  const { history } = (await run(define('false'), { faults: ['pause'], timeLimitS: 8, rate: 2 }, {})).outcome;
+it.each([
+  ['a timed fault', 2],
+  ['the fault of a scenario', undefined],
+])('%s meets updates in flight, whose keys get no later update', async (_, faultIntervalS) => {
+  const options = { faults: ['pause'], timeLimitS: 8, rate: 2, faultIntervalS };
+  const { history } = (await run(define('false'), options, {})).outcome;
   const began = history.findIndex(({ f, type }) => f === 'start-pause' && type === 'info');
   const updates = history.filter(({ type, f }) => type === 'invoke' && f === 'write');
   const last = updates.findLast(({ index }) => index < began);

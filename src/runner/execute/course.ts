@@ -49,10 +49,7 @@ const healTimeoutMs = 15_000;
 const readsOfWriters = 0.2;
 
 /** What the interpreter runs: a generator, and perhaps further calls when that has ended. */
-export interface Course extends Pick<InterpretOptions, 'generator' | 'beforeTeardown'> {
-  /** Surrounds the start of each fault with calls of the course's own. */
-  readonly aroundFault?: (<Result>(kind: string, begin: () => Promise<Result>) => Promise<Result>) | undefined;
-}
+export type Course = Pick<InterpretOptions, 'generator' | 'beforeTeardown'>;
 
 export function courseOf(run: Run): Course {
   const { course } = run.plan;
@@ -125,7 +122,8 @@ function drawnCourse(run: Run, course: DrawnCourse): Course {
   const operations = withEndingKeys(run, course, overlapping, evidence);
   const caller = new SteadyCaller(run, scenarios === null ? operations : reads.within(operations), course.rate);
   // A campaign makes up for its misses by the number of its faults.
-  const writesAroundFaults = course.timeLimitS !== undefined && run.can.runPrograms && choosesCalls(run);
+  if (course.timeLimitS !== undefined && run.can.runPrograms && choosesCalls(run))
+    faults.removals.around = (kind, begin) => evidence.writeAround(caller, kind, begin);
   const { healAtMs, gate, hasLastingFaults } = steadyEnding(run, course, caller);
   // A kill that waits for a trigger delays later faults, which must not outlast the fault period.
   const mayBeLate = (plan.simulator.process?.killWaitMs ?? 0) > 0;
@@ -150,7 +148,6 @@ function drawnCourse(run: Run, course: DrawnCourse): Course {
       ...(hasLastingFaults ? [onNemesis(lift([heal]))] : []),
       finalReads(run, options),
     ),
-    aroundFault: writesAroundFaults ? (kind, begin) => evidence.writeAround(caller, kind, begin) : undefined,
     beforeTeardown: (follow) =>
       afterFinalReads(run, {
         follow,

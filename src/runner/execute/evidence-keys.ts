@@ -3,7 +3,6 @@
  * and the next write to a register would hide that the one before was lost, or that a refused one took effect.
  */
 
-import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
 import { random } from '../../core/random.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { What } from '../../workloads/mix.ts';
@@ -45,11 +44,11 @@ export class EvidenceKeys {
     return this.#retired.has(key);
   };
 
-  /** Keeps one update in flight at each server while `begin` starts a fault that takes nodes out. */
+  /** Keeps one update in flight at each server while `begin` starts a fault. */
   async writeAround<Result>(caller: SteadyCaller, kind: string, begin: () => Promise<Result>): Promise<Result> {
     const { notes, cluster, time, plan } = this.#run;
     const { table } = notes.service;
-    if (!isRemoval(kind) || table.updates.servedAtMs < time.nowMs() - servingWithinMs) return begin();
+    if (table.updates.servedAtMs < time.nowMs() - servingWithinMs) return begin();
     const call = (drawn: What): boolean => isForegroundUpdate(this.#run, drawn);
     const latest = new Map<string | undefined, Operation>();
     const response = Promise.withResolvers<undefined>();

@@ -8,8 +8,7 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { loadOptionsOf, type RunPlan } from '../../store/plan.ts';
 import { cameTrue } from '../../workloads/service/statements.ts';
-import { baseName, faultStep } from '../../history/nemesis-record.ts';
-import { courseOf, type Course } from './course.ts';
+import { courseOf } from './course.ts';
 import { describeCutoff } from '../check/cutoff.ts';
 import { mayBeCutOff } from './cutoff.ts';
 import type { Subject } from '../resolve/extensions.ts';
@@ -132,7 +131,7 @@ async function runPhases(run: Run): Promise<void> {
 
 /** Runs the plan's clients and nemesis. */
 function operate(run: Run): Promise<void> {
-  const { plan, subject, cluster, ending, faults, notes } = run;
+  const { plan, subject, cluster, emit, ending, faults, notes } = run;
   const { nodes, concurrency, seed } = plan;
   const options: Omit<InterpretOptions, 'generator'> = {
     clock: cluster.clock,
@@ -142,7 +141,12 @@ function operate(run: Run): Promise<void> {
       const clientView = { ...cluster, connect: (to: NodeId) => cluster.connect(to, `process ${process}`) };
       return { node, client: subject.workload.open(clientView, node, process) };
     },
-    nemesis: nemesisOf(run),
+    nemesis: {
+      invoke(operation) {
+        if (operation.f === 'heal') emit({ kind: 'phase', phase: 'heal' });
+        return faults.nemesis.invoke(operation);
+      },
+    },
     clientFaults: faults.clientFaults,
     seed,
     record: notes.log,
@@ -151,22 +155,7 @@ function operate(run: Run): Promise<void> {
   };
   const { course } = plan;
   if (course.kind === 'drawn' && course.trials !== undefined) return runTrials(run, course.trials, course.mix, options);
-  const { aroundFault, ...generated } = courseOf(run);
-  return interpret({ ...options, nemesis: nemesisOf(run, aroundFault), startMs: run.time.startMs(), ...generated });
-}
-
-function nemesisOf(
-  { emit, faults }: Run,
-  aroundFault?: Course['aroundFault'],
-): NonNullable<InterpretOptions['nemesis']> {
-  return {
-    invoke(operation) {
-      if (operation.f === 'heal') emit({ kind: 'phase', phase: 'heal' });
-      const step = faultStep(operation.f);
-      const invoke = () => faults.nemesis.invoke(operation);
-      return aroundFault && step?.verb === 'start' ? aroundFault(baseName(step.kind), invoke) : invoke();
-    },
-  };
+  return interpret({ ...options, startMs: run.time.startMs(), ...courseOf(run) });
 }
 
 /** Has the new violations of a test stored. Returns the checks that have failed so far, apart from the checkers of its history. */

@@ -22,6 +22,7 @@ import type { CheckResult } from '../../../checkers/checks.ts';
 import type { FaultControl } from '../../cluster/faults.ts';
 import { messageOf } from '../../core/errors.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
+import { baseName, faultStep } from '../../history/nemesis-record.ts';
 import { rulesOf } from '../plan/rules.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
 import { CommandWatch } from '../check/commands.ts';
@@ -57,8 +58,13 @@ export function runFaults(
     sampler,
   });
   let healings = 0;
+  /** A run may surround the start of each fault that takes nodes out with calls of its own. */
+  const removals: { around?: <Result>(kind: string, begin: () => Promise<Result>) => Promise<Result> } = {};
   /** The faults that last through the liveness phase begin after the first healing. */
   const invoke: Nemesis['invoke'] = async (operation) => {
+    const { verb, kind = '' } = faultStep(operation.f) ?? {};
+    if (verb === 'start' && removals.around && isRemoval(baseName(kind)))
+      return removals.around(baseName(kind), () => nemesis.invoke(operation));
     if (operation.f !== 'heal') return nemesis.invoke(operation);
     if (!isMeasured) healMs.push(time.nowMs());
     const completion = await nemesis.invoke(operation);
@@ -71,6 +77,7 @@ export function runFaults(
     ...state,
     target,
     sampler,
+    removals,
     nemesis: { ...nemesis, invoke },
     /** The faults injected so far, and the times of healing. */
     listed(): Pick<ListedCourse, 'faults' | 'healMs'> {
