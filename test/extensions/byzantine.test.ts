@@ -101,18 +101,17 @@ describe('a test with Byzantine nodes', () => {
     expect(again.runs[0]?.hash).toBe(hash);
   });
 
-  it(
-    'finds a bug that only one kind shows, and stores a schedule that only new releases read',
-    { tags: ['long'] },
-    async () => {
-      for (const seed of [1, 2, 3]) {
+  for (const seed of [1, 2, 3])
+    it(
+      `finds a bug that only one kind shows with seed ${seed}, and stores a schedule that only new releases read`,
+      { tags: seed === 1 ? ['long'] : ['long', 'exhaustive'] },
+      async () => {
         const { valid, runs } = await run({ mutant: 'believes-anyone', seed, failFast: true });
         expect(valid).toBe(false);
         const plan: unknown = JSON.parse(await readFile(join(runs[0]?.directory ?? '', 'schedule.json'), 'utf8'));
         expect(plan).toMatchObject({ version: 9 });
-      }
-    },
-  );
+      },
+    );
 
   it('is refused if the system tolerates none', async () => {
     await expect(run({ system: 'raft', workload: 'register', faults: ['byzantine'] })).rejects.toThrow(

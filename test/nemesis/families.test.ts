@@ -106,7 +106,7 @@ it('a saga that is sold out has been served', async () => {
   expect(history.findLast(({ f }) => f === 'saga')?.error).toMatch(/sold out/);
 });
 
-it('a lock whose waiters all time out in its queue gets a verdict', async () => {
+it('a lock whose waiters all time out in its queue gets a verdict', { tags: ['exhaustive'] }, async () => {
   const { history } = await runValid({
     system: 'locks',
     faults: ['none'],

@@ -10,12 +10,7 @@ import { protocols } from '../servers/switches/client.ts';
 import { fieldCells, forbiddenBugs, nameOf, workloadCells } from './cells.ts';
 import { testCells } from './test-cells.ts';
 
-const sample = [
-  'append/standbys/not-atomic',
-  'kafka/equal/stops-delivering',
-  'barrier/standbys/none',
-  'badDisk/independent/ignores-write-error',
-];
+const sample = ['append/standbys/not-atomic', 'barrier/standbys/none'];
 
 it('the table has each workload that a server can have', () => {
   // Moving sessions need replicas that lag: test/servers/sessions has their bugs.

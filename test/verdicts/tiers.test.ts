@@ -40,12 +40,16 @@ it('a test keeps a given time limit, and names the roles that it had no time for
   expect(JSON.parse(file('schedule.json'))).toMatchObject({ version: 9, course: { timeLimitS: 6 } });
 });
 
-it('a default test cuts a leader from its coordinator while the proxy still reaches it', async () => {
-  // At this rate, few reads meet the deposed leader.
-  const { code, stdout } = await run(`${test} --set bug=reads-after-lease --fail-fast --runs 3`);
-  expect(stdout).toContain('✗ linearizable');
-  expect(code).toBe(1);
-});
+it(
+  'a default test cuts a leader from its coordinator while the proxy still reaches it',
+  { tags: ['exhaustive'] },
+  async () => {
+    // At this rate, few reads meet the deposed leader.
+    const { code, stdout } = await run(`${test} --set bug=reads-after-lease --fail-fast --runs 3`);
+    expect(stdout).toContain('✗ linearizable');
+    expect(code).toBe(1);
+  },
+);
 
 it('a campaign cuts the power of a role without clients', async () => {
   const options = '--workload append --set bug=no-sync --faults power --seeds 1..5 --jobs 1 --no-shrink --fail-fast';

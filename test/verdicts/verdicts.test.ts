@@ -132,7 +132,7 @@ describe('a check that did not run', () => {
 it.each([
   ['a default test waits for the end of an outage', '', true],
   ['a test with a time limit does not wait for the end of an outage', ' --time-limit 50', false],
-])('%s before the first fault of a kind', async (_, limit, isAfterOutage) => {
+])('%s before the first fault of a kind', { tags: ['exhaustive'] }, async (_, limit, isAfterOutage) => {
   const { file } = await run(`test ./test/verdicts/slow-recovery.clew.mjs --rate 5${limit}`);
   const lines = file('history.jsonl').split('\n');
   const firstFault = lines.findIndex((line) => line.includes('start-packet'));

@@ -57,7 +57,7 @@ it(
 
 it(
   'a bug behind a frequent one of its class is new, also if one night has missed it',
-  { timeout: 600_000 },
+  { tags: ['exhaustive'], timeout: 600_000 },
   async () => {
     const { write, edit, commit, night } = await projectWithKnownBug('hidden');
     // Accepted runs are not probed for their causes, so both bugs have one name.

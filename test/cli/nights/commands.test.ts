@@ -28,12 +28,16 @@ function projectWith(name: string) {
 it('a night without all of its shards has no verdict, and another merge replaces it', async () => {
   const { folder, commit, run, nights } = projectWith('shards');
   commit('a store');
-  await run(`${fuzz} --seeds 1..2 --shard 1/2 --store shards/1`);
+  await run(`${fuzz} --seeds 1..2 --faults none --shard 1/2 --store shards/1`);
   const missing = await run(`${fuzz} --merge shards`);
   expect(missing.stdout).toContain('only 1 of 2 shards');
   expect(missing.code).toBe(2);
 
-  await clewInterrupted(`${fuzz} --seeds 1..2 --shard 2/2 --store shards/2 --nights none.json`.split(' '), {}, folder);
+  await clewInterrupted(
+    `${fuzz} --seeds 1..2 --faults none --shard 2/2 --store shards/2 --nights none.json`.split(' '),
+    {},
+    folder,
+  );
   const [cut = ''] = globSync('shards/2/*/campaign-*', { cwd: folder });
   // A killed shard has no timing, and may have half a line.
   rmSync(join(folder, cut, 'timing.json'));

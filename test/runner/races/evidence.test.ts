@@ -67,33 +67,37 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     await reference.stop();
   });
 
-  it('ends the first run of a campaign at its first race, and repeats it whole once that race is accepted', async () => {
-    const resolved = await resolveFuzz({ system: secret, settings: { mode: 'careless' }, seeds: '1', jobs: 1 });
-    const directory = mkdtempSync(join(tmpdir(), 'clew-first-race-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
-    const comparison = async (accept: readonly Acceptance[]) => {
-      // The interrupt saves shrinking, and the report.
-      const stop = new AbortController();
-      const options = { ...resolved, accept, directory, earlier: null };
-      await runCampaign(options, ({ kind }) => kind === 'failure' && stop.abort(), stop.signal);
-      const { failures, compared } = JSON.parse(readFileSync(join(directory, 'results.jsonl'), 'utf8')) as SeedResult;
-      expect(failures).not.toEqual([]);
-      return { trials: compared?.trials ?? 0, skipped: compared?.skipped ?? 0 };
-    };
-    const { trials, skipped } = await comparison([]);
-    expect(skipped).toBeGreaterThan(0);
-    const accept = [{ failure: 'races: *', reason: 'known' }];
-    // A merge repeats nothing, so that run has no verdict.
-    const merged = tally([], [], accept);
-    merged.add(JSON.parse(readFileSync(join(directory, 'results.jsonl'), 'utf8')) as SeedResult);
-    expect(merged.record(resolved.asked, { smallest: new Map(), problems: new Map() }, '')).toMatchObject({
-      judged: 0,
-      undecided: [{ reason: expect.stringContaining('accepted since') as string }],
-    });
-    const resumed = await comparison(accept);
-    expect(resumed.trials).toBeGreaterThan(trials);
-    expect(resumed.skipped).toBe(0);
-  });
+  it(
+    'ends the first run of a campaign at its first race, and repeats it whole once that race is accepted',
+    { tags: ['exhaustive'] },
+    async () => {
+      const resolved = await resolveFuzz({ system: secret, settings: { mode: 'careless' }, seeds: '1', jobs: 1 });
+      const directory = mkdtempSync(join(tmpdir(), 'clew-first-race-'));
+      onTestFinished(() => rmSync(directory, { recursive: true }));
+      const comparison = async (accept: readonly Acceptance[]) => {
+        // The interrupt saves shrinking, and the report.
+        const stop = new AbortController();
+        const options = { ...resolved, accept, directory, earlier: null };
+        await runCampaign(options, ({ kind }) => kind === 'failure' && stop.abort(), stop.signal);
+        const { failures, compared } = JSON.parse(readFileSync(join(directory, 'results.jsonl'), 'utf8')) as SeedResult;
+        expect(failures).not.toEqual([]);
+        return { trials: compared?.trials ?? 0, skipped: compared?.skipped ?? 0 };
+      };
+      const { trials, skipped } = await comparison([]);
+      expect(skipped).toBeGreaterThan(0);
+      const accept = [{ failure: 'races: *', reason: 'known' }];
+      // A merge repeats nothing, so that run has no verdict.
+      const merged = tally([], [], accept);
+      merged.add(JSON.parse(readFileSync(join(directory, 'results.jsonl'), 'utf8')) as SeedResult);
+      expect(merged.record(resolved.asked, { smallest: new Map(), problems: new Map() }, '')).toMatchObject({
+        judged: 0,
+        undecided: [{ reason: expect.stringContaining('accepted since') as string }],
+      });
+      const resumed = await comparison(accept);
+      expect(resumed.trials).toBeGreaterThan(trials);
+      expect(resumed.skipped).toBe(0);
+    },
+  );
 
   it('passes when it is correct, although its rows have counters, times and random texts', async () => {
     const { failures, unknown, compared } = await run(await planFor('fixed'));

@@ -124,7 +124,7 @@ it('random walks also find the bugs in Paxos', async () => {
 
 it(
   'Raft elects a leader before the search, and serves clients from every state unless no node can be elected',
-  { tags: ['long'] },
+  { tags: ['long', 'exhaustive'] },
   async () => {
     const stuckAfterOne = async (mutant: string | null) => {
       const { space } = await explored('raft', mutant, 2);

@@ -55,11 +55,11 @@ describe('shrinking a run that fails', () => {
   };
   const littleIsLeft = 'of %s with %s leaves at most %i operations and faults, none of which can be left out';
   it.each([['raft', 'ack-before-sync', 6]] as const)(littleIsLeft, leavesLittle);
+  it.each([['causal-store', 'fifo-only', 6]] as const)(littleIsLeft, { tags: ['long'] }, leavesLittle);
   it.each([
     ['raft', 'no-session', 8],
-    ['causal-store', 'fifo-only', 6],
-  ] as const)(littleIsLeft, { tags: ['long'] }, leavesLittle);
-  it.each([['raft', 'stale-read', 12]] as const)(littleIsLeft, { tags: ['long', 'exhaustive'] }, leavesLittle);
+    ['raft', 'stale-read', 12],
+  ] as const)(littleIsLeft, { tags: ['long', 'exhaustive'] }, leavesLittle);
 
   it('removes drawn settings, but none that the user chose', { tags: ['long'] }, async () => {
     const plan = { ...(await simulate(planOf('raft', null, 1), subjectOf(planOf('raft', null, 1)))).listed() };

@@ -58,7 +58,7 @@ async function expectExampleOfEach(needs: Record<string, string>, { settings, ..
 }
 
 describe('a campaign has an example of each of three bugs, in at most five classes', { timeout: 600_000 }, () => {
-  it('on a protocol', async () => {
+  it('on a protocol', { tags: ['exhaustive'] }, async () => {
     await expectExampleOfEach(
       { 'rare-syncs': 'kill', 'local-reads': 'only timing', 'wall-clock': 'clock' },
       onProtocol,
