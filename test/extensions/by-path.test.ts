@@ -73,14 +73,18 @@ describe('a user-defined workload', () => {
     expect(again.runs[0]?.hash).toBe(first?.hash);
   });
 
-  it('is run by the workers of a campaign, and by those of a kill matrix', { tags: ['long'] }, async () => {
-    const words = ['fuzz', tickets, '--workload', workload, '--jobs', '1', '--no-shrink', '--store', folder];
-    const right = await clew([...words, '--seeds', '1..3']);
-    expect([right.code, right.stderr]).toEqual([0, expect.not.stringContaining('clew:')]);
-    const matrix = await clew([...words, '--mutant', 'all', '--campaigns', '1', '--control', '1']);
-    expect(matrix.code).toBe(0);
-    expect(matrix.stdout).toContain('answers-early');
-  });
+  it(
+    'is run by the workers of a campaign, and by those of a kill matrix',
+    { tags: ['long', 'exhaustive'] },
+    async () => {
+      const words = ['fuzz', tickets, '--workload', workload, '--jobs', '1', '--no-shrink', '--store', folder];
+      const right = await clew([...words, '--seeds', '1..3']);
+      expect([right.code, right.stderr]).toEqual([0, expect.not.stringContaining('clew:')]);
+      const matrix = await clew([...words, '--mutant', 'all', '--campaigns', '1', '--control', '1']);
+      expect(matrix.code).toBe(0);
+      expect(matrix.stdout).toContain('answers-early');
+    },
+  );
 
   it('supplies the guarantee that scenarios check', async () => {
     const { transcript } = await scenario({ system: ticketSystem, promises: [takeTickets.promise] }, async (t) => {

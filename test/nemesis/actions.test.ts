@@ -57,7 +57,7 @@ it('each command is undone, also on a node that is dead, paused or without power
   expect(run?.verdicts['faults']).toMatchObject({ valid: true });
 });
 
-it('the listed plan of a campaign run with actions gives the same responses', async () => {
+it('the listed plan of a campaign run with actions gives the same responses', { tags: ['exhaustive'] }, async () => {
   const { system: definition, workload } = await loadSubject({ system, mutant: null, workload: null });
   const faults = await chooseFaults(['compact', 'compact-tool', 'upgrade', 'kill'], definition, workload);
   const kinds = new Set<string>();

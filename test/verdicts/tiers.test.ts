@@ -51,7 +51,7 @@ it(
   },
 );
 
-it('a campaign cuts the power of a role without clients', async () => {
+it('a campaign cuts the power of a role without clients', { tags: ['exhaustive'] }, async () => {
   const options = '--workload append --set bug=no-sync --faults power --seeds 1..5 --jobs 1 --no-shrink --fail-fast';
   const { code, stdout } = await run(`fuzz ${system} ${options}`);
   expect(stdout).toMatch(/not linearizable|lost/);

@@ -29,7 +29,7 @@ async function projectWithKnownBug(name: string) {
 
 it(
   'only changed programs need a build, and one that fails or is killed changes nothing',
-  { timeout: 600_000 },
+  { tags: ['exhaustive'], timeout: 600_000 },
   async () => {
     const { folder, commit, edit, night, file, snapshot } = await projectWithKnownBug('builds');
     commit('change nothing');

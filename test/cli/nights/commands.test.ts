@@ -101,22 +101,26 @@ it('another bug of a known class is new, once the earlier schedule passes', { ta
   expect(code).toBe(1);
 });
 
-it('a series names its commits as far as the clone has them, and never says "fixed"', async () => {
-  const { folder, commit, plant, runAlone, nights } = projectWith('series');
-  const night = 'test registers.clew.mjs --cluster sim --nights nights.json --runs 2 --time-limit 3 --faults none';
-  commit('a store');
-  expect((await runAlone(night)).code).toBe(0);
-  writeFileSync(join(folder, '.git/shallow'), `${commit('cache reads', { cachesReads: true })}\n`);
-  const second = await runAlone(night);
-  expect(second.stdout).toMatch(/new: linearizable.*it is shallow/s);
-  expect(second.code).toBe(1);
-  plant({});
-  expect(JSON.parse((await runAlone(`${night} --json`)).stdout)).toMatchObject({
-    exitCode: 0,
-    night: { isDirty: true, failures: [{ status: 'not seen' }] },
-  });
-  expect(nights().nights.map(({ firstSeed }) => firstSeed)).toEqual([1, 3, 5]);
-});
+it(
+  'a series names its commits as far as the clone has them, and never says "fixed"',
+  { tags: ['exhaustive'] },
+  async () => {
+    const { folder, commit, plant, runAlone, nights } = projectWith('series');
+    const night = 'test registers.clew.mjs --cluster sim --nights nights.json --runs 2 --time-limit 3 --faults none';
+    commit('a store');
+    expect((await runAlone(night)).code).toBe(0);
+    writeFileSync(join(folder, '.git/shallow'), `${commit('cache reads', { cachesReads: true })}\n`);
+    const second = await runAlone(night);
+    expect(second.stdout).toMatch(/new: linearizable.*it is shallow/s);
+    expect(second.code).toBe(1);
+    plant({});
+    expect(JSON.parse((await runAlone(`${night} --json`)).stdout)).toMatchObject({
+      exitCode: 0,
+      night: { isDirty: true, failures: [{ status: 'not seen' }] },
+    });
+    expect(nights().nights.map(({ firstSeed }) => firstSeed)).toEqual([1, 3, 5]);
+  },
+);
 
 it('the workflow fits the folder and the package manager of a project, or its lack of one', async () => {
   const repository = projectWith('repository');

@@ -67,41 +67,45 @@ describe.skipIf(!hasRedis)('a campaign on several machines', { tags: ['long'] },
     await farm.end();
   });
 
-  it('writes the same bytes as on one machine, even if a worker is killed midway', { timeout: 240_000 }, async () => {
-    // A module of the user's: workers get it from the queue.
-    const system = './examples/one-copy.ts';
-    const resolved = await resolveFuzz({
-      system,
-      mutant: 'answers-early',
-      seeds: '171..230',
-      nodes: 1,
-      jobs: 1,
-      shrink: false,
-    });
-    const alone = { ...resolved, directory: await newDirectory(), earlier: null };
-    const expected = await runCampaign(alone, () => undefined, quiet);
-    expect(expected.record.failed).toBeGreaterThan(0);
+  it(
+    'writes the same bytes as on one machine, even if a worker is killed midway',
+    { tags: ['exhaustive'], timeout: 240_000 },
+    async () => {
+      // A module of the user's: workers get it from the queue.
+      const system = './examples/one-copy.ts';
+      const resolved = await resolveFuzz({
+        system,
+        mutant: 'answers-early',
+        seeds: '171..230',
+        nodes: 1,
+        jobs: 1,
+        shrink: false,
+      });
+      const alone = { ...resolved, directory: await newDirectory(), earlier: null };
+      const expected = await runCampaign(alone, () => undefined, quiet);
+      expect(expected.record.failed).toBeGreaterThan(0);
 
-    startWorkers(3);
-    const shared = { ...alone, directory: await newDirectory() };
-    const connection = await connect(parseQueue(redis.url), () => undefined);
-    const farm = await openFarm(connection, shared.directory, resolved.asked);
-    let killed: ChildProcess | undefined;
-    const killOne = (progress: CampaignProgress): void => {
-      if (progress.kind !== 'runs' || killed !== undefined) return;
-      // One that has sent something has got its next task.
-      const [name = ''] = progress.farm?.machines.map((machine) => machine.name) ?? [];
-      killed = workers.find(({ pid = 0 }) => name.endsWith(`-${pid}`));
-      killed?.kill('SIGKILL');
-    };
-    const { timing, isComplete } = await runCampaign({ ...shared, farm }, killOne, quiet);
-    expect(isComplete).toBe(true);
-    expect(killed?.signalCode ?? (await once(killed as ChildProcess, 'exit'))).toBe('SIGKILL');
-    expect(await results(shared.directory)).toBe(await results(alone.directory));
-    expect(timing.farm?.machines.reduce((sum, { takenOver }) => sum + takenOver, 0)).toBeGreaterThan(0);
-    expect(timing.farm).toMatchObject({ differing: [], canaries: { runs: 1, failed: 1 } });
-    expect(timing.farm?.compared).toBeGreaterThan(0);
-  });
+      startWorkers(3);
+      const shared = { ...alone, directory: await newDirectory() };
+      const connection = await connect(parseQueue(redis.url), () => undefined);
+      const farm = await openFarm(connection, shared.directory, resolved.asked);
+      let killed: ChildProcess | undefined;
+      const killOne = (progress: CampaignProgress): void => {
+        if (progress.kind !== 'runs' || killed !== undefined) return;
+        // One that has sent something has got its next task.
+        const [name = ''] = progress.farm?.machines.map((machine) => machine.name) ?? [];
+        killed = workers.find(({ pid = 0 }) => name.endsWith(`-${pid}`));
+        killed?.kill('SIGKILL');
+      };
+      const { timing, isComplete } = await runCampaign({ ...shared, farm }, killOne, quiet);
+      expect(isComplete).toBe(true);
+      expect(killed?.signalCode ?? (await once(killed as ChildProcess, 'exit'))).toBe('SIGKILL');
+      expect(await results(shared.directory)).toBe(await results(alone.directory));
+      expect(timing.farm?.machines.reduce((sum, { takenOver }) => sum + takenOver, 0)).toBeGreaterThan(0);
+      expect(timing.farm).toMatchObject({ differing: [], canaries: { runs: 1, failed: 1 } });
+      expect(timing.farm?.compared).toBeGreaterThan(0);
+    },
+  );
 
   it(
     'sends the scripts and packages of services, which run as they do locally',

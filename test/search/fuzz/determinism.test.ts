@@ -5,7 +5,7 @@ import { runTwice } from '../../../src/search/fuzz/execute/determinism.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { mixedPlanOf, planOf, subjectOf, systemNamed } from './plans.ts';
 
-it('two runs of one plan are identical', async () => {
+it('two runs of one plan are identical', { tags: ['exhaustive'] }, async () => {
   for (const seed of [1, 2, 3]) {
     const plan = planOf('raft', null, seed);
     expect((await runTwice(plan, subjectOf(plan))).divergence).toBeNull();

@@ -9,7 +9,7 @@ import { module, system } from '../os/store/with-store.ts';
 
 it(
   "removing one client's operations leaves the results of the others unchanged, to the microsecond",
-  { tags: ['long'] },
+  { tags: ['long', 'exhaustive'] },
   async () => {
     const plan = drawPlan(drawSetup({ systemArgument: module, system: normalize(system), mutant: null, nodes: 3 }, 1));
     const subject = await subjectOf(plan);
