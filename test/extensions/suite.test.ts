@@ -44,6 +44,23 @@ describe('a workload of defineWorkload', () => {
     expect(outcome.checks).toContainEqual(expect.objectContaining({ name: 'final-restart', status: 'passed' }));
   });
 
+  it.each([
+    ['its own client', 'client: () => ({ read: async () => [], add: async () => undefined }),'],
+    ["the definition's client", ''],
+  ])('is not taken for a set whose replicas can be compared, with %s', async (_, client) => {
+    const workload = moduleWith(`import { defineWorkload, mix, read, repeat, update } from 'clew/workload';
+      export const workload = defineWorkload({
+        name: 'local',
+        operations: { read: read(), add: update() },
+        ${client}
+        generator: ({ call }) => mix([repeat(call.read({ key: 'k' })), (_, input) => call.add({ key: 'k', input })]),
+        checkers: { any: () => [] },
+      });`);
+    const { outcome } = await run(workload, 'none', { nodes: 2, faults: ['none'], timeLimitS: 2 });
+    expect(outcome.failures).toEqual([]);
+    expect(outcome.checks.map(({ name }) => name)).not.toContain('replicas-agree');
+  });
+
   it('finds a bug with its own checker', async () => {
     const { verdict, reason } = await run('offsets', 'forgets');
     expect([verdict, reason]).toEqual(['invalid', expect.stringContaining('an offset repeats')]);

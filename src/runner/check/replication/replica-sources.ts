@@ -6,6 +6,8 @@ import { roleOf } from '../../../../systems/roles.ts';
 import { NoAnswer } from '../../../cluster/cluster.ts';
 import { canonical, fieldsOf, isList, listOf, type Json } from '../../../core/json.ts';
 import { replicaProbes } from '../../../cluster/protocol-host/replica-probes.ts';
+import { isUndeclared, isUsersWorkload } from '../../../workloads/declared.ts';
+import type { Workload } from '../../../workloads/workload.ts';
 import { isClaimed } from '../../resolve/claims.ts';
 import type { Run } from '../../execute/run.ts';
 import { positionsIn } from './positions.ts';
@@ -77,10 +79,19 @@ function digests({ cluster, subject: { system } }: Run): ReplicaSource {
   };
 }
 
+/** Whether `read` is the method of the definition's client, with its usual meaning. A user's declared operation may have any. */
+function hasPlainRead(workload: Workload): boolean {
+  if (workload.ownClient?.operations.includes('read') === true) return false;
+  return (
+    !isUsersWorkload(workload) || isUndeclared(workload) || (workload.extended ?? workload.operatesOn) !== undefined
+  );
+}
+
 /** These reads stay out of the history: a follower's own copy may be stale without breaking linearizability. */
-function reads({ cluster, plan, notes, ending, subject: { system } }: Run, keysMax: number): ReplicaSource {
+function reads({ cluster, plan, notes, ending, subject: { system, workload } }: Run, keysMax: number): ReplicaSource {
   const used = new Set(notes.log.history.callColumns().names);
-  const keys = used.has('read') && [...used].every((f) => plainOperations.has(f)) ? [...notes.watched.keys] : [];
+  const isPlain = hasPlainRead(workload) && used.has('read') && [...used].every((f) => plainOperations.has(f));
+  const keys = isPlain ? [...notes.watched.keys] : [];
   // Without `final` or the claim, a follower may well refuse to read.
   const mustAnswer = isClaimed(system, 'replicas-agree') || cluster.clients?.methods.has('final') === true;
   const normalized = (value: Json): Json => {
