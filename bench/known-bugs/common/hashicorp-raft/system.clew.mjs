@@ -15,7 +15,8 @@ export const system = defineSystem({
   }),
   client(own) {
     // A client is replaced after an error. With one fixed order, each new one would stop at the same dead node.
-    const nodes = Math.random() < 0.5 ? own.nodes : own.nodes.toReversed();
+    const ranked = own.nodes.map((node) => ({ node, rank: Math.random() }));
+    const nodes = ranked.toSorted((a, b) => a.rank - b.rank).map(({ node }) => node);
     let at = nodes.findIndex(({ name }) => name === own.name);
     async function requestAtLeader(...words) {
       for (const last = at + nodes.length; at < last; at++) {

@@ -20,7 +20,8 @@ export const lists = {
   everyNodeRecovers: true,
   client(own) {
     // A client is replaced after an error. With one fixed order, each new one would stop at the same dead node.
-    const nodes = Math.random() < 0.5 ? own.nodes : own.nodes.toReversed();
+    const ranked = own.nodes.map((node) => ({ node, rank: Math.random() }));
+    const nodes = ranked.toSorted((a, b) => a.rank - b.rank).map(({ node }) => node);
     let at = nodes.findIndex(({ name }) => name === own.name);
     async function requestAtAnyNode(...words) {
       let refusal;
