@@ -44,16 +44,11 @@ async function holdBackFollowers(stage: Stage, followers: readonly NodeId[]): Pr
   };
 }
 
-/** Concurrent updates cost less each. A command after them, such as a snapshot, saves those up to a threshold. */
+/** A command after the updates, such as a snapshot, saves those up to a threshold. */
 async function advance(stage: Stage, majority: readonly NodeId[]): Promise<void> {
   const { view, load, faults, random } = stage;
-  const { burst, missedUpdates } = minorityOdds;
   const node = view.leaders().find((one) => majority.includes(one)) ?? random.pick(majority);
-  const count = Math.round(logUniform(stage, missedUpdates));
-  if (load.kind === 'steady') await load.write([node], count);
-  else
-    for (let left = count; left > 0; left -= burst)
-      await load.burst('update', node, Math.min(left, burst), durationsMs.call);
+  await load.write([node], Math.round(logUniform(stage, minorityOdds.missedUpdates)));
   const commands = faults.commands('one');
   if (commands.length > 0 && chance(stage, minorityOdds.command)) await runCommand(stage, node, random.pick(commands));
 }

@@ -7,8 +7,8 @@ import type { NodeId } from '../../systems/protocol.ts';
 import type { Release } from '../fault.ts';
 import { majorityOf } from '../topology.ts';
 import { electionCalls, writeUncommitted } from './failovers.ts';
-import { interrupt } from './interruptions.ts';
-import { durationsMs, electionOdds, updateCounts } from './odds.ts';
+import { interrupt, type Activity } from './interruptions.ts';
+import { durationsMs, electionOdds, updateCounts, type Removal } from './odds.ts';
 import { hasSites, type Stage } from './stage.ts';
 import {
   chance,
@@ -39,10 +39,10 @@ export function callsOfWinner(nodes: number): Target['matches'] {
 }
 
 /** The followers may not know that the last updates are committed, and the leader may have more. */
-async function removeLeader(stage: Stage, leader: NodeId): Promise<Release> {
+async function removeLeader(stage: Stage, how: Removal, leader: NodeId): Promise<Release> {
   const { load, random } = stage;
   await load.burst('update', leader, 1 + random.int(updateCounts.racing), random.pick(electionOdds.lastUpdatesMs));
-  const bringBack = await remove(stage, 'any', [leader]);
+  const bringBack = await remove(stage, how, [leader]);
   if (chance(stage, electionOdds.uncommitted)) await writeUncommitted(stage, leader);
   return bringBack;
 }
@@ -53,18 +53,18 @@ interface Recognizer {
   readonly byStatus: () => () => NodeId | undefined;
 }
 
-async function interruptFailovers(stage: Stage, name: 'election' | 'newLeader', recognizer: Recognizer): Promise<void> {
-  const { view, wait } = stage;
+function failovers(stage: Stage, name: 'election' | 'newLeader', how: Removal, recognizer: Recognizer): Activity {
+  const { view, wait, random } = stage;
   let absent = { node: leaderOf(stage), bringBack: noRelease };
   let latest = absent.node;
   /** The node that was interrupted last stays out, and the one before it returns. */
   const causeElection = async (endFault: Release | null): Promise<void> => {
     const { node, bringBack } = absent;
-    absent = { node: latest, bringBack: endFault ?? (await removeLeader(stage, latest)) };
+    absent = { node: latest, bringBack: endFault ?? (await removeLeader(stage, how, latest)) };
     await bringBack();
     if (endFault !== null && node !== latest) await stage.untilListens(node);
   };
-  await interrupt(stage, {
+  return {
     name,
     async bringBackLeader() {
       await absent.bringBack();
@@ -74,7 +74,9 @@ async function interruptFailovers(stage: Stage, name: 'election' | 'newLeader', 
       await causeElection(endFault);
       if (!hasSites(stage)) {
         const find = recognizer.byStatus();
-        await wait.until(() => find() !== undefined, wait.electionMs());
+        // If no status shows elections, a random moment of the failover has to do.
+        const limitMs = view.hasLeaders ? wait.electionMs() : wait.failoverMs() * (0.5 + random.next());
+        await wait.until(() => find() !== undefined, limitMs);
         latest = find() ?? latest;
         return { node: find() ?? null, release: noRelease };
       }
@@ -89,13 +91,13 @@ async function interruptFailovers(stage: Stage, name: 'election' | 'newLeader', 
       latest = held.node ?? latest;
       return held;
     },
-  });
+  };
 }
 
-export async function interruptedElection(stage: Stage): Promise<void> {
+async function elections(stage: Stage, how: Removal): Promise<Activity> {
   const { view } = stage;
   const isOfElection = hasSites(stage) ? await electionCalls(stage, othersThan(stage, leaderOf(stage))) : null;
-  await interruptFailovers(stage, 'election', {
+  return failovers(stage, 'election', how, {
     bySites() {
       let hasBegun = false;
       let left = Math.floor(
@@ -110,12 +112,27 @@ export async function interruptedElection(stage: Stage): Promise<void> {
   });
 }
 
+export async function interruptedElection(stage: Stage): Promise<void> {
+  await interrupt(stage, await elections(stage, 'any'));
+}
+
+/** The one interruption that a short test has time for: a node restarts when it may have voted and not stored that. */
+export async function crashInElection(stage: Stage): Promise<void> {
+  const voters = othersThan(stage, leaderOf(stage));
+  const { enter } = await elections(stage, 'crash');
+  const { node, release } = await enter('node', null);
+  const restart = await remove(stage, 'crash', [node ?? stage.random.pick(voters)]);
+  await release();
+  await restart();
+  await stage.load.untilServed(voters);
+}
+
 export async function interruptedNewLeader(stage: Stage): Promise<void> {
   const { view, faults, wait, random } = stage;
   // Otherwise the first commit is over before a status shows the leader.
   if (!hasSites(stage) && faults.allows('slowSync'))
     await slowDisks(stage, view.nodes, () => Math.ceil(wait.failoverMs() / 10));
-  await interruptFailovers(stage, 'newLeader', {
+  const newLeaders = failovers(stage, 'newLeader', 'any', {
     bySites() {
       const isOfWinner = callsOfWinner(view.nodes.length);
       let left: number = random.pick(electionOdds.callsOfWinner);
@@ -123,4 +140,5 @@ export async function interruptedNewLeader(stage: Stage): Promise<void> {
     },
     byStatus: () => view.watchSuccessor([]),
   });
+  await interrupt(stage, newLeaders);
 }

@@ -212,20 +212,6 @@ export async function electionCalls({ sites, wait }: SiteStage, followers: reado
     followers.includes(node) && (kind === 'message' || kind === 'sync') && !usual.has(name);
 }
 
-/** A node crashes as soon as its status shows the election, when it may have voted and not stored that. */
-export async function crashInElection(stage: Stage): Promise<void> {
-  const { view, load, wait, random } = stage;
-  const leader = leaderOf(stage);
-  const voters = othersThan(stage, leader);
-  const before = voters.map((node) => view.statusOf(node));
-  const involved = () => voters.find((node, i) => view.statusOf(node) !== before[i]);
-  await remove(stage, 'crash', [leader]);
-  await wait.until(() => involved() !== undefined, wait.failoverMs() * (0.5 + random.next()));
-  const restart = await remove(stage, 'crash', [involved() ?? random.pick(voters)]);
-  await restart();
-  await load.untilServed(voters);
-}
-
 /**
  * Two majorities in a row elect a leader. The nodes that they share crash in between, when they have voted and have no
  * entry of the winner yet. Only their record of that vote keeps the second leader out of the same term.

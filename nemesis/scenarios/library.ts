@@ -12,7 +12,7 @@ import { laggingReplicas } from './lagging-replicas.ts';
 import { movingSessions, writesOnBothSides } from './leaderless.ts';
 import { connectedMinority } from './connected-minority.ts';
 import { crashBetweenRenames, powerOutage, crashesInSyncs, interruptedSnapshot } from './durability.ts';
-import { interruptedElection, interruptedNewLeader } from './elections.ts';
+import { crashInElection, interruptedElection, interruptedNewLeader } from './elections.ts';
 import { storm } from './storm.ts';
 import * as failovers from './failovers.ts';
 import * as maintenance from './maintenance.ts';
@@ -101,7 +101,7 @@ export const scenarios = {
   bareMajority: { run: failovers.bareMajority, needs: ['remove'], minNodes: 2 },
   mixedMajority: { run: failovers.mixedMajority, needs: ['remove', 'mixedVersions'], minNodes: 3 },
   laggardLeads: { run: failovers.laggardLeads, needs: ['remove'], minNodes: 3 },
-  crashInElection: { run: failovers.crashInElection, needs: ['crash'], minNodes: 3 },
+  crashInElection: { run: crashInElection, needs: ['crash'], minNodes: 3 },
   sharedVoter: { run: failovers.sharedVoter, needs: ['crash', 'partition'], minNodes: 3 },
   crashInRecovery: { run: failovers.crashInRecovery, needs: ['crash'], minNodes: 2 },
   lateMessages: { run: failovers.lateMessages, needs: ['pause', 'clog'], minNodes: 3 },

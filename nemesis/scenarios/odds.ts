@@ -155,7 +155,6 @@ export const minorityOdds = {
   /** Each round has some updates, and perhaps a command. */
   rounds: 2,
   missedUpdates: { least: 1, most: 64 },
-  burst: 8,
   command: 0.4,
   dropsBacklog: 0.6,
   /** A returning node stalls at one of its first `fileOperations`, for a multiple of a failover's duration. */
