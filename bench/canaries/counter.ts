@@ -1,5 +1,5 @@
 /**
- * Records the hits of probes. Each thread of a campaign preloads it as `counter.ts?hits=FILE&checkout=URL`. It extends two modules of
+ * Records the hits of probes. Each thread of a campaign preloads it as `counter.ts?hits=FILE&checkout=URL&costs=URL`. It extends two modules of
  * the simulator as they are loaded, so it works with any checkout from 0.6.0 on, and the search has no way to read a hit.
  */
 
@@ -8,11 +8,13 @@ import { registerHooks } from 'node:module';
 import type { Syscall } from '../../src/sim/linux/kernel.ts';
 import type { makeSimulation } from '../../src/sim/programs/simulation.ts';
 import { extendModules } from '../lib/extend-modules.ts';
-import { probePathPrefix, type Hit } from './canary.ts';
+import type * as Costs from '../shares/counter.ts';
+import { probeId, probePathPrefix, type Hit } from './canary.ts';
 
 const parameters = new URL(import.meta.url).searchParams;
 const hitsFile = parameters.get('hits') ?? '';
 const checkout = parameters.get('checkout') ?? '';
+const { noteFind } = (await import(parameters.get('costs') ?? '')) as typeof Costs;
 const accessNumber = 21;
 const ENOENT = -2;
 
@@ -31,8 +33,10 @@ export function interceptProbes(access: { handler: Syscall }): void {
     const path = thread.memory.readString(args[0]);
     if (!path.startsWith(probePathPrefix)) return original(thread, ...args);
     const hit: Hit = { probe: path.slice(probePathPrefix.length), seed: run.seed };
-    if (!run.probes.has(hit.probe)) appendFileSync(hitsFile, `${JSON.stringify(hit)}\n`);
+    if (run.probes.has(hit.probe)) return ENOENT;
     run.probes.add(hit.probe);
+    appendFileSync(hitsFile, `${JSON.stringify(hit)}\n`);
+    if (hit.probe.startsWith(probeId({ name: '' }, 'triggered'))) noteFind('canary', hit.probe);
     return ENOENT;
   };
 }

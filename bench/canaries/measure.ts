@@ -14,6 +14,7 @@ import { filesOf, foldersOf, type Case, type Failure } from '../known-bugs/cases
 import type { Patch } from '../known-bugs/registries.ts';
 import { importFrom } from '../lib/checkout.ts';
 import { sum } from '../lib/statistics.ts';
+import { costCounter } from '../shares/costs.ts';
 import type { Hit } from './canary.ts';
 
 /** What decides a measurement, apart from a budget of CPU time. */
@@ -110,9 +111,13 @@ export async function measure(key: CampaignKey, options: MeasureOptions, signal:
   let { budgetSeconds } = options;
   const store = folderOf(results, key);
   const hitsFile = join(store, 'hits.jsonl');
-  const parameters = new URLSearchParams({ hits: hitsFile, checkout: pathToFileURL(checkout).href });
-  const preload = new URL(`counter.ts?${parameters.toString()}`, import.meta.url).href;
-  const campaign = { checkout, project, store, preload, flags: key.flags, firstSeed: key.firstSeed, runs: key.runs };
+  const parameters = new URLSearchParams({
+    hits: hitsFile,
+    checkout: pathToFileURL(checkout).href,
+    costs: costCounter(store),
+  });
+  const preloads = [new URL(`counter.ts?${parameters.toString()}`, import.meta.url).href];
+  const campaign = { checkout, project, store, preloads, flags: key.flags, firstSeed: key.firstSeed, runs: key.runs };
   const hits: TimedHit[] = [];
   const runs: (TimedRun & { readonly plays: SeedResult['plays'] })[] = [];
   const output = await watchCampaign(campaign, signal, (finished, cpuSeconds) => {

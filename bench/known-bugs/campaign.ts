@@ -51,8 +51,8 @@ export interface CampaignOptions {
   readonly firstRunSeconds?: number;
   /** Further arguments of `clew fuzz`. */
   readonly flags?: readonly string[];
-  /** The URL of a module that each thread of Clew loads first. */
-  readonly preload?: string;
+  /** The URLs of modules that each thread of Clew loads first. */
+  readonly preloads?: readonly string[];
 }
 
 type Run = Pick<SeedResult, 'seed' | 'failures' | 'unknown'>;
@@ -175,12 +175,12 @@ export async function watchCampaign(
   signal: AbortSignal,
   shouldContinue: (runs: readonly SeedResult[], cpuSeconds: number) => boolean,
 ): Promise<string | null> {
-  const { checkout, project, store, preload } = options;
+  const { checkout, project, store, preloads = [] } = options;
   await rm(store, { recursive: true, force: true });
   await mkdir(store, { recursive: true });
   const flags = ['--jobs', '1', '--no-shrink', ...seedFlags(options), '--store', store, ...(options.flags ?? [])];
   const log = { file: join(store, 'output.txt'), append: true };
-  const imports = preload === undefined ? [] : ['--import', preload];
+  const imports = preloads.flatMap((url) => ['--import', url]);
   const child = execa(process.execPath, [...imports, clew(checkout), 'fuzz', definitionIn(project), ...flags], {
     cwd: project,
     stdin: 'ignore',

@@ -24,7 +24,7 @@ async function measureRate(checkout: string, firstSeed: number, { definition, se
     const log = join(store, 'scenarios.jsonl');
     const preload = new URL(`scenario-counter.ts?log=${encodeURIComponent(log)}`, import.meta.url).href;
     let last = { names: [] as string[], runs: 0, failed: 0, cpuSeconds: 0 };
-    const campaign = { checkout, project, store, firstSeed, preload };
+    const campaign = { checkout, project, store, firstSeed, preloads: [preload] };
     const output = await watchCampaign(campaign, new AbortController().signal, (runs, cpuSeconds) => {
       const failed = runs.filter(({ failures }) => failures.length > 0).length;
       last = { names: jsonLines<string>(log), runs: runs.length, failed, cpuSeconds };
