@@ -117,7 +117,15 @@ export async function measure(key: CampaignKey, options: MeasureOptions, signal:
     costs: costCounter(store),
   });
   const preloads = [new URL(`counter.ts?${parameters.toString()}`, import.meta.url).href];
-  const campaign = { checkout, project, store, preloads, flags: key.flags, firstSeed: key.firstSeed, runs: key.runs };
+  const campaign = {
+    checkout,
+    project,
+    store,
+    preloads,
+    flags: key.flags,
+    firstSeed: key.firstSeed,
+    budgetRuns: key.runs,
+  };
   const hits: TimedHit[] = [];
   const runs: (TimedRun & { readonly plays: SeedResult['plays'] })[] = [];
   const output = await watchCampaign(campaign, signal, (finished, cpuSeconds) => {

@@ -13,7 +13,8 @@ import { readCases, selectCases, type Case } from '../known-bugs/cases.ts';
 import { stored, verdictOf, type Result } from '../known-bugs/results.ts';
 import { escaped, resultTable } from '../known-bugs/tables.ts';
 import { markdown } from '../lib/format.ts';
-import type { Target } from '../mutants/search.ts';
+import { sum } from '../lib/statistics.ts';
+import type { Search, Target } from '../mutants/search.ts';
 import { runBenchmark, runClew, type Question } from './question.ts';
 
 /** Develop the search with other seeds. */
@@ -47,8 +48,11 @@ export function sampleOf<Named extends Pick<Case, 'name'>>(cases: readonly Named
   return sorted.slice(0, Math.round(cases.length / 3));
 }
 
-function publishedBugs(groups: readonly Case['group'][], seconds: number): Question {
-  const fixedSeconds = 10;
+/** Campaigns get numbers of runs, so that a count does not depend on the processor. Their time is stated beside it. */
+const describeCost = (campaigns: readonly Pick<Search, 'runs' | 'cpuSeconds'>[]): string =>
+  `Together they made ${count(sum(campaigns.map(({ runs }) => runs)), 'run')} in ${Math.round(sum(campaigns.map(({ cpuSeconds }) => cpuSeconds)))} s of CPU time.`;
+
+function publishedBugs(groups: readonly Case['group'][], runs: number, fixedRuns: number): Question {
   const all = selectCases(readCases(join(packageRoot, 'bench/known-bugs')), groups).filter(
     ({ faults }) => faults === undefined,
   );
@@ -59,12 +63,12 @@ function publishedBugs(groups: readonly Case['group'][], seconds: number): Quest
     page: 'track-record.md',
     method:
       `The sample is a third of the ${all.length} cases that need no faults on request: the first ${sample.length} in the order of the SHA-256 of their names. ` +
-      `A campaign starts at seed ${firstSeed}, and gets ${seconds} s of CPU time on the version with the bug, which is a third of the benchmark's default. ` +
-      `On the fixed version it repeats the failing seed, and goes on until it has used ${fixedSeconds} s. ` +
+      `A campaign starts at seed ${firstSeed}, and ends when it has shown the bug or made ${runs} runs. Its CPU time includes Clew's start and the servers. ` +
+      `The fixed version gets ${count(fixedRuns, 'run')}, beginning with the failing seed. ` +
       `A case whose symptom can't tell its bug from another is not run, and counts as a miss; the sample has ${sample.length - names.length}.`,
     prepare: ({ folder }) => runBenchmark(['known-bugs', ...names, '--start-only', '--results', folder]),
     async measure({ folder, isTrial }) {
-      const budgets = ['--budget', isTrial ? 10 : seconds, '--fixed-budget', isTrial ? 1 : fixedSeconds];
+      const budgets = ['--runs', isTrial ? 2 : runs, '--fixed-runs', isTrial ? 1 : fixedRuns];
       const options = [...budgets, '--first-seed', isTrial ? 1 : firstSeed, '--set-aside', '--results', folder];
       const results = await twoAtATime(isTrial ? names.slice(0, 1) : names, async (name) => {
         // The exit code is also 1 if no run had a verdict, which counts as a miss.
@@ -76,38 +80,38 @@ function publishedBugs(groups: readonly Case['group'][], seconds: number): Quest
       });
       const found = results.filter((result) => verdictOf(result) === 'found').length;
       return {
-        result: `**Campaigns found ${found} of ${count(sample.length, 'bug')}.**`,
+        result: `**Campaigns found ${found} of ${count(sample.length, 'bug')}, with up to ${runs} runs each.** ${describeCost(results.flatMap(({ bad }) => bad ?? []))}`,
         details: resultTable(sample, new Map(results.map((result) => [result.name, result]))),
       };
     },
   };
 }
 
-export const libraries = publishedBugs(['node', 'go'], 40);
-export const replicated = publishedBugs(['replicated'], 100);
+export const libraries = publishedBugs(['node', 'go'], 30, 3);
+export const replicated = publishedBugs(['replicated'], 15, 1);
 
-const mutantSeconds = 2;
+const mutantRuns = 10;
 
 export const plantedBugs: Question = {
   page: 'track-record.md',
-  method: `Each mutant of each protocol gets one campaign from seed ${firstSeed}. It counts as found if a run fails within ${mutantSeconds} s of CPU time of the simulating thread, without Clew's start.`,
+  method: `Each mutant of each protocol gets one campaign from seed ${firstSeed}. It counts as found if one of the first ${mutantRuns} runs fails. The CPU time is that of the simulating thread, without Clew's start.`,
   async measure({ folder, isTrial }) {
-    const options = ['--seconds', mutantSeconds, '--first-seeds', isTrial ? 1 : firstSeed, '--cache', folder, '--json'];
+    const options = ['--runs', mutantRuns, '--first-seeds', isTrial ? 1 : firstSeed, '--cache', folder, '--json'];
     const systems = await twoAtATime(isTrial ? correctSystems.slice(0, 1) : correctSystems, async (system) => {
       const output = await runBenchmark(['mutants', '--systems', system.name, ...options]);
-      const [[found]] = JSON.parse(output) as [[readonly Target[]]];
-      const missed = system.mutants.filter(({ name }) => !found.some(({ mutant }) => mutant === name));
-      return { system, found, missed };
+      const [[searches]] = JSON.parse(output) as [[readonly (Target & Search)[]]];
+      return { name: system.name, searches, missed: searches.filter(({ isFound }) => !isFound) };
     });
-    const total = systems.flatMap(({ system }) => system.mutants).length;
-    const rows = systems.map(({ system, found, missed }) => [
-      system.name,
-      `${found.length} of ${system.mutants.length}`,
-      missed.map(({ name }) => name).join(', '),
+    const all = systems.flatMap(({ searches }) => searches);
+    const rows = systems.map(({ name, searches, missed }) => [
+      name,
+      `${searches.length - missed.length} of ${searches.length}`,
+      `${Math.round(sum(searches.map(({ cpuSeconds }) => cpuSeconds)))} s`,
+      missed.map(({ mutant }) => mutant).join(', '),
     ]);
     return {
-      result: `**Campaigns found ${systems.flatMap(({ found }) => found).length} of ${count(total, 'mutant')}.**`,
-      details: markdown({ columns: ['system', 'found', 'missed'], rows }),
+      result: `**Campaigns found ${all.filter(({ isFound }) => isFound).length} of ${count(all.length, 'mutant')}, with up to ${mutantRuns} runs each.** ${describeCost(all)}`,
+      details: markdown({ columns: ['system', 'found', 'CPU time', 'missed'], rows }),
     };
   },
 };

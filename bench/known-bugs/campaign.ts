@@ -21,8 +21,13 @@ export interface Findings {
   readonly others: readonly (Failure & { readonly seed: number; readonly runs: number })[];
 }
 
-export interface Outcome extends Findings {
+/** A campaign ends when it has used either. */
+export interface Budget {
   readonly budgetSeconds: number;
+  readonly budgetRuns?: number | undefined;
+}
+
+export interface Outcome extends Findings, Budget {
   readonly cpuSeconds: number;
   /** The end of Clew's output, if it stopped before it had finished a run. */
   readonly error?: string;
@@ -36,17 +41,14 @@ export interface Shrunk extends Pick<Outcome, 'runs' | 'cpuSeconds'> {
   readonly isMinimal: boolean;
 }
 
-export interface CampaignOptions {
+export interface CampaignOptions extends Budget {
   readonly checkout: string;
   readonly project: string;
   /** Receives the campaign's files and Clew's output. */
   readonly store: string;
-  readonly budgetSeconds: number;
   readonly firstSeed: number;
   /** The first seed of an earlier campaign that this one continues. */
   readonly openingSeed?: number;
-  /** The campaign ends by itself after this many runs. */
-  readonly runs?: number | undefined;
   /** The first run may take until this much CPU time is used, if that is more than the budget. */
   readonly firstRunSeconds?: number;
   /** Further arguments of `clew fuzz`. */
@@ -139,13 +141,15 @@ export async function runSharedCampaign(
   options: CampaignOptions,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<Case, Outcome>> {
-  const { budgetSeconds, firstRunSeconds = 0 } = options;
+  const { budgetSeconds, budgetRuns, firstRunSeconds = 0 } = options;
   const { faults } = cases[0] ?? {};
   const flags = [...(faults === undefined ? [] : ['--faults', faults.join()]), ...(options.flags ?? [])];
   const outcomes = new Map<Case, Outcome>();
   const open = (): readonly Case[] => cases.filter((one) => !outcomes.get(one)?.bug);
   const error = await watchCampaign({ ...options, flags }, signal, (runs, cpuSeconds) => {
-    for (const one of open()) outcomes.set(one, { ...findingsOf(one, runs), budgetSeconds, cpuSeconds });
+    for (const one of open()) outcomes.set(one, { ...findingsOf(one, runs), budgetSeconds, budgetRuns, cpuSeconds });
+    // After its last run, a campaign would spend minutes on the reports of its failures.
+    if (runs.length === budgetRuns) return false;
     return open().length > 0 && cpuSeconds < Math.max(budgetSeconds, runs.length === 0 ? firstRunSeconds : 0);
   });
   if (error === null) return outcomes;
@@ -156,12 +160,12 @@ export async function runSharedCampaign(
 export function seedFlags({
   firstSeed,
   openingSeed = firstSeed,
-  runs = seeds + 1,
-}: Pick<CampaignOptions, 'firstSeed' | 'openingSeed' | 'runs'>): string[] {
+  budgetRuns = seeds + 1,
+}: Pick<CampaignOptions, 'firstSeed' | 'openingSeed' | 'budgetRuns'>): string[] {
   const shards = firstSeed - openingSeed + 1;
   return [
     '--seeds',
-    `${openingSeed}..${firstSeed + (runs - 1) * shards}`,
+    `${openingSeed}..${firstSeed + (budgetRuns - 1) * shards}`,
     ...(shards > 1 ? ['--shard', `${shards}/${shards}`] : []),
   ];
 }

@@ -1,7 +1,7 @@
 /** The result of measuring a case, and its verdict. */
 
 import { count } from '../../src/history/format.ts';
-import type { Outcome, Shrunk } from './campaign.ts';
+import type { Budget, Outcome, Shrunk } from './campaign.ts';
 
 /** A line of `results.jsonl`. A later line for a case replaces an earlier one. */
 export interface Result {
@@ -25,7 +25,7 @@ export interface Result {
 /** What the tables need of a campaign. */
 export interface CampaignSummary extends Pick<
   Outcome,
-  'budgetSeconds' | 'cpuSeconds' | 'runs' | 'undecided' | 'error'
+  'budgetSeconds' | 'budgetRuns' | 'cpuSeconds' | 'runs' | 'undecided' | 'error'
 > {
   readonly bug: { readonly seed?: number } | null;
   readonly others: readonly { readonly failure: string; readonly runs: number }[];
@@ -52,6 +52,15 @@ export function stored({ bad, fixed, shrunk, ...rest }: Result): StoredResult {
     ...(fixed && { fixed: summary(fixed) }),
     ...(shrunk !== undefined && { shrunk: shrunk && { ...shrunk, faults: shrunk.faults.length } }),
   };
+}
+
+/** Whether a stored campaign can stand for one with this budget. One with a smaller budget does if it has shown the bug. */
+export function answers(outcome: CampaignSummary, { budgetSeconds, budgetRuns }: Budget): boolean {
+  if (budgetRuns !== undefined) return outcome.bug === null ? outcome.runs >= budgetRuns : outcome.runs <= budgetRuns;
+  return (
+    outcome.bug !== null ||
+    (outcome.budgetRuns === undefined ? outcome.budgetSeconds : outcome.cpuSeconds) >= budgetSeconds
+  );
 }
 
 export type Verdict = 'found' | 'missed' | 'does not run' | 'also in the fixed version' | 'fixed version not checked';

@@ -4,17 +4,19 @@ import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { appendFile, cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { Command, InvalidArgumentError } from 'commander';
-import { seedList } from '../lib/sides.ts';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { positiveInteger, seedList } from '../lib/sides.ts';
 import { execa } from 'execa';
 import { messageOf } from '../../src/core/errors.ts';
 import { originOf } from '../lib/origin.ts';
+import { costCounter } from '../shares/costs.ts';
 import {
   jsonLines,
   profileOfSeed,
   runSharedCampaign,
   shortRun,
   shrinkFailure,
+  type Budget,
   type CampaignOptions,
   type Outcome,
 } from './campaign.ts';
@@ -22,7 +24,7 @@ import { haveSameCampaign, isTraced, readCases, selectCases, whySkipped, type Ca
 import { defaultCache, install } from './install.ts';
 import { searchByFaults, type Campaigns } from './minimal-faults.ts';
 import type { Side } from './registries.ts';
-import { resultLine, stored, verdictOf, type Result } from './results.ts';
+import { answers, resultLine, stored, verdictOf, type Result } from './results.ts';
 import { profileTable, resultTable, sectionOf } from './tables.ts';
 import { judgeSection } from './totals.ts';
 import { failureList, keepRuns } from './traced.ts';
@@ -30,6 +32,8 @@ import { failureList, keepRuns } from './traced.ts';
 interface Flags {
   readonly budget?: number;
   readonly fixedBudget?: number;
+  readonly runs?: number;
+  readonly fixedRuns?: number;
   readonly cache: string;
   readonly results?: string;
   readonly clew: string;
@@ -60,6 +64,16 @@ const command = new Command('npm run bench -- known-bugs')
   )
   .option('--budget <s>', 'CPU time for the bad version (default: 120, or 300 for a replicated system)', seconds)
   .option('--fixed-budget <s>', 'CPU time for the fixed version (default: 30, or 20 for a replicated system)', seconds)
+  .addOption(
+    new Option('--runs <n>', 'runs for the bad version, in place of a CPU time')
+      .argParser(positiveInteger)
+      .conflicts('budget'),
+  )
+  .addOption(
+    new Option('--fixed-runs <n>', 'runs for the fixed version, in place of a CPU time')
+      .argParser(positiveInteger)
+      .conflicts('fixedBudget'),
+  )
   .option('--cache <dir>', 'where the versions are installed', path, defaultCache)
   .option('--results <dir>', 'where results and campaigns are kept (default: results/COMMIT in the cache)', path)
   .option('--clew <dir>', 'the checkout of Clew to measure', path, resolve(import.meta.dirname, '../..'))
@@ -99,9 +113,18 @@ const readResults = () => new Map(jsonLines<Result>(resultsFile).map((result) =>
 const interrupt = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => interrupt.abort());
 
-function budgetsOf({ group, budgetSeconds }: Case): Readonly<Record<Side, number>> {
+/** A number of runs is limited by time only so that a run that hangs can't stop the benchmark. */
+const secondsPerRunMax = 300;
+
+const budgetOf = (budgetRuns: number | undefined, budgetSeconds: number): Budget =>
+  budgetRuns === undefined ? { budgetSeconds } : { budgetSeconds: budgetRuns * secondsPerRunMax, budgetRuns };
+
+function budgetsOf({ group, budgetSeconds }: Case): Readonly<Record<Side, Budget>> {
   const defaults = group === 'node' || group === 'go' ? { bad: 120, fixed: 30 } : { bad: 300, fixed: 20 };
-  return { bad: flags.budget ?? budgetSeconds ?? defaults.bad, fixed: flags.fixedBudget ?? defaults.fixed };
+  return {
+    bad: budgetOf(flags.runs, flags.budget ?? budgetSeconds ?? defaults.bad),
+    fixed: budgetOf(flags.fixedRuns, flags.fixedBudget ?? defaults.fixed),
+  };
 }
 
 /** The outcomes that cases have got from the campaign of another. */
@@ -124,24 +147,25 @@ async function runOrReuse(one: Case, side: Side, options: CampaignOptions): Prom
 }
 
 async function campaign(one: Case, side: Side, firstSeed: number): Promise<Outcome> {
-  const budgetSeconds = budgetsOf(one)[side];
+  const budget = budgetsOf(one)[side];
   const project = await install(one, side, flags.cache, flags.clew);
   const store = join(directory, one.name, side);
   if (one.group === 'go') await shortRun(flags.clew, project, store);
   const policy = flags.policy === undefined ? [] : ['--policy', flags.policy];
   // The seed that showed the bug must get its verdict in the fixed version too, and one run of etcd takes long.
-  const options = { checkout: flags.clew, project, store, firstRunSeconds: budgetsOf(one).bad, flags: policy };
+  const firstRunSeconds = budgetsOf(one).bad.budgetSeconds;
+  const preloads = isTraced(one) ? [costCounter(store)] : [];
+  const options = { checkout: flags.clew, project, store, firstRunSeconds, flags: policy, preloads };
   const campaigns: Campaigns = {
-    run: (seed, budget) =>
-      runOrReuse(one, side, { ...options, firstSeed: seed, openingSeed: flags.firstSeed, budgetSeconds: budget }),
+    run: (seed, left) => runOrReuse(one, side, { ...options, firstSeed: seed, openingSeed: flags.firstSeed, ...left }),
     async minimalFaults(bug) {
       const shrunk = await shrinkFailure(options, bug, interrupt.signal);
       return shrunk?.isMinimal === true ? JSON.stringify(shrunk.faults) : null;
     },
   };
-  const search = { firstSeed, budgetSeconds, isFixed: side === 'fixed' };
+  const search = { ...budget, firstSeed, isFixed: side === 'fixed' };
   const outcome = await (one.minimalFaults === undefined
-    ? campaigns.run(firstSeed, budgetSeconds)
+    ? campaigns.run(firstSeed, budget)
     : searchByFaults(campaigns, { ...search, pattern: new RegExp(one.minimalFaults) }));
   if (!flags.profiles || side === 'fixed' || outcome.bug === null) return outcome;
   return { ...outcome, profile: await profileOfSeed(options, outcome.bug.seed) };
@@ -153,7 +177,7 @@ async function measure(one: Case): Promise<Result> {
   try {
     // A measurement without the fixed version can be completed later.
     const earlier = flags.again ? undefined : readResults().get(one.name);
-    if (earlier?.bad?.bug) result = earlier;
+    if (earlier?.bad?.bug && answers(earlier.bad, budgetsOf(one).bad)) result = earlier;
     const bad = result.bad ?? (await campaign(one, 'bad', flags.firstSeed));
     result = { ...result, bad };
     if (one.fixed === null) return { ...result, hasNoFix: true };
@@ -193,10 +217,9 @@ async function keepFailures(one: Case): Promise<void> {
 function isMeasured(one: Case): boolean {
   const { bad, fixed, error } = readResults().get(one.name) ?? {};
   if (bad === undefined || error !== undefined) return false;
-  // A campaign with a smaller budget stands only if it has shown the bug.
-  if (bad.bug === null) return bad.budgetSeconds >= budgetsOf(one).bad;
-  if (one.fixed === null || !flags.fixed) return true;
-  return fixed !== undefined && (fixed.bug !== null || fixed.budgetSeconds >= budgetsOf(one).fixed);
+  if (!answers(bad, budgetsOf(one).bad)) return false;
+  if (bad.bug === null || one.fixed === null || !flags.fixed) return true;
+  return fixed !== undefined && answers(fixed, budgetsOf(one).fixed);
 }
 
 const isDue = (one: Case): boolean =>
@@ -252,7 +275,8 @@ if (!isCheck) {
   const measured = new Map(
     scored.flatMap(({ name }) => readResults().get(name) ?? []).map((one) => [one.name, stored(one)]),
   );
-  const hasDefaultBudgets = flags.fixed && flags.budget === undefined && flags.fixedBudget === undefined;
+  const hasDefaultBudgets =
+    flags.fixed && (flags.budget ?? flags.fixedBudget ?? flags.runs ?? flags.fixedRuns) === undefined;
   for (const [section, members] of Map.groupBy(scored, sectionOf)) {
     const total = hasDefaultBudgets ? judgeSection(section, cases, measured) : null;
     const verdict =

@@ -41,7 +41,14 @@ export function resultTable(cases: readonly Case[], results: Results): string {
   if (measured.length === 0) return omissions.join('\n\n');
   const misses = measured.filter(({ verdict }) => verdict !== 'found');
   const budgets = (side: 'bad' | 'fixed'): string =>
-    distinct(measured.flatMap(({ result }) => result[side]?.budgetSeconds ?? []).sort((a, b) => a - b)) || '0';
+    distinct(
+      measured
+        .flatMap(({ result }) => result[side] ?? [])
+        .sort((a, b) => a.budgetSeconds - b.budgetSeconds)
+        .map(({ budgetSeconds, budgetRuns }) =>
+          budgetRuns === undefined ? `${budgetSeconds} s of CPU time` : count(budgetRuns, 'run'),
+        ),
+    ) || 'none';
   const hasShrunk = measured.some(({ result }) => result.shrunk !== undefined);
   const rows = measured.map(({ one, result, verdict }) =>
     row([
@@ -65,7 +72,7 @@ export function resultTable(cases: readonly Case[], results: Results): string {
   if (hasShrunk) header.push('shrunk to');
   return [
     `${share(measured.length - misses.length, cases)} ` +
-      `Budget of CPU time: ${budgets('bad')} s for the bad version, ${budgets('fixed')} s for the fixed one.`,
+      `Budget: ${budgets('bad')} for the bad version, ${budgets('fixed')} for the fixed one.`,
     [row(header), row(header.map((_, column) => (column < 5 ? '---' : '---:'))), ...rows].join('\n'),
     ...omissions,
     ...(causes.length === 0

@@ -84,18 +84,26 @@ export async function testPlan(side: Side, target: Target, seed: number): Promis
   return planTest(options, { kind: 'sim', reason: '' }, capabilities, seed, { ...testPolicy, off }).plan;
 }
 
-/** Whether a run fails and ends within the budget. */
-export async function failsWithin(
-  plans: AsyncIterable<RunPlan>,
+export interface Search {
+  readonly isFound: boolean;
+  readonly runs: number;
+  readonly cpuSeconds: number;
+}
+
+/** Runs plans until one fails. A run that ends after the budget's time does not count. */
+export async function searchWithin(
+  plans: AsyncIterable<RunPlan> | Iterable<RunPlan>,
   run: RunOnce,
-  budgetSeconds: number,
-): Promise<boolean> {
-  let spent = 0;
+  budget: { readonly seconds: number } | { readonly runs: number },
+): Promise<Search> {
+  const spent = { runs: 0, cpuSeconds: 0 };
   for await (const plan of plans) {
     const { hasFailed, cpuSeconds } = await run(plan);
-    spent += cpuSeconds;
-    if (spent > budgetSeconds) break;
-    if (hasFailed) return true;
+    spent.runs++;
+    spent.cpuSeconds += cpuSeconds;
+    if ('seconds' in budget && spent.cpuSeconds > budget.seconds) break;
+    if (hasFailed) return { ...spent, isFound: true };
+    if ('runs' in budget && spent.runs === budget.runs) break;
   }
-  return false;
+  return { ...spent, isFound: false };
 }

@@ -24,7 +24,8 @@ function cpuSeconds(): number {
 /** Of the plan that was drawn last, until its run begins. */
 let drawnProfile: string | null = null;
 let profile: string | null = null;
-let scenarios: RunCost['scenarios'][number][] = [];
+/** Their times are values of `cpuSeconds`. A failure may end the run before its last scenario. */
+let scenarios: { readonly name: string; readonly start: number; end?: number }[] = [];
 
 const record = (line: RunCost | Find): void => appendFileSync(log, `${JSON.stringify(line)}\n`);
 
@@ -44,10 +45,10 @@ export const trackProfiles =
 export const timeScenarios =
   (original: typeof playComposed): typeof playComposed =>
   (stage, name, options) => {
-    const [start, scenario] = [cpuSeconds(), { name, cpuSeconds: 0 }];
+    const scenario: (typeof scenarios)[number] = { name, start: cpuSeconds() };
     scenarios.push(scenario);
     const played = original(stage, name, options);
-    const end = (): void => void (scenario.cpuSeconds = cpuSeconds() - start);
+    const end = (): void => void (scenario.end = cpuSeconds());
     played.then(end, end);
     return played;
   };
@@ -58,7 +59,9 @@ export const timeRuns =
     const start = cpuSeconds();
     [profile, drawnProfile, scenarios] = [drawnProfile, null, []];
     const outcome = await original(plan, ...rest);
-    record({ kind: 'run', profile, cpuSeconds: cpuSeconds() - start, scenarios });
+    const end = cpuSeconds();
+    const played = scenarios.map((one) => ({ name: one.name, cpuSeconds: (one.end ?? end) - one.start }));
+    record({ kind: 'run', profile, cpuSeconds: end - start, scenarios: played });
     if (plan.mutant !== null && outcome.failures.length > 0) noteFind('mutant', `${plan.system} ${plan.mutant}`);
     return outcome;
   };

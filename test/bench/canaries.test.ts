@@ -13,6 +13,7 @@ import { parseSides } from '../../bench/lib/sides.ts';
 import { jsonLines } from '../../bench/known-bugs/campaign.ts';
 import { isTheBug, readCases } from '../../bench/known-bugs/cases.ts';
 import { importFrom } from '../../bench/lib/checkout.ts';
+import { costCounter, costsFile } from '../../bench/shares/costs.ts';
 import { packageRoot } from '../../src/core/package.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
@@ -140,9 +141,11 @@ describe.runIf(process.platform === 'linux')('measuring', { tags: ['long'] }, ()
         try { makeSimulation({ seed }); } catch { /* It has no system to run. */ }
         for (const node of [1, 2]) syscallNumbered(21).handler(thread, 0);
       }`;
-    const counter = `${pathToFileURL(packageRoot).href}bench/canaries/counter.ts?hits=${encodeURIComponent(hits)}`;
+    const parameters = new URLSearchParams({ hits, costs: costCounter(folder) });
+    const counter = `${pathToFileURL(packageRoot).href}bench/canaries/counter.ts?${parameters.toString()}`;
     await execa(process.execPath, ['--import', counter, '--input-type=module', '-e', script], { cwd: packageRoot });
     expect(jsonLines(hits)).toEqual([7, 8].map((seed) => ({ probe: 'triggered/gap', seed })));
+    expect(jsonLines(costsFile(folder))).toMatchObject([7, 8].map(() => ({ kind: 'canary', name: 'triggered/gap' })));
   });
 
   const keyOf = (code: string) => ({ name: 'a', project: '', code, processor: '', flags: [], firstSeed: 1 });

@@ -21,7 +21,7 @@ import {
 } from '../../bench/known-bugs/cases.ts';
 import { searchByFaults } from '../../bench/known-bugs/minimal-faults.ts';
 import { parseStat } from '../../bench/known-bugs/process-tree.ts';
-import { stored, verdictOf, type Result } from '../../bench/known-bugs/results.ts';
+import { answers, stored, verdictOf, type Result } from '../../bench/known-bugs/results.ts';
 import { resultTable, sectionOf, withTable } from '../../bench/known-bugs/tables.ts';
 import { earlierTotals, judgeSection } from '../../bench/known-bugs/totals.ts';
 import { failureList } from '../../bench/known-bugs/traced.ts';
@@ -180,10 +180,10 @@ describe('a campaign on a known bug', () => {
   });
 
   /** Runs `program` in the place of Clew. */
-  function campaignOf(program: string, budgetSeconds: number): Promise<Outcome> {
+  function campaignOf(program: string, budgetSeconds: number, budgetRuns?: number): Promise<Outcome> {
     const root = folderWith({ 'src/cli/clew.mjs': program, 'system.clew.mjs': '' });
     const options = { checkout: root, project: root, store: join(root, 'store'), budgetSeconds, firstSeed: 1 };
-    return runCampaign(caseCalled('a'), options, new AbortController().signal);
+    return runCampaign(caseCalled('a'), { ...options, budgetRuns }, new AbortController().signal);
   }
 
   describe.runIf(process.platform === 'linux')('stops', () => {
@@ -194,6 +194,16 @@ describe('a campaign on a known bug', () => {
         fs.writeFileSync('store/queue/campaign-1/results.jsonl', ${JSON.stringify(line)});
         setInterval(() => {}, 1000);`;
       expect(await campaignOf(program, 1000)).toMatchObject({ runs: 1, bug: theBug });
+    });
+
+    it('after its number of runs, for which it asks Clew', async () => {
+      const program = `import fs from 'node:fs';
+        const last = Number(process.argv[process.argv.indexOf('--seeds') + 1].split('..')[1]);
+        fs.mkdirSync('store/queue/campaign-1', { recursive: true });
+        for (let seed = 1; seed <= last; seed++)
+          fs.appendFileSync('store/queue/campaign-1/results.jsonl', JSON.stringify({ seed, failures: [], unknown: null }) + '\\n');
+        setInterval(() => {}, 1000);`;
+      expect(await campaignOf(program, 1000, 3)).toMatchObject({ runs: 3, budgetRuns: 3, bug: null });
     });
 
     it('only when each case that shares it has its bug, and counts the runs for each', async () => {
@@ -229,22 +239,35 @@ describe('a campaign on a known bug', () => {
   });
 });
 
+it.for([
+  [{}, { budgetSeconds: 120 }, true],
+  [{}, { budgetSeconds: 121 }, false],
+  [{}, { budgetSeconds: 9000, budgetRuns: 5 }, true],
+  [{}, { budgetSeconds: 9000, budgetRuns: 6 }, false],
+  [{ bug: { seed: 5 } }, { budgetSeconds: 9000, budgetRuns: 5 }, true],
+  [{ bug: { seed: 5 } }, { budgetSeconds: 9000, budgetRuns: 4 }, false],
+  [{ budgetSeconds: 9000, budgetRuns: 5 }, { budgetSeconds: 300 }, false],
+] as const)('a campaign of 5 runs and 120 s with %j answers the budget %j: %s', ([changes, budget, expected]) => {
+  expect(answers({ ...passed, ...changes }, budget)).toBe(expected);
+});
+
 describe('a case that names the faults of its minimal run', () => {
   /** Each seed fails after 10 s, and shrinks to its entry of `faults`. */
-  const search = (faults: readonly (string | null)[], isFixed: boolean) =>
+  const search = (faults: readonly (string | null)[], isFixed: boolean, budgetRuns?: number) =>
     searchByFaults(
       {
-        run: (seed, budgetSeconds) =>
-          Promise.resolve({ ...passed, runs: 1, budgetSeconds, cpuSeconds: 10, bug: { ...theBug, seed } }),
+        run: (seed, budget) =>
+          Promise.resolve({ ...passed, ...budget, runs: 1, cpuSeconds: 10, bug: { ...theBug, seed } }),
         minimalFaults: ({ seed }) => Promise.resolve(faults[seed - 1] ?? null),
       },
-      { pattern: /kill/, firstSeed: 1, budgetSeconds: 30, isFixed },
+      { pattern: /kill/, firstSeed: 1, budgetSeconds: 30, budgetRuns, isFixed },
     );
 
   it('goes on past failures with other faults, within one budget', async () => {
     const outcome = await search(['power', 'power', 'kill'], false);
     expect(outcome).toMatchObject({ bug: { seed: 3 }, runs: 3, cpuSeconds: 30, others: [{ seed: 1, runs: 2 }] });
     expect(await search(['power', 'power', 'power', 'kill'], false)).toMatchObject({ bug: null, budgetSeconds: 30 });
+    expect(await search(['power', 'power', 'kill'], false, 2)).toMatchObject({ bug: null, runs: 2, budgetRuns: 2 });
   });
 
   it('is not found by a failure that does not shrink, and is refuted by one', async () => {
@@ -301,7 +324,7 @@ describe('the table of known bugs', () => {
     const results = [result('a', { bad: failed, fixed }), result('b', { bad: passed })];
     const table = resultTable(cases, new Map(results.map((one) => [one.name, stored(one)])));
     expect(table).toContain(
-      'Found: 1 of 3 bugs. Budget of CPU time: 120 s for the bad version, 30 s for the fixed one.',
+      'Found: 1 of 3 bugs. Budget: 120 s of CPU time for the bad version, 30 s of CPU time for the fixed one.',
     );
     expect(table).toContain('| 1.0.0 | 1.0.1 | a job \\| is lost | found | 9 s, 5 runs | 120 s, 5 runs |');
     expect(table).toContain('Not measured: c.');

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { jsonLines } from '../../bench/known-bugs/campaign.ts';
-import { cachedRunner, campaignPlans, failsWithin, testPlan } from '../../bench/mutants/search.ts';
+import { cachedRunner, campaignPlans, searchWithin, testPlan } from '../../bench/mutants/search.ts';
 import { packageRoot } from '../../src/core/package.ts';
 import { scenariosOf } from '../../src/runner/plan/read-scenarios.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
@@ -12,10 +12,14 @@ const folder = temporaryFolder('mutants');
 const target = { system: 'raft', mutant: 'stale-read' };
 const sideWith = (...flags: string[]) => ({ label: 'A', checkout: packageRoot, code: 'a', flags, firstSeeds: [1] });
 
-it('a failing run counts only if it ends within the budget', async () => {
+it.for([
+  [{ seconds: 2.5 }, { isFound: false, runs: 3, cpuSeconds: 3 }],
+  [{ seconds: 3 }, { isFound: true, runs: 3, cpuSeconds: 3 }],
+  [{ runs: 2 }, { isFound: false, runs: 2, cpuSeconds: 2 }],
+  [{ runs: 3 }, { isFound: true, runs: 3, cpuSeconds: 3 }],
+] as const)('a failing run counts only if it ends within the budget %j', async ([budget, expected]) => {
   const run = ({ seed }: RunPlan) => Promise.resolve({ hasFailed: seed === 3, cpuSeconds: 1 });
-  const within = (seconds: number) => failsWithin(campaignPlans(sideWith(), target, 1), run, seconds);
-  expect([await within(2.5), await within(3)]).toEqual([false, true]);
+  expect(await searchWithin(campaignPlans(sideWith(), target, 1), run, budget)).toEqual(expected);
 });
 
 it('a test follows the policy of its side, and other arguments are errors', async () => {

@@ -35,7 +35,7 @@ export const tinyInputs: Readonly<Record<string, TinyInput>> = {
   },
   'harness-rate': { args: '--operations 1000 --rounds 1', prints: /^Clew reaches \d+ %/m },
   isolation: { args: '--seconds 1 --only "postgres serializable"', prints: /serializable \| [1-9]/ },
-  'known-bugs': { args: `${smallBug} --budget 20 --no-fixed --cache $OUT`, prints: /^\|.*write-file-atomic/m },
+  'known-bugs': { args: `${smallBug} --runs 2 --no-fixed --cache $OUT`, prints: /^\|.*write-file-atomic/m },
   linearizability: { args: '--rounds 1 --only "1k, 5 clients, stale"', prints: /stale read \|.*\d MB/ },
   // Fewer than 20 virtual seconds, with the start: `--length` also cuts off scenarios.
   linux: { args: 'redis-sentinel --seeds 1..1 --length 2 --rate 20', prints: /^in all: .*, 1?\d virtual s$/m },
@@ -47,6 +47,10 @@ export const tinyInputs: Readonly<Record<string, TinyInput>> = {
   'own-models': { args: '--only "stack, 1,000"', prints: /operations, stale \| 1 \| 1 \| 1 \| 0 / },
   published: { args: 'mysql-lost-update --attempts 1 --safe-runs 0 --results $OUT', prints: /MariaDB \d.*\d of 1/ },
   registers: { args: '--transactions 100', prints: /write skew \| 100 \| \d/ },
+  shares: {
+    args: '--mutants "--systems primary-backup --runs 2 --first-seeds 1"',
+    prints: /^\| failovers \| [1-9].* % \| [1-9][^]*^\| scenario \| plays/m,
+  },
   simulator: { args: '--nodes 3 --seconds 3', prints: /^\| 1000 operations\/s, watched \| 3 s \| [1-9]/m },
   small: { args: 'examples/histories/register.jsonl --rounds 1', prints: /verdicts only \| \d/ },
 };
