@@ -40,6 +40,7 @@ export const tinyInputs: Readonly<Record<string, TinyInput>> = {
   // Fewer than 20 virtual seconds, with the start: `--length` also cuts off scenarios.
   linux: { args: 'redis-sentinel --seeds 1..1 --length 2 --rate 20', prints: /^in all: .*, 1?\d virtual s$/m },
   'long-runs': { args: 'register 1000 --rate 200', prints: /verdict \| valid[^]*times clew check/ },
+  'missed-failures': { args: '--campaigns 1', prints: /^\d of 1 campaigns[^]*of their [1-9]\d* runs/ },
   mutants: {
     args: '--systems barrier --seconds 1 --first-seeds 1 --cache $OUT',
     prints: /mutants found, of \d.*\| \d/,
