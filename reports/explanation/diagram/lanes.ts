@@ -147,7 +147,10 @@ export function lanesOf({ steps, links }: Explanation, context: LaneContext): re
     const isWanted =
       node === null ? drawn.length > 0 : nodes.length <= smallClusterMax || (isShrunk && drawn.length > 0);
     if (own.length === 0 && !isWanted) return [];
-    const periods = joined([...drawn, ...busiest(leaderPeriods(node, context))]);
+    const terms = leaderPeriods(node, context);
+    // A successor may have no step of its own, and yet explains why another node's response is stale.
+    const duringAnyStep = terms.filter((term) => steps.some((step) => overlap(term, intervalOf(step))));
+    const periods = joined([...drawn, ...[...new Set([...busiest(terms), ...duringAnyStep])].slice(0, periodsMax)]);
     return [{ node, name: node ?? 'cluster', periods, hasMoreFaults: drawn.length < faults.length }];
   });
 }

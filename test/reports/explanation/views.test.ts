@@ -87,6 +87,22 @@ describe('the lanes', () => {
     expect(lane).toMatchObject({ periods: [{ fromNs: 10 }], hasMoreFaults: true });
   });
 
+  it('show who led at each step, also a node without a step of its own', () => {
+    const led = (node: string, ...periods: [number, number, number][]) => ({
+      node,
+      crashes: [],
+      paused: [],
+      stretches: periods.map(([term, fromNs, toNs]) => ({ role: 'leader', term, fromNs, toNs, up: true })),
+    });
+    const stories = [led('n1', [1, 0, 30]), led('n3', [2, 40, 50], [3, 60, 100])];
+    const lanes = lanesOf(explanation, contextWith(nodes, { stories }));
+    expect(lanes.map(({ periods }) => periods.map(({ label }) => label))).toEqual([
+      ['leader, term 1'],
+      [],
+      ['leader, term 3'],
+    ]);
+  });
+
   it('of a large cluster are those of the nodes that take part', () => {
     const context = contextWith(Array.from({ length: 15 }, (_, i) => `n${i + 1}`));
     const withLoss = { ...explanation, links: [{ from: 0, to: { lostAt: 'n9' } }] };
