@@ -5,6 +5,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
+import { CommandWatch } from '../../src/runner/check/commands.ts';
 import { faultIntervals } from '../../reports/run/fault-intervals.ts';
 import { describeOutageStart } from '../../reports/run/outage-start.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
@@ -75,6 +76,12 @@ describe('a command', () => {
       reason: 'backup: the backup lacks keys',
     });
     expect((await run(variant, 'none', backups)).verdict).toBe('valid');
+  });
+
+  it('has its error quoted in one line', () => {
+    const watch = new CommandWatch(() => 0);
+    watch.add('transfer', 'n1', 'no leader\n  try again\n');
+    expect(watch.verdict(() => [])?.warning).toMatch(/on n1: no leader try again\.$/);
   });
 
   it('that fails without any other fault is a warning', async () => {

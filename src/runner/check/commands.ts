@@ -43,7 +43,9 @@ export class CommandWatch {
   }
 
   add(name: string, node: NodeId, error: string | null, fromMs = this.#nowMs()): void {
-    if (!this.#isStopped) this.results.push({ name, node, fromMs, toMs: this.#nowMs(), error });
+    // A server's message often ends with a line break, and the verdict quotes it within a sentence.
+    const line = error?.trim().replaceAll(/\s*\n\s*/g, ' ') ?? null;
+    if (!this.#isStopped) this.results.push({ name, node, fromMs, toMs: this.#nowMs(), error: line });
   }
 
   /** The removal of the cluster fails the commands that still run. */

@@ -64,7 +64,7 @@ export class StandbyWatch {
     if (before.length > 0) return now.length >= before.length ? now : null;
     // The first fault came too early to tell, so each of the others must have refused it throughout the run.
     const refusesAll = (node: NodeId): boolean => {
-      const row = this.#table.operations.get(`${operation} at ${node}`);
+      const row = this.#table.operationAt(operation, node);
       return row?.served === 0 && row.attempts.some(({ atMs, isServed }) => atMs >= sinceMs && isServed === false);
     };
     const others = [...this.#table.nodes.keys()].filter((node) => !now.includes(node));

@@ -182,6 +182,11 @@ export class ServiceTable {
     this.#options = options;
   }
 
+  /** Undefined until a client has called the operation at that node. */
+  operationAt(operation: string, node: NodeId): Row | undefined {
+    return this.operations.get(nameAtNode(operation, node));
+  }
+
   readonly isUpdate = (call: Pick<Operation, 'f' | 'key' | 'value'>): boolean =>
     this.#options.isUpdate(call as Operation);
 
@@ -264,7 +269,7 @@ export class ServiceTable {
     const cell = entryOf(ofNode, name, () => []);
     return (cell[Number(isUpdate)] ??= [
       rowOf(this.operations, operation, { operation, acceptsRefusals: true }),
-      rowOf(this.operations, `${operation} at ${node}`, { operation, node, acceptsRefusals: true }),
+      rowOf(this.operations, nameAtNode(operation, node), { operation, node, acceptsRefusals: true }),
       ...(partition === undefined
         ? []
         : [rowOf(this.operations, name, { operation, partition, acceptsRefusals: true })]),
@@ -276,6 +281,8 @@ export class ServiceTable {
     ]);
   }
 }
+
+const nameAtNode = (operation: string, node: NodeId): string => `${operation} at ${node}`;
 
 const hasOnlyConditionalUpdates = ({
   declaredOperations,

@@ -31,7 +31,7 @@ export async function learnWhoServes(run: Run, caller: Caller, untilMs: number):
     standbys.learn(writers);
     for (const node of servers) {
       const isUntried = (call: What): boolean =>
-        isForeground(run, call) && !table.operations.has(`${operationOf(call)} at ${node}`);
+        isForeground(run, call) && table.operationAt(operationOf(call), node) === undefined;
       // A standby that lets its calls time out would delay the faults.
       while (!isOver() && ((await caller.call({ node, call: isUntried }))?.type ?? 'info') !== 'info');
     }
