@@ -157,9 +157,11 @@ export class ScenarioDriver {
   async #completeSkew(): Promise<void> {
     const { plan, seed, nowMs, skew, watchAgreement } = this.#options;
     const stage = { ...this.#stage, random: random(seed, 'remaining skew') };
-    const { faults, load, wait } = stage;
+    const { view, faults, load, wait } = stage;
     const kinds = (['partition', 'kill'] as const).filter((kind) => faults.allows(kind) && !skew.hasOverlapped(kind));
     if (this.#isOver || !this.#skewsClocks() || (this.#missingSkewMs() === 0 && kinds.length === 0)) return;
+    // A system that has failed every update gets no verdict anyway, and its user should hear that soon.
+    if (view.updates === 0 && !view.isIdle(0)) return;
     this.#setDeadline(Infinity);
     // A restart might repair a system that is stuck or has diverged, before the final checks see that.
     const isHealthy = (await this.#extendUntilServing()) && (await wait.until(watchAgreement()));

@@ -8,7 +8,7 @@ let reads = 0;
 
 /** Null is a refusal. */
 function respond(key, element) {
-  if (index !== '1') return null;
+  if (index !== '1' || bug === 'no-primary') return null;
   if (bug === 'drops-list' && lists.size > 2) lists.set('k0', []);
   const list = lists.get(key) ?? [];
   if (element !== undefined) {

@@ -139,3 +139,11 @@ it.each([
   expect(firstFault).toBeGreaterThan(lines.findIndex((line) => line.includes('recovering')));
   expect(firstFault > lines.findLastIndex((line) => line.includes('recovering'))).toBe(isAfterOutage);
 });
+
+it('a default test of a server that never serves does not go on under a skew of the clocks', async () => {
+  const { code, stdout } = await run(`test ${standby} --set bug=no-primary --rate 1`);
+  expect(code).toBe(2);
+  expect(stdout).toContain('reason: no append and no read ever succeeded');
+  // With that skew, it takes two minutes.
+  expect(stdout).toMatch(/ operations in \d+ s: 0 ok/);
+});
