@@ -59,6 +59,15 @@ describe.runIf(canCompile)('with sites', () => {
     expect(responses(await run(outcome.listed()))).toEqual(responses(outcome));
   });
 
+  it("a scenario's own faults and those of the nemesis get different ids", async () => {
+    const { history } = await play(correct('ids'), 'plainFailovers', 1, { first: ['muteNode'] });
+    const starts = history.filter(({ f, type }) => f.startsWith('start-') && type !== 'invoke');
+    const values = starts.map(({ value }) => value as { id: number; shape: string });
+    expect(values.map(({ shape }) => shape)).toEqual(expect.arrayContaining(['listed', 'one-way-out']));
+    // Otherwise the end of one would pass for that of the other, which then no longer excuses an outage.
+    expect(new Set(values.map(({ id }) => id)).size).toBe(values.length);
+  });
+
   it('the first crash between renames finds a log that is missing there', async () => {
     const { failures, holds } = await play(define('renames', 'compacting.c', []), 'renames', 2, {
       hasOptionalSteps: false,

@@ -4,20 +4,17 @@ import { describeFailedCall, describeSite, type HeldSite } from '../../cluster/s
 import { faultRecorder } from './fault-records.ts';
 import type { Run } from './run.ts';
 
-/** Beyond the ids of the run's other faults. */
-const firstId = 1_000_000;
-
 export function recordHeldSites(run: Run): void {
   const { faults, clock } = run.cluster;
   const { after, aside = after } = clock;
   const record = faultRecorder(run);
-  const all: HeldSite[] = [];
+  const ids = new Map<HeldSite, number>();
   const kindOf = ({ fails }: HeldSite): string => (fails === undefined ? 'hold' : 'disk');
-  const headOf = (held: HeldSite) => ({ id: firstId + all.indexOf(held), kind: kindOf(held), shape: 'listed' });
+  const headOf = (held: HeldSite) => ({ id: ids.get(held) ?? null, kind: kindOf(held), shape: 'listed' });
   // The observers of the history must not run within a turn of a program.
   faults.sites?.listen({
     onHeld(held) {
-      all.push(held);
+      ids.set(held, run.notes.newFaultId());
       aside(0, () => record(`start-${kindOf(held)}`, { ...headOf(held), done: { nodes: [held.node], ...held } }));
     },
     onReleased(held) {

@@ -42,6 +42,9 @@ import { crashOf } from '../check/crash-classes.ts';
 import { isFatalCheck } from '../check/early-end.ts';
 import { pairsWatch } from '../check/replication/pairs.ts';
 
+/** Beyond the ids of the nemesis and of listed faults, which count from 0. */
+const firstUnplannedFaultId = 1_000_000;
+
 const defaultBudgetMs = 20_000;
 
 type Parts = ReturnType<typeof partsOf>;
@@ -206,7 +209,10 @@ function collectRecords(run: Parts) {
   const trials = { startsMs: [] as number[], sites: null as SiteCoverage | null };
   const played: { readonly name: string; readonly atMs: number }[] = [];
   const scenarios: ScenarioPeriod[] = [];
+  let faultId = firstUnplannedFaultId;
   return {
+    /** For a fault that is injected without the nemesis. Observers tell overlapping faults apart by their ids. */
+    newFaultId: (): number => faultId++,
     end: finalRecords(),
     exceptions: servers.exceptions,
     scenarios,

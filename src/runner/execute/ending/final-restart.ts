@@ -27,8 +27,6 @@ import { untilJudged } from './recovery.ts';
 export const stepPauseMs = 1;
 /** The pause between two steps of a rolling restart, which is repeated while a replica lags. */
 const catchUpMs = 1000;
-/** Beyond the ids of the nemesis and of scenarios. */
-const firstFaultId = 1_000_000;
 const alreadyFailed = 'an earlier check did not pass';
 
 interface RestartOptions {
@@ -131,7 +129,7 @@ async function restart(run: Run, { crash }: RestartStep, nodes: readonly NodeId[
   const { cluster, faults, notes } = run;
   const { kind, ...how } = crash;
   const record = faultRecorder(run);
-  const head = { id: firstFaultId + notes.end.restart.nodes.length, kind, shape: finalRestartShape };
+  const head = { id: notes.newFaultId(), kind, shape: finalRestartShape };
   // A replay would lack the requests of a measurement, so the cluster's events are the evidence.
   const running = new Set(nodes);
   cluster.onEvent((event) => {

@@ -34,8 +34,6 @@ import { versionPhases } from '../../../../systems/version-phases.ts';
 const startsWithinMs = 30_000;
 /** Where operations don't show whether the system serves, no wait for one lasts longer. */
 const blindWaitMs = 2000;
-/** The ids of primitive faults are beyond those of the nemesis. */
-const firstPrimitiveId = 100_000;
 
 /** Starts the scenarios beside the run's clients. Returns a function that says whether they are over. */
 export function playUnderSteadyLoad(
@@ -50,7 +48,7 @@ export function playUnderSteadyLoad(
   if (ending.signal.aborted || cutoff.signal.aborted) return () => true;
   let isOver = false;
   const work = background(cluster.clock, async (pause) => {
-    const primitives = trialFaults(run, {}, pause, firstPrimitiveId);
+    const primitives = trialFaults(run, {}, pause);
     const loadOf = (wait: Waits) => steadyLoad(wait, readBack.run);
     await play(run, scenarios, {
       schedule: schedule.filter(({ kind }) => kind !== 'upgrade' || !hasVersionPhases(run)),
