@@ -19,7 +19,7 @@ function describeBound(passed: number): string {
   const rarest = passed === 0 ? 0 : rarestFound(passed);
   return rarest < 2
     ? 'too few runs passed to rule out even a frequent failure'
-    : `with 95 % confidence, a missed failure shows in fewer than 1 of ${number(rarest)} runs`;
+    : `${number(passed)} passed, so with 95 % confidence a missed failure shows in under 1 in ${number(rarest)} runs`;
 }
 
 /** Null for a campaign of a release up to 0.9.0. */
@@ -28,7 +28,7 @@ export function describeLength({ discoveries, runs, failed, unknown, accepted = 
   const [failure = 0, point = 0] = [discoveries.failures.at(-1), discoveries.coverage.at(-1)];
   const last =
     failure + point === 0
-      ? `${count(runs, 'run')} showed no failure and no coverage point`
+      ? `${count(runs, 'run')} showed no failure`
       : `the last new ${failure >= point ? 'failure' : 'coverage point'} came in run ${number(Math.max(failure, point))} of ${number(runs)}`;
   // A run may be both undecided and failed, which errs on the safe side.
   return `${last}; ${describeBound(Math.max(0, runs - failed - accepted - unknown))}`;

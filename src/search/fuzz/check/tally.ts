@@ -106,7 +106,7 @@ export function tally(
       const doubt = unknown ?? (hasFailed ? undefined : (result.unknownIfAccepted ?? doubtAbout(comparison)));
       if (doubt !== undefined) notJudged(result, doubt);
       if (broke === true) sums.broke++;
-      discoveries.add(result.seed, addCoverage(reached, coverage));
+      discoveries.add(result.seed, [...addCoverage(reached, coverage), ...(result.pairs?.seen ?? [])]);
       classes.add(result);
       if (hasFailed) sums.failed++;
       else if (failures.length > 0) accepted++;
