@@ -221,7 +221,11 @@ function withEndingKeys(run: Run, course: DrawnCourse, operations: Generator, { 
 }
 
 /** Keeps a thread busy until `isOver` returns true. */
-const sleepUntil = (isOver: () => boolean): Generator => lift(() => (isOver() ? null : sleep(0.05)));
+function sleepUntil(isOver: () => boolean): Generator {
+  // Made once, because `lift` checks each template.
+  const pause = sleep(0.05);
+  return lift(() => (isOver() ? null : pause));
+}
 
 /** The generator's operations until `isOver` returns true. */
 export const unless = (isOver: () => boolean, inner: Generator): Generator =>
