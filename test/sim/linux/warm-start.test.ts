@@ -2,7 +2,8 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { drawKnobs } from '../../../src/sim/engine/draw-knobs.ts';
-import { countWarmStarts, forgetStarts } from '../../../src/sim/linux/warm-start.ts';
+import { countWarmStarts, forgetStarts, StartingProcess } from '../../../src/sim/linux/warm-start.ts';
+import type { RealProcess } from '../../../src/sim/linux/real-process.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, compile } from './compile.ts';
 import { simulated, type SimulatedOptions } from './simulated.ts';
@@ -49,6 +50,39 @@ describe.runIf(canCompile)('the start of a Linux program', () => {
 
   it('is never skipped if it differs between two runs', async () => {
     for (let i = 0; i < 3; i++) expect(await run(1, 'rdrand')).toMatchObject({ lines: ['a a 601 601'], isWarm: false });
+  });
+});
+
+// No real program can be made to differ in only its third start, so these have a stand-in.
+describe('a start that leaves its recording half way', () => {
+  const [clockAt, stackAt] = [24, 539];
+
+  function start(lastInput: number, changedByte?: number): void {
+    const real = {
+      exchange(_queue: Uint8Array, _length: number, report: Buffer) {
+        report.fill(0, 0, 1024);
+        if (changedByte !== undefined) report[changedByte] = 1;
+        return 1024;
+      },
+      cpuMs: () => 0,
+      end: () => undefined,
+    };
+    const starting = new StartingProcess({ key: 'key', variant: '', isShared: false }, real as unknown as RealProcess);
+    for (let i = 1; i <= 600; i++) starting.exchange(Buffer.of(i === 600 ? lastInput : 0), 1, Buffer.alloc(1024));
+    starting.end();
+  }
+  beforeEach(() => {
+    start(0);
+    start(0);
+    return forgetStarts;
+  });
+
+  it('goes on although its stack has the number of another core', () => {
+    expect(() => start(1, stackAt)).not.toThrow();
+  });
+
+  it('is refused if the program has reached another point', () => {
+    expect(() => start(1, clockAt)).toThrow('has started differently');
   });
 });
 
