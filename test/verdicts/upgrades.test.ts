@@ -37,7 +37,9 @@ it('the data of the old version is read before a rollback brings it back', async
 
 describe('further runs', exhaustive, () => {
   it('a timed rollback does not hide a node that hangs, and neither does the listed plan', async () => {
-    const { reason, outcome } = await run('rollback', 'new-hangs', { ...short, rate: 2, faultIntervalS: 3 });
+    // With `failFast` the run would stop at the node's outage, just before Clew finds its cause.
+    const options = { ...short, rate: 2, faultIntervalS: 3, failFast: false };
+    const { reason, outcome } = await run('rollback', 'new-hangs', options);
     expect(reason).toContain('never became ready after its upgrade');
     const plan = outcome.listed();
     expect((await simulate(plan, await subjectOf(plan))).failures[0]?.reason).toBe(reason);
