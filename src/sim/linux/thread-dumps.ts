@@ -54,7 +54,9 @@ export function threadDumps(kernel: Kernel, mayRun: boolean): Promise<readonly P
           : { ...withoutStacks(program, 'a JVM has to run to print its threads'), needsRun: true },
       ];
     const stacks = unguarded(() => readStacks(first, program));
-    const isStartScript = stacks.threads.length === 0 && all.some(({ parent }) => parent === process);
+    // A child that has exited, and was not waited for, has no stacks to show instead.
+    const hasChild = all.some(({ parent, threads }) => parent === process && threads.length > 0);
+    const isStartScript = stacks.threads.length === 0 && hasChild;
     return isStartScript ? [] : [stacks];
   });
   return Promise.all(dumps).then((lists) => lists.flat());

@@ -108,6 +108,11 @@ describe.runIf(canCompile)('a simulated Linux program', () => {
     ]);
   });
 
+  it('is no start script just because a child of it has exited', async () => {
+    const { stacks } = await looked(['/usr/bin/perl', '-e', 'fork or exit; sleep 9']);
+    expect(stacks).toMatchObject([{ program: 'perl', problem: expect.stringContaining('interpreter') as string }]);
+  });
+
   it('in Python shows the line that waits for a lock, and runs on unchanged', async () => {
     const source = `import _thread, time
 def append(lock):
