@@ -76,7 +76,11 @@ describe.each(workloads.filter(({ name }) => name !== testsWorkload))('$name', (
     'a %s passes with standbys that refuse, but not if one operation stops',
     async (_, plan) => {
       const healthy = await run(workload, plan, (_call, node) => node !== 'n2');
-      expect(notPassed(healthy)).toEqual([]);
+      // The few sends to one log may all have gone to standbys.
+      const hasUntriedLog = healthy.checks.some(({ reason }) =>
+        / in log\d+, but there were too few calls/.test(reason ?? ''),
+      );
+      expect(notPassed(healthy)).toEqual(hasUntriedLog ? ['operations-served'] : []);
       const calls = healthy.history.filter(
         ({ process, type, time }) => process !== 'nemesis' && type === 'invoke' && time < 2e9,
       );
@@ -113,12 +117,14 @@ const stops =
 const isStandby: Refuses = ({ f }, node) => node !== 'n1' && f !== 'read';
 const replicaStops: Refuses = (call, node) => isStandby(call, node) || stops()(call, node);
 
-describe.each(Object.entries(plans))('in a %s', (_, plan) => {
+describe.each(Object.entries(plans))('in a %s', (kind, plan) => {
+  // Without calls of its own, a campaign learns from the updates before its healing that there are no standbys.
+  const learntNs = kind === 'campaign' ? 2e9 : 1.5e9;
   it.each<[string, string, Refuses, object?]>([
     ['one of three active nodes stops', 'not served (any call at one node)', stops()],
     ['it stops only its reads', 'not served (read at one node)', stops('read')],
     ['the definition allows that', 'valid', stops(), { everyNodeRecovers: false }],
-    ['two of them stop their updates', 'at one node', (call, node) => call.time > 1.5e9 && isStandby(call, node)],
+    ['two of them stop their updates', 'at one node', (call, node) => call.time > learntNs && isStandby(call, node)],
     ['it recovers in time', 'valid', (call, node) => stops()(call, node) && call.time < 4e9],
     ['replicas only read', 'valid', isStandby],
     ['one of them stops', 'everyNodeRecovers', replicaStops],

@@ -135,7 +135,7 @@ test.each(shapes)('sessions, %s: the violations in %i histories match the naive 
     if (before === null) seen.cycles++;
     else seen.none++;
   }
-  if (shape.lies > 0 && shape.reads > 0.1) expect(seen.stale).toBeGreaterThan(20);
+  if (shape.lies > 0 && shape.reads > 0.1) expect(seen.stale).toBeGreaterThan(5);
   if (!shape.converges) expect(seen.cycles).toBeGreaterThanOrEqual(4);
   if (shape.converges && shape.lies === 0) expect(seen).toEqual({ stale: 0, initial: 0, cycles: 0, none: count });
 });

@@ -14,6 +14,7 @@ import { keepSmallest } from '../../../src/search/fuzz/store/keep-smallest.ts';
 import type { Trials } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { fromHar } from '../../../src/workloads/requests/from-har.ts';
+import { hasFailed, searchSeeds } from '../../seeds.ts';
 import { run, trialPlan } from './runs.ts';
 
 const system = resolve(import.meta.dirname, 'wallet.clew.ts');
@@ -63,8 +64,12 @@ it(
   { tags: ['long'] },
   async () => {
     writeHar('wallet.har', 'open-sesame-42');
-    const plan = await trialPlan({ system: definition('recorded', `operations: fromHar('./wallet.har')`) }, few);
-    const outcome = await run(plan);
+    const options = { system: definition('recorded', `operations: fromHar('./wallet.har')`) };
+    const outcome = await searchSeeds(
+      { count: 3 },
+      async (seed) => run(await trialPlan(options, { ...few, count: 12 }, seed)),
+      hasFailed,
+    );
     // An update is lost, or a call reads the file while another writes it.
     const [failure = ''] = outcome.failures.map(classOf);
     expect(failure).toMatch(/^races: wrong (?:state|response) \(POST \/wallets\/:id\/withdrawals\)$/);

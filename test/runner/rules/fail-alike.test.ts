@@ -18,6 +18,7 @@ import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.t
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { formatPlan, type RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
+import { searchSeeds } from '../../seeds.ts';
 import { classesOf, runOf, several } from '../several/plans.ts';
 
 type Target = Pick<TestOptions, 'system' | 'mutant' | 'settings' | 'faults'>;
@@ -64,14 +65,12 @@ const ids = (bug: string): Target => ({ system: './test/verdicts/ids.clew.mjs', 
 const service = (bugs: string): Target => ({ system: several, settings: { bugs } });
 
 it('a test with timed faults keeps its check of the majority', async () => {
-  const plan = await testPlan({
-    system: noFailover,
-    faults: ['pause:n1'],
-    faultIntervalS: 20,
-    timeLimitS: 60,
-    rate: 5,
-  });
-  const file = await expectAlike('the test', plan, 'majority-progress');
+  const options = { system: noFailover, faults: ['pause:n1'], faultIntervalS: 20, timeLimitS: 60, rate: 5 };
+  const file = await searchSeeds(
+    { count: 20 },
+    async (seed) => expectAlike('the test', await testPlan({ ...options, seed }), 'majority-progress'),
+    (found) => found !== null,
+  );
   expect(file && (await checkFix(file, await subjectOf(file), 'majority-progress', {})).valid).toBe(false);
 });
 

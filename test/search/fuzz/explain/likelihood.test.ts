@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { likelihoods } from '../../../../src/search/fuzz/explain/likelihood.ts';
+import { likelihoods, type Likelihoods } from '../../../../src/search/fuzz/explain/likelihood.ts';
 import { key, uniform } from '../../../../src/core/random.ts';
 import { shareOf } from '../../../../src/store/explanation.ts';
 
@@ -7,8 +7,16 @@ const never = (): boolean => false;
 const moments = Array.from({ length: 100 }, (_, i) => 10 * i);
 
 /** Fails from `atMs` on with the probability that `likely` says. */
-const failing = (likely: (atMs: number) => number) => (atMs: number, salt: number) =>
-  Promise.resolve(uniform(key(7, 'test', atMs), salt) < likely(atMs));
+const failing =
+  (likely: (atMs: number) => number, seed = 7) =>
+  (atMs: number, salt: number) =>
+    Promise.resolve(uniform(key(seed, 'test', atMs), salt) < likely(atMs));
+
+/** With few futures the search may err, so it is judged by its share of right results. */
+async function shareFinding(atMs: number, search: (seed: number) => Promise<Likelihoods>): Promise<number> {
+  const results = await Promise.all(Array.from({ length: 100 }, (_, seed) => search(seed)));
+  return results.filter(({ points, rise }) => rise.isExact && points[rise.place]?.atMs === atMs).length / 100;
+}
 
 describe('likelihoods', () => {
   it.each([0, 1, 37, 50, 98])('finds the one moment at which the failure becomes likely: number %i', async (at) => {
@@ -45,10 +53,15 @@ describe('likelihoods', () => {
   });
 
   it('finds the moment with fewer than 150 futures if they are expensive', async () => {
-    const fails = failing((atMs) => (atMs > 420 ? 0.95 : 0.05));
-    const { runs, rise, points } = await likelihoods({ moments, fails, futures: 16, isFrugal: true, isEnough: never });
-    expect([points[rise.place]?.atMs, rise.isExact]).toEqual([420, true]);
-    expect(runs).toBeLessThan(150);
+    const runs: number[] = [];
+    const share = await shareFinding(420, async (seed) => {
+      const fails = failing((atMs) => (atMs > 420 ? 0.95 : 0.05), seed);
+      const result = await likelihoods({ moments, fails, futures: 16, isFrugal: true, isEnough: never });
+      runs.push(result.runs);
+      return result;
+    });
+    expect(share).toBeGreaterThan(0.9);
+    expect(Math.max(...runs)).toBeLessThan(150);
   });
 
   it('ends with the certain failure, even if only the last event caused it', async () => {
@@ -65,15 +78,12 @@ describe('likelihoods', () => {
   });
 
   it('finds the moment when there is time for a few futures only', async () => {
-    let left = 200;
-    const { rise, points } = await likelihoods({
-      moments,
-      fails: failing((atMs) => (atMs > 420 ? 0.9 : 0.1)),
-      futures: 40,
-      isEnough: () => left-- <= 0,
+    const share = await shareFinding(420, (seed) => {
+      let left = 200;
+      const fails = failing((atMs) => (atMs > 420 ? 0.9 : 0.1), seed);
+      return likelihoods({ moments, fails, futures: 40, isEnough: () => left-- <= 0 });
     });
-    expect(rise.isExact).toBe(true);
-    expect(points[rise.place]?.atMs).toBe(420);
+    expect(share).toBeGreaterThan(0.8);
   });
 
   it('reports an inexact result if time runs out', async () => {
