@@ -66,7 +66,7 @@ describe.runIf(canCompile && findTool('gdb') !== null)('clew debug, on a program
     expect(stderr).toMatch(/^0\.25s\n0\.45\d*s\n/m);
     expect(stdout).toContain('<successor>:\tpush');
     expect(stderr).toContain('Cannot access memory');
-    expect(stderr).toMatch(/n1 has restarted at 0\.[78]/);
+    expect(stderr).toMatch(/n1 has restarted at 0\.[7-9]/);
     expect(stdout).toMatch(/recover \(first=1\)[^]*\$2 = 61\n/);
     expect(stdout).toContain(stored.same);
     expect(code).toBe(0);

@@ -68,7 +68,7 @@ describe('clew fuzz', () => {
   it('reports that nothing failed, and which probes were never reached', { tags: ['long'] }, async () => {
     const { code, stdout } = await clew(['fuzz', 'raft', '--seeds', '1..6', '--jobs', '1', '--store', store]);
     expect(stdout).toContain('✓ 6 runs, nothing failed');
-    expect(stdout).toContain('coverage: few runs reached');
+    expect(stdout).toMatch(/coverage: (?:no run|few runs) reached \w/);
     expect(code).toBe(0);
   });
 

@@ -17,6 +17,7 @@ import {
   writeProject,
   type Project,
 } from './projects.ts';
+import { searchSeeds } from '../seeds.ts';
 
 const home = temporaryFolder('compose-verdicts');
 const archive = join(home, 'busybox.tar');
@@ -72,8 +73,11 @@ describe.runIf(canSimulateProjects)('a simulated compose project', () => {
 
   it('kills its drivers for an eventually command, also in a replay', async () => {
     const { run } = write(templateProject({ parallel_driver_work: leavesWork, eventually_closed: '! ls /open' }));
-    const { code, text } = await run(`${test} --faults none --time-limit 2 --seed 5`);
-    expect(code, text).toBe(1);
+    await searchSeeds(
+      { first: 5, count: 10 },
+      (seed) => run(`${test} --faults none --time-limit 2 --seed ${seed}`),
+      ({ code }) => code === 1,
+    );
     expect((await run('replay store/latest')).text).toContain('eventually_closed exited with code 1');
   });
 

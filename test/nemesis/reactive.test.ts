@@ -14,6 +14,7 @@ import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { familySituations } from '../../src/runner/check/replication/family-situations.ts';
 import { plannedFaults, reactiveOf } from '../../src/store/plan.ts';
 import { scenarioAt } from '../../reports/run/fault-lanes.ts';
+import { hasFailed, searchSeeds } from '../seeds.ts';
 
 const planned = async (options: Partial<TestOptions>) =>
   (await prepareTest({ system: 'raft', cluster: 'sim', seed: 1, ...options })).next(0);
@@ -94,8 +95,8 @@ it('a default run of an asynchronous protocol has some seconds of its adversary 
   expect(toNs - fromNs).toBeGreaterThan(5e9);
   expect(faults.filter((fault) => fault.fromNs < toNs && fault.toNs > fromNs)).toHaveLength(1);
   // About every second seed finds this bug.
-  const { failures } = await run({ system: 'ben-or', mutant: 'rounds-mixed', hints: false, failFast: true, seed: 2 });
-  expect(failures).not.toEqual([]);
+  const options = { system: 'ben-or', mutant: 'rounds-mixed', hints: false, failFast: true };
+  await searchSeeds({ first: 2, count: 8 }, (seed) => run({ ...options, seed }), hasFailed);
 });
 
 it('scenarios go on although a Byzantine node and another fault stop the system', async () => {

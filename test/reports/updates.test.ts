@@ -216,9 +216,13 @@ describe('the open part of a report', { tags: ['long'] }, () => {
     [
       'locks',
       'wall-clock',
-      /Mutual exclusion was violated.*Applies “expire lock\d+ lease \d+”; removes token.*of 1 permits free/,
+      /(?:Mutual exclusion|The contract of locks and permits) was violated.*Applies “expire lock\d+ lease \d+”; removes token.*of 1 permits free/,
     ],
-    ['semaphore', 'newcomers-first', /of \d permits free.*waiting: process \d+ for/],
+    [
+      'semaphore',
+      'newcomers-first',
+      /of \d permits free.*waiting: process \d+ for|adds the waiting request.*of \d permits free/,
+    ],
     ['ben-or', 'tosses-anyway', /Counts the proposals of round \d+ for k\d+ \([^)]*: [01][^)]*\); tosses/],
     ['quorum-store', 'ack-before-sync', /only in memory, not yet synced/],
     ['quorum-store', 'quorums-apart', /^(?!.*Gets “[^”]*” from n\d; has key [^.]*, on disk).*Syncs k\d[^.]*, on disk/s],

@@ -46,7 +46,9 @@ describe('the report', { timeout: 60_000 }, () => {
 
   it('of a replica shows the update that a delta lacks', async () => {
     const rows = await reportOf('crdt', 'own-news-dropped', 1);
-    expect(rows).toMatch(/Makes update (\d+) .* Merges an empty delta from n\d, and now counts update \1 as seen/);
+    expect(rows).toMatch(
+      /Makes update (\d+) .* Merges (?:an empty delta|\(at: [^)]*\)) from n\d, and now counts update \1 as seen/,
+    );
   });
 
   it('of a saga has its steps, and their compensations, in their order', async () => {

@@ -111,7 +111,9 @@ it('summaries have one headline for wrong data, and the name of each variant', a
   const sum = tally([]);
   for (const [seed, bug] of ['same-id', 'diverges', 'two-leaders'].entries()) {
     const { draw } = await campaignWith(bug);
-    sum.add(await runSeed(() => ({ ...draw(1), ...twoCalls }), seed));
+    // The run lasts until every node has reported its status.
+    const course = { ...twoCalls.course, healMs: [2000] };
+    sum.add(await runSeed(() => ({ ...draw(1), ...twoCalls, course }), seed));
   }
   const record = sum.record((await campaignWith('none')).asked, { smallest: new Map(), problems: new Map() }, '');
   const timing = { startedAt: '2026-01-01T00:00:00Z', seconds: 1, jobs: 1, busySeconds: 1 };

@@ -59,7 +59,9 @@ function configStep(log: Log, call: Call, choices: Fields): readonly [Log, Json]
     const upTo = Math.min(Number(next) - 1, revision);
     return [log, { from: Number(from), next: upTo + 1, changes: log.slice(Number(from) - 1, upTo) }];
   }
-  const isDone = f === 'put' || (f === 'delete' ? value !== null : expected === modified);
+  // A store with tombstones may also compare with the revision of the key's deletion.
+  const isTombstone = choices['isDone'] === true && expected === log.findLast((change) => change[1] === key)?.[0];
+  const isDone = f === 'put' || (f === 'delete' ? value !== null : expected === modified || isTombstone);
   const after: Log = isDone ? [...log, [revision + 1, key, input]] : log;
   return [after, { isDone, revision: after.length, ...(f === 'replace' && { expected }) }];
 }
@@ -107,7 +109,9 @@ agreesWithOracle('watch', {
     );
     const from = resumesAt(all, call) + Number(draw.int(8) === 0);
     const poll = draw.int(4) > 0 && { from, next: from + draw.int(4) };
-    const [, response] = configStep(log, call, { ...poll, ...(draw.int(2) === 0 && { expected: draw.int(3) }) });
+    // Some deletes make a revision whether or not their key exists.
+    const applied = call.f === 'delete' && draw.int(4) === 0 ? { ...call, f: 'put' } : call;
+    const [, response] = configStep(log, applied, { ...poll, ...(draw.int(2) === 0 && { expected: draw.int(3) }) });
     return call.f === 'replace' && draw.int(4) === 0 ? { ...fieldsOf(response), expected: draw.int(3) } : response;
   },
   holds: (calls) => resumes(calls) && isConfigStore(calls),

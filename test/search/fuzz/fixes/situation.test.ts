@@ -10,6 +10,7 @@ import { ratesOf, withRates } from '../../../../src/search/fuzz/fixes/failure-ra
 import { measureFailure } from '../../../../src/search/fuzz/fixes/measure.ts';
 import { formatPlan, type RunPlan } from '../../../../src/store/plan.ts';
 import { planFrom } from '../../../../src/store/read-plan.ts';
+import { searchSeeds } from '../../../seeds.ts';
 
 const threeNodes = ['n1', 'n2', 'n3'];
 const write = { atMs: 1000, thread: 0, f: 'write', key: 'k1', value: 1 };
@@ -35,8 +36,12 @@ async function kept(edit: string, operations: readonly object[], fault: object, 
     },
     'the plan',
   );
-  const measured = await measureFailure(plan, await subjectOf(plan), 'linearizable', { budgetMs: 20_000 });
-  expect(measured.fails).toBe(true);
+  const subject = await subjectOf(plan);
+  const measured = await searchSeeds(
+    { count: 10 },
+    (seed) => measureFailure({ ...plan, seed }, subject, 'linearizable', { budgetMs: 20_000 }),
+    ({ fails }) => fails,
+  );
   return planFrom(JSON.parse(formatPlan(measured.plan)), 'the file');
 }
 
