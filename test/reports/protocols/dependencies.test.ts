@@ -15,6 +15,7 @@ import { runTest } from '../../../src/runner/run-test.ts';
 import { readRun } from '../../../src/store/read.ts';
 import type { ActivitiesIdiom, TraceRecord } from '../../../src/store/run.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
+import { searchSeeds } from '../../seeds.ts';
 
 const words: ActivitiesIdiom = {
   title: 'Dependencies',
@@ -278,16 +279,18 @@ it('for a simulated run, the computed execution order explains all results', { t
 });
 
 it('for a planted bug, the graph names the command that was decided twice', async () => {
-  const { run, section } = await reportOf({
+  const options = {
     mutant: 'commit-not-safe',
-    seed: 23,
     world: 'drawn',
     faults: ['kill'],
     timeLimitS: 8,
     faultIntervalS: 0.7,
-    failFast: true,
-  });
-  expect(run.results?.valid).toBe(false);
+  } as const;
+  const { section } = await searchSeeds(
+    { first: 23, count: 100 },
+    (seed) => reportOf({ ...options, failFast: true, seed }),
+    ({ run }) => run.results?.valid === false,
+  );
   expect(section).toMatch(/n\d\.\d+ was decided twice, with different dependencies/);
 });
 

@@ -31,6 +31,10 @@ function comparable(answer: unknown, isOrdered: boolean): unknown {
   }
   return String(answer).replace(/^-(?:ERR|WRONGTYPE) .*/, 'error');
 }
+/** The servers get a command at different times, so no key may be about to expire. */
+const lasting = (words: readonly string[]): readonly string[] =>
+  words[0] === 'setex' && Number(words[2]) > 0 ? words.with(2, '100') : words;
+const secondsOf = (answer: unknown): number => Number(String(answer).slice(1));
 const unordered = /^(?:smembers|sunion|sinter|sdiff|spop|keys|scan|hgetall|hkeys|hvals|exec)$/;
 
 it.skipIf(findTool('redis-server') === null).each([2, 3] as const)(
@@ -43,12 +47,14 @@ it.skipIf(findTool('redis-server') === null).each([2, 3] as const)(
 
     const source = random(protocol, 'redis');
     for (let round = 0; round < 60; round++) {
-      const commands = Array.from({ length: 60 }, () => drawCommand(source));
+      const commands = Array.from({ length: 60 }, () => lasting(drawCommand(source)));
       const [wanted, found] = await Promise.all([real.askAll(commands), own.askAll(commands)]);
       for (const [i, [name = '']] of commands.entries()) {
         const isOrdered = !unordered.test(name);
         const lately = commands.slice(Math.max(0, i - 5), i + 1).map((words) => words.join(' '));
-        expect(comparable(found[i], isOrdered), lately.join('; ')).toEqual(comparable(wanted[i], isOrdered));
+        const isTime = name === 'ttl' && secondsOf(found[i]) > 0 && secondsOf(wanted[i]) > 0;
+        if (isTime) expect(Math.abs(secondsOf(found[i]) - secondsOf(wanted[i])), lately.join('; ')).toBeLessThan(3);
+        else expect(comparable(found[i], isOrdered), lately.join('; ')).toEqual(comparable(wanted[i], isOrdered));
       }
     }
   },
