@@ -77,8 +77,8 @@ describe.each(workloads.filter(({ name }) => name !== testsWorkload))('$name', (
     async (_, plan) => {
       const healthy = await run(workload, plan, (_call, node) => node !== 'n2');
       // The few sends to one log may all have gone to standbys.
-      const hasUntriedLog = healthy.checks.some(({ reason }) =>
-        / in log\d+, but there were too few calls/.test(reason ?? ''),
+      const hasUntriedLog = healthy.checks.some(
+        (check) => check.status === 'not-checked' && / in log\d+, but there were too few calls/.test(check.reason),
       );
       expect(notPassed(healthy)).toEqual(hasUntriedLog ? ['operations-served'] : []);
       const calls = healthy.history.filter(
