@@ -25,11 +25,12 @@ it.for([
 });
 
 it.for([
-  ['postgres-standbys', { wait: false }],
-  ['mongodb-sessions', { sessions: false }],
-  ['mongodb-sessions', { w: 1, read: 'local' }],
-] as const)('%s is not causally consistent with %j', { timeout }, async ([example, settings]) => {
+  ['postgres-standbys', { wait: false }, /not CC/],
+  ['mongodb-sessions', { sessions: false }, /not CC/],
+  // A failover also loses the writes that no session has read.
+  ['mongodb-sessions', { w: 1, read: 'local' }, /not CC|was acknowledged, and no node has it/],
+] as const)('%s breaks its guarantee with %j', { timeout }, async ([example, settings, reason]) => {
   const run = await lastRun(example, { settings, ...untilFound });
   expect(run?.valid, JSON.stringify(run)).toBe(false);
-  expect(run?.reason).toContain('not CC');
+  expect(run?.reason).toMatch(reason);
 });
