@@ -51,13 +51,12 @@ const stages = ['resolve', 'plan', 'build', 'check', 'execute', 'causes', 'secre
 
 const stageRules = stages.map((stage, i) => ({
   name: `runner-${stage}`,
-  comment: `A stage calls only those before it: ${stages.join(', ')}. Checks come before execution, since some watch the run.`,
+  comment: `A stage imports only those before it, types included: ${stages.join(', ')}. Checks come before execution, since some watch the run.`,
   severity: 'error',
   from: { path: `^src/runner/${stage}/` },
   to: {
     path: '^src/runner/',
     pathNot: `^src/runner/(${stages.slice(0, i + 1).join('|')})/`,
-    dependencyTypesNot: ['type-only'],
   },
 }));
 

@@ -121,8 +121,8 @@ async function keep(
     import('../store/recording.ts'),
     import('../runner/execute/run-events.ts'),
   ]);
-  const [{ keepRun }, { report }, { subjectOf }, { defaults }] = await Promise.all([
-    import('../runner/store/keep-run.ts'),
+  const [{ executeAndStore }, { report }, { subjectOf }, { defaults }] = await Promise.all([
+    import('../runner/store/execute-and-store.ts'),
     import('../runner/store/write-run.ts'),
     import('../runner/resolve/extensions.ts'),
     import('../runner/resolve/test-options.ts'),
@@ -132,7 +132,7 @@ async function keep(
   const place = { store: resolve(flags.store ?? defaults.storeDirectory) };
   const { aboutPack } = await import('../runner/replay/replay.ts');
   const about = plan.pack === undefined ? {} : { ...aboutPack(run), ...(isShrunk && { pack: null }) };
-  const kept = isThere ? null : await keepRun(plan, await subjectOf(plan), place, silentObserver, { about });
+  const kept = isThere ? null : await executeAndStore(plan, await subjectOf(plan), place, silentObserver, { about });
   const directory = kept?.directory ?? runDirectory;
   const lost = losses(kept?.lost?.problem);
   const saved = { ...record, outline: await stepLines(directory, flags) };

@@ -8,7 +8,7 @@ import type { Finding } from '../search/explore/space.ts';
 import { livenessTimeoutMs, type Suspicion } from '../search/explore/stuck.ts';
 import { runTranscript } from '../search/fuzz/explain/run-transcript.ts';
 import { simulate } from '../search/fuzz/execute/simulate.ts';
-import { keepRun } from '../runner/store/keep-run.ts';
+import { executeAndStore } from '../runner/store/execute-and-store.ts';
 import { extensionOptions } from '../runner/resolve/modules.ts';
 import { silentObserver } from '../runner/execute/run-events.ts';
 import { clewCommand } from '../core/shell.ts';
@@ -85,7 +85,7 @@ async function storeAndPrint(
   { title, text, store = defaults.storeDirectory }: Presentation,
   code: number,
 ): Promise<number> {
-  const { directory, lost } = await keepRun(plan, subject, { store: resolve(store) }, silentObserver);
+  const { directory, lost } = await executeAndStore(plan, subject, { store: resolve(store) }, silentObserver);
   const { bold, dim, red } = coloursOf(process.stdout);
   const schedule = `${shortPath(runFile(directory, 'schedule'))}${extensionOptions(extensionsOf(plan))}`;
   stdout.write(`${joinLines([red(bold(title))])}\n\n${text.trimEnd()}\n\n`);

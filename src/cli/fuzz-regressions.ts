@@ -12,7 +12,7 @@ import {
 import type { FuzzOptions } from '../search/fuzz/resolve/campaign-options.ts';
 import type { RunPlan } from '../store/plan.ts';
 import { silentObserver } from '../runner/execute/run-events.ts';
-import { keepRun } from '../runner/store/keep-run.ts';
+import { executeAndStore } from '../runner/store/execute-and-store.ts';
 import { interruptible } from './interrupt.ts';
 import { addToStepSummary, describeReport, runAndReport } from './run-output.ts';
 import { say } from './terminal.ts';
@@ -56,7 +56,9 @@ export async function storeFailingRuns(regressions: readonly Regression[], store
   const lines: string[] = [];
   for (const { file, failure, failing } of regressions) {
     if (failing === null) continue;
-    const { directory } = await keepRun(failing, await subjectOf(failing), { store }, silentObserver, { about });
+    const { directory } = await executeAndStore(failing, await subjectOf(failing), { store }, silentObserver, {
+      about,
+    });
     const line = `✗ the regression file ${file} fails with "${failing.found?.failure ?? failure}": ${describeReport(directory)}`;
     await addToStepSummary(() => `**${plainMarkdown(line)}**\n`, { system: failing.system, directories: [directory] });
     lines.push(line);

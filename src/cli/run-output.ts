@@ -8,7 +8,7 @@ import { count, number } from '../../reports/format/values.ts';
 import { messageOf, UsageError } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import type { RunObserver } from '../runner/execute/run-events.ts';
-import type { RunSummary } from '../runner/store/keep-run.ts';
+import type { RunSummary } from '../runner/store/execute-and-store.ts';
 import type { RunResult } from '../runner/run-test.ts';
 import { describeUnmatched } from '../store/acceptance.ts';
 import type { ShownRun } from '../../reports/run/shown-run.ts';
@@ -82,7 +82,7 @@ const isWorthShowing = (run: RunSummary | undefined, interrupted: boolean): bool
   interrupted || run?.broke === null || run?.valid === false;
 
 const dataOf = async (run: RunSummary): Promise<ShownRun> =>
-  (await import('../runner/store/keep-run.ts')).shownRunOf(run);
+  (await import('../runner/store/execute-and-store.ts')).shownRunOf(run);
 
 /** The worst run in full, and how many runs ended with which verdict. */
 async function printText(

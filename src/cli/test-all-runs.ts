@@ -8,7 +8,7 @@ import { renderTestAllPage } from '../../reports/test-all/page.ts';
 import { renderTestAllJunit, testAllLines } from '../../reports/test-all/text.ts';
 import { messageOf } from '../core/errors.ts';
 import { packageVersion } from '../core/package.ts';
-import type { RunSummary } from '../runner/store/keep-run.ts';
+import type { RunSummary } from '../runner/store/execute-and-store.ts';
 import type { RunObserver } from '../runner/execute/run-events.ts';
 import { sumUp } from '../runner/run-test.ts';
 import { planAll, type PlannedTest, type TestAllOptions } from '../runner/test-all.ts';

@@ -128,7 +128,7 @@ export type { RunEvent, RunObserver, Tick } from '../runner/execute/run-events.t
 export { silentObserver } from '../runner/execute/run-events.ts';
 export type { TestOptions } from '../runner/resolve/test-options.ts';
 export type { Acceptance } from '../store/acceptance.ts';
-export type { RunSummary } from '../runner/store/keep-run.ts';
+export type { RunSummary } from '../runner/store/execute-and-store.ts';
 export type { RunResult } from '../runner/run-test.ts';
 export const runTest = checking('runTest', plainRunTest);
 export type { ReplayOptions, ReplayResult } from '../runner/replay/replay.ts';

@@ -1,6 +1,6 @@
 /**
  * The main path of a test. `prepareTest` resolves its options, builds its programs and plans its runs. `runAll` has
- * `keepRun` execute, check and store each of them, and combines their results.
+ * `executeAndStore` execute, check and store each of them, and combines their results.
  */
 
 import { type Valid, mergeValid } from '../../checkers/verdict.ts';
@@ -12,7 +12,7 @@ import { unmatched, type Acceptance } from '../store/acceptance.ts';
 import { silentObserver, type RunObserver } from './execute/run-events.ts';
 import { doctorCommandFor } from './doctor/command.ts';
 import { checkEvidence, type EvidenceOptions } from './execute/evidence.ts';
-import { keepRun, type RunSummary } from './store/keep-run.ts';
+import { executeAndStore, type RunSummary } from './store/execute-and-store.ts';
 import { resolveOptions, type ResolvedOptions } from './resolve/resolve-test.ts';
 import { tooFewNodes, type TestOptions } from './resolve/test-options.ts';
 import { selectCluster, type Selection } from './resolve/select-cluster.ts';
@@ -141,7 +141,7 @@ export async function runAll(
         ? withRules({ ...drawn, failFast: false }, reactions.continue)
         : drawn;
     observer.onEvent({ kind: 'run', number, total, seed: plan.seed });
-    const summary = await keepRun(plan, subject, { store }, observer, {
+    const summary = await executeAndStore(plan, subject, { store }, observer, {
       about,
       place: { number, total },
       earlierChecks: () => runs.flatMap(({ checks = [] }) => checks),

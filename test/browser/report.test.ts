@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { renderReport } from '../../reports/run/page.ts';
 import { renderTimeline } from '../../reports/timeline/page.ts';
-import { keepRun } from '../../src/runner/store/keep-run.ts';
+import { executeAndStore } from '../../src/runner/store/execute-and-store.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import type { RunData } from '../../src/store/read.ts';
@@ -130,7 +130,7 @@ describe('the space-time diagram of a small run', () => {
   beforeAll(async () => {
     directoryOfRun = join(directory(), 'run');
     const plan = leaderCompletenessPlan();
-    await keepRun(plan, await subjectOf(plan), { directory: directoryOfRun }, silentObserver);
+    await executeAndStore(plan, await subjectOf(plan), { directory: directoryOfRun }, silentObserver);
     drawn = await readFile(join(directoryOfRun, 'report.html'), 'utf8');
   });
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { keepRun } from '../../src/runner/store/keep-run.ts';
+import { executeAndStore } from '../../src/runner/store/execute-and-store.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { exportStore } from '../../src/cli/ui/export.ts';
@@ -27,7 +27,7 @@ beforeAll(async () => {
   const [store, folder] = [await newFolder(), await newFolder()];
   // The same run with the planted bug and without.
   for (const plan of [leaderCompletenessPlan(), { ...leaderCompletenessPlan(), mutant: null }]) {
-    await keepRun(plan, await subjectOf(plan), { store }, silentObserver);
+    await executeAndStore(plan, await subjectOf(plan), { store }, silentObserver);
   }
   const well = { stats: { valid: true } };
   for (const day of [18, 19, 20]) {

@@ -11,7 +11,7 @@ import { inspect, runProgram, type RunProgram } from '../../src/runner/doctor/ma
 import { describeSeries } from '../../src/cli/run-output.ts';
 import { coloursOf } from '../../src/cli/colours.ts';
 import { RunError, UsageError } from '../../src/core/errors.ts';
-import type { RunSummary } from '../../src/runner/store/keep-run.ts';
+import type { RunSummary } from '../../src/runner/store/execute-and-store.ts';
 import { clew } from './clew.ts';
 
 function told(thrown: unknown): { readonly code: number; readonly lines: readonly string[] } {

@@ -10,7 +10,7 @@ import type { History } from '../../src/history/operation.ts';
 import { classOf, failuresOf } from '../../src/runner/check/failures.ts';
 import { ranking } from '../../src/runner/check/races/findings.ts';
 import { dataChecker, workloads } from '../../src/workloads/index.ts';
-import { run, trialPlan } from '../runner/races/runs.ts';
+import { run, trialPlan } from '../runner/check/races/runs.ts';
 import { crashKind } from '../../src/runner/check/crash-classes.ts';
 
 it.each([

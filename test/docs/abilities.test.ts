@@ -42,7 +42,7 @@ ${await row('a cluster of Node.js programs', 'etcd', { isNative: false })}
 ${await row('a single Linux or Go program', 'etcd', { nodes: 1 })}
 ${await row('a compose project with its own tests', 'etcd', {}, compose)}
 ${await row('a service with `needs` and no `status`', model, {}, { needs: {} })}
-${await row('a service without a model', './test/runner/races/wallet.clew.ts')}
+${await row('a service without a model', './test/runner/check/races/wallet.clew.ts')}
 
 A directed load also needs a model class, or a workload that [declares its reads](../guides/extending.md#a-workload-and-its-checker): ${directed.join(', ')}.
 Other workloads get the same scenarios and sites under a steady load.

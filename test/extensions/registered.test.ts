@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { rowsOf } from '../../src/cli/catalogue.ts';
-import { keepRun } from '../../src/runner/store/keep-run.ts';
+import { executeAndStore } from '../../src/runner/store/execute-and-store.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { drawFor, runSeed, type Draw } from '../../src/search/fuzz/execute/work.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
@@ -91,7 +91,7 @@ it('a campaign uses the system’s workload and sizes, and finds the mutant', as
 
 it('a report has the checkers’ summaries, and formats messages as the system defines', async () => {
   const plan = (await draw(null))(2);
-  await keepRun(
+  await executeAndStore(
     { ...plan, course: { ...plan.course, rate: 20 } as typeof plan.course },
     await subjectOf(plan),
     { directory },

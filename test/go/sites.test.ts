@@ -8,7 +8,7 @@ import { siteHoldsIn } from '../../nemesis/target/troubles.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { clew } from '../cli/clew.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { run } from '../runner/races/runs.ts';
+import { run } from '../runner/check/races/runs.ts';
 import { planOfProfile } from '../search/fuzz/plans.ts';
 import { canSimulate } from '../sim/linux/compile.ts';
 import { inRepository, withGo } from './go.ts';

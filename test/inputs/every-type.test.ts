@@ -83,7 +83,7 @@ it.each(Object.keys(objects) as TypeName[])('%s names each wrong field and each 
       expect(await remarksOf(() => given({ [name]: value })), `${name}: ${String(value)}`).toContain(`"${name}" is`);
 
     const callback = alternativesOf(schema).find((one) => typeof one === 'object' && 'returns' in one);
-    // test/runner/definition.test.ts has the results of a server's client.
+    // test/runner/resolve/definition.test.ts has the results of a server's client.
     if (callback === undefined || type === 'ServerClient') continue;
     const { returns, awaited = false } = callback;
     const unwrapped = rules[type]?.unwrapped ?? [];

@@ -12,7 +12,7 @@ import { drawFor } from '../../src/search/fuzz/plan/strategy.ts';
 import { formatPlan, type ListedCourse, type RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { diskClassesFor, type DiskFaultClass } from '../../systems/bad-disk.ts';
-import { run } from '../runner/races/runs.ts';
+import { run } from '../runner/check/races/runs.ts';
 import { unreachedLines } from '../../reports/campaign/unreached.ts';
 
 const system = './examples/bad-disk/store.clew.ts';

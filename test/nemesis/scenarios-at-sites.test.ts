@@ -11,7 +11,7 @@ import { siteHoldsIn } from '../../nemesis/target/troubles.ts';
 import type { ProfileName } from '../../src/search/fuzz/plan/campaign-policy.ts';
 import type { ListedPlan } from '../../src/search/shrink/edits.ts';
 import { withScenarioChanges } from '../../src/store/plan.ts';
-import { run, trialPlan } from '../runner/races/runs.ts';
+import { run, trialPlan } from '../runner/check/races/runs.ts';
 import { canCompile, compile } from '../sim/linux/compile.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

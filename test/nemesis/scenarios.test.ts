@@ -10,7 +10,7 @@ import { profiles } from '../../src/search/fuzz/plan/profiles.ts';
 import { swarmOptionsOf } from '../../src/search/fuzz/plan/strategy.ts';
 import { formatPlan, withScenarioChanges, type RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
-import { run } from '../runner/races/runs.ts';
+import { run } from '../runner/check/races/runs.ts';
 import { loadAnySystem, subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { familyMixes } from '../../src/runner/plan/family-mixes.ts';

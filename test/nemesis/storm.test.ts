@@ -8,7 +8,7 @@ import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import { shrinkListed } from '../../src/search/fuzz/shrink/shrink-listed.ts';
 import { withScenarioChanges } from '../../src/store/plan.ts';
-import { run } from '../runner/races/runs.ts';
+import { run } from '../runner/check/races/runs.ts';
 import { planOfProfile } from '../search/fuzz/plans.ts';
 
 it.each([

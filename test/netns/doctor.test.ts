@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { DoctorJson } from '../../src/cli/doctor-system.ts';
 import { attempt } from '../../src/core/errors.ts';
 import { main } from '../cli/clew.ts';
-import { definition, doctor, project } from '../cli/doctor/project.ts';
+import { definition, doctor, project } from '../runner/doctor/project.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const parent = temporaryFolder('doctor');

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { finalRestartShape, nemesisRecord, nodesHit } from '../../src/history/nemesis-record.ts';
 import { classOf } from '../../src/runner/check/failures.ts';
-import type { Outcome } from '../../src/runner/execute/execute-plan.ts';
+import type { Outcome } from '../../src/runner/execute/outcome.ts';
 import { withoutCheck } from '../../src/runner/plan/rules.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';

@@ -61,7 +61,7 @@ it.each([
   ],
   [
     'a service without a model',
-    'fuzz ./test/runner/races/wallet.clew.ts --faults none',
+    'fuzz ./test/runner/check/races/wallet.clew.ts --faults none',
     ['--set', 'mode=careful', '--seeds', '1'],
     ['--seeds', '1..20'],
   ],

@@ -5,9 +5,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { lattice, transactionLattice } from '../../checkers/spectrum/lattice.ts';
+import type { Outcome } from '../../src/runner/execute/outcome.ts';
 import { checkersOfLess } from '../../src/runner/resolve/demands.ts';
 import { workloads } from '../../src/workloads/index.ts';
-import type { Outcome } from '../../src/runner/execute/execute-plan.ts';
 import { runOf, type Manner } from './careless-store.ts';
 
 /** What clients of servers can do, and whether the data shows that something was done twice. */

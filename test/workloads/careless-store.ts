@@ -1,8 +1,9 @@
 /** An in-memory server store that is correct, or loses some acknowledged updates, or applies some twice. */
 
 import type { Cluster, Connection } from '../../src/cluster/cluster.ts';
-import { executePlan, type Outcome } from '../../src/runner/execute/execute-plan.ts';
+import { executePlan } from '../../src/runner/execute/execute-plan.ts';
 import { exactCluster } from '../../src/runner/build/create-cluster.ts';
+import type { Outcome } from '../../src/runner/execute/outcome.ts';
 import { testRules } from '../../src/runner/plan/rules.ts';
 import { workloads } from '../../src/workloads/index.ts';
 import type { Json, Request, Response } from '../../systems/protocol.ts';

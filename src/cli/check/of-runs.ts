@@ -5,7 +5,7 @@ import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { recheckRun } from '../../runner/recheck/recheck-run.ts';
 import { sumUp } from '../../runner/run-test.ts';
-import type { RunSummary } from '../../runner/store/keep-run.ts';
+import type { RunSummary } from '../../runner/store/execute-and-store.ts';
 import type { Acceptance } from '../../store/acceptance.ts';
 import { optionArgs } from '../config-defaults.ts';
 import { runAndReport } from '../run-output.ts';

@@ -9,7 +9,7 @@ import type { NodeStacks } from '../../core/stacks.ts';
 import { arrayOf } from '../../history/compact-history.ts';
 import type { History } from '../../history/operation.ts';
 import { formatOperation } from '../../history/writer.ts';
-import type { Outcome } from '../../runner/execute/execute-plan.ts';
+import type { Outcome } from '../../runner/execute/outcome.ts';
 import { subjectOf } from '../../runner/resolve/extensions.ts';
 import { classOf } from '../../runner/check/failures.ts';
 import { openRun, toItsEnd } from '../../runner/replay/replay.ts';

@@ -1,7 +1,7 @@
 /** Decides for a run of a test whether the entries of `accept` that name a cause match it. */
 
 import type { Acceptance } from '../../store/acceptance.ts';
-import type { Outcome } from '../execute/execute-plan.ts';
+import type { Outcome } from '../execute/outcome.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { classOf, type RunFailure } from '../check/failures.ts';

@@ -5,8 +5,11 @@ import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { shorten } from '../../../reports/format/values.ts';
 import { isViolation } from '../../../systems/fault-commands.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeEvent } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
+import { groupRestartProbe } from '../../core/roles.ts';
 import { count, duration, number } from '../../history/format.ts';
+import type { Watcher } from './watcher.ts';
 
 /** Times are in ms since the test started. */
 interface CommandResult {
@@ -21,7 +24,8 @@ const errorMax = 200;
 /** A node may refuse a command for this long after a fault, while it starts or looks for its leader. */
 const afterFaultMs = 2000;
 
-export class CommandWatch {
+export class CommandWatch implements Watcher {
+  readonly stopsAt = 'removal';
   readonly results: CommandResult[] = [];
   onViolation: (name: string, node: NodeId, message: string) => void = () => undefined;
   readonly #nowMs: () => number;
@@ -46,6 +50,11 @@ export class CommandWatch {
     // A server's message often ends with a line break, and the verdict quotes it within a sentence.
     const line = error?.trim().replaceAll(/\s*\n\s*/g, ' ') ?? null;
     if (!this.#isStopped) this.results.push({ name, node, fromMs, toMs: this.#nowMs(), error: line });
+  }
+
+  onNodeEvent({ kind, name, node, detail }: NodeEvent): void {
+    if (kind !== 'probe' || name !== groupRestartProbe) return;
+    this.add('restartGroup', node, typeof detail === 'string' ? detail : null);
   }
 
   /** The removal of the cluster fails the commands that still run. */

@@ -11,7 +11,7 @@ import {
   type RecordedFault,
 } from '../../history/nemesis-record.ts';
 import { plannedFaults } from '../../store/plan.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
 import { faultsOfClasses } from '../../../systems/bad-disk.ts';
 import { isInOutage } from './service/verdicts.ts';
 
@@ -19,12 +19,12 @@ import { isInOutage } from './service/verdicts.ts';
 const selfReporting = ['membership', 'power'];
 
 /** Whether a fault is required is left to the checker `faults` in a test, and to the options in a campaign. */
-export function faultChecks(run: Run): readonly Check[] {
-  const { plan, rules, notes, faults } = run;
+export function faultChecks(run: FinishedRun): readonly Check[] {
+  const { plan, rules, history, faults } = run;
   if (plan.course.kind !== 'drawn') return [];
   const isScheduled = rules.requiresCoverage || plan.course.schedule.length > 0;
   const isMeasured = rules.measuresFaults;
-  const byKind = Map.groupBy(nemesisRecord(notes.log.history).faults, ({ kind }) => kind);
+  const byKind = Map.groupBy(nemesisRecord(history).faults, ({ kind }) => kind);
   const actions = faultActionsOf(run.subject.system);
   const resultOf = (name: string): CheckResult | null => {
     const recorded = (byKind.get(name) ?? []).filter(({ shape }) => shape !== finalRestartShape);

@@ -7,12 +7,11 @@ import type { Operation } from '../../history/operation.ts';
 import { failedReads } from '../../workloads/read-retries.ts';
 import { keysOf } from '../../workloads/reads.ts';
 import { mayBeUnavailable } from './bad-disk.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
 
 /** The failed final reads of keys with acknowledged calls. Some clients throw when they read a key that does not exist. */
-export function missingReads({ subject: { workload }, notes }: Run) {
-  const { history } = notes.log;
-  const from = notes.end.finalPhaseIndex ?? history.length;
+export function missingReads({ subject: { workload }, history, end }: FinishedRun) {
+  const from = end.finalPhaseIndex ?? history.length;
   const failed = failedReads(workload, history.calls(from));
   const used = new Set<string>();
   /** A call that names no key, such as a transfer, may have changed any. */
@@ -36,9 +35,9 @@ export interface FinalReadsVerdict extends Verdict {
 const namedMax = 8;
 
 /** Null for a run without a final phase: it ended early, or its plan lists every operation. */
-export function finalReadsVerdict(run: Run): FinalReadsVerdict | null {
-  const { history } = run.notes.log;
-  if ((run.notes.end.finalPhaseIndex ?? history.length) === history.length || run.ending.signal.aborted) return null;
+export function finalReadsVerdict(run: FinishedRun): FinalReadsVerdict | null {
+  const { history } = run;
+  if ((run.end.finalPhaseIndex ?? history.length) === history.length || run.abort.signal.aborted) return null;
   const { reads, keys } = missingReads(run);
   const [first] = reads;
   if (first === undefined) return { valid: true };

@@ -4,7 +4,7 @@ import type { Check } from '../../../checkers/checks.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import { notChecked, type Verdict, type Checker } from '../../../checkers/verdict.ts';
 import { andMoreViolations } from '../../history/format.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
 import type { Excuse } from './results.ts';
 
 export interface WithFindings extends Verdict {
@@ -15,8 +15,8 @@ export interface WithFindings extends Verdict {
 
 const reason = 'the run did not complete its final reads';
 
-export const hasFinalState = ({ rules, notes }: Run): boolean =>
-  rules.checks.includes('final-state') && notes.end.isComplete;
+export const hasFinalState = ({ rules, end }: FinishedRun): boolean =>
+  rules.checks.includes('final-state') && end.isComplete;
 
 /** A user's checker may have anything under that name. */
 export const findingsIn = ({ findings }: WithFindings): readonly Finding[] =>

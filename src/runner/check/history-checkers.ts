@@ -19,7 +19,7 @@ import { healingOf } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
 import { callText } from '../../workloads/service/call-text.ts';
 import { parseInvocation } from '../../workloads/service/calls.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
 import { recoveryMs } from '../resolve/recovery-time.ts';
 import { serverInvariants } from './server-invariants.ts';
 import { contentionChecker } from '../../workloads/contention.ts';
@@ -36,36 +36,36 @@ interface Observations extends Pick<Observed, 'crashes' | 'broken'> {
 }
 
 /** The checkers of the workload, and those that every run has. */
-export function historyCheckers(run: Run): readonly Checker[] {
-  const { plan, subject, cluster, cutoff, notes } = run;
-  const { crashes, broken, restarts } = notes.watched;
+export function historyCheckers(run: FinishedRun): readonly Checker[] {
+  const { kind, subject, cluster, cutoff, history, statements, watchers, end } = run;
+  const { crashes, broken, restarts } = watchers.failures;
   const messages = cluster.messages?.();
-  const { timeLimitS = run.time.nowMs() / 1000 } = plan.course.kind === 'drawn' ? plan.course : {};
+  const timeLimitS = kind.name === 'test' ? kind.timeLimitS : run.time.nowMs() / 1000;
   const invariants = serverInvariants(run);
   const hasAssertions = run.can.runPrograms && broken.length + invariants.assertions.length > 0;
   const loadS = Math.min(timeLimitS, (cutoff.atMs + recoveryMs(timeLimitS)) / 1000);
   return checkersOfRun(run, {
-    history: notes.log.history,
+    history,
     crashes,
     broken: hasInvariants(subject.system, cluster.kind) || hasAssertions ? broken : null,
     invariants,
     restarts,
-    hasStatements: notes.log.statements.size > 0,
-    stoppedNodes: notes.end.stopped,
+    hasStatements: statements.size > 0,
+    stoppedNodes: end.stopped,
     ...(messages !== undefined && { traffic: { messages, timeLimitS: loadS } }),
   });
 }
 
 /** The same without a cluster, so also for a stored run. */
 export function checkersOfRun(
-  run: Pick<Run, 'plan' | 'rules' | 'subject' | 'demands' | 'timeouts' | 'can'>,
+  run: Pick<FinishedRun, 'plan' | 'rules' | 'subject' | 'demands' | 'timeouts' | 'can'>,
   { history, crashes, broken, invariants, restarts, hasStatements, stoppedNodes, traffic }: Observations,
 ): readonly Checker[] {
   const { plan, rules, subject, demands } = run;
   const { system } = subject;
   const isServer = run.can.runPrograms;
   const { isPlaced, atLeast, alsoPromised, budgetMs, settling } = demands;
-  const { asked = [] } = plan.course.kind === 'drawn' ? plan.course : {};
+  const { asked: requestedFaults = [] } = plan.course.kind === 'drawn' ? plan.course : {};
   const { contention } = subject.workload;
   const coverage = rules.requiresCoverage && contention !== undefined ? [contentionChecker(contention)] : [];
   const ofSql = hasStatements ? [duplicateRows] : [];
@@ -83,7 +83,7 @@ export function checkersOfRun(
       : null,
     measured: rules.requiresCoverage
       ? {
-          faults: asked,
+          faults: requestedFaults,
           background: subject.workload.background,
           endsEarly: healingOf(history) === undefined,
           ...omitUndefined({ traffic }),
@@ -98,7 +98,7 @@ export function checkersOfRun(
 
 /** A definition's level of isolation says nothing about a user's workload without transactions, whose own checkers then decide. */
 function inapplicableModel(
-  { plan, subject: { workload }, demands: { atLeast, checkers } }: Pick<Run, 'plan' | 'subject' | 'demands'>,
+  { plan, subject: { workload }, demands: { atLeast, checkers } }: Pick<FinishedRun, 'plan' | 'subject' | 'demands'>,
   history: CompactHistory,
 ): readonly Checker[] {
   if (atLeast === null || plan.consistency !== undefined || !isUndeclared(workload) || checkers.length === 0) return [];
@@ -108,7 +108,11 @@ function inapplicableModel(
   return [{ name: 'consistency', check: () => verdict }];
 }
 
-const conflictCounts = ({ rules, demands, subject }: Pick<Run, 'rules' | 'demands' | 'subject'>): readonly Checker[] =>
+const conflictCounts = ({
+  rules,
+  demands,
+  subject,
+}: Pick<FinishedRun, 'rules' | 'demands' | 'subject'>): readonly Checker[] =>
   rules.requiresCoverage && demands.isConvergence && subject.workload.finalConflicts !== undefined
     ? [finalConflicts]
     : [];
@@ -117,7 +121,7 @@ const conflictCounts = ({ rules, demands, subject }: Pick<Run, 'rules' | 'demand
 const modelsToPlace = ({
   subject: { workload },
   demands: { atLeast, alsoPromised },
-}: Pick<Run, 'subject' | 'demands'>) =>
+}: Pick<FinishedRun, 'subject' | 'demands'>) =>
   workload.operatesOn === 'other' && workload.defaultConsistency !== undefined && atLeast !== null
     ? { only: [atLeast, ...alsoPromised] }
     : {};
@@ -128,11 +132,9 @@ export function errorCheckers({
   rules,
   timeouts,
   subject: { system },
-  can,
   cluster,
-  notes,
-}: Run): readonly Checker[] {
-  if (!can.runPrograms) return [];
+  watchers,
+}: FinishedRun): readonly Checker[] {
   const operations = system.promises?.operations;
   const mayFail = Object.keys(operations ?? {}).filter((name) => operations?.[name]?.mayFail === true);
   // The history does not record the lasting faults of the liveness phase.
@@ -142,7 +144,7 @@ export function errorCheckers({
     operations === undefined ? f : callText(f, parseInvocation(value).args);
   const errors = serverErrors({
     mayFail,
-    disturbedAtMs: Math.min(notes.watched.crashes[0]?.atMs ?? Infinity, untilMs),
+    disturbedAtMs: Math.min(watchers.failures.crashes[0]?.atMs ?? Infinity, untilMs),
     onlyTimeouts: isModelFree(system.promises),
     isSingleNode: plan.nodes.length === 1,
     isTimeVirtual: cluster.kind === 'sim',

@@ -3,36 +3,42 @@
 import { neverReturns } from '../../../checkers/hung-calls.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { defaultRecoveryS } from '../../../systems/server.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
 import type { LimitField } from '../plan/timeouts.ts';
 import { findingsIn } from './final-state.ts';
-import { neverReady } from './service/restarts.ts';
+import type { Results } from './results.ts';
+
+/** The start of the problem of a node that counts as crashed because it has not come back. */
+export const neverReady = 'it never became ready';
 
 const outageChecks = ['progress', 'majority-progress', 'operations-served'];
 
 /** Whether the final reads lasted as long as the shortest of their timeouts. */
-function hasWaitedInVain({ notes, time, timeouts, subject }: Run): boolean {
-  const firstNs = notes.log.history.at(notes.end.finalPhaseIndex ?? notes.log.history.length)?.time ?? Infinity;
+function hasWaitedInVain({ history, end, time, timeouts, subject }: FinishedRun): boolean {
+  const firstNs = history.at(end.finalPhaseIndex ?? history.length)?.time ?? Infinity;
   const limitS = subject.system.settlesWithinS ?? timeouts.grace.settling * defaultRecoveryS;
   return time.nowMs() - firstNs / 1e6 >= 1000 * limitS;
 }
 
 /** Null if the violation is none of a limit. */
-function fieldOf(run: Run, check: string, verdict: Verdict): LimitField | null {
-  const { notes } = run;
+function fieldOf(run: FinishedRun, check: string, verdict: Verdict): LimitField | null {
+  const { watchers } = run;
   if (outageChecks.includes(check)) return 'recoversWithinS';
-  if (check === 'replicas-agree') return notes.replication.digests.proven === null ? 'settlesWithinS' : null;
+  if (check === 'replicas-agree') return watchers.replication.digests.proven === null ? 'settlesWithinS' : null;
   if (check === 'crashes')
-    return notes.watched.crashes[0]?.program?.problem.startsWith(neverReady) === true ? 'startsWithinS' : null;
+    return watchers.failures.crashes[0]?.program?.problem.startsWith(neverReady) === true ? 'startsWithinS' : null;
   const [first] = findingsIn(verdict);
   if (first?.kind.startsWith(neverReturns) === true) return 'recoversWithinS';
   return first?.needsFinalState === true && hasWaitedInVain(run) ? 'settlesWithinS' : null;
 }
 
-export function aboutLimit(run: Run, check: string, verdict: Verdict): Pick<Verdict, 'reason' | 'advice'> {
+export const addLimitAdvice = (results: Results, run: FinishedRun): void =>
+  results.annotate((verdict, check) => aboutLimit(run, check, verdict));
+
+function aboutLimit(run: FinishedRun, check: string, verdict: Verdict): Pick<Verdict, 'reason' | 'advice'> {
   const { system } = run.subject;
   if (system.systemKind !== 'servers') return {};
-  const { restarts } = run.notes.service;
+  const { restarts } = run.watchers.service;
   const isOutage = outageChecks.includes(check) || check === 'availability';
   const loop = isOutage ? restarts.describeExitLoop(verdict.atMs ?? run.time.nowMs()) : null;
   const reason = loop === null ? {} : { reason: `${verdict.reason ?? ''}; ${loop}` };

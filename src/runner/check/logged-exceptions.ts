@@ -2,9 +2,12 @@
 
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
+import { neededBy } from '../../../systems/server.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import { ExceptionReader, type LoggedException, describePlace } from '../../core/logged-exceptions.ts';
 import { count, duration } from '../../history/format.ts';
+import type { RunSetup } from './run-setup.ts';
+import type { Watcher } from './watcher.ts';
 
 /** Other exceptions, such as timeouts and closed connections, are how a correct server meets faults. */
 const programmingErrors = [
@@ -27,7 +30,12 @@ interface Entry {
   readonly exception: LoggedException;
 }
 
-export class ExceptionWatch {
+/** Watches the user's own servers. A protocol's exception is a crash. */
+export const exceptionWatch = ({ subject: { system }, cluster, can }: RunSetup): ExceptionWatch =>
+  new ExceptionWatch(can.runPrograms ? cluster.nodes.filter((node) => !neededBy(system).includes(node)) : []);
+
+export class ExceptionWatch implements Watcher {
+  readonly stopsAt = 'removal';
   readonly #nodes: readonly NodeId[];
   readonly #readers = new Map<NodeId, ExceptionReader>();
   readonly #sinceStart = new Map<NodeId, LoggedException>();

@@ -8,7 +8,7 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import { neededBy } from '../../../systems/server.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { machinesOf, plannedFaults } from '../../store/plan.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
 
 /** A kill is preferred, since it needs no disk of Clew's, and closes its connections. */
 const crashKinds = ['kill', 'power'] as const;
@@ -23,22 +23,22 @@ export interface RestartStep {
   readonly isRolling: boolean;
 }
 
-const chosenFaults = ({ plan }: Run, kind: string): readonly string[] =>
+const chosenFaults = ({ plan }: FinishedRun, kind: string): readonly string[] =>
   [...new Set(plannedFaults(plan))].filter((name) => baseName(name) === kind && plan.avoid?.includes(name) !== true);
 
-export const wantsFinalRestart = (run: Run): boolean =>
+export const wantsFinalRestart = (run: FinishedRun): boolean =>
   run.rules.checks.includes('final-restart') &&
   run.plan.course.kind === 'drawn' &&
   crashKinds.some((kind) => chosenFaults(run, kind).length > 0);
 
 /** The files of dependencies are not under test, and a node that refuses its damaged files stays down. */
-const candidates = ({ plan, subject, faults }: Run): readonly NodeId[] =>
+const candidates = ({ plan, subject, faults }: FinishedRun): readonly NodeId[] =>
   machinesOf(plan).filter(
     (node) => !neededBy(subject.system).includes(node) && faults.target.state(node).status !== 'lost',
   );
 
 /** A node may be in several steps, of which the first counts. */
-export function restartSteps(run: Run): readonly RestartStep[] {
+export function restartSteps(run: FinishedRun): readonly RestartStep[] {
   const { capabilities } = run.faults.target;
   return crashKinds.flatMap((kind) =>
     chosenFaults(run, kind).flatMap((name) => {
@@ -54,7 +54,7 @@ export function restartSteps(run: Run): readonly RestartStep[] {
 }
 
 /** Null if the definition and the faults so far allow a restart. */
-export function whyNoRestart(run: Run): string | null {
+export function whyNoRestart(run: FinishedRun): string | null {
   const {
     subject: { system },
     can,
@@ -72,9 +72,9 @@ export function whyNoRestart(run: Run): string | null {
   return cluster.faults.areAllMembers?.() === false ? 'a node is not known to be a member' : null;
 }
 
-export function finalRestartChecks(run: Run): readonly Check[] {
+export function finalRestartChecks(run: FinishedRun): readonly Check[] {
   if (!wantsFinalRestart(run)) return [];
-  const { nodes, obstacle } = run.notes.end.restart;
+  const { nodes, obstacle } = run.end.restart;
   const check = { kind: 'fault', name: 'final-restart', isRequired: false } as const;
   const skipped = { ...check, status: 'not-checked', reason: obstacle } as const;
   if (nodes.length === 0) return [skipped];

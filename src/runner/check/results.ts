@@ -16,6 +16,8 @@ export interface Excuse {
 interface ResultOptions {
   /** A pass without a warning appears only in the list of checks. */
   readonly isQuiet?: boolean;
+  /** The list of checks leaves it out. */
+  readonly isUnlisted?: boolean;
   /** Applies to this result alone. */
   readonly excuse?: Excuse | undefined;
 }
@@ -25,10 +27,13 @@ interface Result {
   /** That of its check, with a number if an earlier result has it. */
   readonly name: string;
   readonly isQuiet: boolean;
+  readonly isUnlisted: boolean;
   verdict: Verdict & { readonly excused?: readonly { readonly violation: string; readonly because: string }[] };
 }
 
 export class Results {
+  /** By checker, ms of real time. */
+  readonly tookMs: Record<string, number> = {};
   readonly #list: Result[] = [];
 
   constructor(verdicts: Verdicts = {}) {
@@ -36,10 +41,11 @@ export class Results {
   }
 
   /** A check that does not apply has no verdict, and adds nothing. */
-  add(check: string, verdict: Verdict | null | undefined, { isQuiet = false, excuse }: ResultOptions = {}): void {
+  add(check: string, verdict: Verdict | null | undefined, options: ResultOptions = {}): void {
+    const { isQuiet = false, isUnlisted = false, excuse } = options;
     if (verdict === null || verdict === undefined) return;
     const taken = this.#list.map(({ name }) => name);
-    const result = { check, name: freeName(check, taken), isQuiet, verdict };
+    const result = { check, name: freeName(check, taken), isQuiet, isUnlisted, verdict };
     this.#list.push(result);
     if (excuse !== undefined) mark(result, excuse);
   }
@@ -65,9 +71,9 @@ export class Results {
     }
   }
 
-  /** Also those of the checks that had nothing to judge. */
-  all(): Verdicts {
-    return byName(this.#list);
+  /** Those for the list of checks, which also has the checks that had nothing to judge. */
+  listed(): Verdicts {
+    return byName(this.#list.filter(({ isUnlisted }) => !isUnlisted));
   }
 
   /** Those that decide the run's verdict, as `results.json` has them. */

@@ -14,10 +14,10 @@ import {
 } from '../../history/nemesis-record.ts';
 import type { RoleFaults } from '../../store/coverage.ts';
 import { plannedFaults } from '../../store/plan.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
 
 /** The kinds of the run that can hit any node. The user may have limited others to some nodes on purpose. */
-const generalKinds = ({ plan }: Run): readonly string[] =>
+const generalKinds = ({ plan }: FinishedRun): readonly string[] =>
   faultKinds.map(({ name }) => name).filter((name) => plannedFaults(plan).includes(name));
 
 /** A fault on links counts for the nodes that have most of them, and not for each peer that has lost those nodes. */
@@ -31,16 +31,16 @@ function victimsOf(fault: RecordedFault): readonly Json[] {
   return byNode.flatMap(([node, links]) => (links.length === most ? [node] : []));
 }
 
-const counts = ({ rules }: Run, fault: RecordedFault): boolean =>
+const counts = ({ rules }: FinishedRun, fault: RecordedFault): boolean =>
   rules.measuresFaults
     ? fault.effect === 'observed'
     : fault.errors.length === 0 && fault.effect !== 'absent' && idleFate(fault) === undefined;
 
 /** Undefined for a system with one role. */
-export function faultsByRole(run: Run): readonly RoleFaults[] | undefined {
+export function faultsByRole(run: FinishedRun): readonly RoleFaults[] | undefined {
   const groups = roleGroups(run.subject.system, run.plan);
   if (groups.length < 2) return undefined;
-  const hits = nemesisRecord(run.notes.log.history)
+  const hits = nemesisRecord(run.history)
     .faults.filter((fault) => fault.shape !== finalRestartShape && counts(run, fault))
     .map((fault) => ({ kind: baseName(fault.kind), victims: victimsOf(fault) }))
     .filter(({ victims }) => victims.length > 0);
@@ -53,13 +53,13 @@ export function faultsByRole(run: Run): readonly RoleFaults[] | undefined {
 }
 
 /** The kinds that this role has yet to meet. */
-export function missingKinds(run: Run, role: string): readonly string[] {
+export function missingKinds(run: FinishedRun, role: string): readonly string[] {
   const { faults } = faultsByRole(run)?.find((one) => one.role === role) ?? {};
   return generalKinds(run).filter((kind) => faults?.[kind] === 0);
 }
 
 /** One check for each role and kind, named as in `--faults`. */
-export function roleChecks(run: Run): readonly Check[] {
+export function roleChecks(run: FinishedRun): readonly Check[] {
   if (run.plan.course.kind !== 'drawn') return [];
   return (faultsByRole(run) ?? []).flatMap(({ role, nodes, faults }) =>
     generalKinds(run).map((kind): Check => {

@@ -8,7 +8,7 @@ import { isClaimed } from '../resolve/claims.ts';
 import { finalRestartChecks } from './restart-scope.ts';
 import { faultChecks } from './fault-checks.ts';
 import { isModulePath } from '../resolve/modules.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
 import { roleChecks } from './role-faults.ts';
 import { phaseChecks } from './service/version-phases.ts';
 import { crashLimitOf } from '../../../systems/operator.ts';
@@ -21,7 +21,7 @@ const resultOf = ({ valid, reason = 'no reason was given' }: Verdict): CheckResu
   valid === true ? { status: 'passed' } : { status: valid === false ? 'failed' : 'not-checked', reason };
 
 export function checksOfVerdicts(
-  run: Pick<Run, 'plan' | 'subject' | 'demands' | 'can'>,
+  run: Pick<FinishedRun, 'plan' | 'subject' | 'demands' | 'can'>,
   verdicts: Readonly<Record<string, Verdict>>,
 ): readonly Check[] {
   const { plan, subject, demands } = run;
@@ -49,7 +49,7 @@ const lastOfEach = (checks: readonly Check[]): readonly Check[] =>
     (all) => all.findLast(({ status }) => status === 'failed') ?? all.slice(-1),
   );
 
-export function checksOf(run: Run, verdicts: Readonly<Record<string, Verdict>>): readonly Check[] {
+export function checksOf(run: FinishedRun, verdicts: Readonly<Record<string, Verdict>>): readonly Check[] {
   return lastOfEach([
     ...checksOfVerdicts(run, verdicts),
     ...roleChecks(run),
@@ -62,7 +62,7 @@ export function checksOf(run: Run, verdicts: Readonly<Record<string, Verdict>>):
 }
 
 /** Only for a definition that limits its crashes, or needs an operator after them. */
-function fullOutageChecks({ plan, subject: { system }, faults }: Run): readonly Check[] {
+function fullOutageChecks({ plan, subject: { system }, faults }: FinishedRun): readonly Check[] {
   if (plan.course.kind !== 'drawn' || !plannedFaults(plan).some((kind) => ['kill', 'power'].includes(baseName(kind))))
     return [];
   const skipped = (name: string, reason: string): Check => ({
@@ -84,7 +84,7 @@ function fullOutageChecks({ plan, subject: { system }, faults }: Run): readonly 
   ];
 }
 
-function logFileChecks({ cluster }: Run): readonly Check[] {
+function logFileChecks({ cluster }: FinishedRun): readonly Check[] {
   const files = cluster.logFilesRead?.() ?? null;
   if (files === null) return [];
   const verdict = files > 0 ? { valid: true } : notChecked('no node has such a file to search for "forbiddenLogs"');

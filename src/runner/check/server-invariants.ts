@@ -3,9 +3,16 @@
 import { assertionChecks } from '../../../checkers/assertions.ts';
 import type { ServerInvariants } from '../../../checkers/crashes.ts';
 import { possiblyLostNodes } from '../../history/nemesis-record.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
 
-export function serverInvariants({ plan, rules, subject: { system }, cluster, notes }: Run): ServerInvariants {
+export function serverInvariants({
+  plan,
+  rules,
+  subject: { system },
+  cluster,
+  history,
+  watchers,
+}: FinishedRun): ServerInvariants {
   const { tests } = cluster;
   const results = cluster.assertions?.();
   const options = {
@@ -15,8 +22,8 @@ export function serverInvariants({ plan, rules, subject: { system }, cluster, no
   };
   const assertions = results === undefined ? [] : assertionChecks(results, options);
   if (system.invariant === undefined) return { polled: null, assertions };
-  const responding = [...notes.watched.asked];
-  const lost = possiblyLostNodes(notes.log.history);
+  const responding = [...watchers.failures.checkingInvariant];
+  const lost = possiblyLostNodes(history);
   const silent = plan.nodes.filter((node) => !responding.includes(node) && !lost.includes(node));
   return { polled: { responding, silent }, assertions };
 }

@@ -2,11 +2,11 @@
 
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { unreadSettings } from '../../core/inputs/setting-reads.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
 import { declaredSettings } from '../resolve/extensions.ts';
 
 /** Null if there is none. After a misspelling the wrong system was tested, so the run is no pass. */
-export function settingsVerdict({ plan, cluster, subject: { system, workload } }: Run): Verdict | null {
+export function settingsVerdict({ plan, cluster, subject: { system, workload } }: FinishedRun): Verdict | null {
   // Then the names were checked before the run.
   if (system.settingNames !== undefined) return null;
   // Its nodes read their settings in other processes.

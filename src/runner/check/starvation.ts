@@ -5,10 +5,10 @@ import type { Verdict } from '../../../checkers/verdict.ts';
 import { starvationIn, starvedSince, type CpuSample, type Starvation } from '../../cluster/starvation/samples.ts';
 import { count, duration } from '../../history/format.ts';
 import type { Clock } from '../../cluster/clock.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
 import { findingsIn, type WithFindings } from './final-state.ts';
-import { differentData } from './replication/replicas.ts';
 import { nextOfProcess, type AnyHistory } from '../../history/compact-history.ts';
+import { differentData } from './replication/verdicts.ts';
 import type { Excuse, Results, Verdicts } from './results.ts';
 
 /** Times are in ms after the test started. */
@@ -20,11 +20,11 @@ export interface MeasuredRun {
   readonly limitMs: number;
 }
 
-export function measuredRun({ timeouts, time, notes, cluster }: Run): MeasuredRun {
+export function measuredRun({ timeouts, time, history, cluster }: FinishedRun): MeasuredRun {
   const startMs = time.startMs();
   return {
     samples: starvedSince(startMs).map((one) => ({ ...one, fromMs: one.fromMs - startMs, toMs: one.toMs - startMs })),
-    history: notes.log.history,
+    history,
     endMs: cluster.clock.now() - startMs,
     limitMs: timeouts.failoverMs,
   };
@@ -104,6 +104,8 @@ export function noteStarvation(results: Results, run: MeasuredRun): void {
   if (results.excuse(starvationExcuse(run)) || starvationDuring(samples, 0, endMs) !== null)
     results.add('machine', starvationVerdict(starvationIn(samples, 0, endMs), endMs));
 }
+
+export const excuseStarvation = (results: Results, run: FinishedRun): void => noteStarvation(results, measuredRun(run));
 
 /** The verdict `machine` for a run on a real cluster that has just broken after `tookMs`; empty without starvation. */
 export function starvationOfBrokenRun(clock: Clock, tookMs: number): Verdicts {

@@ -1,12 +1,12 @@
 /** Copies the SQL behind a violation into its finding. The statements of all other operations are not stored. */
 
 import type { Finding } from '../../../checkers/finding.ts';
-import type { Recorder } from '../execute/recorder.ts';
 import { findingsIn, type WithFindings } from './final-state.ts';
+import type { Statements } from './finished-run.ts';
 
 const operationsMax = 12;
 
-export function withStatements(verdict: WithFindings, recorded: Recorder['statements']): WithFindings {
+export function withStatements(verdict: WithFindings, recorded: Statements): WithFindings {
   if (recorded.size === 0 || findingsIn(verdict).length === 0) return verdict;
   const findings = findingsIn(verdict).map((finding): Finding => {
     const { operation: wrong, arrows = [], smallest, others = [] } = finding as Partial<Finding>;

@@ -7,12 +7,13 @@ import { failsOnNames, type FailsOnName } from '../../../systems/server.ts';
 import { starvationIn } from '../../cluster/starvation/samples.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Run } from '../execute/run.ts';
+import type { FinishedRun } from './finished-run.ts';
+import type { Results } from './results.ts';
 import { measuredRun } from './starvation.ts';
 import { withStatements } from './statements.ts';
 import { firstWhere } from '../../core/arrays.ts';
 
-function machineOf(run: Run): RealMachine {
+function machineOf(run: FinishedRun): RealMachine {
   if (run.cluster.kind === 'sim') return null;
   const { samples, limitMs } = measuredRun(run);
   return {
@@ -41,15 +42,18 @@ function warningOf(name: FailsOnName, { reason = '' }: Verdict): Verdict {
   };
 }
 
+export const addChecksWithoutFaults = (results: Results, run: FinishedRun): void =>
+  results.addAll(verdictsWithoutFaults(run));
+
 /** A check that the definition does not list has a verdict only if it warns. */
-export function verdictsWithoutFaults(run: Run): Readonly<Record<string, Verdict>> {
-  const { subject, rules, cluster, notes } = run;
+function verdictsWithoutFaults(run: FinishedRun): Readonly<Record<string, Verdict>> {
+  const { subject, rules, cluster, history, statements, watchers } = run;
   const { system, workload } = subject;
   if (system.systemKind !== 'servers' || !rules.checks.includes('without-faults')) return {};
   const { failsOn = [], promises } = system;
   if (workload.name === testsWorkload)
     return Object.fromEntries(failsOn.map((name) => [name, notChecked('test commands record no single requests')]));
-  const calls = callsBeforeFaults(notes.log.history, (notes.watched.crashes[0]?.atMs ?? Infinity) * 1e6);
+  const calls = callsBeforeFaults(history, (watchers.failures.crashes[0]?.atMs ?? Infinity) * 1e6);
   const isUnexpected = ({ f, error }: Operation): boolean =>
     error !== undefined &&
     cluster.clients?.thrownErrors?.has(error) === true &&
@@ -60,7 +64,7 @@ export function verdictsWithoutFaults(run: Run): Readonly<Record<string, Verdict
     const verdict = name === 'slowdown' ? slowdown(calls, machine) : unexpectedErrors(calls, isUnexpected, machine);
     // The errors of a service with `operations` have a stricter checker already.
     const mayWarn = name === 'slowdown' || promises === undefined;
-    if (failsOn.includes(name)) verdicts[name] = withStatements(verdict, notes.log.statements);
+    if (failsOn.includes(name)) verdicts[name] = withStatements(verdict, statements);
     else if (verdict.valid === false && mayWarn) verdicts[name] = warningOf(name, verdict);
   }
   return verdicts;

@@ -210,7 +210,7 @@ export async function checkErrors(session: Session): Promise<Step> {
   const killAll = () => Promise.all(nodes.map((node) => faults.kill(node)));
   await Promise.all(nodes.map((node) => faults.pause(node)));
   const [pending] = await Promise.all([session.call(thread, update), clock.sleep(pendingMs).then(killAll)]);
-  const [key = ''] = run.notes.watched.keys;
+  const [key = ''] = run.watchers.keys.used;
   const read = workload.reads?.of(key, run.plan.seed) ?? null;
   const succeeded = [pending, ...(read === null ? [] : [await session.call(thread, read)])].find(isOk);
   if (succeeded !== undefined) {

@@ -58,7 +58,7 @@ export async function recordBaseline(session: Session): Promise<Baseline> {
   const client = { process: session.processOf(thread), node: run.plan.nodes[thread % run.plan.nodes.length] ?? '' };
   const drawn = system.promises === undefined ? Array.from({ length: attempts }, () => session.drawUpdate()) : [];
   const unsent = drawn.flatMap((call) => blindPartOf(call) ?? []).map((call) => ({ ...call, ...client }));
-  for (const key of unsent.flatMap(keysOf)) run.notes.watched.keys.add(key);
+  for (const key of unsent.flatMap(keysOf)) run.watchers.keys.used.add(key);
   const finalIndex = session.history.length;
   await session.finalReads();
   return { run, history: [...session.history], finalIndex, reads, unsent };
@@ -118,8 +118,8 @@ function guaranteeFix({ subject, demands }: Run): Fix {
   return { field: 'consistency', advice: `${advice}. ${otherwise}` };
 }
 
-const demandsLinearizability = ({ isLess, checkers }: Run['demands']): boolean =>
-  !isLess && checkers.some(({ holdsIf }) => holdsIf === 'linearizable');
+const demandsLinearizability = ({ isWeakerModel, checkers }: Run['demands']): boolean =>
+  !isWeakerModel && checkers.some(({ holdsIf }) => holdsIf === 'linearizable');
 
 function demandsOwnWrites({ atLeast, alsoPromised }: Run['demands']): boolean {
   if (atLeast === null) return false;
@@ -148,7 +148,8 @@ const strongerWorkload: Fix = {
 /** A weak guarantee forbids losses too. A service's model forbids only what its operations can show. */
 function undetectedLoss(name: StepName, change: string, { demands, subject }: Run): Step {
   const detail = `no checker fails ${change}`;
-  if (demands.isLess && subject.system.mayLose === true) return skipped(name, `${detail}: "mayLose" allows that`);
+  if (demands.isWeakerModel && subject.system.mayLose === true)
+    return skipped(name, `${detail}: "mayLose" allows that`);
   if (subject.system.promises !== undefined)
     return warning(name, detail, {
       field: 'operations',
@@ -202,8 +203,8 @@ async function readAtEachNode(session: Session, keys: readonly string[]): Promis
 export async function wipedDisks({ run, history, finalIndex, reads }: Baseline, session: Session): Promise<Step> {
   const { workload } = run.subject;
   if (workload.isStateless === true) return skipped('wiped-disks', `the workload ${workload.name} stores no data`);
-  const keys = [...run.notes.watched.keys];
-  for (const key of keys) session.run.notes.watched.keys.add(key);
+  const keys = [...run.watchers.keys.used];
+  for (const key of keys) session.run.watchers.keys.used.add(key);
   const earlier = history.slice(0, finalIndex);
   // Streams can't continue on new machines, and a set-up would write the data again.
   const calls = await session.beforeSetUp(() =>

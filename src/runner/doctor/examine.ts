@@ -14,12 +14,12 @@ import { attempt, messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
+import { createRun } from '../execute/create-run.ts';
 import { loadAnySystem } from '../resolve/extensions.ts';
-import { prepare } from '../execute/run.ts';
 import type { RunHooks } from '../execute/run-events.ts';
 import { prepareTest } from '../run-test.ts';
 import { clusterOf, disksFor } from '../build/create-cluster.ts';
-import { describeMachines, startCluster } from '../execute/start-cluster.ts';
+import { reportFailedStart, describeMachines, startCluster } from '../execute/start-cluster.ts';
 import type { TestOptions } from '../resolve/test-options.ts';
 import type { PlannedRun } from '../plan/test-plan.ts';
 import { checkErrors, checkMethods } from './clients.ts';
@@ -147,7 +147,7 @@ async function withFaults({ report }: Examination, session: Session): Promise<vo
 }
 
 function checkExits({ run, system }: Session, reported: readonly string[] = []): readonly Step[] {
-  const crash = run.notes.watched.crashes.find(({ node }) => !reported.includes(node));
+  const crash = run.watchers.failures.crashes.find(({ node }) => !reported.includes(node));
   if (crash === undefined) return [];
   const advice =
     'the server has to stay in the foreground. If it exits on purpose, for a supervisor to restart it, add "restarts: true"';
@@ -167,7 +167,7 @@ async function onCluster<Result>(
     directory: null,
     ...disksFor([]),
   });
-  const run = prepare(plan, subject, cluster, hooks);
+  const run = createRun(plan, subject, cluster, hooks);
   try {
     return await cluster.drive(async () => {
       const beganMs = cluster.clock.now();
@@ -187,16 +187,15 @@ async function onCluster<Result>(
         return null;
       }
       const tookMs = Math.round(run.time.start() - beganMs);
-      run.notes.start();
+      run.feed.start();
       if (name === 'start')
         report({ ...passed(name, `${describeMachines(run)}: ready after ${seconds(tookMs)}`), tookMs });
       return work(new Session(run, system));
     });
   } finally {
-    run.ending.end();
-    run.notes.replication.stop();
+    run.abort.request();
     await cluster.stop();
-    run.notes.finish();
+    if (!run.feed.hasStarted) reportFailedStart(run);
   }
 }
 

@@ -204,7 +204,7 @@ async function failover(session: Session, { group, node, shards }: Victim, how: 
 
 async function restart(session: Session, victim: Victim): Promise<Step> {
   const { node, group } = victim;
-  const { crashes } = session.run.notes.watched;
+  const { crashes } = session.run.watchers.failures;
   const beganMs = session.nowMs();
   const timeoutMs = patienceMs(session);
   const crashOf = () => crashes.find((crash) => crash.node === node && crash.atMs >= beganMs);

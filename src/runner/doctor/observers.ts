@@ -5,7 +5,7 @@ import { definitionAt } from '../../../systems/roles.ts';
 import { canonical, fieldsOf, formatValue, isList, isObject, type Fields } from '../../core/json.ts';
 import { isLeading } from '../../core/roles.ts';
 import { isClaimed } from '../resolve/claims.ts';
-import { checkReplicas } from '../check/replication/replicas.ts';
+import { checkReplicas } from '../execute/ending/compare-replicas.ts';
 import { resultOf, type CallResult, type MachineGroup, type Session } from './session.ts';
 import { failed, passed, seconds, skipped, warning, type Step } from './steps.ts';
 

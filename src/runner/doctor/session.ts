@@ -12,11 +12,13 @@ import type { Operation } from '../../history/operation.ts';
 import { initialContext } from '../../workloads/generator/context.ts';
 import { clients, lift, onThreads, stagger, type Context, type Generator } from '../../workloads/generator/index.ts';
 import { withMethods } from '../../workloads/methods.ts';
-import { finalReads, optionsOf, unless } from '../execute/course.ts';
+import { unless } from '../execute/courses/generators.ts';
+import { finalReads } from '../execute/ending/final-phase.ts';
 import { follow, setUp, type InterpretOptions } from '../execute/interpreter.ts';
 import { isAmong } from '../../workloads/reads.ts';
 import type { Run } from '../execute/run.ts';
 import { clientPool, type ClientPool } from '../execute/threads.ts';
+import { optionsOf } from '../execute/workload-options.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { beyondKeys } from '../../workloads/beyond-keys.ts';
 import { arrayOf, type AnyHistory, type CompactHistory } from '../../history/compact-history.ts';
@@ -67,12 +69,12 @@ export class Session {
   #setUp: Promise<void> | null = null;
 
   constructor(run: Run, system: ServerSystem) {
-    const { plan, cluster, subject, notes } = run;
+    const { plan, cluster, subject, history, recorder } = run;
     const { nodes, concurrency, seed } = plan;
     this.run = run;
     this.system = system;
     this.cluster = cluster;
-    this.history = notes.log.history;
+    this.history = history;
     this.recoveryMs = timeoutsOf(system).failoverMs;
     this.#context = initialContext(concurrency, seed);
     const nodeOf = (thread: number): NodeId => nodes[thread % nodes.length] ?? '';
@@ -87,9 +89,9 @@ export class Session {
       }),
       nemesis: run.faults.nemesis,
       record: {
-        ...notes.log,
+        ...recorder,
         complete: (invocation, result, time) => {
-          const completion = notes.log.complete(invocation, result, time);
+          const completion = recorder.complete(invocation, result, time);
           const thread = Number(invocation.process) % concurrency;
           this.#calls.push({ thread, node: nodeOf(thread), invocation, completion });
           return completion;
@@ -151,7 +153,7 @@ export class Session {
 
   /** Resolves to what the cluster owed during `work` and did not serve, or to null. */
   async unservedDuring(work: () => Promise<unknown>): Promise<string | null> {
-    const { operations } = this.run.notes.service;
+    const { operations } = this.run.watchers.service;
     // The history lacks the faults of earlier steps, so their outages look unexcused.
     operations.violation = undefined;
     await work();
@@ -162,9 +164,9 @@ export class Session {
   /** The same for the workload, which goes on while some calls keep failing. */
   untilAllServed(): Promise<string | null> {
     return this.unservedDuring(async () => {
-      const { plan, notes } = this.run;
+      const { plan, watchers } = this.run;
       await this.load(this.recoveryMs, ({ length }) => length >= callsPerNode * plan.nodes.length);
-      const { isDecided } = notes.service.operations.watchSuspects(() => this.nowMs());
+      const { isDecided } = watchers.service.operations.watchSuspects(() => this.nowMs());
       if (!isDecided()) await this.load(Infinity, isDecided);
     });
   }
@@ -196,10 +198,10 @@ export class Session {
 
   /** Later calls use other keys, if the workload allows that. */
   retireKeys(): void {
-    const { subject, notes } = this.run;
+    const { subject, watchers } = this.run;
     if (subject.workload.reads === undefined || subject.workload.reads.showsAllUpdates === true) return;
     const threads = this.#context.threads.filter((thread) => thread !== 'nemesis');
-    this.#workload = beyondKeys(this.#generator(), { ...this.#context, threads }, notes.watched.keys);
+    this.#workload = beyondKeys(this.#generator(), { ...this.#context, threads }, watchers.keys.used);
   }
 
   isUpdate(call: Call): boolean {

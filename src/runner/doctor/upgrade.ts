@@ -72,7 +72,7 @@ async function changeAll(session: Session, nodes: readonly NodeId[], to: Version
 /** Resolves to a clause that says what went wrong, or to null. */
 async function change(session: Session, versions: NodeVersions, node: NodeId, to: Version): Promise<string | null> {
   const { faults } = session.cluster;
-  const { crashes } = session.run.notes.watched;
+  const { crashes } = session.run.watchers.failures;
   const timeoutMs = Math.max(patienceMs(session), 1000 * (session.system.startsWithinS ?? 0));
   versions.set(node, to);
   const before = await versions.serving(node);

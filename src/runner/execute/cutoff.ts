@@ -1,13 +1,9 @@
 /** Ends the faults and the load of a run ahead of its plan. Unlike after an interrupt, healing and the final reads follow. */
 
-import type { Cutoff, RunPlan } from '../../store/plan.ts';
+import type { Cutoff } from '../../store/plan.ts';
 
 /** Clients may wait a minute for the system to recover, and must not use up what is left meanwhile. */
 const callsPerMs = 0.5;
-
-/** Other runs are short, and their liveness phase has a fixed time. */
-export const mayBeCutOff = ({ course }: RunPlan): boolean =>
-  course.kind === 'drawn' && (course.timeLimitS !== undefined || course.trials !== undefined);
 
 export class CutoffState {
   readonly #controller = new AbortController();

@@ -35,19 +35,20 @@ export class EvidenceKeys {
 
   /** Whether the load has to go on with another key. After the faults it overwrites nothing that the final reads have yet to see. */
   readonly isRetired = (key: string): boolean => {
-    const { log, watched, service } = this.#run.notes;
-    const last = log.history.nemesis.at(-1);
+    const { history, watchers } = this.#run;
+    const { keys, service } = watchers;
+    const last = history.nemesis.at(-1);
     if (!this.#isHealed && service.timeline.hadFaults && last?.f === 'heal') {
       this.#isHealed = true;
-      for (const used of watched.keys) this.#retired.add(used);
+      for (const used of keys.used) this.#retired.add(used);
     }
     return this.#retired.has(key);
   };
 
   /** Keeps one update in flight at each server while `begin` starts a fault. */
   async writeAround<Result>(caller: SteadyCaller, kind: string, begin: () => Promise<Result>): Promise<Result> {
-    const { notes, cluster, time, plan } = this.#run;
-    const { table } = notes.service;
+    const { history, watchers, cluster, time, plan } = this.#run;
+    const { table } = watchers.service;
     if (table.updates.servedAtMs < time.nowMs() - servingWithinMs) return begin();
     const call = (drawn: What): boolean => isForegroundUpdate(this.#run, drawn);
     const latest = new Map<string | undefined, Operation>();
@@ -72,7 +73,7 @@ export class EvidenceKeys {
     } finally {
       caller.stopRepeating();
       for (const { key } of [...latest.values(), ...(acknowledged ? [acknowledged] : [])])
-        if (key !== undefined && this.#retired.size < keysMax(notes.log.history.callCount)) this.#retired.add(key);
+        if (key !== undefined && this.#retired.size < keysMax(history.callCount)) this.#retired.add(key);
     }
   }
 }

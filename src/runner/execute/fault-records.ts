@@ -6,11 +6,11 @@ import type { Json } from '../../history/operation.ts';
 import type { Run } from './run.ts';
 
 export const faultRecorder =
-  ({ notes, time }: Run) =>
+  ({ recorder, time }: Run) =>
   (f: string, value: Json): void => {
     const nowNs = Math.round(time.nowMs() * 1e6);
-    const begun = notes.log.invoke({ type: 'invoke', process: 'nemesis', f, value, time: nowNs }, nowNs);
-    notes.log.complete(begun, { type: 'info', value }, nowNs);
+    const begun = recorder.invoke({ type: 'invoke', process: 'nemesis', f, value, time: nowNs }, nowNs);
+    recorder.complete(begun, { type: 'info', value }, nowNs);
   };
 
 /** Only damage knows its effect without a measurement. */

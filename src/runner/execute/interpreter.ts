@@ -21,7 +21,7 @@ import { validateOperation } from '../../workloads/generator/validate.ts';
 import type { Completion } from '../../workloads/workload.ts';
 import { clientPool, threadsAtWork, type ClientPool, type ThreadsOptions } from './threads.ts';
 
-/** Lets the nemesis kill or silence the clients while `interpret` runs them. */
+/** Lets the nemesis kill or silence the clients while the interpreter runs them. */
 export class ClientFaults implements ClientControl {
   readonly clients: number;
   #kill: (thread: number) => ClientDeath | null = () => null;
@@ -55,12 +55,9 @@ export class ClientFaults implements ClientControl {
   }
 }
 
-export interface InterpretOptions extends ThreadsOptions {
+export interface ClientOptions extends ThreadsOptions {
   /** The time 0 of the history, which has to be that of the trace. Default: now. */
   readonly startMs?: number;
-  readonly generator: GeneratorLike;
-  /** Called when the generator has ended. It may run further generators on the same clients. */
-  readonly beforeTeardown?: (follow: (generator: Generator) => Promise<void>) => Promise<void>;
   /** Client threads. */
   readonly concurrency: number;
   /** Lets the nemesis kill clients. */
@@ -68,6 +65,10 @@ export interface InterpretOptions extends ThreadsOptions {
   readonly seed: number;
   /** Ends the run early. Operations in flight get one more second, and then complete as `info`, "interrupted". */
   readonly signal?: AbortSignal;
+}
+
+export interface InterpretOptions extends ClientOptions {
+  readonly generator: GeneratorLike;
 }
 
 /** How long to wait before polling a pending generator again, unless an operation completes first. */
@@ -79,20 +80,25 @@ const timerMaxMs = 3_600_000;
 const graceMs = 1_000;
 
 /**
- * Runs the generator to its end, and waits for the last completion. History times are ns of `clock` since this call. A
- * client is opened when its thread first needs it, and reopened after an `info`; all are closed at the end. The client
+ * Lets `work` run generators on the same clients, one after the other. `follow` runs one to its end, and waits for the
+ * last completion. History times are ns of `clock` since `startMs`.
+ *
+ * A client is opened when its thread first needs it, and reopened after an `info`; all are closed at the end. The client
  * of thread 0 sets up before the first operation. That of the last thread tears down after the last operation, unless
- * the run was interrupted. Rejects if the generator or the setup fails; operations in flight then complete as `info`,
+ * the run was interrupted. Rejects if a generator or the setup fails; operations in flight then complete as `info`,
  * "interrupted".
  */
-export async function interpret(options: InterpretOptions): Promise<void> {
+export async function withInterpreter(
+  options: ClientOptions,
+  work: (follow: (generator: GeneratorLike) => Promise<void>) => Promise<void>,
+): Promise<void> {
   const { clock, concurrency, log, signal } = options;
   const start = options.startMs ?? clock.now();
   const clients = clientPool(options);
   try {
     if (concurrency > 0) await unlessAborted(setUp(clients), signal);
-    let context = await follow(options, clients, start, initialContext(concurrency, options.seed));
-    await options.beforeTeardown?.(async (generator) => {
+    let context = initialContext(concurrency, options.seed);
+    await work(async (generator) => {
       context = await follow({ ...options, generator }, clients, start, context);
     });
     if (concurrency > 0 && signal?.aborted !== true) {
@@ -102,6 +108,10 @@ export async function interpret(options: InterpretOptions): Promise<void> {
     clients.closeAll();
   }
 }
+
+/** The same for one generator. */
+export const interpret = (options: InterpretOptions): Promise<void> =>
+  withInterpreter(options, (run) => run(options.generator));
 
 /** Runs a generator on idle clients, which stay open. Times count from `startMs`. Resolves to the final context. */
 export const follow = (

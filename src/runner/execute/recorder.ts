@@ -7,12 +7,13 @@ import type { Completion } from '../../workloads/workload.ts';
 import { CompactHistory } from '../../history/compact-history.ts';
 import { ValueStore } from '../../history/value-store.ts';
 import { wider } from '../../history/list-reads.ts';
+import type { Statements } from '../check/finished-run.ts';
 
 export interface Recorder {
   /** All that happened so far; grows. */
   readonly history: CompactHistory;
   /** The SQL of the completed operations, by the indices of their invocations. */
-  readonly statements: Pick<ReadonlyMap<number, readonly SqlStatement[]>, 'size' | 'has' | 'get'>;
+  readonly statements: Statements;
   /** The indices of the invocations for which a thread gave up its client, although that had no unknown outcome. */
   readonly newSessions: Set<number>;
   /** Records an invocation. `node` is the node that the client is bound to; the operation may name another. */

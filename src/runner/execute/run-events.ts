@@ -4,7 +4,7 @@ import type { Valid, Verdict } from '../../../checkers/verdict.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Cutoff } from '../../store/plan.ts';
-import type { ReferenceInstance } from '../check/races/instance.ts';
+import type { CheckHooks } from '../check/finished-run.ts';
 
 /** The phases of a run, in order. */
 export type Phase = 'cluster' | 'start' | 'run' | 'heal' | 'check' | 'report';
@@ -79,13 +79,6 @@ export interface RunObserver {
 /** Ignores all events. */
 export const silentObserver: RunObserver = { onEvent: () => undefined };
 
-/** What a run of trials is doing. */
-export interface Activity {
-  readonly text: string;
-  /** A failure that is not confirmed yet. */
-  readonly suspect?: { readonly failure: string; readonly reason: string };
-}
-
 /** How far a run has grown, `nowMs` after the test started. */
 export interface RunSize {
   readonly nowMs: number;
@@ -95,7 +88,7 @@ export interface RunSize {
 }
 
 /** Callbacks that observe a run. Only `signal` and `shortage` can affect it. */
-export interface RunHooks {
+export interface RunHooks extends CheckHooks {
   /** For a simulated run: notes which activities its faults interrupt. That does not change the run. */
   readonly countsPairs?: boolean;
   /** Receives every node event, with its time in ms since the test's start; negative while nodes start. */
@@ -108,31 +101,13 @@ export interface RunHooks {
   readonly onStall?: (atMs: number) => void;
   /** Receives the verdict of a check of a test whenever it has a new class of violation, long before the run's verdict. */
   readonly onViolation?: (check: string, verdict: Verdict) => void;
-  /** Receives what a checker throws, and lets the other checkers go on. Absent: the run rejects with the error. */
-  readonly onCheckerError?: (thrown: unknown) => void;
   readonly observer?: RunObserver;
   /** Which run of how many this is, for the observer. */
   readonly place?: { readonly number: number; readonly total: number };
-  /** Ends the run early. */
-  readonly signal?: AbortSignal;
   /** Polled until the healing, which begins at once when it names a resource. */
   readonly shortage?: (size: RunSize) => Cutoff['resource'] | null;
   /** How long checkers may take, each. */
   readonly checkBudgetMs?: number;
-  /** Saves fresh starts for a service without a model: its trials are not judged, or a failure is not confirmed. */
-  readonly races?: 'skip' | 'unconfirmed';
-  /** Confirms a failure of such a service even if the plan has it as `found`. */
-  readonly confirms?: boolean;
-  /** An unconfirmed suspect leaves the verdict as it is: the caller reads `compared`, and knows what is accepted. */
-  readonly talliesSuspects?: boolean;
-  /**
-   * Compares no further trials once a race is confirmed. That reports it sooner, and may hide others. `if-costly`: only
-   * in a campaign's opening runs, and if each trial needs a fresh start.
-   */
-  readonly stopsAtFirstRace?: 'always' | 'if-costly';
-  /** The instance for its sequential calls, which the caller stops. Absent: the run starts its own. */
-  readonly reference?: ReferenceInstance;
-  readonly onActivity?: (activity: Activity) => void;
   /** Saves or shortens the comparison of the replicas, which waits a minute for those that differ. */
   readonly replicas?: 'skip' | { readonly timeoutMs: number };
 }

@@ -4,8 +4,7 @@
  * from a list.
  */
 
-import { effectSampler } from '../../../nemesis/effects/sampler.ts';
-import type { FaultKind } from '../../../nemesis/fault.ts';
+import { effectSampler, type Sampler } from '../../../nemesis/effects/sampler.ts';
 import { memoryBudget, type MemoryBudget } from '../../../nemesis/selection/memory.ts';
 import { makeNemesis, type Nemesis } from '../../../nemesis/nemesis.ts';
 import { begin, recordingTarget, type RecordingTarget } from '../../../nemesis/target/records.ts';
@@ -14,9 +13,11 @@ import { nemesisTarget } from '../../../nemesis/target/target.ts';
 import { troubleName, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { SystemFace } from '../../../systems/protocol.ts';
 import { isServerSystem, neededBy } from '../../../systems/server.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
+import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
 import { type ListedCourse, type RunPlan, reactiveOf } from '../../store/plan.ts';
 import { administered } from '../../workloads/protocol-client.ts';
+import type { InjectedFaults } from '../check/finished-run.ts';
+import type { RunSetup, RunTime } from '../check/run-setup.ts';
 import { ClientFaults } from './interpreter.ts';
 import type { CheckResult } from '../../../checkers/checks.ts';
 import type { FaultControl } from '../../cluster/faults.ts';
@@ -33,23 +34,43 @@ import { untilNodesAreBack } from '../../cluster/nodes-back.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { withFaultEvents, type FaultListener } from '../../../nemesis/activities/fault-events.ts';
 
-interface RunTime {
-  readonly startMs: () => number;
-  readonly nowMs: () => number;
+export interface RunFaults extends InjectedFaults {
+  /** Injects the faults that the plan schedules by kind. */
+  readonly nemesis: Nemesis;
+  /** Kills and silences clients. */
+  readonly clientFaults: ClientFaults;
+  /** Tracks which nodes have lost their state. */
+  readonly memory: MemoryBudget;
+  /** Measures the effects of the faults of scenarios. Undefined in other runs. */
+  readonly sampler: Sampler | undefined;
+  readonly effects: Map<string, CheckResult>;
+  /** When all faults were healed, in ms since the test started. */
+  readonly healMs: readonly number[];
+  /** Each is told when a fault begins or ends. */
+  readonly listeners: FaultListener[];
+  /** A run may surround the start of each fault that takes nodes out with calls of its own. */
+  readonly removals: { around?: <Result>(kind: string, begin: () => Promise<Result>) => Promise<Result> };
+  /** For a fault that is injected without the nemesis. Observers tell overlapping faults apart by their ids. */
+  newId(): number;
+  /** The faults injected so far, and the times of healing. */
+  listed(): Pick<ListedCourse, 'faults' | 'healMs'>;
 }
 
-export function runFaults(
-  plan: RunPlan,
-  { system, faults: kinds }: { readonly system: SystemFace; readonly faults: readonly FaultKind[] },
-  cluster: Cluster,
-  time: RunTime,
-) {
+/** Beyond the ids of the nemesis and of listed faults, which count from 0. */
+const firstUnplannedId = 1_000_000;
+
+/** `onViolation` gets the violations that the commands of the user's faults report. */
+export function runFaults(run: RunSetup, onViolation: (event: NodeEvent) => void): RunFaults {
+  const { plan, cluster, time } = run;
+  const { system, faults: kinds } = run.subject;
   const { course } = plan;
   const { schedule, lasting } = course.kind === 'drawn' ? course : { schedule: [], lasting: [] };
   const isMeasured = rulesOf(plan).measuresFaults;
   const isReactive = reactiveOf(plan) !== undefined;
   const { target, ...state } = faultTarget(plan, system, cluster, time);
   const { healMs } = state;
+  state.commands.onViolation = (name, node, detail) =>
+    onViolation({ kind: 'violation', name, node, detail, at: cluster.clock.now() });
   // Only scenarios have faults that can't wait for a measurement.
   const sampler = isMeasured && isReactive ? effectSampler(target, cluster.faults, () => healMs.length > 0) : undefined;
   const nemesis = makeNemesis(target, kinds, isReactive ? [] : schedule, {
@@ -58,8 +79,8 @@ export function runFaults(
     sampler,
   });
   let healings = 0;
-  /** A run may surround the start of each fault that takes nodes out with calls of its own. */
-  const removals: { around?: <Result>(kind: string, begin: () => Promise<Result>) => Promise<Result> } = {};
+  let nextId = firstUnplannedId;
+  const removals: RunFaults['removals'] = {};
   /** The faults that last through the liveness phase begin after the first healing. */
   const invoke: Nemesis['invoke'] = async (operation) => {
     const { verb, kind = '' } = faultStep(operation.f) ?? {};
@@ -79,8 +100,8 @@ export function runFaults(
     sampler,
     removals,
     nemesis: { ...nemesis, invoke },
-    /** The faults injected so far, and the times of healing. */
-    listed(): Pick<ListedCourse, 'faults' | 'healMs'> {
+    newId: () => nextId++,
+    listed() {
       const byzantine = Object.entries(traitorsOf(plan)).map(([node, traitor]): FaultRecord => {
         return { kind: 'byzantine', node, traitor, atMs: 0, untilMs: null };
       });
@@ -94,10 +115,8 @@ function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { star
   const { course, nodes, concurrency } = plan;
   const isMeasured = rulesOf(plan).measuresFaults;
   const healMs: number[] = [];
-  /** Tracks which nodes have lost their state. */
   const memory = memoryBudget(system.budget, nodes.length);
   const clientFaults = new ClientFaults(concurrency);
-  /** By kind of fault, the results that the history does not show. */
   const effects = new Map<string, CheckResult>();
   const commands = new CommandWatch(nowMs);
 

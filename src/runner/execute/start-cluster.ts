@@ -32,6 +32,12 @@ export async function startCluster(run: Run, waiting: Waiting = {}): Promise<voi
   cluster.endStart?.();
 }
 
+/** If the nodes could not start, what they printed still goes to the trace and to `--logs`. */
+export function reportFailedStart({ time, feed }: Run): void {
+  time.start();
+  feed.passWaitingEvents();
+}
+
 /** Such as `4 nodes (3 broker, 1 controller), with redis`. */
 export function describeMachines({ plan, subject: { system } }: Pick<Run, 'plan' | 'subject'>): string {
   const needed = neededBy(system);

@@ -5,8 +5,8 @@ import { messageOf } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { NodeStacks } from '../../core/stacks.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
-import type { Outcome } from './execute-plan.ts';
 import { isStall, livenessChecks } from '../check/check-run.ts';
+import type { Outcome } from './outcome.ts';
 
 /** These checks give no verdict if nodes stop serving. */
 const successChecks = ['stats', 'availability'];

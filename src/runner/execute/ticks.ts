@@ -1,21 +1,22 @@
 /** Reports the progress of a run, and what it is waiting for once its faults should be over. */
 
-import { recoveryMs } from '../resolve/recovery-time.ts';
 import type { Run } from './run.ts';
 
 const tickMs = 100;
 
-/** Sends ticks to the run's observer until `work` has ended. */
+/** Sends ticks to the run's observer until `work` has ended. They name what the run is waiting for. */
 export async function withTicks<Result>(
-  { cluster: { clock }, hooks, notes, time }: Run,
-  waitingFor: () => string | undefined,
+  run: Run,
+  awaited: string | typeof pendingWork,
   work: () => Promise<Result>,
 ): Promise<Result> {
+  const { cluster, hooks, watchers, time } = run;
   if (hooks.observer === undefined) return work();
-  const { after, aside = after } = clock;
+  const waitingFor = (): string | undefined => (typeof awaited === 'string' ? awaited : awaited(run));
+  const { after, aside = after } = cluster.clock;
   let cancel = (): void => undefined;
   const tick = (): void => {
-    notes.watched.tick((clock.now() - time.startMs()) / 1000, waitingFor(), notes.live?.first());
+    watchers.progressLine.tick((cluster.clock.now() - time.startMs()) / 1000, waitingFor(), watchers.live?.first());
     cancel = aside(tickMs, tick);
   };
   // Most waits are over at once, and are not worth showing.
@@ -29,13 +30,12 @@ export async function withTicks<Result>(
 }
 
 /** What keeps the clients and the nemesis from ending. Undefined while the run is on schedule. */
-export function pendingWork({ plan: { course }, notes, time }: Run): string | undefined {
-  if (notes.end.comparedAtMs !== null) return 'the final restart';
-  if (notes.end.finalPhaseIndex !== null) return 'the final reads';
-  const timeLimitS = course.kind === 'drawn' ? course.timeLimitS : undefined;
-  if (timeLimitS === undefined || time.nowMs() <= 1000 * timeLimitS - recoveryMs(timeLimitS)) return undefined;
-  const last = notes.log.history.nemesis.at(-1);
+export function pendingWork({ kind, end, history, time }: Run): string | undefined {
+  if (end.comparedAtMs !== null) return 'the final restart';
+  if (end.finalPhaseIndex !== null) return 'the final reads';
+  if (kind.name !== 'test' || time.nowMs() <= kind.healAtMs) return undefined;
+  const last = history.nemesis.at(-1);
   if (last?.f !== 'heal') return 'the last faults';
   if (last.type === 'invoke') return 'all nodes to respond';
-  return time.nowMs() > 1000 * timeLimitS ? 'the system to recover' : undefined;
+  return time.nowMs() > 1000 * kind.timeLimitS ? 'the system to recover' : undefined;
 }

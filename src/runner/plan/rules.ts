@@ -59,6 +59,19 @@ export const explorationRules: RunRules = { checks: ['final-state'], ...reaction
 /** The rules of a plan of any version. */
 export const rulesOf = (plan: RunPlan): RunRules => plan.rules ?? impliedRules(plan);
 
+/** Two rules that every new test and campaign has. The plans of earlier releases lack them, and those of the model checker. */
+export interface ServiceRules {
+  /** Each node, operation, key and consumer group has to be served. Otherwise any success counts as service. */
+  readonly requiresService: boolean;
+  /** Clew makes calls of its own choice before the faults and after them, and a server that is starting owes nothing. */
+  readonly asksNodes: boolean;
+}
+
+export function serviceRulesOf(plan: RunPlan): ServiceRules {
+  const { checks } = rulesOf(plan);
+  return { requiresService: checks.includes('service'), asksNodes: checks.includes('asks-nodes') };
+}
+
 /** States the plan's rules, with these changes. Later edits of the plan then leave them as they are. */
 export const withRules = <Plan extends RunPlan>(plan: Plan, changes: Partial<RunRules> = {}): Plan => ({
   ...plan,

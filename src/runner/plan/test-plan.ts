@@ -1,5 +1,6 @@
 /** Turns the resolved options of a test into the plan of each run. */
 
+import type { Check } from '../../../checkers/checks.ts';
 import { damageableOf } from '../../../nemesis/faults/damage.ts';
 import type { ScheduledFault } from '../../../nemesis/fault.ts';
 import { damageMaxOf } from '../../../nemesis/faults/membership.ts';
@@ -14,25 +15,21 @@ import { knobsOf, traitsOf } from '../../sim/engine/draw-knobs.ts';
 import { mixedKind } from '../../core/roles.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { machinesOf, overlappingUpdates, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
+import type { TestRecord } from '../../store/run.ts';
 import { judgedBy, systemUnder, type Subject } from '../resolve/extensions.ts';
 import { faultsFor, omittedFaults, type FaultTarget } from '../resolve/fault-selection.ts';
 import type { ResolvedOptions } from '../resolve/resolve-test.ts';
 import type { Selection } from '../resolve/select-cluster.ts';
+import { planFaults, injectedKinds, type FaultContext, type FaultPlan } from './fault-mode.ts';
 import { portableFor } from './portable.ts';
-import { commandOf, defaults } from '../resolve/test-options.ts';
-import type { AboutPlan } from '../store/test-record.ts';
+import { commandOf } from '../resolve/test-options.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
 import { faultsOfClasses } from '../../../systems/bad-disk.ts';
-import { eachKindWithinMs } from '../../../nemesis/scenarios/driver.ts';
-import { familyOf } from '../../../systems/families.ts';
-import { scenarioGroups } from '../../../systems/groups.ts';
 import { placeInOpening } from '../../store/opening.ts';
-import { withDuplicates } from './family-mixes.ts';
-import { mixOf, testPolicy, type SearchPolicy } from './policy.ts';
-import { resolveScenarios } from './resolve-scenarios.ts';
+import { testPolicy, type SearchPolicy } from './policy.ts';
+import { healingTimeMs } from './run-kind.ts';
 import { drawVariations } from './variations.ts';
 import { testRules } from './rules.ts';
-import { recoveryMs } from '../resolve/recovery-time.ts';
 import { omittedPacketEffects } from '../resolve/omitted-packets.ts';
 import { unusedDeclarations } from '../resolve/declarations.ts';
 import { declaredDiskFaults, planDisks } from './test-disks.ts';
@@ -41,11 +38,6 @@ import { valueOffsetFor } from './value-offset.ts';
 /** Permanent disk damage is limited to this last part of a run, and to at most half of it. */
 const damagedMs = 60_000;
 
-/** How far apart the faults are drawn from which a reactive nemesis chooses. They last about as long. */
-const reactiveIntervalS = 1.5;
-
-const untilHealedMs = (timeLimitS: number): number => timeLimitS * 1000 - recoveryMs(timeLimitS);
-
 /** Draws the faults of a run from its seed. */
 function drawSchedule(
   { plan, system, faults }: ResolvedOptions,
@@ -53,7 +45,7 @@ function drawSchedule(
   seed: number,
   intervalS: number,
 ): readonly ScheduledFault[] {
-  const timeLimitMs = untilHealedMs(plan.course.timeLimitS);
+  const timeLimitMs = healingTimeMs(plan.course.timeLimitS);
   const nodes = machinesOf(plan);
   return schedule({
     seed,
@@ -62,7 +54,7 @@ function drawSchedule(
     timeLimitMs,
     runOf(ms) {
       let timeLimitS = Math.ceil(ms / 1000);
-      while (untilHealedMs(timeLimitS) < ms) timeLimitS++;
+      while (healingTimeMs(timeLimitS) < ms) timeLimitS++;
       return timeLimitS;
     },
     nodes,
@@ -98,25 +90,38 @@ function withVariety(
 function withinTimeLimit(options: ResolvedOptions, system: Subject['system'], target: FaultTarget): FaultTarget {
   if (target.kind === 'sim' || options.faultSource === 'user') return target;
   const { length } = faultsFor(options, system, target).filter(({ isInborn }) => isInborn !== true);
-  if (untilHealedMs(options.plan.course.timeLimitS) >= shortestLimitMs(length)) return target;
+  if (healingTimeMs(options.plan.course.timeLimitS) >= shortestLimitMs(length)) return target;
   return { ...target, capabilities: { ...target.capabilities, disk: 'the run is too short; raise --time-limit' } };
 }
 
 /** Few of a test's power cuts come between a write and its sync. */
 const tearingDisk = { disk: { tornPerMille: 800 } } as const;
 
-function drawSimulator(
-  { system, world, faults }: ResolvedOptions,
-  seed: number,
-  hasLateCopies: boolean,
-): SimulatorKnobs {
+function drawSimulator({ options, seed, can }: ResolvedRun, hasScenarios: boolean): SimulatorKnobs {
+  const { system, world, faults } = options;
   const tears = world === 'plain' && faults.some(({ name }) => baseName(name) === 'power');
   const knobs = measurable(simulatedWorld(system, tears ? tearingDisk : knobsOf(world, seed)));
+  // For servers, TCP discards duplicates.
+  const hasLateCopies = hasScenarios && !can.runPrograms && injectedKinds(options).includes('packet');
   return hasLateCopies ? { ...knobs, network: { ...knobs.network, copyDelayUs: lateCopiesUs } } : knobs;
 }
 
+interface ResolvedRun extends FaultContext {
+  /** The user's settings, and in a drawn world those that the seed has varied. */
+  readonly settings: RunPlan['settings'];
+  /** The faults that the cluster can inject within the system's budget. */
+  readonly capabilities: Capabilities;
+  /** The faults and declarations that the test has to leave out, each with the reason. */
+  readonly omitted: readonly Check[];
+}
+
 /** The settings of a run, the system under them, and the faults that its cluster can inject. */
-function resolveRun(test: ResolvedOptions, cluster: Omit<FaultTarget, 'machines'>, seed: number, policy: SearchPolicy) {
+function resolveRun(
+  test: ResolvedOptions,
+  cluster: Omit<FaultTarget, 'machines'>,
+  seed: number,
+  policy: SearchPolicy,
+): ResolvedRun {
   const { plan, world, hints } = test;
   const { kind } = cluster;
   const can = abilitiesOfPlan({ ...plan, cluster: kind }, test);
@@ -141,12 +146,15 @@ function resolveRun(test: ResolvedOptions, cluster: Omit<FaultTarget, 'machines'
     ...omittedPacketEffects(withScriptedKinds(disks.faults), kind, cluster.capabilities),
     ...unusedDeclarations({ system, command: 'test', cluster: kind, hasDefaultFaults, whyNoDiskFault: disks.whyNot }),
   ];
-  return { options: { ...test, system, faults: disks.faults }, can, mayReact, settings, capabilities, disks, omitted };
+  const options = { ...test, system, faults: disks.faults };
+  return { options, seed, policy, cluster: kind, can, mayReact, settings, capabilities, disks, omitted };
 }
 
-/** The checks of `failsOn` judge only the calls before the first fault. */
-const timeWithoutFaultsMs = (system: ResolvedOptions['system']): number =>
-  system.systemKind === 'servers' && (system.failsOn ?? []).length > 0 ? 15_000 : 0;
+/** Facts about a run that its plan does not hold. Whatever the caller leaves out is derived from the plan. */
+export type AboutPlan = Partial<Pick<TestRecord, 'clusterReason' | 'command' | 'pack' | 'faultIntervalS' | 'world'>> & {
+  /** The faults that the definition has and the run does not. They are stored with the results. */
+  readonly omittedFaults?: readonly Check[];
+};
 
 /** One run: its plan, its loaded system and workload, and metadata for its record. */
 export interface PlannedRun {
@@ -166,84 +174,49 @@ export function planTest(
   seed: number,
   policy = testPolicy,
 ): PlannedRun {
-  const { options, can, mayReact, settings, capabilities, disks, omitted } = resolveRun(
-    test,
-    { kind, capabilities: machines },
-    seed,
-    policy,
-  );
-  const { plan: common, system, faults, world } = options;
-  const injected = withScriptedKinds(faults);
-  const kinds = injected.map(({ name }) => name);
-  const isScripted = faults.some(({ script }) => script !== undefined);
-
-  const badDisk = disks.classes;
-  const isOnBadDisk = badDisk.length > 0 && !disks.areLast;
-  const hasVersionPhases =
-    can.playVersionPhases && kinds.includes('upgrade') && test.faultIntervalS === null && !isOnBadDisk && !isScripted;
-  const hasScenarios =
-    hasVersionPhases || (mayReact && (disks.areLast || faults.some(({ isInborn }) => isInborn !== true)));
-  const mix = mixOf(policy, isOnBadDisk ? 'badDisk' : familyOf(system));
-  const scenarios = hasScenarios && {
-    reactive: { untilMs: untilHealedMs(common.course.timeLimitS) },
-    scenarios: resolveScenarios(policy, kind === 'sim' && !can.runPrograms ? withDuplicates(mix) : mix, {
-      seed,
-      canDirectLoad: false,
-      last: disks.areLast ? mixOf(policy, 'badDisk').first : [],
-      hasVersionPhases,
-      hasMovingSessions: options.workload.hasMovingSessions,
-      firstFaultMs: options.hasTimeLimit ? 0 : timeWithoutFaultsMs(system),
-      hasRoles: scenarioGroups(system, common).length > 1,
-      showsFailovers: !can.outlastTimeouts,
-      // No default suits both a failover of a second and one of a minute.
-      mayOverrun: can.runPrograms && !options.hasTimeLimit,
-      // A limit that is too short to try each kind would leave the test without a verdict.
-      ...(options.hasTimeLimit && {
-        lastStartMs: Math.max(1000 * common.course.timeLimitS, eachKindWithinMs(kinds.length)),
-      }),
-    }),
-  };
-
-  const intervalS =
-    options.faultIntervalS ?? (mayReact || hasVersionPhases ? reactiveIntervalS : defaults.faultIntervalS);
-  const scheduled = faults.filter(({ name }) => !faultsOfClasses(badDisk).includes(name));
-  const schedule = drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS);
-  // The clients of a protocol all go to its leader, where they meet anyway.
-  const conflicts = can.runPrograms && overlappingUpdates;
-  const course = {
-    ...common.course,
-    asked: kinds,
-    schedule,
-    ...conflicts,
-    ...valueOffsetFor(options.system),
-    ...scenarios,
-  };
-
-  // For servers, TCP discards duplicates.
-  const hasLateCopies = hasScenarios && !can.runPrograms && kinds.includes('packet');
+  const run = resolveRun(test, { kind, capabilities: machines }, seed, policy);
+  const { options, disks } = run;
+  const { system } = options;
+  const faults = planFaults(run);
+  const hasScenarios = faults.scenarios !== undefined;
   const plan: RunPlan = {
-    ...common,
+    ...options.plan,
     ...(kind === 'sim' ? portableFor(system) : { cluster: kind }),
     seed,
     settings: {
-      ...(badDisk.length > 0 && system.badDisk?.settings),
+      ...(disks.classes.length > 0 && system.badDisk?.settings),
       ...(hasScenarios && 'testSettings' in system && system.testSettings),
-      ...settings,
+      ...run.settings,
     },
-    simulator: kind === 'sim' ? drawSimulator(options, seed, hasLateCopies) : {},
-    ...(badDisk.length > 0 && { badDisk }),
-    rules: testRules(common),
-    course: mayReact ? withVariety(course, options, capabilities) : course,
+    simulator: kind === 'sim' ? drawSimulator(run, hasScenarios) : {},
+    ...(disks.classes.length > 0 && { badDisk: disks.classes }),
+    rules: testRules(options.plan),
+    course: drawCourse(run, faults),
   };
   const about: AboutPlan = {
     clusterReason: reason,
-    omittedFaults: omitted,
+    omittedFaults: run.omitted,
     command: commandOf({ ...options, cluster: kind, seed, needsDefaultFaults: disks.areLast }),
-    faultIntervalS: hasScenarios || isScripted ? 0 : intervalS,
-    ...(kind === 'sim' ? { world: { kind: world, traits: traitsOf(plan.simulator) } } : {}),
+    faultIntervalS: faults.isTimed ? faults.intervalS : 0,
+    ...(kind === 'sim' && { world: { kind: options.world, traits: traitsOf(plan.simulator) } }),
   };
-  const ofDisks = disks.areLast ? declaredDiskFaults(test) : [];
-  return { plan, subject: judgedBy(plan, { ...options, faults: [...injected, ...ofDisks] }), about };
+  const faultKinds = [...withScriptedKinds(options.faults), ...(disks.areLast ? declaredDiskFaults(test) : [])];
+  return { plan, subject: judgedBy(plan, { ...options, faults: faultKinds }), about };
+}
+
+function drawCourse(run: ResolvedRun, { intervalS, scenarios }: FaultPlan): DrawnCourse {
+  const { options, seed, can, capabilities, disks } = run;
+  const scheduled = options.faults.filter(({ name }) => !faultsOfClasses(disks.classes).includes(name));
+  const course = {
+    ...options.plan.course,
+    asked: injectedKinds(options),
+    schedule: drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS),
+    // The clients of a protocol all go to its leader, where they meet anyway.
+    ...(can.runPrograms && overlappingUpdates),
+    ...valueOffsetFor(options.system),
+    ...(scenarios && { reactive: { untilMs: healingTimeMs(options.plan.course.timeLimitS) }, scenarios }),
+  };
+  return run.mayReact ? withVariety(course, options, capabilities) : course;
 }
 
 /**

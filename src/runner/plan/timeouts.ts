@@ -1,8 +1,10 @@
 /** Resolves the timeouts of a run from the definition's `recoversWithinS` and `settlesWithinS`. */
 
 import { defaultRecoveryS, isServerSystem, type ServerSystem } from '../../../systems/server.ts';
+import type { RunPlan } from '../../store/plan.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import type { SystemFace } from '../../../systems/protocol.ts';
+import { rulesOf } from './rules.ts';
 
 export interface Timeouts {
   /** How long an outage may last while a majority is up and connected. */
@@ -32,11 +34,13 @@ const claimedAgreementS = 60;
 /** Circuit breakers and leases commonly last 30 s. */
 const beyondLeasesS = 35;
 
+type WithLimits = SystemFace & Pick<ServerSystem, LimitField | 'promises'>;
+
+export const timeoutsOfPlan = (plan: RunPlan, system: WithLimits): Timeouts =>
+  timeoutsOf(system, rulesOf(plan).checks.includes('extended-defaults'));
+
 /** `extendsDefaults` is the rule of that name. */
-export function timeoutsOf(
-  system: SystemFace & Pick<ServerSystem, LimitField | 'promises'>,
-  extendsDefaults = false,
-): Timeouts {
+export function timeoutsOf(system: WithLimits, extendsDefaults = false): Timeouts {
   const { recoversWithinS, settlesWithinS } = system;
   const declaredS = recoversWithinS ?? 0;
   const failoverMs = 1000 * (recoversWithinS ?? defaultRecoveryS);

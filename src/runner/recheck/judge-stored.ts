@@ -11,15 +11,15 @@ import type { CompactHistory } from '../../history/compact-history.ts';
 import { healingOf } from '../../history/nemesis-record.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { ResultsRecord, TraceRecord } from '../../store/run.ts';
-import { budgetsFor, withKnownViolation } from '../check/check-run.ts';
 import { crashOf } from '../check/crash-classes.ts';
 import { finalStateExcuse, findingsIn, type WithFindings } from '../check/final-state.ts';
 import { checkersOfRun } from '../check/history-checkers.ts';
+import { withKnownViolation, budgetsFor } from '../check/judge-history.ts';
 import { checksOfVerdicts, missingChecksVerdict } from '../check/run-checks.ts';
 import { Results, type Excuse, type Verdicts } from '../check/results.ts';
 import { starvationExcuse } from '../check/starvation.ts';
 import { withStatements } from '../check/statements.ts';
-import type { WatchedViolation } from '../execute/live-check.ts';
+import type { WatchedViolation } from '../execute/watchers/live-check.ts';
 import { rulesOf } from '../plan/rules.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
@@ -96,7 +96,7 @@ function repeatChecks(run: Parts) {
   if ('machine' in run.earlier) results.excuse(storedStarvationExcuse(run));
   for (const name of withdrawnCheckers(run).filter((one) => !results.has(one)))
     results.add(name, notApplicable('it does not apply to the consistency that the system now promises'));
-  return { fresh: results.all(), tookMs };
+  return { fresh: results.listed(), tookMs };
 }
 
 /** The run's checkers that belong to another consistency model than the present one. */
@@ -171,7 +171,7 @@ function markUnsettled({ subject, demands }: Parts, { name }: Checker, verdict: 
   // Its only doubts are about final reads.
   if (name === 'updates' && verdict.valid === 'unknown') return notChecked('the run did not complete its final reads');
   const mayBeLate = (kind: string): boolean =>
-    (demands.isLess && kind === 'lost') || (subject.workload.settledFor?.(name, kind) ?? null) !== null;
+    (demands.isWeakerModel && kind === 'lost') || (subject.workload.settledFor?.(name, kind) ?? null) !== null;
   if (!findingsIn(verdict).some(({ kind }) => mayBeLate(kind))) return verdict;
   const findings = findingsIn(verdict).map((one) =>
     mayBeLate(one.kind) ? { ...one, needsFinalState: true as const } : one,

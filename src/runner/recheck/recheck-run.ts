@@ -16,13 +16,13 @@ import { readCompactRun, readOriginalResults, readViolations } from '../../store
 import type { ResultsRecord } from '../../store/run.ts';
 import { wentWrong } from '../../store/trace.ts';
 import { writeJson } from '../../store/write.ts';
+import { decide } from '../check/decide.ts';
 import { failuresIn, leadingWith } from '../check/failures.ts';
-import { decide } from '../check/final-verdict.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import { storedPlan } from '../replay/replay.ts';
 import { judgedBy, loadSubject } from '../resolve/extensions.ts';
 import { trustedExtensions, type NamedExtensions } from '../resolve/modules.ts';
-import { shownRuns, type RunSummary } from '../store/keep-run.ts';
+import { shownRuns, type RunSummary } from '../store/execute-and-store.ts';
 import { picturesBy } from '../store/render-pictures.ts';
 import { report, writeEvidence } from '../store/write-run.ts';
 import { judgeStored } from './judge-stored.ts';

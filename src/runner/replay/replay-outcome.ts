@@ -9,7 +9,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { readCompactRun, type CompactRun, type RunData } from '../../store/read.ts';
 import { planOfTest } from '../../store/run.ts';
-import type { RunSummary } from '../store/keep-run.ts';
+import type { RunSummary } from '../store/execute-and-store.ts';
 
 /** From the closest to the farthest. */
 const kinds = ['exact', 'same-history', 'same-failure', 'other-failure', 'pass'] as const;

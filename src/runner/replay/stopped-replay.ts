@@ -4,7 +4,8 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
-import { executePlan, type Outcome } from '../execute/execute-plan.ts';
+import { executePlan } from '../execute/execute-plan.ts';
+import type { Outcome } from '../execute/outcome.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { clusterOf } from '../build/create-cluster.ts';
 

@@ -24,7 +24,7 @@ export interface Demands {
   readonly alsoPromised: readonly SpectrumModel[];
   readonly isPlaced: boolean;
   /** The guaranteed or requested model is weaker than linearizability. */
-  readonly isLess: boolean;
+  readonly isWeakerModel: boolean;
   /** All server nodes must eventually agree. */
   readonly isConvergence: boolean;
   /** The time within which servers converge, if they declare it, and whether there is only one node. */
@@ -47,19 +47,19 @@ export function demandsOf(
   const [atLeast = null, ...alsoPromised] = models;
   const isServer = isServerSystem(system);
   const isOwn = isServer || (system.consistency ?? workload.defaultConsistency) !== undefined;
-  const isLess = isOwn && atLeast !== null && !models.some(isLinearizable);
+  const isWeakerModel = isOwn && atLeast !== null && !models.some(isLinearizable);
   const ofWorkload = workload.checkers(budgetMs, tests, settingsFor(system, settings));
   const all = [
     ...(isServer && isUndeclared(workload) ? ofWorkload.map(withEarlierResults) : ofWorkload),
     ...(ownPartsOf(system).ownCheckers ?? []),
   ];
-  const checkers = withDistinctNames(isLess ? checkersOfLess(all, { mayLose: system.mayLose ?? false }) : all);
+  const checkers = withDistinctNames(isWeakerModel ? checkersOfLess(all, { mayLose: system.mayLose ?? false }) : all);
   const isConvergence = isServer && models.includes('convergence');
   const settling = isServer
     ? omitUndefined({ settlesWithinS: system.settlesWithinS, isSingleNode: nodes?.length === 1 })
     : {};
   const isPlaced = consistency !== undefined || atLeast !== null;
-  return { checkers, atLeast, alsoPromised, isPlaced, isLess, isConvergence, settling, budgetMs };
+  return { checkers, atLeast, alsoPromised, isPlaced, isWeakerModel, isConvergence, settling, budgetMs };
 }
 
 /** The settings as a workload gets them. */

@@ -1,34 +1,72 @@
 /** Validates the options of a test and fills in defaults, so that every mistake is found before anything starts. */
 
 import { resolve } from 'node:path';
+import type { FaultKind } from '../../../nemesis/fault.ts';
 import { isModelFree } from '../../../systems/operations/promises.ts';
+import type { Mutant } from '../../../systems/protocol.ts';
 import { countOf, rolesOf } from '../../../systems/roles.ts';
 import { machinesWithoutClients, nodeNames } from '../../../systems/server.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import { localCluster } from '../../cluster/cluster.ts';
+import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import { packageVersion } from '../../core/package.ts';
-import { acceptedFor, parseAcceptances } from '../../store/acceptance.ts';
+import { acceptedFor, parseAcceptances, type Acceptance } from '../../store/acceptance.ts';
 import { planLimits } from '../../store/read-plan.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
+import type { Workload } from '../../workloads/workload.ts';
 import { checkModels } from './checkable-models.ts';
 import { chooseFaults, checkSettingNames, loadSubject } from './extensions.ts';
 import { defaultFaults, withTimeForScript } from './scripts.ts';
 import type { FaultRequest } from './fault-selection.ts';
 import { moduleRecords } from './modules.ts';
 import { isRemote, namedHosts } from './remote-clusters.ts';
-import { clusterFor, clusterKinds } from './select-cluster.ts';
+import { clusterFor, clusterKinds, type WantedCluster } from './select-cluster.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
-import { defaults, partsOf, defaultNodes, within, type CommonPlan, type TestOptions } from './test-options.ts';
+import {
+  defaults,
+  partsOf,
+  defaultNodes,
+  within,
+  type CommonPlan,
+  type TestOptions,
+  type SeriesOptions,
+} from './test-options.ts';
 import { currentPlanVersion } from '../../store/plan-version.ts';
 
-export type ResolvedOptions = Awaited<ReturnType<typeof resolveOptions>>;
+/** The options of a test, with their defaults, and with the code that they name. */
+export interface ResolvedOptions extends SeriesOptions {
+  /** What all runs of the test have in common. Planning adds the cluster and the faults. */
+  readonly plan: CommonPlan;
+  /** The system under test, with the user's settings. */
+  readonly system: Definition;
+  /** The module from which nodes load that system. */
+  readonly module: string;
+  /** The planted bug; null for the correct system. */
+  readonly mutant: Mutant | null;
+  /** The operations of the clients, and their checkers. */
+  readonly workload: Workload;
+  /** The kinds of fault that the test wants, whether or not the cluster can inject them. */
+  readonly faults: readonly FaultKind[];
+  /** Who has chosen those kinds. A kind that the cluster can't inject is an error only if the user has named it. */
+  readonly faultSource: FaultRequest['faultSource'];
+  /** The module path of each fault that is not bundled. */
+  readonly faultModules: Readonly<Record<string, string>>;
+  /** The kind of cluster, which may still be `auto`. */
+  readonly cluster: WantedCluster;
+  /** The hosts of a cluster on other machines. */
+  readonly hosts: NamedHosts | undefined;
+  /** The known failures of this system. */
+  readonly accept: readonly Acceptance[];
+  /** The absolute path of the directory for the files of runs. */
+  readonly storeDirectory: string;
+}
 
 /** The node names. A compose project defines its own. */
-function nodesOf(system: Definition, { nodes: asked, hosts, settings = {} }: TestOptions): readonly string[] {
+function nodesOf(system: Definition, { nodes: requested, hosts, settings = {} }: TestOptions): readonly string[] {
   const services = system.compose?.nodes;
   if (services !== undefined) {
-    if (asked === undefined || asked === services.length) return services;
+    if (requested === undefined || requested === services.length) return services;
     throw new UsageError(`${system.name} has ${services.length} nodes, which it names`);
   }
   const counts = Object.entries(rolesOf(system)).map(([name, role]) => [name, countOf(role, settings)] as const);
@@ -36,11 +74,11 @@ function nodesOf(system: Definition, { nodes: asked, hosts, settings = {} }: Tes
     if (own !== undefined && !(Number.isInteger(own) && own >= 1 && own <= planLimits.nodes))
       throw new UsageError(`the role ${name} needs from 1 to ${planLimits.nodes} nodes, not ${own}`);
   }
-  if (asked !== undefined && counts.length > 0 && counts.every(([, own]) => own !== undefined))
+  if (requested !== undefined && counts.length > 0 && counts.every(([, own]) => own !== undefined))
     throw new UsageError(`--nodes does not apply to ${system.name}: each of its roles has a "count"`);
   const count = within(
     'nodes',
-    asked ?? (counts.length === 0 ? hosts?.length : undefined) ?? defaultNodes(system),
+    requested ?? (counts.length === 0 ? hosts?.length : undefined) ?? defaultNodes(system),
     1,
     planLimits.nodes,
     true,
@@ -49,16 +87,16 @@ function nodesOf(system: Definition, { nodes: asked, hosts, settings = {} }: Tes
 }
 
 /** Checks the options and fills in the defaults. Throws a UsageError that names the mistake, and the nearest valid name. */
-export async function resolveOptions(asked: TestOptions) {
-  const loaded = await loadSubject({ mutant: null, workload: null, ...asked });
+export async function resolveOptions(options: TestOptions): Promise<ResolvedOptions> {
+  const loaded = await loadSubject({ mutant: null, workload: null, ...options });
   const { system, module, mutant, workload } = loaded;
-  checkSettingNames(system, asked.settings, workload);
+  checkSettingNames(system, options.settings, workload);
   if (isModelFree(system.promises) && workload === ownWorkload(system)) {
     throw new UsageError(
-      `${system.name} has no "promise" class, so only the short trials of a campaign can be judged: run "${clewCommand()} fuzz ${quote(asked.system)}"`,
+      `${system.name} has no "promise" class, so only the short trials of a campaign can be judged: run "${clewCommand()} fuzz ${quote(options.system)}"`,
     );
   }
-  const cluster = await clusterFor(loaded, asked.cluster ?? 'auto', asked.settings);
+  const cluster = await clusterFor(loaded, options.cluster ?? 'auto', options.settings);
   if (
     cluster.kind !== 'auto' &&
     cluster.kind !== localCluster &&
@@ -66,15 +104,15 @@ export async function resolveOptions(asked: TestOptions) {
     !clusterKinds.includes(cluster.kind)
   )
     throw unknownName('cluster', cluster.kind, ['auto', ...clusterKinds, 'ssh', 'existing']);
-  const hosts = namedHosts(cluster.kind, asked);
-  const nodes = nodesOf(system, asked);
-  const needs = machinesWithoutClients(system, asked.settings ?? {});
+  const hosts = namedHosts(cluster.kind, options);
+  const nodes = nodesOf(system, options);
+  const needs = machinesWithoutClients(system, options.settings ?? {});
   const needed = mutant?.faults ?? [];
-  const wanted = asked.faults ?? (needed.length > 0 ? needed : defaultFaults(system));
+  const wanted = options.faults ?? (needed.length > 0 ? needed : defaultFaults(system));
   const faultSource: FaultRequest['faultSource'] =
-    wanted[0] === 'all' ? 'all' : asked.faults === undefined && needed.length > 0 ? 'mutant' : 'user';
+    wanted[0] === 'all' ? 'all' : options.faults === undefined && needed.length > 0 ? 'mutant' : 'user';
   const { kinds: faults, modules: faultModules } = await chooseFaults(wanted, system, workload);
-  const named = { system: asked.system, workload: loaded.workloadArgument, faults: Object.values(faultModules) };
+  const named = { system: options.system, workload: loaded.workloadArgument, faults: Object.values(faultModules) };
   const test = { system, mutant, workload, nodes, cluster: cluster.kind };
   const plan: CommonPlan = {
     format: 'clew-schedule',
@@ -86,12 +124,12 @@ export async function resolveOptions(asked: TestOptions) {
     workload: named.workload,
     nodes,
     ...(needs.length === 0 ? {} : { needs }),
-    ...partsOf('plan', asked, test),
+    ...partsOf('plan', options, test),
     simulator: {},
     progress: null,
     course: {
       kind: 'drawn',
-      ...partsOf('course', withTimeForScript(asked, faults), test),
+      ...partsOf('course', withTimeForScript(options, faults), test),
       asked: [],
       schedule: [],
       lasting: [],
@@ -110,8 +148,8 @@ export async function resolveOptions(asked: TestOptions) {
     cluster,
     hosts,
     mutant,
-    ...partsOf('around', asked, test),
-    accept: acceptedFor(parseAcceptances(asked.accept ?? [], 'accept'), system.name),
-    storeDirectory: resolve(asked.storeDirectory ?? defaults.storeDirectory),
+    ...partsOf('around', options, test),
+    accept: acceptedFor(parseAcceptances(options.accept ?? [], 'accept'), system.name),
+    storeDirectory: resolve(options.storeDirectory ?? defaults.storeDirectory),
   };
 }

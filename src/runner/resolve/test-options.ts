@@ -245,24 +245,33 @@ interface Parts {
   readonly plan: Partial<RunPlan> & Pick<RunPlan, 'concurrency' | 'seed' | 'settings'>;
   readonly course: Partial<DrawnCourse> & Pick<CommonPlan['course'], 'rate' | 'mix' | 'timeLimitS'>;
   /** Not stored in the plan. */
-  readonly around: {
-    /** Counts only where the run is simulated. */
-    readonly world: WorldKind;
-    readonly isDefaultWorld: boolean;
-    /** Null unless the user has chosen timed faults. */
-    readonly faultIntervalS: number | null;
-    /** The user has set one. */
-    readonly hasTimeLimit: boolean;
-    readonly hints: boolean;
-    readonly runs: number;
-    readonly logs: boolean;
-    readonly capture: boolean;
-    readonly keepFilesMb: number;
-  };
+  readonly around: SeriesOptions;
+}
+
+/** The options of a test that its plans don't store. */
+export interface SeriesOptions {
+  /** Counts only where the run is simulated. */
+  readonly world: WorldKind;
+  /** The user has chosen no world. */
+  readonly isDefaultWorld: boolean;
+  /** Null unless the user has chosen timed faults. */
+  readonly faultIntervalS: number | null;
+  /** The user has set a time limit. */
+  readonly hasTimeLimit: boolean;
+  /** A mutant gets the faults, the workload and the settings that expose it. */
+  readonly hints: boolean;
+  /** How many runs the test has, each with the next seed. */
+  readonly runs: number;
+  /** The lines that nodes print are shown while the run goes on. */
+  readonly logs: boolean;
+  /** The packets of a real cluster are recorded. */
+  readonly capture: boolean;
+  /** How much of the servers' files an invalid run keeps. */
+  readonly keepFilesMb: number;
 }
 
 /** What is needed to print the command that repeats a run. */
-interface Repeatable extends Pick<Parts['around'], 'world' | 'faultIntervalS' | 'hasTimeLimit' | 'hints'> {
+interface Repeatable extends Pick<SeriesOptions, 'world' | 'faultIntervalS' | 'hasTimeLimit' | 'hints'> {
   readonly plan: CommonPlan;
   readonly system: SystemFace;
   readonly faults: readonly FaultKind[];

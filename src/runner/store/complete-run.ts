@@ -7,7 +7,7 @@ import { runFile } from '../../store/layout.ts';
 import type { ResultsRecord } from '../../store/run.ts';
 import { hasGapBefore } from '../../store/trace-bound.ts';
 import { writeJson } from '../../store/write.ts';
-import type { Outcome } from '../execute/execute-plan.ts';
+import type { Outcome } from '../execute/outcome.ts';
 import { writeFullTrace } from './full-trace.ts';
 import type { OpenedRun } from './open-run.ts';
 import { recordMessages, repeatRun, type Execution, type Repetition } from './record-run.ts';

@@ -6,18 +6,20 @@ import type { Acceptance } from '../../store/acceptance.ts';
 import { createRunDirectory, linkLatest, makeDirectories, runFile } from '../../store/layout.ts';
 import { extensionsOf, type RunPlan } from '../../store/plan.ts';
 import { inStoreOrElsewhere, losses } from '../../store/recording.ts';
+import type { TestRecord } from '../../store/run.ts';
 import { writeJson, writePlan } from '../../store/write.ts';
 import type { EvidenceOptions } from '../execute/evidence.ts';
+import type { AboutPlan } from '../plan/test-plan.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { moduleRecords } from '../resolve/modules.ts';
 import type { RunHooks, RunObserver } from '../execute/run-events.ts';
-import { recordOf, type AboutPlan } from './test-record.ts';
+import { recordOf } from './test-record.ts';
 import type { Check } from '../../../checkers/checks.ts';
 
 /** Either a new directory in the store, which `latest` then points to, or the given directory, which is replaced. */
 export type RunPlace = { readonly store: string } | { readonly directory: string };
 
-export interface KeepOptions extends Pick<RunHooks, 'confirms'> {
+export interface StoreOptions extends Pick<RunHooks, 'confirms'> {
   /** Sends each line that a node prints to the observer. */
   readonly logs?: boolean;
   readonly about?: AboutPlan;
@@ -37,7 +39,23 @@ export interface KeepOptions extends Pick<RunHooks, 'confirms'> {
 }
 
 /** A run that has its directory. */
-export type OpenedRun = Awaited<ReturnType<typeof openRunDirectory>>;
+export interface OpenedRun extends StoreOptions {
+  /** With the hashes of the user's modules. */
+  readonly plan: RunPlan;
+  readonly subject: Subject;
+  readonly about: AboutPlan;
+  readonly place: NonNullable<StoreOptions['place']>;
+  readonly observer: RunObserver;
+  /** Sends a warning to that observer. */
+  readonly warn: (text: string) => void;
+  /** Labels the containers and namespaces of the run. */
+  readonly runId: string;
+  readonly directory: string;
+  /** The content of `test.json`. */
+  readonly test: TestRecord;
+  /** Collects the errors of writes, so that the run goes on without its files. */
+  readonly writes: ReturnType<typeof losses>;
+}
 
 /** Counts the runs of this process, since several may start in the same millisecond. */
 let runsBegun = 0;
@@ -47,15 +65,14 @@ export async function openRunDirectory(
   subject: Subject,
   where: RunPlace,
   observer: RunObserver,
-  options: KeepOptions,
-) {
+  options: StoreOptions,
+): Promise<OpenedRun> {
   const { about = {}, place = { number: 1, total: 1 } } = options;
   const plan = drawn.modules === undefined ? { ...drawn, ...(await moduleRecords(extensionsOf(drawn))) } : drawn;
   const warn = (text: string): void => observer.onEvent({ kind: 'message', level: 'warning', text });
   const startedAt = new Date();
   const { directory, problem } = await directoryFor(plan, subject, where, startedAt);
   if (problem !== null) warn(`${messageOf(problem)}; the data of this run goes to ${directory}`);
-  /** Collects the errors of writes, so that the run goes on without its files. */
   const writes = losses(problem);
   const runId = `${startedAt.getTime().toString(36)}-${process.pid.toString(36)}-${++runsBegun}`;
   const test = recordOf(plan, subject, { runId, startedAt, directory }, about);

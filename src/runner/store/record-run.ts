@@ -5,15 +5,19 @@ import { join } from 'node:path';
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { SettingError } from '../../../systems/parts/settings.ts';
+import type { KeptFiles } from '../../cluster/evidence/kept.ts';
 import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { runFile } from '../../store/layout.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { openRecording } from '../../store/recording.ts';
+import type { StacksRecord } from '../../store/stacks.ts';
 import { openTrace } from '../../store/trace.ts';
-import { outlasting } from '../execute/evidence.ts';
-import { executePlan, type Outcome } from '../execute/execute-plan.ts';
-import { agreementWatch } from '../check/agreement.ts';
+import type { Verdicts } from '../check/results.ts';
+import { outlasting, type Ended } from '../execute/evidence.ts';
+import { executePlan } from '../execute/execute-plan.ts';
+import { agreementWatch, type AgreementWatch } from '../check/agreement.ts';
+import type { Outcome } from '../execute/outcome.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import type { RunHooks } from '../execute/run-events.ts';
 import { clusterOf, disksFor } from '../build/create-cluster.ts';
@@ -26,13 +30,29 @@ import type { OpenedRun } from './open-run.ts';
 /** Time for each checker and million operations; beyond it the verdict is `unknown`. */
 const checkBudgetMs = 60_000;
 
-export type Execution = Awaited<ReturnType<typeof recordRun>>;
+/** What came of executing a plan, whether or not the run got to its checks. */
+export interface Execution {
+  /** A real cluster stays until `finish`. */
+  readonly cluster: Cluster;
+  /** Null if the run itself broke. */
+  readonly outcome: Outcome | null;
+  /** What broke the run, or else what a checker threw; null if nothing did. */
+  readonly error: unknown;
+  /** Ms of real time for the run, and for each checker. */
+  readonly tookMs: Outcome['tookMs'];
+  /** The stacks of the nodes. Null unless the run was one of programs, and got stuck. */
+  readonly stacks: StacksRecord | null;
+  /** By check, the violations that were reported while the run went on. They stay if it breaks. */
+  readonly violations: Verdicts;
+  /** The periods whose messages the trace of a long run has left out. */
+  readonly traceGaps: ReturnType<typeof openRecording>['traceGaps'];
+  /** Over time, the percentage of keys on which the replicas of a simulated protocol agreed. */
+  readonly agreement: AgreementWatch['measured'];
+  /** Copies the files of a failed run, and removes a real cluster unless the user keeps it. */
+  readonly finish: (ended: Ended) => Promise<KeptFiles | undefined>;
+}
 
-/**
- * If the run itself breaks, it has an `error` and no `outcome`; if a checker throws, it has both.
- * A real cluster stays until `finish`, which may copy its files.
- */
-export async function recordRun(run: OpenedRun) {
+export async function recordRun(run: OpenedRun): Promise<Execution> {
   const { plan, subject, observer, place, signal, confirms, logs = false, evidence = {} } = run;
   const hasFullTrace = place.total === 1;
   const cluster = await createCluster(run, hasFullTrace ? 'full' : 'state');

@@ -10,19 +10,14 @@ import { runFile } from '../../store/layout.ts';
 import { planFields } from '../../store/first-plan.ts';
 import { extensionsOf, machinesOf, type RunPlan } from '../../store/plan.ts';
 import type { TestRecord, World } from '../../store/run.ts';
+import { runKindOf } from '../plan/run-kind.ts';
+import type { AboutPlan } from '../plan/test-plan.ts';
 import { promisedBy } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { extensionOptions } from '../resolve/modules.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import { isUsersWorkload } from '../../workloads/declared.ts';
-import type { Check } from '../../../checkers/checks.ts';
-
-/** Facts about a run that its plan does not hold. Whatever the caller leaves out is derived from the plan. */
-export type AboutPlan = Partial<Pick<TestRecord, 'clusterReason' | 'command' | 'pack' | 'faultIntervalS' | 'world'>> & {
-  /** The faults that the definition has and the run does not. They are stored with the results. */
-  readonly omittedFaults?: readonly Check[];
-};
 
 export function recordOf(
   plan: RunPlan,
@@ -106,7 +101,8 @@ function faultsOf({ course }: RunPlan): readonly string[] {
 
 /** The plan's time limit; without one, the start of the liveness phase or the time of the last operation. */
 function timeLimitOf({ course, progress }: RunPlan): number {
-  if (course.kind === 'drawn' && course.timeLimitS !== undefined) return course.timeLimitS;
+  const kind = runKindOf({ course });
+  if (kind.name === 'test') return kind.timeLimitS;
   const lastMs = course.kind === 'listed' ? course.operations.reduce((last, { atMs }) => Math.max(last, atMs), 0) : 0;
   return Math.ceil((progress?.fromMs ?? lastMs) / 1000);
 }

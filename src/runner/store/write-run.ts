@@ -14,7 +14,7 @@ import { planPieces, reactiveOf, type Cutoff, type RunPlan } from '../../store/p
 import type { ResultsRecord, KeptFiles } from '../../store/run.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
 import { writeAtomically, writeJson, writePieces, writePlan } from '../../store/write.ts';
-import type { Outcome } from '../execute/execute-plan.ts';
+import type { Outcome } from '../execute/outcome.ts';
 import { withRules } from '../plan/rules.ts';
 import { listedCallsMax } from './limits.ts';
 import { picturesBy } from './render-pictures.ts';
@@ -23,7 +23,7 @@ import { withContainers, withInstallation } from '../build/native-programs.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import type { OpenedRun } from './open-run.ts';
 import type { Execution } from './record-run.ts';
-import type { FinalVerdict } from '../check/final-verdict.ts';
+import type { FinalVerdict } from './final-verdict.ts';
 import { completeRun } from './complete-run.ts';
 import { writePage } from './write-page.ts';
 import { existingCluster } from '../../cluster/cluster.ts';

@@ -2,7 +2,7 @@
 
 import { messageOf, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import type { RunSummary } from '../../runner/store/keep-run.ts';
+import type { RunSummary } from '../../runner/store/execute-and-store.ts';
 import { silentObserver } from '../../runner/execute/run-events.ts';
 import { runTest } from '../../runner/run-test.ts';
 import type { TestOptions } from '../../runner/resolve/test-options.ts';

@@ -11,7 +11,7 @@ import { RunError, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { modulePath } from '../../core/package.ts';
 import { isModulePath } from '../../runner/resolve/modules.ts';
-import type { RunSummary } from '../../runner/store/keep-run.ts';
+import type { RunSummary } from '../../runner/store/execute-and-store.ts';
 import type { RunObserver } from '../../runner/execute/run-events.ts';
 import { clewCommand } from '../../core/shell.ts';
 import { sumUp, type RunResult } from '../../runner/run-test.ts';

@@ -21,7 +21,7 @@ import { handOut, withPlans } from './execute/hand-out.ts';
 import { pool, type Pool } from './execute/pool.ts';
 import { proposals as proposalsOf, type Proposals } from './plan/proposals.ts';
 import { drawFor } from './plan/strategy.ts';
-import { keepRun } from '../../runner/store/keep-run.ts';
+import { executeAndStore } from '../../runner/store/execute-and-store.ts';
 import { silentObserver } from '../../runner/execute/run-events.ts';
 import { parseDuration } from '../../core/duration.ts';
 import { resolveFuzz, type FuzzOptions } from './resolve/campaign-options.ts';
@@ -238,7 +238,7 @@ async function smallestOf(
   const { plan } = best;
   const seconds = (performance.now() - began) / 1000;
   const kept = fileName(mutant);
-  await keepRun(plan, await subjectOf(plan), { directory: join(directory, kept) }, silentObserver);
+  await executeAndStore(plan, await subjectOf(plan), { directory: join(directory, kept) }, silentObserver);
   return { failure, ...smallestFrom(best, kept), seconds };
 }
 

@@ -6,8 +6,8 @@
 import { withoutMarkup } from '../../../systems/operations/error-pages.ts';
 import { causeOfLogLine, generalized } from '../../core/cause.ts';
 import { pairs } from '../../history/pairs.ts';
-import type { Outcome } from '../../runner/execute/execute-plan.ts';
-import type { LoggedLine } from '../../runner/execute/last-lines.ts';
+import type { Outcome } from '../../runner/execute/outcome.ts';
+import type { LoggedLine } from '../../runner/execute/watchers/last-lines.ts';
 import type { RunPlan } from '../../store/plan.ts';
 
 type StuckRun = Pick<Outcome, 'history'> & Partial<Pick<Outcome, 'lastLines'>>;

@@ -5,7 +5,7 @@ import { stateAfter } from '../../../reports/ui/steps/state.ts';
 import { describeStep } from '../../../reports/ui/steps/describe.ts';
 import { stepView, type StepView } from '../../../reports/ui/steps/step-view.ts';
 import type { TraceAbout, TracePart } from '../../../reports/ui/steps/trace-part.ts';
-import { keepRun } from '../../../src/runner/store/keep-run.ts';
+import { executeAndStore } from '../../../src/runner/store/execute-and-store.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
@@ -46,7 +46,7 @@ describe('the steps of a small run', () => {
       (seed) => ({ ...listed, seed }),
       async (one) => hasFailed(await simulate(one, subject)),
     );
-    await keepRun(plan, subject, { directory: run }, silentObserver);
+    await executeAndStore(plan, subject, { directory: run }, silentObserver);
   });
 
   it('show each event and the state of the nodes after it', async () => {

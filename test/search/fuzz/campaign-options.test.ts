@@ -7,7 +7,7 @@ import { loadAnySystem, systemUnder } from '../../../src/runner/resolve/extensio
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 
 it('a campaign warns of options that have no effect on its system', async () => {
-  const system = resolve(import.meta.dirname, '../../runner/races/wallet.clew.ts');
+  const system = resolve(import.meta.dirname, '../../runner/check/races/wallet.clew.ts');
   const { warning } = await resolveFuzz({ system, feedback: true, trials: 'none' });
   expect(warning).toMatch(/^--feedback has no effect.*\n--trials none has no effect/);
   expect((await resolveFuzz({ system: 'raft', feedback: true })).warning).toBeNull();

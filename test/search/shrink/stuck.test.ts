@@ -8,7 +8,7 @@ import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../src/runner/check/failures.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
-import { run } from '../../runner/races/runs.ts';
+import { run } from '../../runner/check/races/runs.ts';
 
 const kill = (node: string, atMs: number) => ({ kind: 'kill', node, atMs, untilMs: atMs + 100 }) as const;
 

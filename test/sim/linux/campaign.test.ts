@@ -11,7 +11,7 @@ import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { thread } from '../../../src/sim/thread.ts';
 import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
-import { trialPlan } from '../../runner/races/runs.ts';
+import { trialPlan } from '../../runner/check/races/runs.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, compile } from './compile.ts';
 import { sumOfFunctions } from '../../../src/store/function-coverage.ts';

@@ -1,5 +1,5 @@
 import { defineSystem, postgres } from 'clew/system';
-import { service } from '../../runner/races/polls.clew.ts';
+import { service } from '../../runner/check/races/polls.clew.ts';
 
 const script = `${import.meta.dirname}/migrated-node.mjs`;
 

@@ -1,5 +1,5 @@
 import { defineSystem } from 'clew/system';
-import { service } from '../../runner/races/polls.clew.ts';
+import { service } from '../../runner/check/races/polls.clew.ts';
 
 /** Not the wrapper in /usr/bin, which is a slow Perl script. */
 const psql = '$(ls /usr/lib/postgresql/*/bin/psql | head -1)';

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { installed } from '../../../src/sim/servers/postgres/installed.ts';
-import { trialPlan } from '../../runner/races/runs.ts';
+import { trialPlan } from '../../runner/check/races/runs.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canSimulate } from './compile.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { trialPlan } from '../../runner/races/runs.ts';
+import { trialPlan } from '../../runner/check/races/runs.ts';
 import { canSimulate } from './compile.ts';
 
 /** `PYTHONS` names other versions, separated by colons. */

@@ -24,7 +24,7 @@ import { qualifiedName } from '../../../src/sim/linux/sites/elf-symbols.ts';
 import { sumOfObservations } from '../../../src/store/observations.ts';
 import { formatPlan, trialsOf, type RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
-import { run, trialPlan } from '../../runner/races/runs.ts';
+import { run, trialPlan } from '../../runner/check/races/runs.ts';
 import { planOfProfile } from '../../search/fuzz/plans.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, compile } from './compile.ts';

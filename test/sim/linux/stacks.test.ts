@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { likeliestStack } from '../../../reports/stacks/text.ts';
 import type { ProcessStacks } from '../../../src/core/stacks.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
-import { keepRun } from '../../../src/runner/store/keep-run.ts';
+import { executeAndStore } from '../../../src/runner/store/execute-and-store.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
@@ -80,7 +80,7 @@ describe.runIf(canCompile)('a simulated Linux program', () => {
       'the plan',
     );
     const subject = await subjectOf(plan);
-    const { directory, hash, failures } = await keepRun(
+    const { directory, hash, failures } = await executeAndStore(
       plan,
       subject,
       { directory: join(folder, 'run') },

@@ -7,7 +7,7 @@ import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { findNative } from '../../../src/sim/servers/native.ts';
 import type { OperationRecord } from '../../../src/store/plan.ts';
-import { run, trialPlan } from '../../runner/races/runs.ts';
+import { run, trialPlan } from '../../runner/check/races/runs.ts';
 
 const has = (program: string): boolean => findNative(program).there;
 const path = (name: string): string => resolve(import.meta.dirname, name);

@@ -9,7 +9,7 @@ import { classOf } from '../../../src/runner/check/failures.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { OperationRecord } from '../../../src/store/plan.ts';
-import { run, trialPlan } from '../../runner/races/runs.ts';
+import { run, trialPlan } from '../../runner/check/races/runs.ts';
 import { searchSeeds, hasFailed } from '../../seeds.ts';
 import { planOfProfile } from '../../search/fuzz/plans.ts';
 

@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { findTool } from '../../../src/cluster/tools.ts';
 import { clew, clewAlone, main } from '../../cli/clew.ts';
-import { copyProject, makeProject, parsed, testWords, type Language } from '../../replay/project.ts';
+import { copyProject, makeProject, parsed, testWords, type Language } from '../../runner/replay/project.ts';
 import { canSimulate } from '../../sim/linux/compile.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { sample } from '../../sample.ts';

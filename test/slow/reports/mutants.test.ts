@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { keepRun } from '../../../src/runner/store/keep-run.ts';
+import { executeAndStore } from '../../../src/runner/store/execute-and-store.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { runTest } from '../../../src/runner/run-test.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
@@ -51,7 +51,7 @@ async function campaignOf({ system, mutant }: Killed): Promise<string | null> {
     const plan = planOf(system, mutant, next);
     if ((await simulate(plan, subjectOf(plan, systemNamed(system)))).failures.length === 0) continue;
     const directory = join(storeDirectory, `${system}-${mutant}-${String(next)}`);
-    const { valid } = await keepRun(plan, subjectOf(plan, systemNamed(system)), { directory }, silentObserver);
+    const { valid } = await executeAndStore(plan, subjectOf(plan, systemNamed(system)), { directory }, silentObserver);
     if (valid === false) return directory;
   }
   return null;

@@ -13,7 +13,7 @@ import { describeExcused, describeSuspect, type Compared } from '../../../store/
 import { trialsOf, type RunPlan } from '../../../store/plan.ts';
 import { howOf, resetName } from '../../../workloads/service/resets.ts';
 import { classOf, type RunFailure } from '../failures.ts';
-import type { Run } from '../../execute/run.ts';
+import type { FinishedRun } from '../finished-run.ts';
 import { trialsIn, withoutData } from './calls.ts';
 import { missingEvidence, warningsAbout } from './evidence.ts';
 import { classOfViolation, findingOf, rankOf } from './findings.ts';
@@ -38,7 +38,7 @@ const confirmRunsMax = 6;
 /** Runs suspect trials by themselves, until one of each class has failed again. */
 async function confirm<Outcome extends { readonly failures: readonly RunFailure[] }>(
   suspects: readonly Violation[],
-  { hooks }: Run,
+  { hooks }: FinishedRun,
   listed: RunPlan,
   execute: (plan: RunPlan) => Promise<Outcome>,
 ) {
@@ -133,18 +133,18 @@ function comparisonOf(
 
 /** `listed` gives the run's listed plan, and `execute` runs another plan. */
 export async function judgeWithoutModel<Outcome extends { readonly failures: readonly RunFailure[] }>(
-  run: Run,
+  run: FinishedRun,
   listed: () => RunPlan,
   execute: (plan: RunPlan) => Promise<Outcome>,
 ): Promise<Judged<Outcome>> {
-  const { plan, notes, hooks, subject } = run;
-  const history = notes.log.history.toArray();
+  const { plan, watchers, hooks, subject } = run;
+  const history = run.history.toArray();
   const promises = (subject.system as ServerSystem).promises as AnyPromises;
-  const crashesMs = notes.watched.crashes.map(({ atMs }) => atMs);
+  const crashesMs = watchers.failures.crashes.map(({ atMs }) => atMs);
   const all = trialsIn(history, {
     hasObjects: promises.each !== undefined,
     crashesMs,
-    untilMs: notes.service.progress?.phase()?.fromMs,
+    untilMs: watchers.service.progress?.phase()?.fromMs,
   });
   const trials = all.filter(({ calls }) => calls.some(({ isRacing, isAfterFault }) => isRacing || isAfterFault));
   const isAlone = plan.course.kind === 'listed' && all.length === 1;
@@ -181,7 +181,7 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
   const races = verdictOf('races', `${explained}.`);
   const lacking =
     races.valid === true
-      ? missingEvidence(plan, promises, all.map(withoutData), compared, notes.watched.lastLogs)
+      ? missingEvidence(plan, promises, all.map(withoutData), compared, watchers.failures.lastLogs)
       : null;
   const warning = warningsAbout(plan, promises, all.map(withoutData)).join('; ');
   return {

@@ -2,7 +2,7 @@
 
 import type { AnyPromises } from '../../../../systems/operations/promises.ts';
 import type { ServerSystem } from '../../../../systems/server.ts';
-import type { Run } from '../../execute/run.ts';
+import type { FinishedRun } from '../finished-run.ts';
 import { familyOf, withoutData, type Trial } from './calls.ts';
 import { Effects } from './effects.ts';
 import { classOfViolation, findingOf } from './findings.ts';
@@ -28,13 +28,13 @@ export class Screening {
   readonly judging: Judging;
   readonly effects: Effects;
   readonly #trials: readonly Trial[];
-  readonly #run: Run;
+  readonly #run: FinishedRun;
   readonly #system: ServerSystem;
   readonly #isAlone: boolean;
   /** By operation, why its responses prove nothing. */
   readonly #erratic = new Map<string, string>();
 
-  constructor(trials: readonly Trial[], run: Run, { isAlone, startsFresh }: ScreeningOptions) {
+  constructor(trials: readonly Trial[], run: FinishedRun, { isAlone, startsFresh }: ScreeningOptions) {
     this.#trials = trials;
     this.#run = run;
     this.#system = run.subject.system as ServerSystem;

@@ -7,10 +7,10 @@ import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
 import { familyOf } from '../../../../systems/families.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import type { Operation } from '../../../history/operation.ts';
 import type { RunPairs } from '../../../store/pairs.ts';
 import type { Abilities } from '../../resolve/abilities.ts';
 import type { Subject } from '../../resolve/extensions.ts';
+import type { Watcher } from '../watcher.ts';
 
 interface WatchedRun {
   readonly subject: Subject;
@@ -20,10 +20,18 @@ interface WatchedRun {
   readonly faults: { readonly listeners: FaultListener[] };
 }
 
+export interface PairsWatch extends Watcher {
+  /** The first call ends the watch, and has to come while the nodes still run. */
+  result(): RunPairs;
+}
+
 const distinct = <Name extends string>(names: readonly Name[]): readonly Name[] => [...new Set(names)].sort();
 
 /** Null unless the system is a cluster. Call it before the nodes start. */
-export function pairsWatch({ subject, cluster, can, scenarios, faults }: WatchedRun, tiers: readonly ClusterView[]) {
+export function pairsWatch(
+  { subject, cluster, can, scenarios, faults }: WatchedRun,
+  tiers: readonly ClusterView[],
+): PairsWatch | null {
   const groups = tiers.filter(({ nodes }) => nodes.length > 1);
   const [first] = groups;
   if (first === undefined || !can.failOver) return null;
@@ -39,8 +47,8 @@ export function pairsWatch({ subject, cluster, can, scenarios, faults }: Watched
   faults.listeners.push((event) => each((watch) => watch.onFault(event)));
   cluster.onEvent((event) => each((watch) => watch.onNodeEvent(event)));
   let stopListening: (() => void) | undefined;
-  return {
-    start(): void {
+  const self: PairsWatch = {
+    start() {
       cluster.onStatus?.((node, status, sentMs = -Infinity) => each((watch) => watch.onStatus(node, status, sentMs)));
       const { sites } = cluster.faults;
       sites?.listen({
@@ -51,12 +59,12 @@ export function pairsWatch({ subject, cluster, can, scenarios, faults }: Watched
       if (scenarios?.triedSites !== undefined)
         stopListening = sites?.listen({ onSite: (node, site) => each((watch) => watch.onSite(node, site)) });
     },
-    onOperation(operation: Operation): void {
+    onOperation(operation) {
       if (operation.f === 'heal' && operation.process === 'nemesis') stopListening?.();
       if (can.observeService) for (const watch of watches) watch.onOperation(operation, first.isUpdate);
     },
-    /** The first call ends the watch, and has to come while the nodes still run. */
-    finish(): RunPairs {
+    stop: () => void self.result(),
+    result() {
       if (pairs !== null) return pairs;
       const results = watches.map((watch) => watch.result());
       const seen = distinct(results.flatMap(({ proven }) => proven));
@@ -71,4 +79,5 @@ export function pairsWatch({ subject, cluster, can, scenarios, faults }: Watched
       return pairs;
     },
   };
+  return self;
 }

@@ -8,15 +8,23 @@ import { duration } from '../../../history/format.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';
 import { plannedFaults } from '../../../store/plan.ts';
-import type { Run } from '../../execute/run.ts';
+import type { FinishedRun } from '../finished-run.ts';
+import type { Results } from '../results.ts';
+import { progressVerdict } from '../service/verdicts.ts';
 import type { DigestConflict } from './digests.ts';
-import { differentData } from './replicas.ts';
+
+/** Subclasses of a failure of `replicas-agree`. */
+export const differentData = 'different data';
+export const differentMembers = 'different members';
+
+export const addClaims = (results: Results, run: FinishedRun): void =>
+  results.addAll(claimVerdicts(run, progressVerdict(run)));
 
 /** `liveness` is the verdict of the run's liveness phase. A guarantee that is not claimed is listed only if it was checked. */
-export function claimVerdicts(run: Run, liveness: Verdict | undefined): Readonly<Record<string, Verdict>> {
+export function claimVerdicts(run: FinishedRun, liveness: Verdict | undefined): Readonly<Record<string, Verdict>> {
   const { system } = run.subject;
   const all: Record<Claim, Verdict> = {
-    ...run.notes.replication.termVerdicts(),
+    ...run.watchers.replication.termVerdicts(),
     'majority-progress': majorityVerdict(run, liveness),
     'replicas-agree': replicasVerdict(run),
   };
@@ -28,9 +36,9 @@ export function claimVerdicts(run: Run, liveness: Verdict | undefined): Readonly
 const describeConflict = ({ problem, atMs }: DigestConflict): string => `at ${duration(atMs * 1e6)}, ${problem}`;
 
 /** Combines the comparison at the end of the run with the digests that were reported during it. */
-function replicasVerdict({ notes, subject: { system } }: Run): Verdict {
-  const { proven, unresolved, suspected } = notes.replication.digests;
-  const final = notes.end.replicas;
+function replicasVerdict({ watchers, end, subject: { system } }: FinishedRun): Verdict {
+  const { proven, unresolved, suspected } = watchers.replication.digests;
+  const final = end.replicas;
   if (!isChecked(system, 'replicas-agree')) return final;
   if (proven !== null)
     return failedClaim(system, 'replicas-agree', describeConflict(proven), {
@@ -47,10 +55,10 @@ function replicasVerdict({ notes, subject: { system } }: Run): Verdict {
   return { ...final, warning: `The replicas agreed in the end, but ${describeConflict(suspected)}. ${advice}` };
 }
 
-function majorityVerdict({ plan, notes, subject }: Run, liveness: Verdict | undefined): Verdict {
-  const verdict = notes.service.majority?.verdict() ?? null;
+function majorityVerdict({ plan, watchers, subject }: FinishedRun, liveness: Verdict | undefined): Verdict {
+  const verdict = watchers.service.majority?.verdict() ?? null;
   if (verdict !== null && verdict.isChecked !== false) return verdict;
-  if (notes.replication.groups.every(({ nodes }) => nodes.length < 3))
+  if (watchers.replication.groups.every(({ nodes }) => nodes.length < 3))
     return notApplicable('it needs at least three nodes');
   const quorum = plan.progress?.quorum ?? plan.nodes;
   if (quorum.length < plan.nodes.length && isClaimed(subject.system, 'majority-progress')) {

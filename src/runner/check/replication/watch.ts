@@ -3,24 +3,20 @@
 import type { NemesisTarget } from '../../../../nemesis/fault.ts';
 import { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
-import type { NodeEvent } from '../../../cluster/cluster.ts';
 import type { Fields } from '../../../core/json.ts';
 import { isLeading } from '../../../core/roles.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Coverage } from '../../../store/coverage.ts';
-import type { RunPlan } from '../../../store/plan.ts';
-import type { Subject } from '../../resolve/extensions.ts';
 import { DeclaredOutages } from '../../../../nemesis/scenarios/declared-outages.ts';
 import { isRead } from '../../../workloads/declared.ts';
 import { isAmong } from '../../../workloads/reads.ts';
+import type { RunSetup } from '../run-setup.ts';
+import type { Watcher } from '../watcher.ts';
 import { coverageWatch, snapshotProbe } from './coverage.ts';
 import { DigestWatch } from './digests.ts';
 import { termsWatch } from './terms.ts';
-import type { Abilities } from '../../resolve/abilities.ts';
 import { familyOf } from '../../../../systems/families.ts';
 import { scenarioGroups, type NodeGroup } from '../../../../systems/groups.ts';
-import { scenariosOf } from '../../plan/read-scenarios.ts';
-import { rulesOf } from '../../plan/rules.ts';
 
 /** A node has reported that it leads. */
 export interface Election {
@@ -28,14 +24,42 @@ export interface Election {
   readonly node: NodeId;
 }
 
+interface ViewedGroup extends NodeGroup {
+  readonly view: ClusterView;
+}
+
+export interface ReplicationWatch extends Watcher {
+  /** The roles and the state of the nodes with clients. */
+  readonly view: ClusterView;
+  /** The groups of nodes on which scenarios are played. The first is that of `view`. */
+  readonly groups: readonly [ViewedGroup, ...ViewedGroup[]];
+  /** `view`, and one for each group without clients. Each node is in one of these. */
+  readonly tiers: readonly ClusterView[];
+  /** The nodes that the user's own faults have taken out. */
+  readonly outages: DeclaredOutages;
+  readonly elections: readonly Election[];
+  /** Compares the digests in the statuses. */
+  readonly digests: DigestWatch;
+  /** A server's last status. */
+  readonly probesOf: (node: NodeId) => Fields;
+  /** Whether some status lists the members of the cluster. */
+  readonly reportsMembers: () => boolean;
+  /** The claims on terms and commits that have been violated so far. */
+  readonly brokenTermClaims: TermsWatch['brokenClaims'];
+  readonly termVerdicts: TermsWatch['verdicts'];
+  /** Null for a single node, and for the runs of a campaign that have timed faults, unless servers report their status. */
+  readonly coverage: () => Coverage | null;
+}
+
+type TermsWatch = ReturnType<typeof termsWatch>;
+
 export function replicationWatch(
-  plan: RunPlan,
-  { system, workload, faults }: Subject,
-  target: NemesisTarget,
-  can: Pick<Abilities, 'runPrograms' | 'readStatus' | 'observeService'>,
-) {
+  run: RunSetup & { readonly faults: { readonly target: NemesisTarget } },
+): ReplicationWatch {
+  const { plan, cluster, can, rules, scenarios } = run;
+  const { system, workload, faults } = run.subject;
   const { updates } = workload;
-  const outages = new DeclaredOutages(target, faults);
+  const outages = new DeclaredOutages(run.faults.target, faults);
   /** In a workload that only reads, reads have to show that the system serves. */
   let onlyReads = true;
   const isUpdate = (operation: Operation): boolean => {
@@ -49,11 +73,8 @@ export function replicationWatch(
   const groups = [withView(first), ...others.map(withView)] as const;
   const [{ view }] = groups;
   const backends = groups.filter(({ hasClients }) => !hasClients).map((group) => group.view);
-  /** Each node is in one of these. */
   const tiers = [view, ...backends];
   const nodes = tiers.flatMap((tier) => tier.nodes);
-  const scenarios = scenariosOf(plan);
-  const rules = rulesOf(plan);
   const terms = termsWatch(system, ...tiers.map((tier) => tier.nodes));
   // A campaign of servers has few runs, so its summary would deny what happened in those that don't count.
   const alwaysCounts = can.runPrograms && can.readStatus && plan.course.kind === 'drawn';
@@ -62,21 +83,20 @@ export function replicationWatch(
   const coverage = isCovered && can.observeService ? coverageWatch(tiers, reportsSnapshots, familyOf(system)) : null;
   const probes = new Map<NodeId, Fields>();
   const elections: Election[] = [];
+  const digests = new DigestWatch(system);
   const needsView =
     coverage !== null || rules.checks.includes('majority-progress') || scenarios !== null || rules.requiresCoverage;
   /** The exits of the cluster's shutdown are no faults. */
   let isOver = false;
   return {
-    /** Of the nodes with clients. */
     view,
     groups,
     tiers,
     elections,
-    digests: new DigestWatch(system),
-    /** A server's last status. */
-    probesOf: (node: NodeId): Fields => probes.get(node) ?? {},
-    reportsMembers: (): boolean => [...probes.values()].some((status) => 'members' in status),
-    onNodeEvent(event: NodeEvent, atMs: number): void {
+    digests,
+    probesOf: (node) => probes.get(node) ?? {},
+    reportsMembers: () => [...probes.values()].some((status) => 'members' in status),
+    onNodeEvent(event, atMs) {
       // As a text, `members` comes from Clew's own changes of membership, and not from the server.
       const isStatus = event.kind === 'probe' && !(event.name === 'members' && typeof event.detail === 'string');
       if (can.runPrograms && isStatus)
@@ -89,17 +109,20 @@ export function replicationWatch(
       coverage?.onNodeEvent(event, atMs);
     },
     outages,
-    onOperation(operation: Operation): void {
+    onOperation(operation) {
       if (operation.process === 'nemesis') outages.onNemesis(operation);
       if (!needsView) return;
       const seen = can.observeService ? operation : { ...operation, node: '' };
       const [update = null] = groups.map((group) => group.view.onOperation(seen));
       coverage?.onOperation(operation, update);
     },
-    stop: (): void => void (isOver = true),
+    onStatus(node, status, atMs) {
+      // A node with a bad disk may have wrong data, as long as it does not serve it.
+      if (cluster.faults.mayStop?.(node) !== true) digests.onStatus(node, status, atMs);
+    },
+    stop: () => void (isOver = true),
     brokenTermClaims: terms.brokenClaims,
     termVerdicts: terms.verdicts,
-    /** Null for a single node, and for the runs of a campaign that have timed faults, unless servers report their status. */
-    coverage: (): Coverage | null => coverage?.coverage() ?? null,
+    coverage: () => coverage?.coverage() ?? null,
   };
 }

@@ -2,7 +2,7 @@
 
 import type { Definition } from '../../../../systems/definition.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
-import type { OptionalCheck } from '../../../store/rules.ts';
+import type { ServiceRules } from '../../plan/rules.ts';
 import type { Timeouts } from '../../plan/timeouts.ts';
 import type { RestartWatch } from './restart-watch.ts';
 import type { Demand, ServiceTable } from './table.ts';
@@ -22,9 +22,8 @@ export interface Calm extends Demand {
   readonly expectedMs: number;
 }
 
-export interface Observations {
+export interface Observations extends ServiceRules {
   readonly system: Pick<Definition, 'recoversWithinS' | 'startsWithinS'>;
-  readonly checks: readonly OptionalCheck[];
   readonly timeouts: Timeouts;
   /** The servers with clients. */
   readonly servers: readonly NodeId[];
@@ -42,21 +41,21 @@ const unservingSinceMs = ({ restarts, table }: Observations): readonly number[] 
  * starting only within a declared time.
  */
 export function startedAtMs(seen: Observations, nodes = seen.timeline.nodes): number {
-  const { system, checks, restarts } = seen;
-  if (!checks.includes('asks-nodes')) return 0;
+  const { system, asksNodes, restarts } = seen;
+  if (!asksNodes) return 0;
   return Math.max(restarts.statusAtMs(nodes), system.startsWithinS === undefined ? 0 : restarts.servedAtMs(nodes));
 }
 
 /** `sinceMs` is when the faults ended. With `isDamaged`, an earlier fault or crash may explain an outage. */
 export function calmSince(seen: Observations, sinceMs: number, isDamaged: boolean): Calm {
-  const { system, checks, timeouts, servers, timeline, table, restarts } = seen;
+  const { system, asksNodes, requiresService, timeouts, servers, timeline, table, restarts } = seen;
   // A node that serves some calls may still be starting, but only the definition can ask for time for that.
   const isSlow = system.startsWithinS !== undefined;
   const startsMs = isSlow ? [...restarts.silentSinceMs.values()] : unservingSinceMs(seen);
   const limitMs = timeouts.grace.unserved * timeouts.unservedMs;
   // By default, the limit of a silent node ends together with its time to start.
   const silentUntilMs = Math.max(...startsMs) + restarts.limitMs() - (isSlow ? 0 : limitMs);
-  const ready = checks.includes('asks-nodes') ? servers.filter((node) => !restarts.silentSinceMs.has(node)) : [];
+  const ready = asksNodes ? servers.filter((node) => !restarts.silentSinceMs.has(node)) : [];
   return {
     sinceMs,
     fromMs: Math.max(sinceMs + timeline.backoffMs(sinceMs), silentUntilMs, restarts.statusAtMs(ready)),
@@ -68,6 +67,6 @@ export function calmSince(seen: Observations, sinceMs: number, isDamaged: boolea
       (isSlow && startsMs.length > 0) ||
       table.phase.name !== 'old' ||
       table.all.hasServedSince(sinceMs),
-    isStrict: checks.includes('service') && !isDamaged,
+    isStrict: requiresService && !isDamaged,
   };
 }

@@ -4,30 +4,30 @@ import { recoveryAdvice } from '../../../../checkers/availability.ts';
 import { notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import { count, duration } from '../../../history/format.ts';
 import { trialsOf } from '../../../store/plan.ts';
-import type { Run } from '../../execute/run.ts';
+import type { FinishedRun } from '../finished-run.ts';
 import { mayBeUnavailable } from '../bad-disk.ts';
 import { isOutage, outageStart } from './outage-start.ts';
 import { progressEndMs, type ProgressFailure } from './progress.ts';
 import type { Results } from '../results.ts';
 
 /** Trials make calls only now and then. */
-export const isInOutage = ({ can, plan, subject, notes }: Run, fromNs: number, toNs: number): boolean =>
+export const isInOutage = ({ can, plan, subject, history }: FinishedRun, fromNs: number, toNs: number): boolean =>
   can.observeService &&
   trialsOf(plan) === undefined &&
-  isOutage(notes.log.history, subject.workload.background ?? [], fromNs, toNs);
+  isOutage(history, subject.workload.background ?? [], fromNs, toNs);
 
 /** Undefined for a run without a liveness phase. */
-export function progressVerdict(run: Run): (Verdict & Partial<ProgressFailure>) | undefined {
-  const { progress } = run.notes.service;
+export function progressVerdict(run: FinishedRun): (Verdict & Partial<ProgressFailure>) | undefined {
+  const { progress } = run.watchers.service;
   if (progress === null) return undefined;
   const phase = progress.phase();
   if (phase === null) return notChecked('the run ended early');
   const failure = mayBeUnavailable(run) ? null : progress.failure(run.time.nowMs());
   // A crash explains a stall, which is then no failure of its own, but not one that was complete before it.
   const untilMs = failure === null ? Infinity : progressEndMs(phase);
-  if (run.notes.watched.crashes.some(({ atMs }) => atMs >= phase.fromMs && atMs <= untilMs))
+  if (run.watchers.failures.crashes.some(({ atMs }) => atMs >= phase.fromMs && atMs <= untilMs))
     return notChecked('a node crashed after healing');
-  if (run.ending.atMs() < untilMs) return notChecked('the run ended early');
+  if (run.abort.atMs() < untilMs) return notChecked('the run ended early');
   if (failure !== null || progress.hasServed()) return failure ?? { valid: true };
   return notChecked(
     mayBeUnavailable(run) ? 'a node with a bad disk has stopped' : 'clients made too few calls after healing',
@@ -35,19 +35,23 @@ export function progressVerdict(run: Run): (Verdict & Partial<ProgressFailure>) 
 }
 
 /** Adds the result of `operations-served`. An outage counts only once, so another check that reports it, or its cause, excuses it. */
-export function addOperationsServed(results: Results, run: Run, progress: Verdict | undefined): void {
-  const verdict = run.notes.service.operations.verdict();
+export function addOperationsServed(
+  results: Results,
+  run: FinishedRun,
+  progress: Verdict | null = progressVerdict(run) ?? null,
+): void {
+  const verdict = run.watchers.service.operations.verdict();
   const because = verdict?.valid === false ? reportedElsewhere(run, verdict, progress) : undefined;
   const excuse = because === undefined ? undefined : { because, apply: () => notChecked(because) };
   results.add('operations-served', verdict, { isQuiet: true, excuse });
 }
 
-function reportedElsewhere({ notes }: Run, outage: Verdict, progress: Verdict | undefined): string | undefined {
-  const { watched, service } = notes;
+function reportedElsewhere({ watchers }: FinishedRun, outage: Verdict, progress: Verdict | null): string | undefined {
+  const { failures, service } = watchers;
   const { atMs = Infinity, outageStart: start, stuckNodes = [] } = outage;
   // A restart that fails is noticed late, and has the time at which it began.
-  if (watched.crashes.some((crash) => crash.atMs <= atMs)) return 'an earlier crash explains its outage';
-  const isSame = (other: Verdict | undefined): boolean =>
+  if (failures.crashes.some((crash) => crash.atMs <= atMs)) return 'an earlier crash explains its outage';
+  const isSame = (other: Verdict | null | undefined): boolean =>
     other?.valid === false &&
     ((start !== undefined && start.fromMs === other.outageStart?.fromMs) ||
       stuckNodes.some((node) => other.stuckNodes?.includes(node)));
@@ -58,8 +62,8 @@ function reportedElsewhere({ notes }: Run, outage: Verdict, progress: Verdict | 
 }
 
 /** Withholds the verdict of `availability` if the run ends in an outage of its updates, which successful reads hide. */
-export function withFinalOutage({ plan, notes, subject, timeouts, time }: Run, verdict: Verdict): Verdict {
-  const { table, timeline } = notes.service;
+export function withFinalOutage({ plan, watchers, subject, timeouts, time }: FinishedRun, verdict: Verdict): Verdict {
+  const { table, timeline } = watchers.service;
   if (verdict.valid !== true) return { ...verdict, ...outageStart(table, time.nowMs()) };
   if (subject.workload.updates === undefined || subject.system.availability?.(plan.settings) !== undefined)
     return verdict;

@@ -4,7 +4,7 @@ import type { Check } from '../../../../checkers/checks.ts';
 import { versionPhases, type PhaseName } from '../../../../systems/version-phases.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { machinesOf, plannedFaults } from '../../../store/plan.ts';
-import type { Run } from '../../execute/run.ts';
+import type { FinishedRun } from '../finished-run.ts';
 
 const checkNames: Readonly<Record<PhaseName, string>> = {
   old: 'upgrade (all old)',
@@ -14,7 +14,7 @@ const checkNames: Readonly<Record<PhaseName, string>> = {
 };
 
 /** A clause, or null if the phase was tested. */
-function whyUntested({ plan, subject, notes: { service } }: Run, name: PhaseName): string | null {
+function whyUntested({ plan, subject, watchers: { service } }: FinishedRun, name: PhaseName): string | null {
   const phase = service.table.phases.get(name);
   if (phase === undefined) return 'the run did not reach this phase';
   if (phase.served === 0) return 'no operation succeeded in this phase';
@@ -27,7 +27,7 @@ function whyUntested({ plan, subject, notes: { service } }: Run, name: PhaseName
   return hasOldKeys && phase.oldReads === 0 ? 'no data of an earlier phase was read in this phase' : null;
 }
 
-export function phaseChecks(run: Run): readonly Check[] {
+export function phaseChecks(run: FinishedRun): readonly Check[] {
   const { plan, subject } = run;
   if (plan.course.kind !== 'drawn' || !plannedFaults(plan).map(baseName).includes('upgrade')) return [];
   return [...new Set(versionPhases(subject.system, machinesOf(plan)).map(({ name }) => name))].map((name): Check => {

@@ -4,17 +4,15 @@ import type { NemesisTarget } from '../../../../nemesis/fault.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { rolesOf } from '../../../../systems/roles.ts';
 import { versionPhases } from '../../../../systems/version-phases.ts';
-import type { Cluster, NodeEvent } from '../../../cluster/cluster.ts';
 import { versionProbe } from '../../../core/roles.ts';
 import { baseName, faultStep } from '../../../history/nemesis-record.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { machinesOf, type RunPlan } from '../../../store/plan.ts';
-import type { RunRules } from '../../../store/rules.ts';
-import type { Timeouts } from '../../plan/timeouts.ts';
-import type { Abilities } from '../../resolve/abilities.ts';
 import { isClaimed, toleratesMinority } from '../../resolve/claims.ts';
 import type { Subject } from '../../resolve/extensions.ts';
-import type { replicationWatch } from '../replication/watch.ts';
+import type { ReplicationWatch } from '../replication/watch.ts';
+import type { RunSetup } from '../run-setup.ts';
+import type { Watcher } from '../watcher.ts';
 import { calmSince, startedAtMs, type Calm, type Observations } from './calm.ts';
 import { majorityProgress } from './majority-progress.ts';
 import { OperationsWatch } from './operations.ts';
@@ -27,21 +25,46 @@ import { StandbyWatch } from './standbys.ts';
 import { ServiceTable } from './table.ts';
 import { Timeline } from './timeline.ts';
 
-interface Parts {
-  readonly plan: RunPlan;
-  readonly subject: Subject;
-  readonly cluster: Cluster;
-  readonly rules: RunRules;
-  readonly timeouts: Timeouts;
-  readonly can: Pick<Abilities, 'runPrograms' | 'observeService'>;
+interface Parts extends RunSetup {
   readonly faults: { readonly target: NemesisTarget };
 }
 
-type Replication = ReturnType<typeof replicationWatch>;
+export interface ServiceWatch extends Watcher {
+  /** The servers with clients of their own. */
+  readonly servers: readonly NodeId[];
+  /** The faults that excuse an outage. */
+  readonly timeline: Timeline;
+  /** What was served, by node, operation and key. */
+  readonly table: ServiceTable;
+  /** The restarted servers that have yet to respond. */
+  readonly restarts: RestartWatch;
+  /** The nodes that may refuse calls. */
+  readonly standbys: StandbyWatch;
+  /** The nodes that serve only some of their calls. */
+  readonly reliability: ReliabilityWatch;
+  /** The refusals that the workload does not declare. */
+  readonly refusals: UndeclaredRefusals;
+  /** What took longer than a default of Clew's. */
+  readonly slow: SlowRecoveries;
+  /** Judges outages without a fault. */
+  readonly operations: OperationsWatch;
+  /** Judges outages under faults. Null if this run does not. */
+  readonly majority: ReturnType<typeof majorityProgress> | null;
+  /** Judges the liveness phase. Null for a run without one. */
+  readonly progress: Liveness;
+  /** What the cluster owes now. Null while a fault is in force. */
+  readonly calm: () => Calm | null;
+  /** When the last restarted node was ready, or at the latest has to be. */
+  readonly startedAtMs: () => number;
+  /** How much longer TCP may wait before it sends again what a fault has dropped. */
+  readonly backoffMs: (nowMs: number) => number;
+  /** Whether `majority` or `operations` has found a violation. */
+  readonly hasStalled: () => boolean;
+}
 
 function timelineOf(
-  { plan, subject, cluster, rules, can, faults: { target } }: Parts,
-  { tiers, groups, outages }: Replication,
+  { plan, subject, cluster, requiresService, can, faults: { target } }: Parts,
+  { tiers, groups, outages }: ReplicationWatch,
 ): Timeline {
   // If both ends lose power, no connection is left to back off.
   const losesPackets = (a: NodeId, b: NodeId): boolean =>
@@ -56,7 +79,7 @@ function timelineOf(
     faults: subject.faults,
     losesPackets: can.runPrograms ? losesPackets : undefined,
     hasBadDisk: plan.badDisk !== undefined,
-    isSkewDeclared: rules.checks.includes('service') && subject.system.maxClockSkewMs !== undefined,
+    isSkewDeclared: requiresService && subject.system.maxClockSkewMs !== undefined,
     awaitsOperator: () => groups.some(({ nodes }) => nodes.every((node) => cluster.faults.isBack?.(node) === false)),
     areAllMembers: () => cluster.faults.areAllMembers?.() === true,
   });
@@ -93,10 +116,15 @@ function postponeLiveness(progress: NonNullable<Liveness>, seen: Observations, n
   if (fromMs > phase.fromMs + phase.settleMs / 2) progress.begin(fromMs);
 }
 
-function calmOf({ plan, subject: { system } }: Parts, seen: Observations, progress: Liveness, hasCrashed: boolean) {
-  const { timeline, checks } = seen;
+function calmOf(
+  { plan, rules, subject: { system } }: Parts,
+  seen: Observations,
+  progress: Liveness,
+  hasCrashed: boolean,
+) {
+  const { timeline } = seen;
   // The history lacks the slow networks before a liveness phase, and the faults that last through it.
-  const phaseMs = checks.includes('majority-progress') ? 0 : (progress?.phase()?.fromMs ?? Infinity);
+  const phaseMs = rules.checks.includes('majority-progress') ? 0 : (progress?.phase()?.fromMs ?? Infinity);
   const sinceMs = Math.max(timeline.calmSinceMs(), phaseMs);
   const isWhole = (plan.progress?.quorum ?? plan.nodes).length === plan.nodes.length;
   const hasLasting =
@@ -122,8 +150,8 @@ function recoveryTimer({ plan, timeouts, can }: Parts, seen: Observations, slow:
   };
 }
 
-export function serviceWatch(run: Parts, replication: Replication, hasCrashed: () => boolean) {
-  const { plan, subject, timeouts, can } = run;
+export function serviceWatch(run: Parts, replication: ReplicationWatch, hasCrashed: () => boolean): ServiceWatch {
+  const { plan, subject, timeouts, can, asksNodes, requiresService } = run;
   const { system, workload } = subject;
   const { checks } = run.rules;
   const { view, tiers } = replication;
@@ -140,7 +168,7 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
     isAvailable: (node) => !hasMajority || view.isAvailable(node),
   });
   const servers = can.runPrograms ? plan.nodes.slice(0, plan.concurrency) : [];
-  const seen = { system, checks, timeouts, servers, timeline, table, restarts };
+  const seen = { system, asksNodes, requiresService, timeouts, servers, timeline, table, restarts };
   const standbys = new StandbyWatch(system, table, storedRoles(plan, system));
   const reliability = new ReliabilityWatch();
   const refusals = new UndeclaredRefusals(workload);
@@ -158,7 +186,7 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
     calm,
     standbys,
     slow,
-    excusesOldSessions: checks.includes('asks-nodes'),
+    excusesOldSessions: asksNodes,
     isExcused: (one) => workload.isExcused?.(one) === true,
   });
   const timeRecovery = recoveryTimer(run, seen, slow);
@@ -198,20 +226,18 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
     slow,
     operations,
     calm,
-    startedAtMs: (): number => startedAtMs(seen),
-    /** Null if outages under faults are not judged in this run. */
+    startedAtMs: () => startedAtMs(seen),
     majority,
-    /** Null for a run without a liveness phase. */
     progress,
-    backoffMs: (nowMs: number): number => majority?.backoffMs(nowMs) ?? 0,
-    hasStalled: (): boolean => majority?.hasStalled() === true || operations.violation !== undefined,
-    onOperation(operation: Operation): void {
+    backoffMs: (nowMs) => majority?.backoffMs(nowMs) ?? 0,
+    hasStalled: () => majority?.hasStalled() === true || operations.violation !== undefined,
+    onOperation(operation) {
       const nowMs = operation.time / 1e6;
       if (progress !== null && plan.course.kind === 'drawn') postponeLiveness(progress, seen, nowMs);
       progress?.advance(nowMs);
       (operation.process === 'nemesis' ? onNemesis : onCall)(operation, nowMs);
     },
-    onNodeEvent(event: NodeEvent, atMs: number): void {
+    onNodeEvent(event, atMs) {
       timeline.onNodeEvent(event, atMs);
       progress?.onNodeEvent(event, atMs);
       if (!can.runPrograms) return;
@@ -219,5 +245,7 @@ export function serviceWatch(run: Parts, replication: Replication, hasCrashed: (
       if (event.kind === 'probe' && event.name === versionProbe)
         table.enterPhase(restarts.phaseAmong(versionPhases(system, machinesOf(plan)), table.phases.has('new')), atMs);
     },
+    onStatus: (node, _status, atMs) => restarts.onStatus(node, atMs),
+    stop: () => operations.judge(),
   };
 }

@@ -32,15 +32,15 @@ export interface Caller {
 export const drawsMax = 64;
 
 /** Whether Clew chooses calls in this run. It then leaves others out, so no call may depend on an earlier one. */
-export const choosesCalls = ({ rules, can, plan, subject: { system, workload } }: Run): boolean =>
-  rules.checks.includes('asks-nodes') &&
+export const choosesCalls = ({ asksNodes, can, plan, subject: { system, workload } }: Run): boolean =>
+  asksNodes &&
   can.observeService &&
   (workload.reads !== undefined || workload.hasMovingSessions === true) &&
   // The calls of a service's trials refer to the data of their trial.
   (system.promises === undefined || trialsOf(plan) === undefined);
 
 /** The servers with clients of their own. */
-export const serversOf = ({ notes }: Run): readonly NodeId[] => notes.service.servers;
+export const serversOf = ({ watchers }: Run): readonly NodeId[] => watchers.service.servers;
 
 /** Null if the workload can't read a key without changing it. */
 export function readOf({ plan, subject: { workload }, cluster }: Run, key: string): What | null {
@@ -52,7 +52,7 @@ export const isForeground = ({ subject }: Run, { f }: What): boolean =>
   subject.workload.background?.includes(f) !== true;
 
 export const isForegroundUpdate = (run: Run, call: What): boolean =>
-  isForeground(run, call) && run.notes.service.table.isUpdate(call);
+  isForeground(run, call) && run.watchers.service.table.isUpdate(call);
 
 /** The updates that may go to any key. */
 export const movableUpdates = ({ subject }: Run): readonly string[] => subject.workload.finalConflicts?.updates ?? [];

@@ -1,5 +1,7 @@
 /** The final phase of a run: the workload's final reads, and their retries. */
 
+import { lostNodes } from '../../../history/nemesis-record.ts';
+import { clients } from '../../../workloads/generator/index.ts';
 import { judge } from '../../../../checkers/verdict.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
@@ -19,18 +21,29 @@ import type { Run } from '../run.ts';
 import { choosesCalls, readOf } from './caller.ts';
 import { untilJudged } from './recovery.ts';
 
+/** The final reads. They are generated lazily, for the keys used by then. */
+export const finalReads = (run: Run, options: WorkloadOptions): Generator =>
+  clients(
+    lift(({ free, threads }, ordinal) => {
+      const { history, watchers } = run;
+      if (ordinal === 0) return beginFinalPhase(run, { ...options, lost: lostNodes(history) }, [...watchers.keys.used]);
+      // While reads are in flight, each completion brings another call.
+      return ordinal === 1 && free.length === threads.length ? finalRetries(run, options) : null;
+    }),
+  );
+
 /** Marks the start of the phase, and returns its operations. `finalRetries` follows when they have completed. */
 export function beginFinalPhase(run: Run, options: WorkloadOptions, keys: readonly string[]): Generator {
-  const { subject, notes } = run;
-  notes.end.finalPhaseIndex = notes.log.history.length;
+  const { subject, history, end } = run;
+  end.finalPhaseIndex = history.length;
   // As the history has its times.
-  notes.end.finalPhaseMs ??= Math.round(run.time.nowMs() * 1e6) / 1e6;
+  end.finalPhaseMs ??= Math.round(run.time.nowMs() * 1e6) / 1e6;
   const reads = subject.workload.finalGenerator(
     {
       ...options,
       // Few workloads need the objects.
       get history() {
-        return options.history ?? notes.log.history.toArray();
+        return options.history ?? history.toArray();
       },
     },
     keys,
@@ -48,8 +61,8 @@ function comparesByRead({ subject: { workload }, demands, cluster }: Run): boole
 /** A standby would refuse each key in turn. */
 function withoutStandbys(run: Run, reads: Generator, keys: readonly string[]): Generator {
   const [key] = keys;
-  const { plan, subject, demands, notes, can } = run;
-  const { standbys, calm } = notes.service;
+  const { plan, subject, demands, watchers, can } = run;
+  const { standbys, calm } = watchers.service;
   // A workload's own final phase may need the client of each node.
   const mayChoose = choosesCalls(run) && can.runPrograms && !demands.isConvergence;
   const isPlain = subject.system.promises === undefined && subject.workload.background === undefined;
@@ -76,10 +89,15 @@ export function finalRetries(run: Run, options: WorkloadOptions): Generator | nu
   return reads.length === 0 ? null : retryReads(untilJudged(run, options), reads);
 }
 
-/** One of each read that has succeeded in the final phase, and whether that whole phase can run again. */
-export function finalCalls({ subject: { workload }, notes }: Run) {
-  const { history } = notes.log;
-  const calls = [...history.calls(notes.end.finalPhaseIndex ?? history.length)];
+export interface FinalCalls {
+  /** One of each read that has succeeded in the final phase. */
+  readonly reads: readonly What[];
+  /** That whole phase can run again. */
+  readonly isRepeatable: boolean;
+}
+
+export function finalCalls({ subject: { workload }, history, end }: Run): FinalCalls {
+  const calls = [...history.calls(end.finalPhaseIndex ?? history.length)];
   const all = calls.filter(({ invocation }) => isFinalReadOf(workload, invocation));
   const reads = new Map<string, What>();
   for (const { invocation, completion } of all) {
@@ -92,20 +110,20 @@ export function finalCalls({ subject: { workload }, notes }: Run) {
 
 /** A restart repairs what is wrong only in memory, and many checkers look only at the last reads. */
 export function hasFailed(run: Run): boolean {
-  const { notes, demands, time, cluster } = run;
-  const { watched, service, live } = notes;
+  const { history, watchers, demands, time, cluster } = run;
+  const { failures, service, live } = watchers;
   service.operations.judge();
-  if (watched.crashes.length + watched.broken.length > 0 || service.hasStalled()) return true;
+  if (failures.crashes.length + failures.broken.length > 0 || service.hasStalled()) return true;
   if (service.progress?.failure(time.nowMs()) || (service.operations.verdict()?.valid ?? true) !== true) return true;
   if (missingReads(run).reads.length > 0) return true;
   // The incremental check depends on an observer, which must not change a simulated run.
   if (cluster.kind !== 'sim' && live?.look(time.nowMs() / 1000) === true) return true;
-  const names = [...demands.checkers.map(({ name }) => name), ...(demands.isLess ? ['consistency'] : [])];
+  const names = [...demands.checkers.map(({ name }) => name), ...(demands.isWeakerModel ? ['consistency'] : [])];
   // No later call can undo a violation that an incremental checker finds, so its costly verdict can wait.
   return historyCheckers(run).some((checker) => {
     if (!names.includes(checker.name) || checker.watch !== undefined) return false;
     try {
-      const { valid, isChecked } = judge(checker, notes.log.history);
+      const { valid, isChecked } = judge(checker, history);
       return valid !== true && isChecked !== false;
     } catch {
       // The final check reports the error. A run that goes to its end can be judged again with the repaired checker.

@@ -9,18 +9,17 @@ import type { NodeId } from '../../../../systems/protocol.ts';
 import { untilNodesAreBack } from '../../../cluster/nodes-back.ts';
 import { startTimeout } from '../../../cluster/timeouts.ts';
 import { finalRestartShape } from '../../../history/nemesis-record.ts';
-import type { Generator } from '../../../workloads/generator/generator.ts';
 import { eachThread, lift } from '../../../workloads/generator/index.ts';
 import { isUndeclared } from '../../../workloads/declared.ts';
 import { retryReads } from '../../../workloads/read-retries.ts';
-import type { WorkloadOptions } from '../../../workloads/workload.ts';
-import { checkFailedRestarts } from '../../check/service/restarts.ts';
+import type { FinalClients } from './final-clients.ts';
+import { checkFailedRestarts } from './restarted-nodes.ts';
 import { missingReads } from '../../check/final-reads.ts';
-import { checkReplicas, statusAgreement } from '../../check/replication/replicas.ts';
+import { checkReplicas, statusAgreement } from './compare-replicas.ts';
 import { restartSteps, wantsFinalRestart, whyNoRestart, type RestartStep } from '../../check/restart-scope.ts';
 import { faultRecorder } from '../fault-records.ts';
 import type { Run } from '../run.ts';
-import { beginFinalPhase, finalRetries, hasFailed, type finalCalls } from './final-phase.ts';
+import { finalRetries, hasFailed } from './final-phase.ts';
 import { untilJudged } from './recovery.ts';
 
 /** Separates the steps, so that their times determine their order in a replay. */
@@ -29,44 +28,34 @@ export const stepPauseMs = 1;
 const catchUpMs = 1000;
 const alreadyFailed = 'an earlier check did not pass';
 
-interface RestartOptions {
-  /** Runs a generator on the clients, to its end. */
-  readonly call: (generator: Generator | null) => Promise<void>;
-  readonly options: WorkloadOptions;
-  /** What the final reads were. */
-  readonly finalCalls: () => ReturnType<typeof finalCalls>;
-}
-
 /** Resolves to whether it has restarted the nodes. The end of the run then compares the replicas for the second time. */
-export async function finalRestart(run: Run, { call, options, ...earlier }: RestartOptions): Promise<boolean> {
-  const { notes, ending, faults, plan } = run;
-  if (!wantsFinalRestart(run) || ending.signal.aborted) return false;
-  const { reads, isRepeatable } = earlier.finalCalls();
+export async function finalRestart(run: Run, clients: FinalClients): Promise<boolean> {
+  const { end, history, watchers } = run;
+  if (!wantsFinalRestart(run) || run.abort.signal.aborted) return false;
+  const { reads, isRepeatable } = clients.firstReads();
   const obstacle =
     whyNoRestart(run) ??
     (reads.length + missingReads(run).reads.length === 0 && !isRepeatable ? withoutReads(run) : null) ??
     (hasFailed(run) || !(await areNodesHealthy(run)) ? alreadyFailed : null);
-  notes.end.restart.obstacle = obstacle ?? 'another node had not come back';
+  end.restart.obstacle = obstacle ?? 'another node had not come back';
   if (obstacle !== null) return false;
 
-  const probe = reads.slice(0, 1);
-  for (const step of restartSteps(run))
-    await restartAll(run, step, () => call(retryReads(untilJudged(run, options), probe)));
+  const oneRead = reads.slice(0, 1);
+  const untilServed = () => clients.call(retryReads(untilJudged(run, clients.options), oneRead));
+  for (const step of restartSteps(run)) await restartAll(run, step, untilServed);
   // The first call of each client may only find that its connection is gone.
-  if (run.can.runPrograms) await call(eachThread(lift(probe)));
-  const lost = plan.nodes.filter((node) => faults.target.state(node).status === 'lost');
-  notes.end.finalPhaseIndex = notes.log.history.length;
-  await call(
-    isRepeatable
-      ? beginFinalPhase(run, { ...options, lost, isAfterRestart: true }, [...notes.watched.keys])
-      : lift(reads),
-  );
-  await call(finalRetries(run, options));
+  if (run.can.runPrograms) await clients.call(eachThread(lift(oneRead)));
+  if (isRepeatable) await clients.readAgain([...watchers.keys.used]);
+  else {
+    end.finalPhaseIndex = history.length;
+    await clients.call(lift(reads));
+    await clients.call(finalRetries(run, clients.options));
+  }
   return true;
 }
 
-const withoutReads = ({ notes: { end, log }, subject: { workload } }: Run): string =>
-  isUndeclared(workload) && (end.finalPhaseIndex ?? Infinity) < log.history.length
+const withoutReads = ({ end, history, subject: { workload } }: Run): string =>
+  isUndeclared(workload) && (end.finalPhaseIndex ?? Infinity) < history.length
     ? 'no final call of the workload may be repeated; "isFinalRead" allows that'
     : 'the workload has no final reads to repeat';
 
@@ -78,13 +67,12 @@ async function checkNodes(run: Run): Promise<Verdict> {
 
 /** If those checks fail, the run counts as having ended before them, as its list does. */
 async function areNodesHealthy(run: Run): Promise<boolean> {
-  const { cluster, time, ending } = run;
-  const { end } = run.notes;
+  const { cluster, time, abort, end } = run;
   const before = { atMs: cluster.clock.now(), hash: cluster.runsServers === true ? null : cluster.hash() };
   await cluster.clock.sleep(stepPauseMs);
   const comparedAtMs = time.nowMs();
   end.replicas = await checkNodes(run);
-  if (end.replicas.valid !== false && !ending.signal.aborted) {
+  if (end.replicas.valid !== false && !abort.signal.aborted) {
     end.comparedAtMs = comparedAtMs;
     return true;
   }
@@ -95,14 +83,14 @@ async function areNodesHealthy(run: Run): Promise<boolean> {
 
 /** Sends the requests of that comparison in a listed run. Its result is known: otherwise no restart would have followed. */
 export function replayComparison(run: Run, atMs: number): void {
-  if (run.cluster.kind === 'sim') run.cluster.clock.after(atMs, () => void checkNodes(run).catch(run.ending.fail));
+  if (run.cluster.kind === 'sim') run.cluster.clock.after(atMs, () => void checkNodes(run).catch(run.abort.fail));
 }
 
 /** Restarts as many nodes at once as it may, since a peer that stays up could repair the others. */
 async function restartAll(run: Run, step: RestartStep, untilServed: () => Promise<void>): Promise<void> {
   const { cluster, faults, timeouts } = run;
-  const { signal } = run.ending;
-  const restarted = run.notes.end.restart.nodes;
+  const { signal } = run.abort;
+  const restarted = run.end.restart.nodes;
   await untilNodesAreBack(cluster, timeouts.failoverMs, signal);
   for (;;) {
     const left = step.nodes.filter((node) => !restarted.includes(node));
@@ -122,14 +110,14 @@ async function untilCaughtUp(run: Run): Promise<void> {
   const hasExpired = startTimeout(clock, run.timeouts.failoverMs);
   const agree = statusAgreement(run);
   do await clock.sleep(catchUpMs);
-  while (!agree() && !hasExpired() && !run.ending.signal.aborted);
+  while (!agree() && !hasExpired() && !run.abort.signal.aborted);
 }
 
 async function restart(run: Run, { crash }: RestartStep, nodes: readonly NodeId[]): Promise<void> {
-  const { cluster, faults, notes } = run;
+  const { cluster, faults } = run;
   const { kind, ...how } = crash;
   const record = faultRecorder(run);
-  const head = { id: notes.newFaultId(), kind, shape: finalRestartShape };
+  const head = { id: faults.newId(), kind, shape: finalRestartShape };
   // A replay would lack the requests of a measurement, so the cluster's events are the evidence.
   const running = new Set(nodes);
   cluster.onEvent((event) => {

@@ -19,8 +19,8 @@ export const asksServers = (run: Run): boolean =>
 
 /** Gives up at `untilMs`. What the nodes owe is then judged by the calls of the load. */
 export async function learnWhoServes(run: Run, caller: Caller, untilMs: number): Promise<void> {
-  const { time, notes, timeouts } = run;
-  const { table, standbys } = notes.service;
+  const { time, watchers, timeouts } = run;
+  const { table, standbys } = watchers.service;
   const servers = serversOf(run);
   if (!asksServers(run)) return;
   const endMs = Math.min(untilMs, time.nowMs() + 2 * timeouts.failoverMs);
@@ -40,7 +40,7 @@ export async function learnWhoServes(run: Run, caller: Caller, untilMs: number):
 
 /** The nodes that take updates side by side. Null if the time was too short to tell. */
 async function findWriters(run: Run, caller: Caller, isOver: () => boolean): Promise<readonly NodeId[] | null> {
-  const { table } = run.notes.service;
+  const { table } = run.watchers.service;
   const needed = movableUpdates(run).length > 0 ? updatesInRow.ofOneKey : updatesInRow.ofAnyKeys;
   const call = (drawn: What): boolean => isForegroundUpdate(run, drawn);
   const streaks = new Map(serversOf(run).map((node) => [node, 0]));

@@ -5,7 +5,7 @@ import { stretched } from '../../../cluster/timeouts.ts';
 import { lostNodes } from '../../../history/nemesis-record.ts';
 import type { WorkloadOptions } from '../../../workloads/workload.ts';
 import { mayBeUnavailable } from '../../check/bad-disk.ts';
-import { isReady } from '../../check/service/restarts.ts';
+import { isReady } from './restarted-nodes.ts';
 import type { Run } from '../run.ts';
 import { choosesCalls, serversOf, type Caller } from './caller.ts';
 import { replicaReads } from './replica-reads.ts';
@@ -20,8 +20,8 @@ export const isLinearizable = ({ demands }: Run): boolean =>
 
 /** Servers that Clew can ask need not serve yet, since some may be standbys. */
 function isServing(run: Run, healedMs: number): boolean {
-  const { plan, subject, notes } = run;
-  const { table, timeline } = notes.service;
+  const { plan, subject, watchers } = run;
+  const { table, timeline } = watchers.service;
   const lost = lostNodes(timeline.healings);
   const haveServed = (node: string) => lost.includes(node) || table.nodes.get(node)?.hasServedSince(healedMs);
   const areNodesServing =
@@ -35,8 +35,8 @@ function isServing(run: Run, healedMs: number): boolean {
 }
 
 /** Undefined until the faults have been healed. On a slow system they outlast their period. */
-export const healedAtMs = ({ notes }: Run): number | undefined => {
-  const [healing] = notes.service.timeline.healings;
+export const healedAtMs = ({ watchers }: Run): number | undefined => {
+  const [healing] = watchers.service.timeline.healings;
   return healing && healing.time / 1e6;
 };
 
@@ -46,7 +46,7 @@ export const healedAtMs = ({ notes }: Run): number | undefined => {
  */
 export function isRecoveryOver(run: Run): boolean {
   const { afterHealingMs, declaredRecoveryMs, grace } = run.timeouts;
-  const { service, replication } = run.notes;
+  const { service, replication } = run.watchers;
   const healedMs = healedAtMs(run);
   if (healedMs === undefined) return false;
   if (!service.timeline.hadFaults || (isLinearizable(run) && isServing(run, healedMs))) return true;
@@ -67,19 +67,19 @@ export async function untilRecovered(run: Run, caller: Caller): Promise<void> {
     const dueMs = run.time.nowMs() + pollEveryMs;
     await caller.load(() => isRecoveryOver(run) || run.time.nowMs() >= dueMs);
   }
-  if (!run.notes.service.table.all.hasServedSince(healedAtMs(run) ?? 0)) await untilStarted(run, caller);
+  if (!run.watchers.service.table.all.hasServedSince(healedAtMs(run) ?? 0)) await untilStarted(run, caller);
 }
 
 /** Only `ready` shows that a server without a status is still starting. Its time to recover begins afterwards. */
 async function untilStarted(run: Run, caller: Caller): Promise<void> {
-  const { notes, subject, time, timeouts } = run;
-  const { restarts, table } = notes.service;
-  if (subject.system.startsWithinS !== undefined || notes.service.hasStalled()) return;
+  const { watchers, subject, time, timeouts } = run;
+  const { restarts, table } = watchers.service;
+  if (subject.system.startsWithinS !== undefined || watchers.service.hasStalled()) return;
   for (const [node, sinceMs] of [...restarts.silentSinceMs]) {
     const mayStart = (): boolean =>
       !restarts.withStatus.has(node) &&
       restarts.silentSinceMs.has(node) &&
-      notes.exceptions.sinceStart(node)?.isUncaught !== true &&
+      watchers.exceptions.sinceStart(node)?.isUncaught !== true &&
       time.nowMs() < sinceMs + restarts.limitMs() &&
       !caller.hasEnded();
     const loadFor = (ms: number): Promise<void> => {
@@ -101,7 +101,7 @@ async function untilStarted(run: Run, caller: Caller): Promise<void> {
  * Returns whether all clients have made new calls for `forMs` since the healing. `everyCallReturns` needs such calls:
  * one that a fault has met may be excused, and it blocks its client for longer than the time to recover.
  */
-export function callsAfterHealing({ notes: { service }, time }: Run, forMs: number): () => boolean {
+export function callsAfterHealing({ watchers: { service }, time }: Run, forMs: number): () => boolean {
   let sinceMs: number | undefined;
   return () => {
     const [healing] = service.timeline.healings;
@@ -114,8 +114,8 @@ export function callsAfterHealing({ notes: { service }, time }: Run, forMs: numb
 /** Nothing more is owed, or an outage has been judged already. */
 export const isServiceDecided = (run: Run): boolean =>
   mayBeUnavailable(run) ||
-  run.notes.service.hasStalled() ||
-  (run.notes.service.progress?.failure(run.time.nowMs()) ?? null) !== null;
+  run.watchers.service.hasStalled() ||
+  (run.watchers.service.progress?.failure(run.time.nowMs()) ?? null) !== null;
 
 /** Ends as soon as everything that is owed has been served. */
 export async function untilAllServed(run: Run, caller: Caller): Promise<void> {
@@ -125,7 +125,7 @@ export async function untilAllServed(run: Run, caller: Caller): Promise<void> {
 }
 
 /** With these options, failed reads are retried until their outage can be judged. */
-export function untilJudged({ notes: { service }, time }: Run, options: WorkloadOptions): WorkloadOptions {
+export function untilJudged({ watchers: { service }, time }: Run, options: WorkloadOptions): WorkloadOptions {
   const calm = service.calm();
   if (calm?.isStrict !== true || !calm.isDue || service.hasStalled()) return options;
   // The last retry has to begin after the limit.

@@ -10,9 +10,8 @@ const readsMax = 3000;
 
 /** Returns a function that resolves to whether all servers return the same data. It skips the keys on which they have agreed. */
 export function replicaReads(run: Run, caller: Caller): () => Promise<boolean> {
-  const { notes, demands, subject, cluster } = run;
-  const { table } = notes.service;
-  const { history } = notes.log;
+  const { history, watchers, demands, subject, cluster } = run;
+  const { table } = watchers.service;
   const servers = serversOf(run);
   const type = typesByUpdate.get(subject.workload.updates?.[0] ?? '');
   const agreed = new Set<string>();

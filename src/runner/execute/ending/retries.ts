@@ -22,10 +22,10 @@ interface RetryOptions extends Pick<SuspectOptions, 'failingMs' | 'isFinal'> {
 
 /** Where Clew can't choose the calls, the workload's own have to meet each failure again. */
 export async function retryUnserved(run: Run, caller: Caller, { key, ...options }: RetryOptions = {}): Promise<void> {
-  const { time, notes } = run;
+  const { time, watchers } = run;
   const servers = serversOf(run);
   const isAsking = choosesCalls(run) && servers.length > 0;
-  const suspects = notes.service.operations.watchSuspects(time.nowMs, {
+  const suspects = watchers.service.operations.watchSuspects(time.nowMs, {
     ...options,
     isAsking,
     ...(key !== undefined && { operations: movableUpdates(run) }),
@@ -38,7 +38,7 @@ export async function retryUnserved(run: Run, caller: Caller, { key, ...options 
         operation === undefined ? isForeground(run, drawn) : operationOf(drawn) === operation;
       if (!isOpen || (await caller.call({ node, call, key, isNewSession: true })) !== null) continue;
       // Only the ending reads if the mix has no reads.
-      const read = readOf(run, notes.service.table.updates.last?.call.key ?? '');
+      const read = readOf(run, watchers.service.table.updates.last?.call.key ?? '');
       if (read?.key && operationOf(read) === operation) await caller.call({ node, call: read, isNewSession: true });
       else suspects.skip(operation);
     }
@@ -64,7 +64,7 @@ const isAt = ({ scope }: Row, node: NodeId): boolean => (scope.node ?? node) ===
 
 /** Asks again the nodes that serve only some of their calls, and warns if they go on like that. */
 export async function sampleUnreliableNodes(run: Run, caller: Caller): Promise<void> {
-  const { reliability, calm } = run.notes.service;
+  const { reliability, calm } = run.watchers.service;
   if (!choosesCalls(run) || calm()?.isStrict !== true) return;
   for (const { node, operation } of reliability.suspects(sample.afterFailures)) {
     const errors: string[] = [];
@@ -72,7 +72,7 @@ export async function sampleUnreliableNodes(run: Run, caller: Caller): Promise<v
     for (let calls = 0; calls < sample.calls; calls++) {
       const completion = await caller.call({ node, call, isNewSession: true });
       if (completion === null) return;
-      if (!run.notes.service.table.isServed(completion)) errors.push(completion.error ?? 'no reason');
+      if (!run.watchers.service.table.isServed(completion)) errors.push(completion.error ?? 'no reason');
       await run.cluster.clock.sleep(sample.pauseMs);
     }
     reliability.onSample({ node, operation, calls: sample.calls, errors });
@@ -86,7 +86,7 @@ interface KeyAtNode {
 
 /** The servers that have taken an update since the faults. None if an update can't be sent to a given key, or nothing is owed. */
 export function updatingNodes(run: Run): readonly NodeId[] {
-  const { table, calm } = run.notes.service;
+  const { table, calm } = run.watchers.service;
   const period = calm();
   if (!choosesCalls(run) || movableUpdates(run).length === 0 || period?.isStrict !== true || !period.isDue) return [];
   return serversOf(run).filter((node) => table.updatesByNode.get(node)?.hasServedSince(period.sinceMs));
@@ -95,7 +95,7 @@ export function updatingNodes(run: Run): readonly NodeId[] {
 /** The keys whose last update has failed at a node that takes updates. */
 export const failedKeys = (run: Run): readonly KeyAtNode[] =>
   updatingNodes(run).flatMap((node) =>
-    [...(run.notes.service.table.failedKeys.get(node) ?? [])].slice(-keysMax).map((key) => ({ node, key })),
+    [...(run.watchers.service.table.failedKeys.get(node) ?? [])].slice(-keysMax).map((key) => ({ node, key })),
   );
 
 /** Updates each key at its node. If that fails, all updates go to the key until it is served, or its outage can be judged. */
@@ -105,7 +105,7 @@ export async function retryKeys(
   keys: readonly KeyAtNode[],
   isReadFirst = false,
 ): Promise<void> {
-  const { table, hasStalled } = run.notes.service;
+  const { table, hasStalled } = run.watchers.service;
   const call = ({ f }: What): boolean => movableUpdates(run).includes(f);
   let waitedMs = 0;
   for (const { node, key } of keys) {
@@ -124,4 +124,4 @@ export async function retryKeys(
 
 /** Between scenarios, since the next restart may free a key. Each is read first, and a stale read could not show its loss. */
 export const retryFailedKeys = (run: Run, caller: Caller): Promise<void> =>
-  retryKeys(run, caller, run.demands.isLess ? [] : failedKeys(run), true);
+  retryKeys(run, caller, run.demands.isWeakerModel ? [] : failedKeys(run), true);

@@ -39,7 +39,7 @@ export class SteadyCaller implements Caller {
     this.#run = run;
     this.#latest = load;
     this.#rate = rate;
-    run.ending.signal.addEventListener('abort', () => this.#cancelAll(), { once: true });
+    run.abort.signal.addEventListener('abort', () => this.#cancelAll(), { once: true });
   }
 
   /** The load from where it has stopped, with the requested calls. */
@@ -82,21 +82,21 @@ export class SteadyCaller implements Caller {
   }
 
   hasEnded(): boolean {
-    return this.#isExhausted || this.#run.ending.signal.aborted;
+    return this.#isExhausted || this.#run.abort.signal.aborted;
   }
 
   /** Limits the rate of the load for the rest of the run, unless only the load can repeat a call that has failed. */
   slowDown(): void {
     if (!choosesCalls(this.#run)) return;
-    const { time, notes } = this.#run;
-    this.#slowSince ??= { atMs: time.nowMs(), calls: notes.log.history.callCount - this.#started };
+    const { time, history } = this.#run;
+    this.#slowSince ??= { atMs: time.nowMs(), calls: history.callCount - this.#started };
   }
 
   #isLoadDue(): boolean {
     if (this.#pauses > 0 && this.#loading === null) return false;
     if (this.#slowSince === null) return true;
-    const { time, notes } = this.#run;
-    const calls = notes.log.history.callCount - this.#started - this.#slowSince.calls;
+    const { time, history } = this.#run;
+    const calls = history.callCount - this.#started - this.#slowSince.calls;
     return calls < slowLoad.burst + slowLoad.callsPerMs * (time.nowMs() - this.#slowSince.atMs);
   }
 

@@ -1,6 +1,7 @@
 /** Decides when the steady load of a drawn run is over, and runs the first part of the ending beside it. */
 
 import type { DrawnCourse } from '../../../store/plan.ts';
+import type { TestKind } from '../../plan/run-kind.ts';
 import { recoveryMs } from '../../resolve/recovery-time.ts';
 import type { Run } from '../run.ts';
 import {
@@ -17,13 +18,13 @@ import type { SteadyCaller } from './steady-caller.ts';
 const afterwardsMs = 1500;
 
 /** Starts `work` when the result is first called. That returns whether it is done. */
-export function inBackground({ ending }: Run, work: () => Promise<void>): () => boolean {
+export function inBackground({ abort }: Run, work: () => Promise<void>): () => boolean {
   let state: 'new' | 'running' | 'done' = 'new';
   return () => {
     if (state === 'new') {
       state = 'running';
       void work()
-        .catch(ending.fail)
+        .catch(abort.fail)
         .then(() => (state = 'done'));
     }
     return state === 'done';
@@ -31,20 +32,18 @@ export function inBackground({ ending }: Run, work: () => Promise<void>): () => 
 }
 
 export function steadyEnding(run: Run, course: DrawnCourse, caller: SteadyCaller) {
-  const { cutoff, notes, time, timeouts } = run;
-  const { timeLimitS } = course;
-  const period = timeLimitS === undefined ? livenessPhase(run, course) : calmPeriod(run, timeLimitS);
+  const { kind, cutoff, history, time, timeouts } = run;
+  const period = kind.name === 'test' ? calmPeriod(run, kind) : livenessPhase(run, course);
   const isOver = asksAtEnd(run) ? askingEnd(run, caller, period) : passiveEnd(run, period);
   // A call that hangs now and then shows only among many.
   const maySlowDown = asksAtEnd(run) && run.subject.system.everyCallReturns !== true;
   return {
     healAtMs: period.healAtMs,
-    hasLastingFaults: timeLimitS === undefined,
     gate(): 'open' | 'shut' | 'over' {
       if (isOver()) return 'over';
       // After a failover's time, Clew only waits for failing calls to succeed, which needs no full load.
       if (maySlowDown && time.nowMs() > (healedAtMs(run) ?? Infinity) + timeouts.failoverMs) caller.slowDown();
-      const mustWait = timeLimitS !== undefined && cutoff.throttles(time.nowMs(), notes.log.history.callCount);
+      const mustWait = kind.name === 'test' && cutoff.throttles(time.nowMs(), history.callCount);
       return mustWait ? 'shut' : 'open';
     },
   };
@@ -59,7 +58,7 @@ interface Period {
 }
 
 /** The client of a protocol goes from node to node by itself, so its load already asks each of them. */
-const asksAtEnd = ({ can, rules }: Run): boolean => can.runPrograms && rules.checks.includes('asks-nodes');
+const asksAtEnd = ({ can, asksNodes }: Run): boolean => can.runPrograms && asksNodes;
 
 function askingEnd(run: Run, caller: SteadyCaller, period: Period): () => boolean {
   const { hasEnoughCalls } = period;
@@ -87,36 +86,37 @@ function passiveEnd(run: Run, period: Period): () => boolean {
     if (isDecided === undefined && !isDue()) return false;
     isDecided ??= isServiceDecided(run)
       ? () => true
-      : run.notes.service.operations.watchSuspects(run.time.nowMs, { isFinal: true }).isDecided;
+      : run.watchers.service.operations.watchSuspects(run.time.nowMs, { isFinal: true }).isDecided;
     return isDecided();
   };
 }
 
 /** Clients run for the whole time limit. Faults that end late don't shorten their time without any. */
-function calmPeriod(run: Run, timeLimitS: number): Period {
-  const { cutoff, time, rules, subject } = run;
+function calmPeriod(run: Run, { timeLimitS, healAtMs }: TestKind): Period {
+  const { cutoff, time, rules, asksNodes, subject } = run;
   const calmMs = recoveryMs(timeLimitS);
   const checksReturns = subject.system.everyCallReturns === true && rules.checks.includes('hung-calls');
   const endMs = (): number => {
     const plannedMs = Math.min(timeLimitS * 1000, cutoff.atMs + calmMs);
     // Servers may need seconds to restart, while a protocol's nodes are back at once.
     const healedMs = run.can.runPrograms ? healedAtMs(run) : run.faults.healMs[0];
-    return rules.checks.includes('asks-nodes') ? Math.max(plannedMs, (healedMs ?? Infinity) + calmMs) : plannedMs;
+    return asksNodes ? Math.max(plannedMs, (healedMs ?? Infinity) + calmMs) : plannedMs;
   };
   return {
-    healAtMs: timeLimitS * 1000 - calmMs,
+    healAtMs,
     isOver: () => time.nowMs() >= endMs(),
     hasEnoughCalls: checksReturns ? callsAfterHealing(run, calmMs) : () => true,
   };
 }
 
-function livenessPhase({ plan, notes, time, faults, scenarios }: Run, { schedule }: DrawnCourse): Period {
+function livenessPhase({ plan, watchers, time, faults, scenarios }: Run, { schedule }: DrawnCourse): Period {
   const { nowMs } = time;
   return {
     // Scenarios may end before their time, and healing follows at once.
     healAtMs:
       plan.progress?.fromMs ??
       (scenarios === null ? Math.max(0, ...schedule.map(({ atMs, forMs }) => atMs + forMs)) : 0),
-    isOver: () => notes.service.progress?.isOver(nowMs()) ?? nowMs() >= (faults.healMs[0] ?? Infinity) + afterwardsMs,
+    isOver: () =>
+      watchers.service.progress?.isOver(nowMs()) ?? nowMs() >= (faults.healMs[0] ?? Infinity) + afterwardsMs,
   };
 }

@@ -8,9 +8,9 @@ import type { Stage } from '../../../../nemesis/scenarios/stage.ts';
 import { chance, remove, waysToRemove } from '../../../../nemesis/scenarios/steps.ts';
 import { canonical } from '../../../core/json.ts';
 import { keysOf } from '../../../workloads/reads.ts';
-import { areNodesBack } from '../../check/service/restarts.ts';
+import { areNodesBack } from '../ending/restarted-nodes.ts';
 import { simulatorDefaults } from '../../../sim/engine/knobs.ts';
-import { checkMembers, statusAgreement } from '../../check/replication/replicas.ts';
+import { checkMembers, statusAgreement } from '../ending/compare-replicas.ts';
 import { within, type Caller } from '../ending/caller.ts';
 import { retryFailedKeys, retryUnserved, sampleUnreliableNodes } from '../ending/retries.ts';
 import type { Run } from '../run.ts';
@@ -41,9 +41,9 @@ export async function settle(
   for (const node of struck) await untilListens(node);
   await wait.recovery();
   if (!(await areNodesBack(run))) return false;
-  const { operations } = run.notes.service;
+  const { operations } = run.watchers.service;
   // The next restart might repair what has been failing for long.
-  if (run.can.runPrograms && run.rules.checks.includes('service')) {
+  if (run.can.runPrograms && run.requiresService) {
     const untilDeadline = within(caller, wait);
     await retryUnserved(run, untilDeadline, { failingMs: run.timeouts.failoverMs });
     if (run.rules.requiresCoverage && !wait.isOver())
@@ -86,13 +86,13 @@ async function checkNodes(directed: Directed, stage: Stage, hasFailovers: boolea
   const { view, wait, struck } = stage;
   if (hasGivenUp(stage)) return 'suspect';
   for (const node of struck)
-    await stage.untilListens(node, () => run.notes.exceptions.sinceStart(node)?.isUncaught === true);
+    await stage.untilListens(node, () => run.watchers.exceptions.sinceStart(node)?.isUncaught === true);
   if (!(await areNodesBack(run))) return 'suspect';
   const reads = await Promise.all(view.nodes.filter((node) => struck.has(node)).map((node) => load.readBack(node)));
   if (!hasFailovers) {
     if (!reads.includes(true) && !(await recovers(directed))) return 'suspect';
     await load.run('any', durationsMs.afterFault);
-    return run.notes.replication.digests.unresolved === null || (await statusesAgree(run, stage))
+    return run.watchers.replication.digests.unresolved === null || (await statusesAgree(run, stage))
       ? 'healthy'
       : 'diverged';
   }
@@ -110,35 +110,36 @@ async function checkNodes(directed: Directed, stage: Stage, hasFailovers: boolea
 
 async function statusesAgree(run: Run, { wait }: Stage): Promise<boolean> {
   await wait.sleep(run.plan.simulator.os?.statusMs ?? 0);
-  const timeoutMs = run.timeouts.failoverMs + run.notes.service.backoffMs(run.time.nowMs());
+  const timeoutMs = run.timeouts.failoverMs + run.watchers.service.backoffMs(run.time.nowMs());
   return wait.until(statusAgreement(run), timeoutMs);
 }
 
 /** Call it before the nodes that have left join again, which would overwrite a wrong configuration. A difference ends the run. */
 export async function haveSameMembers(run: Run, { view, load, wait, faults }: Stage): Promise<boolean> {
-  const { notes, plan, ending } = run;
+  const { watchers, end, abort, plan } = run;
   if (faults.comparesMembers?.() !== true) return true;
   const members = view.nodes.filter((node) => run.cluster.faults.membershipOf?.(node) === 'member');
   // Without a leader, nothing makes the nodes agree.
   if (!(await load.untilServed(members))) return true;
   await wait.sleep(plan.simulator.os?.statusMs ?? simulatorDefaults.os.statusMs);
   const atMs = run.time.nowMs();
-  const verdict = notes.watched.hasFaults() || wait.isOver() ? null : await checkMembers(run);
+  const verdict = watchers.activeFaults.any() || wait.isOver() ? null : await checkMembers(run);
   if (verdict?.valid !== false) return true;
-  notes.end.replicas = { ...verdict, atMs };
-  ending.end();
+  end.replicas = { ...verdict, atMs };
+  abort.request();
   return false;
 }
 
 /** False if the nodes differ on a key of the scenario, or none has a key that was written. */
 async function areKeysIntact({ run, clients, load, source }: Directed): Promise<boolean> {
   const { nodes } = run.plan;
-  const { log, trials, replication } = run.notes;
+  const { history, played } = run;
+  const { replication } = run.watchers;
   // The statuses have been compared, at no cost.
   if (nodes.every((node) => 'digest' in replication.probesOf(node))) return true;
-  const fromNs = 1e6 * (trials.startsMs.at(-1) ?? 0);
-  const from = firstWhere(0, log.history.length, (index) => (log.history.at(index)?.time ?? 0) >= fromNs);
-  const updates = log.history
+  const fromNs = 1e6 * (played.trialStartsMs.at(-1) ?? 0);
+  const from = firstWhere(0, history.length, (index) => (history.at(index)?.time ?? 0) >= fromNs);
+  const updates = history
     .slice(from)
     .filter((one) => ['ok', 'info'].includes(one.type) && replication.view.isUpdate(one));
   const isIntact = async (key: string): Promise<boolean> => {

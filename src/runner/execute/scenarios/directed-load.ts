@@ -28,7 +28,7 @@ const never = (): boolean => false;
 /** Starts single calls, and remembers which nodes accept updates. */
 function caller({ run, clients, prng }: TrialParts, source: WorkloadSource) {
   const { nodes } = run.plan;
-  const { view } = run.notes.replication;
+  const { view } = run.watchers.replication;
   const latestUpdates = new Map<NodeId, Call>();
   const refuses = (node: NodeId): boolean => latestUpdates.get(node)?.completion?.type === 'fail';
   const state = { started: 0, key: null as string | null, latestUpdate: null as Call | null };
@@ -80,8 +80,8 @@ export const measuringFailovers = (load: Load, wait: Waits): Load => ({
 
 export function directedLoad(parts: TrialParts, source: WorkloadSource) {
   const { run, clients, prng } = parts;
-  const { plan, time, ending } = run;
-  const { replication, service } = run.notes;
+  const { plan, time, abort } = run;
+  const { replication, service } = run.watchers;
   const { start, refuses, state } = caller(parts, source);
   const finish = async (calls: readonly Call[], ms: number): Promise<boolean> => {
     await clients.ended(calls, ms);
@@ -90,7 +90,7 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
   };
   const repeat = async (ms: number, isDone: () => boolean, round: () => number): Promise<void> => {
     const endMs = time.nowMs() + ms;
-    while (time.nowMs() < endMs && !isDone() && !ending.signal.aborted) await clients.until(isDone, round());
+    while (time.nowMs() < endMs && !isDone() && !abort.signal.aborted) await clients.until(isDone, round());
   };
   /** Tries updates at these nodes, ever less often. Each leader that they report gets one out of turn. */
   const untilServed = async (at: readonly NodeId[], isDone = never): Promise<boolean> => {
@@ -151,7 +151,7 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
         }
     },
     async readLatest(node, count) {
-      const updates = run.notes.log.history.filter((one) => one.type === 'ok' && replication.view.isUpdate(one));
+      const updates = run.history.filter((one) => one.type === 'ok' && replication.view.isUpdate(one));
       const reads = [...new Set(updates.flatMap(keysOf))].slice(-count).flatMap((key) => source.read(key) ?? []);
       for (const read of reads) if (!(await finish(start(read, node), durationsMs.call))) return;
     },
@@ -182,7 +182,7 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
 
 /** Returns a function that reads at a node before another update can repair what it has lost. A follower may never serve. */
 function readsAfterFaults({ run, clients }: TrialParts, read: (node: NodeId, ms: number) => Promise<boolean>) {
-  const { view } = run.notes.replication;
+  const { view } = run.watchers.replication;
   /** Null until a follower has served a read, or has failed all retries. */
   let followersServe: boolean | null = null;
   const isFollower = (node: NodeId): boolean => view.follows(node) && view.leaders().length > 0;

@@ -6,14 +6,14 @@ import type { TrialFaults } from '../trials/faults.ts';
 import type { NemesisOperations } from './injector.ts';
 
 export function harmedDisk(
-  { plan, rules, faults, notes }: Run,
+  { plan, rules, faults, watchers }: Run,
   primitives: TrialFaults,
   nemesis: NemesisOperations,
 ): HarmedDisk | undefined {
   if (plan.badDisk === undefined) return undefined;
   const { real, anew } = faults.target.capabilities;
   // Among peers, the runs of a campaign get to each node.
-  const needsWriter = rules.requiresCoverage || notes.replication.groups.length > 1;
+  const needsWriter = rules.requiresCoverage || watchers.replication.groups.length > 1;
   return {
     ...(needsWriter && { syncsOf: async (node) => (await faults.target.observe(node))?.disk?.syncs ?? 0 }),
     classes: plan.badDisk,

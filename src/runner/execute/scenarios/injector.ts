@@ -84,7 +84,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
     const isWholeGroup =
       kind !== 'partition' &&
       kind !== 'pause' &&
-      run.notes.replication.groups.some((group) => group.nodes.every((node) => nodes.includes(node)));
+      run.watchers.replication.groups.some((group) => group.nodes.every((node) => nodes.includes(node)));
     const several = kind === 'power' ? 'majority' : 'minority';
     const shape = nodes.length === 1 ? 'one' : isWholeGroup ? 'all' : several;
     return kind === 'partition'
@@ -105,7 +105,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
     comparesMembers: () =>
       run.rules.checks.includes('same-members') &&
       isClaimed(system, 'replicas-agree') &&
-      run.notes.replication.reportsMembers(),
+      run.watchers.replication.reportsMembers(),
     allows: (kind) => kinds.has(kind),
     // An action with `stop` needs its node alive.
     commands: (shape) =>
@@ -156,8 +156,8 @@ export type NemesisOperations = ReturnType<typeof nemesisOperations>;
 export function nemesisOperations(run: Run) {
   const { cluster, time } = run;
   const { nemesis } = run.faults;
-  const { log } = run.notes;
-  const { signal } = run.ending;
+  const { recorder } = run;
+  const { signal } = run.abort;
   const nowNs = (): number => Math.round(time.nowMs() * 1e6);
   /** The kinds that have had an effect. */
   const effective = new Set<string>();
@@ -168,8 +168,8 @@ export function nemesisOperations(run: Run) {
   let isComposing = false;
   let mayWait = true;
   let pending: Operation | null = null;
-  const complete = (completion: Parameters<typeof log.complete>[1]): void => {
-    if (pending !== null) log.complete(pending, completion, nowNs());
+  const complete = (completion: Parameters<typeof recorder.complete>[1]): void => {
+    if (pending !== null) recorder.complete(pending, completion, nowNs());
     pending = null;
   };
   const interrupt = (): void => complete({ type: 'info', value: pending?.value ?? null, error: INTERRUPTED });
@@ -178,7 +178,7 @@ export function nemesisOperations(run: Run) {
   const perform = async (f: string, id: number): Promise<Fields> => {
     if (signal.aborted) return {};
     const operation = { f, value: { id } };
-    pending = log.invoke({ type: 'invoke', process: 'nemesis', ...operation, time: nowNs() }, nowNs());
+    pending = recorder.invoke({ type: 'invoke', process: 'nemesis', ...operation, time: nowNs() }, nowNs());
     const completion = await nemesis.invoke(operation);
     complete(completion);
     return fieldsOf(completion.value);

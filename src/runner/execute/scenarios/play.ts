@@ -13,7 +13,7 @@ import { random } from '../../../core/random.ts';
 import { thread } from '../../../sim/thread.ts';
 import { machinesOf, reactiveOf, trialsOf, type DrawnCourse } from '../../../store/plan.ts';
 import { toleratesOneWayCuts } from '../../check/service/timeline.ts';
-import { statusAgreement } from '../../check/replication/replicas.ts';
+import { statusAgreement } from '../ending/compare-replicas.ts';
 import { within, type Caller } from '../ending/caller.ts';
 import { learnWhoServes } from '../ending/first-calls.ts';
 import { retryFailedKeys, retryKeys, retryUnserved, updatingNodes } from '../ending/retries.ts';
@@ -43,9 +43,9 @@ export function playUnderSteadyLoad(
   readBack: ReadBack,
   caller: Caller,
 ): () => boolean {
-  const { cluster, ending, cutoff } = run;
+  const { cluster, abort, cutoff } = run;
   // After an interrupt during the start, no event would ever stop them.
-  if (ending.signal.aborted || cutoff.signal.aborted) return () => true;
+  if (abort.signal.aborted || cutoff.signal.aborted) return () => true;
   let isOver = false;
   const work = background(cluster.clock, async (pause) => {
     const primitives = trialFaults(run, {}, pause);
@@ -58,17 +58,17 @@ export function playUnderSteadyLoad(
       caller,
       ...(hasVersionPhases(run) && { earlierData: readBack }),
       afterScenario: (stage) => settle(run, caller, stage),
-    }).catch(ending.fail);
+    }).catch(abort.fail);
     isOver = true;
   });
-  for (const { signal } of [ending, cutoff]) signal.addEventListener('abort', () => void work.stop(), { once: true });
+  for (const { signal } of [abort, cutoff]) signal.addEventListener('abort', () => void work.stop(), { once: true });
   return () => isOver;
 }
 
 /** Resolves to whether the run has a violation, which more calls could only hide. */
 export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scenarios: ScenarioPlan): Promise<boolean> {
   const { run, clients, source } = parts;
-  const { hasStalled } = run.notes.service;
+  const { hasStalled } = run.watchers.service;
   const load = directedLoad(parts, source);
   const { callsMax = Infinity, lastStartMs = Infinity } = scenarios.ending;
   let health = 'healthy';
@@ -77,7 +77,7 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
     schedule: [],
     primitives: parts.faults,
     caller: trialCaller(parts),
-    pause: (ms, isDone = () => false) => clients.until(isDone, ms).then(() => !run.ending.signal.aborted),
+    pause: (ms, isDone = () => false) => clients.until(isDone, ms).then(() => !run.abort.signal.aborted),
     async afterScenario(stage) {
       if (hasStalled()) return false;
       if (stage.struck.size > 0) health = await inspect({ ...parts, load }, stage, scenarios.checksReplicas);
@@ -105,7 +105,7 @@ async function play(
   scenarios: ScenarioPlan,
   { schedule, pause, primitives, caller, loadOf, earlierData, ...forDriver }: PlayOptions,
 ): Promise<void> {
-  const { plan, subject, cluster, time, notes, can } = run;
+  const { plan, subject, cluster, time, played, can } = run;
   const { triedSites, ending } = scenarios;
   const nemesis = nemesisOperations(run);
   const isInitial = ({ kind }: ScheduledFault): boolean =>
@@ -160,8 +160,8 @@ async function play(
     nowMs: time.nowMs,
     slowdown: () => cluster.clock.slowdownSince?.(time.startMs()) ?? 1,
     schedule: later.filter(({ kind }) => plan.avoid?.includes(kind) !== true),
-    onPossible: (names) => notes.playable.push(...names),
-    onPlay: (name) => notes.played.push({ name, atMs: time.nowMs() }),
+    onPossible: (names) => played.possible.push(...names),
+    onPlay: (name) => played.steps.push({ name, atMs: time.nowMs() }),
     onScenario: (name) => recordScenario(run, name),
     inject: nemesis.inject,
     skew: nemesis.skew,
@@ -184,7 +184,7 @@ async function play(
     });
   for (const release of releases) await release();
   unlisten?.();
-  if (triedSites !== undefined) notes.trials.sites = catalog.coverage();
+  if (triedSites !== undefined) played.sites = catalog.coverage();
 }
 
 function phaseOptions(
@@ -194,9 +194,9 @@ function phaseOptions(
 ): PhaseOptions {
   const { plan, subject, cluster } = run;
   const { versions } = cluster.faults;
-  const { hasStalled } = run.notes.service;
+  const { hasStalled } = run.watchers.service;
   const prng = random(plan.seed, 'version phases');
-  const isStrict = run.rules.checks.includes('service');
+  const isStrict = run.requiresService;
   const checkService = async (): Promise<void> => {
     // The checks have their own timeouts.
     wait.deadlineMs = Infinity;
@@ -227,9 +227,9 @@ function phaseOptions(
 }
 
 /** Returns a function that records the scenario's end. */
-function recordScenario({ notes, time }: Run, name: string): () => void {
+function recordScenario({ played, time }: Run, name: string): () => void {
   const period = { name, fromMs: time.nowMs(), toMs: null as number | null };
-  notes.scenarios.push(period);
+  played.scenarios.push(period);
   return () => void (period.toMs = time.nowMs());
 }
 
@@ -241,8 +241,8 @@ interface GroupOptions extends Pick<WaitOptions, 'pause' | 'recoveryMs'> {
 
 function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOptions): Stage['groups'] {
   const { subject, time, can } = run;
-  const { groups } = run.notes.replication;
-  const { backoffMs, majority } = run.notes.service;
+  const { groups } = run.watchers.replication;
+  const { backoffMs, majority } = run.watchers.service;
   const [first, ...others] = groups;
   const { rate = 0 } = run.plan.course.kind === 'drawn' ? run.plan.course : {};
   const groupOf = ({ name, hasClients, view }: typeof first): Group => {
@@ -252,7 +252,7 @@ function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOpti
       mayHideLeader: can.runPrograms,
       nowMs: time.nowMs,
       backoffMs: () => backoffMs(time.nowMs()),
-      callEveryMs: rate > 0 && run.rules.checks.includes('asks-nodes') ? 1000 / rate : 0,
+      callEveryMs: rate > 0 && run.asksNodes ? 1000 / rate : 0,
       needsTime: () => majority?.needsTime(time.nowMs()) === true,
     });
     return {
@@ -276,11 +276,15 @@ const withoutMembership = (faults: Injector): Injector => ({
 });
 
 /** Counts a scenario, unless the run has used up its budget. */
-function beginScenario({ plan, notes, time, hooks }: Run, catalog: Catalog, { restarts }: TrialFaults): boolean {
+function beginScenario(
+  { plan, watchers, played, time, hooks }: Run,
+  catalog: Catalog,
+  { restarts }: TrialFaults,
+): boolean {
   const { sitesEach, least, most } = restartBudget;
-  const { startsMs } = notes.trials;
+  const startsMs = played.trialStartsMs;
   thread.onProgress();
-  if (notes.watched.crashes.length > 0 || startsMs.length >= (trialsOf(plan)?.count ?? Infinity)) return false;
+  if (watchers.failures.crashes.length > 0 || startsMs.length >= (trialsOf(plan)?.count ?? Infinity)) return false;
   if (restarts() >= Math.min(most, Math.max(least, catalog.size / sitesEach))) return false;
   startsMs.push(time.nowMs());
   hooks.onActivity?.({ text: `scenario ${startsMs.length}` });

@@ -25,15 +25,15 @@ export type ReadBack = ReturnType<typeof readBack>;
 type During = (isDone: () => boolean) => Promise<unknown>;
 
 /** The keys of the last `count` successful updates. */
-function updatedKeys({ notes }: Run, count: number): readonly string[] {
+function updatedKeys({ history, watchers }: Run, count: number): readonly string[] {
   const updates: Operation[] = [];
-  const isUpdate = (one: Operation): boolean => one.type === 'ok' && notes.replication.view.isUpdate(one);
-  notes.log.history.findLast((one) => isUpdate(one) && updates.unshift(one) === count);
+  const isUpdate = (one: Operation): boolean => one.type === 'ok' && watchers.replication.view.isUpdate(one);
+  history.findLast((one) => isUpdate(one) && updates.unshift(one) === count);
   return [...new Set(updates.flatMap(keysOf))];
 }
 
 export function readBack(run: Run, options: WorkloadOptions) {
-  const { writtenMs } = run.notes.service.table;
+  const { writtenMs } = run.watchers.service.table;
   /** The reads that a scenario waits for, as they were before the first of them. */
   let request: Generator | null = null;
   /** `progress` is what is left of a request, and `readers` have one of its reads in flight. */
@@ -95,10 +95,10 @@ export function readBack(run: Run, options: WorkloadOptions) {
     run: (during: During): Promise<void> => read(mayHideLoss(run) ? updatedKeys(run, updatesMax) : [], during),
     retireKeys: (): void => void (retired = [...writtenMs.keys()]),
     /** The first key of the run, unless an update would repair it while it can't be read. */
-    oldKey: (): string | undefined => (run.notes.service.table.keys.has(retired[0] ?? '') ? undefined : retired[0]),
+    oldKey: (): string | undefined => (run.watchers.service.table.keys.has(retired[0] ?? '') ? undefined : retired[0]),
     /** The final reads of a phase. Half of the old keys stay unread while versions are mixed, since a read may repair its key. */
     readAll(during: During): Promise<void> {
-      const isMixed = run.notes.service.table.phase.name === 'mixed';
+      const isMixed = run.watchers.service.table.phase.name === 'mixed';
       const most = run.scenarios?.ending.mayOverrun === true ? phaseReadMax : retiredReadMax;
       const stride = Math.ceil(writtenMs.size / most);
       const keys = [...writtenMs.keys()].filter(

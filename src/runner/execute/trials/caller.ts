@@ -10,7 +10,7 @@ import type { TrialParts } from './trial.ts';
 export function trialCaller(parts: TrialParts, failing?: NextCall): Caller {
   const { run, clients, source } = parts;
   const { nodes } = run.plan;
-  const hasEnded = (): boolean => run.ending.signal.aborted;
+  const hasEnded = (): boolean => run.abort.signal.aborted;
   let repeated = failing;
   const draw = (thread: number, isWanted: (drawn: What) => boolean): What | null => {
     for (let draws = 0; draws < drawsMax; draws++) {

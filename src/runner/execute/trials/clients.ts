@@ -4,11 +4,12 @@
  */
 
 import type { CallStep } from '../../../cluster/faults.ts';
+import { RunError } from '../../../core/errors.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { atTime, initialContext, withNextProcess } from '../../../workloads/generator/context.ts';
 import type { Context, Generator, Invocation } from '../../../workloads/generator/generator.ts';
 import type { What } from '../../../workloads/mix.ts';
-import { follow, setUp, type InterpretOptions } from '../interpreter.ts';
+import { follow, setUp, type ClientOptions } from '../interpreter.ts';
 import { gapMs } from '../../check/races/calls.ts';
 import type { Run } from '../run.ts';
 import { clientPool, threadsAtWork } from '../threads.ts';
@@ -25,7 +26,7 @@ export interface Call {
 export type TrialClients = ReturnType<typeof trialClients>;
 
 /** Lets a trial wait for conditions, which are tested whenever `notify` is called. */
-function conditions({ cluster: { clock }, ending: { signal } }: Run) {
+function conditions({ cluster: { clock }, abort: { signal } }: Run) {
   const waiting = new Set<() => void>();
   const notify = (): void => {
     for (const test of [...waiting]) test();
@@ -49,8 +50,24 @@ function conditions({ cluster: { clock }, ending: { signal } }: Run) {
   return { notify, until, sleep: (ms: number): Promise<void> => until(() => false, ms) };
 }
 
-export function trialClients(run: Run, options: Omit<InterpretOptions, 'generator'>) {
-  const { plan, cluster, time, notes, ending } = run;
+/** Sets the clients up, and closes them whatever happens. */
+export async function withTrialClients(
+  run: Run,
+  options: ClientOptions,
+  work: (clients: TrialClients) => Promise<void>,
+): Promise<void> {
+  if (run.cluster.faults.calls === undefined) throw new RunError('trials need a server or service in the simulator');
+  const clients = trialClients(run, options);
+  try {
+    await clients.setUp();
+    await work(clients);
+  } finally {
+    clients.close();
+  }
+}
+
+function trialClients(run: Run, options: ClientOptions) {
+  const { plan, cluster, time, recorder, abort } = run;
   const { concurrency, nodes } = plan;
   const { notify, until, sleep } = conditions(run);
   const pool = clientPool(options);
@@ -64,7 +81,7 @@ export function trialClients(run: Run, options: Omit<InterpretOptions, 'generato
     for (let ended = threads.next(); ended !== null; ended = threads.next()) {
       const call = inFlight.get(Number(ended.task.thread));
       if (call === undefined || ended.completion === null) continue;
-      call.completion = notes.log.complete(call.invocation, ended.completion, nowNs());
+      call.completion = recorder.complete(call.invocation, ended.completion, nowNs());
       inFlight.delete(call.thread);
       if (call.completion.type !== 'info') continue;
       context = withNextProcess(context, call.thread, concurrency);
@@ -95,7 +112,7 @@ export function trialClients(run: Run, options: Omit<InterpretOptions, 'generato
     const invocation = { type: 'invoke', process, time: nowNs(), ...what } as const;
     const call: Call = { thread, invocation: { ...invocation, index: -1 }, completion: null, steps: [] };
     // The run has ended, and the rest of the trial passes without effect.
-    if (ending.signal.aborted) return call;
+    if (abort.signal.aborted) return call;
     inFlight.set(thread, call);
     starting.set(`process ${process}`, call);
     threads.begin(thread, invocation, invocation.time, (recorded) => Object.assign(call, { invocation: recorded }));
@@ -135,7 +152,7 @@ export function trialClients(run: Run, options: Omit<InterpretOptions, 'generato
     },
     /** Runs a generator to its end, with no other call in flight. */
     async follow(generator: Generator): Promise<void> {
-      if (!ending.signal.aborted) context = await follow({ ...options, generator }, pool, time.startMs(), context);
+      if (!abort.signal.aborted) context = await follow({ ...options, generator }, pool, time.startMs(), context);
     },
     close(): void {
       cluster.faults.calls?.listen({});

@@ -35,7 +35,7 @@ const evidenceOf = (held: HeldStep | null): Evidence =>
 export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: number) => Promise<unknown>) {
   const { target, effects, sampler } = run.faults;
   const record = faultRecorder(run);
-  const isEnding = (): boolean => run.ending.signal.aborted;
+  const isEnding = (): boolean => run.abort.signal.aborted;
   let injected = 0;
   const of = (machine: NodeId): readonly string[] => (Object.hasOwn(faults, machine) ? faults[machine] : null) ?? [];
   const machinesOf = ({ node, peer }: CallStep): readonly NodeId[] => (peer === undefined ? [node] : [node, peer]);
@@ -46,7 +46,7 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
     evidence?: () => Evidence | Promise<Evidence | null>,
   ): Promise<End> => {
     if (trouble === undefined || isEnding()) return () => Promise.resolve();
-    const id = run.notes.newFaultId();
+    const id = run.faults.newId();
     const listed = { ...(trouble as Trouble), atMs: 0, untilMs: null };
     const head = { id, kind: trouble.kind, shape: 'listed' };
     record(

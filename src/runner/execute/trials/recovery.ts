@@ -36,10 +36,10 @@ async function retry(
   withinMs: number,
   isGood: (round: readonly Call[]) => boolean,
 ): Promise<boolean> {
-  const { time, ending } = parts.run;
+  const { time, abort } = parts.run;
   const endMs = time.nowMs() + withinMs;
   for (let ms = retryMs; !isGood(await callAll(parts, caller)); ms *= 2) {
-    if (time.nowMs() >= endMs || ending.signal.aborted) return false;
+    if (time.nowMs() >= endMs || abort.signal.aborted) return false;
     await parts.clients.sleep(Math.min(ms, endMs - time.nowMs()));
   }
   return true;

@@ -4,16 +4,15 @@
  * the run's checkers on the whole history.
  */
 
-import { RunError } from '../../../core/errors.ts';
 import { random } from '../../../core/random.ts';
 import { thread } from '../../../sim/thread.ts';
 import type { DrawnCourse, Trials } from '../../../store/plan.ts';
 import { onThreads } from '../../../workloads/generator/threads.ts';
 import { ownWorkload } from '../../../workloads/service/workload.ts';
-import { optionsOf } from '../course.ts';
-import type { InterpretOptions } from '../interpreter.ts';
+import { FinalClients } from '../ending/final-clients.ts';
 import type { Run } from '../run.ts';
-import { trialClients } from './clients.ts';
+import { optionsOf } from '../workload-options.ts';
+import type { TrialClients } from './clients.ts';
 import { trialFaults } from './faults.ts';
 import { operationsSource } from './operations/source.ts';
 import { lastingError, recovers, type NextCall } from './recovery.ts';
@@ -23,7 +22,6 @@ import { isOk } from './source.ts';
 import { trialMaker, type TrialParts } from './trial.ts';
 import { isOfWorkload, workloadSource } from './workload-source.ts';
 import { exitedNodes } from '../../check/bad-disk.ts';
-import { afterFinalReads } from '../ending/final-checks.ts';
 import { beginFinalPhase, finalRetries } from '../ending/final-phase.ts';
 import { untilAllServed } from '../ending/recovery.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
@@ -42,54 +40,49 @@ const restartsMax = 12;
 /** A trial goes on with further updates of its data. */
 const followUpOdds = { afterFault: 0.75, afterRace: 0.25 } as const;
 
+/** Resolves to the clients for the rest of the ending, or to null if the run has a violation that more calls could only hide. */
 export async function runTrials(
   run: Run,
   trials: Trials,
   mix: DrawnCourse['mix'],
-  options: Omit<InterpretOptions, 'generator'>,
-): Promise<void> {
-  const { plan, cluster, notes, subject, scenarios } = run;
-  if (cluster.faults.calls === undefined) throw new RunError('trials need a server or service in the simulator');
+  clients: TrialClients,
+): Promise<FinalClients | null> {
+  const { plan, watchers, subject, scenarios } = run;
   const prng = random(plan.seed, 'trials');
-  const clients = trialClients(run, options);
-  const workloadOptions = optionsOf(run, mix);
+  const options = optionsOf(run, mix);
   const { system, workload } = subject;
   const promises = ownWorkload(system) === workload ? system.promises : undefined;
   // In some workloads each client reads each key, and trials at sites have many of both.
   const readers = scenarios === null ? plan.concurrency : plan.nodes.length;
   const follow = (reads: Generator): Promise<void> =>
     clients.follow(onThreads((one) => one !== 'nemesis' && one < readers, reads));
-  const finalOptions = () => ({ ...workloadOptions, lost: exitedNodes(run) });
+  const finalOptions = () => ({ ...options, lost: exitedNodes(run) });
   const finalReads = (keys: readonly string[]): Promise<void> => follow(workload.finalGenerator(finalOptions(), keys));
-  try {
-    await clients.setUp();
-    const source =
-      promises === undefined || scenarios !== null
-        ? workloadSource(run, clients, workloadOptions, prng)
-        : operationsSource(run, promises, clients, finalReads, prng);
-    const parts = { run, trials, clients, source, prng, faults: trialFaults(run, trials.faults, clients.sleep) };
-    const end: EndOfTrials =
-      scenarios !== null && isOfWorkload(source)
-        ? { isViolated: await playUnderDirectedLoad({ ...parts, source }, scenarios) }
-        : await makeTrials(parts);
-    if (end.isViolated) return;
-    await checkProgress(parts, end.failing);
-    // Each trial has had its own reads, and a service that is stuck would only fail the final ones thousands of times.
-    if (promises !== undefined && (notes.service.progress?.failure(run.time.nowMs()) ?? null) !== null) return;
-    await follow(beginFinalPhase(run, finalOptions(), source.unread([...notes.watched.keys])));
-    const retries = finalRetries(run, workloadOptions);
-    if (retries !== null) await follow(retries);
-    await afterFinalReads(run, { follow, withCaller: (work) => work(trialCaller(parts)), options: workloadOptions });
-  } finally {
-    clients.close();
-  }
+  const source =
+    promises === undefined || scenarios !== null
+      ? workloadSource(run, clients, options, prng)
+      : operationsSource(run, promises, clients, finalReads, prng);
+  const parts = { run, trials, clients, source, prng, faults: trialFaults(run, trials.faults, clients.sleep) };
+
+  const end: EndOfTrials =
+    scenarios !== null && isOfWorkload(source)
+      ? { isViolated: await playUnderDirectedLoad({ ...parts, source }, scenarios) }
+      : await makeTrials(parts);
+  if (end.isViolated) return null;
+  await checkProgress(parts, end.failing);
+  // Each trial has had its own reads, and a service that is stuck would only fail the final ones thousands of times.
+  if (promises !== undefined && (watchers.service.progress?.failure(run.time.nowMs()) ?? null) !== null) return null;
+  await follow(beginFinalPhase(run, finalOptions(), source.unread([...watchers.keys.used])));
+  const retries = finalRetries(run, options);
+  if (retries !== null) await follow(retries);
+  return new FinalClients(run, { follow, withCaller: (work) => work(trialCaller(parts)), options });
 }
 
 /** The liveness phase: with random calls on fresh data, or with the calls that are `failing`. */
 async function checkProgress(parts: TrialParts, failing?: NextCall): Promise<void> {
-  const { time, notes, ending } = parts.run;
-  const { progress } = notes.service;
-  if (progress === null || ending.signal.aborted) return;
+  const { time, watchers, abort } = parts.run;
+  const { progress } = watchers.service;
+  if (progress === null || abort.signal.aborted) return;
   if (failing === undefined) await parts.source.begin(0);
   progress.begin(Math.ceil(time.nowMs()));
   const caller = trialCaller(parts, failing);
@@ -117,23 +110,23 @@ interface EndOfTrials {
 
 async function makeTrials(parts: TrialParts): Promise<EndOfTrials> {
   const { run, trials, clients, faults, source, prng } = parts;
-  const { plan, cluster, notes, ending } = run;
+  const { plan, cluster, history, played, abort } = run;
   const makeTrial = trialMaker(parts);
   const busyEvents = await warmUp(parts);
   // Each replica repeats the work of an update, and native threads take an event for each short sleep on the way.
   const isNative = (cluster.native?.() ?? null) !== null;
   const replicas = isNative && run.can.failOver ? plan.nodes.length : 1;
   const isOver = (): boolean =>
-    ending.signal.aborted ||
+    abort.signal.aborted ||
     run.cutoff.record !== null ||
     source.isFull() ||
     busyEvents() > replicas * eventsMax ||
     faults.restarts() >= restartsMax;
   let violationsLeft = source.isIsolated ? trials.violations : 1;
-  while (notes.trials.startsMs.length < trials.count && !isOver()) {
-    notes.trials.startsMs.push(run.time.nowMs());
-    run.hooks.onActivity?.({ text: `trial ${notes.trials.startsMs.length} of ${trials.count}` });
-    const from = notes.log.history.length;
+  while (played.trialStartsMs.length < trials.count && !isOver()) {
+    played.trialStartsMs.push(run.time.nowMs());
+    run.hooks.onActivity?.({ text: `trial ${played.trialStartsMs.length} of ${trials.count}` });
+    const from = history.length;
     const faultsBefore = faults.injected();
     const calls = await makeTrial();
     let after = await source.observe(calls);
@@ -144,8 +137,7 @@ async function makeTrials(parts: TrialParts): Promise<EndOfTrials> {
     const hadFault = faults.injected() > faultsBefore;
     if (prng.next() < (hadFault ? followUpOdds.afterFault : followUpOdds.afterRace))
       after = [...after, ...(await source.followUp(calls))];
-    if (!ending.signal.aborted && (await source.isViolated(from)) && --violationsLeft === 0)
-      return { isViolated: true };
+    if (!abort.signal.aborted && (await source.isViolated(from)) && --violationsLeft === 0) return { isViolated: true };
     const failing = faults.injected() > 0 ? await lastingError(parts, after) : null;
     if (failing !== null) return { isViolated: false, failing };
     await clients.sleep(betweenMs);

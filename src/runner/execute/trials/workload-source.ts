@@ -29,13 +29,13 @@ const odds = { setUp: 0.6, update: 0.6 } as const;
  * Draws calls from a generator, for a thread of the caller's choice. Trials keep their own time, so pauses are left
  * out.
  */
-function drawer({ notes: { log } }: Run, clients: TrialClients, first: Generator) {
+function drawer({ history }: Run, clients: TrialClients, first: Generator) {
   let generator = first;
   let seen = 0;
   return (thread: number): What | null => {
     const context = clients.contextFor(thread);
-    for (const event of log.history.slice(seen)) generator = generator.update(context, event);
-    seen = log.history.length;
+    for (const event of history.slice(seen)) generator = generator.update(context, event);
+    seen = history.length;
     for (let pauses = 0; pauses < pausesMax; pauses++) {
       const step = generator.next(context);
       if (step.kind === 'done') return null;
@@ -82,7 +82,7 @@ export function workloadSource(
   options: WorkloadOptions,
   prng: Random,
 ): WorkloadSource {
-  const { plan, cluster, demands, notes } = run;
+  const { plan, cluster, demands, history } = run;
   const { workload } = run.subject;
   const next = drawer(run, clients, callable(run, loadOf(run, options)));
   const draw = startingBackground(run, clients, prng, next);
@@ -107,7 +107,7 @@ export function workloadSource(
     reads !== undefined &&
     reads.needsFinalReads !== true &&
     options.isLess !== true &&
-    checkers.some((checker) => judge(checker, notes.log.history).valid === false);
+    checkers.some((checker) => judge(checker, history).valid === false);
   const { maintenance } = workload;
   const mayMaintain = maintenance !== undefined && cluster.clients?.methods.has(maintenance.f) !== false;
   return {
@@ -130,7 +130,7 @@ export function workloadSource(
     mayBeHeld: () => true,
     isFull: () =>
       !run.can.checkByKey &&
-      notes.log.history.filter((one) => one.type === 'info' && one.process !== 'nemesis' && !isRead(one)).length >=
+      history.filter((one) => one.type === 'info' && one.process !== 'nemesis' && !isRead(one)).length >=
         unknownUpdatesMax,
     async begin(home) {
       // After an update, caches are cold.

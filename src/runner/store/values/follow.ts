@@ -7,7 +7,7 @@ import type { DamagedValues } from '../../../store/damaged-values.ts';
 import { machinesOf } from '../../../store/plan.ts';
 import type { KeptFiles } from '../../../store/run.ts';
 import type { ValuePath } from '../../../store/value-path.ts';
-import type { Outcome } from '../../execute/execute-plan.ts';
+import type { Outcome } from '../../execute/outcome.ts';
 import { maskerOf } from '../../secrets/project-secrets.ts';
 import type { OpenedRun } from '../open-run.ts';
 import type { Repetition } from '../record-run.ts';

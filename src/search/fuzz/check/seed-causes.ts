@@ -5,7 +5,7 @@ import { factorsOf } from '../../../runner/causes/factors.ts';
 import { needsProbing, withCauses } from '../../../runner/causes/probe.ts';
 import { anomalyOf, isWrongData } from '../../../runner/causes/wrong-data.ts';
 import { checkOf, classOf } from '../../../runner/check/failures.ts';
-import type { Outcome } from '../../../runner/execute/execute-plan.ts';
+import type { Outcome } from '../../../runner/execute/outcome.ts';
 import { subjectOf, type Subject } from '../../../runner/resolve/extensions.ts';
 import { thread } from '../../../sim/thread.ts';
 import { acceptanceOf, acceptedFor, type Acceptance } from '../../../store/acceptance.ts';

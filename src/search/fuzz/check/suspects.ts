@@ -37,9 +37,9 @@ export function suspectList(isAccepted: (failure: string) => boolean) {
       )?.directory;
       if (directory === undefined) {
         directory = `suspects/${suspect.seed}`;
-        const { keepRun } = await import('../../../runner/store/keep-run.ts');
+        const { executeAndStore } = await import('../../../runner/store/execute-and-store.ts');
         const where = { directory: join(campaignDirectory, directory) };
-        const { lost } = await keepRun(plan, await subjectOf(plan), where, silentObserver, { signal });
+        const { lost } = await executeAndStore(plan, await subjectOf(plan), where, silentObserver, { signal });
         if (lost !== undefined) throw lost.problem;
       }
       if (!signal.aborted) firsts.set(suspect.failure, { ...suspect, directory });

@@ -1,10 +1,10 @@
 /** A worker thread of a campaign, which executes one assignment at a time. */
 
 import { parentPort } from 'node:worker_threads';
+import type { Activity } from '../../../runner/check/finished-run.ts';
 import { thread } from '../../../sim/thread.ts';
 import { messageOf } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import type { Activity } from '../../../runner/execute/run-events.ts';
 import { placeOf, type CampaignAsked } from '../../../store/campaign.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { ProposedPlans } from '../../../store/proposed-plan.ts';

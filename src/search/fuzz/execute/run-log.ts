@@ -3,7 +3,7 @@
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { timeOfFailure, classOf } from '../../../runner/check/failures.ts';
-import type { Outcome } from '../../../runner/execute/execute-plan.ts';
+import type { Outcome } from '../../../runner/execute/outcome.ts';
 
 /** Most entries are never formatted. */
 type Entry = readonly [atMs: number, text: () => string, isCall?: boolean];

@@ -1,13 +1,14 @@
 /** The work of a campaign worker: running seeds and shrinking failures. It also works on the main thread. */
 
 import { omitUndefined } from '../../../core/omit-undefined.ts';
+import type { Activity } from '../../../runner/check/finished-run.ts';
+import type { Outcome } from '../../../runner/execute/outcome.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
 import { callCountsOf } from '../../../store/exercised.ts';
 import { figuresIn } from '../../../store/figures.ts';
-import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
 import { checkOf, isOfClass, classOf } from '../../../runner/check/failures.ts';
-import type { Activity, RunHooks } from '../../../runner/execute/run-events.ts';
+import type { RunHooks } from '../../../runner/execute/run-events.ts';
 import { shrinkListed } from '../shrink/shrink-listed.ts';
 import { prefixCheck } from './determinism.ts';
 import { DoesNotFail, type ShrinkProgress, type ShrunkPlan } from '../../shrink/shrinker.ts';

@@ -5,6 +5,7 @@
 
 import type { Valid } from '../../../../checkers/verdict.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
+import type { Outcome } from '../../../runner/execute/outcome.ts';
 import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import {
@@ -32,7 +33,6 @@ import { Situation, type VariationRun } from './situation.ts';
 import { holdsIn, perturbations, randomVariations, varyHolds, type MovedHold } from './variations.ts';
 import { causeIn, isSameFailure } from '../../../core/subclass.ts';
 import { needsProbing, withCauses } from '../../../runner/causes/probe.ts';
-import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 
 export interface CheckFixOptions {
   /** The least number of variations of seed and timing. The default is 200 for a protocol, and 20 for programs. */

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { exitCodes, messageOf, UsageError } from '../../../core/errors.ts';
 import { subjectOf, type Subject } from '../../../runner/resolve/extensions.ts';
-import { keepRun } from '../../../runner/store/keep-run.ts';
+import { executeAndStore } from '../../../runner/store/execute-and-store.ts';
 import { replayPlan, type ReplayOptions } from '../../../runner/replay/replay.ts';
 import type { RunObserver } from '../../../runner/execute/run-events.ts';
 import { sumUp } from '../../../runner/run-test.ts';
@@ -53,7 +53,9 @@ export async function replayFix(
   const fix: FixCheck = checked.valid === true && !checked.isMeasured ? { ...checked, valid: 'unknown' } : checked;
   const store = resolve(options.storeDirectory ?? defaults.storeDirectory);
   const all =
-    fix.failing === null ? runs : [...runs, await keepRun(fix.failing, subject, { store }, observer, { signal })];
+    fix.failing === null
+      ? runs
+      : [...runs, await executeAndStore(fix.failing, subject, { store }, observer, { signal })];
   const result = { ...replayed, ...sumUp(all, all.length, signal.aborted), fix };
   const isUnproven = result.exitCode === exitCodes.valid && fix.valid !== true;
   return isUnproven ? { ...result, valid: 'unknown', exitCode: exitCodes.unknown } : result;

@@ -7,7 +7,7 @@ import type { AnyTrouble, FaultRecord, Troubles } from '../../../../nemesis/targ
 import { commandsOfRun, type TestSuite } from '../../../../systems/test-suite.ts';
 import { random, type Random } from '../../../core/random.ts';
 import { pairs } from '../../../history/pairs.ts';
-import type { Outcome } from '../../../runner/execute/execute-plan.ts';
+import type { Outcome } from '../../../runner/execute/outcome.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { isListed, momentsOf, moved, withCourse, withPauses, type ListedPlan } from '../../shrink/edits.ts';
 

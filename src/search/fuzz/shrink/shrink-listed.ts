@@ -4,9 +4,10 @@ import { threadCpuUsage } from 'node:process';
 import { survivesTraitors } from '../../../../nemesis/selection/shares.ts';
 import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
+import type { Outcome } from '../../../runner/execute/outcome.ts';
+import { timeoutsOfPlan } from '../../../runner/plan/timeouts.ts';
 import { abilitiesOfPlan, abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 import { harmsOneNode } from '../../../runner/check/bad-disk.ts';
-import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { checkOf, kindOfClass, leadingWith, isOfClass } from '../../../runner/check/failures.ts';
 import { ReferenceInstance } from '../../../runner/check/races/instance.ts';
@@ -32,9 +33,8 @@ import { withNamedHolds } from './name-holds.ts';
 import { simulate, type SimulateOptions } from '../execute/simulate.ts';
 import { keepsCause, removeOtherFactors } from './keep-cause.ts';
 import { traitorsOf } from '../../../runner/plan/planned-faults.ts';
-import { timeoutsOf } from '../../../runner/plan/timeouts.ts';
 import { crashKind, crashOf } from '../../../runner/check/crash-classes.ts';
-import { rulesOf, withoutFinalState } from '../../../runner/plan/rules.ts';
+import { withoutFinalState } from '../../../runner/plan/rules.ts';
 import { needsFinalState } from '../../../runner/check/final-state.ts';
 import type { Verdict } from '../../../../checkers/verdict.ts';
 
@@ -135,7 +135,7 @@ const isDisagreement = (failure: string): boolean => checkOf(failure) === 'repli
 function finalWaitMs(plan: RunPlan, { system }: Subject, failure: string): number | null {
   if (!abilitiesOfSystem(system).runPrograms) return null;
   if (isStall(failure)) return plan.progress?.settleMs ?? null;
-  const { replicasMs, grace } = timeoutsOf(system, rulesOf(plan).checks.includes('extended-defaults'));
+  const { replicasMs, grace } = timeoutsOfPlan(plan, system);
   return isDisagreement(failure) ? grace.settling * replicasMs : null;
 }
 

@@ -5,7 +5,7 @@
  */
 
 import type { History } from '../../../history/operation.ts';
-import type { Outcome } from '../../../runner/execute/execute-plan.ts';
+import type { Outcome } from '../../../runner/execute/outcome.ts';
 import { withCourse, type ListedPlan } from '../../shrink/edits.ts';
 import type { OperationRecord } from '../../../store/plan.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';

@@ -2,7 +2,7 @@
 
 import { messageOf } from '../../../core/errors.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
-import { keepRun, type RunSummary } from '../../../runner/store/keep-run.ts';
+import { executeAndStore, type RunSummary } from '../../../runner/store/execute-and-store.ts';
 import { silentObserver } from '../../../runner/execute/run-events.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 
@@ -21,7 +21,10 @@ export async function keepSmallest(plan: RunPlan, directory: string, followsValu
     broke,
     valid,
     failures = [],
-  } = await keepRun(plan, await subjectOf(plan), { directory }, silentObserver, { confirms: true, followsValues });
+  } = await executeAndStore(plan, await subjectOf(plan), { directory }, silentObserver, {
+    confirms: true,
+    followsValues,
+  });
   const what = plan.course.kind === 'drawn' ? 'its first seed' : 'its minimal schedule';
   const problem =
     broke !== null

@@ -193,8 +193,8 @@ it.each([
   service.until(2);
   service.nemesis('heal', {});
   service.until(8, () => true);
-  const notes = { service, replication: { groups: [] }, watched: { crashes: [{ atMs }] } };
-  const run = { plan: {}, notes, time: { nowMs: service.nowMs }, ending: { atMs: () => Infinity } };
+  const watchers = { service, replication: { groups: [] }, failures: { crashes: [{ atMs }] } };
+  const run = { plan: {}, watchers, time: { nowMs: service.nowMs }, abort: { atMs: () => Infinity } };
   const verdict = progressVerdict(run as never);
   expect(verdict?.isChecked === false ? undefined : verdict?.valid).toBe(valid);
 });

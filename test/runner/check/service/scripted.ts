@@ -36,6 +36,8 @@ export function scripted({ fields = {}, workload = {}, plan = {}, without = [] }
     subject: { system, workload: { ...register, ...workload }, faults: [] },
     cluster: { faults: {} },
     rules: { checks },
+    asksNodes: checks.includes('asks-nodes'),
+    requiresService: checks.includes('service'),
     timeouts: timeoutsOf(system, checks.includes('extended-defaults')),
     can: { runPrograms: true, observeService: true },
     faults: { target },
@@ -51,11 +53,11 @@ export function scripted({ fields = {}, workload = {}, plan = {}, without = [] }
   const record = (event: object): void => {
     const operation = { index: index++, time: nowMs * 1e6, value: null, ...event } as never;
     view.onOperation(operation);
-    service.onOperation(operation);
+    service.onOperation?.(operation);
   };
   const event = (node: string, kind: string, name = kind, detail?: unknown): void => {
     view.onNodeEvent({ node, kind, name, detail });
-    service.onNodeEvent({ node, kind, name, detail, at: nowMs } as never, nowMs);
+    service.onNodeEvent?.({ node, kind, name, detail, at: nowMs } as never, nowMs);
   };
   const nemesis = (f: string, value: object): void => {
     record({ process: 'nemesis', type: 'invoke', f });

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { silentObserver } from '../../../../src/runner/execute/run-events.ts';
 import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
-import { keepRun } from '../../../../src/runner/store/keep-run.ts';
+import { executeAndStore } from '../../../../src/runner/store/execute-and-store.ts';
 import { runCampaign } from '../../../../src/search/fuzz/campaign.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import { checkFix } from '../../../../src/search/fuzz/fixes/check-fix.ts';
@@ -137,7 +137,7 @@ describe('an entry of accept with a cause', () => {
     };
     const subject = await subjectOf(plan);
     const test = (bugs: string) =>
-      keepRun(withBugs(plan, bugs), subject, { directory: newFolder() }, silentObserver, { accept });
+      executeAndStore(withBugs(plan, bugs), subject, { directory: newFolder() }, silentObserver, { accept });
     expect(await test('rare-syncs')).toMatchObject({ valid: true, failures: [{ failure, accepted: 'known' }] });
     expect(await test('local-reads')).toMatchObject({ valid: false });
     expect(await test('rare-syncs,local-reads')).toMatchObject({ valid: false });

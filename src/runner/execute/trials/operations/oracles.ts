@@ -53,7 +53,12 @@ const roundsMax = 6;
 const sharedCallsMax = 160;
 
 /** The definition's class and statements judge each trial at once. */
-export function modelOracle({ run: { plan, demands, notes }, promises, trial, finalReads }: OracleParts): Oracle {
+export function modelOracle({
+  run: { plan, demands, history, watchers },
+  promises,
+  trial,
+  finalReads,
+}: OracleParts): Oracle {
   const { operations, each, inTheEnd, holds } = promises;
   /** The trial's object is not used again, so its guarantees about the end can be checked at once. */
   const settles = each !== undefined && (inTheEnd !== undefined || holds === 'in the end');
@@ -61,8 +66,8 @@ export function modelOracle({ run: { plan, demands, notes }, promises, trial, fi
   const isCheckDue = checkSchedule();
   const key = (): string => (each === undefined ? 'all' : `${each}${trial.number()}`);
   const isInvalid = (from: number): boolean => {
-    const history = each === undefined ? notes.log.history : since(notes.log.history, from);
-    return demands.checkers.some((checker) => judge(checker, history).valid === false);
+    const calls = each === undefined ? history : since(history, from);
+    return demands.checkers.some((checker) => judge(checker, calls).valid === false);
   };
   const unread = (keys: readonly string[]) => keys.filter((one) => !settled.has(one));
   return {
@@ -96,7 +101,7 @@ export function modelOracle({ run: { plan, demands, notes }, promises, trial, fi
       if ((each === undefined && !isCheckDue()) || !isInvalid(from)) return false;
       if (!settles) return true;
       // Only a trial that looks wrong gets all the time that background work may need. The run may end with it.
-      await finalReads([...unread([...notes.watched.keys]), key()]);
+      await finalReads([...unread([...watchers.keys.used]), key()]);
       return isInvalid(from);
     },
   };
@@ -114,7 +119,7 @@ export function sequentialOracle({ run, promises, clients, trial, corpus, finalR
   const readData = async (): Promise<void> => {
     if (!hasTables || lastReadKey === key()) return;
     lastReadKey = key();
-    const startMs = run.notes.trials.startsMs.at(-1) ?? 0;
+    const startMs = run.played.trialStartsMs.at(-1) ?? 0;
     const recent: readonly AnyTrouble[] = run.faults.listed().faults.filter(({ atMs }) => atMs >= startMs);
     if (recent.every(({ kind }) => kind === 'hold' || kind === 'stall'))
       await clients.call(clients.threadAt(0) ?? 0, { f: dataName, key: key(), value: null });

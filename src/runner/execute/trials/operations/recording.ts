@@ -31,7 +31,7 @@ export function recordingSetUp({ run, promises: { operations }, oracle, trial, c
       if (isExpectedRefusal(operation) && !past.hasResult)
         corpus.addRefusal(trial.succeeded(), past, operation.recorded.status);
       if (!differs(call)) return true;
-      run.ending.end();
+      run.abort.request();
       return false;
     },
     /** Called before each trial. Returns an update whose limit is to be sought now. */

@@ -24,7 +24,7 @@ export type TrialCalls = ReturnType<typeof trialCalls>;
 
 const latestResultOdds = 0.85;
 
-export function trialCalls({ plan, notes: { log } }: Run, promises: AnyPromises, prng: Random) {
+export function trialCalls({ plan, history }: Run, promises: AnyPromises, prng: Random) {
   const invocations = new Map<Operation['process'], Operation>();
   let results: PastCall[] = [];
   let scanned = 0;
@@ -39,13 +39,13 @@ export function trialCalls({ plan, notes: { log } }: Run, promises: AnyPromises,
   };
   /** The calls that have a result, the oldest first. Final reads have no number to refer to. */
   const succeeded = (): readonly PastCall[] => {
-    for (const operation of log.history.slice(scanned)) {
+    for (const operation of history.slice(scanned)) {
       if (operation.type === 'invoke') invocations.set(operation.process, operation);
       const invocation = operation.type === 'ok' && invocations.get(operation.process);
       const call = invocation ? parse({ invocation, completion: operation }) : null;
       if (call?.hasResult === true && call.n > 0) results.push(call);
     }
-    scanned = log.history.length;
+    scanned = history.length;
     return results;
   };
   const resultsOf = (f: string): readonly PastCall[] => succeeded().filter((call) => call.f === f);
@@ -56,7 +56,7 @@ export function trialCalls({ plan, notes: { log } }: Run, promises: AnyPromises,
     next(): void {
       trials++;
       results = [];
-      scanned = log.history.length;
+      scanned = history.length;
     },
     canBind: (args: readonly Json[]): boolean => args.flatMap(namedIn).every((f) => resultsOf(f).length > 0),
     /** An operation for each reference that has no result of its own yet. */

@@ -1,0 +1,78 @@
+/** Assembles a run without starting anything. */
+
+import { notChecked } from '../../../checkers/verdict.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { RunPlan } from '../../store/plan.ts';
+import type { RunEnd } from '../check/finished-run.ts';
+import type { RunSetup } from '../check/run-setup.ts';
+import { scenariosOf } from '../plan/read-scenarios.ts';
+import { serviceRulesOf, rulesOf } from '../plan/rules.ts';
+import { runKindOf } from '../plan/run-kind.ts';
+import { timeoutsOfPlan } from '../plan/timeouts.ts';
+import { abilitiesOfPlan } from '../resolve/abilities.ts';
+import { demandsOf } from '../resolve/demands.ts';
+import type { Subject } from '../resolve/extensions.ts';
+import { createAbort } from './abort.ts';
+import { CutoffState } from './cutoff.ts';
+import { recorder as createRecorder } from './recorder.ts';
+import type { RunHooks, RunEvent } from './run-events.ts';
+import { runFaults } from './run-faults.ts';
+import type { Run } from './run.ts';
+import { stopwatch } from './stopwatch.ts';
+import { WatcherFeed } from './watchers/feed.ts';
+import { watcherList, namedWatchers } from './watchers/list.ts';
+
+const defaultBudgetMs = 20_000;
+
+export function createRun(plan: RunPlan, subject: Subject, cluster: Cluster, hooks: RunHooks): Run {
+  const time = stopwatch(cluster.clock);
+  const can = abilitiesOfPlan(plan, subject);
+  const setup: RunSetup = {
+    plan,
+    subject,
+    cluster,
+    kind: runKindOf(plan),
+    can,
+    rules: rulesOf(plan),
+    ...serviceRulesOf(plan),
+    timeouts: timeoutsOfPlan(plan, subject.system),
+    demands: demandsOf(plan, subject, hooks.checkBudgetMs ?? defaultBudgetMs, cluster.tests),
+    scenarios: scenariosOf(plan, can),
+    time,
+  };
+  const feed = new WatcherFeed(setup);
+  const recorder = createRecorder((operation) => feed.onOperation(operation));
+  const emit = (event: RunEvent): void => hooks.observer?.onEvent(event);
+  const parts: Omit<Run, 'watchers'> = {
+    ...setup,
+    time,
+    history: recorder.history,
+    statements: recorder.statements,
+    recorder,
+    faults: runFaults(setup, (event) => feed.onNodeEvent(event)),
+    feed,
+    played: { possible: [], scenarios: [], steps: [], trialStartsMs: [], sites: null },
+    end: beforeEnd(),
+    abort: createAbort(hooks.signal, () => cluster.clock.now() - time.startMs()),
+    cutoff: new CutoffState(),
+    hooks,
+    emit,
+    say: (text) => emit({ kind: 'message', level: 'info', text }),
+  };
+  const run = { ...parts, watchers: namedWatchers(parts) };
+  feed.connect(watcherList(run));
+  return run;
+}
+
+const beforeEnd = (): RunEnd => ({
+  isComplete: false,
+  finalPhaseIndex: null,
+  finalPhaseMs: null,
+  replicas: notChecked('the run ended before the replicas were compared'),
+  comparedAtMs: null,
+  restart: { nodes: [], obstacle: 'the run ended before it' },
+  stopped: [],
+  violationMs: null,
+  rate: null,
+  hash: null,
+});

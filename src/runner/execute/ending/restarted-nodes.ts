@@ -1,0 +1,152 @@
+/**
+ * A node that was restarted has to become ready. One that stays alive without serving, as a JVM does whose main thread has died,
+ * counts as crashed and ends the run: further faults would only take the majority down, and get the blame.
+ */
+
+import { breaksDisk } from '../../../../nemesis/target/troubles.ts';
+import type { NodeId } from '../../../../systems/protocol.ts';
+import { definitionAt } from '../../../../systems/roles.ts';
+import { untilNodesAreBack } from '../../../cluster/nodes-back.ts';
+import { startTimeout } from '../../../cluster/timeouts.ts';
+import { describeFailure } from '../../../core/crash-output.ts';
+import { describeException } from '../../../core/logged-exceptions.ts';
+import { neverReady } from '../../check/limit-advice.ts';
+import type { Run } from '../run.ts';
+
+const pollMs = 250;
+/** The least time for a restart that has had an uncaught exception, or has changed the version. */
+const suspectStartMs = 30_000;
+
+/** A node need not start on a disk that has failed, nor without its peers. */
+function mustStart({ cluster, faults, watchers, abort }: Run, node: NodeId): boolean {
+  const isHarmed = faults.target.records().some((one) => breaksDisk(one) && one.node === node);
+  const areAllUp = cluster.nodes.every((one) => cluster.faults.isUp?.(one) !== false);
+  return (
+    !isHarmed &&
+    areAllUp &&
+    !watchers.activeFaults.any() &&
+    cluster.faults.areAllMembers?.() !== false &&
+    !abort.signal.aborted
+  );
+}
+
+export const isReady = ({ cluster }: Run, node: NodeId): Promise<boolean> =>
+  Promise.resolve(cluster.callDefinition?.('ready', node)).then(
+    () => true,
+    () => false,
+  );
+
+/** Resolves to false if the node has not come back in time. */
+async function untilBack(
+  run: Run,
+  node: NodeId,
+  isBack: (isLast: boolean) => Promise<boolean>,
+  leastMs?: number,
+): Promise<boolean> {
+  const { cluster, watchers, timeouts, time } = run;
+  const limitMs = Math.max(watchers.service.restarts.limitMs(leastMs), timeouts.failoverMs);
+  const hasExpired = startTimeout(cluster.clock, limitMs + watchers.service.timeline.backoffMs(time.nowMs()));
+  while (mustStart(run, node)) {
+    const isLast = hasExpired();
+    if (await isBack(isLast)) break;
+    if (isLast) return false;
+    await cluster.clock.sleep(pollMs);
+  }
+  return true;
+}
+
+function failRestart(
+  { watchers, end, abort, cluster }: Run,
+  node: NodeId,
+  after: string,
+  atMs: number,
+  waitedFromMs: number,
+): void {
+  const exception = watchers.exceptions.sinceStart(node);
+  const output = exception?.isUncaught
+    ? { last: [], uncaught: describeException(exception) }
+    : cluster.outputOf?.(node);
+  const program = { problem: `${neverReady} after ${after}`, output: output ?? { last: [] } };
+  watchers.failures.addCrash({
+    node,
+    atMs: exception?.isUncaught ? exception.atMs : atMs,
+    message: describeFailure(program),
+    program,
+  });
+  end.violationMs = waitedFromMs;
+  abort.request();
+}
+
+function owesReadiness(
+  { requiresService, subject: { system }, can, watchers, cluster, time }: Run,
+  node: NodeId,
+  sinceMs: number,
+): boolean {
+  const { table, timeline, restarts, majority, progress } = watchers.service;
+  // Nodes may rightly not be ready in an outage of the whole cluster, which is a failure already.
+  if (majority?.hasStalled() === true || progress?.failure(time.nowMs())) return false;
+  // A function `ready` may accept only the role that its node had at first.
+  const hasOtherRole =
+    'ready' in definitionAt(system, node) &&
+    !restarts.withStatus.has(node) &&
+    cluster.listens?.(node) !== false &&
+    table.nodes.get(node)?.hasServedSince(sinceMs) === true;
+  const isDemanded = requiresService && can.observeService && system.everyNodeRecovers !== false;
+  return (
+    isDemanded &&
+    !hasOtherRole &&
+    timeline.nodes.includes(node) &&
+    timeline.lastingKind() === undefined &&
+    watchers.failures.crashes.length === 0
+  );
+}
+
+/**
+ * Waits for the nodes that have been silent for `silentMs` since their restart, have had an uncaught exception, or have changed
+ * their version. Resolves to whether all are back.
+ */
+export async function checkFailedRestarts(run: Run, silentMs = 0, isFinal = run.end.isComplete): Promise<boolean> {
+  const { cluster, watchers, time } = run;
+  const { silentSinceMs, withStatus, versions } = watchers.service.restarts;
+  const hasDied = (node: NodeId): boolean => watchers.exceptions.sinceStart(node)?.isUncaught === true;
+  const fromMs = time.nowMs();
+  const wasUnready = new Set<NodeId>();
+  const responds = async (node: NodeId, isLast: boolean): Promise<boolean> => {
+    if (!silentSinceMs.has(node)) return true;
+    // A replay would lack the request, so a simulation makes it only for the verdict, or after its last operation.
+    const mayAsk = isLast || (isFinal && !hasDied(node)) || (cluster.listens === undefined && !withStatus.has(node));
+    if (!mayAsk) return !withStatus.has(node) && cluster.listens?.(node) === true;
+    if (!(await isReady(run, node))) wasUnready.add(node);
+    // A node that is ready at the first request may have been so for long.
+    else if (wasUnready.has(node)) watchers.service.restarts.onReady(node, cluster.clock.now() - time.startMs());
+    else silentSinceMs.delete(node);
+    return !silentSinceMs.has(node);
+  };
+  for (const node of [...silentSinceMs.keys()].filter(hasDied))
+    if (!(await untilBack(run, node, (isLast) => responds(node, isLast), suspectStartMs)))
+      failRestart(run, node, 'a restart', fromMs, fromMs);
+  for (const [node, { to, atMs }] of versions) {
+    // The cluster polls such a node itself.
+    const isBack = async () =>
+      (await cluster.faults.versions?.serving(node)) !== null || cluster.faults.versions?.of(node) !== to;
+    if (!(await untilBack(run, node, isBack, suspectStartMs)))
+      failRestart(run, node, to === 'new' ? 'its upgrade' : 'its rollback', atMs, fromMs);
+  }
+  for (const [node, atMs] of silentSinceMs) {
+    const isOwed = (): boolean => owesReadiness(run, node, atMs);
+    // No scenario begins without a node that had a status, even if that is no violation.
+    const isBack = async (isLast: boolean) =>
+      !(isOwed() || (silentMs > 0 && withStatus.has(node))) || responds(node, isLast);
+    if ((silentMs > 0 && fromMs - atMs <= silentMs) || (await untilBack(run, node, isBack))) continue;
+    if (isOwed()) failRestart(run, node, 'a restart', atMs, fromMs);
+    return false;
+  }
+  return !run.abort.signal.aborted;
+}
+
+/** Whether another scenario may begin. */
+export async function areNodesBack(run: Run): Promise<boolean> {
+  if (!(await checkFailedRestarts(run, run.timeouts.failoverMs))) return false;
+  await untilNodesAreBack(run.cluster, run.timeouts.failoverMs, run.abort.signal);
+  return !run.abort.signal.aborted;
+}

@@ -1,0 +1,59 @@
+/** The watchers of a run. Each event reaches them in the order of this file, so a watcher may read those above it. */
+
+import { exceptionWatch } from '../../check/logged-exceptions.ts';
+import { failureWatch } from '../../check/node-failures.ts';
+import { pairsWatch } from '../../check/replication/pairs.ts';
+import { replicationWatch } from '../../check/replication/watch.ts';
+import { serviceWatch } from '../../check/service/watch.ts';
+import type { Watcher } from '../../check/watcher.ts';
+import type { Run, Watchers } from '../run.ts';
+import { clientMistakeWatch, lostClusterWatch, invariantAbort, nodeFailureAbort, lastCallWatch } from './aborts.ts';
+import { activeFaultsWatch } from './active-faults.ts';
+import { healingWatch, hookCaller } from './callbacks.ts';
+import { heldSitesWatch } from './held-sites.ts';
+import { highRateWatch } from './high-rate.ts';
+import { keyWatch } from './keys.ts';
+import { lastLinesWatch } from './last-lines.ts';
+import { cutoffWatch } from './limits.ts';
+import { liveCheck } from './live-check.ts';
+import { probeWatch } from './probes.ts';
+import { progressLine } from './progress-line.ts';
+import { violationWatch } from './violations.ts';
+
+/** The watchers whose results other code reads. They only observe. */
+export function namedWatchers(run: Omit<Run, 'watchers'>): Watchers {
+  const failures = failureWatch(run.cluster);
+  const replication = replicationWatch(run);
+  const service = serviceWatch(run, replication, () => failures.crashes.length > 0);
+  const activeFaults = activeFaultsWatch(run.emit);
+  return {
+    probes: probeWatch(run),
+    lastLines: lastLinesWatch(run, service),
+    failures,
+    exceptions: exceptionWatch(run),
+    replication,
+    pairs: run.hooks.countsPairs === true ? pairsWatch(run, replication.tiers) : null,
+    keys: keyWatch(),
+    activeFaults,
+    progressLine: progressLine(run, activeFaults),
+    service,
+    live: liveCheck(run),
+  };
+}
+
+/** All watchers. A row is null where its watcher does not apply to the run. */
+export const watcherList = (run: Run): readonly (Watcher | null)[] => [
+  ...(Object.values(run.watchers) as (Watcher | null)[]),
+  run.faults.commands,
+  heldSitesWatch(run),
+  lastCallWatch(run),
+  hookCaller(run),
+  healingWatch(run),
+  nodeFailureAbort(run),
+  invariantAbort(run),
+  violationWatch(run),
+  highRateWatch(run),
+  cutoffWatch(run),
+  lostClusterWatch(run),
+  clientMistakeWatch(run),
+];

@@ -1,0 +1,35 @@
+/** Looks for violations while the clients run: reports those of a test at once, and aborts a run that need not go on. */
+
+import { hasFatalHistory } from '../../check/early-end.ts';
+import { observedViolations } from '../../check/observed.ts';
+import type { Watcher } from '../../check/watcher.ts';
+import type { Run } from '../run.ts';
+import { delayedAbort } from './aborts.ts';
+
+/** These have rules of their own, which apply at their events. */
+const ofNodeEvents = ['crashes', 'invariants'];
+
+export function violationWatch(run: Run): Watcher | null {
+  const { rules, time, history, abort } = run;
+  const { live } = run.watchers;
+  if (live === null) return null;
+  const isHistoryInvalid = (): boolean => live.look(time.nowMs() / 1000);
+  // The full checkers give the verdict. If they disagreed, a run that was cut short would pass.
+  if (!rules.checksIncrementally) return delayedAbort(run, isHistoryInvalid, () => hasFatalHistory(run, history));
+  return {
+    poll() {
+      const hasOtherViolation = recordViolations(run).some((check) => !ofNodeEvents.includes(check));
+      if ((isHistoryInvalid() || hasOtherViolation) && rules.onViolation === 'stop') abort.request();
+    },
+    stop: () => void recordViolations(run),
+  };
+}
+
+/** Has the new violations of a test stored. Returns the checks that have failed so far, apart from the checkers of its history. */
+export function recordViolations(run: Run): readonly string[] {
+  const { rules, watchers, time } = run;
+  if (watchers.live === null || !rules.checksIncrementally) return [];
+  const violations = observedViolations(run);
+  watchers.live.observe(violations, time.nowMs() / 1000);
+  return Object.keys(violations);
+}

@@ -1,0 +1,78 @@
+import { expect, expectTypeOf, it } from 'vitest';
+import type { System as ExportedSystem } from '../../../src/public/system.ts';
+import { systems } from '../../../src/public/systems.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { traceRecords } from '../../../src/runner/store/trace-record.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import type { RunPlan } from '../../../src/store/plan.ts';
+import type { TraceRecord } from '../../../src/store/run.ts';
+import { normalize } from '../../../systems/definition.ts';
+import { system as paxos } from '../../../systems/agreement/paxos/system.ts';
+import { invariant, type System, type ViolationReport } from '../../../systems/protocol.ts';
+
+/** A plan of steps, as the model checker writes them. */
+const plan: RunPlan = {
+  format: 'clew-schedule',
+  version: 2,
+  clew: '0.2.0',
+  system: 'paxos',
+  mutant: null,
+  workload: 'decision',
+  nodes: ['n1', 'n2', 'n3'],
+  concurrency: 1,
+  seed: 1,
+  settings: {},
+  simulator: {},
+  progress: null,
+  course: {
+    kind: 'steps',
+    steps: [{ node: 'n1', what: 'request', client: 'c1', request: { f: 'propose', key: 'k', value: 1 } }],
+  },
+};
+
+type Violation = ViolationReport | string;
+const correct = paxos as System;
+
+const withInvariant = (violation: Violation): System => ({
+  ...correct,
+  invariants: [{ name: 'never', promise: 'nothing happens', watch: () => ({ onEvent: () => violation }) }],
+});
+
+const withAssertion = (violation: Violation): System => ({
+  ...correct,
+  create: (env) => Object.assign(correct.create(env), { onRequest: () => invariant(false, () => violation) }),
+});
+
+async function outcomeOf(system: System) {
+  const trace: TraceRecord[] = [];
+  const recordsOf = traceRecords(system, () => null);
+  const subject = { ...(await subjectOf(plan)), system: normalize(system) };
+  const { failures, verdicts } = await simulate(plan, subject, {
+    onEvent: (event, atMs) => void trace.push(...recordsOf(event, atMs)),
+  });
+  return { failures, verdicts, trace };
+}
+
+it.each([
+  ['invariants', 'broken', withInvariant],
+  ['crashes', 'crashes', withAssertion],
+])('a subject reaches the trace and the verdict of %s, and changes no failure', async (check, list, systemWith) => {
+  const [reason, subject] = ['it is wrong', { slots: [7], keys: ['k'] }];
+  const { failures, verdicts, trace } = await outcomeOf(systemWith({ reason, ...subject }));
+  expect(verdicts[check]).toMatchObject({ valid: false, [list]: [{ subject }] });
+  expect(trace.flatMap((record) => record.subject ?? [])).toEqual([subject]);
+  expect(failures).toEqual((await outcomeOf(systemWith(reason))).failures);
+});
+
+it('the invariants of the exported systems return sentences, as in earlier releases', () => {
+  const raft: ExportedSystem | undefined = systems.find(({ name }) => name === 'locks')?.under?.({ order: 'raft' });
+  const watch = raft?.invariants
+    ?.find(({ name }) => name === 'election-safety')
+    ?.watch({
+      nodes: plan.nodes,
+      node: () => ({ role: 'leader', term: 1 }),
+      disk: () => ({ values: new Map(), logs: new Map() }),
+    });
+  expect(['n1', 'n2'].map((node) => watch?.onEvent?.(node))).toEqual([null, 'two leaders in term 1: n1 and n2']);
+  expectTypeOf(watch?.onEvent?.('n1')).toEqualTypeOf<string | null | undefined>();
+});
