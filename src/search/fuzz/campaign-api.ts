@@ -8,6 +8,7 @@ import type { ShrinkProgress } from '../shrink/shrinker.ts';
 import type { LearningStrategy } from './plan/strategy.ts';
 
 export interface CampaignOptions {
+  /** The options that decide which runs are made, and that `campaign.json` stores: the system, the seeds, the faults. */
   readonly asked: CampaignAsked;
   /** Results already in this directory, from an earlier session or merged campaigns, count as results of this one. */
   readonly directory: string;
@@ -68,8 +69,11 @@ export type CampaignProgress =
   /** The failure has no minimal schedule, or one that may not fail again. */
   | { readonly kind: 'problem'; readonly failure: string; readonly why: string };
 
+export type OnProgress = (progress: CampaignProgress) => void;
+
 /** The results of shrinking, by failure class. */
 export interface Shrunk {
+  /** The size and folder of the smallest run that is stored. */
   readonly smallest: Map<string, Smallest>;
   /** Why a class has no minimal schedule, or why that may not fail again. */
   readonly problems: Map<string, string>;

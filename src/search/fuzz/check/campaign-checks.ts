@@ -9,7 +9,7 @@ import { omittedFaults } from '../../../runner/resolve/fault-selection.ts';
 import { simulatedCapabilities } from '../../../sim/capabilities.ts';
 import type { CampaignAsked, Unreached } from '../../../store/campaign.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
-import type { CampaignProgress } from '../campaign-api.ts';
+import type { OnProgress } from '../campaign-api.ts';
 import { drawSetup, withMostNodes, type Setup } from '../plan/draw-setup.ts';
 import { swarmOptionsOf } from '../plan/strategy.ts';
 import { expectedWorkloads } from './workload-checks.ts';
@@ -55,10 +55,7 @@ export const optionalFaults = async (asked: CampaignAsked): Promise<readonly Unr
   untriedDiskFaults(drawSetup(await swarmOptionsOf(asked), asked.firstSeed));
 
 /** Reports each warning, and each check that did not run, with the first run that has it. */
-export function firstWarnings(
-  asked: CampaignAsked,
-  onProgress: (progress: CampaignProgress) => void,
-): (result: SeedResult) => void {
+export function firstWarnings(asked: CampaignAsked, onProgress: OnProgress): (result: SeedResult) => void {
   const seen = new Set<string>();
   return ({ seed, failures, warnings = {}, checks }) => {
     const warn = (id: string, text: string): void => {

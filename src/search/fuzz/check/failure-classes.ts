@@ -28,7 +28,36 @@ export const byClarity = (a: FailedRun, b: FailedRun): number =>
   Number(a.probes === undefined) - Number(b.probes === undefined) ||
   (a.probes === undefined ? 0 : (a.traits?.length ?? 0) - (b.traits?.length ?? 0));
 
-export function failureClasses(accept: readonly Acceptance[]) {
+export interface ClassCount {
+  /** The name of the class. */
+  readonly failure: string;
+  /** How many runs it has. */
+  readonly count: number;
+}
+
+export interface FailureClasses {
+  /** Adds a run to the class of each of its failures. */
+  add(result: SeedResult): void;
+  /** Undoes `add`. */
+  remove(result: SeedResult): void;
+  /** All classes: the worst and then the most frequent first, and accepted ones last. */
+  counts(): readonly ClassCount[];
+  /** Whether `accept` lists this failure, or each run of the class with this name. */
+  isAccepted(failure: string | FailureNames): boolean;
+  /** The present and earlier names of each failure of each run. */
+  names(): readonly FailureNames[];
+  /** The runs that have a failure of this class. */
+  failed(failure: string): readonly FailedRun[];
+  /** The entry of a class in the campaign's record, without the results of shrinking. */
+  classOf(counted: ClassCount): Omit<FailureClass, 'smallest' | 'problem'>;
+  /** The classes to shrink, in order. With `onlyFirst`, those that are the first failure of some run. */
+  toShrink(onlyFirst: boolean): readonly string[];
+}
+
+/** Classes are listed in these groups, in this order. */
+const groups = { ordinary: 0, withoutCause: 1, consequence: 2, accepted: 3 };
+
+export function failureClasses(accept: readonly Acceptance[]): FailureClasses {
   const classes = new Map<string, Member[]>();
   /** For each class, in how many runs it is the first failure that is not accepted. */
   const leads = new Map<string, number>();
@@ -54,16 +83,14 @@ export function failureClasses(accept: readonly Acceptance[]) {
   const isRepresented = (failure: string): boolean =>
     causesOf(failure).some((other) => leadsOf(other) > 0) &&
     failed(failure).every(({ probes }) => probes === undefined);
-  /** For each class of failure how many runs it has; the worst and then the most frequent first, and accepted ones last. */
-  const counts = () =>
+  const groupOf = (failure: string): number => {
+    if (isAccepted(failure)) return groups.accepted;
+    if (follows(failure) !== undefined) return groups.consequence;
+    return causesOf(failure).length > 0 ? groups.withoutCause : groups.ordinary;
+  };
+  const counts = (): readonly ClassCount[] =>
     [...classes]
-      .map(([failure, runs]) => ({
-        failure,
-        count: runs.length,
-        group: [true, causesOf(failure).length > 0, follows(failure) !== undefined, isAccepted(failure)].lastIndexOf(
-          true,
-        ),
-      }))
+      .map(([failure, runs]) => ({ failure, count: runs.length, group: groupOf(failure) }))
       .sort(
         (a, b) =>
           a.group - b.group ||
@@ -77,10 +104,9 @@ export function failureClasses(accept: readonly Acceptance[]) {
   return {
     counts,
     isAccepted,
-    names: (): readonly FailureNames[] => [...classes.values()].flat(),
-    /** The runs that have a failure of this class. */
-    failed: (failure: string): readonly FailedRun[] => failed(failure),
-    classOf({ failure, count }: ReturnType<typeof counts>[number]): Omit<FailureClass, 'smallest' | 'problem'> {
+    names: () => [...classes.values()].flat(),
+    failed,
+    classOf({ failure, count }) {
       const example = exampleOf(failure);
       const { seed, reason, syncScope, isWrongData, earlierName } = example;
       const offsets = failed(failure).flatMap((run) => run.clockOffset ?? []);
@@ -96,15 +122,14 @@ export function failureClasses(accept: readonly Acceptance[]) {
         ...(causesOf(failure).length > 0 && { isRemainder: true }),
       };
     },
-    /** The classes to shrink, in order. With `onlyFirst`, those that are the first failure of some run. */
-    toShrink: (onlyFirst: boolean): readonly string[] =>
+    toShrink: (onlyFirst) =>
       counts()
         .map(({ failure }) => failure)
         .filter((failure) =>
           onlyFirst ? leadsOf(failure) > 0 : !isAccepted(failure) && follows(failure) === undefined,
         )
         .filter((failure) => !isRepresented(failure)),
-    add(result: SeedResult): void {
+    add(result) {
       const { seed, operations, plan, syncScope, probes, traits } = result;
       const first = firstIn(result);
       for (const { failure } of first) leads.set(failure, leadsOf(failure) + 1);
@@ -123,7 +148,7 @@ export function failureClasses(accept: readonly Acceptance[]) {
         });
       }
     },
-    remove(result: SeedResult): void {
+    remove(result) {
       for (const { failure } of firstIn(result)) leads.set(failure, leadsOf(failure) - 1);
       for (const { failure } of result.failures) {
         const others = failed(failure).filter(({ seed }) => seed !== result.seed);

@@ -5,12 +5,12 @@ import { causeIn } from '../../../core/subclass.ts';
 import { loadSimulated } from '../../../runner/resolve/extensions.ts';
 import { acceptedFor, dependsOnCause } from '../../../store/acceptance.ts';
 import { addSeedResults, sortSeedResults, type SeedResult } from '../../../store/seed-results.ts';
-import type { StoreOptions } from '../shrink/minimal-runs.ts';
+import type { CampaignOptions } from '../campaign-api.ts';
+import type { CampaignState } from '../campaign-state.ts';
 import { withProbeResult } from './seed-causes.ts';
-import type { tally } from './tally.ts';
 
 /** Probes are counted, so that the classes don't depend on the machine. Time limits only systems with slow runs. */
-const probesOf = (runs: number): number => Math.min(400, Math.max(60, runs / 2));
+const probesMax = (runs: number): number => Math.min(400, Math.max(60, runs / 2));
 const budgetMinMs = 60_000;
 const candidatesMax = 5000;
 /** Further runs with the same traits mostly have the same causes. */
@@ -19,16 +19,16 @@ const alikeMax = 4;
 /** Results may come from a file or a queue. */
 const traitsOf = ({ traits }: SeedResult) => listOf(traits).filter((one) => typeof one === 'string');
 
-/** Moves the probed runs to the classes of their causes, in `sum` and in the stored results. */
-export async function probeRuns(sum: ReturnType<typeof tally>, options: StoreOptions): Promise<void> {
-  const { asked, directory, failFast, shrinkMs, workers, onProgress, signal } = options;
-  if (sum.toShrink(false).length === 0) return;
+/** Moves the probed runs to the classes of their causes, in the tally and in the stored results. */
+export async function probeRuns({ options, tally, workers, onProgress, signal }: CampaignState): Promise<void> {
+  const { directory, failFast, shrinkMs } = options;
+  if (tally.toShrink(false).length === 0) return;
   const aborted = new Promise<null>((resolve) => signal.addEventListener('abort', () => resolve(null), { once: true }));
   const { required, candidates, probed } = await readRuns(options);
   // With `--fail-fast`, the user waits for one report.
   let leftMs = failFast ? 0 : Math.max(budgetMinMs, shrinkMs ?? 0);
-  const hasBudget = (): boolean =>
-    leftMs > 0 && probed.reduce((all, { probes = 0 }) => all + probes, 0) < probesOf(sum.runs());
+  const probesSoFar = (): number => probed.reduce((all, { probes = 0 }) => all + probes, 0);
+  const hasBudget = (): boolean => leftMs > 0 && probesSoFar() < probesMax(tally.runs());
   const probedBefore = probed.length;
   while (!signal.aborted) {
     const run = required.shift() ?? (hasBudget() ? mostUnusual([...candidates], probed) : undefined);
@@ -41,17 +41,26 @@ export async function probeRuns(sum: ReturnType<typeof tally>, options: StoreOpt
     leftMs -= report.cpuMs;
     const result = withProbeResult(run, report);
     probed.push(result);
-    sum.reclassify(run, result);
+    tally.reclassify(run, result);
     await addSeedResults(directory, [result]);
   }
-  if (probed.length > probedBefore) await sortSeedResults(directory, asked);
+  if (probed.length > probedBefore) await sortSeedResults(directory, options.asked);
 }
 
-/** `required` are the runs on whose cause `accept` depends, as when an entry was added before a merge. */
-async function readRuns({ asked, directory, accept: entries = [] }: StoreOptions) {
-  const accept = acceptedFor(entries, (await loadSimulated(asked.system, asked.settings)).system.name);
-  const runs = { required: [] as SeedResult[], candidates: new Set<SeedResult>(), probed: [] as SeedResult[] };
-  await sortSeedResults(directory, asked, (result) => {
+interface RunsToProbe {
+  /** The runs on whose cause `accept` depends, as when an entry was added before a merge. They ignore the budget. */
+  readonly required: SeedResult[];
+  /** The other runs with traits that have not been probed. */
+  readonly candidates: Set<SeedResult>;
+  /** The runs that have been probed. */
+  readonly probed: SeedResult[];
+}
+
+async function readRuns(options: CampaignOptions): Promise<RunsToProbe> {
+  const { system } = await loadSimulated(options.asked.system, options.asked.settings);
+  const accept = acceptedFor(options.accept ?? [], system.name);
+  const runs: RunsToProbe = { required: [], candidates: new Set(), probed: [] };
+  await sortSeedResults(options.directory, options.asked, (result) => {
     const { probes, traits, failures } = result;
     if (probes !== undefined) {
       if (probes > 0 && runs.probed.length < candidatesMax) runs.probed.push(result);

@@ -31,7 +31,14 @@ async function probe(outcome: Outcome, subject: Subject): Promise<ProbeResult> {
   return { classes: (await withCauses(outcome, subject, { onProbe })).map(classOf), probes };
 }
 
-export async function probePlan(plan: RunPlan) {
+export interface ProbedPlan extends ProbeResult {
+  /** Of the plan's own run. It shows whether that was the same run as in the search. */
+  readonly hash: string;
+  /** The CPU time of all these runs. */
+  readonly cpuMs: number;
+}
+
+export async function probePlan(plan: RunPlan): Promise<ProbedPlan> {
   const beganMs = threadCpuMs();
   const subject = await subjectOf(plan);
   const outcome = await simulate(plan, subject);

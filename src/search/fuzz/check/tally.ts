@@ -1,6 +1,7 @@
 /** Aggregates the results of a campaign. For passing runs, it keeps only counts. */
 
 import { stateProbes, type Figure } from '../../../../systems/protocol.ts';
+import type { FunctionEntries } from '../../../cluster/sites.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { packageVersion } from '../../../core/package.ts';
 import { generalized } from '../../../core/cause.ts';
@@ -16,9 +17,25 @@ import type { SkippedCheck } from '../../../../checkers/checks.ts';
 import { sumOfDiscoveries } from './discoveries.ts';
 import { unreachedIn } from './unreached.ts';
 import { sumOfFunctions } from '../../../store/function-coverage.ts';
-import { failureClasses } from './failure-classes.ts';
+import { failureClasses, type FailureClasses } from './failure-classes.ts';
 import type { FailureNames } from '../../../core/subclass.ts';
 import { sumOfPairs, type ExpectedPair } from '../../../store/pairs.ts';
+
+/** The sums of a campaign's results so far, and the classes of their failures. */
+export interface Tally extends Pick<FailureClasses, 'counts' | 'isAccepted' | 'failed' | 'toShrink'> {
+  /** Counts a run, and adds it to the class of each of its failures. */
+  add(result: SeedResult): void;
+  /** Replaces the classes of a run that was added, once probes have found its causes. */
+  reclassify(before: SeedResult, after: SeedResult): void;
+  /** How many runs were added. */
+  runs(): number;
+  /** How many of them broke: they ended with an error, and have no verdict. */
+  broke(): number;
+  /** For each Linux program, the functions that some run has entered. */
+  functions(): readonly FunctionEntries[];
+  /** The record does not depend on the order in which results arrived. `code` identifies the running Clew. */
+  record(options: CampaignAsked, shrunk: Shrunk, code: string): CampaignRecord;
+}
 
 const undecidedMax = 20;
 
@@ -55,7 +72,7 @@ export function tally(
   expectedChecks: readonly SkippedCheck[] = [],
   optionalFaults: CampaignRecord['unreached'] = [],
   expectedPairs: readonly ExpectedPair[] = [],
-) {
+): Tally {
   const sums = { runs: 0, failed: 0, unknown: 0, broke: 0, events: 0, operations: 0, virtualMs: 0 };
   const classes = failureClasses(accept);
   const { counts, classOf, isAccepted, toShrink, failed } = classes;
@@ -80,16 +97,14 @@ export function tally(
   };
 
   return {
-    /** So far. */
     runs: () => sums.runs,
-    /** How many of them broke. */
     broke: () => sums.broke,
     counts,
     isAccepted,
     toShrink,
     failed,
     functions: functions.all,
-    add(result: SeedResult): void {
+    add(result) {
       const { failures, unknown, broke, events, operations, virtualMs, coverage } = result;
       observations.add({ ...result, warnings: { ...result.warnings, ...broadEntryWarnings(accept, failures) } });
       pairs.add(result.pairs);
@@ -111,8 +126,7 @@ export function tally(
       if (hasFailed) sums.failed++;
       else if (failures.length > 0) accepted++;
     },
-    /** Replaces the classes of a run that was added. */
-    reclassify(before: SeedResult, after: SeedResult): void {
+    reclassify(before, after) {
       classes.remove(before);
       classes.add(after);
       const isExcused = ({ failures }: SeedResult): boolean => failures.every(isAccepted);
@@ -121,12 +135,11 @@ export function tally(
       sums.failed--;
       accepted++;
     },
-    /** The record does not depend on the order in which results arrived. `code` identifies the running Clew. */
-    record: (asked: CampaignAsked, { smallest, problems, firstRuns }: Shrunk, code: string): CampaignRecord => ({
+    record: (options, { smallest, problems, firstRuns }, code) => ({
       version: 1,
       clew: packageVersion(),
       code,
-      asked,
+      asked: options,
       ...sums,
       ...(accepted === 0 ? {} : { accepted }),
       ...unmatchedIn(accept, classes.names()),

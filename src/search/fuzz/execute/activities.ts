@@ -1,10 +1,10 @@
 /** Follows the runs in progress, since one run of a large service takes minutes. */
 
 import type { Suspect } from '../../../store/campaign.ts';
-import type { CampaignProgress } from '../campaign-api.ts';
+import type { OnProgress } from '../campaign-api.ts';
 import type { Pool } from './pool.ts';
 
-interface FollowedPool extends Pool {
+export interface FollowedPool extends Pool {
   /** That of the oldest run. */
   activity(): string | undefined;
   /** One for each class, from the runs that have not ended with a result. */
@@ -15,7 +15,7 @@ interface FollowedPool extends Pool {
 export function withActivities(
   workers: Pool,
   isAccepted: (failure: string) => boolean,
-  onProgress: (progress: CampaignProgress) => void,
+  onProgress: OnProgress,
 ): FollowedPool {
   const pending = new Map<object, readonly Suspect[]>();
   const suspected = new Set<string>();

@@ -14,7 +14,7 @@ import type { ShrinkProgress } from '../../shrink/shrinker.ts';
 import { drawFor, withProposed, type Draw } from '../plan/strategy.ts';
 import { runSeed, shrinkSeed, type ShrunkSeed, type Shrinking } from './work.ts';
 import type { Acceptance } from '../../../store/acceptance.ts';
-import { probePlan } from '../check/seed-causes.ts';
+import { probePlan, type ProbedPlan } from '../check/seed-causes.ts';
 
 /** A seed that has no entry in `plans` draws its own plan. */
 export type CampaignAssignment = {
@@ -49,7 +49,7 @@ export type CampaignMessage =
   | ({ readonly kind: 'ran'; readonly left?: readonly number[] } & Results)
   /** The results so far, which count if the campaign stops before `ran`. */
   | ({ readonly kind: 'provisional' } & Results)
-  | ({ readonly kind: 'probed' } & Awaited<ReturnType<typeof probePlan>>)
+  | ({ readonly kind: 'probed' } & ProbedPlan)
   | { readonly kind: 'shrinking'; readonly progress: ShrinkProgress }
   /** The smallest schedule so far. It is the result if the next run ends this thread, or after an interrupt. */
   | { readonly kind: 'smaller'; readonly shrunk: ShrunkSeed }

@@ -5,7 +5,7 @@ import { brokenRun } from '../../../store/seed-results.ts';
 import type { Outcome, Pool } from './pool.ts';
 import type { Proposals } from '../plan/proposals.ts';
 
-interface HandOutOptions {
+export interface HandOutOptions {
   readonly workers: Pool;
   /** In the order in which they are started. */
   readonly seeds: Iterable<number>;

@@ -16,10 +16,25 @@ const usualWindow = (place: number): number => Math.max(32, Math.floor(place / 4
 /** Five CPU minutes on a cluster of JVMs are fewer than ten runs. */
 const urgentWindow = (place: number): number => Math.min(usualWindow(place), Math.max(4, Math.floor(place / 2)));
 
-export type Proposals = ReturnType<typeof proposals>;
+/** The plans that strategies propose in place of drawn ones, and the results from which they learn. */
+export interface Proposals {
+  /**
+   * Decides the plan of the next seed that has no result. False: that needs the results of runs that are still in
+   * progress, so ask again later.
+   */
+  propose(seed: number): boolean;
+  /** Undefined if the seed draws its own plan, or if its run has passed. */
+  planOf(seed: number): ProposedPlan | undefined;
+  /** How many runs may be in progress now. */
+  window(): number;
+  /** Takes the result of a run of this session, and returns it in the form to store. */
+  finished(result: SeedResult): SeedResult;
+  /** The same for a result from a file or a queue, which `source` names. Throws a UsageError if its plan is invalid. */
+  restored(result: SeedResult, source: string): SeedResult;
+}
 
 /** Without strategies, every seed is ready at once and keeps the plan that it draws. */
-export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly LearningStrategy[]) {
+export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly LearningStrategy[]): Proposals {
   const windowAt = strategies.some(({ isUrgent }) => isUrgent === true) ? urgentWindow : usualWindow;
   const seenBy = (place: number): number => Math.max(0, place + 1 - windowAt(place));
   /** Results that are not observed yet, by place. */
@@ -77,11 +92,7 @@ export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly
   };
 
   return {
-    /**
-     * Decides the plan of the next seed that has no result. False: that needs the results of runs that are still in
-     * progress, so ask again later.
-     */
-    propose(seed: number): boolean {
+    propose(seed) {
       if (strategies.length === 0) return true;
       if (!catchUp()) return false;
       open++;
@@ -89,14 +100,10 @@ export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly
       if (plan !== undefined) plans.set(seed, proposedPart(plan, draw));
       return true;
     },
-    /** Undefined if the seed draws its own plan, or if its run has passed. */
-    planOf: (seed: number): ProposedPlan | undefined => plans.get(seed),
-    window: (): number => (strategies.length === 0 ? Infinity : windowAt(open)),
-    /** Takes the result of a run of this session, and returns it in the form to store. */
-    finished: (result: SeedResult): SeedResult =>
-      add({ ...result, milestones: milestonesIn(result.milestones) }, plans.get(result.seed)),
-    /** The same for a result from a file or a queue, which `source` names. Throws a UsageError if its plan is invalid. */
-    restored(result: SeedResult, source: string): SeedResult {
+    planOf: (seed) => plans.get(seed),
+    window: () => (strategies.length === 0 ? Infinity : windowAt(open)),
+    finished: (result) => add({ ...result, milestones: milestonesIn(result.milestones) }, plans.get(result.seed)),
+    restored(result, source) {
       const where = `the plan of seed ${result.seed} in ${source}`;
       const plan = result.plan === undefined ? undefined : proposedPart(completePlan(result.plan, draw, where), draw);
       if (plan === undefined && result.isProposed === true && result.failures.length > 0) {

@@ -4,31 +4,26 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { messageOf } from '../../../core/errors.ts';
 import type { Smallest } from '../../../store/campaign.ts';
-import type { Losses } from '../../../store/recording.ts';
-import type { CampaignOptions, CampaignProgress, Shrunk } from '../campaign-api.ts';
+import type { CampaignState } from '../campaign-state.ts';
 import type { KeptSmallest } from '../store/keep-smallest.ts';
-import type { Pool } from '../execute/pool.ts';
 import { shrinkClass, smallestFrom } from './shrink-class.ts';
 import type { ShrinkProgress } from '../../shrink/shrinker.ts';
-import type { FailedRun } from '../check/failure-classes.ts';
 import type { ShrunkSeed } from '../execute/work.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { causeIn, withCause, withoutCause } from '../../../core/subclass.ts';
 
-export interface StoreOptions extends CampaignOptions {
-  readonly lost: Losses;
-  readonly workers: Pool;
-  readonly onProgress: (progress: CampaignProgress) => void;
-  readonly signal: AbortSignal;
+interface StoredSchedule extends KeptSmallest {
+  /** The schedule whose run was stored. */
+  readonly shrunk: ShrunkSeed;
 }
 
-interface MinimalRunsOptions extends StoreOptions, Shrunk {
-  readonly runsOf: (failure: string) => readonly FailedRun[];
-}
-
-/** Finds the smallest schedule of each class of failures that it is given, once, and keeps the run. Never rejects. */
-export function minimalRuns(options: MinimalRunsOptions): (failure: string) => Promise<void> {
-  const { asked, shrinkMs, workers, smallest, problems, onProgress, signal } = options;
+/**
+ * Returns a function that finds the smallest schedule of a class, and stores its run. That function does so only once for
+ * each class, and never rejects.
+ */
+export function minimalRuns(state: CampaignState): (failure: string) => Promise<void> {
+  const { options, tally, workers, onProgress, signal } = state;
+  const { smallest, problems } = state.shrunk;
   const shrinking = new Map<string, Promise<void>>();
   /** Folders, by class of failure. */
   const folders = new Map<string, string>();
@@ -42,16 +37,17 @@ export function minimalRuns(options: MinimalRunsOptions): (failure: string) => P
 
   /** An error affects only its own class: the other classes and all runs are still reported. */
   async function attempt(failure: string): Promise<void> {
-    if (shrinkMs === null) return;
-    const why = await smallestOf(failure, shrinkMs).catch(messageOf);
+    if (options.shrinkMs === null) return;
+    const why = await shrinkAndStore(failure, options.shrinkMs).catch(messageOf);
     if (why === null || signal.aborted) return;
     problems.set(failure, why);
     onProgress({ kind: 'problem', failure, why });
   }
 
   /** Returns the problem, or null on success. */
-  async function smallestOf(failure: string, budgetMs: number): Promise<string | null> {
-    const failing = { asked, failure, runs: options.runsOf(failure), workers, budgetMs };
+  async function shrinkAndStore(failure: string, budgetMs: number): Promise<string | null> {
+    const runs = tally.failed(failure);
+    const failing = { asked: options.asked, failure, runs, workers, budgetMs };
     const onShrinking = (seed: number, progress: ShrinkProgress): void =>
       onProgress({ kind: 'shrinking', failure, seed, progress });
     const known = shared.get(failure);
@@ -61,42 +57,46 @@ export function minimalRuns(options: MinimalRunsOptions): (failure: string) => P
       if (earlier !== undefined) smallest.set(failure, earlier);
       return found.why;
     }
-    const ofOthers = [...(options.found ?? [])].flatMap(([other, { directory }]) =>
-      other === failure ? [] : directory,
-    );
-    const name = folderOf(failure, [...folders.values(), ...ofOthers]);
-    folders.set(failure, name);
+    const folder = reserveFolder(failure);
     // A worker may still be shrinking.
     if (signal.aborted) workers.abandon?.();
-    const { shrunk, problem, failures } = await store(failure, found.shrunk, name);
-    // A class that never occurs without this one, and survives its shrinking, is another symptom of the same bug.
-    const seeds = new Set(failing.runs.map(({ seed }) => seed));
-    const { narrowClass: _own, ...common } = shrunk;
-    for (const one of failures) {
-      const narrow = withCause(one.failure, causeIn(failure));
-      const other = { ...one, failure: options.runsOf(narrow).length > 0 ? narrow : one.failure };
-      if (other.failure === withoutCause(failure)) continue;
-      if (!options.runsOf(other.failure).every(({ seed }) => seeds.has(seed))) continue;
-      shared.set(other.failure, { ...common, plan: { ...shrunk.plan, found: other } });
-    }
-    return problem;
+    const stored = await store(failure, found.shrunk, folder);
+    shareWithSymptoms(failure, new Set(runs.map(({ seed }) => seed)), stored);
+    return stored.problem;
   }
 
-  async function store(
-    failure: string,
-    { fallback, ...shrunk }: ShrunkSeed,
-    folder: string,
-  ): Promise<KeptSmallest & { readonly shrunk: ShrunkSeed }> {
+  /** Takes no folder that another class has, in this session or from an earlier one. */
+  function reserveFolder(failure: string): string {
+    const earlier = [...(options.found ?? [])].filter(([other]) => other !== failure);
+    const taken = [...folders.values(), ...earlier.map(([, { directory }]) => directory)];
+    const folder = folderOf(failure, taken);
+    folders.set(failure, folder);
+    return folder;
+  }
+
+  /** A class that occurs only in the `seeds` of this one, and survives its shrinking, is another symptom of the same bug. */
+  function shareWithSymptoms(failure: string, seeds: ReadonlySet<number>, { shrunk, failures }: StoredSchedule): void {
+    const { narrowClass: _own, ...common } = shrunk;
+    for (const one of failures) {
+      const withSameCause = withCause(one.failure, causeIn(failure));
+      const other = tally.failed(withSameCause).length > 0 ? withSameCause : one.failure;
+      if (other === withoutCause(failure)) continue;
+      if (!tally.failed(other).every(({ seed }) => seeds.has(seed))) continue;
+      shared.set(other, { ...common, plan: { ...shrunk.plan, found: { ...one, failure: other } } });
+    }
+  }
+
+  async function store(failure: string, { fallback, ...shrunk }: ShrunkSeed, folder: string): Promise<StoredSchedule> {
     const note = (kept: Smallest): void => {
       smallest.set(failure, kept);
       onProgress({ kind: 'shrunk', failure, smallest: kept });
     };
     if (fallback === undefined) {
       note(smallestFrom(shrunk, folder));
-      return { ...(await storeRun(shrunk, folder, options)), shrunk };
+      return { ...(await storeRun(shrunk, folder, state)), shrunk };
     }
     // Shrinking has ended early, so this run is the plan's first full check.
-    const kept = await storeRun(shrunk, folder, options);
+    const kept = await storeRun(shrunk, folder, state);
     const same = kept.failures.find((one) => one.failure === withoutCause(failure));
     if (same === undefined) return store(failure, { ...shrunk, plan: fallback }, folder);
     note({ ...smallestFrom(shrunk, folder), reason: same.reason });
@@ -108,19 +108,20 @@ export function minimalRuns(options: MinimalRunsOptions): (failure: string) => P
 export async function storeRun(
   { seed, plan }: { readonly seed: number; readonly plan: RunPlan },
   folder: string,
-  { farm, workers, lost, signal, ...campaign }: StoreOptions,
+  { options, workers, writeErrors, signal }: CampaignState,
 ): Promise<KeptSmallest> {
-  const directory = join(campaign.directory, folder);
+  const directory = join(options.directory, folder);
   const isInterrupted = (): boolean => signal.aborted;
   // A worker thread has the system loaded already, which takes this thread seconds for a service.
-  if (farm === undefined && !isInterrupted()) {
+  if (options.farm === undefined && !isInterrupted()) {
     const report = await workers.assign({ kind: 'keep', seed, plan, directory }).catch(() => null);
     if (report?.kind === 'kept') return { problem: null, failures: report.failures };
     if (isInterrupted()) return { problem: 'it was interrupted', failures: [] };
   }
   // After any trouble the run is stored from here, where errors keep their details.
-  const kept = await (await import('../store/keep-smallest.ts')).keepSmallest(plan, directory, !isInterrupted());
-  if (kept.lost !== undefined) lost.note(kept.lost.problem);
+  const { keepSmallest } = await import('../store/keep-smallest.ts');
+  const kept = await keepSmallest(plan, directory, !isInterrupted());
+  if (kept.lost !== undefined) writeErrors.note(kept.lost.problem);
   return kept;
 }
 

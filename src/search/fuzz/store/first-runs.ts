@@ -1,4 +1,7 @@
-/** Stores the first run of each class of failures, with its logs and its report. The runs of a campaign write no files. */
+/**
+ * Stores the first run of each class of failures, and of suspects, with its logs and its report. The runs of a search
+ * write no files, so these are repeated.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,40 +10,51 @@ import { isServerCluster } from '../../../runner/resolve/abilities.ts';
 import { loadSimulated } from '../../../runner/resolve/extensions.ts';
 import type { FailureClass } from '../../../store/campaign.ts';
 import { runFile } from '../../../store/layout.ts';
-import type { Shrunk } from '../campaign-api.ts';
-import { storeRun, type StoreOptions } from '../shrink/minimal-runs.ts';
-import type { Draw } from '../plan/strategy.ts';
+import { mayContinue, executedPlan, type CampaignState } from '../campaign-state.ts';
+import { storeRun } from '../shrink/minimal-runs.ts';
+import { recordOf } from './record.ts';
 
-/**
- * Repeats each such run once. A shrunk run takes its place, except for a cluster of servers, whose shrinking may arrive at
- * another bug of the class. Never rejects.
- */
-export async function storeFirstRuns(
-  classes: readonly FailureClass[],
-  draw: Draw,
-  options: StoreOptions & Required<Shrunk>,
-): Promise<void> {
-  const { asked, directory, firstRuns, lost, onProgress, signal } = options;
-  const isCluster = isServerCluster((await loadSimulated(asked.system, asked.settings)).system, asked.nodes);
-  // With `--fail-fast`, the user waits for one report.
-  const open = classes.filter(({ accepted }) => accepted === undefined);
-  const hasEnough = options.failFast && open.some(({ smallest }) => smallest !== null);
-  const wanted = open.filter(({ smallest }) => isCluster || (smallest === null && !hasEnough));
+/** If a run can't be stored, that becomes the problem of its class. */
+export async function storeFirstRuns(state: CampaignState): Promise<void> {
+  const { options, shrunk, onProgress, signal } = state;
+  const classes = await classesToStore(state);
   const aborted = new Promise<null>((resolve) => signal.addEventListener('abort', () => resolve(null), { once: true }));
-  for (const { failure, reason, seeds } of wanted) {
-    const [seed = asked.firstSeed] = seeds;
+  for (const { failure, reason, seeds } of classes) {
+    const [seed = options.asked.firstSeed] = seeds;
     const folder = `failures/seed-${seed}`;
-    const isStored = (): boolean => existsSync(runFile(join(directory, folder), 'report'));
+    const isStored = (): boolean => existsSync(runFile(join(options.directory, folder), 'report'));
     // A run from an earlier session stays, since the program may have changed.
-    if (!isStored() && !signal.aborted && lost.first() === null) {
+    if (!isStored() && mayContinue(state)) {
       onProgress({ kind: 'storing', seed, what: 'failure' });
-      const storing = storeRun({ seed, plan: { ...draw(seed), found: { failure, reason } } }, folder, options);
-      const why = await Promise.race([storing.then(({ problem }) => problem, messageOf), aborted]);
+      const plan = { ...executedPlan(state, seed), found: { failure, reason } };
+      const storing = storeRun({ seed, plan }, folder, state).then(({ problem }) => problem, messageOf);
+      const why = await Promise.race([storing, aborted]);
       if (why !== null) {
         onProgress({ kind: 'problem', failure, why });
-        if (!options.problems.has(failure)) options.problems.set(failure, why);
+        if (!shrunk.problems.has(failure)) shrunk.problems.set(failure, why);
       }
     }
-    if (isStored()) firstRuns.set(failure, folder);
+    if (isStored()) shrunk.firstRuns.set(failure, folder);
+  }
+}
+
+/** A shrunk run stands for its class, except for a cluster of servers, whose shrinking may arrive at another bug. */
+async function classesToStore(state: CampaignState): Promise<readonly FailureClass[]> {
+  const unaccepted = recordOf(state).failures.filter(({ accepted }) => accepted === undefined);
+  const { system, settings, nodes } = state.options.asked;
+  if (isServerCluster((await loadSimulated(system, settings)).system, nodes)) return unaccepted;
+  // With `--fail-fast`, the user waits for one report.
+  if (state.options.failFast && unaccepted.some(({ smallest }) => smallest !== null)) return [];
+  return unaccepted.filter(({ smallest }) => smallest === null);
+}
+
+/** Rejects if their files can't be written. */
+export async function storeSuspects(state: CampaignState): Promise<void> {
+  const { options, suspects, onProgress, signal } = state;
+  for (const suspect of recordOf(state).suspects ?? []) {
+    // With `--no-shrink`, only the runs of confirmed failures are repeated.
+    if (options.shrinkMs === null || signal.aborted) return;
+    onProgress({ kind: 'storing', seed: suspect.seed, what: 'suspect' });
+    await suspects.store(suspect, executedPlan(state, suspect.seed), options.directory, signal);
   }
 }

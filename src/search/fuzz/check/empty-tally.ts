@@ -1,0 +1,44 @@
+/** The tally of a campaign before its first run. It knows what runs should reach, so that it can report what none did. */
+
+import type { Definition } from '../../../../systems/definition.ts';
+import { testsWorkload } from '../../../core/tests-workload.ts';
+import { isExpectedRefusal } from '../../../runner/check/races/evidence.ts';
+import { loadSimulated } from '../../../runner/resolve/extensions.ts';
+import { acceptedFor, type Acceptance } from '../../../store/acceptance.ts';
+import type { CampaignAsked } from '../../../store/campaign.ts';
+import type { DeclaredOperation } from '../../../store/exercised.ts';
+import { expectedChecks, optionalFaults } from './campaign-checks.ts';
+import { expectedPairs } from './expected-pairs.ts';
+import { tally, type Tally } from './tally.ts';
+
+export async function emptyTally(options: CampaignAsked, accept: readonly Acceptance[]): Promise<Tally> {
+  const { system } = await loadSimulated(options.system, options.settings);
+  return tally(
+    expectedCoverage(system),
+    system.figures,
+    acceptedFor(accept, system.name),
+    declaredOperations(system, options.workload),
+    await expectedChecks(options),
+    await optionalFaults(options),
+    await expectedPairs(options),
+  );
+}
+
+/** The probes, or `sometimes` statements, that some run should reach. */
+const expectedCoverage = (system: Definition): readonly string[] =>
+  system.systemKind === 'servers' ? Object.keys(system.promises?.sometimes ?? {}) : (system.coverage ?? []);
+
+function declaredOperations(system: Definition, workload: string | null): readonly DeclaredOperation[] {
+  const runsTests =
+    workload === null ? system.workloads.every((name) => name === testsWorkload) : workload === testsWorkload;
+  const tests = system.compose?.tests;
+  if (runsTests && tests !== undefined)
+    // A `first` command runs before the history begins.
+    return tests.commands
+      .filter(({ kind }) => kind !== 'first')
+      .map(({ name }) => ({ operation: name, isCommand: true }));
+  return Object.entries(system.promises?.operations ?? {}).map(([operation, one]) => ({
+    operation,
+    ...(isExpectedRefusal(one) && { isExpectedRefusal: true }),
+  }));
+}
