@@ -447,6 +447,13 @@ module.exports = {
       ],
       ['^src/cluster/cluster\\.ts$'],
     ),
+    ...only(
+      'script-parts',
+      'These files are copied into scripts that run without Clew.',
+      '^src/search/reproduce/parts/',
+      ['^src/search/reproduce/parts/'],
+      ['^src/workloads/libraries/adapters\\.ts$'],
+    ),
     {
       name: 'explore-below-cli',
       comment: 'Nothing but the command line needs it.',

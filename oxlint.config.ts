@@ -142,7 +142,12 @@ export default defineConfig<OxlintConfig>({
       rules: { 'max-lines-per-function': ['error', { max: 100, skipBlankLines: true, skipComments: true }] },
     },
     {
-      files: ['src/cluster/protocol-host/**/*.ts', 'bench/**/*.ts', 'examples/services/*.ts'],
+      files: [
+        'src/cluster/protocol-host/**/*.ts',
+        'src/search/reproduce/parts/*.ts',
+        'bench/**/*.ts',
+        'examples/services/*.ts',
+      ],
       rules: { 'no-console': 'off' },
     },
     {

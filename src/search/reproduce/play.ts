@@ -55,8 +55,11 @@ function scriptFaultsOf(fault: FaultRecord, servers: readonly string[]): readonl
   );
 }
 
-/** The configuration of the library's nodes. Throws if the system is not one of the library tests. */
-export function libraryOf(system: ServerSystem | null, { settings }: Pick<RunPlan, 'settings'>) {
+/** The configuration of a library's nodes. */
+interface Library extends Omit<HostConfig, 'kind'>, Pick<Play, 'kind' | 'servers'> {}
+
+/** Throws if the system is not one of the library tests. */
+export function libraryOf(system: ServerSystem | null, { settings }: Pick<RunPlan, 'settings'>): Library {
   const [node] = serverNodes([{ name: 'n1', host: '127.0.0.1', directory: '/' }], settings);
   const programs = (runs: Runs) => (node === undefined ? [] : programsOf(runs, node));
   const [first, ...more] = system === null ? [] : programs(system);
@@ -139,7 +142,7 @@ export function shownFor(failure: string): Shown {
  * for the simulator. The adapter is an absolute path.
  */
 export function playOf(
-  library: ReturnType<typeof libraryOf>,
+  library: Library,
   definition: string,
   { nodes, course, shows }: Pick<Play, 'nodes' | 'shows'> & { readonly course: ListedCourse },
   longerMs: number,

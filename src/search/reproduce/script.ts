@@ -1,10 +1,13 @@
 /**
  * Generates a script that replays a failure on real processes, and needs only Node.js, `redis-server` and the library.
- * The library's maintainer has to read it, so it includes only the parts that its steps use.
+ * The library's maintainer has to read it, so it includes only the code that its steps use. That code is in the folder
+ * `parts`. This file chooses among the parts, and writes the script's constants and steps.
  */
 
 import type { HostConfig, PromiseKind } from '../../workloads/libraries/adapters.ts';
 import { freshShare, rivalsFor } from '../../workloads/libraries/claims.ts';
+import { link, readPart } from './link.ts';
+import type * as supplied from './parts/supplied.ts';
 
 /** One timed step: a function of the script, and its arguments. */
 export interface ScriptStep {
@@ -32,158 +35,104 @@ export interface Play extends Pick<HostConfig, 'settings' | 'leaseMs' | 'toldWit
 
 export type ScriptedKind = Exclude<PromiseKind, 'file'>;
 
-/** The script text for one guarantee. In the script, a node reports events with `tell`, and `heard` collects them. */
-interface Part {
-  /** What the adapter gets besides the context of its node. */
-  readonly gets?: string;
-  /** A function that runs in a node, and is called as a method of the node. */
-  readonly inNode?: { readonly name: string; readonly text: string };
-  /** The methods of a node that the operations call. */
-  readonly methods: readonly string[];
-  /** What the operations share; the script always has it. */
-  readonly state?: string;
-  /** By name. None of them rejects. */
-  readonly operations: Readonly<Record<string, string>>;
-  /** The last lines, which call `end`. */
-  readonly verdict: string;
-}
-
-const arriving = (operation: string, method: string, isThere: string, lacks: string, withinS: number): Part => ({
-  gets: 'done: async (id) => tell({ id, name: context.name })',
-  methods: [method],
-  state: 'const acknowledged = [];',
-  operations: {
-    [operation]: `const ${operation} = (name, id = crypto.randomUUID()) => nodes[name].${method}(id).then(() => acknowledged.push(id), ignore);`,
-  },
-  verdict: `const isLost = (id) => !${isThere};
-for (let s = 0; s < ${withinS} && (s < 3 || acknowledged.some(isLost)); s++) await sleep(1000);
-end(acknowledged.some(isLost) && 'acknowledged, and ${lacks} in ${withinS} s');`,
-});
-
-function holding({ leaseMs, toldWithinMs, shows, servers }: Play): Part {
-  const isFresh = shows === 'fresh holders';
-  const sharedMs = isFresh ? 100 : toldWithinMs;
-  const onlyFresh = isFresh ? `if (Date.now() < asked + ${freshShare * leaseMs}) ` : '';
-  return {
-    inNode: {
-      name: 'work',
-      text: `/** Says every 100 ms that it holds the lock, for as long as the library says so. */
-function work(adapter, holder = crypto.randomUUID()${isFresh ? ', asked = Date.now()' : ''}) {
-  return adapter.hold(async (isHeld) => {
-    for (let ms = 0; ms < ${2.5 * leaseMs} && isHeld(); ms += 100) {
-      ${onlyFresh}tell({ holder, at: Date.now() });
-      await sleep(100);
-    }
-  });
-}`,
-    },
-    methods: ['work'],
-    state: 'const hold = (name) => nodes[name].work().catch(ignore);',
-    operations: {
-      holdAtOnce: `const holdAtOnce = () => [${Array<string>(rivalsFor(servers)).fill('...names').join(', ')}].map(hold);`,
-    },
-    verdict: `await sleep(${5 * leaseMs});
-const holders = [...Map.groupBy(heard, ({ holder }) => holder).values()];
-const sharedMs = (a, b) => (a === b ? 0 : 100 * a.filter(({ at }) => at > b[0].at && at < b.at(-1).at).length);
-const most = Math.max(0, ...holders.flatMap((a) => holders.map((b) => sharedMs(a, b))));
-end(most >= ${sharedMs} && \`two held the lock for \${most} ms, and ${isFresh ? 'no lease had ended' : 'neither was told'}\`);`,
-  };
-}
-
-const parts: Readonly<Record<ScriptedKind, (play: Play) => Part>> = {
-  jobs: ({ withinS }) => arriving('addJob', 'add', 'heard.some((news) => news.id === id)', 'not run', withinS),
-  messages: ({ withinS }) =>
-    arriving(
-      'publish',
-      'publish',
-      'names.every((name) => heard.some((news) => news.id === id && news.name === name))',
-      'not at each node',
-      withinS,
-    ),
-  lock: holding,
-  caches: () => ({
-    methods: ['set', 'get'],
-    state: 'const keys = [];',
-    operations: {
-      setAtOnce: `async function setAtOnce(key = crypto.randomUUID()) {
-  await Promise.all(names.map((name) => nodes[name].set(key, name))).then(() => keys.push(key), ignore);
-}`,
-      setInTurns: `async function setInTurns(key = crypto.randomUUID()) {
-  try {
-    for (const name of names) await nodes[name].set(key, name);
-    keys.push(key);
-  } catch {}
-}`,
-    },
-    verdict: `await sleep(10_000);
-const values = await Promise.all(keys.map((key) => Promise.all(names.map((name) => nodes[name].get(key)))));
-const differing = values.find((ofKey) => new Set(ofKey.filter(Boolean)).size > 1);
-end(differing && \`after 10 s, \${names.join(' and ')} have the values of \${differing.join(' and ')}\`);`,
-  }),
-  invalidation: () => ({
-    gets: 'load',
-    inNode: {
-      name: 'change',
-      text: `/** The database: a key is old until it is changed, and a load takes 200 ms. */
-const changed = new Set();
-const load = (key) => sleep(200, changed.has(key) ? 'new' : 'old');
-async function change(adapter, key) {
-  const loading = Promise.allSettled([adapter.get(key)]);
-  await sleep(100);
-  changed.add(key);
-  await adapter.forget(key);
-  await loading;
-  return adapter.get(key);
-}`,
-    },
-    methods: ['change'],
-    state: 'const values = [];',
-    operations: {
-      changeWhileLoading:
-        'const changeWhileLoading = (name) => values.push(nodes[name].change(crypto.randomUUID()).catch(ignore));',
-    },
-    verdict: "end((await Promise.all(values)).includes('old') && 'the old value stays after it was forgotten');",
-  }),
-};
-
 /** These operations go to all nodes. */
 export const ofAllNodes: ReadonlySet<string> = new Set(['holdAtOnce', 'setAtOnce', 'setInTurns']);
 
-/** Functions for faults, by their names. */
-const faults: Readonly<Record<string, string>> = {
-  kill: "const kill = (name) => running[name].removeAllListeners('exit').kill('SIGKILL') && once(running[name], 'exit');",
-  pause: "const pause = (name) => running[name].kill('SIGSTOP');",
-  resume: "const resume = (name) => running[name].kill('SIGCONT');",
-  cut: 'const cut = (...links) => links.forEach((link) => cuts.add(link));',
-  join: 'const join = (...links) => links.forEach((link) => cuts.delete(link));',
-};
-
-const redis = (isKilled: boolean): string =>
-  `const [host, ports] = ['127.0.0.1', {}];
-const listen = (server) => once(server.listen(0, host), 'listening').then(() => server.address().port);
-async function startRedis(name, spare = createServer()) {
-  ports[name] ??= await listen(spare).finally(() => spare.close());
-  ${isKilled ? "const durable = ['--appendonly', 'yes', '--appendfsync', 'always'];\n  " : ''}running[name] = spawn('redis-server', ['--bind', host, '--port', ports[name], '--dir', folder(name)${isKilled ? ', ...durable' : ''}]);
-  await new Promise((ready) => running[name].stdout.on('data', (text) => text.includes('Ready to accept') && ready()));
-}`;
-
-const proxy = `/** Nodes reach Redis through this. What is sent over a link that is cut waits, as it does in TCP. */
-const cuts = new Set();
-async function pass(from, to, link) {
-  for await (const data of from) {
-    while (cuts.has(link)) await sleep(5);
-    to.write(data);
-  }
-}
-const proxy = (name, server) => listen(createServer((near) => {
-  const [far, link] = [connect(ports[server], host), \`\${name} to \${server}\`];
-  Promise.race([pass(near, far, link), pass(far, near, link)]).catch(ignore).then(() => (near.destroy(), far.destroy()));
-}));`;
-
-/** How a script says that a node has crashed. */
+/** How a script says that a node has crashed: see `parts/nodes-forked.ts` and `parts/nodes-in-process.ts`. */
 export const endedText = 'ended by itself';
 
-const literal = (value: string): string => (/^[\w ./-]*$/.test(value) ? `'${value}'` : JSON.stringify(value));
+export function scriptOf(play: Play): string {
+  const { imports, body } = link([constantsOf(play), ...partsOf(play).map(readPart)], mainOf(play));
+  const programs = play.servers.length > 0 ? 'Node.js, redis-server' : 'Node.js';
+  return [
+    `// Plays a failure, and says "broken" or "holds". It needs ${programs} and the adapter that it imports.`,
+    ...imports,
+    `import { start } from ${literal(play.adapter)};`,
+    '',
+    body,
+    '',
+  ].join('\n');
+}
+
+/** How many steps call one of these functions. */
+const countSteps = ({ steps }: Play, ...functions: readonly string[]): number =>
+  steps.filter(({ f }) => functions.includes(f)).length;
+
+/** Whether a step applies this fault to one of the targets. */
+const hits = ({ steps }: Play, fault: string, targets: readonly string[]): boolean =>
+  steps.some(({ f, args }) => f === fault && targets.includes(args[0] ?? ''));
+
+/** Nodes run in the script's process, unless one has to be killed or paused. */
+const isForked = (play: Play): boolean => hits(play, 'kill', play.nodes) || hits(play, 'pause', play.nodes);
+
+const guaranteeParts: Readonly<Record<ScriptedKind, readonly string[]>> = {
+  jobs: ['delivery', 'jobs'],
+  messages: ['delivery', 'messages'],
+  lock: ['lock'],
+  caches: ['caches'],
+  invalidation: ['invalidation'],
+};
+
+/**
+ * The order matters. A forked node executes the script only as far as `nodes-forked`. At its exit the script has to kill
+ * its `processes` before `nodes` removes their folders.
+ */
+function partsOf(play: Play): readonly string[] {
+  const hasProcesses = isForked(play) || play.servers.length > 0;
+  return [
+    'common',
+    ...guaranteeParts[play.kind],
+    isForked(play) ? 'nodes-forked' : 'nodes-in-process',
+    ...(hasProcesses ? ['processes'] : []),
+    'nodes',
+    ...serverParts(play),
+  ];
+}
+
+function serverParts(play: Play): readonly string[] {
+  if (play.servers.length === 0) return ['needs-none'];
+  return ['redis', countSteps(play, 'cut') > 0 ? 'needs-proxied' : 'needs-direct'];
+}
+
+type Constants = Omit<typeof supplied, 'startLibrary' | 'startNode' | 'call' | 'report' | 'needsOf'>;
+
+/** Defines the constants that `parts/supplied.ts` declares. */
+function constantsOf(play: Play): string {
+  const { nodes, servers, settings, withinS, leaseMs, toldWithinMs, shows } = play;
+  const isFresh = shows === 'fresh holders';
+  const constants: Constants = {
+    names: nodes,
+    settings,
+    // A Redis that is killed must not lose what it has acknowledged.
+    redisArguments: hits(play, 'kill', servers) ? ['--appendonly', 'yes', '--appendfsync', 'always'] : [],
+    withinS,
+    leaseMs,
+    rivals: rivalsFor(servers),
+    countsForMs: isFresh ? freshShare * leaseMs : Infinity,
+    overlapLimitMs: isFresh ? 100 : toldWithinMs,
+    whyWrong: isFresh ? 'no lease had ended' : 'neither was told',
+  };
+  return Object.entries(constants)
+    .map(([name, value]) => `const ${name} = ${literal(value)};`)
+    .join('\n');
+}
+
+/** Long enough for a client to notice a broken connection, and to connect again. */
+const crashesWithinS = 15;
+
+/** The end of the script: it starts the servers and nodes, takes the steps, and prints the verdict. */
+function mainOf(play: Play): string {
+  const start = [...play.servers.map((server) => `await startRedis(${literal(server)});`), 'await startNodes();'];
+  const steps = stepLines(play.steps);
+  if (play.shows !== 'crash') return [...start, ...steps, 'end(await findViolation());'].join('\n');
+
+  // The exit of a forked node is always noticed.
+  if (!isForked(play)) start.push('watchForCrashes();');
+  const faultsBegun = countSteps(play, 'cut', 'pause', 'kill');
+  const faultsEnded = countSteps(play, 'join', 'resume', 'startRedis', 'startNode');
+  const waitS = faultsEnded >= faultsBegun ? crashesWithinS : play.withinS;
+  return [...start, ...steps, `await sleep(${1000 * waitS});`, 'end(null);'].join('\n');
+}
 
 /** This many repetitions of a step become a loop. */
 const loopsFrom = 2;
@@ -206,124 +155,10 @@ function stepLines(steps: readonly ScriptStep[]): readonly string[] {
   });
 }
 
-/** The code that starts and calls a node. Nodes run in the script's process, unless one has to be killed or paused. */
-function nodesOf(play: Play, part: Part, isForked: boolean, isCut: boolean) {
-  const { servers, settings, leaseMs, kind } = play;
-  const needs = servers.map((server) => {
-    const [name, port] = [
-      literal(server),
-      isCut ? `await proxy(name, ${literal(server)})` : `ports[${literal(server)}]`,
-    ];
-    return `${name}: { host, port: ${port} }`;
-  });
-  const more = [`settings: ${JSON.stringify(settings)}`, ...(kind === 'lock' ? [`leaseMs: ${leaseMs}`] : [])];
-  const begin = `async function startNode(name) {
-  const needs = {${needs.length === 0 ? '' : ` ${needs.join(', ')} `}};
-  const context = { name, needs, directory: folder(name), ${more.join(', ')} };`;
-  const adapter = `const adapter = await start(${part.gets === undefined ? 'context' : `{ ...context, ${part.gets} }`});`;
-  const own = part.inNode?.name;
-  const node = own === undefined ? 'adapter' : `{ ${own}: (given) => ${own}(adapter, given) }`;
-  if (!isForked) return { child: null, startNode: `${begin}\n  ${adapter}\n  nodes[name] = ${node};\n}` };
-  return {
-    child: `// A node is this script in a process of its own, which does what it is asked for.
-if (process.argv[2]) {
-  const context = JSON.parse(process.argv[2]);
-  ${adapter}
-  process.on('message', async ({ id, method, given }) => {
-    const [{ status, value }] = await Promise.allSettled([${own === undefined ? 'adapter[method](' : `${own}(adapter, `}...given)]);
-    process.send({ answers: id, status, value: typeof value === 'string' ? value : null });
-  });
-  process.send('ready');
-  await once(process, 'disconnect').then(() => process.exit());
-}`,
-    startNode: `${begin}
-  const child = (running[name] = fork(import.meta.filename, [JSON.stringify(context)]).on('error', ignore));
-  await once(child.on('exit', (code) => end(\`\${name} ${endedText} with code \${code}\`)), 'message');
-  child.on('message', (news) => (news.answers ? child.emit(news.answers, news) : heard.push(news)));
-  const ask = (method) => (...given) => new Promise((resolve, reject, id = crypto.randomUUID()) => {
-    child.once(id, ({ status, value }) => (status === 'fulfilled' ? resolve : reject)(value)).send({ id, method, given });
-  });
-  nodes[name] = { ${part.methods.map((method) => `${method}: ask('${method}')`).join(', ')} };
-}`,
-  };
-}
-
-const modules: Readonly<Record<string, readonly string[]>> = {
-  child_process: ['fork', 'spawn'],
-  events: ['once'],
-  fs: ['mkdirSync', 'mkdtempSync', 'rmSync'],
-  net: ['connect', 'createServer'],
-  os: ['tmpdir'],
-};
-
-const importsOf = (text: string): readonly string[] =>
-  Object.entries(modules).flatMap(([module, names]) => {
-    const used = names.filter((name) => new RegExp(`(?<![.\\w])${name}\\(`).test(text));
-    return used.length === 0 ? [] : [`import { ${used.join(', ')} } from 'node:${module}';`];
-  });
-
-/** Long enough for a client to notice a broken connection, and to connect again. */
-const crashesWithinS = 15;
-
-export function scriptOf(play: Play): string {
-  const { kind, adapter, nodes, servers, steps, shows, withinS } = play;
-  const part = parts[kind](play);
-  const count = (...names: readonly string[]): number => steps.filter(({ f }) => names.includes(f)).length;
-  const hits = (f: string, some: readonly string[]): boolean =>
-    steps.some((step) => step.f === f && some.includes(step.args[0] ?? ''));
-  const used = (all: Readonly<Record<string, string>>) =>
-    Object.keys(all).flatMap((name) => (count(name) > 0 ? [all[name]] : []));
-  const isForked = hits('kill', nodes) || hits('pause', nodes);
-  const isCut = count('cut') > 0;
-  const { child, startNode } = nodesOf(play, part, isForked, isCut);
-  const tells = /\btell\(/.test(`${part.gets ?? ''} ${part.inNode?.text ?? ''}`);
-  const hasProcesses = isForked || servers.length > 0;
-  const isHealed = count('join', 'resume', 'startRedis', 'startNode') >= count('cut', 'pause', 'kill');
-  const variables = {
-    names: `[${nodes.map(literal).join(', ')}]`,
-    nodes: '{}',
-    ...(hasProcesses ? { running: '{}' } : {}),
-    ...(tells || isForked ? { heard: '[]' } : {}),
-  };
-  const stop = "Object.values(running).forEach((one) => one.kill('SIGKILL'))";
-
-  const paragraphs = [
-    [
-      `const [${Object.keys(variables).join(', ')}] = [${Object.values(variables).join(', ')}];`,
-      'const ignore = () => {};',
-      tells && `const tell = (news) => ${isForked ? 'process.send' : 'heard.push'}(news);`,
-      part.inNode?.text,
-      child,
-    ],
-    [
-      'const home = mkdtempSync(`${tmpdir()}/reproduce-`);',
-      'const folder = (name) => mkdirSync(`${home}/${name}`, { recursive: true }) ?? `${home}/${name}`;',
-      "const end = (wrong) => (console.log(wrong ? `broken: ${wrong}` : 'holds'), process.exit(wrong ? 1 : 0));",
-      hasProcesses && `process.on('SIGTERM', () => process.exit(2)).on('exit', () => ${stop});`,
-      "process.on('SIGINT', () => process.exit(2)).on('exit', () => rmSync(home, { recursive: true, maxRetries: 9 }));",
-      servers.length > 0 && redis(hits('kill', servers)),
-      isCut && proxy,
-      startNode,
-      ...used(faults),
-      part.state,
-      ...used(part.operations),
-    ],
-    [
-      ...servers.map((server) => `await startRedis(${literal(server)});`),
-      'await Promise.all(names.map(startNode)).then(() => sleep(1000));',
-      shows === 'crash' &&
-        !isForked &&
-        `process.on('uncaughtException', (error) => end(\`a node ${endedText}: \${error}\`));`,
-      ...stepLines(steps),
-      shows === 'crash' ? `await sleep(${1000 * (isHealed ? crashesWithinS : withinS)});\nend(false);` : part.verdict,
-    ],
-  ];
-  const body = paragraphs.map((lines) => lines.filter((line) => typeof line === 'string').join('\n')).join('\n\n');
-  return [
-    `// Plays a failure, and says "broken" or "holds". It needs Node.js${servers.length > 0 ? ', redis-server' : ''} and the adapter that it imports.`,
-    ...importsOf(body),
-    "import { setTimeout as sleep } from 'node:timers/promises';",
-    `import { start } from ${literal(adapter)};`,
-    `\n${body}\n`,
-  ].join('\n');
+/** A value as JavaScript. */
+function literal(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(literal).join(', ')}]`;
+  if (typeof value === 'string' && /^[\w ./-]*$/.test(value)) return `'${value}'`;
+  // JSON has no Infinity.
+  return typeof value === 'number' ? String(value) : JSON.stringify(value);
 }

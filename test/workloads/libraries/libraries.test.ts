@@ -103,7 +103,13 @@ it('a script has only what its steps use, and repeats a step in a loop', () => {
   const script = scriptOf({ ...play(eachJobRuns, []), steps });
   expect(script).toContain("addJob('n1');\nfor (let i = 0; i < 3; i++) { await sleep(10); addJob('n1'); }");
   expect(script).not.toMatch(/fork|proxy|const kill/);
-  expect(script.split('\n').length).toBeLessThan(45);
+  const declared = [...script.matchAll(/^(?:const|function|async function) (\w+)/gm)].map(([, name]) => name);
+  expect(declared).toEqual([
+    ...['names', 'settings', 'redisArguments', 'withinS', 'reports', 'ignore', 'end'],
+    ...['startLibrary', 'acknowledged', 'send', 'allArrive', 'addJob', 'findViolation'],
+    ...['nodes', 'startNode', 'call', 'report', 'processes', 'home', 'folderOf', 'contextOf', 'startNodes'],
+    ...['host', 'redisPorts', 'listenOnFreePort', 'startRedis', 'needsOf'],
+  ]);
   expect(scriptOf(play(eachJobRuns, [{ kind: 'kill', node: 'n1', atMs: 0, untilMs: 5 }]))).toContain('fork(');
 });
 
