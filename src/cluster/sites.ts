@@ -1,7 +1,13 @@
-/** Sites are the places in a simulated Linux program at which a hold can stop it, whatever has led it there. */
+/** The sites of simulated Linux programs, and the holds that stop a program there. */
 
 import type { NodeId } from '../../systems/protocol.ts';
 
+/**
+ * A site is a place in the code of a simulated Linux program at which a hold can stop it, whatever has led it there. It is
+ * a system call that writes, syncs or sends, together with the functions that made the call, or it is the entry of a
+ * function. For example, the `fsync` of the log and the `fsync` of a snapshot are two sites. A campaign injects faults at
+ * one site after the other, which finds bugs whose window is too short for faults at random times.
+ */
 export interface Site {
   readonly kind: 'write' | 'sync' | 'message' | 'function';
   /**
@@ -21,7 +27,7 @@ export interface Site {
 export const callFailures = ['EIO', 'ENOSPC', 'short', 'hang'] as const;
 export type CallFailure = (typeof callFailures)[number];
 
-/** Stops the first thread of `node` that gets to `site`, after letting `skip` arrivals pass. */
+/** A hold (see `CallHold`) that stops the first thread of `node` that gets to `site`, after letting `skip` arrivals pass. */
 export interface SiteHold {
   readonly node: NodeId;
   readonly site: string;

@@ -106,7 +106,7 @@ export function seedCount({ firstSeed, lastSeed, shard = { index: 1, of: 1 } }: 
   return Math.max(0, Math.floor((lastSeed - firstSeed + 1 - shard.index) / shard.of) + 1);
 }
 
-/** How often one probe was reached. */
+/** How often one probe, in the sense of a coverage point (`Env.probe`), was reached. */
 export interface Reached {
   readonly probe: string;
   /** Runs that reached it. */
@@ -164,7 +164,12 @@ export const strictFileSystem =
 export const reasonToShow = ({ reason, smallest }: Pick<FailureClass, 'reason' | 'smallest'>): string =>
   smallest?.reason ?? reason;
 
-/** Failures with the same symptom. */
+/**
+ * A class is the name under which a campaign groups failures with the same symptom. It names the check that failed, and
+ * may go on with the kind of violation and its cause: `progress: no-progress`, or `linearizable › stale read, needs power`.
+ * It leaves out what differs from run to run, such as keys and times. A campaign shrinks each class, not each run, and
+ * `accept` lists classes. One bug may have several classes, and several bugs may share one.
+ */
 export interface FailureClass extends FailureNames {
   /** At most a hundred. The first is its example: a run in which it came first, if there is one. The others ascend. */
   readonly seeds: readonly number[];

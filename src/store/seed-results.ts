@@ -36,13 +36,21 @@ export interface SeedFailure extends FailureNames {
   readonly clockOffset?: ClockOffset;
 }
 
+/**
+ * A trait is something that a run with wrong data has, and that is known without repeating the run: one of its anomalies,
+ * or the name of one of its factors (`Factor`). A run with a stale read after a power cut has the traits `stale read`,
+ * `kill` and `power`, whether or not its bug needs those faults. A campaign can't probe all runs, so it prefers those
+ * with unusual traits.
+ */
+export type Trait = string;
+
 /** The result of one seed's run. It has no wall-clock times, so it is the same on every machine. */
 export interface SeedResult extends RunObservations {
   readonly seed: number;
   /** Most informative first; for a cluster of servers, the earliest first. */
   readonly failures: readonly SeedFailure[];
-  /** Present if the run had wrong data that is worth probing: its anomalies, and all that it may need. */
-  readonly traits?: readonly string[];
+  /** Present if the run had wrong data that is worth probing. */
+  readonly traits?: readonly Trait[];
   /** Present if it was probed for its cause: how many runs that took. */
   readonly probes?: number;
   /** Present if the run failed after a power cut on the stricter file system had undone a rename or a removal. */

@@ -1,7 +1,4 @@
-/**
- * The factors of a listed run: the kinds of fault, the site and the settings that its failure may need. Faults that only
- * delay or drop messages are no factors. They can stand in for each other, so one bug would get a name for each.
- */
+/** Finds the factors of a listed run, and removes them from its plan. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { siteHoldsIn, type AnyTrouble, type FaultRecord } from '../../../nemesis/target/troubles.ts';
@@ -13,6 +10,12 @@ import { abilitiesOfSystem } from '../resolve/abilities.ts';
 
 export type Plan = RunPlan & { readonly course: ListedCourse };
 
+/**
+ * A factor is something in a run's plan that its failure may need, and that can be removed as a whole: a kind of fault, the
+ * site of a crash, or a setting. For example, removing the factor `power` turns each power cut into a kill. The factors
+ * that a failure does need are its cause. Faults that only delay or drop messages are no factors. They can stand in for
+ * each other, so one bug would get a name for each.
+ */
 export interface Factor {
   /** As in the name of a class. */
   readonly name: string;
@@ -20,6 +23,7 @@ export interface Factor {
   readonly fromMs: number;
   /** The name of the factor of which it is a special case, and with which it is removed. */
   readonly refines?: string;
+  /** Returns the plan without it. */
   readonly remove: (plan: Plan) => Plan;
 }
 

@@ -31,7 +31,13 @@ interface Redraw {
   readonly salt: number;
 }
 
-/** Runs with only these factors. `unknown`: it broke, had no verdict, or had only other wrong data. */
+/**
+ * A probe repeats a failing run with only the `kept` factors, to find out which ones its failure needs. For example, if a
+ * run with a power cut and a clock fault fails without the clock fault, and passes without the power cut, its class ends
+ * with `needs power`. The result is `unknown` if the probe broke, had no verdict, or had only other wrong data.
+ *
+ * This has nothing to do with `Env.probe`, by which a protocol's node reports a coverage point or its state.
+ */
 type Probe = (kept: readonly Factor[], redraw?: Redraw) => Promise<'fails' | 'passes' | 'unknown'>;
 
 /** Probing gives up when the failure has vanished under this many redraws for each confirmation that it waits for. */
