@@ -49,3 +49,11 @@ it(
     expect(lines).toHaveLength(4);
   },
 );
+
+it('a campaign gives up if its first five runs break', { tags: ['long'] }, async () => {
+  // With two nodes, each run kills its thread.
+  const resolved = await resolveFuzz({ system: './test/search/fuzz/fragile.ts', nodes: 2, seeds: '1..7', jobs: 1 });
+  const options = { ...resolved, directory, earlier: null };
+  const { record } = await runCampaign(options, () => undefined, new AbortController().signal);
+  expect(record).toMatchObject({ runs: 5, broke: 5 });
+});
