@@ -3,13 +3,18 @@
 import type { Json, Settings } from './protocol.ts';
 import type { ServerNode } from './server-node.ts';
 
-/** Says where the workload is. */
+/** What the client process has to know of a workload that `defineWorkload` has made. */
 export interface WorkloadClient {
+  readonly name: string;
+  /** The operations that it declares. Their names have no meaning for Clew. */
+  readonly operations: readonly string[];
+  /** The name of the bundled workload that it extends. */
+  readonly extended?: string;
+  /** It has a client, a setup or a teardown, so the client process has to load it. */
+  readonly hasParts: boolean;
+  readonly hasTeardown: boolean;
   /** The absolute path of the module that exports it. Absent: the definition holds it as a value. */
   readonly module?: string;
-  readonly name: string;
-  /** The operations that go to this client. Those of an extended workload go to the definition's. */
-  readonly operations: readonly string[];
   /** The definition's client is not needed. */
   readonly replacesClient: boolean;
 }
@@ -20,6 +25,7 @@ export interface ClientParts {
   readonly settings?: Settings;
   readonly client?: (node: ServerNode, settings: Settings) => unknown;
   readonly setup?: (nodes: readonly ServerNode[], settings: Settings) => unknown;
+  readonly teardown?: (nodes: readonly ServerNode[], settings: Settings) => unknown;
 }
 
 /** The workload's settings: its defaults, and the given values of those names. */

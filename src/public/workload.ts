@@ -23,6 +23,7 @@ export type {
   CallChecker,
   CallTemplates,
   CheckedRun,
+  ClientHooks,
   ClientOf,
   DefinedWorkload,
   FaultSpan,
@@ -35,6 +36,7 @@ export type {
   WorkloadDefinition,
   WrongCall,
 } from '../workloads/definition.ts';
+export type { InheritedOperations } from '../workloads/inherited.ts';
 export type { AnyCall, CallFields, CallOutcome } from '../history/call.ts';
 export { Refused } from '../../systems/refused.ts';
 export type { ServerNode } from '../../systems/server-node.ts';

@@ -9,6 +9,7 @@ import { exitCodeFor } from '../core/exit-code.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { messageWithPlace } from '../core/user-code.ts';
 import { unmatched, type Acceptance } from '../store/acceptance.ts';
+import type { RunPlan } from '../store/plan.ts';
 import { silentObserver, type RunObserver } from './execute/run-events.ts';
 import { doctorCommandFor } from './doctor/command.ts';
 import { checkEvidence, type EvidenceOptions } from './execute/evidence.ts';
@@ -19,7 +20,7 @@ import { selectCluster, type Selection } from './resolve/select-cluster.ts';
 import { capabilitiesOn } from './build/create-cluster.ts';
 import { planTest, type PlannedRun } from './plan/test-plan.ts';
 import { buildPrograms } from './build/programs.ts';
-import { reactions, withRules } from './plan/rules.ts';
+import { withoutCheck, reactions, withRules } from './plan/rules.ts';
 import { declaredDiskFaults } from './plan/test-disks.ts';
 
 /** The result of `runTest`: the verdict of all runs together, and a summary of each. */
@@ -135,11 +136,7 @@ export async function runAll(
   for (let i = 0; i < total && !signal.aborted; i++) {
     const number = i + 1;
     const { plan: drawn, subject, about } = next(i);
-    // The first violation may be an accepted one, so the run has to go on.
-    const plan =
-      accept.length > 0 && drawn.failFast === true
-        ? withRules({ ...drawn, failFast: false }, reactions.continue)
-        : drawn;
+    const plan = accept.length > 0 ? goingOn(drawn) : drawn;
     observer.onEvent({ kind: 'run', number, total, seed: plan.seed });
     const summary = await executeAndStore(plan, subject, { store }, observer, {
       about,
@@ -186,4 +183,10 @@ export function sumUp(
     runs,
     ...(unused.length === 0 ? {} : { unmatched: unused }),
   };
+}
+
+/** The first violation may be an accepted one, so the run has to go on. */
+function goingOn(drawn: RunPlan): RunPlan {
+  const plan = withoutCheck(drawn, 'stops-waiting');
+  return plan.failFast === true ? withRules({ ...plan, failFast: false }, reactions.continue) : plan;
 }

@@ -140,7 +140,8 @@ const listings = object({}, (found, place) => {
 const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew' | 'modules'>, Check>> = {
   format: oneOf(['clew-schedule']),
   version: (found) =>
-    [1, 2, 3, 4, 5, 6, 7, 8, 9].includes(found as number) || 'from 1 to 9, which is what this version of Clew reads',
+    [1, 2, 3, 4, 5, 6, 7, 8, 9, 10].includes(found as number) ||
+    'from 1 to 10, which is what this version of Clew reads',
   system: text,
   workload: text,
   mutant: nullable(text),

@@ -30,6 +30,10 @@ export const optionalChecks = [
   'asks-nodes',
   // A server gets three times each limit that its definition does not state, and a warning if it needs more than one.
   'extended-defaults',
+  // The cluster polls `ready` after every restart of a server.
+  'polls-starts',
+  // A run that is invalid already ends, where it would wait long for a restarted server.
+  'stops-waiting',
 ] as const;
 
 export type OptionalCheck = (typeof optionalChecks)[number];

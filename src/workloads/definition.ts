@@ -7,11 +7,14 @@ import type { impossible, Model } from '../../checkers/models/model.ts';
 import type { Checker, Verdict } from '../../checkers/verdict.ts';
 import type { NodeId, Settings } from '../../systems/protocol.ts';
 import type { ServerNode } from '../../systems/server-node.ts';
+import type { ServerClient } from '../../systems/server.ts';
+import type { Json } from '../core/json.ts';
 import type { CallFields, CallOutcome } from '../history/call.ts';
 import type { History } from '../history/operation.ts';
 import type { OperationDeclaration } from './declarations.ts';
 import type { Generator } from './generator/generator.ts';
 import type { GeneratorLike, Template } from './generator/lift.ts';
+import type { InheritedOperations, InheritedMethods } from './inherited.ts';
 
 /** An operation with the types of its argument and its result, which both have to be JSON. `read` and `update` make one. */
 export interface TypedOperation<Input = unknown, Output = unknown> extends Pick<
@@ -81,10 +84,57 @@ export type ClientOf<Declared extends Operations> = {
     readonly key: string;
     readonly input: InputOf<Declared[Name]>;
   }) => Promise<OutputOf<Declared[Name]>>;
-} & {
-  /** Releases its connections. */
-  close?(): unknown;
-};
+} & Omit<ClientHooks, keyof Declared>;
+
+/** The optional methods of a workload's client. They mean what they do in a `ServerClient`, unless an operation has their name. */
+export interface ClientHooks extends Pick<
+  ServerClient,
+  'resumeSession' | 'sessionToken' | 'host' | 'takeStatements' | 'close'
+> {
+  /** Reads this node's own copy, if `read` may ask another node. */
+  final?(call: { readonly key: string }): Promise<unknown>;
+}
+
+/**
+ * Without `operations`, `Declared` has any name.
+ * @inline
+ */
+type OnlyNamed<Declared extends Operations> = string extends keyof Declared ? None : Declared;
+
+/**
+ * The client of a workload that extends `Base`, which is `string` if it extends none.
+ * @inline
+ */
+type ClientWith<Declared extends Operations, Base extends string> = string extends Base
+  ? ClientOf<Declared>
+  : ClientOf<OnlyNamed<Declared>> &
+      (Base extends keyof InheritedOperations
+        ? InheritedMethods<InheritedOperations[Base]>
+        : | Readonly<Record<string, (call: { readonly key: string; readonly input: Json }) => unknown>>
+          | OtherMethods<Declared>);
+
+/**
+ * A declared operation has types of its own, which the other methods can't be held to.
+ * @inline
+ */
+type OtherMethods<Declared extends Operations> = string extends keyof Declared ? never : object;
+
+/**
+ * The operations whose calls a model gets.
+ * @inline
+ */
+type SeenBy<Declared extends Operations, Base extends string, SeesInherited extends boolean> = string extends Base
+  ? Declared
+  : string extends keyof Declared
+    ? OperationsOf<Base>
+    : SeesInherited extends true
+      ? Declared & OperationsOf<Base>
+      : Declared;
+
+/** @inline */
+type OperationsOf<Base extends string> = Base extends keyof InheritedOperations
+  ? InheritedOperations[Base]
+  : Operations;
 
 /** What the generators of a workload know about the run. */
 export interface GeneratorOptions<Declared extends Operations, Own> {
@@ -156,7 +206,13 @@ type Widened<Own> = { readonly [Name in keyof Own]: Own[Name] extends boolean ? 
  * The argument of `defineWorkload`.
  * @see docs/guides/jepsen.md
  */
-export interface WorkloadDefinition<Declared extends Operations = Operations, Own = Settings, State = unknown> {
+export interface WorkloadDefinition<
+  Declared extends Operations = Operations,
+  Own = Settings,
+  State = unknown,
+  Base extends string = string,
+  SeesInherited extends boolean = boolean,
+> {
   /** Its name for `--workload`, and in reports. */
   readonly name: string;
   /** What it does, in one line. */
@@ -164,10 +220,10 @@ export interface WorkloadDefinition<Declared extends Operations = Operations, Ow
   /** The operations, by name. A name has no meaning for Clew. */
   readonly operations?: Declared;
   /**
-   * The name of a bundled workload, whose generators, checkers and calls of the definition's client this one inherits.
+   * The name of a bundled workload, whose generators, checkers and operations this one inherits.
    * Those checkers don't see the calls of `operations`, which must therefore leave its data alone.
    */
-  readonly extends?: string;
+  readonly extends?: Base;
   /**
    * With it, the history is also checked against the `consistency` of the system's definition. Those checkers expect the
    * names and values of the bundled workloads for such data.
@@ -177,13 +233,21 @@ export interface WorkloadDefinition<Declared extends Operations = Operations, Ow
   readonly settings?: Own;
   /** The fewest client threads with which its generators work on this many nodes. */
   minConcurrency?(nodes: number): number;
-  /** Makes a client of a server. Without it, calls go to the definition's client, or to a protocol as requests. */
+  /**
+   * Makes a client of a server. It serves each operation for which it has a method, inherited ones too. The other calls go
+   * to the definition's client, or to a protocol as requests.
+   */
   client?(
     node: ServerNode,
     settings: NoInfer<Widened<Own>>,
-  ): ClientOf<NoInfer<Declared>> | Promise<ClientOf<NoInfer<Declared>>>;
+  ): NoInfer<ClientWith<Declared, Base>> | Promise<NoInfer<ClientWith<Declared, Base>>>;
   /** Called once, after the `setup` of a server's definition. */
   setup?(nodes: readonly ServerNode[], settings: NoInfer<Widened<Own>>): Promise<unknown>;
+  /**
+   * Removes what `setup` has made. It is called after the last check of a run, unless the run was stopped under a fault or
+   * by Ctrl-C. With `--cluster existing` it is also called before `setup`, where its errors are ignored.
+   */
+  teardown?(nodes: readonly ServerNode[], settings: NoInfer<Widened<Own>>): Promise<unknown>;
   /** Returns an endless generator. Clew decides how fast its calls come, and when they end. */
   generator?(options: GeneratorOptions<NoInfer<Declared>, NoInfer<Widened<Own>>>): GeneratorLike;
   /** The calls after healing, which show what has survived. `keys` are all that were used. A read that fails is retried. */
@@ -198,8 +262,10 @@ export interface WorkloadDefinition<Declared extends Operations = Operations, Ow
   readonly independentCalls?: {
     readOf(call: CallTemplates<NoInfer<Declared>>, key: string): Template | null;
   };
-  /** The history has to be linearizable for it. */
-  readonly model?: TypedModel<NoInfer<Declared>, State>;
+  /** The history has to be linearizable for it. It gets the calls of `operations`, or without those the inherited calls. */
+  readonly model?: TypedModel<NoInfer<SeenBy<Declared, Base, SeesInherited>>, State>;
+  /** The model gets the inherited calls as well as those of `operations`. */
+  readonly modelSeesInherited?: SeesInherited;
   /** Further checks, by name. */
   readonly checkers?: Readonly<Record<string, CallChecker<NoInfer<Declared>, NoInfer<Widened<Own>>> | Checker>>;
 }
@@ -218,9 +284,13 @@ type None = Record<never, never>;
 const isDefinition = Symbol.for('clew.workload');
 
 /** Defines what clients do, and how their history is checked. The types of `operations` link the generators, the client and the checkers. */
-export function defineWorkload<Declared extends Operations = Operations, Own extends Settings = None, State = unknown>(
-  definition: WorkloadDefinition<Declared, Own, State>,
-): DefinedWorkload {
+export function defineWorkload<
+  Declared extends Operations = Operations,
+  Own extends Settings = None,
+  State = unknown,
+  Base extends string = string,
+  SeesInherited extends boolean = false,
+>(definition: WorkloadDefinition<Declared, Own, State, Base, SeesInherited>): DefinedWorkload {
   return { ...definition, [isDefinition]: true } as DefinedWorkload;
 }
 

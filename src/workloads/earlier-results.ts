@@ -1,27 +1,71 @@
 /**
- * Up to 0.9.0, the history of a server had the arguments of some updates in place of their results. A checker that was
- * written for that would now fail a correct server whose client returns what its driver does.
+ * Up to 0.9.0, the completions of some updates of a server held their arguments. Since 0.10.0 they hold their results.
+ * A checker that gets the other history may fail a correct server, or pass one that loses data. So a workload can state
+ * which it expects, and otherwise its checkers get both.
  */
 
 import { copyOf } from '../../checkers/names.ts';
-import { takesCompact, type Checker, type Verdict } from '../../checkers/verdict.ts';
+import { takesCompact, type Checker, type Verdict, type Watcher } from '../../checkers/verdict.ts';
 import { attempt } from '../core/errors.ts';
-import { canonical, isList } from '../core/json.ts';
+import { canonical, isFields, isList } from '../core/json.ts';
 import { listed } from '../history/format.ts';
-import type { History, Json } from '../history/operation.ts';
-import { pairs, type Pair } from '../history/pairs.ts';
+import type { History, Json, Operation } from '../history/operation.ts';
+import { pairs } from '../history/pairs.ts';
+import type { Client, Workload } from './workload.ts';
+
+type Completions = NonNullable<Workload['completions']>;
 
 const earlierNames = ['write', 'append', 'cas', 'add', 'broadcast', 'increment', 'enqueue', 'transfer'];
 
+/** An acknowledged update that had its argument in its completion up to 0.9.0. */
+interface Update {
+  readonly invocation: Operation;
+  readonly completion: Operation;
+}
+
+const updatesIn = (history: History): readonly Update[] =>
+  pairs(history).flatMap(({ invocation, completion }) =>
+    earlierNames.includes(invocation.f) && completion?.type === 'ok' ? { invocation, completion } : [],
+  );
+
+const hasOwnResult = ({ invocation, completion }: Update): boolean =>
+  canonical(completion.value) !== canonical(invocation.value);
+
+function withReplaced(history: History, operations: readonly Operation[]): History {
+  const byIndex = new Map(operations.map((one) => [one.index, one]));
+  return history.map((one) => byIndex.get(one.index) ?? one);
+}
+
+const withArguments = (history: History, change = (value: Json): Json => value): History =>
+  withReplaced(
+    history,
+    updatesIn(history).map(({ invocation, completion }) => ({ ...completion, value: change(invocation.value) })),
+  );
+
 /** Other values with the same order, and the same ones equal. */
-const shifted = (value: Json): Json =>
-  typeof value === 'number'
-    ? value + 2 ** 40
-    : typeof value === 'string'
-      ? `~${value}`
-      : isList(value)
-        ? value.map(shifted)
-        : value;
+function shifted(value: Json): Json {
+  if (typeof value === 'number') return value + 2 ** 40;
+  if (typeof value === 'string') return `~${value}`;
+  if (isList(value)) return value.map(shifted);
+  if (!isFields(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, shifted(field ?? null)]));
+}
+
+/** For a workload with `completions: 'arguments'`, the client records what it did up to 0.9.0. */
+export function withStatedCompletions({ completions }: Pick<Workload, 'completions'>, client: Client): Client {
+  if (completions !== 'arguments') return client;
+  return {
+    setup: async () => client.setup?.(),
+    asked: (operation) => client.asked?.(operation) ?? operation,
+    async invoke(operation) {
+      const completion = await client.invoke(operation);
+      const isUpdate = completion.type === 'ok' && earlierNames.includes(operation.f);
+      return isUpdate ? { ...completion, value: operation.value } : completion;
+    },
+    teardown: async () => client.teardown?.(),
+    close: () => client.close(),
+  };
+}
 
 /** The function `check` has this mark, so a copy of the checker keeps it. */
 const needsNoResults = Symbol('needs no results');
@@ -32,40 +76,135 @@ export function needingNoResults<Marked extends Checker>(checker: Marked): Marke
   return checker;
 }
 
-/** The calls whose completion differs from what 0.9.0 recorded. */
-const changedIn = (history: History): readonly Pair[] =>
-  pairs(history).filter(
-    ({ invocation: { f, value }, completion }) =>
-      earlierNames.includes(f) && completion?.type === 'ok' && canonical(completion.value) !== canonical(value),
-  );
+/** Gives the checker the history that it expects. `stated` is the workload's field `completions`. */
+export function withExpectedCompletions(checker: Checker, stated: Completions | undefined): Checker {
+  // A run that was stored before the workload stated that has the results.
+  if (needsNoResults in checker.check || (stated === 'arguments' && !takesCompact(checker)))
+    return { ...copyOf(checker), check: (history) => checker.check(withArguments(history)) };
+  // Bundled models take the arguments from the invocations.
+  if (stated !== undefined || takesCompact(checker)) return checker;
+  const copy = copyOf(checker);
+  const { watch } = copy;
+  return {
+    ...copy,
+    check: (history) => checkBoth(copy, history),
+    ...(watch && { watch: (...options) => untilOwnResult(watch(...options)) }),
+  };
+}
 
-function withArguments(history: History, calls: readonly Pair[], change = (value: Json): Json => value): History {
-  const argumentAt = new Map(calls.map(({ invocation, completion }) => [completion?.index, invocation.value]));
-  return history.map((one) =>
-    argumentAt.has(one.index) ? { ...one, value: change(argumentAt.get(one.index) ?? null) } : one,
-  );
+/** A violation that a watcher reports is final, so it must not rest on a history that the checker may not expect. */
+function untilOwnResult(watcher: Watcher): Watcher {
+  const pending = new Map<Operation['process'], Operation>();
+  let isStopped = false;
+  return {
+    record(operation) {
+      const invocation = pending.get(operation.process);
+      if (operation.type === 'invoke') pending.set(operation.process, operation);
+      else if (operation.type === 'ok' && invocation !== undefined && earlierNames.includes(operation.f))
+        isStopped ||= hasOwnResult({ invocation, completion: operation });
+      if (!isStopped) watcher.record(operation);
+    },
+    violation: () => watcher.violation(),
+  };
+}
+
+function checkBoth(checker: Checker, history: History): Verdict {
+  const changed = updatesIn(history).filter(hasOwnResult);
+  if (changed.length === 0) return checker.check(history);
+  const histories = { results: history, arguments: withArguments(history) };
+  const ofResults = verdictOn(checker, histories.results);
+  const ofArguments = verdictOn(checker, histories.arguments);
+  if (ofResults !== null && ofResults.valid === ofArguments?.valid && ofResults.reason === ofArguments.reason)
+    return ofResults;
+
+  const expected = expectedBy(checker, histories, { results: ofResults, arguments: ofArguments });
+  const [own, other] = expected === 'results' ? [ofResults, ofArguments] : [ofArguments, ofResults];
+  // If the checker has thrown, it does so again.
+  const verdict = own ?? checker.check(histories[expected]);
+  const names = listed([...new Set(changed.map(({ invocation }) => `"${invocation.f}"`))]);
+  const warning =
+    `The checker ${checker.name} seems to expect the ${expected} of ${names} in the completions, and got those. ` +
+    `With the ${expected === 'results' ? 'arguments' : 'results'} ${describe(other)}. ` +
+    `Write "completions: 'arguments'" or "completions: 'results'" in the workload to say which is right.`;
+  return { ...verdict, warning: [verdict.warning ?? [], warning].flat().join(' ') };
+}
+
+/** Null if the checker throws. */
+const verdictOn = (checker: Checker, history: History): Verdict | null =>
+  attempt<Verdict | null>(() => checker.check(history), null);
+
+function describe(verdict: Verdict | null): string {
+  if (verdict === null) return 'it throws an error';
+  if (verdict.valid === true) return 'it finds nothing wrong';
+  return `its verdict is ${verdict.valid === false ? 'invalid' : 'unknown'} (${verdict.reason ?? 'no reason'})`;
+}
+
+/** The verdicts alone can't tell, since either history may pass or fail for the wrong reason. */
+function expectedBy(
+  checker: Checker,
+  histories: Readonly<Record<Completions, History>>,
+  verdicts: Readonly<Record<Completions, Verdict | null>>,
+): Completions {
+  if (verdicts.results === null) return 'arguments';
+  if (verdicts.arguments === null) return 'results';
+  const notices = (which: Completions): boolean => noticesLoss(checker, histories[which], verdicts[which]);
+  const [inResults, inArguments] = [notices('results'), notices('arguments')];
+  if (inResults !== inArguments) return inResults ? 'results' : 'arguments';
+  if (verdicts.results.valid === true || verdicts.arguments.valid !== true) return 'results';
+  // One that wants results, for example distinct ones, can't tell the arguments from other values.
+  return verdictOn(checker, withArguments(histories.results, shifted))?.valid === true ? 'results' : 'arguments';
+}
+
+/** How many of the last updates are dropped, one at a time. Nothing later has overwritten most of those. */
+const dropsMax = 6;
+
+/** Whether the checker passes the history, and fails it once an acknowledged update has had no effect. */
+function noticesLoss(checker: Checker, history: History, verdict: Verdict | null): boolean {
+  const updates = updatesIn(history);
+  for (let end = updates.length; end > Math.max(0, updates.length - dropsMax); end--) {
+    const kept = updates.slice(Math.max(0, end - 2), end);
+    // The history may fail because other updates are really lost.
+    for (const passing of verdict?.valid === true ? [history] : withoutOthers(history, updates, kept)) {
+      const valid = passing === history || verdictOn(checker, passing)?.valid;
+      // Each further try might use up the checker's time again.
+      if (valid === 'unknown') return false;
+      if (valid !== true) continue;
+      if (verdictOn(checker, withoutEffect(passing, kept.at(-1) as Update, updates))?.valid === false) return true;
+      break;
+    }
+  }
+  return false;
 }
 
 /**
- * Such a checker passes the history with the arguments, and with no other values in their place. One that wants results,
- * for example distinct ones, can't tell the arguments from other values, and its verdict on the results stands.
+ * Histories in which only the `kept` updates were acknowledged. In the second, the calls at other keys have unknown outcomes too,
+ * for a checker that allows only acknowledged values in reads.
  */
-export function withEarlierResults(checker: Checker): Checker {
-  if (needsNoResults in checker.check)
-    return { ...copyOf(checker), check: (history) => checker.check(withArguments(history, changedIn(history))) };
-  // Bundled models take the arguments from the invocations.
-  if (takesCompact(checker)) return checker;
-  const passes = (history: History): boolean => attempt(() => checker.check(history).valid === true, false);
-  const check = (history: History): Verdict => {
-    const changed = changedIn(history);
-    if (changed.length === 0) return checker.check(history);
-    const found = attempt<Verdict | null>(() => checker.check(history), null);
-    if (found?.valid === true) return found;
-    const earlier = withArguments(history, changed);
-    if (found !== null && (!passes(earlier) || passes(withArguments(history, changed, shifted)))) return found;
-    const names = listed([...new Set(changed.map(({ invocation }) => `"${invocation.f}"`))]);
-    const warning = `The checker ${checker.name} seems to expect the argument of ${names} in the completion, and got it there in place of the result. If that is right, return nothing from the client's method.`;
-    return { ...checker.check(earlier), warning };
-  };
-  return { ...copyOf(checker), check };
+function withoutOthers(history: History, updates: readonly Update[], kept: readonly Update[]): readonly History[] {
+  const keys = kept.map(({ invocation }) => invocation.key);
+  const elsewhere = pairs(history).flatMap(({ invocation, completion }) =>
+    completion?.type === 'ok' && !keys.includes(invocation.key) ? { invocation, completion } : [],
+  );
+  const withUnknown = (calls: readonly Update[]): History =>
+    withReplaced(
+      history,
+      calls.map(({ invocation, completion }) => ({ ...completion, type: 'info', value: invocation.value })),
+    );
+  const others = updates.filter((update) => !kept.includes(update));
+  return [withUnknown(others), withUnknown([...others, ...elsewhere])];
+}
+
+/**
+ * Gives the update an argument that no read shows. Its result changes too if it identifies the update. A server that
+ * drops an update would still return the `OK` that it returns for others.
+ */
+function withoutEffect(history: History, update: Update, updates: readonly Update[]): History {
+  const { invocation, completion } = update;
+  const hasSameResult = (other: Update): boolean =>
+    other !== update && canonical(other.completion.value) === canonical(completion.value);
+  const isAcknowledgement = updates.some(hasOwnResult) && updates.some(hasSameResult);
+  return withReplaced(history, [
+    { ...invocation, value: shifted(invocation.value) },
+    isAcknowledgement ? completion : { ...completion, value: shifted(completion.value) },
+  ]);
 }

@@ -15,7 +15,7 @@ import type { History } from '../history/operation.ts';
 import { fieldsOf } from '../core/json.ts';
 import { baseName, nemesisRecord } from '../history/nemesis-record.ts';
 import { pairs } from '../history/pairs.ts';
-import { declarationOf, plainDeclarations } from './declarations.ts';
+import { declarationOf, plainDeclarations, type OperationDeclarations } from './declarations.ts';
 import type { CallChecker, FaultSpan, CallTemplates, Operations, WorkloadDefinition, WrongCall } from './definition.ts';
 import { lift, map, nothing, type Generator } from './generator/index.ts';
 import { linearizableKeys, passes } from './promises.ts';
@@ -26,11 +26,12 @@ const findingsMax = 20;
 
 /** `base` is the workload that it extends. `module` is its path, unless a system's definition holds it. */
 export function workloadFrom(definition: WorkloadDefinition, base: Workload | null, module?: string): Workload {
-  const { name, operations = {}, client, setup, minConcurrency, operatesOn } = definition;
+  const { name, operations = {}, client, setup, teardown, minConcurrency, operatesOn } = definition;
   const own = Object.keys(operations);
   refuseGaps(definition, base);
   const call = templatesOf(own);
-  const declared = declaring(operations);
+  const declared = declaring(operatesOn === undefined ? operations : withOwnCopies(operations));
+  const hasParts = (client ?? setup ?? teardown) !== undefined;
   const checkers = checkersOf(definition, base);
   const optionsOf = ({ nodes, concurrency, settings }: WorkloadOptions, inherited: Generator = nothing) => {
     return { call, nodes, concurrency, settings: settingsOf(definition, settings), base: inherited };
@@ -51,14 +52,14 @@ export function workloadFrom(definition: WorkloadDefinition, base: Workload | nu
     needs: [...(base?.needs ?? []), ...own],
     settingNames: Object.keys(definition.settings ?? {}),
     ...omitUndefined({ minConcurrency, operatesOn }),
-    ...((client ?? setup) !== undefined && {
-      ownClient: {
-        name,
-        operations: client === undefined ? [] : own,
-        replacesClient: client !== undefined && base === null,
-        ...omitUndefined({ module }),
-      },
-    }),
+    ownClient: {
+      name,
+      operations: own,
+      hasParts,
+      hasTeardown: teardown !== undefined,
+      replacesClient: client !== undefined && base === null,
+      ...omitUndefined({ extended: base?.name, module: hasParts ? module : undefined }),
+    },
     ...readsOf(definition, base, call),
     generator(options) {
       const inherited = base?.generator(options) ?? nothing;
@@ -74,6 +75,14 @@ export function workloadFrom(definition: WorkloadDefinition, base: Workload | nu
   };
 }
 
+/** With `operatesOn`, the nodes may have to converge, which only their own copies can show. */
+function withOwnCopies(operations: Operations): OperationDeclarations {
+  const { read } = operations;
+  return read?.kind === 'read' && !('final' in operations)
+    ? { ...operations, read: { ...read, readsOwnCopy: true } }
+    : operations;
+}
+
 function refuseGaps(definition: WorkloadDefinition, base: Workload | null): void {
   const { name, operations = {}, generator, model, operatesOn, checkers = {} } = definition;
   const refuse = (why: string): never => {
@@ -86,6 +95,8 @@ function refuseGaps(definition: WorkloadDefinition, base: Workload | null): void
   } else if (Object.keys(operations).length === 0) refuse('needs "operations", or "extends"');
   if (Object.keys(operations).length > 0 && generator === undefined && (base === null || !definition.finalGenerator))
     refuse('needs a "generator" that calls its operations');
+  if (definition.modelSeesInherited === true && (base === null || model === undefined))
+    refuse('has "modelSeesInherited", which needs "extends" and a "model"');
   if (base === null && (model ?? operatesOn) === undefined && Object.keys(checkers).length === 0)
     refuse('checks nothing: give it a "model" or "checkers"');
 }
@@ -179,7 +190,8 @@ function checkersOf(definition: WorkloadDefinition, base: Workload | null): Work
   const { name, model, operations = {}, checkers = {} } = definition;
   const own = Object.keys(operations);
   const ofBase = (checker: Checker): Checker => (own.length === 0 ? checker : seeing((f) => !own.includes(f), checker));
-  const ofOwn = (checker: Checker): Checker => (base === null ? checker : seeing((f) => own.includes(f), checker));
+  const seesAll = base === null || own.length === 0 || definition.modelSeesInherited === true;
+  const ofOwn = (checker: Checker): Checker => (seesAll ? checker : seeing((f) => own.includes(f), checker));
   // Without `reading`, Clew would try whether the model expects the names of its bundled operations.
   const named = model && ({ ...model, name, reading: 'written' } as unknown as Model<unknown>);
   return (budgetMs, tests, given) => {

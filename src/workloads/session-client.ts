@@ -70,14 +70,15 @@ export function sessionClient(
   };
 
   return {
-    async invoke({ f, key, value, node: first = home }) {
-      const operation = { f, ...omitUndefined({ key }), value: value as Json };
+    async invoke({ f, key, value, node: first = home, readsOwnCopy = false }) {
+      const operation = { f: readsOwnCopy ? 'final' : f, ...omitUndefined({ key }), value: value as Json };
+      const perform = readsOwnCopy ? withoutToken : call;
       const deadline = clock.now() + operationMs;
       let error = 'no node answered';
       for (const node of route(first)) {
         const timeoutMs = Math.min(attemptMs, deadline - clock.now());
         if (timeoutMs < 1) break;
-        const outcome = await call((request) => send(connections.to(node), request, timeoutMs), operation, token);
+        const outcome = await perform((request) => send(connections.to(node), request, timeoutMs), operation, token);
         if (outcome.type === 'ok') {
           ({ token } = outcome);
           return { type: 'ok', value: f === 'read' ? (outcome.value ?? null) : value, node: outcome.node ?? node };

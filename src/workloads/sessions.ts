@@ -4,6 +4,7 @@
  * along with its token.
  */
 
+import { eachThread, map, phases } from './generator/index.ts';
 import { causal } from '../../checkers/causal/causal.ts';
 import { updates } from '../../checkers/data/updates.ts';
 import { convergence } from '../../checkers/eventual/convergence.ts';
@@ -72,6 +73,16 @@ function operations(options: WorkloadOptions, update: string, moves: (drawn: Dra
 const callOf = ({ clients }: Cluster, otherwise: SessionCall): SessionCall =>
   ['sessionToken', 'resumeSession'].some((name) => clients?.methods.has(name) === true) ? byMethods : otherwise;
 
+/**
+ * Sends these reads to the client's `final`, if it has one. A node's own copy may be older than what a session has seen,
+ * so each thread begins a new session first.
+ */
+function ofOwnCopies({ methods }: WorkloadOptions, [key]: readonly string[], reads: Generator): Generator {
+  if (methods?.has('final') !== true || key === undefined) return reads;
+  const newSession = map((read) => ({ ...read, isNewSession: true }), { f: 'read', key });
+  return map((read) => ({ ...read, readsOwnCopy: true }), phases(eachThread(newSession), reads));
+}
+
 const dataTypes = [
   { name: 'register-sessions', update: 'write', operatesOn: 'registers', what: 'reads and writes of registers' },
   { name: 'set-sessions', update: 'add', operatesOn: 'collections', what: 'adds to and reads of sets' },
@@ -91,10 +102,11 @@ export const sessionWorkloads = (dialect?: Dialect): readonly Workload[] =>
     mixes: mixesOfKeys,
     generator: (options) => operations(options, update, movesAtTimes),
     accessesOf: plainAccesses({ read: 'read', [update]: update === 'write' ? 'write' : 'add' }),
-    finalGenerator: (options, keys) =>
-      options.isServer === true
-        ? finalReadsByAll(options, keys, typesByUpdate.get(update))
-        : finalReadsEverywhere(options.nodes, keys, options.lost),
+    finalGenerator(options, keys) {
+      if (options.isServer !== true) return finalReadsEverywhere(options.nodes, keys, options.lost);
+      const reads = finalReadsByAll(options, keys, typesByUpdate.get(update));
+      return options.isConvergence === true ? ofOwnCopies(options, keys, reads) : reads;
+    },
     open(cluster, node) {
       const call = callOf(cluster, dialect === undefined ? withoutToken : byDialect(dialect));
       const attemptMs = cluster.clients?.answersWithinMs;
@@ -120,7 +132,8 @@ function sessions(name: string, description: string, moves: boolean): Workload {
     accessesOf: registerAccesses,
     mixes: mixesOfKeys,
     generator: (options) => operations(options, 'write', () => moves),
-    finalGenerator: ({ nodes, lost }, used) => finalReadsEverywhere(nodes, used, lost),
+    finalGenerator: (options, used) =>
+      ofOwnCopies(options, used, finalReadsEverywhere(options.nodes, used, options.lost)),
     open: (cluster, node) =>
       sessionClient(cluster, node, { ...timeouts, call: callOf(cluster, byDialect(clockDialect)), failsOver: moves }),
     promise: causallyConsistent,

@@ -191,7 +191,7 @@ describe('a workload that declares nothing', () => {
     const { verdict, outcome } = await run(plain(lost, `generator: () => adding('add')`));
     expect([verdict, outcome.verdicts['own']?.warning]).toEqual([
       'valid',
-      expect.stringContaining('the argument of "add"'),
+      expect.stringContaining('the arguments of "add"'),
     ]);
   });
 

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { judge, readsAny, takesCompact } from '../../checkers/verdict.ts';
 import { system as oneCopy } from '../../examples/one-copy.ts';
 import { faultKinds } from '../../nemesis/index.ts';
-import { doubtAbout, mistakeIn } from '../../src/cluster/servers/answers.ts';
+import { clientMethod, doubtAbout, mistakeIn } from '../../src/cluster/servers/methods.ts';
 import { checkInput } from '../../src/core/inputs/check.ts';
 import type { TypeName } from '../../src/core/inputs/schemas.ts';
 import { nonDataIn } from '../../src/core/inputs/values.ts';
@@ -133,16 +133,16 @@ it('a value that JSON would empty is no data, at any depth', () => {
 });
 
 it("a client's result that the history would not show is reported", () => {
-  expect(mistakeIn('write', new Error('full'))).toContain('throw it');
-  expect(doubtAbout('cas', { swapped: false })).toContain('counts as true');
-  expect(doubtAbout('write', new Response('', { status: 500 }))).toContain('counts as a success');
-  expect(doubtAbout('read', NaN)).toContain('recorded as null');
-  expect(doubtAbout('scan', new Set([1]))).toContain('a Set');
-  expect([doubtAbout('cas', true), doubtAbout('write', new Response('')), doubtAbout('add', false)]).toEqual([
-    null,
-    null,
-    null,
-  ]);
+  expect(mistakeIn(clientMethod('write'), new Error('full'))).toContain('throw it');
+  expect(doubtAbout(clientMethod('cas'), { swapped: false })).toContain('counts as true');
+  expect(doubtAbout(clientMethod('write'), new Response('', { status: 500 }))).toContain('counts as a success');
+  expect(doubtAbout(clientMethod('read'), NaN)).toContain('recorded as null');
+  expect(doubtAbout(clientMethod('scan'), new Set([1]))).toContain('a Set');
+  expect([
+    doubtAbout(clientMethod('cas'), true),
+    doubtAbout(clientMethod('write'), new Response('')),
+    doubtAbout(clientMethod('add'), false),
+  ]).toEqual([null, null, null]);
 });
 
 it('a template keeps its node, and anything else is refused', () => {

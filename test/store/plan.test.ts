@@ -69,8 +69,8 @@ describe('a schedule file', () => {
     ['[]', 'it should be a JSON object, found []'],
     [changed((copy) => (copy['format'] = 'x')), '"format" should be "clew-schedule", found "x"'],
     [
-      changed((copy) => (copy['version'] = 10)),
-      '"version" should be from 1 to 9, which is what this version of Clew reads, found 10',
+      changed((copy) => (copy['version'] = 11)),
+      '"version" should be from 1 to 10, which is what this version of Clew reads, found 11',
     ],
     [changed((copy) => delete copy['system']), '"system" should be text, found nothing'],
     [changed((copy) => (copy['nodes'] = [])), '"nodes" should be a list of names, found []'],

@@ -4,55 +4,9 @@
  */
 
 import type { Json } from '../../../systems/protocol.ts';
-import { describeValue } from '../../core/inputs/describe.ts';
+import { messageOf } from '../../core/errors.ts';
 import { isInputError } from '../../core/inputs/place.ts';
-import { omitUndefined } from '../../core/omit-undefined.ts';
-import { isMissingAwait, nonDataIn, tagOf } from '../../core/inputs/values.ts';
-
-/** The methods whose results are checked. For those that must return a value, a description of it. */
-const answering: Readonly<Record<string, string | null>> = {
-  read: null,
-  final: null,
-  dequeue: null,
-  sessionToken: null,
-  generate: 'an id',
-  txn: 'the operations, with what was read',
-};
-
-/** What is wrong with a method's result, as a clause; null if it is plain data. */
-export function mistakeIn(f: string, answer: unknown): string | null {
-  // Drivers often return the number of changed rows, and any result but `false` would count as a success.
-  if ((f === 'cas' || f === 'transfer') && answer === 0) return `"${f}" returned 0, expected true or false`;
-  // The server would get the blame for a session without its token.
-  if (f === 'sessionToken' && answer === undefined)
-    return `"${f}" returned undefined, expected a token or null: ${isMissingAwait}`;
-  const wanted = answering[f];
-  if (wanted === undefined) return answer instanceof Error ? `"${f}" returned an error: throw it` : null;
-  if (wanted !== null && (answer === undefined || answer === null || Number.isNaN(answer))) {
-    return `"${f}" returned ${String(answer)}, expected ${wanted}: ${isMissingAwait}`;
-  }
-  const found = nonDataIn(answer);
-  return found === null ? null : `"${f}" returned ${found}`;
-}
-
-/** The bundled workloads don't record the results of these, so they may be whatever a driver returns. */
-const unrecorded = ['write', 'append', 'add', 'broadcast', 'increment', 'enqueue', 'resumeSession'];
-
-/** Whether the result says only that the call has succeeded, as a driver's own object does. */
-export const isAcknowledgement = (f: string, answer: unknown): boolean =>
-  f === 'cas' || f === 'transfer' ? answer === true : unrecorded.includes(f) && nonDataIn(answer) !== null;
-
-/** Describes a result that a client may intend, but that does not reach the history as it is; null for any other. */
-export function doubtAbout(f: string, answer: unknown): string | null {
-  if (f === 'cas' || f === 'transfer')
-    return typeof answer === 'boolean' || answer === 1 ? null : `${describeValue(answer)}, which counts as true`;
-  if (unrecorded.includes(f)) {
-    const isFailure = tagOf(answer) === 'Response' ? !(answer as Response).ok : answer === false && f === 'write';
-    return isFailure ? 'a failure, which counts as a success: throw it' : null;
-  }
-  if (typeof answer === 'number' && !Number.isFinite(answer)) return `${answer}, which is recorded as null`;
-  return f in answering ? null : nonDataIn(answer);
-}
+import { isMissingAwait } from '../../core/inputs/values.ts';
 
 /** Thrown for what is certainly wrong with the clients. The run ends without a verdict. */
 export class ClientMistake extends Error {
@@ -70,6 +24,12 @@ export const isMistake = (thrown: unknown): boolean =>
 export const isBug = (thrown: unknown): boolean =>
   (thrown instanceof TypeError || thrown instanceof ReferenceError) && thrown.cause === undefined;
 
+/** The error's message with its cause, since `fetch failed` alone says nothing. */
+export function reasonOf(thrown: unknown): string {
+  const cause = thrown instanceof Error ? thrown.cause : undefined;
+  return cause === undefined ? messageOf(thrown) : `${messageOf(thrown)} (${messageOf(cause)})`;
+}
+
 /** Whether the client tried to connect to loopback, where no server runs. */
 export const asksItself = (reason: string): boolean => /ECONNREFUSED (127\.|::1)/.test(reason);
 
@@ -78,12 +38,11 @@ const oftenMin = 5;
 /** Ending a run early takes more, since a method may throw until a key has its first value. */
 const earlyMin = 20;
 
+/** See `Invoked`. */
 interface CallResult {
   readonly mistake?: string;
-  /** The message of what the method threw. */
   readonly bug?: string;
-  /** The method returned undefined, which a read of a missing value may do. */
-  readonly isNothing?: boolean;
+  readonly read?: 'value' | 'nothing';
   readonly value?: Json;
 }
 
@@ -97,6 +56,7 @@ export class Answers {
   /** By method: the errors since its last successful call. */
   readonly #bugs = new Map<string, { readonly message: string; readonly count: number }>();
   #empty = 0;
+  #hasRead = false;
   /**
    * Detects reads that return strings where numbers were written: their count, an example, and whether there is
    * evidence against it.
@@ -106,30 +66,21 @@ export class Answers {
   #isData = false;
 
   /** Records the result of one call. `argument` is what the method was called with. */
-  record(
-    f: string,
-    key: string,
-    { mistake, bug, isNothing = false, value = null }: CallResult,
-    argument: Json = null,
-  ): void {
+  record(f: string, key: string, { mistake, bug, read, value = null }: CallResult, argument: Json = null): void {
     if (typeof argument === 'string' && f !== 'resumeSession') this.#isData = true;
-    if (f === 'read' && typeof value === 'string' && /^[-\d[{]/.test(value)) {
+    if (read !== undefined && typeof value === 'string' && /^[-\d[{]/.test(value)) {
       this.#texts++;
       this.#text = value;
-    } else if (f === 'read' && value !== null) this.#isData = true;
+    } else if (read !== undefined && value !== null) this.#isData = true;
     if (mistake !== undefined) this.#mistake ??= mistake;
     else if (bug !== undefined) this.#bugs.set(f, { message: bug, count: (this.#bugs.get(f)?.count ?? 0) + 1 });
-    else if ((f === 'read' || f === 'final') && isNothing) this.#empty += this.#updated.has(key) ? 1 : 0;
+    else if (read === 'nothing') this.#empty += this.#updated.has(key) ? 1 : 0;
     else {
-      this.#done.add(f === 'final' ? 'read' : f);
+      this.#hasRead ||= read !== undefined;
+      this.#done.add(f);
       this.#updated.add(key);
       this.#bugs.delete(f);
     }
-  }
-
-  /** The same for the client of a workload, whose results may be any data. */
-  recordOwn(f: string, { mistake, bug }: CallResult): void {
-    this.record(f, '', omitUndefined({ mistake, bug }));
   }
 
   report(mistake: string): void {
@@ -168,7 +119,7 @@ export class Answers {
     if (certain !== null) return certain;
     if (this.#texts >= oftenMin && !this.#isData)
       return `"read" always returned a string, such as ${JSON.stringify(this.#text.slice(0, 40))}, where numbers were written: write "await answer.json()"`;
-    if (this.#done.has('read') || this.#empty < oftenMin) return null;
+    if (this.#hasRead || this.#empty < oftenMin) return null;
     return `"read" always returned undefined, also after updates: ${isMissingAwait} If not, return null for a missing value`;
   }
 }

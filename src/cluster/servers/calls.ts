@@ -11,28 +11,22 @@ import {
   type Administration,
   type NeededServer,
   type NodeCommands,
-  type ServerClient,
   type ServerNode,
   type ServerPart,
   type ServerPlace,
   type ServerSystem,
 } from '../../../systems/server.ts';
-import type { SqlStatement } from '../../../systems/sql-statement.ts';
-import type { ClientParts, WorkloadClient } from '../../../systems/workload-client.ts';
-import { messageOf, withoutStack } from '../../core/errors.ts';
+import { settingsOfWorkload, type ClientParts, type WorkloadClient } from '../../../systems/workload-client.ts';
+import { withoutStack } from '../../core/errors.ts';
 import type { HttpTrouble } from '../faults.ts';
-import { asksItself, doubtAbout, isAcknowledgement, isBug, isMistake, mistakeIn } from './answers.ts';
-import { FeedStreams } from './feed-streams.ts';
+import { clientPartsOf, OpenClients, type Invocation } from './open-clients.ts';
+import { reasonOf, isBug } from './answers.ts';
 import { answerOutside } from './outside.ts';
-import { dataTypeOf } from '../../history/data-types.ts';
-import { isList } from '../../core/json.ts';
 import { checkInput } from '../../core/inputs/check.ts';
 import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
 import { warnOnce } from '../../core/inputs/warnings.ts';
 import { invariantAt, transferable } from './observations.ts';
 import { sendingRemarks } from './remarks.ts';
-import { ownClientsOf, type OwnClients } from './own-clients.ts';
-import { nonDataIn } from '../../core/inputs/values.ts';
 
 /** The configuration of the client process. */
 export interface ClientsConfig {
@@ -65,7 +59,10 @@ export interface OperatorStep {
 export type Orders = Pick<ControlSide, 'run' | 'operate'>;
 
 export type Call =
-  | { readonly what: 'ready' | 'status' | 'time' | 'invariant' | 'replicaDigest'; readonly node: string }
+  | {
+      readonly what: 'ready' | 'afterEachStart' | 'status' | 'time' | 'invariant' | 'replicaDigest';
+      readonly node: string;
+    }
   /** Asks the member `at` to add or remove the node. */
   | {
       readonly what: 'join' | 'leave';
@@ -78,6 +75,8 @@ export type Call =
   /** The `restartGroup` of this node's role. Returns a `RequestResult`. */
   | { readonly what: 'restart-group'; readonly node: string }
   | { readonly what: 'setup'; readonly resets?: true }
+  /** The `teardown` of the workload. */
+  | { readonly what: 'teardown' }
   /** Returns how long the event loop of a real client process has waited so far, in ms. */
   | { readonly what: 'idle-time' }
   | { readonly what: 'role-setup'; readonly role: string }
@@ -88,28 +87,12 @@ export type Call =
   | { readonly what: 'disturb'; readonly service: string; readonly troubles: readonly HttpTrouble[] }
   /** `client`: a name that the caller has chosen. Returns true for a client that records its statements. */
   | { readonly what: 'open'; readonly client: string; readonly node: string }
-  | { readonly what: 'invoke'; readonly client: string; readonly f: string; readonly key: string; readonly value: Json }
+  | ({ readonly what: 'invoke' } & Invocation)
   /** Opens and closes a client, and returns an `Inspected`. */
   | { readonly what: 'methods'; readonly node: string }
   /** Returns the SQL statements of an `invoke` that has failed or timed out. */
   | { readonly what: 'statements'; readonly client: string }
   | { readonly what: 'close'; readonly client: string };
-
-/** The result of an `invoke`. `host` is null if the client's own node responded. For the other fields see `Answers`. */
-export type Invoked = {
-  readonly value: Json;
-  readonly host: string | null;
-  readonly isNothing?: boolean;
-  readonly isAcknowledgement?: boolean;
-  readonly mistake?: string;
-  readonly bug?: string;
-  /** The message of an `Aborted`. */
-  readonly aborted?: string;
-  readonly statements?: readonly SqlStatement[];
-};
-
-/** The names of a client's methods, or the bug that keeps `client` from creating one. */
-export type Inspected = { readonly methods: readonly string[] } | { readonly bug: string };
 
 export type RequestResult = { readonly text: string } | { readonly violation: string } | { readonly bug: string };
 
@@ -140,23 +123,26 @@ type CallsConfig = Pick<ClientsConfig, 'places' | 'settings' | 'workloadClient'>
 export function answering(given: ServerSystem, config: CallsConfig, control: Orders): (call: Call) => Promise<unknown> {
   const system = checkInput('ServerSystem', given, { subject: `the definition in ${config.module ?? given.name}` });
   watchSettingsOf(system, settingsWatcher(system.name));
-  return sendingRemarks(system.name, executing(system, config, control, ownClientsOf(given, config)));
+  return sendingRemarks(
+    system.name,
+    executing(system, config, control, clientPartsOf(given, config.workloadClient, config.workload)),
+  );
 }
 
-/** It keeps the open clients by name. */
 function executing(
   system: ServerSystem,
-  { places, settings, module = system.name }: CallsConfig,
+  { places, settings, workloadClient, module = system.name }: CallsConfig,
   control: Orders,
-  own: OwnClients | null,
+  workload: ClientParts | undefined,
 ): (call: Call) => Promise<unknown> {
   const outside = answerOutside(system);
   const parts = partsOf(system, places, settings, (needed) => (typeof needed === 'function' ? { port: 80 } : needed));
   const nodes = parts[0]?.server.nodes ?? [];
-  const clients = new Map<string, ServerClient>();
-  const feeds = system.workloads.includes('feed') ? new FeedStreams() : null;
-  const clientOf = (node: ServerNode) => (own?.replacesClient === true ? {} : system.client(node));
-  const open = (node: ServerNode) => feeds?.open(() => clientOf(node)) ?? clientOf(node);
+  const clients = new OpenClients(system, workloadClient, workload);
+  const ofWorkload = async (step: 'setup' | 'teardown'): Promise<null> => {
+    await workload?.[step]?.(nodes, settingsOfWorkload(workload.settings, nodes[0]?.settings));
+    return null;
+  };
   const partOf = (name: string): ServerPart => {
     const part = parts.find(({ server }) => server.name === name);
     if (part === undefined) throw new Error(`no node ${name}`);
@@ -174,6 +160,11 @@ function executing(
         if (runs.isAlwaysReady === true) return null;
         if ((await (runs.ready?.(server) ?? reach(server, runs.port))) === false)
           warnOnce(`"ready" in ${module} returned false, which counts as ready: throw while the node is not`);
+        return null;
+      }
+      case 'afterEachStart': {
+        const { server, runs } = partOf(call.node);
+        await runs.afterEachStart?.(server, { run: (command) => control.run(call.node, command) });
         return null;
       }
       case 'status':
@@ -199,9 +190,13 @@ function executing(
       case 'restart-group':
         return restartGroup(partOf(call.node), control);
       case 'setup':
+        // An earlier run may have ended without its teardown, or may have left nothing for it to remove.
+        if (call.resets === true) await ofWorkload('teardown').catch(() => undefined);
         if (call.resets === true) await system.reset?.(nodes);
         await system.setup?.(nodes);
-        return (await own?.setUp(nodes), null);
+        return ofWorkload('setup');
+      case 'teardown':
+        return ofWorkload('teardown');
       case 'role-setup':
         return (await system.roles?.[call.role]?.setup?.(nodes.filter(({ role }) => role === call.role)), null);
       case 'load':
@@ -216,30 +211,18 @@ function executing(
         return (await neededOf(call.node).advanceCounters?.(nodeOf(call.node), call.count), null);
       case 'disturb':
         return outside.disturb(call.service, call.troubles);
-      case 'open':
-        clients.set(call.client, await open(nodeOf(call.node)));
-        await own?.open(call.client, nodeOf(call.node));
-        return clients.get(call.client)?.takeStatements === undefined ? null : true;
       case 'idle-time':
         return performance.eventLoopUtilization().idle;
-      case 'statements':
-        return clients.get(call.client)?.takeStatements?.() ?? [];
+      case 'open':
+        return clients.open(call.client, nodeOf(call.node));
       case 'methods':
-        return inspectClient(clientOf, own, nodeOf(call.node));
+        return clients.inspect(nodeOf(call.node));
       case 'invoke':
-        if (own?.has(call.f) === true) return invokeOwn(own, call);
-        return invoke(
-          feeds?.receiver(clients.get(call.client), call.f) ?? clients.get(call.client),
-          call,
-          system.dataTypes !== undefined,
-        );
-      case 'close': {
-        const client = clients.get(call.client);
-        clients.delete(call.client);
-        feeds?.close(client);
-        await own?.close(call.client);
-        return (await client?.close?.(), null);
-      }
+        return clients.invoke(call);
+      case 'statements':
+        return clients.statementsOf(call.client) ?? [];
+      case 'close':
+        return clients.close(call.client);
     }
   };
 }
@@ -300,98 +283,6 @@ async function restartGroup({ server, runs }: ServerPart, control: Orders): Prom
     if (!isBug(thrown)) throw thrown;
     return { bug: reasonOf(thrown) };
   }
-}
-
-async function inspectClient(
-  open: ServerSystem['client'],
-  own: OwnClients | null,
-  node: ServerNode,
-): Promise<Inspected> {
-  try {
-    const client = await open(node);
-    const methods = methodsOf(client);
-    await client.close?.();
-    return { methods: [...methods, ...((await own?.inspect(node)) ?? [])] };
-  } catch (thrown) {
-    if (!isBug(thrown) && !isMistake(thrown)) throw thrown;
-    return { bug: reasonOf(thrown) };
-  }
-}
-
-/** The names of a client's methods, including inherited ones. */
-function methodsOf(client: object): readonly string[] {
-  const names = new Set<string>();
-  for (let level: object | null = client; level !== null && level !== Object.prototype;) {
-    for (const name of Object.getOwnPropertyNames(level)) names.add(name);
-    level = Object.getPrototypeOf(level) as object | null;
-  }
-  return [...names].filter((name) => typeof (client as Readonly<Record<string, unknown>>)[name] === 'function');
-}
-
-/** The error's message with its cause, since `fetch failed` alone says nothing. */
-function reasonOf(thrown: unknown): string {
-  const cause = thrown instanceof Error ? thrown.cause : undefined;
-  return cause === undefined ? messageOf(thrown) : `${messageOf(thrown)} (${messageOf(cause)})`;
-}
-
-const nothing = { value: null, host: null };
-
-async function invoke(
-  client: ServerClient | undefined,
-  { f, key, value }: Extract<Call, { what: 'invoke' }>,
-  hasDataTypes: boolean,
-): Promise<Invoked> {
-  if (client === undefined) throw new Error('the client was closed');
-  const methods = client as Readonly<Record<string, ((...given: readonly Json[]) => unknown) | undefined>>;
-  const isOwn = f === 'final' && client.final !== undefined;
-  const method = methods[f === 'final' && !isOwn ? 'read' : f];
-  if (typeof method !== 'function')
-    return { ...nothing, mistake: `the workload calls "${f}", but the clients have no such method` };
-  const hasArguments = f === 'cas' || (hasDataTypes && isList(value) && dataTypeOf(key) !== undefined);
-  // Transactions and transfers have no key.
-  const given = key === '' ? [value] : hasArguments ? [key, ...(value as readonly Json[])] : [key, value];
-  let answer: unknown;
-  try {
-    answer = await method.call(client, ...given);
-  } catch (thrown) {
-    if (thrown instanceof Error && 'replacesClient' in thrown)
-      return { ...nothing, aborted: reasonOf(thrown), statements: client.takeStatements?.() ?? [] };
-    return clientErrorIn(thrown);
-  }
-  const mistake = mistakeIn(f, answer);
-  if (mistake !== null) return { ...nothing, mistake };
-  const doubt = doubtAbout(f, answer);
-  if (doubt !== null) warnOnce(`the client's "${f}" returned ${doubt}`, `client ${f}`);
-  const host = isOwn ? null : (client.host?.() ?? null);
-  const statements = client.takeStatements?.();
-  return {
-    value: (answer ?? null) as Json,
-    host,
-    ...(statements && { statements }),
-    ...(answer === undefined ? { isNothing: true } : isAcknowledgement(f, answer) && { isAcknowledgement: true }),
-  };
-}
-
-async function invokeOwn(own: OwnClients, call: Extract<Call, { what: 'invoke' }>): Promise<Invoked> {
-  let answer: unknown;
-  try {
-    answer = await own.invoke(call);
-  } catch (thrown) {
-    return clientErrorIn(thrown);
-  }
-  if (answer === undefined) return { ...nothing, isNothing: true };
-  const found = nonDataIn(answer);
-  return found === null
-    ? { value: answer as Json, host: null }
-    : { ...nothing, mistake: `"${call.f}" returned ${found}` };
-}
-
-/** Throws the error again unless the client's own code has caused it. */
-function clientErrorIn(thrown: unknown): Invoked {
-  const reason = reasonOf(thrown);
-  if (isMistake(thrown)) return { ...nothing, mistake: reason };
-  if (!isBug(thrown) && !asksItself(reason)) throw thrown;
-  return { ...nothing, bug: reason };
 }
 
 async function reach({ host }: ServerNode, port: number | undefined): Promise<void> {

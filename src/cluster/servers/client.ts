@@ -4,7 +4,8 @@ import type { NodeId, Request, Response } from '../../../systems/protocol.ts';
 import { messageOf, withoutStack } from '../../core/errors.ts';
 import { NoAnswer, type Answerer, type Connection } from '../cluster.ts';
 import type { Answers } from './answers.ts';
-import { CallFailed, type Driver, type Invoked } from './calls.ts';
+import { CallFailed, type Driver } from './calls.ts';
+import type { Invoked } from './open-clients.ts';
 
 /** The timeout for closing a client, and for fetching its statements. */
 const closesWithinMs = 1_000;
@@ -14,25 +15,17 @@ export interface ClientOptions {
   /** Shared by all clients. */
   readonly answers: Answers;
   readonly connectsWithinMs: number;
-  /** The operations of the workload's own client, whose names mean nothing. */
-  readonly ownOperations: readonly string[];
   /** Returns a unique client name. */
   readonly nextName: () => string;
   /** The node at an address that a client library has reported. */
   readonly nodeAt: (host: string) => NodeId | undefined;
 }
 
-/** The methods of a `ServerClient` that refuse by returning false. */
-const refusalsByFalse = new Map([
-  ['cas', 'mismatch'],
-  ['transfer', 'not enough'],
-]);
-
 const isRefusal = (thrown: unknown): boolean => thrown instanceof CallFailed && thrown.isRefused;
 
 /** Connects a client to one node. After any error other than a refusal, the client is replaced by a new one. */
 export function connectClient(
-  { driver, answers, connectsWithinMs, ownOperations, nextName, nodeAt }: ClientOptions,
+  { driver, answers, connectsWithinMs, nextName, nodeAt }: ClientOptions,
   node: NodeId,
 ): Connection {
   let client: string | null = null;
@@ -71,16 +64,12 @@ export function connectClient(
           drop();
           return { type: 'fail', error };
         }
-        const isOwn = ownOperations.includes(f);
-        if (isOwn) answers.recordOwn(f, answer);
-        else answers.record(f, key, answer, value);
+        answers.record(f, key, answer, value);
         const wrong = answer.mistake ?? answer.bug;
         if (wrong !== undefined) throw new Error(wrong);
         const answerer = answer.host === null ? node : (nodeAt(answer.host) ?? node);
-        const refusal = !isOwn && answer.value === false ? refusalsByFalse.get(f) : undefined;
-        if (refusal !== undefined) return { type: 'fail', error: refusal, node: answerer };
-        const hasResult = answer.isNothing !== true && answer.isAcknowledgement !== true;
-        return { type: 'ok', value: answer.value, node: answerer, ...(!hasResult && { lacksResult: true }) };
+        if (answer.refusal !== undefined) return { type: 'fail', error: answer.refusal, node: answerer };
+        return { type: 'ok', value: answer.value, node: answerer, ...(answer.lacksResult && { lacksResult: true }) };
       } catch (thrown) {
         if (recordsStatements) {
           const fetched = driver.call({ what: 'statements', client: call.client }, closesWithinMs);

@@ -13,7 +13,7 @@ import {
 } from '../../../systems/server.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { isRefusal } from '../../core/stand-in.ts';
-import { NoAnswer, type Cluster, type ServerOptions } from '../cluster.ts';
+import { existingCluster, NoAnswer, type Cluster, type ServerOptions } from '../cluster.ts';
 import type { FaultControl } from '../faults.ts';
 import { machineCluster } from '../machines/cluster.ts';
 import type { Platform, ServerMachine, ServerMachines } from '../machines/platform.ts';
@@ -33,11 +33,12 @@ import { makeParts, type Parts } from './parts.ts';
 import { resetter } from './reset.ts';
 import { checkRestarts } from './restart-loops.ts';
 import { startServers } from './start.ts';
+import { Starts } from './starts.ts';
 import { Supervisor } from './supervisor.ts';
 import { nodeVersions } from './versions.ts';
 import { watch, type Watch } from './watch.ts';
 import { testRunner } from './test-runner.ts';
-import { GroupRestarts } from './group-restarts.ts';
+import { countsCrashes, GroupRestarts } from './group-restarts.ts';
 import { crashOutput } from '../../core/crash-output.ts';
 import { takeRemarks } from './remarks.ts';
 import { InputError } from '../../core/inputs/place.ts';
@@ -158,7 +159,7 @@ const machineObservers = (site: () => Site<ServerMachines> | null): Pick<Cluster
 
 /** The clients of a definition: how to connect one, and the bugs that their results show. */
 function clientsOf(
-  { system, module, settings, workloadClient }: ServerOptions['deployment'],
+  { system, module, settings }: ServerOptions['deployment'],
   site: () => Site<ServerMachines>,
   driver: () => Driver,
 ) {
@@ -205,7 +206,6 @@ function clientsOf(
           driver: driver(),
           answers,
           connectsWithinMs: 1000 * connectsWithinS(system),
-          ownOperations: workloadClient?.operations ?? [],
           nextName: () => numbered(client),
           nodeAt: (host) => site().machines.all.find((machine) => machine.host === host)?.name,
         },
@@ -214,11 +214,53 @@ function clientsOf(
   };
 }
 
+interface ServerContext {
+  readonly system: ServerSystem;
+  readonly site: () => Site<ServerMachines>;
+  readonly driver: () => Driver;
+  readonly parts: Parts;
+  /** The system's own nodes, without the servers that it needs. */
+  readonly own: readonly string[];
+  readonly platform: Platform<ServerMachines>;
+  /** Takes a bug in the definition, which leaves the run without a verdict. */
+  readonly onMistake: (error: UsageError) => void;
+}
+
+/** The parts that start, stop and damage nodes. All of them learn from `starts` whether a node is ready. */
+function nodeControls(context: ServerContext, { runId, faultNeeds = [], pollsStarts = false }: ServerOptions) {
+  const { system, site, driver, parts, own: nodes, platform } = context;
+  const needs = neededBy(system);
+  const call = (what: 'ready' | 'afterEachStart' | 'status', node: string) =>
+    // Clew does not start servers that exist already.
+    what === 'afterEachStart' && platform.kind === existingCluster
+      ? Promise.resolve(null)
+      : driver().call({ what, node }, 1000 * connectsWithinS(system));
+  const supervisor = new Supervisor({ needs, site });
+  const starts: Starts = new Starts({
+    site,
+    parts,
+    call,
+    pollsRestarts: pollsStarts || needs.length > 0 || countsCrashes(system),
+    hasNeeds: needs.length > 0,
+    mayBeReady: (node) => supervisor.isCalm(node) && !members.awaitsJoin(node),
+    onReady: (node) => supervisor.becameReady(node),
+  });
+  const members = new Members({ ...context, nodes, starts, answersWithinMs: 1000 * answersWithinS(system) });
+  const versions = nodeVersions(site, starts, (node) => call('status', node));
+  const disks = serverDisks(site, platform.kind !== 'sim' && faultNeeds.includes('disk'));
+  const groups = new GroupRestarts({ ...context, nodes, starts });
+  const life = lifecycle({ ...context, members, supervisor, groups, versions, starts, disks });
+  const hasFailed = (node: string): boolean => platform.hasFailed?.(node) === true || disks.hasFailed(node);
+  const damage = new ServerDamage({ ...context, runId, starts, hasFailed });
+  return { starts, supervisor, groups, versions, disks, damage, life, hasFailed };
+}
+
 function servers(
-  { deployment, nodes, runId, seed, faultNeeds = [] }: ServerOptions,
+  options: ServerOptions,
   platform: Platform<ServerMachines>,
   { statusMs }: Supervision,
 ): Software<ServerMachines> {
+  const { deployment, nodes, seed } = options;
   const { system } = deployment;
   const connectsWithinMs = 1000 * connectsWithinS(system);
   const startsWithinMs = 1000 * (system.startsWithinS ?? limits.startsWithinS);
@@ -233,21 +275,11 @@ function servers(
   const called = (): Driver => running(driver);
   const clients = clientsOf(deployment, at, called);
   const parts = makeParts(deployment, platform.kind);
-  /** The system's own nodes, without the servers that it needs. */
   const own = nodes.filter((node) => !neededBy(system).includes(node));
-  const { answersWithinMs } = clients.about;
-  const members = new Members({ system, nodes: own, site: at, driver: called, parts, answersWithinMs });
-  const ready = (node: string): Promise<unknown> => called().call({ what: 'ready', node }, connectsWithinMs);
-  const supervisor = new Supervisor({ needs: neededBy(system), site: at, ready });
-  const serving = new Set<string>();
-  const logs = logPatterns(system, own, at);
-  const versions = nodeVersions(at, (what, node) => called().call({ what, node }, connectsWithinMs));
   const onMistake = (error: UsageError): unknown => (refusal ??= error);
-  const disks = serverDisks(at, platform.kind !== 'sim' && faultNeeds.includes('disk'));
-  const groups = new GroupRestarts({ system, nodes: own, site: at, ready, driver: called, platform, onMistake });
-  const life = lifecycle({ site: at, parts, members, supervisor, groups, versions, serving, onMistake, disks });
-  const hasFailed = (node: string): boolean => platform.hasFailed?.(node) === true || disks.hasFailed(node);
-  const damage = new ServerDamage({ system, parts, runId, site: at, ready, hasFailed });
+  const context = { system, site: at, driver: called, parts, own, platform, onMistake };
+  const { starts, supervisor, groups, versions, disks, damage, life, hasFailed } = nodeControls(context, options);
+  const logs = logPatterns(system, own, at);
   const commands = commandFaults({ system, platform, site: at, driver: called, parts });
   const { save: saveState, ...resets } = resetter();
   const tests = system.compose?.tests && testRunner({ suite: system.compose.tests, seed, site: at, startsWithinMs });
@@ -257,6 +289,7 @@ function servers(
     hide: secretsOf(system.promises).hide,
     own: {
       runsServers: true,
+      starts,
       ...(tests && { tests }),
       assertions: () => secretsOf(system.promises).hide(assertions?.results()),
       checkRestarts: (signal) => checkRestarts({ system, site: at(), stateOfNode: life.restartStateOf, signal }),
@@ -274,6 +307,12 @@ function servers(
         assertions?.poll();
         await Promise.all([logs.readFiles(), reportFailedServices(at())]);
       },
+      async tearDown() {
+        if (deployment.workloadClient?.hasTeardown !== true) return;
+        // The definition's `invariant` would miss its data.
+        watched?.stop();
+        await called().call({ what: 'teardown' }, startsWithinMs);
+      },
     },
     load: () => Promise.resolve(),
     async start(started) {
@@ -283,7 +322,7 @@ function servers(
       const connecting = started.machines
         .startClients(config, controlSide(started, parts, groups), startsWithinMs)
         .then((connected) => (driver = clients.listeningTo(connected)));
-      const start = { system, site: started, driver: connecting, parts, serving, startsWithinMs, connectsWithinMs };
+      const start = { system, site: started, driver: connecting, parts, starts, startsWithinMs, connectsWithinMs };
       const names = await startServers(start).catch((thrown: unknown) => {
         throw refusal ?? clients.wrongResult() ?? thrown;
       });

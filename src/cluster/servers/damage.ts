@@ -14,6 +14,7 @@ import { matchesAny } from '../storage/node-files.ts';
 import { makeWorkspace, removeWorkspace } from '../workspace.ts';
 import { wipe } from './members.ts';
 import type { Parts } from './parts.ts';
+import type { Starts } from './starts.ts';
 import { quoted } from '../../core/crash-output.ts';
 
 /** How long the start of a damaged node waits to see whether it becomes ready or exits. */
@@ -27,8 +28,7 @@ export interface DamageOptions {
   readonly parts: Parts;
   readonly runId: string;
   readonly site: () => Site<ServerMachines>;
-  /** Resolves if the node is ready, and rejects if not. */
-  readonly ready: (node: NodeId) => Promise<unknown>;
+  readonly starts: Starts;
   /** Whether the node's programs may have seen an error of their disk. */
   readonly hasFailed: (node: NodeId) => boolean;
 }
@@ -56,7 +56,7 @@ export class ServerDamage {
 
   /** `wrap` adds the outer layers, whose membership changes a repair needs. */
   faults(control: FaultControl, wrap = (inner: FaultControl) => inner): FaultControl {
-    const { system, site, hasFailed } = this.#options;
+    const { system, site, starts, hasFailed } = this.#options;
     if ((system.damage ?? system.badDisk) === undefined) return wrap(control);
     const { disk } = control;
     const mayStop = (node: NodeId): boolean => this.mayExit(node) || hasFailed(node);
@@ -86,7 +86,7 @@ export class ServerDamage {
       },
       repair: (node) => this.#repair(node, outer),
       mayStop,
-      hasStopped: async (node) => mayStop(node) && (this.#isDown(node) || !(await this.#isReady(node))),
+      hasStopped: async (node) => mayStop(node) && (this.#isDown(node) || !(await starts.isReady(node))),
     });
     return outer;
   }
@@ -103,29 +103,22 @@ export class ServerDamage {
     return this.#options.site().look(node).status === 'down';
   }
 
-  #isReady(node: NodeId): Promise<boolean> {
-    return this.#options.ready(node).then(
-      () => true,
-      () => false,
-    );
-  }
-
   async #untilReadyOrDown(node: NodeId): Promise<void> {
     const { clock, look, isOver } = this.#options.site();
     const deadline = clock.now() + refusesWithinMs;
-    while (!this.#isDown(node) && clock.now() < deadline && !isOver() && !(await this.#isReady(node)))
-      await clock.sleep(pollMs);
+    const hasEnded = (): boolean => this.#isDown(node) || clock.now() >= deadline || isOver();
+    await this.#options.starts.untilReady(node, { hasEnded });
     if (!this.#isDown(node) || this.#options.hasFailed(node)) return;
     throw new RefusedToStart(`${node} refuses to start on its damaged files; ${quoted(look(node).printed)}`);
   }
 
   async #damage(node: NodeId, what: FileDamage): Promise<readonly string[]> {
-    const { parts, runId, site } = this.#options;
+    const { parts, runId, site, starts } = this.#options;
     const machine = this.#machineOf(node);
     const copies = (): string => join((this.#home ??= makeWorkspace(runId)), `${node}-${what.seed}`);
     const work = async (): Promise<readonly FileChange[]> => {
       if (what.kind !== 'wipe') return damageFiles(await this.#filesFor(machine, what), what, copies);
-      await wipe(machine, parts);
+      await wipe(machine, parts, starts);
       return [{ name: '.', text: 'wiped the disk' }];
     };
     const changes = await (machine.faulty?.unhindered(work, true) ?? work());
@@ -148,12 +141,12 @@ export class ServerDamage {
   }
 
   async #repair(node: NodeId, control: FaultControl): Promise<boolean> {
-    const { system, parts, site } = this.#options;
+    const { system, parts, site, starts } = this.#options;
     const how = system.badDisk?.repair;
     if (how === undefined || control.capabilities.anew !== true || !this.#damaged.has(node) || !this.#isDown(node))
       return false;
     try {
-      if (how === 'wipe') await wipe(this.#machineOf(node), parts);
+      if (how === 'wipe') await wipe(this.#machineOf(node), parts, starts);
       else await this.#rejoin(node, control);
     } catch (thrown) {
       site().emit(node, 'log', `${node} could not be repaired: ${messageOf(thrown)}`);

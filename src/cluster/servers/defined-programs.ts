@@ -3,71 +3,66 @@
 import type { Settings } from '../../../systems/protocol.ts';
 import { hasRoles } from '../../../systems/roles.ts';
 import {
+  firstOfEachRole,
+  samplePlaces,
   neededBy,
   partsOf,
   programsOf,
-  sampleParts,
   simulatedForm,
   type Program,
   type ServerSystem,
+  type ServerPart,
 } from '../../../systems/server.ts';
 import { attempt } from '../../core/errors.ts';
 import { builtForm } from '../go/build.ts';
 
-/** The nodes whose programs are looked up, since each node may have its own. */
-export const allNodes = Array.from({ length: 7 }, (_, i) => `n${i + 1}`);
+/** The most nodes that a campaign draws for a system without `sizes`. */
+const nodesMost = 7;
 
-/** The programs that nodes run under these settings. */
-export const programsOfNodes = (system: ServerSystem, settings: Settings): readonly Program[] =>
-  programsAt(system, allNodes, settings);
-
-export function partsAt(system: ServerSystem, names: readonly string[], settings: Settings, isSimulated = true) {
-  const machines = hasRoles(system)
-    ? [...sampleParts(system).map(({ server }) => server.name), ...neededBy(system)]
-    : names;
-  const nodes = machines.map((name) => ({ name, host: '10.0.0.1', directory: '/' }));
-  return partsOf(system, nodes, settings, (needed) =>
-    typeof needed === 'function' ? {} : isSimulated ? simulatedForm(needed) : needed,
+function partsAt(system: ServerSystem, settings: Settings, isSimulated: boolean, size?: number): readonly ServerPart[] {
+  const needed = neededBy(system).map((name) => ({ name, host: '10.0.0.1', directory: '/' }));
+  return partsOf(system, [...samplePlaces(system, settings, size), ...needed], settings, (one) =>
+    typeof one === 'function' ? {} : isSimulated ? simulatedForm(one) : one,
   );
 }
 
-export function programsAt(
-  system: ServerSystem,
-  names: readonly string[],
-  settings: Settings,
-  isSimulated = true,
-): readonly Program[] {
-  return partsAt(system, names, settings, isSimulated)
+/** Each machine of the largest cluster that the definition allows, since each may have its own programs. */
+export const allParts = (system: ServerSystem, settings: Settings, isSimulated = true): readonly ServerPart[] =>
+  partsAt(system, settings, isSimulated, Math.max(...(system.sizes ?? [nodesMost])));
+
+export const programsIn = (parts: readonly ServerPart[], isSimulated = true): readonly Program[] =>
+  parts
     .flatMap(({ server, runs }) => [
       ...(runs.prepare?.(server) ?? []),
       ...(runs.run === undefined ? [] : programsOf(runs, server)),
       ...(runs.upgrade?.run === undefined ? [] : programsOf(runs.upgrade, server)),
     ])
     .map((program) => (isSimulated ? (program.simulated ?? program) : program));
-}
+
+/** The programs of all nodes under these settings. With roles, those of the needed servers too. */
+export const programsOfNodes = (system: ServerSystem, settings: Settings): readonly Program[] =>
+  programsIn(allParts(system, settings).filter(({ isNeeded }) => !isNeeded || hasRoles(system)));
+
+/** The programs of the needed servers and of one node of each role, in a cluster of the default size. */
+export const samplePrograms = (system: ServerSystem, settings: Settings, isSimulated = true): readonly Program[] =>
+  programsIn(firstOfEachRole(partsAt(system, settings, isSimulated)), isSimulated);
 
 /** The programs and the contents of `files` that a definition gives its machines: by default, and with each variation. */
 export function configurationOf(system: ServerSystem) {
   const variations = Object.entries(system.variations ?? {}).flatMap(([name, values]) =>
     values.map((value) => ({ [name]: value })),
   );
-  // A function may throw for a node that its cluster never has.
-  const collect = <Item>(itemsAt: (name: string, settings: Settings) => readonly Item[]): readonly Item[] =>
-    [{}, ...variations].flatMap((settings) =>
-      [...allNodes, ...neededBy(system)].flatMap((name) => attempt(() => itemsAt(name, settings), [])),
-    );
+  const parts = [{}, ...variations].flatMap((settings) => attempt(() => allParts(system, settings, false), []));
+  // A function may throw for lack of a setting.
   return {
-    programs: collect((name, settings) => programsAt(system, [name], settings, false)).flatMap((program) =>
-      program.simulated === undefined ? [program] : [program, program.simulated],
-    ),
-    files: collect((name, settings) =>
-      partsAt(system, [name], settings, false).flatMap(({ server, runs }) => Object.values(runs.files?.(server) ?? {})),
-    ),
+    programs: parts
+      .flatMap((part) => attempt(() => programsIn([part], false), []))
+      .flatMap((program) => (program.simulated === undefined ? [program] : [program, program.simulated])),
+    files: parts.flatMap(({ server, runs }) => attempt(() => Object.values(runs.files?.(server) ?? {}), [])),
   };
 }
 
 /** Builds the Go programs for this machine before the first run, so that compile errors appear before anything starts. */
 export async function buildNative(system: ServerSystem, module: string, settings: Settings): Promise<void> {
-  for (const program of programsAt(system, ['n1', ...neededBy(system)], settings, false))
-    await builtForm(program, module, 'native');
+  for (const program of samplePrograms(system, settings, false)) await builtForm(program, module, 'native');
 }

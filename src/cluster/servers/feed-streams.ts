@@ -48,14 +48,13 @@ export class FeedStreams {
     return client;
   }
 
-  /** The object that has the method `f`. */
-  receiver(client: ServerClient | undefined, f: string): object | undefined {
-    const calls = client && this.#clients.get(client)?.calls;
-    return calls !== undefined && Object.hasOwn(calls, f) ? calls : client;
+  /** The calls by which the workload uses this client's `watch`. */
+  callsOf(client: ServerClient): FeedCalls | undefined {
+    return this.#clients.get(client)?.calls;
   }
 
-  close(client: ServerClient | undefined): void {
-    if (client !== undefined) this.#clients.get(client)?.stop.abort();
+  close(client: ServerClient): void {
+    this.#clients.get(client)?.stop.abort();
   }
 
   #callsOf(client: Client, sockets: Set<Socket>, signal: AbortSignal): FeedCalls {

@@ -1,6 +1,6 @@
 /**
- * Follows which restarted servers are ready again, and calls the definition's `restartGroup` after a full outage. The
- * cluster does this itself, so a replay of the recorded faults makes the same calls as the run did.
+ * Calls the definition's `restartGroup` after a full outage. The cluster does this itself,
+ * so a replay of the recorded faults makes the same calls as the run did.
  */
 
 import type { NodeId } from '../../../systems/protocol.ts';
@@ -9,6 +9,7 @@ import { defaultStartS, type ServerSystem } from '../../../systems/server.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { groupRestartProbe } from '../../core/roles.ts';
 import type { Edge, FaultControl } from '../faults.ts';
+import type { NodeStarts } from '../node-starts.ts';
 import type { Site } from '../machines/software.ts';
 import type { Platform } from '../machines/platform.ts';
 import type { Driver, OperatorStep, RequestResult } from './calls.ts';
@@ -22,13 +23,16 @@ interface GroupRestartOptions {
   /** The system's own nodes, without the servers that it needs. */
   readonly nodes: readonly NodeId[];
   readonly site: () => Site;
-  /** Rejects unless the node is ready. */
-  readonly ready: (node: NodeId) => Promise<unknown>;
+  readonly starts: NodeStarts;
   readonly driver: () => Driver;
   readonly platform: Pick<Platform, 'kind'>;
   /** Takes a bug in the definition, which leaves the run without a verdict. */
   readonly onMistake: (error: UsageError) => void;
 }
+
+/** Whether it matters to the definition how many nodes have yet to be ready again. */
+export const countsCrashes = (system: ServerSystem): boolean =>
+  definitionsOf(system).some((one) => (one.crashesAtOnce ?? one.restartGroup) !== undefined);
 
 type Group = readonly NodeId[];
 
@@ -39,8 +43,6 @@ export class GroupRestarts {
   readonly #groups: readonly Group[];
   /** The groups that have lost their majority, and wait for their restart. */
   readonly #due = new Set<Group>();
-  /** The nodes that have not been ready since their restart. */
-  readonly #starting = new Set<NodeId>();
   /** The nodes that a fault keeps dead or paused. */
   readonly #held = new Set<NodeId>();
   /** The nodes that the operator has stopped. */
@@ -54,14 +56,9 @@ export class GroupRestarts {
   constructor(options: GroupRestartOptions) {
     const { system, nodes } = options;
     this.#options = options;
-    this.#isNeeded = definitionsOf(system).some((one) => (one.crashesAtOnce ?? one.restartGroup) !== undefined);
+    this.#isNeeded = countsCrashes(system);
     const restarted = nodes.filter((node) => definitionAt(system, node).restartGroup !== undefined);
     this.#groups = [...Map.groupBy(restarted, (node) => roleOf(system, node)).values()];
-  }
-
-  /** Called for each start after the first. */
-  started(node: NodeId): void {
-    if (this.#isNeeded && this.#options.nodes.includes(node)) void this.#untilReady(node);
   }
 
   /** What the operator has added to the command of the node that starts now. */
@@ -125,23 +122,7 @@ export class GroupRestarts {
   }
 
   #isBack(node: NodeId): boolean {
-    return this.#options.site().look(node).status !== 'down' && !this.#starting.has(node);
-  }
-
-  async #untilReady(node: NodeId): Promise<void> {
-    const { site, ready } = this.#options;
-    const { clock, look, isOver } = site();
-    const { starts } = look(node);
-    const isCurrent = (): boolean => !isOver() && look(node).starts === starts && look(node).status !== 'down';
-    this.#starting.add(node);
-    while (isCurrent() && this.#starting.has(node)) {
-      await clock.sleep(pollMs);
-      if (isCurrent())
-        await ready(node).then(
-          () => isCurrent() && this.#starting.delete(node),
-          () => false,
-        );
-    }
+    return this.#options.starts.stateOf(node).is === 'ready';
   }
 
   #areConnected(a: NodeId, b: NodeId): boolean {

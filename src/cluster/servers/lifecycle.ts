@@ -11,6 +11,7 @@ import type { Site, Software } from '../machines/software.ts';
 import { whileStarting } from '../../core/printed.ts';
 import type { Members } from './members.ts';
 import type { Parts } from './parts.ts';
+import type { Starts } from './starts.ts';
 import type { Supervisor } from './supervisor.ts';
 import { crashOutput, isAbnormalExit } from '../../core/crash-output.ts';
 import type { GroupRestarts } from './group-restarts.ts';
@@ -22,8 +23,7 @@ interface LifecycleOptions {
   readonly supervisor: Supervisor;
   readonly groups: GroupRestarts;
   readonly versions: NodeVersions;
-  /** Nodes that became ready after their first start. */
-  readonly serving: ReadonlySet<NodeId>;
+  readonly starts: Starts;
   /** Takes a bug in the definition, which leaves the run without a verdict. */
   readonly onMistake: (error: UsageError) => void;
   /** `hasFailed` says whether the node's programs may have seen an error of a real disk. */
@@ -51,7 +51,7 @@ export function lifecycle({
   supervisor,
   groups,
   versions,
-  serving,
+  starts,
   onMistake,
   disks,
 }: LifecycleOptions): Lifecycle {
@@ -65,7 +65,7 @@ export function lifecycle({
     const machine = machines.all.find(({ name }) => name === node) as ServerMachine;
     const { restarts } = parts.of(machine).runs;
     if (restarts === undefined) return machine.restartsAfter?.(status, restartCounts.get(node) ?? 0) ?? false;
-    if (!serving.has(node)) return false;
+    if (!starts.hasServed(node)) return false;
     if (typeof restarts !== 'function') return restarts;
     try {
       return restarts({ status, output: look(node).printed.last.join('\n') });
@@ -80,7 +80,6 @@ export function lifecycle({
       site().emit(name, 'start', 'start');
       lastStarts.set(name, { startedAtMs: site().clock.now(), exit: null });
       members.started(name);
-      if (isRestart) groups.started(name);
       const { runs, server } = parts.of(machine);
       const version = versions.of(name);
       if (version !== (running.get(name) ?? 'old')) {
@@ -96,12 +95,13 @@ export function lifecycle({
         ...omitUndefined({ image }),
       }));
       labels.set(name, programs[0]?.label);
-      if (serving.has(name)) supervisor.started(name);
+      if (starts.hasServed(name)) supervisor.started(name);
+      starts.began(name);
       await parts.run(machine, programs);
     },
     ended(program, how, node) {
       const name = labels.get(node) ?? program;
-      const isStarting = !serving.has(node) || supervisor.isStarting(node);
+      const isStarting = !starts.hasServed(node) || supervisor.isStarting(node);
       const crash =
         members.mayEnd(node) && !isAbnormalExit(how, site().look(node).printed)
           ? null

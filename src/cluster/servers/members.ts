@@ -12,6 +12,7 @@ import type { ServerMachine, ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
 import { CallFailed, type Driver } from './calls.ts';
 import type { Parts } from './parts.ts';
+import type { Starts } from './starts.ts';
 import { quoted } from '../../core/crash-output.ts';
 
 const askEveryMs = 100;
@@ -25,13 +26,15 @@ export interface MembersOptions {
   readonly site: () => Site<ServerMachines>;
   readonly driver: () => Driver;
   readonly parts: Parts;
-  /** How long `join`, `leave` and `ready` may take each. */
+  readonly starts: Starts;
+  /** How long `join` and `leave` may take each. */
   readonly answersWithinMs: number;
 }
 
 /** Gives a node that is down the disk of a new one. */
-export async function wipe(machine: ServerMachine, parts: Parts): Promise<void> {
+export async function wipe(machine: ServerMachine, parts: Parts, starts: Starts): Promise<void> {
   const { server, runs } = parts.of(machine);
+  starts.wiped(machine.name);
   await machine.empty?.();
   await machine.write(runs.files?.(server) ?? {});
   await parts.executeAll(machine, runs.prepare?.(server));
@@ -45,6 +48,8 @@ export class Members {
   readonly #joined = new Map<NodeId, Json>();
   /** Nodes that faults keep dead, or paused. */
   readonly #held = new Set<NodeId>();
+  /** Nodes that run before their `join`, which has not succeeded yet. */
+  readonly #unannounced = new Set<NodeId>();
   #hasChanged = false;
   #isChanging = false;
   /** Counts failures, so that each retry goes to another member. */
@@ -57,6 +62,11 @@ export class Members {
   /** What `join` returned for the node; undefined for an original member. */
   joined(node: NodeId): Json | undefined {
     return this.#joined.get(node);
+  }
+
+  /** Whether the node runs, but the cluster has not been asked to add it. */
+  awaitsJoin(node: NodeId): boolean {
+    return this.#unannounced.has(node);
   }
 
   /** Whether an exit of the node's programs is expected: it has left the cluster, or can't join yet. */
@@ -174,21 +184,21 @@ export class Members {
 
   async #join(node: NodeId, control: FaultControl, preferred: NodeId): Promise<void> {
     if (this.#held.has(node)) throw new RunError(`another fault keeps ${node} down or paused`);
-    const { system, parts, site } = this.#options;
+    const { system, parts, site, starts } = this.#options;
     const startsFirst = system.startsBeforeJoin === true;
     const machine = site().machines.all.find(({ name }) => name === node) as ServerMachine;
-    const { server, runs } = parts.of(machine);
     // Wipe the node only once: after it has run, it may have made promises to the others that it must not forget.
     if (this.#membershipOf(node) !== 'starting') {
       await control.kill(node);
       this.#joined.set(node, startsFirst ? true : await this.#ask('join', node, preferred));
-      await wipe(machine, parts);
+      await wipe(machine, parts, starts);
+      if (startsFirst) this.#unannounced.add(node);
       this.#become(node, 'starting');
     }
     await control.start(node);
     if (startsFirst) await this.#ask('join', node, preferred);
+    this.#unannounced.delete(node);
     await this.#untilServing(node);
-    await parts.executeAll(machine, runs.afterStart?.(server));
     this.#memberships.set(node, 'member');
   }
 
@@ -211,30 +221,30 @@ export class Members {
   }
 
   async #untilServing(node: NodeId): Promise<void> {
-    const { site, driver, answersWithinMs } = this.#options;
-    const { clock, look } = site();
+    const { clock, look } = this.#options.site();
     const deadline = clock.now() + servesWithinMs;
-    for (;;) {
-      try {
-        await driver().call({ what: 'ready', node }, answersWithinMs);
-        return;
-      } catch (thrown) {
-        const { status, printed } = look(node);
-        if (status === 'down') throw new RunError(`${node} exited; ${quoted(printed)}`);
-        if (clock.now() > deadline) throw new RunError(`${node} is not ready yet: ${messageOf(thrown)}`);
-      }
-      await clock.sleep(askEveryMs);
-    }
+    const onError = (error: string): void => {
+      const { status, printed } = look(node);
+      if (status === 'down') throw new RunError(`${node} exited; ${quoted(printed)}`);
+      if (clock.now() > deadline) throw new RunError(`${node} is not ready yet: ${error}`);
+    };
+    await this.#options.starts.untilReady(node, { pauseMs: askEveryMs, onError });
   }
 
   async #gather(control: FaultControl, timeoutMs: number): Promise<void> {
-    const { nodes, site } = this.#options;
+    const { system, nodes, site, starts } = this.#options;
     const { clock } = site();
-    const deadline = clock.now() + timeoutMs;
+    const startsWithinMs = 1000 * (system.startsWithinS ?? 0);
+    let deadline = clock.now() + timeoutMs;
     while (this.#nodesIn('member').length < nodes.length) {
       const answer = await this.#change(control, nodes, '');
-      if (answer.type === 'ok') continue;
-      if (clock.now() > deadline) {
+      if (answer.type === 'ok') {
+        // The next node has time of its own.
+        deadline = Math.max(deadline, clock.now() + Math.min(timeoutMs, startsWithinMs));
+        continue;
+      }
+      const isStarting = this.#nodesIn('starting').some((node) => starts.stateOf(node).is === 'starting');
+      if (clock.now() > deadline + (isStarting ? startsWithinMs : 0)) {
         const missing = nodes.filter((node) => this.#membershipOf(node) !== 'member').join(' ');
         throw new RunError(`${missing} could not join again: ${'error' in answer ? answer.error : answer.type}`);
       }

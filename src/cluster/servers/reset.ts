@@ -36,14 +36,14 @@ async function onSavedNeeds(options: StartOptions, what: 'snapshot' | 'restore',
 }
 
 async function restart(options: StartOptions): Promise<void> {
-  const { site, parts, serving, system } = options;
+  const { site, parts, starts, system } = options;
   const kept = savedNeeds(options);
   const all = site.machines.all.filter(
     ({ name }) => !kept.includes(name) && typeof system.needs?.[name] !== 'function',
   );
   for (const machine of all) {
     await site.kill(machine.name);
-    serving.delete(machine.name);
+    starts.forget(machine.name);
     await machine.empty?.();
   }
   await onSavedNeeds(options, 'restore', 2).catch(async () => {

@@ -5,8 +5,10 @@ import type { ServerSystem } from '../../../systems/server.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { ServiceFailed, type ServerMachine, type ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
-import type { Driver, Inspected } from './calls.ts';
+import type { Driver } from './calls.ts';
+import type { Inspected } from './open-clients.ts';
 import type { Parts } from './parts.ts';
+import type { Starts } from './starts.ts';
 import {
   endedAtStart,
   isCommonMistake,
@@ -34,8 +36,7 @@ export interface StartOptions {
   readonly site: Site<ServerMachines>;
   readonly driver: Promise<Driver>;
   readonly parts: Parts;
-  /** Each node is added as soon as it is ready. */
-  readonly serving: Set<NodeId>;
+  readonly starts: Starts;
   readonly startsWithinMs: number;
   readonly connectsWithinMs: number;
 }
@@ -57,7 +58,7 @@ export async function startServers(options: StartOptions): Promise<ReadonlySet<s
 }
 
 async function startNodes(options: StartOptions, deadline: Deadline): Promise<void> {
-  const { system, site, parts, serving } = options;
+  const { system, site, parts, starts } = options;
   const { all } = site.machines;
   const tryAgain = secondStarts(options, deadline);
   const { fault } = site.waiting;
@@ -82,7 +83,6 @@ async function startNodes(options: StartOptions, deadline: Deadline): Promise<vo
     await site.launch(name);
     if (fault !== undefined) await (faultEnd ??= injectStartFault(site, fault));
     await untilReady(options, machine, deadline).catch((thrown: unknown) => tryAgain(machine, thrown));
-    serving.add(name);
     await setUpNeeded(options, name);
     const after = runs.afterStart?.(server) ?? [];
     await parts.executeAll(machine, after).catch(rethrowerFor(machine, 'afterStart'));
@@ -99,7 +99,7 @@ async function startNodes(options: StartOptions, deadline: Deadline): Promise<vo
     const known = new Set([null, ...all.filter(isReported).map(errorOf)]);
     return all.flatMap((one) => {
       const error = errorOf(one);
-      if (serving.has(one.name) || known.has(error)) return [];
+      if (starts.hasServed(one.name) || known.has(error)) return [];
       known.add(error);
       return [`the first error of ${one.name}: ${error ?? ''}`];
     });
@@ -156,10 +156,10 @@ async function setUpNeeded({ system, driver, startsWithinMs }: StartOptions, nod
  * start at all, and the first error is thrown.
  */
 function secondStarts(options: StartOptions, deadline: Deadline) {
-  const { system, site, parts, serving } = options;
+  const { system, site, parts, starts } = options;
   const { clock } = site;
   const isService = system.needs !== undefined || system.promises !== undefined;
-  const isStarting = (one: ServerMachine): boolean => one.runs() && !serving.has(one.name);
+  const isStarting = (one: ServerMachine): boolean => one.runs() && !starts.hasServed(one.name);
   let queue: Promise<unknown> = Promise.resolve();
   return (machine: ServerMachine, thrown: unknown): Promise<void> => {
     const { name } = machine;
@@ -178,23 +178,21 @@ function secondStarts(options: StartOptions, deadline: Deadline) {
   };
 }
 
-async function untilReady(
-  { system, site, driver, startsWithinMs, connectsWithinMs }: StartOptions,
-  machine: ServerMachine,
-  deadline: Deadline,
-): Promise<void> {
+async function untilReady(options: StartOptions, machine: ServerMachine, deadline: Deadline): Promise<void> {
+  const { site, starts, driver, startsWithinMs } = options;
   const { name } = machine;
-  const connected = await driver;
-  const isReady = (): Promise<unknown> => connected.call({ what: 'ready', node: name }, connectsWithinMs);
+  await driver;
   const showError = errorWatch(site, `${name} is not ready yet`, startsWithinMs);
-  await retried(system, site, isReady, (thrown) => {
-    const { isRestarting, starts, printed } = site.look(name);
-    if (!machine.runs() && !(isRestarting && starts < startsMax))
-      return new StartFailed(endedAtStart(name, printed), { field: 'run', node: name });
-    showError(thrown);
-    if (site.clock.now() <= deadline()) return null;
-    return new StartFailed(notReady(name, printed, messageOf(thrown), startsWithinMs), { field: 'ready', node: name });
-  });
+  const onError = (error: string): void => {
+    throwIfHopeless(options, error);
+    const { isRestarting, starts: attempts, printed } = site.look(name);
+    if (!machine.runs() && !(isRestarting && attempts < startsMax))
+      throw new StartFailed(endedAtStart(name, printed), { field: 'run', node: name });
+    showError(error);
+    if (site.clock.now() > deadline())
+      throw new StartFailed(notReady(name, printed, error, startsWithinMs), { field: 'ready', node: name });
+  };
+  await starts.untilReady(name, { pauseMs: askEveryMs, onError });
 }
 
 /**
@@ -221,51 +219,33 @@ function errorWatch({ clock, waiting }: Site<ServerMachines>, state: string, tim
 }
 
 /** Returns the client's method names, as soon as a client can be opened at any node. */
-async function findMethods(
-  { system, site, parts, startsWithinMs, connectsWithinMs }: StartOptions,
-  driver: Driver,
-  deadline: Deadline,
-): Promise<ReadonlySet<string>> {
+async function findMethods(options: StartOptions, driver: Driver, deadline: Deadline): Promise<ReadonlySet<string>> {
+  const { system, site, parts, startsWithinMs, connectsWithinMs } = options;
   const all = site.machines.all.filter((one) => !parts.of(one).isNeeded && parts.of(one).runs.hasClients !== false);
-  let attempts = 0;
-  let node = '';
-  let bugs = 0;
-  const ask = async (): Promise<Inspected> => {
-    node = all[attempts++ % all.length]?.name ?? '';
-    const inspected = (await driver.call({ what: 'methods', node }, connectsWithinMs)) as Inspected;
-    if ('bug' in inspected && ++bugs < bugsMax) throw new Error(inspected.bug);
-    return inspected;
-  };
   const showError = errorWatch(site, 'no client can connect yet', startsWithinMs);
-  const found = await retried(system, site, ask, (thrown) => {
-    showError(thrown);
-    return site.clock.now() > deadline()
-      ? new StartFailed(`no client can connect: ${node}: ${messageOf(thrown)}`, { field: 'client' })
-      : null;
-  });
-  if ('bug' in found) throw new UsageError(`"client" of ${system.name} did not create a client: ${found.bug}`);
-  return new Set(found.methods);
+  let bugs = 0;
+  for (let attempt = 0; ; attempt++) {
+    const node = all[attempt % all.length]?.name ?? '';
+    const found = await driver.call({ what: 'methods', node }, connectsWithinMs).then(
+      (inspected) => inspected as Inspected,
+      (thrown: unknown) => ({ error: messageOf(thrown) }),
+    );
+    if ('methods' in found) return new Set(found.methods);
+    if ('bug' in found && ++bugs >= bugsMax)
+      throw new UsageError(`"client" of ${system.name} did not create a client: ${found.bug}`);
+    const error = 'bug' in found ? found.bug : found.error;
+    throwIfHopeless(options, error);
+    showError(error);
+    if (site.clock.now() > deadline())
+      throw new StartFailed(`no client can connect: ${node}: ${error}`, { field: 'client' });
+    await site.clock.sleep(askEveryMs);
+  }
 }
 
-/** Retries `work` until it succeeds, or until `problem` returns a reason to give up. */
-async function retried<Value>(
-  system: ServerSystem,
-  site: Site<ServerMachines>,
-  work: () => Promise<Value>,
-  problem: (thrown: unknown) => StartFailed | null,
-): Promise<Value> {
-  for (;;) {
-    try {
-      return await work();
-    } catch (thrown) {
-      if (site.isOver() || site.waiting.signal?.aborted === true)
-        throw new RunError('the cluster was stopped while it started');
-      checkPackages(system, thrown);
-      const why = problem(thrown);
-      if (why !== null) throw why;
-      await site.clock.sleep(askEveryMs);
-    }
-  }
+function throwIfHopeless({ system, site }: StartOptions, error: string): void {
+  if (site.isOver() || site.waiting.signal?.aborted === true)
+    throw new RunError('the cluster was stopped while it started');
+  checkPackages(system, error);
 }
 
 /** Throws a UsageError if the user's module needs a package that is not installed, since retrying would not help. */

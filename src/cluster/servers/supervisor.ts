@@ -9,7 +9,6 @@ import { messageOf } from '../../core/errors.ts';
 import type { Edge, FaultControl } from '../faults.ts';
 import type { Site } from '../machines/software.ts';
 
-const pollMs = 50;
 /** The delay doubles with each restart in a row. It ends early when the needs are available again. */
 const backoffMs = { first: 100, max: 10_000 };
 /** An attempt to connect may fail a moment after the fault has ended, also in a program that listens already. */
@@ -18,8 +17,6 @@ const graceMs = 1_000;
 export interface SupervisorOptions {
   readonly needs: readonly NodeId[];
   readonly site: () => Site;
-  /** Resolves if the machine is ready, and rejects if not. */
-  readonly ready: (node: NodeId) => Promise<unknown>;
 }
 
 /** A node's start-up that is still in progress. */
@@ -60,10 +57,23 @@ export class Supervisor {
   /** Called for each start after the first. */
   started(node: NodeId): void {
     if (this.#options.needs.length === 0) return;
-    const startUp: StartUp = { missed: null, isRestarting: false };
-    this.#starting.set(node, startUp);
+    this.#starting.set(node, { missed: null, isRestarting: false });
     this.#noteMissed();
-    void this.#untilReady(node, startUp);
+  }
+
+  /** Whether the node's start-up may end now. */
+  isCalm(node: NodeId): boolean {
+    const startUp = this.#starting.get(node);
+    if (startUp === undefined) return true;
+    const { clock, look } = this.#options.site();
+    if (startUp.isRestarting || look(node).status !== 'up') return false;
+    this.#noteMissed();
+    return startUp.missed === null || clock.now() - startUp.missed.atMs >= graceMs;
+  }
+
+  becameReady(node: NodeId): void {
+    this.#starting.delete(node);
+    this.#restarts.delete(node);
   }
 
   /** Called when a program has exited by itself. Returns whether the node will be restarted. */
@@ -155,29 +165,6 @@ export class Supervisor {
     for (const [node, startUp] of this.#starting) {
       const need = this.#unavailableTo(node);
       if (need !== undefined) startUp.missed = { need, atMs: this.#options.site().clock.now() };
-    }
-  }
-
-  async #untilReady(node: NodeId, startUp: StartUp): Promise<void> {
-    const { site, ready } = this.#options;
-    const { clock, look, isOver } = site();
-    const isCurrent = (): boolean => !isOver() && this.#starting.get(node) === startUp && !startUp.isRestarting;
-    const isCalm = (): boolean => {
-      this.#noteMissed();
-      return startUp.missed === null || clock.now() - startUp.missed.atMs >= graceMs;
-    };
-    const isReady = (): Promise<boolean> =>
-      ready(node).then(
-        () => true,
-        () => false,
-      );
-    while (isCurrent() && look(node).status !== 'down') {
-      if (look(node).status === 'up' && isCalm() && (await isReady()) && isCurrent() && isCalm()) {
-        this.#starting.delete(node);
-        this.#restarts.delete(node);
-        return;
-      }
-      await clock.sleep(pollMs);
     }
   }
 

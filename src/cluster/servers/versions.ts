@@ -7,6 +7,7 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import { fieldsOf, type Json } from '../../core/json.ts';
 import type { NodeVersions, Version } from '../faults.ts';
 import type { Site } from '../machines/software.ts';
+import type { NodeStarts } from '../node-starts.ts';
 
 const pollMs = { first: 10, max: 200 };
 
@@ -20,16 +21,16 @@ interface Change {
   after: Serving;
 }
 
-/** `call` calls that function of the definition. */
 export function nodeVersions(
   site: () => Site,
-  call: (what: 'ready' | 'status', node: NodeId) => Promise<Json>,
+  starts: NodeStarts,
+  statusOf: (node: NodeId) => Promise<Json>,
 ): NodeVersions {
   const changes = new Map<NodeId, Change>();
   const poll = async (node: NodeId): Promise<Serving> => {
+    if (!(await starts.isReady(node))) return null;
     try {
-      await call('ready', node);
-      const { version } = fieldsOf(await call('status', node));
+      const { version } = fieldsOf(await statusOf(node));
       return { version: typeof version === 'string' || typeof version === 'number' ? String(version) : null };
     } catch {
       return null;

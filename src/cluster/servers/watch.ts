@@ -29,6 +29,7 @@ export function watch(
   const probes = new Map<NodeId, Status>();
   const listeners: StatusListener[] = [];
   const roles = new RolePolls();
+  let isStopped = false;
   /** The last result of each node's invariant; null if the last call got no response. */
   const invariants = new Map<NodeId, 'holds' | 'broken' | null>(nodes.map((node) => [node, null]));
 
@@ -60,6 +61,7 @@ export function watch(
   const watchInvariant = async (node: NodeId): Promise<void> => {
     while (!site.isOver()) {
       const wrong = await ask(node, 'invariant', invariantMs);
+      if (isStopped) return;
       const found = wrong === false ? null : wrong === null ? 'holds' : 'broken';
       if (found !== invariants.get(node)) {
         site.emit(node, 'probe', 'invariant', found);
@@ -77,6 +79,8 @@ export function watch(
     onStatus: (listener: StatusListener): void => void listeners.push(listener),
     /** The node's last reported status. */
     probes: (node: NodeId): Status => probes.get(node) ?? {},
+    /** Later results of the invariant don't count. */
+    stop: (): void => void (isStopped = true),
     /** Waits a few seconds for nodes whose invariant is currently unknown. */
     async settle(): Promise<void> {
       const deadline = clock.now() + 2 * invariantMs;

@@ -119,7 +119,17 @@ export const rules: Readonly<Partial<Record<TypeName, Rules>>> = {
     strict: ['cwd'],
     elsewhere: {
       ...each(
-        ['files', 'ready', 'prepare', 'afterStart', 'forbiddenLogs', 'logFiles', 'invariant', 'claims'],
+        [
+          'files',
+          'ready',
+          'prepare',
+          'afterStart',
+          'afterEachStart',
+          'forbiddenLogs',
+          'logFiles',
+          'invariant',
+          'claims',
+        ],
         'it is a field of the definition, beside "run"',
       ),
       args: 'the arguments belong in "command"',

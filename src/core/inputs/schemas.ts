@@ -374,6 +374,7 @@ export const objects = lazyTable<Fields>()({
     "key": ["string","undefined"],
     "node": ["string","undefined"],
     "process": ["number",{"oneOf":["nemesis"]}],
+    "readsOwnCopy": ["boolean","undefined"],
     "time": "number",
     "type": {"oneOf":["invoke","log","sleep"]},
     "value": "json"
@@ -540,6 +541,7 @@ export const objects = lazyTable<Fields>()({
   }`,
   'NeededServer': `{
     "advanceCounters": ["function","undefined"],
+    "afterEachStart": ["function","undefined"],
     "afterStart": ["undefined",{"returns":{"list":{"type":"Program"}}}],
     "files": ["undefined",{"returns":{"record":"string"}}],
     "initialize": ["function","undefined"],
@@ -554,6 +556,7 @@ export const objects = lazyTable<Fields>()({
     "tables": ["undefined",{"returns":{"record":{"list":"json"}},"awaited":true}]
   }`,
   'NeededServer.simulated': `{
+    "afterEachStart": ["function","undefined"],
     "afterStart": ["undefined",{"returns":{"list":{"type":"Program"}}}],
     "checksSettings": ["boolean","undefined"],
     "chosen": ["undefined",{"returns":{"record":"json"}}],
@@ -723,6 +726,7 @@ export const objects = lazyTable<Fields>()({
     "value": ["json","undefined"]
   }`,
   'Role': `{
+    "afterEachStart": ["function","undefined"],
     "afterStart": ["undefined",{"returns":{"list":{"type":"Program"}}}],
     "count": ["number","undefined",{"returns":"number","settingsAt":0}],
     "crashesAtOnce": ["number","undefined",{"oneOf":["minority"]}],
@@ -823,6 +827,7 @@ export const objects = lazyTable<Fields>()({
     "version": ["null","number","string","undefined"]
   }`,
   'ServerSystem': `{
+    "afterEachStart": ["function","undefined"],
     "afterStart": ["undefined",{"returns":{"list":{"type":"Program"}}}],
     "answersWithinS": ["number","undefined"],
     "availability": ["undefined",{"returns":["number","undefined"],"settingsAt":0}],
@@ -1153,6 +1158,7 @@ export const objects = lazyTable<Fields>()({
     "canRepeatFinalPhase": ["boolean","undefined"],
     "checkers": {"returns":{"list":{"type":"Checker"}},"settingsAt":2},
     "comparesNodes": ["boolean","undefined"],
+    "completions": ["undefined",{"oneOf":["arguments","results"]}],
     "compoundOperations": ["undefined",{"record":{"list":"string"}}],
     "conditionalUpdates": ["undefined",{"list":"string"}],
     "contention": ["undefined",{"type":"Contention"}],
@@ -1198,17 +1204,19 @@ export const objects = lazyTable<Fields>()({
     "checkers": ["undefined",{"record":[{"returns":[{"list":{"type":"WrongCall"}},{"type":"Verdict"}]},{"type":"Checker"}]}],
     "client": ["function","undefined"],
     "description": ["string","undefined"],
-    "extends": ["string","undefined"],
+    "extends": "any",
     "finalGenerator": ["function","undefined"],
     "generator": ["function","undefined"],
     "independentCalls": ["undefined",{"type":"WorkloadDefinition.independentCalls"}],
     "minConcurrency": ["undefined",{"returns":"number"}],
     "model": ["object","undefined"],
+    "modelSeesInherited": "any",
     "name": "string",
     "operatesOn": ["undefined",{"oneOf":["collections","queues","registers","transactions"]}],
     "operations": ["undefined",{"record":{"type":"TypedOperation"}}],
     "settings": ["undefined",{"record":"json"}],
-    "setup": ["function","undefined"]
+    "setup": ["function","undefined"],
+    "teardown": ["function","undefined"]
   }`,
   'WorkloadDefinition.independentCalls': `{
     "readOf": {"returns":["null",{"type":"Template"}]}

@@ -20,7 +20,7 @@ import { buildPrograms } from './programs.ts';
 
 /** The fields of a plan that describe its cluster. */
 type ClusterPlan = Pick<RunPlan, 'cluster' | 'mutant' | 'settings' | 'nodes' | 'needs' | 'seed' | 'simulator'> &
-  Partial<Pick<RunPlan, 'course' | 'without' | 'startSeed' | 'portable' | 'installation' | 'pack'>>;
+  Partial<Pick<RunPlan, 'course' | 'without' | 'startSeed' | 'portable' | 'installation' | 'pack' | 'rules'>>;
 
 /** Pings are off unless the plan enables them: they only measure whether faults take effect. */
 export const simulatorOf = (
@@ -35,6 +35,8 @@ export const simulatorOf = (
 type LoadedSystem = Pick<Subject, 'system' | 'module' | 'hosts'> & Partial<Pick<Subject, 'workload'>>;
 
 const workloadClientOf = ({ workload }: LoadedSystem) => workload?.ownClient && { workloadClient: workload.ownClient };
+
+const pollsStarts = ({ rules }: ClusterPlan): boolean => rules?.checks.includes('polls-starts') === true;
 
 async function engineFor({ faultNeeds }: Pick<ClusterOptions, 'faultNeeds'>) {
   const inNodes: readonly string[] = packetCapabilitiesBy('node');
@@ -55,7 +57,13 @@ export async function clusterOf(
   const { cluster: kind = 'sim', mutant, settings, seed } = plan;
   if (kind === 'sim') return exactCluster(plan, subject, { ...own, simulator: simulatorOf(plan, trace) });
   const { system, module = '' } = subject;
-  const rest = { ...own, nodes: machinesOf(plan), seed, recordsInputs: plan.without?.includes('invariants') !== true };
+  const rest = {
+    ...own,
+    nodes: machinesOf(plan),
+    seed,
+    pollsStarts: pollsStarts(plan),
+    recordsInputs: plan.without?.includes('invariants') !== true,
+  };
   if (isRemote(kind))
     return remoteCluster(
       kind,
@@ -127,6 +135,7 @@ export async function exactCluster(
     return simulatedServices({
       ...options,
       startSeed: plan.startSeed,
+      pollsStarts: pollsStarts(plan),
       realFiles: own.realFiles ?? realFilesFor(plan, { system, module, settings }),
       deployment: { system, module, mutant, settings, ...workloadClientOf(subject) },
     });

@@ -74,6 +74,8 @@ export interface RunEnd {
   comparedAtMs: number | null;
   /** The nodes that the final restart has hit, and why it has not hit others. */
   readonly restart: { readonly nodes: NodeId[]; obstacle: string };
+  /** The restarted node that the run is waiting for, and until when. */
+  awaited: { readonly node: NodeId; readonly untilMs: number } | null;
   /** The nodes with a bad disk that no longer serve. */
   stopped: readonly NodeId[];
   /** A listed plan has to last until this time, at which a violation showed without any operation. */

@@ -5,7 +5,7 @@ import { asksItself } from '../../cluster/servers/answers.ts';
 import { UsageError } from '../../core/errors.ts';
 import { MISMATCH } from '../../history/operation.ts';
 import { isOk, type CompletedCall, type Session } from './session.ts';
-import { failed, passed, seconds, skipped, warning, type Fix, type Step } from './steps.ts';
+import { adviceOnSingleCalls, failed, passed, seconds, skipped, warning, type Fix, type Step } from './steps.ts';
 
 const signatures: Readonly<Record<string, string>> = {
   read: 'read(key) returns the value, or null if there is none',
@@ -204,7 +204,11 @@ export async function checkErrors(session: Session): Promise<Step> {
   const lacking = [faults.capabilities.kill, faults.capabilities.pause].find((one) => one !== true);
   if (lacking !== undefined) return skipped('errors', `this cluster can't pause and kill nodes: ${lacking}`);
   const update = workload.updates === undefined ? null : session.drawUpdate();
-  if (update === null) return skipped('errors', `Clew can't make a single update of the workload ${workload.name}`);
+  if (update === null)
+    return skipped(
+      'errors',
+      `Clew can't make a single update of the workload ${workload.name}${adviceOnSingleCalls(session.run)}`,
+    );
   const nodes = session.groups().flatMap((group) => group.nodes);
   const thread = session.servingThread();
   const killAll = () => Promise.all(nodes.map((node) => faults.kill(node)));

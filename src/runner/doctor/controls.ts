@@ -10,10 +10,11 @@ import { shorten } from '../../../reports/format/values.ts';
 import { canonical, isList, listOf } from '../../core/json.ts';
 import { count } from '../../history/format.ts';
 import type { History, Operation } from '../../history/operation.ts';
+import { pairs } from '../../history/pairs.ts';
 import { keysOf } from '../../workloads/reads.ts';
 import type { Run } from '../execute/run.ts';
 import { isOk, type Call, type CompletedCall, type Session } from './session.ts';
-import { failed, passed, skipped, warning, type Fix, type Step, type StepName } from './steps.ts';
+import { adviceOnSingleCalls, failed, passed, skipped, warning, type Fix, type Step, type StepName } from './steps.ts';
 import { implied, lattice, transactionLattice } from '../../../checkers/spectrum/lattice.ts';
 
 /** Two reads of a key by one client, with different results, around its own update. */
@@ -40,10 +41,20 @@ const lagMs = 1000;
 const blindUpdates: readonly unknown[] = ['write', 'append', 'add', 'broadcast', 'increment', 'enqueue', 'w', 'insert'];
 
 /** A transaction is reduced to its blind updates. */
-function blindPartOf(call: Call | null): Call | null {
+function blindPartOf(call: Call | null, { run, history }: Session): Call | null {
+  if (call !== null && run.subject.workload.ownClient?.operations.includes(call.f) === true)
+    return returnsNothing(call.f, history.toArray()) ? call : null;
   if (call?.f !== 'txn') return blindUpdates.includes(call?.f) ? call : null;
   const value = listOf(call.value).filter((step) => isList(step) && blindUpdates.includes(step[0]));
   return value.length === 0 ? null : { ...call, value };
+}
+
+/** The name of a declared operation says nothing, but the history has the argument of an update without a result. */
+function returnsNothing(f: string, history: History): boolean {
+  const served = pairs(history).flatMap(({ invocation, completion }) =>
+    invocation.f === f && completion?.type === 'ok' ? { invocation, completion } : [],
+  );
+  return served.length > 0 && served.every(({ invocation, completion }) => isSame(invocation, completion));
 }
 
 export async function recordBaseline(session: Session): Promise<Baseline> {
@@ -57,7 +68,7 @@ export async function recordBaseline(session: Session): Promise<Baseline> {
     );
   const client = { process: session.processOf(thread), node: run.plan.nodes[thread % run.plan.nodes.length] ?? '' };
   const drawn = system.promises === undefined ? Array.from({ length: attempts }, () => session.drawUpdate()) : [];
-  const unsent = drawn.flatMap((call) => blindPartOf(call) ?? []).map((call) => ({ ...call, ...client }));
+  const unsent = drawn.flatMap((call) => blindPartOf(call, session) ?? []).map((call) => ({ ...call, ...client }));
   for (const key of unsent.flatMap(keysOf)) run.watchers.keys.used.add(key);
   const finalIndex = session.history.length;
   await session.finalReads();
@@ -68,7 +79,7 @@ async function readAroundUpdate(session: Session, thread: number): Promise<ReadP
   for (let attempt = 0; attempt < attempts; attempt++) {
     const update = session.drawUpdate();
     if (update === null) return null;
-    const [key] = keysOf(blindPartOf(update) ?? update);
+    const [key] = keysOf(blindPartOf(update, session) ?? update);
     const read = key === undefined ? null : (session.run.subject.workload.reads?.of(key, attempt) ?? null);
     if (read === null) return null;
     const before = await session.call(thread, read);
@@ -162,7 +173,7 @@ export function droppedWrite({ run, history, finalIndex, unsent }: Baseline): St
   if (unsent.length === 0)
     return skipped(
       'dropped-write',
-      `only a server can acknowledge an update of the workload ${run.subject.workload.name}`,
+      `only a server can acknowledge an update of the workload ${run.subject.workload.name}${adviceOnSingleCalls(run)}`,
     );
   const change = 'when one update is acknowledged, but never sent';
   const time = history[finalIndex - 1]?.time ?? 0;
@@ -179,7 +190,7 @@ export function staleRead({ run, history, reads }: Baseline): Step {
   if (reads === null)
     return skipped(
       'stale-read',
-      `Clew found no read of the workload ${subject.workload.name} that shows a single update`,
+      `Clew found no read of the workload ${subject.workload.name} that shows a single update${adviceOnSingleCalls(run)}`,
     );
   const { before, after } = reads;
   const change = "when one read returns the value from before its client's update";

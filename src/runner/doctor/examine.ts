@@ -190,7 +190,13 @@ async function onCluster<Result>(
       run.feed.start();
       if (name === 'start')
         report({ ...passed(name, `${describeMachines(run)}: ready after ${seconds(tookMs)}`), tookMs });
-      return work(new Session(run, system));
+      const result = await work(new Session(run, system));
+      // Later clusters may have lost nodes.
+      if (name === 'start')
+        await cluster.tearDown?.().catch((thrown: unknown) => {
+          report({ name: 'teardown', status: 'failed', detail: messageOf(thrown) });
+        });
+      return result;
     });
   } finally {
     run.abort.request();

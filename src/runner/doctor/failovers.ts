@@ -14,6 +14,9 @@ import { watchFunctions } from './dead-node.ts';
 
 /** Waits beyond the definition's limit, and beyond common leases, so that the advice can name a limit that works. */
 export const patienceMs = ({ recoveryMs }: Session): number => Math.max(60_000, 2 * recoveryMs);
+/** The same for a wait that includes a node's start. */
+export const startPatienceMs = (session: Session): number =>
+  Math.max(patienceMs(session), 1000 * (session.system.startsWithinS ?? 0));
 /** The sockets of a killed process may close a moment after its exit. */
 const closesWithinMs = 2000;
 
@@ -206,28 +209,26 @@ async function restart(session: Session, victim: Victim): Promise<Step> {
   const { node, group } = victim;
   const { crashes } = session.run.watchers.failures;
   const beganMs = session.nowMs();
-  const timeoutMs = patienceMs(session);
+  const timeoutMs = startPatienceMs(session);
   const crashOf = () => crashes.find((crash) => crash.node === node && crash.atMs >= beganMs);
   const fix = {
     field: 'run',
     group: group.name,
-    advice:
-      'it has to start on the files that a kill leaves. Move one-time steps to "prepare", or use "run: (node, isRestart) => …"',
+    advice: `it has to start on the files that a kill leaves. Move one-time steps to "prepare"${session.cluster.kind === 'docker' ? '' : ', or use "run: (node, isRestart) => …"'}`,
   };
   await session.cluster.faults.start(node);
-  const ready = await session.poll(
-    timeoutMs,
-    () => session.callDefinition('ready', node),
-    (result) => 'value' in result || crashOf() !== undefined,
-  );
+  const notReady = await session.untilReady(node, timeoutMs, () => crashOf() !== undefined);
   const readyMs = session.nowMs();
   const crash = crashOf();
   if (crash !== undefined) return failed('restart', `${node} did not start again: ${crash.message}`, fix);
   if (!hasClients(session))
     return skipped('restart', `${node} was started again, but only its tests can tell whether it serves`);
-  if ('error' in ready) {
-    const detail = `${node} was not ready within ${seconds(timeoutMs)} after its restart: ${ready.error}`;
-    if ((await untilServed(session, [node], session.recoveryMs)).atMs === null) return failed('restart', detail, fix);
+  if (notReady !== null) {
+    const detail = `${node} was not ready within ${seconds(timeoutMs)} after its restart: ${notReady}`;
+    const others =
+      'If it is only slow, set "startsWithinS". If it needs a step after every start, add "afterEachStart"';
+    if ((await untilServed(session, [node], session.recoveryMs)).atMs === null)
+      return failed('restart', detail, { ...fix, advice: `${fix.advice}. ${others}` });
     const advice = 'its clients are served, so let "ready" accept a node whose role has changed';
     return warning('restart', detail, { ...fix, field: 'ready', advice });
   }
@@ -240,10 +241,14 @@ async function restart(session: Session, victim: Victim): Promise<Step> {
   const unserved = await session.untilAllServed();
   if (unserved !== null) return failed('restart', `after the restart of ${node}, ${unserved}`, fix);
   const tookMs = Math.round(atMs - beganMs);
+  // With `startsWithinS`, a test gives a node its time to recover after its start.
+  const recoveredMs = session.system.startsWithinS === undefined ? tookMs : atMs - readyMs;
   const state = readinessOf(session, victim) === null ? 'started' : 'ready';
   const detail = `${node} was ${state} again after ${seconds(readyMs - beganMs)}, and clients were served after ${seconds(tookMs)}`;
   return {
-    ...(tookMs > session.recoveryMs ? warning('restart', detail, longerLimit(tookMs)) : passed('restart', detail)),
+    ...(recoveredMs > session.recoveryMs
+      ? warning('restart', detail, longerLimit(recoveredMs))
+      : passed('restart', detail)),
     tookMs,
   };
 }

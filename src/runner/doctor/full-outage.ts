@@ -5,7 +5,7 @@ import { crashLimitOf } from '../../../systems/operator.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import { definitionAt } from '../../../systems/roles.ts';
 import { shutdownGraceMs, type FaultControl } from '../../cluster/faults.ts';
-import { hasClients, longerLimit, patienceMs, untilServed } from './failovers.ts';
+import { startPatienceMs, hasClients, longerLimit, untilServed } from './failovers.ts';
 import type { MachineGroup, Session } from './session.ts';
 import { failed, passed, seconds, skipped, warning, type Fix, type Step } from './steps.ts';
 
@@ -69,24 +69,26 @@ export async function checkFullOutage(session: Session, group: MachineGroup): Pr
     await begin(cluster.faults, nodes);
     const beganMs = session.nowMs();
     await Promise.all(nodes.map((node) => cluster.faults.start(node)));
-    run.say(`${event}; waiting up to ${seconds(patienceMs(session))} for the cluster to serve`);
-    const { atMs, error } = await untilServed(session);
+    run.say(`${event}; waiting up to ${seconds(startPatienceMs(session))} for the cluster to serve`);
+    const { atMs, error } = await untilServed(session, undefined, startPatienceMs(session));
     if (atMs === null) {
       const thrown = run.faults.commands.results.at(-1)?.error ?? null;
       const cause = thrown === null ? error : `"restartGroup" failed: ${thrown}`;
       return failed(
         'full-outage',
-        `no update succeeded within ${seconds(patienceMs(session))} after ${event} (${cause})`,
+        `no update succeeded within ${seconds(startPatienceMs(session))} after ${event} (${cause})`,
         fixFor(session, group),
       );
     }
     tookMs = Math.max(tookMs, Math.round(atMs - beganMs));
-    await session.poll(patienceMs(session), areBack, Boolean);
+    await session.poll(startPatienceMs(session), areBack, Boolean);
   }
   const ways = possible.map(({ description }) => description).join(', and after they were ');
   const detail = `clients were served again within ${seconds(tookMs)} after ${nodes.join(', ')} were ${ways}`;
   return {
-    ...(tookMs > recoveryMs ? warning('full-outage', detail, longerLimit(tookMs)) : passed('full-outage', detail)),
+    ...(tookMs > recoveryMs + 1000 * (system.startsWithinS ?? 0)
+      ? warning('full-outage', detail, longerLimit(tookMs))
+      : passed('full-outage', detail)),
     tookMs,
   };
 }

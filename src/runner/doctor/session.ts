@@ -9,6 +9,7 @@ import { NoAnswer, type Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { Operation } from '../../history/operation.ts';
+import { withStatedCompletions } from '../../workloads/earlier-results.ts';
 import { initialContext } from '../../workloads/generator/context.ts';
 import { clients, lift, onThreads, stagger, type Context, type Generator } from '../../workloads/generator/index.ts';
 import { withMethods } from '../../workloads/methods.ts';
@@ -85,7 +86,10 @@ export class Session {
       generator: [],
       open: (thread, process) => ({
         node: nodeOf(thread),
-        client: subject.workload.open(this.#clusterFor(process), nodeOf(thread), process),
+        client: withStatedCompletions(
+          subject.workload,
+          subject.workload.open(this.#clusterFor(process), nodeOf(thread), process),
+        ),
       }),
       nemesis: run.faults.nemesis,
       record: {
@@ -124,6 +128,20 @@ export class Session {
 
   callDefinition(name: 'ready' | 'status' | 'time' | 'invariant', node: NodeId): Promise<CallResult> {
     return resultOf(this.cluster.callDefinition?.(name, node));
+  }
+
+  /** Waits for a node that was started. Resolves to null if it is ready, and otherwise to the last error. */
+  async untilReady(node: NodeId, timeoutMs: number, hasFailed: () => boolean): Promise<string | null> {
+    const deadline = this.nowMs() + timeoutMs;
+    let lastError = 'it has exited';
+    const isReady = await this.cluster.starts?.untilReady(node, {
+      hasEnded: () => {
+        this.run.hooks.signal?.throwIfAborted();
+        return hasFailed() || this.nowMs() > deadline;
+      },
+      onError: (error) => (lastError = error),
+    });
+    return isReady === false ? lastError : null;
   }
 
   /** Repeats `read` until `isDone` accepts its result or the time is over, and returns the last result. */

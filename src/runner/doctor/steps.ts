@@ -1,5 +1,7 @@
 /** The results of `clew doctor SYSTEM`. */
 
+import type { Run } from '../execute/run.ts';
+
 export type StepName =
   | 'definition'
   | 'fields'
@@ -9,6 +11,7 @@ export type StepName =
   | 'functions'
   | 'history'
   | 'replicas'
+  | 'teardown'
   | 'errors'
   | 'dropped-write'
   | 'stale-read'
@@ -45,3 +48,9 @@ export const failed = (name: StepName, detail: string, fix: Fix): Step => ({ nam
 export const warning = (name: StepName, detail: string, fix: Fix): Step => ({ name, status: 'warning', detail, fix });
 
 export const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))} s`;
+
+/** For a step that was skipped because Clew makes no calls of its own in a workload of `defineWorkload`. */
+export const adviceOnSingleCalls = ({ subject: { workload } }: Run): string =>
+  workload.ownClient !== undefined && workload.reads === undefined
+    ? '; if its checkers accept any subset of the calls, set "independentCalls"'
+    : '';

@@ -6,7 +6,7 @@ import { versionPhases } from '../../../systems/version-phases.ts';
 import { shutdownGraceMs, type NodeVersions, type Version } from '../../cluster/faults.ts';
 import { machinesOf } from '../../store/plan.ts';
 import { violationIn } from './controls.ts';
-import { patienceMs, untilServed } from './failovers.ts';
+import { startPatienceMs, patienceMs, untilServed } from './failovers.ts';
 import type { Session } from './session.ts';
 import { failed, passed, seconds, skipped, type Step } from './steps.ts';
 import { shortCrash } from '../../../reports/run/short-reason.ts';
@@ -73,7 +73,7 @@ async function changeAll(session: Session, nodes: readonly NodeId[], to: Version
 async function change(session: Session, versions: NodeVersions, node: NodeId, to: Version): Promise<string | null> {
   const { faults } = session.cluster;
   const { crashes } = session.run.watchers.failures;
-  const timeoutMs = Math.max(patienceMs(session), 1000 * (session.system.startsWithinS ?? 0));
+  const timeoutMs = startPatienceMs(session);
   versions.set(node, to);
   const before = await versions.serving(node);
   await faults.shutDown?.(node, shutdownGraceMs);

@@ -71,6 +71,7 @@ const beforeEnd = (): RunEnd => ({
   replicas: notChecked('the run ended before the replicas were compared'),
   comparedAtMs: null,
   restart: { nodes: [], obstacle: 'the run ended before it' },
+  awaited: null,
   stopped: [],
   violationMs: null,
   rate: null,

@@ -2,6 +2,7 @@
 
 import { count } from '../../../reports/format/values.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { messageOf } from '../../core/errors.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { clusterOf } from '../build/create-cluster.ts';
 import { checkRun, type CheckedRun } from '../check/check-run.ts';
@@ -47,6 +48,7 @@ export async function executePlan(
       await withTicks(run, 'all nodes to restart', () => checkFailedRestarts(run));
       await compareReplicas(run);
       await collectEvidence(run);
+      await tearDownWorkload(run);
     });
   } finally {
     // 4. Remove the cluster, whatever has happened.
@@ -96,6 +98,15 @@ async function collectEvidence({ cluster, watchers, abort, feed }: Run): Promise
   if (!watchers.activeFaults.any()) await cluster.checkRestarts?.(abort.signal);
   await cluster.settle?.();
   await feed.stop('removal');
+}
+
+/** The verdict does not depend on it, so its error is only a warning. */
+async function tearDownWorkload({ cluster, hooks, watchers, emit }: Run): Promise<void> {
+  // Under a fault it might hang, and after Ctrl-C the user is waiting.
+  if (watchers.activeFaults.any() || hooks.signal?.aborted === true) return;
+  await cluster.tearDown?.().catch((thrown: unknown) => {
+    emit({ kind: 'message', level: 'warning', text: `the teardown of the workload failed: ${messageOf(thrown)}` });
+  });
 }
 
 async function removeCluster(run: Run): Promise<void> {

@@ -30,7 +30,7 @@ import { CommandWatch } from '../check/commands.ts';
 import { crashLimit } from '../../../nemesis/selection/crash-limit.ts';
 import { isViolation } from '../../../systems/fault-commands.ts';
 import { roleGroups } from '../../../systems/groups.ts';
-import { untilNodesAreBack } from '../../cluster/nodes-back.ts';
+import { untilNodesAreBack } from '../../cluster/node-starts.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { withFaultEvents, type FaultListener } from '../../../nemesis/activities/fault-events.ts';
 

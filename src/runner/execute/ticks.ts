@@ -1,8 +1,10 @@
 /** Reports the progress of a run, and what it is waiting for once its faults should be over. */
 
+import { duration, shorten, visibleLine } from '../../../reports/format/values.ts';
 import type { Run } from './run.ts';
 
 const tickMs = 100;
+const errorLengthMax = 60;
 
 /** Sends ticks to the run's observer until `work` has ended. They name what the run is waiting for. */
 export async function withTicks<Result>(
@@ -12,7 +14,11 @@ export async function withTicks<Result>(
 ): Promise<Result> {
   const { cluster, hooks, watchers, time } = run;
   if (hooks.observer === undefined) return work();
-  const waitingFor = (): string | undefined => (typeof awaited === 'string' ? awaited : awaited(run));
+  const waitingFor = (): string | undefined => {
+    const work = typeof awaited === 'string' ? awaited : awaited(run);
+    const node = run.end.awaited ?? (work === undefined ? null : startingNode(run));
+    return node === null ? work : describeAwaited(run, node);
+  };
   const { after, aside = after } = cluster.clock;
   let cancel = (): void => undefined;
   const tick = (): void => {
@@ -27,6 +33,30 @@ export async function withTicks<Result>(
   } finally {
     cancel();
   }
+}
+
+type AwaitedNode = NonNullable<Run['end']['awaited']>;
+
+/** A restarted node that holds up healing or recovery: it has not responded in any way, and still has time. */
+function startingNode({ cluster, watchers, time }: Run): AwaitedNode | null {
+  const { restarts, table } = watchers.service;
+  for (const [node, sinceMs] of restarts.silentSinceMs) {
+    const untilMs = sinceMs + restarts.limitMs();
+    const hasServed = table.nodes.get(node)?.hasServedSince(sinceMs) === true;
+    const state = cluster.starts?.stateOf(node);
+    if (state?.is === 'starting' && state.lastError !== null && !hasServed && time.nowMs() < untilMs)
+      return { node, untilMs };
+  }
+  return null;
+}
+
+function describeAwaited({ cluster }: Run, { node, untilMs }: AwaitedNode): string {
+  const state = cluster.starts?.stateOf(node);
+  const error =
+    state?.is === 'starting' && state.lastError !== null
+      ? ` (${shorten(visibleLine(state.lastError), errorLengthMax)})`
+      : '';
+  return `${node} to become ready${error}, until ${duration(untilMs * 1e6)}`;
 }
 
 /** What keeps the clients and the nemesis from ending. Undefined while the run is on schedule. */

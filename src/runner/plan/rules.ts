@@ -48,6 +48,9 @@ export const campaignRules = (plan: RunPlan): RunRules => ({
     'final-restart': scenariosOf(plan)?.checksReplicas === true || plan.seed % finalRestartEvery === 1,
     'asks-nodes': true,
     'extended-defaults': true,
+    'polls-starts': true,
+    // A node that does not start is a failure of its own, which a frequent one would hide.
+    'stops-waiting': false,
   }),
   ...reactions.search,
   endsEarly: { accepted: [] },
@@ -105,6 +108,8 @@ function impliedRules(plan: RunPlan): RunRules {
       'final-restart': false,
       'asks-nodes': false,
       'extended-defaults': false,
+      'polls-starts': false,
+      'stops-waiting': false,
     }),
     ...reactions[plan.failFast === undefined ? byDefault : plan.failFast ? 'stop' : 'continue'],
     checksIncrementally: isTest,

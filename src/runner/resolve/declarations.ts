@@ -104,6 +104,7 @@ export const declarations = {
   startsInOrder: passive,
   startsBeforeJoin: passive,
   afterStart: passive,
+  afterEachStart: passive,
   setup: passive,
   reset: passive,
   firstNode: passive,

@@ -56,6 +56,7 @@ const examples = {
   ready: '({ host }) => fetch(`http://${host}:8080`)',
   port: '8080',
   afterStart: "() => [{ command: ['join'] }]",
+  afterEachStart: 'async ({ host }) => { … }',
   join: 'async (node, { at }) => { … }',
   leave: 'async (node, { at }) => { … }',
   setup: 'async (nodes) => { … }',
@@ -148,7 +149,7 @@ function checkRun(system: ServerSystem): void {
       try {
         programsOf(version, server);
       } catch (thrown) {
-        // It may need settings or more nodes. The start of the nodes reports its own errors.
+        // It may need settings. The start of the nodes reports its own errors.
         if (isInputError(thrown)) throw thrown;
       }
     }

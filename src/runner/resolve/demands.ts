@@ -11,7 +11,7 @@ import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
 import { isUndeclared } from '../../workloads/declared.ts';
-import { withEarlierResults } from '../../workloads/earlier-results.ts';
+import { withExpectedCompletions } from '../../workloads/earlier-results.ts';
 import { ownPartsOf } from './own-parts.ts';
 import type { Workload } from '../../workloads/workload.ts';
 
@@ -50,7 +50,9 @@ export function demandsOf(
   const isWeakerModel = isOwn && atLeast !== null && !models.some(isLinearizable);
   const ofWorkload = workload.checkers(budgetMs, tests, settingsFor(system, settings));
   const all = [
-    ...(isServer && isUndeclared(workload) ? ofWorkload.map(withEarlierResults) : ofWorkload),
+    ...(isServer && isUndeclared(workload)
+      ? ofWorkload.map((checker) => withExpectedCompletions(checker, workload.completions))
+      : ofWorkload),
     ...(ownPartsOf(system).ownCheckers ?? []),
   ];
   const checkers = withDistinctNames(isWeakerModel ? checkersOfLess(all, { mayLose: system.mayLose ?? false }) : all);

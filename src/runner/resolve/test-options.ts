@@ -6,6 +6,7 @@
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import type { Json, Mutant, SystemFace } from '../../../systems/protocol.ts';
 import { askedCount } from '../../../systems/roles.ts';
+import { defaultSize } from '../../../systems/server.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { worldKinds, type WorldKind } from '../../sim/engine/draw-knobs.ts';
@@ -162,7 +163,7 @@ export interface TestOptions {
 }
 
 export const defaults = {
-  nodes: 5,
+  nodes: defaultSize,
   concurrency: '2n',
   rate: 100,
   timeLimitS: 50,

@@ -1,13 +1,13 @@
 /** Identifies the code that a night tests: its commit, and a hash of its programs. */
 
+import { samplePrograms } from '../../cluster/servers/defined-programs.ts';
 import { ownPartsOf } from '../../runner/resolve/own-parts.ts';
 import { createHash } from 'node:crypto';
 import { createReadStream, globSync, statSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { Settings } from '../../../systems/protocol.ts';
-import { neededBy, type ServerSystem } from '../../../systems/server.ts';
+import { type ServerSystem } from '../../../systems/server.ts';
 import { goRunOf } from '../../cluster/go/command.ts';
-import { programsAt } from '../../cluster/servers/defined-programs.ts';
 import { findTool } from '../../cluster/tools.ts';
 import { clewCode } from '../../core/code.ts';
 import { attempt } from '../../core/errors.ts';
@@ -62,7 +62,7 @@ async function digestOf(path: string): Promise<string> {
 /** The executables, the sources of `go run`, and the files that arguments may name, such as scripts and jars. */
 export async function namedFiles(system: ServerSystem, module: string, settings: Settings): Promise<readonly string[]> {
   const { scriptsOf } = await import('../../sim/programs/index.ts');
-  const programs = attempt(() => programsAt(system, ['n1', ...neededBy(system)], settings, false), []);
+  const programs = attempt(() => samplePrograms(system, settings, false), []);
   const files = programs.flatMap((program) => {
     const folder = resolve(dirname(module), program.cwd ?? '');
     const go = goRunOf(program, module)?.source.folder;

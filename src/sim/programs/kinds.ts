@@ -4,9 +4,9 @@ import { dirname, resolve } from 'node:path';
 import { faultActionsOf } from '../../../systems/fault-commands.ts';
 import type { Settings } from '../../../systems/protocol.ts';
 import { definitionsOf } from '../../../systems/roles.ts';
-import { neededBy, type Program, type ServerSystem } from '../../../systems/server.ts';
+import { type Program, type ServerSystem } from '../../../systems/server.ts';
 import { builtForm } from '../../cluster/go/build.ts';
-import { programsAt, programsOfNodes } from '../../cluster/servers/defined-programs.ts';
+import { programsOfNodes, samplePrograms } from '../../cluster/servers/defined-programs.ts';
 import { missingProgram } from '../../cluster/servers/programs.ts';
 import { attempt, UsageError } from '../../core/errors.ts';
 import { scriptOf } from '../../cluster/nodejs/scripts.ts';
@@ -87,7 +87,7 @@ export async function buildSimulated(
   if (client !== undefined) await builtForm({ ...client, cwd: resolve(client.cwd ?? '') }, module, 'linux');
   if (system.compose !== undefined)
     return (await import('./containers/load.ts')).loadContainers(system.compose, module);
-  const programs = programsAt(system, ['n1', ...neededBy(system)], settings);
+  const programs = samplePrograms(system, settings);
   for (const program of [...programs, ...faultPrograms(system, ['n1', 'n2', 'n3'])]) {
     const kind = kindOf(program, module);
     await (kind === go && isNativeGo ? builtForm(program, module, 'linux') : kind?.build?.(program, module));
@@ -123,7 +123,7 @@ export function whyNotSimulated(system: ServerSystem, module: string, settings: 
     return system.needs === undefined ? whyNoLinux() : 'it has both "compose" and "needs"';
   if (definitionsOf(system).some(({ run }) => run === undefined))
     return 'it runs in containers, which are simulated only as a compose project';
-  return whyNotAll(programsAt(system, ['n1', ...neededBy(system)], settings), system, module);
+  return whyNotAll(samplePrograms(system, settings), system, module);
 }
 
 /** The command lines of `faultCommands`. One that can't be made for these nodes is left to its fault to report. */

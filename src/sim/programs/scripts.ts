@@ -2,13 +2,13 @@
 
 import { basename, dirname, resolve } from 'node:path';
 import type { Settings } from '../../../systems/protocol.ts';
-import { neededBy, programsOf, type Program, type ServerSystem } from '../../../systems/server.ts';
+import { programsOf, type Program, type ServerSystem } from '../../../systems/server.ts';
+import { samplePrograms, programsIn, allParts } from '../../cluster/servers/defined-programs.ts';
 import { attempt, UsageError } from '../../core/errors.ts';
 import { readsTypeScript } from '../../core/typescript/registers.ts';
 import { isClews, scriptOf, type Script } from '../../cluster/nodejs/scripts.ts';
 import { preloadsIn, type NodeOptions } from '../../cluster/nodejs/options.ts';
 import { fileOf } from '../nodejs/loader/names.ts';
-import { allNodes, partsAt, programsAt } from '../../cluster/servers/defined-programs.ts';
 import { simulatedTool } from './tools.ts';
 
 /**
@@ -47,12 +47,10 @@ export function scriptAmong(
 
 /** The real scripts and preloaded files of the nodes and their needed servers under these settings, except Clew's own. */
 export function scriptsOf(system: ServerSystem, module: string, settings: Settings): readonly string[] {
-  const machines = [...allNodes, ...neededBy(system)];
+  const parts = allParts(system, settings);
   // `files` may throw for a node that its cluster never has.
-  const files = partsAt(system, machines, settings).flatMap(({ server, runs }) =>
-    attempt(() => Object.entries(runs.files?.(server) ?? {}), []),
-  );
-  const paths = programsAt(system, machines, settings).flatMap((program) => {
+  const files = parts.flatMap(({ server, runs }) => attempt(() => Object.entries(runs.files?.(server) ?? {}), []));
+  const paths = programsIn(parts).flatMap((program) => {
     const script = scriptOf(program, module);
     if (script === null) return [];
     const isWritten = scriptAmong({ directory: '/', files: Object.fromEntries(files) }, program, script) !== undefined;
@@ -63,7 +61,7 @@ export function scriptsOf(system: ServerSystem, module: string, settings: Settin
 
 /** Whether a node or a needed server runs a Node.js program of the user's. */
 export const runsScripts = (system: ServerSystem, module: string, settings: Settings): boolean =>
-  programsAt(system, ['n1', ...neededBy(system)], settings).some((program) => {
+  samplePrograms(system, settings).some((program) => {
     const script = scriptOf(program, module);
     return script !== null && !isClews(script.path);
   });
@@ -76,7 +74,7 @@ export function nativeStartsOf(
   isSimulated: boolean,
   isAlso: typeof isNative,
 ): readonly string[] {
-  return partsAt(system, [...allNodes, ...neededBy(system)], settings, isSimulated).flatMap(({ server, runs }) => {
+  return allParts(system, settings, isSimulated).flatMap(({ server, runs }) => {
     const versions = [runs, runs.upgrade ?? {}].filter((version) => version.run !== undefined);
     const run = versions.flatMap((one) => [false, true].flatMap((isRestart) => programsOf(one, server, isRestart)));
     const all = [...(runs.prepare?.(server) ?? []), ...run, ...(runs.afterStart?.(server) ?? [])];

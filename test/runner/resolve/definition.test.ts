@@ -2,10 +2,11 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { clientMethod, mistakeIn } from '../../../src/cluster/servers/methods.ts';
 import { defineSystem } from '../../../systems/define.ts';
 import { resultOf } from '../../../systems/operations/helpers.ts';
 import { checkDefinition } from '../../../src/runner/resolve/definition.ts';
-import { mistakeIn, Answers } from '../../../src/cluster/servers/answers.ts';
+import { Answers } from '../../../src/cluster/servers/answers.ts';
 import { servers } from '../../../systems/index.ts';
 import { redis } from '../../../src/sim/servers/redis.ts';
 
@@ -55,15 +56,16 @@ it('values that earlier versions accepted are still accepted', () => {
 });
 
 it('impossible results of a client are reported with what is missing', () => {
-  expect(mistakeIn('generate', undefined)).toBe(
-    '"generate" returned undefined, expected an id: is an "await" or a "return" missing?',
+  expect(mistakeIn(clientMethod('generate'), undefined)).toBe(
+    'undefined, expected an id: is an "await" or a "return" missing?',
   );
-  expect(mistakeIn('read', { value: [Promise.resolve(1)] })).toContain('"read" returned a promise');
-  expect(mistakeIn('read', new Response('1'))).toContain('write "await answer.json()"');
-  expect(mistakeIn('dequeue', new Map())).toContain('write "Object.fromEntries(map)"');
-  for (const fine of [undefined, null, 0, [], { a: [1] }, new Date(), NaN]) expect(mistakeIn('read', fine)).toBeNull();
+  expect(mistakeIn(clientMethod('read'), { value: [Promise.resolve(1)] })).toContain('a promise');
+  expect(mistakeIn(clientMethod('read'), new Response('1'))).toContain('write "await answer.json()"');
+  expect(mistakeIn(clientMethod('dequeue'), new Map())).toContain('write "Object.fromEntries(map)"');
+  for (const fine of [undefined, null, 0, [], { a: [1] }, new Date(), NaN])
+    expect(mistakeIn(clientMethod('read'), fine)).toBeNull();
   // What a library returns for an update says nothing.
-  expect(mistakeIn('append', new Response('ok'))).toBeNull();
+  expect(mistakeIn(clientMethod('append'), new Response('ok'))).toBeNull();
 });
 
 it('an empty read is a mistake of the client only if all reads are empty despite updates', () => {
@@ -74,19 +76,19 @@ it('an empty read is a mistake of the client only if all reads are empty despite
     return answers.problem();
   };
   const append: Heard = ['append', 'x', {}];
-  const nothing = Array.from({ length: 5 }, (): Heard => ['read', 'x', { isNothing: true }]);
+  const nothing = Array.from({ length: 5 }, (): Heard => ['read', 'x', { read: 'nothing' }]);
   expect(after(append, ...nothing)).toMatch(/"read" always returned undefined/);
   expect(after(...nothing)).toBeNull();
-  expect(after(append, ['read', 'x', {}], ...nothing)).toBeNull();
+  expect(after(append, ['read', 'x', { read: 'value' }], ...nothing)).toBeNull();
   const broken = Array.from({ length: 5 }, (): Heard => ['generate', '', { bug: 'a.json is not a function' }]);
   expect(after(...broken)).toBe('"generate" always threw an error: a.json is not a function');
   expect(after(['generate', '', {}], ...broken)).toBeNull();
   const refused = Array.from({ length: 5 }, (): Heard => ['read', 'x', { bug: 'connect ECONNREFUSED 127.0.0.1:80' }]);
   expect(after(...refused)).toContain('connect to the "host" that is passed to "client"');
-  const texts = Array.from({ length: 5 }, (): Heard => ['read', 'x', { value: '7' }]);
+  const texts = Array.from({ length: 5 }, (): Heard => ['read', 'x', { read: 'value', value: '7' }]);
   expect(after(['write', 'x', {}, 7], ...texts)).toContain('always returned a string, such as "7"');
   expect(after(['write', 'x', {}, 'seven'], ...texts)).toBeNull();
-  expect(after(['write', 'x', {}, 7], ...texts, ['read', 'x', { value: 7 }])).toBeNull();
+  expect(after(['write', 'x', {}, 7], ...texts, ['read', 'x', { read: 'value', value: 7 }])).toBeNull();
 });
 
 const call = () => null;

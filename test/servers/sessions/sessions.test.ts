@@ -4,8 +4,8 @@ import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { guarantees, patterns } from '../../../checkers/sessions/sessions.ts';
 import { consistency } from '../../../checkers/spectrum/spectrum.ts';
+import { clientMethod, mistakeIn } from '../../../src/cluster/servers/methods.ts';
 import { capabilitiesOn, clusterOf } from '../../../src/runner/build/create-cluster.ts';
-import { mistakeIn } from '../../../src/cluster/servers/answers.ts';
 import { executePlan } from '../../../src/runner/execute/execute-plan.ts';
 import { planTest } from '../../../src/runner/plan/test-plan.ts';
 import { checkModels } from '../../../src/runner/resolve/checkable-models.ts';
@@ -72,7 +72,7 @@ it('a client without tokens fails the second claim of a list', async () => {
 });
 
 it('a token may be null, but a missing one is a mistake of the client', () => {
-  expect([null, undefined].map((token) => mistakeIn('sessionToken', token))).toEqual([
+  expect([null, undefined].map((token) => mistakeIn(clientMethod('sessionToken'), token))).toEqual([
     null,
     expect.stringContaining('"return"'),
   ]);

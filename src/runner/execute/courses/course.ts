@@ -1,6 +1,7 @@
 /** A course is the way in which one kind of plan makes its calls and injects its faults. */
 
 import type { NodeId } from '../../../../systems/protocol.ts';
+import { withStatedCompletions } from '../../../workloads/earlier-results.ts';
 import { clients } from '../../../workloads/generator/index.ts';
 import { FinalClients } from '../ending/final-clients.ts';
 import { inBackground } from '../ending/steady-ending.ts';
@@ -49,6 +50,7 @@ export function withCourse(run: Run, work: (course: Course) => Promise<void>): P
 function clientOptions(run: Run): ClientOptions {
   const { plan, subject, cluster, faults } = run;
   const { nodes, concurrency, seed } = plan;
+  const { workload } = subject;
   return {
     clock: cluster.clock,
     startMs: run.time.startMs(),
@@ -56,7 +58,7 @@ function clientOptions(run: Run): ClientOptions {
     open(thread, process) {
       const node = nodes[thread % nodes.length] ?? '';
       const clientView = { ...cluster, connect: (to: NodeId) => cluster.connect(to, `process ${process}`) };
-      return { node, client: subject.workload.open(clientView, node, process) };
+      return { node, client: withStatedCompletions(workload, workload.open(clientView, node, process)) };
     },
     nemesis: {
       invoke(operation) {

@@ -79,9 +79,8 @@ function digests({ cluster, subject: { system } }: Run): ReplicaSource {
   };
 }
 
-/** Whether `read` is the method of the definition's client, with its usual meaning. A user's declared operation may have any. */
+/** Whether `read` has its usual meaning. A user's declared operation may have any. */
 function hasPlainRead(workload: Workload): boolean {
-  if (workload.ownClient?.operations.includes('read') === true) return false;
   return (
     !isUsersWorkload(workload) || isUndeclared(workload) || (workload.extended ?? workload.operatesOn) !== undefined
   );

@@ -6,16 +6,20 @@
 import { breaksDisk } from '../../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { definitionAt } from '../../../../systems/roles.ts';
-import { untilNodesAreBack } from '../../../cluster/nodes-back.ts';
-import { startTimeout } from '../../../cluster/timeouts.ts';
+import { untilNodesAreBack } from '../../../cluster/node-starts.ts';
+import { deadlineIn } from '../../../cluster/timeouts.ts';
 import { describeFailure } from '../../../core/crash-output.ts';
 import { describeException } from '../../../core/logged-exceptions.ts';
 import { neverReady } from '../../check/limit-advice.ts';
+import { observedViolations } from '../../check/observed.ts';
 import type { Run } from '../run.ts';
+import { isHistoryInvalidSoFar } from '../watchers/live-check.ts';
 
 const pollMs = 250;
 /** The least time for a restart that has had an uncaught exception, or has changed the version. */
 const suspectStartMs = 30_000;
+/** A run that is invalid already waits only this long. */
+const shortWaitMs = 10_000;
 
 /** A node need not start on a disk that has failed, nor without its peers. */
 function mustStart({ cluster, faults, watchers, abort }: Run, node: NodeId): boolean {
@@ -30,11 +34,8 @@ function mustStart({ cluster, faults, watchers, abort }: Run, node: NodeId): boo
   );
 }
 
-export const isReady = ({ cluster }: Run, node: NodeId): Promise<boolean> =>
-  Promise.resolve(cluster.callDefinition?.('ready', node)).then(
-    () => true,
-    () => false,
-  );
+export const isReady = async ({ cluster }: Run, node: NodeId): Promise<boolean> =>
+  (await cluster.starts?.isReady(node)) ?? true;
 
 /** Resolves to false if the node has not come back in time. */
 async function untilBack(
@@ -45,14 +46,41 @@ async function untilBack(
 ): Promise<boolean> {
   const { cluster, watchers, timeouts, time } = run;
   const limitMs = Math.max(watchers.service.restarts.limitMs(leastMs), timeouts.failoverMs);
-  const hasExpired = startTimeout(cluster.clock, limitMs + watchers.service.timeline.backoffMs(time.nowMs()));
-  while (mustStart(run, node)) {
-    const isLast = hasExpired();
-    if (await isBack(isLast)) break;
-    if (isLast) return false;
-    await cluster.clock.sleep(pollMs);
+  const deadline = deadlineIn(cluster.clock, limitMs + watchers.service.timeline.backoffMs(time.nowMs()));
+  const isInvalid = invalidityCheck(run);
+  try {
+    while (mustStart(run, node)) {
+      const isLast = cluster.clock.now() >= deadline();
+      if (await isBack(isLast)) break;
+      if (isLast) return false;
+      run.end.awaited = { node, untilMs: deadline() - time.startMs() };
+      if (isInvalid()) stopWaiting(run, node);
+      await cluster.clock.sleep(pollMs);
+    }
+    return true;
+  } finally {
+    run.end.awaited = null;
   }
-  return true;
+}
+
+/** Returns whether a wait that begins now can't change the verdict any more. */
+function invalidityCheck(run: Run): () => boolean {
+  const { rules, time } = run;
+  let dueMs = rules.checks.includes('stops-waiting') ? time.nowMs() + shortWaitMs : Infinity;
+  let isFirst = true;
+  return () => {
+    if (time.nowMs() < dueMs) return false;
+    dueMs += shortWaitMs;
+    // A later outage is probably that of the awaited node, which would be the better reason.
+    const hasOtherViolation = isFirst && Object.keys(observedViolations(run)).length > 0;
+    isFirst = false;
+    return hasOtherViolation || isHistoryInvalidSoFar(run);
+  };
+}
+
+function stopWaiting({ say, abort }: Run, node: NodeId): void {
+  say(`the run is invalid already, so it ends without waiting for ${node} to become ready`);
+  abort.request();
 }
 
 function failRestart(

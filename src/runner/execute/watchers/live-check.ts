@@ -9,6 +9,7 @@ import type { Verdicts } from '../../check/results.ts';
 import type { RunSetup } from '../../check/run-setup.ts';
 import type { Watcher } from '../../check/watcher.ts';
 import type { LiveViolation, RunEvent, RunHooks } from '../run-events.ts';
+import type { Run } from '../run.ts';
 
 interface RunParts extends RunSetup {
   readonly hooks: RunHooks;
@@ -93,6 +94,20 @@ export function liveCheck(run: RunParts): LiveCheck | null {
     first: () => first,
     watchedViolation: (check) => (rules.checksIncrementally ? watched.get(check) : undefined),
   };
+}
+
+/** Like `look`, but in the simulator the answer does not depend on this machine's speed. */
+export function isHistoryInvalidSoFar(run: Run): boolean {
+  const { cluster, history, watchers, time } = run;
+  if (cluster.kind !== 'sim' && watchers.live !== null) return watchers.live.look(time.nowMs() / 1000);
+  // A watcher may spend a share of the time that has passed since it was made.
+  let elapsedMs = 0;
+  const fresh = watchersOf(run, () => elapsedMs);
+  elapsedMs = time.nowMs();
+  return fresh.some(({ watcher }) => {
+    for (const operation of history) watcher.record(operation);
+    return watcher.violation() !== null;
+  });
 }
 
 export interface WatchedViolation extends Verdict {

@@ -1,0 +1,52 @@
+/** The matrices of clients and of starts, in containers. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { NodeEvent } from '../../src/cluster/cluster.ts';
+import { openEngine } from '../../src/cluster/docker/engine.ts';
+import { nodeImage } from '../../src/cluster/docker/image.ts';
+import { probeEngine } from '../../src/cluster/docker/probe.ts';
+import { containerPlatform } from '../../src/cluster/servers/containers.ts';
+import { warnings } from '../../src/core/inputs/warnings.ts';
+import { clientPaths, expectRow } from '../servers/paths/client-matrix.ts';
+import { starts, startsOfServers } from '../servers/paths/start-matrix.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { runDefinition } from '../verdicts/run-cell.ts';
+
+// The process of the clients loads the definitions too, and inherits this variable.
+process.env['PATHS_IMAGE'] = (await nodeImage(await openEngine())).image;
+const engine = await probeEngine({ triesPackets: false });
+const folder = temporaryFolder('paths');
+
+startsOfServers('in containers', (options) => containerPlatform(options, engine));
+
+describe('in containers', () => {
+  // Clients run in the same kind of process on every real cluster, so the gate takes the paths with the most hooks.
+  const [inGate, others] = [true, false].map((isInGate) =>
+    clientPaths.filter(({ path }) => path.includes('sessions at') === isInGate),
+  );
+  const expectHooks = async (path: (typeof clientPaths)[number]) => {
+    const events: NodeEvent[] = [];
+    const hooks = { onEvent: (event: NodeEvent) => void events.push(event) };
+    const options = { workload: path.workload, faults: ['none'], timeLimitS: 3, rate: 20, concurrency: 3, hooks };
+    const { verdict, reason, outcome } = await runDefinition(path.system, { ...options, cluster: 'docker' });
+    expect([verdict, reason]).toEqual(['valid', '']);
+    expectRow(path, outcome.history, events);
+  };
+  it.each(inGate ?? [])('$path gets every hook', expectHooks);
+  it.each(others ?? [])('$path gets every hook', { tags: ['exhaustive'] }, expectHooks);
+
+  it('a command that depends on "isRestart" gets a warning', { tags: ['exhaustive'] }, async () => {
+    const system = join(folder, 'founder.mjs');
+    const run = '(node, isRestart) => ({ ...base.run(node), env: { FOUNDS: String(!isRestart) } })';
+    writeFileSync(
+      system,
+      `import { system as base } from '${starts}';\nexport const system = { ...base, run: ${run} };`,
+    );
+    await runDefinition(system, { cluster: 'docker', faults: ['kill:one'], timeLimitS: 6, rate: 5, nodes: 1 });
+    expect([...warnings.values()]).toContainEqual(
+      expect.stringContaining('a container restarts with its first command'),
+    );
+  });
+});
