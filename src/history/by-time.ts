@@ -267,8 +267,11 @@ function arranged(
   completed: Int32Array,
 ): HistoryColumns {
   const isMoved = order.some((old, row) => old !== row);
-  const inOrder = <Column extends Int32Array | Uint16Array | Uint8Array | Float64Array>(column: Column): Column =>
-    (isMoved ? column.map((_, row) => column[order[row] as number] as number) : column.slice()) as Column;
+  const inOrder = <Column extends Int32Array | Uint16Array | Uint8Array | Float64Array>(column: Column): Column => {
+    const moved = column.slice() as Column;
+    if (isMoved) for (let row = 0; row < order.length; row++) moved[row] = column[order[row] as number] as number;
+    return moved;
+  };
   const { errors, lasting, written } = columns;
   const hasFacts = errors.size > 0 || lasting !== undefined || written !== undefined;
   const rows = new Map(hasFacts ? Array.from(order, (old, row) => [old, row] as const) : []);

@@ -8,6 +8,7 @@ import { listBuilder } from './list-builder.ts';
 import { hasAppends } from './list-columns.ts';
 import type { Json } from './operation.ts';
 import { readColumnsSync, type ReadColumnsOptions } from './read-columns.ts';
+import { Fields } from './readers/fields.ts';
 import { detect } from './readers/formats.ts';
 import { createHistoryBuilder } from './readers/history-builder.ts';
 import { operationOf, takeForeign } from './readers/operation-line.ts';
@@ -104,7 +105,7 @@ function operationsReceived(
     const entries = Object.entries(operation as Readonly<Record<string, Json | undefined>>);
     const fields = entries.flatMap(([name, value]) => (value === undefined ? [] : [[name, { value, at: 0 }] as const]));
     try {
-      const problem = takeForeign(taken, operationOf(new Map(fields), 0));
+      const problem = takeForeign(taken, operationOf(Fields.from(fields), 0));
       if (problem !== null) refuse(problem.expected, problem.found);
     } catch (thrown) {
       if (!(thrown instanceof SyntaxProblem)) throw thrown;

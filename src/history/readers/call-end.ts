@@ -19,8 +19,8 @@ export interface CallEnd {
   readonly success?: Success;
 }
 
-const statusNames = ['status', 'outcome', 'state', 'type'];
-const successNames = ['ok', 'success', 'succeeded', 'applied', 'acknowledged', 'committed'];
+export const statusNames = ['status', 'outcome', 'state', 'type'];
+export const successNames = ['ok', 'success', 'succeeded', 'applied', 'acknowledged', 'committed'];
 const unknownNames = ['unknown', 'timeout', 'timedout', 'maybe'];
 const missing = ['errnokey', 'nokey', 'notfound', 'keynotfound', 'nosuchkey'];
 const different = ['errversion', 'versionmismatch', 'mismatch', 'conditionfailed', 'casfailed'];
@@ -39,24 +39,34 @@ const wordOf = (value: Json): 'ok' | 'fail' | 'info' | undefined =>
 export function endOf(parts: readonly FieldReader[], isOpen: boolean, ignores: (name: string) => boolean): CallEnd {
   let end: CallEnd = { type: OK };
   for (const part of parts) {
-    if (part.known(isBoolean, ...unknownNames) === true) end = { type: INFO };
-    const word = part.known(wordOf, ...statusNames);
+    if (part.known(isBoolean, unknownNames) === true) end = { type: INFO };
+    const word = part.known(wordOf, statusNames);
     if (word !== undefined && word !== 'ok') end = { type: word === 'fail' ? FAIL : INFO };
-    const name = part.spelling(...successNames);
-    const value = part.known(isBoolean, ...successNames);
+    const name = part.spelling(successNames);
+    const value = part.known(isBoolean, successNames);
     if (name !== undefined && value !== undefined) {
       end = { ...(value || ignores(name) ? end : { type: FAIL, error: MISMATCH }), success: { name, value } };
     }
-    const error = part.value(...errorNames) ?? null;
+    const error = part.value(errorNames) ?? null;
     if (isEmpty(error) || wordOf(error) === 'ok') continue;
     const text = typeof error === 'string' ? error : jsonText(error);
     if (missing.includes(plainName(text))) end = { ...end, type: OK, isMissing: true };
     else if (isMismatch(text)) end = { type: FAIL, error: MISMATCH };
     else end = { type: INFO, error: text };
   }
-  const names = httpStatusNames.filter((name) => !ignores(name));
-  const status = parts.map((part) => part.known(httpOutcome, ...names)).find((one) => one !== undefined);
+  const status = httpStatusOf(parts, ignores);
   return isOpen ? { ...end, type: INFO, isMissing: false } : withStatus(end, status);
+}
+
+function httpStatusOf(parts: readonly FieldReader[], ignores: (name: string) => boolean): HttpOutcome | undefined {
+  let status: HttpOutcome | undefined;
+  for (const part of parts) {
+    if (!part.has(httpStatusNames)) continue;
+    const names = httpStatusNames.some(ignores) ? httpStatusNames.filter((name) => !ignores(name)) : httpStatusNames;
+    const own = part.known(httpOutcome, names);
+    status ??= own;
+  }
+  return status;
 }
 
 /** An error beside a status of failure only spells it out. Beside 200 it may say that the response was cut off. */

@@ -4,9 +4,10 @@
  */
 
 import { canonical, type Json } from '../../core/json.ts';
-import type { Field } from './json-text.ts';
+import type { Field, Fields } from './fields.ts';
 import { timeInNs } from './times.ts';
-import { plainName, FieldReader, type Fields, type Left } from './field-reader.ts';
+import { plainName, FieldReader, type Left } from './field-reader.ts';
+import type { Names } from './record-layout.ts';
 
 /**
  * Names for the calling client. All names here are lower case, without `_`, `-` and spaces; the first one present wins.
@@ -25,11 +26,27 @@ export const errorNames = ['error', 'err', 'clienterror'];
 export const inputNames = ['input', 'arg', 'args', 'argument', 'arguments'];
 export const outputNames = ['output', 'result', 'ret', 'returnvalue', 'response', 'answer'];
 
+// A layout resolves each list of names only once, so the combined lists are constants too.
+export const valueOrInputNames = [...valueNames, ...inputNames];
+export const valueOrOutputNames = [...valueNames, ...outputNames];
+const outputOrValueNames = [...outputNames, ...valueNames];
+const unitlessTimeNames = ['time', 'timestamp', 'ts', 't'];
+
 /** The node that one of these fields names. */
 export function nodeIn(left: readonly Left[]): string | undefined {
   const node = left.find(([name]) => plainName(name) === 'node')?.[1] ?? null;
   return node === null ? undefined : typeof node === 'string' ? node : canonical(node);
 }
+
+const optionalUnit = '(ns|nanos|us|micros|ms|millis|sec|seconds)?$';
+const timeWord = '(?:time|timestamp|at)';
+/** Names for the times at which a call begins and ends. */
+export const beginName = new RegExp(
+  `^(?:(?:call|start|begin|invoke|invoked)${timeWord}?|(?:req|request|issued?)${timeWord})${optionalUnit}`,
+);
+export const endName = new RegExp(
+  `^(?:(?:return|end|finish|complete|completed)${timeWord}?|(?:res|resp|response|done|ret)${timeWord})${optionalUnit}`,
+);
 
 /** Any name for a time, with an optional unit. */
 const timeName = /^(?:time|timestamp|ts|t)(ns|nanos|us|micros|ms|millis|s|sec|seconds)?$/;
@@ -81,7 +98,7 @@ export function canonicalType(value: Json | undefined): Json | undefined {
 
 /** An operation's fields by their canonical names, and the unrecognised rest. */
 export interface Named {
-  readonly fields: Fields;
+  readonly fields: Pick<Fields, 'get' | 'has'>;
   readonly left: readonly Left[];
   /** The name of the operation, if `fields` has another spelling. */
   readonly writtenName?: string;
@@ -95,15 +112,15 @@ const canonicalNames: ReadonlySet<string> = new Set([
 const types: readonly unknown[] = ['invoke', 'ok', 'fail', 'info'];
 const readNames: readonly unknown[] = ['read', 'get'];
 
-export const withCanonicalNames = (raw: Fields): Fields => named(raw).fields;
+export const withCanonicalNames = (raw: Fields): Named['fields'] => named(raw).fields;
 
 /** The fields of one event of an operation: its invocation or its completion. */
 export function named(raw: Fields): Named {
   if (isCanonical(raw)) return { fields: raw, left: [] };
   const record = new FieldReader(raw);
   const found = new Map<string, Field>();
-  const take = (name: string, names: readonly string[]): Field | undefined => {
-    const field = record.take(...names);
+  const take = (name: string, names: Names): Field | undefined => {
+    const field = record.take(names);
     if (field !== undefined) found.set(name, field);
     return field;
   };
@@ -117,28 +134,28 @@ export function named(raw: Fields): Named {
     if (typeof f?.value === 'string') found.set('f', { ...f, value: f.value.toLowerCase().replaceAll('_', '-') });
   }
   take('key', keyNames);
-  take('index', ['index']);
+  take('index', 'index');
   take('error', errorNames);
-  take('node', ['node']);
-  take('concurrentTies', ['concurrentties']);
+  take('node', 'node');
+  take('concurrentTies', 'concurrentties');
   const time = record.take('time') ?? takeInstant(record);
   if (time !== undefined) found.set('time', time);
-  if (word === 'invoke') take('value', [...valueNames, ...inputNames]);
+  if (word === 'invoke') take('value', valueOrInputNames);
   else if (readNames.includes(found.get('f')?.value)) {
     // Some tools repeat the read's null argument next to its result.
-    take('value', [...outputNames, ...valueNames]);
-    record.unused(null, ...valueNames);
-  } else take('value', [...valueNames, ...outputNames]);
+    take('value', outputOrValueNames);
+    record.unused(null, valueNames);
+  } else take('value', valueOrOutputNames);
   const isRespelled = typeof f?.value === 'string' && f.value !== found.get('f')?.value;
-  const hasTimeUnit = !record.has('time', 'timestamp', 'ts', 't') && time !== undefined;
-  return { fields: found, left: [...record.left()], hasTimeUnit, ...(isRespelled && { writtenName: f.value }) };
+  const hasTimeUnit = !record.has(unitlessTimeNames) && time !== undefined;
+  return { fields: found, left: record.left(), hasTimeUnit, ...(isRespelled && { writtenName: f.value }) };
 }
 
 /** Whether the record uses only Clew's field names and types. */
 const isCanonical = (fields: Fields): boolean =>
   types.includes(fields.get('type')?.value) &&
   ['process', 'f', 'value'].every((name) => fields.has(name)) &&
-  [...fields.keys()].every((name) => canonicalNames.has(name));
+  fields.names.every((name) => canonicalNames.has(name));
 
 /** Consumes a record's time, under any name, and converts it to ns. */
 export function takeInstant(record: FieldReader): Field | undefined {

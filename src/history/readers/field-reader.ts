@@ -3,33 +3,12 @@
  * names. The history builder reports the rest as unrecognised (`unread.ts`).
  */
 
-import { equal, isFields, isList } from '../../core/json.ts';
+import { equal, isFields } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
-import type { Field } from './json-text.ts';
+import { Fields, type Field } from './fields.ts';
+import type { Layout, Names } from './record-layout.ts';
 
-export type Fields = ReadonlyMap<string, Field>;
-
-/** Every record repeats the same few names. */
-const plainNames = new Map<string, string>();
-const plainNamesMax = 1000;
-/** V8 copies a substring up to this length. A longer one would keep its whole record in memory. */
-const cachedLengthMax = 12;
-
-/** A name in lower case, without `_`, `-` and spaces. */
-export function plainName(name: string): string {
-  const known = plainNames.get(name);
-  if (known !== undefined) return known;
-  const plain = name.toLowerCase().replaceAll(/[\s_-]/g, '');
-  if (plainNames.size < plainNamesMax && name.length <= cachedLengthMax) plainNames.set(name, plain);
-  return plain;
-}
-
-interface Held {
-  /** The original spelling, with its path: `Input.Expect`. */
-  readonly name: string;
-  readonly field: Field;
-  isTaken: boolean;
-}
+export { plainName } from './record-layout.ts';
 
 /** An unrecognised field. */
 export type Left = readonly [name: string, value: Json];
@@ -41,109 +20,114 @@ export interface Matched {
   readonly groups: readonly (string | undefined)[];
 }
 
-export class FieldReader {
-  readonly #held: Held[] = [];
-  readonly #byName = new Map<string, Held>();
-  readonly #parts: FieldReader[] = [];
+type Ignores = (name: string) => boolean;
 
-  readonly #ignores: (name: string) => boolean;
+export class FieldReader {
+  readonly #layout: Layout;
+  /** These two are in the order of the layout. */
+  readonly #fields: readonly Field[];
+  #isTaken: boolean[];
+  readonly #parts: FieldReader[] = [];
+  readonly #ignores: Ignores | undefined;
+  /** The path of a nested object, for messages: `Input.`. */
+  readonly #within: string;
 
   /** Fields for which `ignores` returns true are treated as absent. */
-  constructor(
-    fields: Iterable<readonly [string, Field]>,
-    ignores: (name: string) => boolean = () => false,
-    within = '',
-  ) {
+  constructor(fields: Fields, ignores?: Ignores, within = '') {
+    const kept = ignores === undefined ? fields : Fields.from(fields.entries().filter(([name]) => !ignores(name)));
+    this.#layout = kept.layout;
+    this.#fields = kept.list;
+    this.#isTaken = kept.list.map(() => false);
     this.#ignores = ignores;
-    for (const [name, field] of fields) {
-      if (ignores(name)) continue;
-      const held = { name: within + name, field, isTaken: false };
-      this.#held.push(held);
-      const plain = plainName(name);
-      if (!this.#byName.has(plain)) this.#byName.set(plain, held);
-    }
+    this.#within = within;
   }
 
   /** Returns a function that undoes all consumption from now on, so that the record can be read in another way. */
   checkpoint(): () => void {
-    const untaken = this.#held.filter(({ isTaken }) => !isTaken);
+    const isTaken = this.#isTaken.slice();
     const { length } = this.#parts;
     return () => {
-      for (const held of untaken) held.isTaken = false;
+      this.#isTaken = isTaken.slice();
       this.#parts.length = length;
     };
   }
 
   /** Whether one of these fields is present, even if null. */
-  has(...names: readonly string[]): boolean {
-    return names.some((name) => this.#byName.has(name));
+  has(names: Names): boolean {
+    return this.#layout.placesOf(names).length > 0;
+  }
+
+  /** Whether one of these fields is still unconsumed. */
+  hasLeft(names: Names): boolean {
+    return this.#layout.placesOf(names).some((place) => this.#isTaken[place] === false);
+  }
+
+  hasMatch(pattern: RegExp): boolean {
+    return this.#layout.matchesOf(pattern).length > 0;
   }
 
   /** Consumes the first of these fields that is not null, or else the first that is present. */
-  take(...names: readonly string[]): Field | undefined {
-    let found: Held | undefined;
-    for (const name of names) {
-      const held = this.#byName.get(name);
-      found ??= held;
-      if (held?.isTaken !== false || held.field.value === null) continue;
-      found = held;
+  take(names: Names): Field | undefined {
+    const places = this.#layout.placesOf(names);
+    if (places.length === 0) return undefined;
+    let found = places[0] as number;
+    for (const place of places) {
+      if (this.#isTaken[place] === true || this.#valueAt(place) === null) continue;
+      found = place;
       break;
     }
-    if (found !== undefined) found.isTaken = true;
-    return found?.field;
+    this.#isTaken[found] = true;
+    return this.#fields[found];
   }
 
   /** The first non-null value among these fields, without consuming it. */
-  peek(...names: readonly string[]): Json {
-    return names.map((name) => this.#byName.get(name)?.field.value ?? null).find((value) => value !== null) ?? null;
+  peek(names: Names): Json {
+    for (const place of this.#layout.placesOf(names)) {
+      const value = this.#valueAt(place);
+      if (value !== null) return value;
+    }
+    return null;
   }
 
   /** Like `take`, but returns only the value. */
-  value(...names: readonly string[]): Json | undefined {
-    return this.take(...names)?.value;
+  value(names: Names): Json | undefined {
+    return this.take(names)?.value;
   }
 
   /** Consumes the first of these fields that `read` recognises, and returns the result. The others stay unconsumed. */
-  known<Value>(read: (value: Json) => Value | undefined, ...names: readonly string[]): Value | undefined {
-    for (const name of names) {
-      const held = this.#byName.get(name);
-      const value = held === undefined || held.isTaken ? undefined : read(held.field.value);
-      if (held === undefined || value === undefined) continue;
-      held.isTaken = true;
+  known<Value>(read: (value: Json) => Value | undefined, names: Names): Value | undefined {
+    for (const place of this.#layout.placesOf(names)) {
+      const value = this.#isTaken[place] === true ? undefined : read(this.#valueAt(place));
+      if (value === undefined) continue;
+      this.#isTaken[place] = true;
       return value;
     }
     return undefined;
   }
 
   /** How the record spells the first of these names that is there. */
-  spelling(...names: readonly string[]): string | undefined {
-    return names.map((name) => this.#byName.get(name)?.name).find((name) => name !== undefined);
+  spelling(names: Names): string | undefined {
+    const places = this.#layout.placesOf(names);
+    return places.length === 0 ? undefined : this.#nameAt(places[0] as number);
   }
 
   /** Consumes the first field whose name matches `pattern`, and returns it with the capture groups. */
   match(pattern: RegExp): Matched | undefined {
-    for (const [name, held] of this.#byName) {
-      const found = held.isTaken ? null : pattern.exec(name);
-      if (found === null) continue;
-      held.isTaken = true;
-      return { name: held.name, field: held.field, groups: found.slice(1) };
+    for (const { place, groups } of this.#layout.matchesOf(pattern)) {
+      if (this.#isTaken[place] === true) continue;
+      this.#isTaken[place] = true;
+      return { name: this.#nameAt(place), field: this.#fields[place] as Field, groups };
     }
     return undefined;
   }
 
   /** The fields of an object that the record holds under one of these names; null where there is none. */
-  part(...names: readonly string[]): FieldReader | null {
-    for (const name of names) {
-      const held = this.#byName.get(name);
-      const value = held?.field.value;
-      if (held === undefined || held.isTaken || !isFields(value) || isList(value)) continue;
-      held.isTaken = true;
-      const { at } = held.field;
-      const part = new FieldReader(
-        Object.entries(value).map(([inner, one]) => [inner, { value: one, at }] as const),
-        this.#ignores,
-        `${held.name}.`,
-      );
+  part(names: Names): FieldReader | null {
+    for (const place of this.#layout.placesOf(names)) {
+      const { value, at } = this.#fields[place] as Field;
+      if (this.#isTaken[place] === true || !isFields(value)) continue;
+      this.#isTaken[place] = true;
+      const part = new FieldReader(Fields.ofObject(value, at), this.#ignores, `${this.#nameAt(place)}.`);
       this.#parts.push(part);
       return part;
     }
@@ -154,22 +138,34 @@ export class FieldReader {
    * Consumes those of these fields that are empty or equal to `value`. Programs write all fields of a request,
    * including unused ones.
    */
-  unused(value: Json, ...names: readonly string[]): void {
-    for (const name of names) {
-      const held = this.#byName.get(name);
-      if (held !== undefined && (isEmpty(held.field.value) || equal(held.field.value, value))) held.isTaken = true;
-    }
+  unused(value: Json, names: Names): void {
+    for (const place of this.#layout.placesOf(names))
+      this.#isTaken[place] ||= isEmpty(this.#valueAt(place)) || equal(this.#valueAt(place), value);
   }
 
   /** Whether it has fields, and none of them was consumed. */
   isUntouched(): boolean {
-    return this.#held.length > 0 && this.#held.every(({ isTaken }) => !isTaken);
+    return this.#fields.length > 0 && !this.#isTaken.includes(true);
   }
 
   /** The unconsumed fields that are not null. */
-  *left(): Generator<Left> {
-    for (const { name, field, isTaken } of this.#held) if (!isTaken && field.value !== null) yield [name, field.value];
-    for (const part of this.#parts) yield* part.left();
+  left(): readonly Left[] {
+    const left: Left[] = [];
+    for (let place = 0; place < this.#fields.length; place++) {
+      if (this.#isTaken[place] === true || this.#valueAt(place) === null) continue;
+      left.push([this.#nameAt(place), this.#valueAt(place)]);
+    }
+    for (const part of this.#parts) for (const field of part.left()) left.push(field);
+    return left;
+  }
+
+  #valueAt(place: number): Json {
+    return (this.#fields[place] as Field).value;
+  }
+
+  /** The original spelling, with its path: `Input.Expect`. */
+  #nameAt(place: number): string {
+    return this.#within + (this.#layout.names[place] as string);
   }
 }
 

@@ -46,6 +46,11 @@ export class GroupedTimes {
     }
   }
 
+  /** Whether further rows can show nothing new. */
+  isDecided(): boolean {
+    return this.#separator !== undefined;
+  }
+
   /** Whether later rows may change what the times so far mean. */
   isOpen(): boolean {
     return this.#separator === undefined && this.#smallest !== null && !this.#hasReadDecimal;

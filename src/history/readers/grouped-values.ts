@@ -13,9 +13,13 @@ export class GroupedValues {
     this.#delimiter = delimiter;
   }
 
-  /** An argument or a result of `f`, without thousands separators. The first guess goes to `note`. */
-  plain(cell: string, f: string, note: (text: string) => void): string {
+  /** Looks at an argument or a result of `f`. */
+  add(cell: string, f: string): void {
     if (cell.length <= 3 && additions.includes(f)) this.#elements.add(cell);
+  }
+
+  /** Such a cell without thousands separators. The first guess goes to `note`. */
+  plain(cell: string, note: (text: string) => void): string {
     const [, whole, separator = '', fraction] = grouped.exec(cell) ?? [];
     if (whole === undefined) return cell;
     const groups = whole.split(separator);

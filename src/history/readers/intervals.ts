@@ -17,17 +17,21 @@ import { etcdCall } from './etcd-calls.ts';
 import type { Interval } from './etcd-gaps.ts';
 import { FAIL, INFO, INVOKE, OK, type HistoryBuilder } from './history-builder.ts';
 import type { SequenceProblem } from './problem.ts';
-import { objectEnd, parseFields, type Field } from './json-text.ts';
+import { objectEnd, parseFields } from './json-text.ts';
+import { Fields, type Field } from './fields.ts';
 import { operationOf, takeForeign } from './operation-line.ts';
 import { isReadsAndWrites } from './operation-names.ts';
 import { quoted, SyntaxProblem } from './problem.ts';
-import { isEmpty, plainName, FieldReader, type Fields, type Matched } from './field-reader.ts';
-import { timeInNs } from './times.ts';
+import { isEmpty, plainName, FieldReader, type Matched } from './field-reader.ts';
+import { flatRecord, type FlatRecord } from './flat-records.ts';
+import { timeInNs, type Time } from './times.ts';
 import { namesTransaction } from './unread.ts';
 import { writtenCall, type WrittenCall } from './written-call.ts';
 import {
+  beginName,
   callNames,
   canonicalType,
+  endName,
   isTimeName,
   nodeIn,
   outputNames,
@@ -37,13 +41,6 @@ import {
   unitsNs,
 } from './canonical-names.ts';
 import { mixesUnits } from '../epoch-unit.ts';
-
-const unit = '(ns|nanos|us|micros|ms|millis|sec|seconds)?$';
-const time = '(?:time|timestamp|at)';
-const beginName = new RegExp(`^(?:(?:call|start|begin|invoke|invoked)${time}?|(?:req|request|issued?)${time})${unit}`);
-const endName = new RegExp(
-  `^(?:(?:return|end|finish|complete|completed)${time}?|(?:res|resp|response|done|ret)${time})${unit}`,
-);
 
 /** Whether these are the names of the fields of operations with a beginning and an end. */
 export function areIntervals(names: readonly string[]): boolean {
@@ -69,9 +66,11 @@ export const isOfOtherTool = (fields: Fields): boolean =>
 
 /** The first record may have no end. An invocation with a field such as `start` is no such record. */
 const isFirstInterval = (fields: Fields): boolean =>
-  areIntervals([...fields.keys()]) ||
+  areIntervals(fields.names) ||
   (isOpenInterval(fields) &&
-    ![...fields].some(([name, { value }]) => typeNames.includes(plainName(name)) && canonicalType(value) === 'invoke'));
+    !fields
+      .entries()
+      .some(([name, { value }]) => typeNames.includes(plainName(name)) && canonicalType(value) === 'invoke'));
 
 /** Whether the first object of JSON in `text` is an operation with a beginning and an end. */
 export const beginsWithInterval = (text: string): boolean => beginsWith(text, isFirstInterval);
@@ -89,7 +88,7 @@ export function beginsWith(text: string, isWanted: (fields: Fields) => boolean):
 
 /** Whether a record has a start time but no type, like an operation that never returned. */
 const isOpenInterval = (fields: Fields): boolean =>
-  !fields.has('type') && [...fields.keys()].some((name) => beginName.test(plainName(name)));
+  !fields.has('type') && fields.names.some((name) => beginName.test(plainName(name)));
 
 /** Whether these are the fields of a statement that has a session or a transaction, but neither times nor a type. */
 export function isUntimedStatement(names: readonly string[]): boolean {
@@ -104,12 +103,17 @@ export function takeObject(
   historyBuilder: HistoryBuilder,
   fields: Fields,
   start: number,
-  isInterval = areIntervals([...fields.keys()]) || isOpenInterval(fields),
+  isInterval?: boolean,
 ): SequenceProblem | null {
+  // Only the general path keeps operations as they were written.
+  const flat = historyBuilder.written === null && isInterval !== false ? flatRecord(fields) : null;
+  if (flat !== null && hasReturned(flat.end) && !isNemesis(flat.who)) return takeFlat(historyBuilder, flat, start);
   if (isLogEvent(fields)) return takeLogEvent(historyBuilder, fields);
   if (isCallOrReturn(fields)) return takeCallOrReturn(historyBuilder, fields);
-  if (isInterval) return takeInterval(historyBuilder, fields, start);
-  if (historyBuilder.statements !== null && isUntimedStatement([...fields.keys()]))
+  const record = readerOf(historyBuilder, fields);
+  if (isInterval ?? (record.hasMatch(beginName) && (record.hasMatch(endName) || !fields.has('type'))))
+    return takeInterval(historyBuilder, record, start);
+  if (historyBuilder.statements !== null && isUntimedStatement(fields.names))
     return takeUntimed(historyBuilder, fields, start);
   return takeForeign(historyBuilder, operationOf(fields, start));
 }
@@ -119,15 +123,14 @@ function takeUntimed(historyBuilder: HistoryBuilder, raw: Fields, start: number)
   historyBuilder.hasNoTimes();
   const at = (value: number): Field => ({ value, at: start });
   const { positions } = historyBuilder.order;
-  const fields = new Map([...raw, ['start', at(positions)], ['end', at(positions + 1)]]);
-  const names = [...raw.keys()];
-  const transaction = raw.get(names.find(namesTransaction) ?? '');
-  if (transaction !== undefined && !names.some((name) => processNames.includes(plainName(name))))
-    fields.set('session', transaction);
+  const timed = raw.with(['start', at(positions)], ['end', at(positions + 1)]);
+  const transaction = raw.get(raw.names.find(namesTransaction) ?? '');
+  const hasSession = raw.layout.placesOf(processNames).length > 0;
+  const fields = transaction === undefined || hasSession ? timed : timed.with(['session', transaction]);
   const instant = historyBuilder.ignores('time')
     ? undefined
     : takeInstant(new FieldReader(raw, historyBuilder.ignores));
-  return takeInterval(historyBuilder, fields, start, Number(instant?.value));
+  return takeInterval(historyBuilder, readerOf(historyBuilder, fields), start, Number(instant?.value));
 }
 
 const revisionNote =
@@ -136,33 +139,23 @@ const revisionNote =
 /** Adds an operation with start and end times as two positions, which are sorted later. */
 function takeInterval(
   historyBuilder: HistoryBuilder,
-  raw: Fields,
+  record: FieldReader,
   start: number,
   instant = NaN,
 ): SequenceProblem | null {
-  historyBuilder.order.isByTimes();
-  const record = readerOf(historyBuilder, raw);
-  const begin = record.match(beginName);
-  const end = record.match(endName);
-  const beginning = timeInNs(begin?.field, unitsNs[begin?.groups[0] ?? '']);
-  if (beginning === undefined) throw noTime('begins', begin, start);
-  if (begin?.groups[0] !== undefined) historyBuilder.order.hasUnit = true;
-  const beginsAt = historyBuilder.order.measure(beginning);
-  const endsAt = end === undefined ? Infinity : endOf(historyBuilder, end);
-  if (endsAt < beginsAt) throw new SyntaxProblem(end?.field.at ?? start, 'an end that is not before the beginning');
-  if (mixesUnits(beginsAt, endsAt))
-    throw new SyntaxProblem(end?.field.at ?? start, 'an end in the unit of the beginning');
-  const who = record.take(...processNames);
-  if (who?.value === 'nemesis') return historyBuilder.nemesis(INFO, null, beginsAt, -1);
+  const interval = intervalOf(historyBuilder, record.match(beginName), record.match(endName), start);
+  const { beginsAt, endsAt } = interval;
+  const who = record.take(processNames);
+  if (isNemesis(who)) return historyBuilder.nemesis(INFO, null, beginsAt, -1);
   if ((who?.value ?? null) === null) historyBuilder.order.lacksClients = true;
   record.take('index');
   const { statements, order, ignores, written } = historyBuilder;
-  const result = record.peek(...outputNames);
+  const result = record.peek(outputNames);
   statements?.describe(order.positions, { result: isFields(result) ? null : result, instant });
   const rewind = written === null ? null : record.checkpoint();
   const call =
     (statements === null ? null : scanOf(record, endsAt === Infinity)) ??
-    etcdCall(record, { beginsAt, endsAt }, historyBuilder.etcd) ??
+    etcdCall(record, interval, historyBuilder.etcd) ??
     callOf(record, endsAt === Infinity, start, ignores, written !== null);
   if (typeof call === 'string') {
     historyBuilder.leaveOutAs(call);
@@ -172,7 +165,7 @@ function takeInterval(
   }
   if (call.f === 'request' && record.has('revision')) historyBuilder.assumptions.add(revisionNote);
   if (result !== null && echoesNumber(call)) historyBuilder.echoingNames.add(call.f);
-  const left = [...record.left()];
+  const left = record.left();
   rewind?.();
   const original = written === null ? null : writtenCall(record, call, endsAt === Infinity, ignores);
   if (original !== null) noteWritten(historyBuilder, original, call);
@@ -181,11 +174,51 @@ function takeInterval(
   historyBuilder.unread(
     call.type === FAIL && call.error === undefined ? FAIL : INVOKE,
     left,
-    original === null ? left : [...record.left()],
+    original === null ? left : record.left(),
   );
   const node = historyBuilder.run?.number(nodeIn(left));
-  return takeCall(historyBuilder, processOf(historyBuilder, who), call, { beginsAt, endsAt }, node);
+  return takeCall(historyBuilder, processOf(historyBuilder, who), call, interval, node);
 }
+
+function takeFlat(historyBuilder: HistoryBuilder, record: FlatRecord, start: number): SequenceProblem | null {
+  const { who, begin, end, call, result, left } = record;
+  const { statements, order, run } = historyBuilder;
+  const interval = intervalOf(historyBuilder, begin, end, start);
+  statements?.describe(order.positions, { result, instant: NaN });
+  if (result !== null && echoesNumber(call)) historyBuilder.echoingNames.add(call.f);
+  if (call.lacksValue === true) historyBuilder.missing.lacksValue(call.f, order.line);
+  historyBuilder.succeeded(call.f, undefined);
+  historyBuilder.unread(INVOKE, left);
+  return takeCall(historyBuilder, processOf(historyBuilder, who), call, interval, run?.number(nodeIn(left)));
+}
+
+/** Throws a SyntaxProblem. */
+function intervalOf(
+  { order }: HistoryBuilder,
+  begin: Matched | undefined,
+  end: Matched | undefined,
+  start: number,
+): Interval {
+  order.isByTimes();
+  const beginning = begin === undefined ? undefined : timeOf(begin);
+  if (beginning === undefined) throw noTime('begins', begin, start);
+  if (begin?.groups[0] !== undefined) order.hasUnit = true;
+  const beginsAt = order.measure(beginning);
+  if (end === undefined || !hasReturned(end)) return { beginsAt, endsAt: Infinity };
+  const ending = timeOf(end);
+  if (ending === undefined) throw noTime('ends', end, 0);
+  const endsAt = order.origin.since(ending);
+  if (endsAt < beginsAt) throw new SyntaxProblem(end.field.at, 'an end that is not before the beginning');
+  if (mixesUnits(beginsAt, endsAt)) throw new SyntaxProblem(end.field.at, 'an end in the unit of the beginning');
+  return { beginsAt, endsAt };
+}
+
+function timeOf({ field, groups }: Matched): Time | undefined {
+  const unit = groups[0];
+  return timeInNs(field, unit === undefined ? 1 : unitsNs[unit]);
+}
+
+const isNemesis = (who: Field | undefined): boolean => who?.value === 'nemesis' || who?.value === ':nemesis';
 
 /** Records the parts of a translation that only the whole history, or its checker, can confirm. */
 function noteGuesses({ missing, renamed, wholeValues, order: { line }, ignores }: HistoryBuilder, call: Call): void {
@@ -233,16 +266,16 @@ function takeCall(
  */
 const dispensable = ['version', 'revision', 'lease', 'leaseid'];
 
-const readerOf = (historyBuilder: HistoryBuilder, fields: Iterable<readonly [string, Field]>): FieldReader =>
-  new FieldReader(fields, (name) => historyBuilder.ignores(name) && dispensable.includes(plainName(name)));
+function readerOf({ ignores }: HistoryBuilder, fields: Fields): FieldReader {
+  if (!dispensable.some(ignores)) return new FieldReader(fields);
+  return new FieldReader(fields, (name) => ignores(name) && dispensable.includes(plainName(name)));
+}
 
 /** Programs mark an operation that never returned in many ways: no value, -1, or the largest integer. */
-function endOf(historyBuilder: HistoryBuilder, end: Matched): number {
+function hasReturned(end: Matched): boolean {
   const { value } = end.field;
-  if (value === null || value === '' || (typeof value !== 'object' && Number(value) < 0)) return Infinity;
-  const at = timeInNs(end.field, unitsNs[end.groups[0] ?? '']);
-  if (at === undefined) throw noTime('ends', end, 0);
-  return Number(at) >= 2 ** 63 ? Infinity : historyBuilder.order.origin.since(at);
+  if (value === null || value === '' || (typeof value !== 'object' && Number(value) < 0)) return false;
+  return !(Number(timeOf(end)) >= 2 ** 63);
 }
 
 function noTime(verb: 'begins' | 'ends', raw: Matched | undefined, start: number): SyntaxProblem {
@@ -270,9 +303,9 @@ function takeCallOrReturn(historyBuilder: HistoryBuilder, raw: Fields): Sequence
   const { at, value: whole } = raw.get('data') as Field;
   const record = readerOf(historyBuilder, raw);
   record.take('action');
-  const process = processOf(historyBuilder, record.take(...processNames));
-  const beside = written === null ? [] : [...record.left()].filter(([name]) => name !== 'data');
-  const data = record.part('data') ?? readerOf(historyBuilder, []);
+  const process = processOf(historyBuilder, record.take(processNames));
+  const beside = written === null ? [] : record.left().filter(([name]) => name !== 'data');
+  const data = record.part('data') ?? new FieldReader(Fields.from([]));
   if (type === 'invoke') {
     const op = data.value('op') ?? null;
     // The tools that write this form mean a write by true.
@@ -283,7 +316,7 @@ function takeCallOrReturn(historyBuilder: HistoryBuilder, raw: Fields): Sequence
     written?.noteRecord({ f: name, input: whole });
     const rawValue = data.value('value') ?? null;
     const value = historyBuilder.value(readNames.includes(f) ? null : rawValue, INVOKE);
-    historyBuilder.unread(INVOKE, [...record.left()], beside);
+    historyBuilder.unread(INVOKE, record.left(), beside);
     return historyBuilder.client(process, INVOKE, builder.name(f), -1, value, NaN, -1, undefined);
   }
   if (type !== 'ok') throw new SyntaxProblem(action.at, '"call", "return" or "dump" as the action');
@@ -293,7 +326,7 @@ function takeCallOrReturn(historyBuilder: HistoryBuilder, raw: Fields): Sequence
   const isUnknown = data.value('unknown') === true;
   const rawValue = data.value('value') ?? null;
   const key = open < 0 ? -1 : builder.keyOf(open);
-  historyBuilder.unread(isUnknown ? INFO : OK, [...record.left()], beside);
+  historyBuilder.unread(isUnknown ? INFO : OK, record.left(), beside);
   written?.noteRecord({ output: whole });
   const isUnset = isChange && rawValue !== false && isEmpty(rawValue);
   const value = builder.value(isUnknown || isUnset ? null : rawValue);
@@ -308,20 +341,17 @@ function takeLogEvent(historyBuilder: HistoryBuilder, raw: Fields): SequenceProb
   const { value: event, at } = raw.get('event') as Field;
   const { builder, written } = historyBuilder;
   const record = readerOf(historyBuilder, raw);
-  const process = processOf(historyBuilder, record.take(...processNames));
+  const process = processOf(historyBuilder, record.take(processNames));
   record.take('event');
   const [phase = '', what = null] = Object.entries(event as Readonly<Record<string, Json>>)[0] ?? [];
   const [name = '', inner = null] = typeof what === 'string' ? [what] : (Object.entries(fieldsOf(what))[0] ?? []);
-  const fields = readerOf(
-    historyBuilder,
-    isFields(inner) ? Object.entries(inner).map(([one, value]) => [one, { value, at }]) : [],
-  );
+  const fields = readerOf(historyBuilder, Fields.ofObject(fieldsOf(inner), at));
   const call = plainName(name);
   if (plainName(phase) === 'start') {
     const f = logCalls[call];
     if (f === undefined) throw new SyntaxProblem(at, 'Append, Read or CheckTail as what starts');
     const value = historyBuilder.value(fields.value('numrecords') ?? null, INVOKE);
-    historyBuilder.unread(INVOKE, [...record.left(), ...fields.left()], [...record.left()]);
+    historyBuilder.unread(INVOKE, [...record.left(), ...fields.left()], record.left());
     written?.noteRecord({ f: name, input: inner });
     return historyBuilder.client(process, INVOKE, builder.name(f), -1, value, NaN, -1, undefined);
   }
@@ -331,7 +361,7 @@ function takeLogEvent(historyBuilder: HistoryBuilder, raw: Fields): SequenceProb
   }
   const type = isSuccess ? OK : call.endsWith('indefinitefailure') ? INFO : FAIL;
   const value = builder.value(fields.value('tail') ?? null);
-  historyBuilder.unread(type, [...record.left(), ...fields.left()], [...record.left()]);
+  historyBuilder.unread(type, [...record.left(), ...fields.left()], record.left());
   written?.noteRecord({ output: inner });
   return historyBuilder.client(process, type, -1, -1, value, NaN, -1, undefined);
 }

@@ -10,7 +10,7 @@ import { objectEnd, parseFields } from './json-text.ts';
 import { isRemark } from './remarks.ts';
 import { placeKeeper, type Place, type ScanOptions, type Scanner } from './scanner.ts';
 import { ForeignRecord, SyntaxProblem, foundAt, problemAt, type SequenceProblem } from './problem.ts';
-import type { Fields } from './field-reader.ts';
+import type { Fields } from './fields.ts';
 import { withCanonicalNames } from './canonical-names.ts';
 
 const NEWLINE = 0x0a;

@@ -2,19 +2,29 @@
 
 import { historyLimits } from '../limits.ts';
 import type { Json } from '../operation.ts';
+import { Fields, type Field } from './fields.ts';
+import { copiedLengthMax } from './name-cache.ts';
 import { OverLimit, SyntaxProblem } from './problem.ts';
 
-/** A top-level field of an object, and the offset of its value. */
-export interface Field {
-  readonly value: Json;
-  readonly at: number;
-  /** The text of a number with a long fraction, which `value` may have rounded. */
-  readonly digits?: string;
-}
+const QUOTE = 0x22;
+const COMMA = 0x2c;
+const ZERO = 0x30;
+const BACKSLASH = 0x5c;
+const OPEN_OBJECT = 0x7b;
+const CLOSE_OBJECT = 0x7d;
+const OPEN_LIST = 0x5b;
+const CLOSE_LIST = 0x5d;
+const COLON = 0x3a;
+const LETTER_F = 0x66;
+const LETTER_N = 0x6e;
+const LETTER_T = 0x74;
+
+/** A float rounds no number of this many characters. */
+export const exactLength = 15;
 
 /** The field with that value, which was written as `text`. */
 export const fieldOf = (value: Json, at: number, text: string): Field =>
-  typeof value === 'number' && text.length > 15 && /^\d+\.\d+$/.test(text)
+  typeof value === 'number' && text.length > exactLength && /^\d+\.\d+$/.test(text)
     ? { value, at, digits: text }
     : { value, at };
 
@@ -30,19 +40,21 @@ export function parseJson(text: string): Json {
 }
 
 /** Parses `text` as an object and returns its fields. Of duplicate names the last wins. Throws a SyntaxProblem. */
-export function parseFields(text: string): ReadonlyMap<string, Field> {
+export function parseFields(text: string): Fields {
   const cursor = { text, at: 0 };
-  const fields = new Map<string, Field>();
-  space(cursor);
-  if (text[cursor.at] !== '{') throw new SyntaxProblem(cursor.at, 'an operation as a JSON object');
-  members(cursor, (name) => {
-    space(cursor);
+  const names: string[] = [];
+  const fields: Field[] = [];
+  if (nextCode(cursor) !== OPEN_OBJECT) throw new SyntaxProblem(cursor.at, 'an operation as a JSON object');
+  for (let goesOn = opens(cursor, anObject); goesOn; goesOn = continues(cursor, anObject)) {
+    names.push(memberName(cursor));
+    nextCode(cursor);
     const { at } = cursor;
     const value = valueAt(cursor, 1);
-    fields.set(name, fieldOf(value, at, text.slice(at, cursor.at)));
-  });
+    const isExact = typeof value !== 'number' || cursor.at - at <= exactLength;
+    fields.push(isExact ? { value, at } : fieldOf(value, at, text.slice(at, cursor.at)));
+  }
   atEnd(cursor);
-  return fields;
+  return new Fields(names, fields);
 }
 
 interface Cursor {
@@ -51,81 +63,87 @@ interface Cursor {
 }
 
 function atEnd(cursor: Cursor): void {
-  space(cursor);
-  if (cursor.at < cursor.text.length) throw new SyntaxProblem(cursor.at, 'the end of the line');
+  if (nextCode(cursor) !== END) throw new SyntaxProblem(cursor.at, 'the end of the line');
 }
 
-function space(cursor: Cursor): void {
+const END = -1;
+
+/** Skips white space, and returns the code of the next character, or `END`. */
+function nextCode(cursor: Cursor): number {
   const { text } = cursor;
-  for (;;) {
+  for (; cursor.at < text.length; cursor.at++) {
     const code = text.charCodeAt(cursor.at);
-    if (code !== 32 && code !== 9 && code !== 10 && code !== 13) return;
-    cursor.at++;
+    if (code !== 32 && code !== 9 && code !== 10 && code !== 13) return code;
   }
+  return END;
 }
 
 function valueAt(cursor: Cursor, depth: number): Json {
-  space(cursor);
-  const { text, at } = cursor;
-  if (depth > depthMax) throw new OverLimit(at, `at most ${depthMax} levels of nested lists and objects`);
-  switch (text[at]) {
-    case '{': {
-      const entries: [string, Json][] = [];
-      members(cursor, (name) => entries.push([name, valueAt(cursor, depth + 1)]));
-      return Object.fromEntries(entries);
-    }
-    case '[': {
-      const items: Json[] = [];
-      list(cursor, ']', 'a value or "]"', () => items.push(valueAt(cursor, depth + 1)));
-      return items;
-    }
-    case '"':
-      return string(cursor);
-    case 't':
-      return literal(cursor, 'true', true);
-    case 'f':
-      return literal(cursor, 'false', false);
-    case 'n':
-      return literal(cursor, 'null', null);
-    default:
-      return number(cursor);
+  const code = nextCode(cursor);
+  if (depth > depthMax) throw new OverLimit(cursor.at, `at most ${depthMax} levels of nested lists and objects`);
+  if (code === QUOTE) return string(cursor);
+  if (code === OPEN_OBJECT) return objectAt(cursor, depth);
+  if (code === OPEN_LIST) return listAt(cursor, depth);
+  if (code === LETTER_N) return literal(cursor, 'null', null);
+  if (code === LETTER_T) return literal(cursor, 'true', true);
+  return code === LETTER_F ? literal(cursor, 'false', false) : number(cursor);
+}
+
+function objectAt(cursor: Cursor, depth: number): Json {
+  const object: Record<string, Json> = {};
+  for (let goesOn = opens(cursor, anObject); goesOn; goesOn = continues(cursor, anObject)) {
+    const name = memberName(cursor);
+    const value = valueAt(cursor, depth + 1);
+    // An assignment to this name would set the prototype.
+    if (name !== '__proto__') object[name] = value;
+    else Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true });
   }
+  return object;
 }
 
-function members(cursor: Cursor, member: (name: string) => void): void {
-  list(cursor, '}', 'a field name in double quotes or "}"', () => {
-    space(cursor);
-    if (cursor.text[cursor.at] !== '"') throw new SyntaxProblem(cursor.at, 'a field name in double quotes');
-    const name = string(cursor);
-    space(cursor);
-    if (cursor.text[cursor.at] !== ':') throw new SyntaxProblem(cursor.at, '":"');
-    cursor.at++;
-    member(name);
-  });
+function listAt(cursor: Cursor, depth: number): Json {
+  const items: Json[] = [];
+  for (let goesOn = opens(cursor, aList); goesOn; goesOn = continues(cursor, aList))
+    items.push(valueAt(cursor, depth + 1));
+  return items;
 }
 
-/** What lies between the bracket at the cursor and `close`, separated by commas. */
-function list(cursor: Cursor, close: string, first: string, element: () => void): void {
-  const { text } = cursor;
+/** Reads a field's name and the colon after it. */
+function memberName(cursor: Cursor): string {
+  if (nextCode(cursor) !== QUOTE) throw new SyntaxProblem(cursor.at, 'a field name in double quotes');
+  const name = fieldName(cursor);
+  if (nextCode(cursor) !== COLON) throw new SyntaxProblem(cursor.at, '":"');
   cursor.at++;
-  space(cursor);
-  if (text[cursor.at] === close) {
-    cursor.at++;
-    return;
-  }
-  if (cursor.at >= text.length) throw new SyntaxProblem(cursor.at, first);
-  for (;;) {
-    element();
-    space(cursor);
-    const next = text[cursor.at];
-    if (next === undefined || (next !== ',' && next !== close)) {
-      throw new SyntaxProblem(cursor.at, `"," or "${close}"`);
-    }
-    const separator = cursor.at++;
-    if (next === close) return;
-    space(cursor);
-    if (text[cursor.at] === close) throw new SyntaxProblem(separator, `no comma before "${close}"`, 'one');
-  }
+  return name;
+}
+
+interface Container {
+  /** The code of its closing bracket, and that bracket in quotes. */
+  readonly close: number;
+  readonly closing: string;
+  readonly element: string;
+}
+
+const anObject: Container = { close: CLOSE_OBJECT, closing: '"}"', element: 'a field name in double quotes' };
+const aList: Container = { close: CLOSE_LIST, closing: '"]"', element: 'a value' };
+
+/** Reads the opening bracket at the cursor, and returns whether an element follows. If not, it reads the closing one. */
+function opens(cursor: Cursor, { close, closing, element }: Container): boolean {
+  cursor.at++;
+  const code = nextCode(cursor);
+  if (code === END) throw new SyntaxProblem(cursor.at, `${element} or ${closing}`);
+  if (code === close) cursor.at++;
+  return code !== close;
+}
+
+/** Reads the comma or the closing bracket after an element, and returns whether another element follows. */
+function continues(cursor: Cursor, { close, closing }: Container): boolean {
+  const code = nextCode(cursor);
+  if (code !== COMMA && code !== close) throw new SyntaxProblem(cursor.at, `"," or ${closing}`);
+  const separator = cursor.at++;
+  if (code === close) return false;
+  if (nextCode(cursor) === close) throw new SyntaxProblem(separator, `no comma before ${closing}`, 'one');
+  return true;
 }
 
 const escape = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
@@ -134,6 +152,7 @@ const cutEscape = /\\(?:u[0-9a-fA-F]{0,3})?$/y;
 function string(cursor: Cursor): string {
   const { text, at } = cursor;
   let end = at + 1;
+  let hasEscapes = false;
   for (;;) {
     const code = text.charCodeAt(end);
     if (code === 0x22) break;
@@ -142,12 +161,33 @@ function string(cursor: Cursor): string {
       if (cutEscape.test(text)) throw new SyntaxProblem(text.length, 'a closing double quote');
       if (!escape.test(text)) throw new SyntaxProblem(end, 'an escape such as \\n, \\" or \\u00e9');
       end = escape.lastIndex;
+      hasEscapes = true;
     } else if (code >= 0x20) end++;
     else if (end >= text.length) throw new SyntaxProblem(end, 'a closing double quote');
     else throw new SyntaxProblem(end, 'no unescaped control characters in a string');
   }
   cursor.at = end + 1;
+  if (!hasEscapes && end - at - 1 <= copiedLengthMax) return text.slice(at + 1, end);
   return JSON.parse(text.slice(at, end + 1)) as string;
+}
+
+/** Names of fields that occurred before, by a hash of their first two characters. */
+const knownNames = new Array<string>(1024).fill('');
+const knownLengthMax = 64;
+
+/** Records repeat their names. To return the same string saves making it, and hashing it in each map that gets it. */
+function fieldName(cursor: Cursor): string {
+  const { text, at } = cursor;
+  const slot = (31 * text.charCodeAt(at + 1) + text.charCodeAt(at + 2)) & (knownNames.length - 1);
+  const known = knownNames[slot] as string;
+  if (text.charCodeAt(at + 1 + known.length) === QUOTE && text.startsWith(known, at + 1)) {
+    cursor.at = at + known.length + 2;
+    return known;
+  }
+  const name = string(cursor);
+  const hasEscapes = cursor.at - at - 2 !== name.length;
+  if (!hasEscapes && name.length <= knownLengthMax) knownNames[slot] = name;
+  return name;
 }
 
 function literal(cursor: Cursor, word: string, value: Json): Json {
@@ -159,8 +199,31 @@ function literal(cursor: Cursor, word: string, value: Json): Json {
 
 const numberToken = /-?(?:0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?/y;
 
+const isDigit = (code: number): boolean => code >= ZERO && code <= ZERO + 9;
+
+/** The most common kind of number: `text[from, to)`, if that is only a few digits. Otherwise -1. */
+export function smallInteger(text: string, from: number, to: number): number {
+  const digits = to - from;
+  if (digits === 0 || digits > exactLength || (digits > 1 && text.charCodeAt(from) === ZERO)) return -1;
+  let value = 0;
+  for (let at = from; at < to; at++) {
+    const code = text.charCodeAt(at);
+    if (!isDigit(code)) return -1;
+    value = 10 * value + code - ZERO;
+  }
+  return value;
+}
+
 function number(cursor: Cursor): Json {
   const { text, at } = cursor;
+  let end = at;
+  while (end < text.length && isDigit(text.charCodeAt(end))) end++;
+  const next = end < text.length ? text.charCodeAt(end) : END;
+  const small = next === COMMA || next === CLOSE_OBJECT || next === CLOSE_LIST ? smallInteger(text, at, end) : -1;
+  if (small >= 0) {
+    cursor.at = end;
+    return small;
+  }
   numberToken.lastIndex = at;
   const match = numberToken.exec(text);
   if (match === null) throw wrong(cursor);
@@ -213,13 +276,6 @@ function significant(text: string): string {
   if (trimmed === '') return '0';
   return `${sign === '-' ? '-' : ''}${trimmed}e${Number(exponent) - fraction.length + digits.length - trimmed.length}`;
 }
-
-const QUOTE = 0x22;
-const BACKSLASH = 0x5c;
-const OPEN_OBJECT = 0x7b;
-const CLOSE_OBJECT = 0x7d;
-const OPEN_LIST = 0x5b;
-const CLOSE_LIST = 0x5d;
 
 /** Where the object or list that begins at `at` ends, or -1 where it goes on after `to`. */
 export function valueEnd(bytes: Buffer, at: number, to: number): number {

@@ -8,7 +8,8 @@
 import { canonical, jsonText } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
 import { INVOKE, OK, types, type HistoryBuilder } from './history-builder.ts';
-import { parseFields, type Field } from './json-text.ts';
+import { parseFields } from './json-text.ts';
+import type { Fields } from './fields.ts';
 import { ForeignRecord, SyntaxProblem, quoted, foundAt, problemAt, type SequenceProblem } from './problem.ts';
 import { NEMESIS, NO_PROCESS } from './processes.ts';
 import type { Left } from './field-reader.ts';
@@ -56,7 +57,7 @@ export function operationLine(text: string): OperationLine {
 }
 
 /** The operation with these fields. `start` is the offset of the record. Throws a SyntaxProblem. */
-export function operationOf(given: ReadonlyMap<string, Field>, start: number): OperationLine {
+export function operationOf(given: Fields, start: number): OperationLine {
   const { fields, left, writtenName, hasTimeUnit = false } = named(given);
   const client = fields.get('process')?.value;
   const at = (name: string): number => fields.get(name)?.at ?? start;

@@ -166,7 +166,7 @@ export class Order {
       this.#isSorted = this.#by === 'times' || (this.#nextIndex === 0 && outOfOrder === null);
       if (this.#isSorted) {
         const sorted = inOrderOfTime(columns, this.lacksClients ? 0 : undefined);
-        this.#lines = Int32Array.from(sorted.before, (position) => this.lineOf(position));
+        this.#lines = sorted.before.map((position) => this.lineOf(position));
         this.#hasOverlaps = sorted.hasOverlaps;
         ({ columns } = sorted);
       } else timesInOrder(columns);

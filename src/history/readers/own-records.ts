@@ -6,14 +6,14 @@
 import { messageOf, UsageError } from '../../core/errors.ts';
 import { isObject } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
-import { csv, type Header } from './csv.ts';
+import type { Header } from './csv-rows.ts';
+import { csv } from './csv.ts';
 import type { HistoryBuilder } from './history-builder.ts';
 import { takeObject } from './intervals.ts';
 import { jsonObjects } from './json-objects.ts';
-import type { Field } from './json-text.ts';
+import { Fields } from './fields.ts';
 import { problemAt, SyntaxProblem, type SequenceProblem } from './problem.ts';
 import { eachLine, type ScanOptions, type Scanner } from './scanner.ts';
-import type { Fields } from './field-reader.ts';
 
 /** One operation with its outcome, or just its invocation or completion. */
 export interface RecordedOperation {
@@ -54,8 +54,7 @@ export function ownRecords(
   { head, isTable }: { readonly head: string; readonly isTable: boolean },
 ): Scanner {
   const take = taking(historyBuilder, read, options.source);
-  const ofFields = (fields: Fields): SequenceProblem | null =>
-    take(Object.fromEntries([...fields].map(([name, { value }]) => [name, value])));
+  const ofFields = (fields: Fields): SequenceProblem | null => take(fields.toObject());
   if (isTable) return csv(historyBuilder, firstRow(head), options, ofFields);
   if (/^\uFEFF?\s*(?:\{\s*"|\[\s*\{)/.test(head)) return jsonObjects(historyBuilder, options, ofFields);
   let line = 1;
@@ -108,10 +107,10 @@ function taking(
   };
 }
 
-function fieldsOf(operation: unknown): ReadonlyMap<string, Field> {
+function fieldsOf(operation: unknown): Fields {
   if (!isObject(operation)) throw new SyntaxProblem(0, 'an operation as an object', typeof operation);
   const defined = Object.entries(operation).filter(([, value]) => value !== undefined);
-  return new Map(
+  return Fields.from(
     defined.map(([name, value]) => [
       name,
       { value: (value instanceof Date ? value.toISOString() : value) as Json, at: 0 },

@@ -5,11 +5,10 @@
  */
 
 import { canonical } from '../../core/json.ts';
-import type { Fields } from './field-reader.ts';
+import { Fields, type Field } from './fields.ts';
 import type { HistoryBuilder } from './history-builder.ts';
 import { isPorcupineEvent, takeObject } from './intervals.ts';
 import { jsonObjects } from './json-objects.ts';
-import type { Field } from './json-text.ts';
 import { ForeignRecord, problemAt, SyntaxProblem } from './problem.ts';
 import type { ScanOptions, Scanner } from './scanner.ts';
 
@@ -25,7 +24,7 @@ export function porcupineEvents(historyBuilder: HistoryBuilder, options: ScanOpt
   const add = ({ fields, line }: OpenCall): void => {
     historyBuilder.order.line = line;
     try {
-      const problem = takeObject(historyBuilder, fields, 0, true);
+      const problem = takeObject(historyBuilder, Fields.from(fields), 0, true);
       if (problem !== null) throw problemAt(options.source, line, 1, problem);
     } catch (thrown) {
       if (!(thrown instanceof SyntaxProblem)) throw thrown;
@@ -40,7 +39,7 @@ export function porcupineEvents(historyBuilder: HistoryBuilder, options: ScanOpt
     if (open.has(id) !== isReturn) throw new SyntaxProblem(0, `the Id of ${isReturn ? 'an open' : 'a new'} call`, id);
     const call = open.get(id) ?? { fields: new Map<string, Field>(), line: historyBuilder.order.line };
     call.fields.set(isReturn ? 'Return' : 'Call', { value: position++, at: 0 });
-    for (const [name, field] of event) {
+    for (const [name, field] of event.entries()) {
       if (name === 'Value') call.fields.set(isReturn ? 'Output' : 'Input', field);
       else if (name !== 'Kind' && name !== 'Id') call.fields.set(name, field);
     }

@@ -5,7 +5,7 @@
 
 import type { Json } from '../operation.ts';
 import { dateInNs } from './dates.ts';
-import type { Field } from './json-text.ts';
+import type { Field } from './fields.ts';
 
 /** A time that a float would round is kept as a string of digits: nanoseconds since 1970 have 19. */
 export type Time = number | string;
@@ -45,7 +45,9 @@ const rounded = (time: number, unitNs: number): number => (unitNs === 1 ? time :
 const smallMax = 1e15;
 /** Where the first large time lands. Whole numbers are exact for 52 days of nanoseconds on either side. */
 const wholeStart = 2n ** 52n;
-/** The same for a time with a fraction: nine decimals are exact for 11 days of seconds on either side. */
+/** A whole number above this moves the origin. */
+const inexactMin = 1.5 * Number(wholeStart);
+/** Where it lands, for a time with a fraction: nine decimals are exact for 11 days of seconds on either side. */
 const fractionStart = 1_000_000n;
 
 /**
@@ -66,8 +68,9 @@ export class TimeOrigin {
     const rough = Number(time);
     if (this.offset !== 0n || !(rough > 1e9 && rough < 1e21)) return false;
     const largest = Math.max(this.#largest, latest);
+    if (largest > 0 && rough <= inexactMin) return false;
     const [whole = '', fraction] = String(time).split('.');
-    if (rough > 1.5 * Number(wholeStart) && largest < smallMax) {
+    if (rough > inexactMin && largest < smallMax) {
       [this.offset, this.#from] = [BigInt(whole) - wholeStart, smallMax];
     } else if (fraction !== undefined && largest === 0) {
       [this.offset, this.#from] = [BigInt(whole) - fractionStart, Number.MIN_VALUE];

@@ -7,6 +7,7 @@ import { canonical, formatValue } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
 import { plainName } from './field-reader.ts';
 import { isHttpSuccess } from './http-status.ts';
+import { cachedByName } from './name-cache.ts';
 import { isTimeName, lastingNs } from './canonical-names.ts';
 
 export type Side = 'argument' | 'result';
@@ -57,10 +58,10 @@ const annotations: ReadonlySet<string> = new Set([
 const unit = /(?:ns|nanos|us|micros|ms|millis|seconds|secs?)$/;
 
 /** Whether a field of this name is irrelevant, whatever its value. */
-export function isAnnotation(name: string): boolean {
+export const isAnnotation = cachedByName((name): boolean => {
   const plain = plainName(name.slice(name.lastIndexOf('.') + 1));
   return isTimeName(plain) || annotations.has(plain) || annotations.has(plain.replace(unit, ''));
-}
+});
 
 /** Whether an unrecognised field has no meaning for `Account` either. */
 export const mayBeData = (name: string, value: Json): boolean =>
@@ -122,14 +123,14 @@ export class Account {
 
   /** Records an unrecognised field. `matters` is false if it can only be the reason for a failure. */
   add(name: string, value: Json, matters: boolean, place: () => string): void {
-    if (value === null || isHttpSuccess(name, value)) return;
+    if (value === null || isAnnotation(name) || isHttpSuccess(name, value)) return;
     const lastsNs = lastingNs(name, value);
     const isLasting = lastsNs !== undefined;
     if (isLasting && matters && !this.ignores(name)) this.lastsNs ??= lastsNs;
     if (namesTransaction(name) && !this.ignores(name)) this.transaction = canonical(value);
     const known = this.#unread.get(name);
     if (known === undefined) {
-      if (isAnnotation(name) || this.ignores(name)) return;
+      if (this.ignores(name)) return;
       const counts = typeof value === 'number';
       this.#unread.set(name, { name, value, place: place(), times: 1, matters, counts, isLasting });
       return;
@@ -152,8 +153,8 @@ export class Account {
    * never have been set, so its meaning is unknown.
    */
   succeeded(f: string, success: Success | undefined, row: number, place: () => string): void {
-    const known = this.#successes.get(f) ?? { isClear: false, first: null, ignored: [] };
-    this.#successes.set(f, known);
+    let known = this.#successes.get(f);
+    if (known === undefined) this.#successes.set(f, (known = { isClear: false, first: null, ignored: [] }));
     if (success?.value !== false) known.isClear = true;
     else if (this.ignores(success.name)) known.ignored.push(row);
     else known.first ??= { name: success.name, value: false, place: place(), times: 1 };

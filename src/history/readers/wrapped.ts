@@ -61,8 +61,8 @@ export function wrapped(historyBuilder: HistoryBuilder, options: ScanOptions, he
     try {
       const wrapper = new FieldReader(parseFields(text));
       for (const name of aboutNames) wrapper.take(name);
-      historyBuilder.init = wrapper.value(...initialNames);
-      historyBuilder.unread(INVOKE, [...wrapper.left()]);
+      historyBuilder.init = wrapper.value(initialNames);
+      historyBuilder.unread(INVOKE, wrapper.left());
     } catch (thrown) {
       if (!(thrown instanceof SyntaxProblem)) throw thrown;
       const { at, expected, found = foundAt(text, at, 'the end of the file') } = thrown;

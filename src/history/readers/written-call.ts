@@ -8,8 +8,8 @@ import type { WrittenOperation } from '../columns.ts';
 import type { Json } from '../operation.ts';
 import { endOf } from './call-end.ts';
 import { fromNames, toNames } from '../cas-pair.ts';
-import { otherNames, readNames, requestNames, type Call } from './calls.ts';
-import { callNames, keyNames, outputNames, valueNames } from './canonical-names.ts';
+import { nameFields, readNames, requestNames, unusedNames, type Call } from './calls.ts';
+import { keyNames, outputNames, valueNames } from './canonical-names.ts';
 import { plainName, type FieldReader } from './field-reader.ts';
 import { OK } from './history-builder.ts';
 import type { Success } from './unread.ts';
@@ -22,6 +22,8 @@ export interface WrittenCall extends WrittenOperation {
   readonly success: Success | undefined;
 }
 
+const casResultNames = [...outputNames, 'swapped'];
+
 /** `translated` fills in what has no form of its own, such as arguments in several columns, or the status 404. */
 export function writtenCall(
   record: FieldReader,
@@ -30,17 +32,17 @@ export function writtenCall(
   ignores: (name: string) => boolean,
 ): WrittenCall {
   const isCas = translated.f === 'cas';
-  const request = record.value(...requestNames);
+  const request = record.value(requestNames);
   const end = endOf([record], isOpen, isCas ? () => false : ignores);
   const f = nameOf(record, request);
-  const key = record.value(...keyNames) ?? fieldIn(request, keyNames) ?? null;
-  const value = (request ?? null) === null ? (record.value(...valueNames) ?? null) : null;
+  const key = record.value(keyNames) ?? fieldIn(request, keyNames) ?? null;
+  const value = (request ?? null) === null ? (record.value(valueNames) ?? null) : null;
   const isRead = readNames.includes(translated.f);
-  const given = record.value(...outputNames, ...(isCas ? ['swapped'] : []));
+  const given = record.value(isCas ? casResultNames : outputNames);
   // A table may have what was read in `value`, and a status in `result`.
   const result = isRead && given === 'ok' && translated.output !== 'ok' ? undefined : given;
-  const isSpread = isCas && [record.take(...fromNames), record.take(...toNames)].some((field) => field !== undefined);
-  record.unused(null, ...valueNames, ...otherNames);
+  const isSpread = isCas && [record.take(fromNames), record.take(toNames)].some((field) => field !== undefined);
+  record.unused(null, unusedNames);
   const argument = isSpread ? translated.input : value;
   const hasResult = result !== undefined;
   return {
@@ -60,8 +62,8 @@ const asName = (value: Json = null): string | undefined => (typeof value === 'ob
 
 /** A code is given as its text. Empty if the record names no operation. */
 function nameOf(record: FieldReader, request: Json | undefined): string {
-  for (const names of [callNames, ['kind'], ['type', 'name']]) {
-    const name = record.known(asName, ...names) ?? asName(fieldIn(request, names));
+  for (const names of nameFields) {
+    const name = record.known(asName, names) ?? asName(fieldIn(request, [names].flat()));
     if (name !== undefined) return name;
   }
   return '';

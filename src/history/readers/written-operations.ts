@@ -12,6 +12,8 @@ interface WithoutResult {
   readonly values: Json[];
 }
 
+type Translation = { readonly [Name in 'f' | 'key' | 'input' | 'output']?: WrittenOperation[Name] | undefined };
+
 export class WrittenOperations {
   /** The fields that are no part of an operation as it was written. */
   readonly account: Account;
@@ -40,7 +42,7 @@ export class WrittenOperations {
   }
 
   /** Notes those fields of another tool's record that differ from its translation. */
-  noteRecord({ f, key, input, output, isOk }: WrittenOperation, translated: WrittenOperation = {}): void {
+  noteRecord({ f, key, input, output, isOk }: WrittenOperation, translated: Translation = {}): void {
     this.#hasRecords = true;
     const fields: { -readonly [Name in keyof WrittenOperation]: WrittenOperation[Name] } = {};
     if (differs(f, translated.f)) fields.f = f;

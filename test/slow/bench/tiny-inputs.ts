@@ -34,6 +34,7 @@ export const tinyInputs: Readonly<Record<string, TinyInput>> = {
     prints: /found \d+ of \d+ bugs[^]*of \d+ mutants[^]*runs? failed[^]*agree for (\d+) of \1 [^]*write skew \| 100/,
   },
   'harness-rate': { args: '--operations 1000 --rounds 1', prints: /^Clew reaches \d+ %/m },
+  'history-formats': { args: '--operations 100 --rounds 1', prints: /^\| CSV \| \d/m },
   isolation: { args: '--seconds 1 --only "postgres serializable"', prints: /serializable \| [1-9]/ },
   'known-bugs': { args: `${smallBug} --runs 2 --no-fixed --cache $OUT`, prints: /^\|.*write-file-atomic/m },
   linearizability: { args: '--rounds 1 --only "1k, 5 clients, stale"', prints: /stale read \|.*\d MB/ },
