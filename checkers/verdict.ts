@@ -8,6 +8,7 @@ import type { Reading } from '../src/history/written.ts';
 import type { Check } from './checks.ts';
 import { compactOf, arrayOf, type AnyHistory, type CompactHistory } from '../src/history/compact-history.ts';
 import type { ViolationSubject } from '../src/history/violation-subject.ts';
+import type { LineLabel } from '../src/history/line-label.ts';
 
 /** Whether a history passes a check. `'unknown'` means that the check could not decide, and is no pass. */
 export type Valid = true | false | 'unknown';
@@ -166,7 +167,7 @@ export function compose(checkers: Readonly<Record<string, Verdict>>): Composed {
 }
 
 /** Adds to the reason which line of the user's file was not understood. */
-export function withObjectedLine<Found extends Verdict>(verdict: Found, lineOf?: (index: number) => number): Found {
+export function withObjectedLine<Found extends Verdict>(verdict: Found, lineOf?: (index: number) => LineLabel): Found {
   const { valid, reason, objectedAt } = verdict;
   if (valid !== 'unknown' || reason === undefined || objectedAt === undefined || lineOf === undefined) return verdict;
   return { ...verdict, reason: `${reason} (line ${lineOf(objectedAt)})` };

@@ -13,7 +13,7 @@ import { build, type Plugin } from 'esbuild';
 
 /** Modules that are loaded on demand, and only for command lines that the launcher keeps from the bundles. */
 const unbundled = [
-  // --read, --config and the file of a model or a checker load the user's code, which may import Clew.
+  // --read, --transform, --config and the file of a model or a checker load the user's code, which may import Clew.
   'src/cli/check/model-file.js',
   'src/cli/check/of-module.js',
   'src/runner/resolve/load-module.js',

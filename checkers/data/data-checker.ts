@@ -25,6 +25,7 @@ import { examineKnownOrders } from './known-orders.ts';
 import { callsOf, pairsOf, type AnyHistory } from '../../src/history/compact-history.ts';
 import { callsByKey, groupedByKey, isLong, type CallsByKey } from '../../src/history/calls-by-key.ts';
 import { CallReader, objectionTo, type DeclaredShapes, type Objection } from './call-reader.ts';
+import type { LineLabel } from '../../src/history/line-label.ts';
 
 export type { Finding };
 export { listOf };
@@ -276,8 +277,7 @@ export function notKnown(
     let known = isKnown.get(f);
     if (known === undefined) isKnown.set(f, (known = knows?.(f) ?? false));
     if (known) continue;
-    const what = `the checker ${name} knows ${operations.join(', ')}, not "${f}" (operation ${index})`;
-    return `${what}: if it has no effect on the data, pass --ignore ${f}`;
+    return `the checker ${name} knows ${operations.join(', ')}, not "${f}" (operation ${index})`;
   }
   return null;
 }
@@ -367,7 +367,7 @@ function describeDoubt(
 const provenMax = 3;
 
 /** Maps the index of an operation to its line in the user's file. */
-type LineOf = (index: number) => number;
+type LineOf = (index: number) => LineLabel;
 
 /**
  * The operations that prove the first violations, with the reasons of all but the first. Without `lineOf` they are

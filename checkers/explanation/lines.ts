@@ -12,11 +12,12 @@ import type { DescribedOperation, FailureWindow } from './linearization.ts';
 import { prepareModel } from '../models/own-model.ts';
 import type { SubHistory } from './sub-history.ts';
 import { withResultsInterpreted } from '../models/results.ts';
+import type { LineLabel } from '../../src/history/line-label.ts';
 
 const operationsMax = 24;
 
 /** Maps a position in the history to its line in the user's file. */
-export type LineOf = (position: number) => number;
+export type LineOf = (position: number) => LineLabel;
 
 /** `lines 3 and 4`; `line 3` for an operation that never completed. */
 const linesOf = (invoked: number, completed: number, lineOf: LineOf): string =>

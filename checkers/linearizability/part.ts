@@ -99,8 +99,9 @@ export type Split =
       readonly details?: Pick<Verdict, 'objectedAt' | 'advice'>;
     };
 
-const noTimes =
-  'the history has no invocation and completion times, which linearizability needs: use --consistency serializable';
+const noTimes = ({ names }: HistoryColumns): string =>
+  'the history has no invocation and completion times, which linearizability needs: record them, or check a weaker ' +
+  `model with --consistency ${names.includes('txn') ? 'serializable' : 'sequential'}`;
 
 const objectAsPart =
   "the model's partition returned an object or a list: it gets one operation, and returns the name of its part as a string";
@@ -110,7 +111,7 @@ export function splitIntoParts<State>(model: CompleteModel<State>, columns: Hist
   const { count, outcome } = columns;
   const open = notUnderstood(columns.unread);
   if (open !== null) return { kind: 'objection', objection: open };
-  if (columns.isUntimed === true) return { kind: 'objection', objection: noTimes };
+  if (columns.isUntimed === true) return { kind: 'objection', objection: noTimes(columns) };
   /** The part of each row, or -1. */
   const partOf = new Int32Array(count).fill(-1);
   const sizes: number[] = [];

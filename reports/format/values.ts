@@ -8,6 +8,7 @@ import type { Json, Operation } from '../../src/history/operation.ts';
 import { duration, inRanges, number } from '../../src/history/format.ts';
 import { callText, formatResponse } from '../../src/workloads/service/call-text.ts';
 import { parseInvocation, parseResponse, isOwnCall } from '../../src/workloads/service/calls.ts';
+import type { LineLabel } from '../../src/history/line-label.ts';
 
 export { count, duration, listed, number } from '../../src/history/format.ts';
 
@@ -248,7 +249,7 @@ const momentOrDuration = (label: string, ns: number): readonly [label: string, t
   label === 'at' ? [label, moment(ns)] : [label === '' ? 'for' : label, duration(ns)];
 
 /** Replaces a checker's operation indices, `(operation 153)`, with line numbers of the history file, `(line 154)`. */
-export const inLines = (text: string, lineOf: (index: number) => number): string =>
+export const inLines = (text: string, lineOf: (index: number) => LineLabel): string =>
   text.replaceAll(/\(operations? (\d+)(?: and (\d+))?\)/g, (_, first: string, second: string | undefined) =>
     second === undefined
       ? `(line ${lineOf(Number(first))})`

@@ -10,6 +10,7 @@ import { evidenceOf } from './evidence.ts';
 import { html, type Html } from '../html/html.ts';
 import { inLines, labelledField, number, shorten, value } from '../format/values.ts';
 import { wideTable } from '../html/wide-table.ts';
+import type { LineLabel } from '../../src/history/line-label.ts';
 
 const rowsMax = 20;
 const itemsMax = 60;
@@ -17,7 +18,7 @@ const textMax = 400;
 const depthMax = 4;
 
 /** Maps an operation's index to its line in the history file, from 1. */
-type LineOf = (index: number) => number;
+type LineOf = (index: number) => LineLabel;
 
 const label = (name: string): string => labelledField(name, 0)[0];
 export const left = (total: number, shown: number): Html | false =>

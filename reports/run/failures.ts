@@ -22,8 +22,9 @@ import {
 } from './lanes.ts';
 import { answeringNode, type Call } from './operations.ts';
 import { story } from './story.ts';
-import { moment, number, ofSeveralKeys, operation, outcome } from '../format/values.ts';
+import { moment, ofSeveralKeys, operation, outcome } from '../format/values.ts';
 import { wideTable } from '../html/wide-table.ts';
+import { lineText, type LineLabel } from '../../src/history/line-label.ts';
 
 export interface Behind {
   /** Operations that wrote or removed the data behind the wrong result. */
@@ -39,7 +40,7 @@ export interface FailureContext {
   /** False for a history without times. */
   readonly hasTimes: boolean;
   /** Maps an operation's index to its line in the history file, from 1. */
-  readonly lineOf: (index: number) => number;
+  readonly lineOf: (index: number) => LineLabel;
   readonly calls: readonly Call[];
   /** The calls by the index of their invocation or completion. */
   readonly byIndex: ReadonlyMap<number, Call>;
@@ -69,7 +70,7 @@ export function operationsTable(
   { hasTimes, lineOf, rows }: Pick<FailureContext, 'hasTimes' | 'lineOf' | 'rows'>,
   indexOf: (index: number) => number = (index) => index,
 ): Html {
-  const line = ({ index }: Operation): string => number(lineOf(indexOf(index)));
+  const line = ({ index }: Operation): string => lineText(lineOf(indexOf(index)));
   const when = (operation: Operation): string => (hasTimes ? moment(operation.time, 1e5) : `line ${line(operation)}`);
   const keyed = ofSeveralKeys(shown);
   return html`<details>
@@ -200,5 +201,5 @@ export function titleOf(
       >${operationAbout(call, about, titleMax, false)}</code
     >
     by process ${String(invocation.process)}
-    ${hasTimes ? `(${completion === null ? 'invoked' : 'completed'} at ${moment(time)})` : `in line ${number(lineOf(index))}`}`;
+    ${hasTimes ? `(${completion === null ? 'invoked' : 'completed'} at ${moment(time)})` : `in line ${lineText(lineOf(index))}`}`;
 }

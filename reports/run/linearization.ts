@@ -16,6 +16,7 @@ import { isLinearizable, linearizationsIn } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
 import { laneFrame, lanes, tiesNote } from './lanes.ts';
 import type { Call } from './operations.ts';
+import { lineText } from '../../src/history/line-label.ts';
 
 type Context = Pick<FailureContext, 'byIndex' | 'lineOf' | 'hasTimes'>;
 
@@ -104,7 +105,7 @@ export function windowView(window: FailureWindow, context: Context): Html {
 
 function named({ operation, text }: DescribedOperation, { byIndex, lineOf }: Context): Html {
   const invocation = byIndex.get(operation ?? -1)?.invocation;
-  const where = invocation && ` (process ${String(invocation.process)}, line ${number(lineOf(invocation.index))})`;
+  const where = invocation && ` (process ${String(invocation.process)}, line ${lineText(lineOf(invocation.index))})`;
   return html`<code>${text}</code>${where}`;
 }
 
@@ -148,7 +149,7 @@ function figure(order: Linearization, { byIndex, hasTimes }: Context): Html | nu
 function table({ steps, skipped, failed, pending }: Linearization, { byIndex, lineOf }: Context): Html {
   const row = (step: string, one: DescribedOperation, effect: Html | string): Html => {
     const invocation = byIndex.get(one.operation ?? -1)?.invocation;
-    const [process, line] = invocation ? [String(invocation.process), number(lineOf(invocation.index))] : ['–', '–'];
+    const [process, line] = invocation ? [String(invocation.process), lineText(lineOf(invocation.index))] : ['–', '–'];
     // prettier-ignore
     return html`<tr${one === failed && html` class="failed"`}><td class="number">${step}</td><td class="process">${process}</td><td class="number">${line}</td><td><code>${one.text}</code>${one.isOpen && ', still open'}</td><td>${effect}</td></tr>`;
   };

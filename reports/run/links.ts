@@ -4,6 +4,7 @@ import type { Finding } from '../../checkers/finding.ts';
 import { html, type Html } from '../html/html.ts';
 import type { Call } from './operations.ts';
 import { value } from '../format/values.ts';
+import type { LineLabel } from '../../src/history/line-label.ts';
 
 /** The operations that have a table row, by the index of their invocation in the full history. */
 export type Rows = Set<number>;
@@ -36,7 +37,7 @@ export function linked(
   text: string,
   calls: readonly Call[],
   rows: ReadonlySet<number>,
-  lineOf: (index: number) => number,
+  lineOf: (index: number) => LineLabel,
 ): Html {
   const byLine = new Map(
     calls.flatMap(({ invocation, completion }) =>

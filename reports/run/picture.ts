@@ -25,6 +25,7 @@ import { count, duration, moment, number, operation, outcome, shorten } from '..
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { describeFrame } from '../charts/over-time.ts';
 import { drawFaultLanes, faultLanes } from './fault-lanes.ts';
+import type { LineLabel } from '../../src/history/line-label.ts';
 
 /** The context of the run that a timeline is drawn in. */
 export interface Around {
@@ -37,7 +38,7 @@ export interface Around {
   /** Which operations have a row that can be linked to. */
   readonly rows: ReadonlySet<number>;
   /** Maps an operation's index to its line in the history file, from 1. */
-  readonly lineOf: (index: number) => number;
+  readonly lineOf: (index: number) => LineLabel;
 }
 
 const lanesMax = 24;

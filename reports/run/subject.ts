@@ -30,6 +30,7 @@ import { endOf } from './operations.ts';
 import { count, duration, number, shorten, value } from '../format/values.ts';
 import { isObject } from '../../src/core/json.ts';
 import type { Explanation } from '../explanation/explanation.ts';
+import type { LineLabel } from '../../src/history/line-label.ts';
 
 export const settingsFact = 'Settings';
 
@@ -87,7 +88,7 @@ export interface ReportSubject extends Pick<Summarised, 'polledRoles' | 'long'> 
   /** False for a history without timestamps, whose times are just line numbers. */
   readonly hasTimes: boolean;
   /** Maps an operation's index to its line in the history file, from 1. */
-  readonly lineOf: (index: number) => number;
+  readonly lineOf: (index: number) => LineLabel;
   /** What is missing or cut off, one sentence each. */
   readonly notes: readonly string[];
   readonly title: string;
@@ -299,7 +300,7 @@ export interface CheckedHistory {
   readonly history: History;
   readonly hasTimes: boolean;
   /** Maps an operation's index to its line in the history file, from 1. */
-  readonly lineOf: (index: number) => number;
+  readonly lineOf: (index: number) => LineLabel;
   readonly results: Composed;
   readonly command: string;
   readonly clew: string;

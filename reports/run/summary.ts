@@ -37,6 +37,7 @@ import { programFailuresOf } from '../../src/store/crashes.ts';
 import { describeUpheld, describeViolated } from './guarantee.ts';
 import { describeVersionsAt, nodeVersions, type NodeVersions } from '../protocols/versions.ts';
 import { describeOutageStart } from './outage-start.ts';
+import type { LineLabel } from '../../src/history/line-label.ts';
 
 /**
  * `unfinished`: the run ended before there was a verdict. `placed`: the history was only classified among the
@@ -126,7 +127,7 @@ export interface Summarised extends Pick<ShownRun, 'long'> {
   /** Why the run ended early, in one sentence; null if it did not. */
   readonly cut: string | null;
   /** Maps an operation's index to its line in the history file, from 1. */
-  readonly lineOf: (index: number) => number;
+  readonly lineOf: (index: number) => LineLabel;
 }
 
 export const symbols: Readonly<Record<VerdictStatus, string>> = {

@@ -13,6 +13,7 @@ import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { truncateNames } from '../format/truncate.ts';
 import type { Setting } from './subject.ts';
 import { swatch } from '../html/swatch.ts';
+import type { LineLabel } from '../../src/history/line-label.ts';
 
 /** A chart legend: labels with the colour classes of html/style.ts. */
 export function legend(items: readonly (readonly [kind: string, label: string])[]): Html {
@@ -28,7 +29,7 @@ export function legend(items: readonly (readonly [kind: string, label: string])[
   </ul>`;
 }
 
-export function checkersTable(lines: readonly CheckerLine[], lineOf: (index: number) => number): Html {
+export function checkersTable(lines: readonly CheckerLine[], lineOf: (index: number) => LineLabel): Html {
   return html`<div class="scroll" tabindex="0">
     <table class="checkers">
       <thead>

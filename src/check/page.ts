@@ -9,9 +9,10 @@ import { historyOf, linesOf } from '../history/history-of.ts';
 import type { ColumnsRead } from '../history/read-columns.ts';
 import { abridge, abridgeValue } from './abridge.ts';
 import { indexOf, withIndices } from './renumber.ts';
+import { labelsOf } from '../history/line-label.ts';
 
 export interface PageContent extends Pick<CheckedHistory, 'model' | 'command' | 'tookMs'> {
-  readonly read: Pick<ColumnsRead, 'columns' | 'source' | 'lineOf' | 'clients'> & { readonly form: string };
+  readonly read: Pick<ColumnsRead, 'columns' | 'source' | 'lineOf' | 'fileOf' | 'clients'> & { readonly form: string };
   readonly verdict: Verdict & { readonly findings: readonly Finding[] };
   readonly checker: string;
   /** True if findings identify operations by position, rather than by index in the history that `historyOf` builds. */
@@ -30,7 +31,7 @@ export async function historyPage({ read, verdict, checker, hasPositions, ...res
     format: read.form,
     history: historyOf(columns),
     hasTimes: columns.invokedAt.some((time) => !Number.isNaN(time)),
-    lineOf: linesOf(read),
+    lineOf: linesOf({ columns, lineOf: labelsOf(read) }),
     results: { valid, ...omitUndefined({ reason }), checkers: { [checker]: found } },
     clew: packageVersion(),
     ...omitUndefined({ clients: read.clients }),
@@ -39,7 +40,7 @@ export async function historyPage({ read, verdict, checker, hasPositions, ...res
 
 /** A page's content as plain data. */
 export interface PageRequest extends Omit<PageContent, 'read'> {
-  readonly read: Omit<PageContent['read'], 'lineOf'>;
+  readonly read: Omit<PageContent['read'], 'lineOf' | 'fileOf'>;
   /** By position. */
   readonly lines: Int32Array;
 }

@@ -2,7 +2,7 @@
 
 import { NOBODY, type Model, type ModelOperation } from '../../checkers/models/model.ts';
 import { plainCall } from '../history/readers/calls.ts';
-import { FAIL, OK } from '../history/readers/history-builder.ts';
+import { FAIL, OK } from '../history/readers/event-types.ts';
 
 interface EncodedCall extends Pick<ModelOperation, 'f' | 'input' | 'output' | 'outcome'> {
   readonly error: string | undefined;

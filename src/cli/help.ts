@@ -77,7 +77,8 @@ export const layouts: Readonly<Record<string, Layout>> = {
     groups: {
       'Usual options': 'model consistency checker init report',
       'Details of the check': 'set at-least allow assume order replay-witness no-replay-witness',
-      'Reading the files': 'format show key nil failed-cas concurrent-ties ignore read tolerate-cut',
+      'Reading the files':
+        'merge format show key nil failed-cas concurrent-ties rename ignore transform read tolerate-cut',
       'Stored runs': 'system workload',
       Limits: 'time-budget memory-budget jobs',
     },

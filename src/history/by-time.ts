@@ -294,6 +294,41 @@ function arranged(
   };
 }
 
+/** Moves the invocations at these positions before all other events. Everything else keeps its order. */
+export function withEarlyInvocations(
+  columns: HistoryColumns,
+  early: ReadonlySet<number>,
+): Omit<Ordered, 'hasOverlaps'> {
+  const { invoked, completed, invokedAt, run } = columns;
+  const before = Int32Array.from({ length: columns.positions }, (_, position) => position);
+  before.sort((a, b) => Number(early.has(b)) - Number(early.has(a)) || a - b);
+  const now = new Int32Array(before.length);
+  for (const [position, old] of before.entries()) now[old] = position;
+  const moved = (position: number): number => (position === NEVER ? NEVER : (now[position] as number));
+  const rows = invoked.map((_, row) => row).sort((a, b) => moved(invoked[a] as number) - moved(invoked[b] as number));
+  const [earliest = NaN] = timeSpan(columns) ?? [];
+  const times = invokedAt.map((time, row) => (early.has(invoked[row] as number) ? earliest : time));
+  const inOrder = (positions: Int32Array): Int32Array => rows.map((row) => moved(positions[row] as number));
+  const sorted = arranged({ ...columns, invokedAt: times }, rows, inOrder(invoked), inOrder(completed));
+  if (run === undefined) return { columns: sorted, before };
+  const node = before.map((position) => run.node[position] as number);
+  const nemesis = run.nemesis.map((act) => ({ ...act, index: moved(act.index) }));
+  return { columns: { ...sorted, run: { ...run, node, nemesis } }, before };
+}
+
+/** The first and the last time of any call; undefined if there is none. */
+export function timeSpan({ count, invokedAt, completedAt }: HistoryColumns): readonly [number, number] | undefined {
+  let from = Infinity;
+  let to = -Infinity;
+  for (let row = 0; row < count; row++) {
+    const begin = invokedAt[row] as number;
+    const end = Number.isFinite(completedAt[row]) ? (completedAt[row] as number) : begin;
+    if (begin < from) from = begin;
+    if (end > to) to = end;
+  }
+  return from <= to ? [from, to] : undefined;
+}
+
 /** Raises each time to at least the previous one, because the order of the lines is authoritative. */
 export function timesInOrder({ count, positions, ...columns }: HistoryColumns): void {
   const { invoked, completed, invokedAt, completedAt } = columns;

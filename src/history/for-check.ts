@@ -14,10 +14,10 @@ export interface Vocabulary {
 export function forCheck(given: HistoryColumns, vocabulary: Vocabulary): HistoryColumns {
   if (given.unread === undefined && given.renamed === undefined) return given;
   const { unread = [], renamed, ...columns } = given;
-  // The `remove` of a stack deletes no key.
+  // The `remove` of a stack deletes no key, and an objection has to name what is in the file.
   const nameOf = (f: string): string => {
     const written = renamed?.get(f);
-    return written !== undefined && !vocabulary.knows(f) && vocabulary.knows(written) ? written : f;
+    return written !== undefined && !vocabulary.knows(f) ? written : f;
   };
   const names: string[] = [];
   const numbers = columns.names.map((f) => placeOf(names, nameOf(f)));

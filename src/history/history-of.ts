@@ -103,13 +103,13 @@ export function positionsOf({ invoked, completed }: HistoryColumns): Int32Array 
 }
 
 /** The line in the file of an operation of `historyOf(columns)`, by its index. */
-export function linesOf({
+export function linesOf<Line>({
   columns,
   lineOf,
 }: {
   readonly columns: HistoryColumns;
-  readonly lineOf: (position: number) => number;
-}): (index: number) => number {
+  readonly lineOf: (position: number) => Line;
+}): (index: number) => Line {
   let positions: Int32Array | undefined;
   return (index) => lineOf((positions ??= positionsOf(columns))[index] ?? index);
 }

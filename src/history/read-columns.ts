@@ -17,15 +17,17 @@ import {
   type Bytes,
   type Chunks,
 } from './readers/bytes.ts';
-import { chooseReader, type FormOptions, type Reading } from './readers/choose.ts';
+import { chooseReader, type Chosen, type FormOptions, type Reading } from './readers/choose.ts';
 import { headBytes, type Format } from './readers/formats.ts';
-import type { HistoryBuilder } from './readers/history-builder.ts';
+import type { Excerpt } from './readers/history-builder.ts';
+import type { Merge } from './readers/merge.ts';
 import { problemAt } from './readers/problem.ts';
-import { after, type RecordLimit, type Scanner } from './readers/scanner.ts';
+import { after, type RecordLimit } from './readers/scanner.ts';
 import { isForDebugging } from './readers/unread.ts';
 import { NoStatement } from './statement-table.ts';
 
 export type { ReadRecord, RecordedOperation } from './readers/own-records.ts';
+export type { ParsedOperation, TransformOperation } from './readers/transform.ts';
 export { formatNamed, formats, type Format } from './readers/formats.ts';
 
 /** The options of `readColumns`: the format of the history, and how to interpret its records. */
@@ -65,6 +67,8 @@ export interface ColumnsRead {
   readonly doubts: readonly string[];
   /** Responses that the columns leave out and that no request explains, a clause each. With any, the history must not pass. */
   readonly unexplained?: readonly string[];
+  /** @internal One of those responses shows that writes are missing. They may also explain a violation. */
+  readonly lacksWrites?: boolean;
   /** The initial value, if the history states one. */
   readonly init?: Json;
   /** Set if `init` is only inferred from the reads: the one of `notes` that says so. */
@@ -73,6 +77,16 @@ export interface ColumnsRead {
   readonly clients?: readonly string[];
   /** The line, from 1, of a position of the history. */
   lineOf(position: number): number;
+  /** @internal For merged files: their names, and the one in which `lineOf` counts. */
+  readonly files?: readonly string[];
+  /** @internal */
+  readonly fileOf?: (position: number) => string | undefined;
+  /** @internal The first and the last time as the file has written them, if other files may have the same clock. */
+  readonly span?: readonly [from: number, to: number];
+  /** @internal False if Clew has made up the processes. */
+  readonly namesClients?: boolean;
+  /** @internal Set if the history begins in the middle of a run. `place` says where that shows: `on line 2`. */
+  readonly excerpt?: Pick<Excerpt, 'hasAllWriters'> & { readonly place: string };
 }
 
 /**
@@ -80,17 +94,42 @@ export interface ColumnsRead {
  * Throws a UsageError for everything that is wrong with it: `file:line:column: expected …, found …`.
  */
 export async function readColumns(source: string | Chunks, options: ReadColumnsOptions = {}): Promise<ColumnsRead> {
+  return concludeRead(await scanHistory(source, options));
+}
+
+/** @internal A history whose operations are all in the builder. */
+export interface Scanned extends Pick<Chosen, 'format' | 'taken' | 'hasClock'>, Pick<Reading, 'source' | 'isOfRun'> {
+  readonly bytes: number;
+  readonly notes: readonly string[];
+}
+
+/** @internal The first half of `readColumns`. With `merge`, the history is one of several files. */
+export async function scanHistory(
+  source: string | Chunks,
+  options: ReadColumnsOptions,
+  merge?: Merge,
+): Promise<Scanned> {
   const { name, bytes } = await opened(source, options);
-  if (bytes.plain !== undefined) return readColumnsSync(bytes.plain, { ...options, name });
-  const notes: string[] = [];
-  const note = (text: string): void => void notes.push(text);
-  const tolerateCut = options.tolerateCut === true;
+  if (bytes.plain !== undefined) return scanAtOnce(bytes.plain, name, options, merge);
+  const { reading, notes } = readingOf(name, options, merge);
   const plain = await unpacked(bytes, name, (what) => {
-    if (tolerateCut) note(what);
-    return tolerateCut;
+    if (reading.tolerateCut) reading.note(what);
+    return reading.tolerateCut;
   });
-  const read = await readAll(plain, { ...options, source: name, isOfRun: isOfRun(name), tolerateCut, note });
-  return { ...read, source: name, notes };
+  return { ...(await readAll(plain, { ...reading, ...omitUndefined({ onChunk: options.onChunk }) })), notes };
+}
+
+function readingOf(source: string, options: ReadColumnsOptions, merge: Merge | undefined) {
+  const notes: string[] = [];
+  const reading: Reading = {
+    ...options,
+    source,
+    merge,
+    isOfRun: merge === undefined && isOfRun(source),
+    tolerateCut: options.tolerateCut === true,
+    note: (text) => void notes.push(text),
+  };
+  return { reading, notes };
 }
 
 /**
@@ -99,16 +138,13 @@ export async function readColumns(source: string | Chunks, options: ReadColumnsO
  */
 export function readColumnsSync(source: string | Uint8Array, options: ReadColumnsOptions = {}): ColumnsRead {
   const name = options.name ?? (typeof source === 'string' ? source : 'history');
-  const unpacked = unpackedAtOnce(typeof source === 'string' ? bytesAtOnce(source) : source, name);
+  return concludeRead(scanAtOnce(typeof source === 'string' ? bytesAtOnce(source) : source, name, options));
+}
+
+function scanAtOnce(source: Uint8Array, name: string, options: ReadColumnsOptions, merge?: Merge): Scanned {
+  const unpacked = unpackedAtOnce(source, name);
   const bytes = Buffer.from(unpacked.buffer, unpacked.byteOffset, unpacked.byteLength);
-  const notes: string[] = [];
-  const reading: Reading = {
-    ...options,
-    source: name,
-    isOfRun: isOfRun(name),
-    tolerateCut: options.tolerateCut === true,
-    note: (text) => void notes.push(text),
-  };
+  const { reading, notes } = readingOf(name, options, merge);
   const window: Window = { bytes, from: 0, to: bytes.length, checked: 0 };
   const begun = begin(window, reading);
   // In steps, so that the limit of a record holds as it does for a stream.
@@ -117,7 +153,7 @@ export function readColumnsSync(source: string | Uint8Array, options: ReadColumn
     if (window.to === sampleBytes && window.from > 0) begun.taken.reserve(bytes.length / window.from);
   }
   window.to = bytes.length;
-  return { ...finish(window, begun, reading), bytes: bytes.length, source: name, notes };
+  return { ...finish(window, begun, reading), bytes: bytes.length, notes };
 }
 
 async function opened(
@@ -145,18 +181,10 @@ const sampleBytes = 1 << 20;
 
 const defaultRecordLimit: RecordLimit = { name: 'a line or an operation', bytesMax: historyLimits.recordBytes };
 
-interface Begun {
-  readonly format: Format;
-  readonly taken: HistoryBuilder;
-  readonly scanner: Scanner;
+interface Begun extends Chosen {
   /** How many bytes must be buffered before the next scan, so that a long operation is not reparsed for every chunk. */
   enough: number;
 }
-
-type Finished = Pick<
-  ColumnsRead,
-  'columns' | 'format' | 'form' | 'lineOf' | 'doubts' | 'unexplained' | 'init' | 'initNote' | 'clients'
->;
 
 interface Window {
   /** What is not read yet is `bytes[from, to)`. */
@@ -191,7 +219,7 @@ function append(window: Window, chunk: Uint8Array): void {
 async function readAll(
   { chunks, size }: Bytes,
   options: Reading & Pick<ReadColumnsOptions, 'onChunk'>,
-): Promise<Finished & Pick<ColumnsRead, 'bytes'>> {
+): Promise<Omit<Scanned, 'notes'>> {
   const window = emptyWindow();
   // The first few bytes are enough to recognise a byte order mark.
   const enough = options.format === undefined || options.format === 'auto' ? headBytes : 4;
@@ -212,58 +240,80 @@ async function readAll(
 }
 
 /** Reads what is left. */
-function finish(window: Window, begun: Begun, options: Reading): Finished {
-  scan(window, begun, options, true);
-  const { format: form, taken } = begun;
+function finish(window: Window, begun: Begun, reading: Reading): Omit<Scanned, 'bytes' | 'notes'> {
+  scan(window, begun, reading, true);
+  const { format, taken, hasClock } = begun;
+  taken.endFile();
+  return { format, taken, hasClock, source: reading.source, isOfRun: reading.isOfRun };
+}
+
+/** @internal The second half of `readColumns`: settles what depends on the whole history. */
+export function concludeRead(scanned: Scanned): ColumnsRead {
+  const { format: form, taken, source, bytes } = scanned;
   const { order } = taken;
-  if (taken.builder.positions() === 0)
-    throw problemAt(options.source, 1, 1, { expected: 'an operation', found: 'none' });
-  const read = requireValues(understood(begun, options), taken, options);
-  const columns = options.isOfRun ? ofRun(read) : { ...read, isFromElsewhere: true };
+  const { lines } = order;
+  if (order.positions === 0) throw problemAt(source, 1, 1, { expected: 'an operation', found: 'none' });
+  const notes = [...scanned.notes];
+  const read = requireValues(
+    understood(scanned, (text) => notes.push(text)),
+    scanned,
+  );
+  const columns = scanned.isOfRun ? ofRun(read) : { ...read, isFromElsewhere: true };
   const empty = taken.init === undefined ? taken.missing.emptyAtFirst(columns) : undefined;
-  let initNote: string | undefined;
-  if (empty !== undefined) {
-    taken.init = '';
-    initNote = `${options.source}:${empty}: reads return "" and never null, so keys start as "" unless --init says otherwise.`;
-    options.note(initNote);
-  }
-  for (const text of taken.notes(options.source)) options.note(text);
-  const format = form === 'edn' || form === 'porcupine-log' || form === 'porcupine-kv' ? form : 'clew';
-  const lineOf = (position: number): number => order.lineOf(position);
+  const initNote =
+    empty === undefined
+      ? undefined
+      : `${lines.inSource(source, empty)}: reads return "" and never null, so keys start as "" unless --init says otherwise.`;
+  const excerpt = taken.excerpt();
+  const placeOf = (position: number) => lines.locate(order.lineOf(position));
   return {
     columns,
-    format,
+    format: form === 'edn' || form === 'porcupine-log' || form === 'porcupine-kv' ? form : 'clew',
     form: form as ReleasedFormat,
-    lineOf,
-    doubts: taken.doubts(options.source),
+    source,
+    bytes,
+    notes: notes.concat(initNote ?? [], taken.notes(source)),
+    doubts: taken.doubts(source),
     unexplained: taken.etcd.unexplained(taken.ignores),
-    ...omitUndefined({ init: taken.init, initNote }),
-    ...(taken.processes.names.length === 0 ? {} : { clients: taken.processes.names }),
+    lacksWrites: taken.etcd.lacksWrites(taken.ignores),
+    namesClients: !order.lacksClients && !taken.processes.areMadeUp,
+    lineOf: (position) => placeOf(position).line,
+    ...omitUndefined({
+      init: initNote === undefined ? taken.init : '',
+      initNote,
+      clients: taken.processes.names.length === 0 ? undefined : taken.processes.names,
+      fileOf: lines.areOfFiles ? (position: number) => placeOf(position).file : undefined,
+      span: scanned.hasClock ? order.span : undefined,
+      excerpt: excerpt && { hasAllWriters: excerpt.hasAllWriters, place: lines.onLine(excerpt.line) },
+    }),
   };
 }
 
+/** `number` is that of a line in `LineNumbers`. */
+function problemOnLine({ taken, source }: Scanned, number: number, expected: string, found: string): UsageError {
+  const { file = source, line } = taken.order.lines.locate(number);
+  return problemAt(file, line, 1, { expected, found });
+}
+
 /** Throws a UsageError if no write has a value, unless the writes are codes, which a user's model may know better. */
-function requireValues(
-  columns: HistoryColumns,
-  { missing, written }: HistoryBuilder,
-  { source }: Reading,
-): HistoryColumns {
+function requireValues(columns: HistoryColumns, scanned: Scanned): HistoryColumns {
+  const { missing, written } = scanned.taken;
   const line = columns.unread === undefined ? missing.withoutValues(columns) : undefined;
   if (line === undefined) return columns;
   if (written?.valuelessCode !== undefined) return { ...columns, unread: [written.valuelessCode] };
   const expected = 'a field or column "value" with what was written';
-  throw problemAt(source, line, 1, { expected, found: 'no write that has a value' });
+  throw problemOnLine(scanned, line, expected, 'no write that has a value');
 }
 
 /** The columns, without the unknown fields that Jepsen's test suites add to transactions. */
-function understood({ format, taken }: Begun, { source, note }: Reading): HistoryColumns {
+function understood(scanned: Scanned, note: (text: string) => void): HistoryColumns {
+  const { format, taken, source } = scanned;
   let columns: HistoryColumns;
   try {
     columns = taken.columns();
   } catch (thrown) {
     if (!(thrown instanceof NoStatement)) throw thrown;
-    const line = taken.order.lineOf(taken.builder.invokedOf(thrown.row));
-    throw problemAt(source, line, 1, { expected: thrown.expected, found: thrown.message });
+    throw problemOnLine(scanned, taken.order.lineOf(thrown.position), thrown.expected, thrown.message);
   }
   const { unread = [], ...rest } = columns;
   const isOfElle = format === 'edn' && columns.f.every((f) => columns.names[f] === 'txn');

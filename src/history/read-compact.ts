@@ -5,7 +5,8 @@ import { CompactHistory } from './compact-history.ts';
 import { createOperation, type Operation } from './operation.ts';
 import { readOperations, type ReadHistoryOptions } from './reader.ts';
 import { linesOfFile } from './readers/file-lines.ts';
-import { createHistoryBuilder, types } from './readers/history-builder.ts';
+import { types } from './readers/event-types.ts';
+import { createHistoryBuilder } from './readers/history-builder.ts';
 import { processMax, takeLine, type Line } from './readers/operation-line.ts';
 
 /** Like `readHistoryFile`, with the same errors. Indices with gaps are replaced by positions. */

@@ -5,7 +5,8 @@
 
 import type { UsageError } from '../core/errors.ts';
 import { createOperation, type History, type Operation } from './operation.ts';
-import { createHistoryBuilder, types } from './readers/history-builder.ts';
+import { types } from './readers/event-types.ts';
+import { createHistoryBuilder } from './readers/history-builder.ts';
 import { NEMESIS, NO_PROCESS } from './readers/processes.ts';
 import { type Line, takeLine } from './readers/operation-line.ts';
 import { problemAt } from './readers/problem.ts';

@@ -36,6 +36,8 @@ const readingNames = [
   'tolerateCut',
   'ignore',
   'read',
+  'rename',
+  'transform',
 ] as const;
 
 /**
@@ -76,14 +78,18 @@ function operationsReceived(
     keyed = false,
     lists = false,
     ignore,
+    rename,
+    transform,
     concurrentTies,
     written = true,
     run = false,
   }: ReadColumnsOptions,
 ): Received {
-  if (keyed) throw new UsageError('keyed is for EDN histories: give each operation a key instead');
+  if (transform !== undefined) throw new UsageError('transform is for files: change a list of operations with map');
   const isOfLists =
-    lists && hasAppends(operations.map((operation) => (operation as { readonly value?: Json } | null)?.value ?? null));
+    lists &&
+    !keyed &&
+    hasAppends(operations.map((operation) => (operation as { readonly value?: Json } | null)?.value ?? null));
   const builder = isOfLists ? listBuilder() : undefined;
   const placeOf = (position: number): string => `at index ${position}`;
   const taken = createHistoryBuilder({
@@ -93,6 +99,8 @@ function operationsReceived(
     run: run ? runBuilder() : undefined,
     sparse: true,
     ignore,
+    keyed,
+    rename,
     concurrentTies,
     placeOf,
     keepsWritten: written && !lists,

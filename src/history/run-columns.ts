@@ -5,6 +5,8 @@ import type { RunColumns } from './columns.ts';
 import type { Json, Operation, OperationType } from './operation.ts';
 
 export interface RunBuilder {
+  /** The names of the nodes, by number. */
+  readonly nodes: readonly string[];
   /** Interns a node's name, and returns its number; -1 for none. */
   number(node: string | undefined): number;
   /** The operation at `position` was sent to, or answered by, the node with this number; -1 for none. */
@@ -25,6 +27,7 @@ export function runBuilder(): RunBuilder {
   const nemesis: Operation[] = [];
   let node = new Int32Array(0);
   return {
+    nodes,
     number: (name) => (name === undefined ? -1 : placeIn(numbers, nodes, name, name)),
     at(position, number) {
       if (number < 0) return;

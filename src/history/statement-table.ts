@@ -28,6 +28,8 @@ export class NoStatement extends Error {
   override readonly name = 'NoStatement';
   readonly row: number;
   readonly expected: string;
+  /** That of the row's invocation, once a caller has added it. */
+  position = -1;
 
   constructor(row: number, expected: string, found: string) {
     super(found);

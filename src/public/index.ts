@@ -33,7 +33,9 @@ export { pairs } from '../history/pairs.ts';
 export type {
   ColumnsRead,
   Format,
+  ParsedOperation,
   ReadColumnsOptions,
+  TransformOperation,
   ReadRecord,
   RecordedOperation,
 } from '../history/read-columns.ts';

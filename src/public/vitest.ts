@@ -67,7 +67,7 @@ interface HistoryMatchers<R> {
    * Passes if `checker` finds nothing wrong: a checker, or a name such as `'total-queue'` (`npx clew list checkers`). Takes the same
    * histories as `toBeLinearizable`. Fails even under `.not` if the check is undecided.
    */
-  toPass: (checker: Checker | DataKindName, options?: Omit<ReadColumnsOptions, 'stdin'>) => R;
+  toPass: (checker: Checker | DataKindName, options?: Omit<ReadColumnsOptions, 'stdin' | 'init'>) => R;
 }
 
 /* eslint-disable @typescript-eslint/no-empty-object-type, @typescript-eslint/no-namespace, clew/no-restricted-syntax --
@@ -207,7 +207,7 @@ export function toPass(
   this: { readonly isNot?: boolean },
   received: unknown,
   asked: Checker | DataKindName,
-  options: Omit<ReadColumnsOptions, 'stdin'> = {},
+  options: Omit<ReadColumnsOptions, 'stdin' | 'init'> = {},
 ): MatcherResult {
   [, asked, options] = checkArguments('toPass', [received, asked, options]);
   if (typeof asked === 'string' && !Object.hasOwn(dataKinds, asked))

@@ -182,7 +182,10 @@ describe('clew check --consistency', () => {
   });
 
   it('lists the applicable models if the requested one does not apply', async () => {
-    const path = await file('g.jsonl', sessions([w('x', 1)]));
+    const path = await file(
+      'g.jsonl',
+      sessions([w('x', 1)]).map((line) => ({ ...line, f: 'add' })),
+    );
     const { code, stdout } = await clew(['check', path, '--consistency', 'read-atomic']);
     expect(code).toBe(2);
     expect(stdout).toContain(

@@ -45,11 +45,18 @@ test('a Jepsen folder or its binary file resolves to the history', async () => {
 });
 
 test('a note suggests the right model if the operations belong to another data type', async () => {
+  const rename = expect.stringContaining('pass --rename') as string;
   const of = (f: string, value: string): string => `1 :invoke :${f} ${value}\n1 :ok :${f} ${value}\n`;
-  expect(await notesOn(of('enqueue', '4'))).toEqual([expect.stringContaining('use --model fifo-queue')]);
-  expect(await notesOn(of('send', '[[:send 1 2]]'))).toEqual([expect.stringContaining('use --checker kafka')]);
-  expect(await notesOn(of('add', '4') + of('read', '[4]'))).toEqual([expect.stringContaining('use --checker set')]);
-  expect(await notesOn(of('add', '4') + of('read', '4'))).toEqual([expect.stringContaining('use --model counter')]);
+  expect(await notesOn(of('enqueue', '4'))).toEqual([rename, expect.stringContaining('use --model fifo-queue')]);
+  expect(await notesOn(of('send', '[[:send 1 2]]'))).toEqual([rename, expect.stringContaining('use --checker kafka')]);
+  expect(await notesOn(of('add', '4') + of('read', '[4]'))).toEqual([
+    rename,
+    expect.stringContaining('use --checker set'),
+  ]);
+  expect(await notesOn(of('add', '4') + of('read', '4'))).toEqual([
+    rename,
+    expect.stringContaining('use --model counter'),
+  ]);
   expect(await notesOn(of('write', '4'))).toEqual([]);
 });
 

@@ -2,6 +2,7 @@ import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../src/core/errors.ts';
 import { formatNamed, readColumns, type ReadColumnsOptions } from '../../src/history/read-columns.ts';
+import { readHistory } from '../../src/history/reader.ts';
 
 const line = (fields: object): string =>
   `${JSON.stringify({ index: 0, process: 0, type: 'invoke', f: 'read', key: 'x', value: null, time: 0, ...fields })}\n`;
@@ -131,8 +132,13 @@ table('operations that do not follow each other', [
   ['an index twice', invoke + line({ index: 0, type: 'ok' }), 'h:2:10: expected index 1, found 0'],
   [
     'a completion of nothing',
-    line({ type: 'ok' }),
-    'h:1:31: expected an invocation, as process 0 has no open operation, found "ok" of "read"',
+    invoke + line({ index: 1, process: 1, type: 'ok' }),
+    'h:2:31: expected an invocation, as process 1 has no open operation, found "ok" of "read"',
+  ],
+  [
+    'an invocation among lone completions',
+    line({ type: 'ok' }) + line({ index: 1 }),
+    'h:2:31: expected only completions, as the one on line 1 has no invocation, found an invocation',
   ],
   [
     'a second completion',
@@ -160,19 +166,9 @@ table('operations that do not follow each other', [
     'h:2:1: expected key "x" as in the invocation on line 1, found no key',
   ],
   [
-    'a nemesis that is busy',
-    line({ process: 'nemesis', f: 'kill' }) + line({ index: 1, process: 'nemesis', f: 'heal' }),
-    'h:2:39: expected a completion of "kill", which the nemesis began on line 1, found another invocation ("heal")',
-  ],
-  [
-    'a nemesis that completes nothing',
-    line({ process: 'nemesis', f: 'kill', type: 'info' }),
-    'h:1:39: expected an invocation, as the nemesis has no open operation, found "info" of "kill"',
-  ],
-  [
     'EDN: a completion of nothing',
-    ednOk,
-    'h:1:20: expected an invocation, as process 0 has no open operation, found "ok" of "read"',
+    ednInvoke + ednOk + ednOk,
+    'h:3:20: expected an invocation, as process 0 has no open operation, found "ok" of "read"',
   ],
   [
     'EDN: two open operations of a process',
@@ -441,7 +437,7 @@ table('another format than was said', [
 describe('an unreadable history is rejected', () => {
   test.each([
     ['/nowhere/h.jsonl', 'cannot read the history /nowhere/h.jsonl: there is no such file'],
-    ['/', 'cannot read the history /: expected a file, found a directory'],
+    ['/', 'cannot read the history /: expected a file, found a directory; if its files are one history, pass --merge'],
     ['-', 'cannot read the history -: there is no standard input here'],
   ])('%s', async (path, message) => {
     await expect(readColumns(path)).rejects.toThrow(new UsageError(message));
@@ -452,6 +448,20 @@ describe('an unreadable history is rejected', () => {
       `unknown history format "end"; did you mean "edn"? (known: ${known}, auto)`,
     );
   });
+});
+
+test.each([
+  [
+    line({ process: 'nemesis', f: 'kill' }) + line({ index: 1, process: 'nemesis', f: 'heal' }),
+    'h:2:39: expected a completion of "kill", which the nemesis began on line 1, found another invocation ("heal")',
+  ],
+  [
+    line({ process: 'nemesis', f: 'kill', type: 'info' }),
+    'h:1:39: expected an invocation, as the nemesis has no open operation, found "info" of "kill"',
+  ],
+])('only the nemesis of a stored run has to pair its lines: %#', async (text, message) => {
+  expect(() => readHistory(text, 'h')).toThrow(message);
+  expect(await problemOf(text, {})).toBe('none');
 });
 
 test('an error is the same for any chunk size, and in a compressed file', async () => {

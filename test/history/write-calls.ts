@@ -1,11 +1,11 @@
 /** Writes successful calls, one after the other, in each format that can express any value. */
 
-import { isFields, isList, type Json } from '../../src/core/json.ts';
+import { isFields, isList, jsonText, type Json } from '../../src/core/json.ts';
 
 /** Client `n` talks to node `n`. Without an output, the call returns nothing. */
 export type Call = readonly [client: number, f: string, input: Json, output?: Json | undefined, key?: string];
 
-type Row = Readonly<Record<string, Json | undefined>>;
+export type Row = Readonly<Record<string, Json | undefined>>;
 type Clock = (ms: number) => number | string;
 
 /** The time between the starts of two calls. Each takes a second. */
@@ -31,30 +31,30 @@ const records = (calls: readonly Call[], argument: string, result: string, clock
     end: clock(i * stepMs + 1000),
   }));
 
-export const jsonLines = (rows: readonly Row[]): string => rows.map((row) => `${JSON.stringify(row)}\n`).join('');
+export const jsonLines = (rows: readonly Row[]): string => rows.map((row) => `${jsonText(row)}\n`).join('');
 
-function edn(value: Json): string {
+export function edn(value: Json): string {
   if (isList(value)) return `[${value.map(edn).join(' ')}]`;
-  if (!isFields(value)) return value === null ? 'nil' : JSON.stringify(value);
+  if (!isFields(value)) return value === null ? 'nil' : jsonText(value);
   return `{${Object.entries(value)
     .map(([name, one]) => `${edn(name)} ${edn(one)}`)
     .join(', ')}}`;
 }
 
-function ednLine(row: Row): string {
+export function ednLine(row: Row): string {
   const fields = Object.entries(row).flatMap(([name, value]) =>
     value === undefined ? [] : `:${name} ${name === 'type' || name === 'f' ? `:${value as string}` : edn(value)}`,
   );
   return `{${fields.join(', ')}}\n`;
 }
 
-function table(rows: readonly Row[], delimiter: string): string {
+export function table(rows: readonly Row[], delimiter: string): string {
   const cell = (value: Json | undefined): string =>
     value === undefined
       ? ''
       : typeof value === 'string' && /^[a-z]/.test(value)
         ? value
-        : `"${JSON.stringify(value).replaceAll('"', '""')}"`;
+        : `"${jsonText(value).replaceAll('"', '""')}"`;
   const lines = [Object.keys(rows[0] ?? {}), ...rows.map((row) => Object.values(row).map(cell))];
   return lines.map((cells) => `${cells.join(delimiter)}\n`).join('');
 }

@@ -237,7 +237,7 @@ describe('a history may be anything that clew check reads', () => {
       { nil: 'wildcard' },
       'nil is an option for reading a history, but this history has already been read',
     ],
-    [stale, 'register', { keyed: true }, 'keyed is for EDN histories'],
+    [stale, 'register', { transform: () => null }, 'transform is for files'],
   ])('invalid input is rejected: %#', async (received, model, options, problem) => {
     const message = await messageOf(() => {
       expect(received).toBeLinearizable(model as ModelName, options);

@@ -1,6 +1,8 @@
 /** Reads one history, and puts a `Question` to it. */
 
 import { hardlyAnything } from './coverage.ts';
+import { judgeIncomplete } from './incomplete.ts';
+import type { HistorySource } from './histories.ts';
 import { asModelError } from './model-choice.ts';
 import { readWithin, type Budgets } from './read-within.ts';
 import type { ColumnsRead } from '../../history/read-columns.ts';
@@ -15,25 +17,27 @@ const unlimited: Budgets = { timeBudgetMs: Infinity, memoryBudgetBytes: Infinity
  * Reads and checks one history. Throws a UsageError if the file can't be read, and OverBudget if reading exceeds a
  * budget.
  */
-export async function ask(path: string, question: Question, asker: Asker = {}): Promise<Answered> {
+export async function ask(source: HistorySource, question: Question, asker: Asker = {}): Promise<Answered> {
   asker.onProgress?.({ phase: 'read' });
   const began = performance.now();
-  const options = { ...question.read, written: 'module' in (question.model ?? {}) };
-  const { read: given, spentMs } = await readWithin(path, options, asker.budgets ?? unlimited, () => {
+  const options = { ...question.read, excerpts: true, written: 'module' in (question.model ?? {}) };
+  const { read: given, spentMs } = await readWithin(source, options, asker.budgets ?? unlimited, () => {
     asker.signal?.throwIfAborted();
     asker.onProgress?.({ phase: 'read' });
   });
   asker.signal?.throwIfAborted();
   const readMs = performance.now() - began;
-  const { answer, read: raw } = await decide(question, given, { ...asker, spentMs });
+  const { answer: found, read: raw } = await decide(question, given, { ...asker, spentMs });
+  const { answer, doubts: ofExcerpt } = judgeIncomplete(found, raw, options.init !== undefined);
   const read = answer.verdict.valid === true ? raw : { ...raw, columns: unpacked(raw.columns) };
   const checkMs = performance.now() - began - readMs;
-  const doubts = answer.verdict.valid === true ? [...read.doubts, ...hardlyAnything(read.columns)] : read.doubts;
+  const doubts = [...ofExcerpt, ...read.doubts, ...(answer.verdict.valid === true ? hardlyAnything(read.columns) : [])];
   // Every checker uses this wording when it meets an operation that it does not know.
-  const isStrange = answer.verdict.valid === 'unknown' && / knows .*, not "/.test(answer.verdict.reason ?? '');
-  const hints = isStrange
-    ? [...answer.hints, ...(await import('./fitting.ts')).fittingHint(read.columns, answer.asked)]
-    : answer.hints;
+  const unknown =
+    answer.verdict.valid === 'unknown' ? / knows .*, not "(.*?)"/.exec(answer.verdict.reason ?? '')?.[1] : undefined;
+  const advice =
+    unknown === undefined ? [] : (await import('./fitting.ts')).adviceOnOperation(read.columns, unknown, answer.asked);
+  const hints = [...advice, ...answer.hints];
   const alike = answer.verdict.valid === false ? (await import('./look-alikes.ts')).lookAlikes(read.columns) : [];
   return { read: { ...read, doubts, notes: [...alike, ...hints, ...read.notes] }, answer, readMs, checkMs };
 }

@@ -13,14 +13,9 @@ const shareMin = 0.1;
 /** The warning to print above a valid verdict, if any. */
 export function hardlyAnything({ count: rows, outcome, key, keys }: HistoryColumns): readonly string[] {
   const used = new Set<number>();
-  for (let row = 0; row < rows; row++) {
-    if (outcome[row] !== outcomes.ok) continue;
-
-    used.add(key[row] as number);
-  }
-
-  used.delete(-1);
-  if (keys.length === 0 || used.size >= shareMin * keys.length) return [];
+  for (let row = 0; row < rows; row++) if (outcome[row] === outcomes.ok) used.add(key[row] as number);
+  // An operation without a key, such as a transaction of etcd, may have used any of them.
+  if (used.has(-1) || used.size >= shareMin * keys.length) return [];
   return [
     `Operations succeeded on only ${number(used.size)} of ${number(keys.length)} keys: the other keys are untested.`,
   ];

@@ -1,7 +1,13 @@
 /** `clew check --consistency`: finds the consistency models that a history satisfies, or checks one of them. */
 
 import { findingLines, type LineOf } from '../../../checkers/explanation/lines.ts';
-import { describeStrongest, titleOf, type SpectrumModel } from '../../../checkers/spectrum/lattice.ts';
+import {
+  describeStrongest,
+  lattice,
+  modelFor,
+  titleOf,
+  type SpectrumModel,
+} from '../../../checkers/spectrum/lattice.ts';
 import { spectrumSummary, type SpectrumResult, type SpectrumVerdict } from '../../../checkers/spectrum/spectrum.ts';
 import { isTransaction } from '../../../checkers/models/micro-operations.ts';
 import type { Model } from '../../../checkers/models/model.ts';
@@ -18,6 +24,7 @@ import { consistencyHints } from './consistency-hints.ts';
 import type { ExplicitOptions } from './hints.ts';
 import type { AnswerLines, Question } from './question.ts';
 import { requireCoverage } from './coverage.ts';
+import { labelsOf } from '../../history/line-label.ts';
 
 export interface ConsistencyOptions extends PlaceOptions {
   readonly read: ReadColumnsOptions;
@@ -42,11 +49,18 @@ export function ofConsistency(
   const { only, model, assumptions } = options;
   const asksNodes = only === undefined || only.some((one) => ofNodes.includes(one));
   return {
-    read: { ...how, lists: model === undefined, transactions: model === undefined, run: asksNodes },
+    read: {
+      ...how,
+      lists: model === undefined,
+      transactions: model === undefined,
+      run: asksNodes,
+      ...autocommitFor(options.atLeast),
+    },
     ...omitUndefined({ model }),
     needsBothReadings: true,
     async decide(read, { signal, spentMs = 0 }) {
-      const { columns, bytes, lineOf, source } = read;
+      const { columns, bytes, source } = read;
+      const lineOf = labelsOf(read);
       if (assumptions !== undefined && !columns.names.some(isTransaction))
         throw new UsageError(`${source} has no transactions, which --assume and --order are for`);
       const { init = read.init, timeBudgetMs: total } = options;
@@ -81,12 +95,21 @@ export function ofConsistency(
           brief: briefLines(verdict, lineOf, dataType),
         }),
         json: () => verdict,
-        lineOf,
         checker: 'consistency',
         hasPositions: true,
       };
     },
   };
+}
+
+/**
+ * An isolation level needs transactions, so single statements each become one. Where the level has a counterpart for
+ * operations, such as linearizability, that decides more, unless the rows have no start and end.
+ */
+function autocommitFor(level: SpectrumModel | null): Pick<ReadColumnsOptions, 'autocommit'> {
+  const isOfOperations = (one: SpectrumModel): boolean => lattice.some(({ model }) => model === one);
+  if (level === null || isOfOperations(level)) return {};
+  return { autocommit: isOfOperations(modelFor(level, 'operations')) ? 'untimed' : 'all' };
 }
 
 /** The violation that the report leads with, in its plain sentence, and a line for each verdict in place of the table. */

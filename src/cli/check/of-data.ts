@@ -13,6 +13,7 @@ import type { ReadColumnsOptions } from '../../history/read-columns.ts';
 import type { Question } from './question.ts';
 import { withIndices } from '../../check/renumber.ts';
 import { isList, formatValue } from '../../core/json.ts';
+import { labelsOf } from '../../history/line-label.ts';
 
 export interface DataOptions {
   readonly read: ReadColumnsOptions;
@@ -37,7 +38,7 @@ export const ofData = ({ read: how, checker, options, init }: DataOptions): Ques
   decide(read) {
     const columns = forDataKind(read.columns, dataKinds[checker]);
     const { history, clientOf } = wholeHistoryOf(columns);
-    const lineOf = linesOf(read);
+    const lineOf = linesOf({ columns: read.columns, lineOf: labelsOf(read) });
     const found = judge(recordingChecker(checker, read.columns, options), history);
     const whole = withObjectedLine(found, (index) => lineOf(clientOf(index)));
     const { summary, ...judged } = withIndices(whole, clientOf);
@@ -64,8 +65,8 @@ export const ofData = ({ read: how, checker, options, init }: DataOptions): Ques
         how: ' checked',
       }),
       json: () => ({ checker, ...verdict }),
-      lineOf,
       checker,
+      isBundledChecker: true,
       hasPositions: false,
     };
   },

@@ -12,6 +12,7 @@ import type { ColumnsRead, ReadColumnsOptions } from '../../history/read-columns
 import { modelHints, type ExplicitOptions } from './hints.ts';
 import type { Answer, AnswerLines, Question } from './question.ts';
 import { requireCoverage } from './coverage.ts';
+import { labelsOf } from '../../history/line-label.ts';
 
 export interface ModelOptions {
   readonly model: ModelChoice;
@@ -35,7 +36,7 @@ export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOpti
     });
     // Count operations as a reader of the file would, including failed ones.
     const verdict = withSummary(
-      { ...requireCoverage(withObjectedLine(found, read.lineOf), read, model), operations: read.columns.count },
+      { ...requireCoverage(withObjectedLine(found, labelsOf(read)), read, model), operations: read.columns.count },
       linearizableSummary,
     );
     const proof = verdict.valid === false && check.evidence !== false ? await proofOf(verdict, read, model) : () => [];
@@ -52,7 +53,6 @@ export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOpti
       lines: () => ({ ...linesOf(verdict), proof: proof() }),
       // The orders are for the page: `--report` does not change what `--json` prints.
       json: () => omitUndefined({ ...verdict, linearizations: undefined }),
-      lineOf: read.lineOf,
       checker: 'linearizable',
       hasPositions: true,
       isRefuted: (verdict.witnesses?.refuted ?? []).length > 0,
@@ -65,14 +65,14 @@ let explaining: Promise<typeof lines> | undefined;
 /** Returns a function that formats the operations which prove the violation. */
 async function proofOf(
   verdict: LinearizableVerdict,
-  { columns, lineOf }: ColumnsRead,
+  read: ColumnsRead,
   choice: ModelChoice,
 ): Promise<() => readonly string[]> {
   const [{ evidenceLines }, { model }] = await Promise.all([
     (explaining ??= import('../../../checkers/explanation/lines.ts')),
-    prepareChoice(choice, columns),
+    prepareChoice(choice, read.columns),
   ]);
-  return () => evidenceLines(verdict, columns, model, lineOf);
+  return () => evidenceLines(verdict, read.columns, model, labelsOf(read));
 }
 
 function linesOf(verdict: LinearizableVerdict): Omit<AnswerLines, 'proof'> {

@@ -15,6 +15,7 @@ import { importModule } from '../../runner/resolve/load-module.ts';
 import { checkChecker, checkWorkload } from '../../runner/resolve/own-parts.ts';
 import { isWorkloadDefinition } from '../../workloads/definition.ts';
 import type { Question } from './question.ts';
+import { labelsOf } from '../../history/line-label.ts';
 
 export interface ModuleOptions {
   readonly read: ReadColumnsOptions;
@@ -60,11 +61,11 @@ export async function ofModule(options: ModuleOptions): Promise<Question> {
     read: { ...options.read, run: true, internsValues: false },
     decide(read) {
       const { history, clientOf } = wholeHistoryOf(read.columns);
-      const lineOf = linesOf(read);
+      const lineOf = linesOf({ columns: read.columns, lineOf: labelsOf(read) });
       const other = history.find(({ process, f }) => process !== 'nemesis' && operations?.includes(f) === false);
       if (other !== undefined)
         throw new UsageError(
-          `line ${lineOf(clientOf(other.index))} has the operation "${other.f}", and the workload in ${options.argument} declares only ${operations?.join(', ')}`,
+          `line ${lineOf(clientOf(other.index))} has the operation "${other.f}", and the workload in ${options.argument} declares only ${operations?.join(', ')}: if it is another name for one of these, pass --rename ${other.f}=NAME`,
         );
       const all = checkers.map((checker) => {
         const found: Verdict & { readonly findings?: readonly Finding[] } = judge(checker, history);
@@ -91,7 +92,6 @@ export async function ofModule(options: ModuleOptions): Promise<Question> {
           how: ' checked',
         }),
         json: () => ({ checker: name, ...verdict }),
-        lineOf,
         checker: name,
         hasPositions: false,
       };

@@ -8,7 +8,7 @@ import { withoutInferredInit } from '../../history/received.ts';
 import { inReading } from '../../history/written.ts';
 import { UsageError } from '../../core/errors.ts';
 import { initialModel, loadChoice, type ModelChoice } from './model-choice.ts';
-import type { Answered, Asker, Question } from './question.ts';
+import { undecided, type Answered, type Asker, type Question } from './question.ts';
 import { withTimeout } from './with-timeout.ts';
 
 /** Choosing takes a few thousand steps. */
@@ -37,33 +37,18 @@ export async function decideInReading(
     throw new UsageError(
       `trying the model ${model.name} on a few operations took over ${choiceTimeoutMs / 1000} s: if its step is just slow, give it reading: 'written'`,
     );
-  if (choice.kind === 'refusal') return undecided(whole, model.name, choice.reason);
+  if (choice.kind === 'refusal') return refusal(whole, model.name, choice.reason);
   const other = choice.alternative && (await decide({ ...whole, columns: choice.alternative }));
   const read = { ...whole, columns: choice.columns, notes: whole.notes.concat(choice.warning ?? []) };
   const answer = await decide(read);
   const reason = other === undefined ? null : disagreement(answer.verdict.valid, other.verdict.valid);
-  if (reason !== null) return undecided(read, model.name, reason);
+  if (reason !== null) return refusal(read, model.name, reason);
   const fields = readingFields(choice, answer.verdict);
   const notes = read.notes.concat(fields.advice ?? []);
   return { read: { ...read, notes }, answer: { ...answer, json: () => ({ ...answer.json(), ...fields }) } };
 }
 
-function undecided(read: ColumnsRead, model: string, reason: string): Pick<Answered, 'read' | 'answer'> {
+function refusal(read: ColumnsRead, model: string, reason: string): Pick<Answered, 'read' | 'answer'> {
   const verdict = objected(model, { kind: 'objection', objection: reason });
-  return {
-    read,
-    answer: {
-      verdict,
-      asked: model,
-      isPromise: true,
-      operations: read.columns.count,
-      hints: [],
-      decidedBy: '',
-      lines: () => ({ says: [reason], proof: [], how: '' }),
-      json: () => verdict,
-      lineOf: read.lineOf,
-      checker: 'linearizable',
-      hasPositions: true,
-    },
-  };
+  return { read, answer: undecided(verdict, read, { asked: model, checker: 'linearizable' }) };
 }

@@ -10,6 +10,8 @@ import type { Colours } from '../../../reports/text/terminal.ts';
 import type { ModelChoice } from './model-choice.ts';
 import type { Budgets } from './read-within.ts';
 import type { ColumnsRead, ReadColumnsOptions } from '../../history/read-columns.ts';
+import { linesOf } from '../../history/history-of.ts';
+import { labelsOf, type LineLabel } from '../../history/line-label.ts';
 
 export type CheckProgress = { readonly phase: 'read' } | ({ readonly phase: 'check' } & Progress);
 
@@ -35,7 +37,6 @@ export interface Question {
 }
 
 export interface Answer {
-  /** `lineOf` maps the operations in its findings to lines of the file. */
   readonly verdict: Verdict & { readonly findings: readonly Finding[] };
   /** The model or checker, for the heading. Null if the answer itself names the models. */
   readonly asked: string | null;
@@ -49,9 +50,10 @@ export interface Answer {
   readonly lines: (colours: Colours) => AnswerLines;
   /** The fields of `--json` that are specific to this check. */
   readonly json: () => object;
-  readonly lineOf: (operation: number) => number;
   /** The name of its checker. */
   readonly checker: string;
+  /** Whether that is one of Clew's data checkers, and not a user's with the same name. */
+  readonly isBundledChecker?: boolean;
   /** True if findings identify operations by position, rather than by index in the history that `historyOf` builds. */
   readonly hasPositions: boolean;
   /** Replaying the linearization that was found refuted it, which is a bug in Clew. */
@@ -78,4 +80,35 @@ export interface Answered {
   /** Time for reading, and for checking and explaining. */
   readonly readMs: number;
   readonly checkMs: number;
+}
+
+/** Maps the operations that an answer names to what `byPosition` says about their positions. */
+export const byOperation = <Place>(
+  { read, answer }: Pick<Answered, 'read' | 'answer'>,
+  byPosition: (position: number) => Place,
+) => (answer.hasPositions ? byPosition : linesOf({ columns: read.columns, lineOf: byPosition }));
+
+/** Maps them to their lines. */
+export const linesIn = (answered: Pick<Answered, 'read' | 'answer'>): ((operation: number) => LineLabel) =>
+  byOperation(answered, labelsOf(answered.read));
+
+/** The answer if a check was not made, or can't be trusted. */
+export function undecided(
+  verdict: Answer['verdict'],
+  read: ColumnsRead,
+  { asked, checker }: Pick<Answer, 'asked' | 'checker'>,
+): Answer {
+  const says = [verdict.reason, verdict.advice].filter((sentence) => sentence !== undefined);
+  return {
+    verdict,
+    asked,
+    checker,
+    isPromise: true,
+    operations: read.columns.count,
+    hints: [],
+    decidedBy: '',
+    lines: () => ({ says, proof: [], how: '' }),
+    json: () => verdict,
+    hasPositions: true,
+  };
 }

@@ -1,6 +1,7 @@
 /** Reads a history within `--time-budget` and `--memory-budget`. */
 
 import { readColumns, type ColumnsRead, type ReadColumnsOptions } from '../../history/read-columns.ts';
+import type { HistorySource } from './histories.ts';
 
 export interface Budgets {
   readonly timeBudgetMs: number;
@@ -46,7 +47,7 @@ const processMeters: Meters = { now: () => performance.now(), memory: () => proc
  * running may write there. `onProgress` is called before each chunk is parsed. Throws OverBudget or a UsageError.
  */
 export async function readWithin(
-  path: string,
+  source: HistorySource,
   options: ReadColumnsOptions,
   { timeBudgetMs, memoryBudgetBytes }: Budgets,
   onProgress: () => void = () => undefined,
@@ -63,7 +64,7 @@ export async function readWithin(
     }
     began += now() - asked;
   }
-  const read = await readColumns(path, {
+  const reading: ReadColumnsOptions = {
     written: false,
     ...options,
     ...(options.stdin === undefined ? {} : { stdin: untimed(options.stdin) }),
@@ -79,6 +80,10 @@ export async function readWithin(
       if (used - memoryBefore + bytesToParse(record) > memoryBudgetBytes)
         throw over(`the memory budget of ${Math.round(memoryBudgetBytes / 1e6)} MB`, '--memory-budget');
     },
-  });
+  };
+  const read =
+    typeof source === 'string'
+      ? await readColumns(source, reading)
+      : await (await import('../../history/read-merged.ts')).readMerged(source, reading);
   return { read, spentMs: now() - began };
 }

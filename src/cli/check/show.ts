@@ -8,6 +8,7 @@ import { ABSENT, NEVER, outcomes, type HistoryColumns } from '../../history/colu
 import { historyOf } from '../../history/history-of.ts';
 import { duration } from '../../history/format.ts';
 import type { ColumnsRead } from '../../history/read-columns.ts';
+import { labelsOf, type LineLabel } from '../../history/line-label.ts';
 
 const endings: Readonly<Record<number, string>> = {
   [outcomes.ok]: '',
@@ -18,9 +19,11 @@ const endings: Readonly<Record<number, string>> = {
 
 /** One line per operation: its lines in the file, client, request, result and times. */
 export function shownOperations(
-  { columns, lineOf }: Pick<ColumnsRead, 'columns' | 'lineOf'>,
+  read: Pick<ColumnsRead, 'columns' | 'lineOf' | 'fileOf'>,
   most: number,
 ): readonly string[] {
+  const { columns } = read;
+  const lineOf = labelsOf(read);
   const rows = Array.from({ length: Math.min(most, columns.count) }, (_, row) => cellsOf(columns, row, lineOf));
   const widths = [0, 1, 2, 3].map((column) => Math.max(0, ...rows.map((row) => (row[column] ?? '').length)));
   return rows.map((row) =>
@@ -31,7 +34,7 @@ export function shownOperations(
   );
 }
 
-function cellsOf(columns: HistoryColumns, row: number, lineOf: (position: number) => number): readonly string[] {
+function cellsOf(columns: HistoryColumns, row: number, lineOf: (position: number) => LineLabel): readonly string[] {
   const { process, f, key, outcome, invoked, completed, invokedAt, completedAt, names, keys, errors } = columns;
   const [asked, answered] = historyOf(columns, [row]);
   const from = lineOf(invoked[row] as number);

@@ -5,10 +5,11 @@ import { withClients } from '../../../reports/run/client-names.ts';
 import { count, inLines } from '../../../reports/format/values.ts';
 import { messageOf } from '../../core/errors.ts';
 import { jsonText } from '../../core/json.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { Colours } from '../colours.ts';
 import { joinLines, ownColour } from '../terminal.ts';
 import type { Written } from './evidence-files.ts';
-import type { Answered, AnswerLines } from './question.ts';
+import { byOperation, linesIn, type Answered, type AnswerLines } from './question.ts';
 
 export type FileResult = FileAnswered | FileRefused | FileOverBudget;
 
@@ -61,23 +62,28 @@ export function answerParts(
   colours: Colours,
 ) {
   // The name of a client or of a file is input, and must not begin a line.
+  const isLabelled = (process: string): boolean => read.clients?.[Number(process)]?.startsWith('client ') ?? true;
   const labelled = (line: string): string =>
-    read.clients === undefined ? line : line.replace(/^([\s*]*)(?=process \d)/i, '$1client ');
+    line.replace(/^[\s*]*(?=process (\d+))/i, (indent, process: string) =>
+      isLabelled(process) ? indent : `${indent}client `,
+    );
   const named = (line: string): string => withClients(labelled(line), read.clients);
+  const lineOf = linesIn({ read, answer });
+  const sources = [read.source, ...(read.files ?? [])];
   const heading = colours.dim(`${read.source}${answer.asked === null ? '' : `, ${answer.asked}`}`);
   return {
     heading: [
       ...read.doubts,
       answer.isPromise ? `${mark(answer.verdict.valid, colours, 'upper')}  ${heading}` : `history ${heading}`,
     ],
-    says: says.map((line) => named(inLines(line, answer.lineOf))),
+    says: says.map((line) => named(inLines(line, lineOf))),
     skipped: skippedChecks(answer.verdict).map((line) => colours.yellow(line)),
     proof: proof.length === 0 ? [] : ['', ...proof.map(named), ''],
     totals: [
       `${count(answer.operations, 'operation')}${how} in ${duration(checkMs)}, read in ${duration(readMs)} (${read.form})`,
       ...more,
     ],
-    notes: read.notes.map((note) => (note.startsWith(read.source) ? `note: ${note}` : note)),
+    notes: read.notes.map((note) => (sources.some((source) => note.startsWith(source)) ? `note: ${note}` : note)),
     files: [
       ...(written.failing === null ? [] : [`minimal failing history: ${written.failing}`]),
       ...(written.report === null ? [] : [`report: ${written.report}`]),
@@ -120,11 +126,15 @@ export function resultJson(result: FileResult): string {
   if (result.kind === 'over-budget')
     return JSON.stringify({ file, valid: 'unknown', reason: result.reason, findings: [] });
   const { read, answer, readMs, checkMs, written } = result;
+  const lineOf = byOperation(result, read.lineOf);
+  const fileOf = read.fileOf && byOperation(result, read.fileOf);
   return jsonText({
     file,
+    ...omitUndefined({ files: read.files }),
     ...answer.json(),
     findings: answer.verdict.findings.map(({ kind, reason, operation, others }) => {
-      return { kind, reason, lines: [...others, operation].map(answer.lineOf) };
+      const named = [...others, operation];
+      return { kind, reason, lines: named.map(lineOf), ...(fileOf && { files: named.map(fileOf) }) };
     }),
     operations: answer.operations,
     format: read.form,

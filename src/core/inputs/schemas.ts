@@ -164,8 +164,10 @@ export const objects = lazyTable<Fields>()({
   'ConsistencyOptions': `{
     "allow": ["undefined",{"list":{"oneOf":["G1a","G1b","cyclic-versions","dirty-update","duplicate-elements","future-read","garbage-read","incompatible-order","internal","lost-update"]}}],
     "assume": ["undefined",{"list":{"oneOf":["linearizable-keys","sequential-keys","wfr-keys"]}}],
+    "autocommit": ["undefined",{"oneOf":["all","untimed"]}],
     "concurrentTies": ["boolean","undefined"],
     "emptyIsAbsent": ["boolean","undefined"],
+    "excerpts": ["boolean","undefined"],
     "failedCas": ["undefined",{"oneOf":["evidence","nothing"]}],
     "format": ["undefined",{"oneOf":["auto","clew","csv","edn","elle-explanation","json","porcupine-kv","porcupine-log","redpanda-log","schedule","sessions"]}],
     "ignore": ["undefined",{"list":"string"}],
@@ -179,10 +181,12 @@ export const objects = lazyTable<Fields>()({
     "order": ["undefined",{"list":{"type":"CommittedVersion"}}],
     "packed": ["boolean","undefined"],
     "read": ["undefined",{"returns":"any"}],
+    "rename": ["undefined",{"record":"string"}],
     "run": ["boolean","undefined"],
     "timeBudgetMs": ["number","undefined"],
     "tolerateCut": ["boolean","undefined"],
     "transactions": ["boolean","undefined"],
+    "transform": ["undefined",{"returns":["null",{"type":"ParsedOperation"}]}],
     "written": ["boolean","undefined"]
   }`,
   'Contention': `{
@@ -448,10 +452,12 @@ export const objects = lazyTable<Fields>()({
     "to": ["null","number","undefined"]
   }`,
   'MatcherOptions': `{
+    "autocommit": ["undefined",{"oneOf":["all","untimed"]}],
     "cancelled": ["undefined",{"returns":"boolean"}],
     "concurrentTies": ["boolean","undefined"],
     "emptyIsAbsent": ["boolean","undefined"],
     "evidence": ["boolean","undefined"],
+    "excerpts": ["boolean","undefined"],
     "failedCas": ["undefined",{"oneOf":["evidence","nothing"]}],
     "format": ["undefined",{"oneOf":["auto","clew","csv","edn","elle-explanation","json","porcupine-kv","porcupine-log","redpanda-log","schedule","sessions"]}],
     "ignore": ["undefined",{"list":"string"}],
@@ -471,12 +477,14 @@ export const objects = lazyTable<Fields>()({
     "onProgress": ["function","undefined"],
     "packed": ["boolean","undefined"],
     "read": ["undefined",{"returns":"any"}],
+    "rename": ["undefined",{"record":"string"}],
     "replayWitnesses": ["boolean","undefined"],
     "run": ["boolean","undefined"],
     "stopAtFirstFailure": ["boolean","undefined"],
     "timeBudgetMs": ["number","undefined"],
     "tolerateCut": ["boolean","undefined"],
     "transactions": ["boolean","undefined"],
+    "transform": ["undefined",{"returns":["null",{"type":"ParsedOperation"}]}],
     "written": ["boolean","undefined"]
   }`,
   'MembershipRequests': `{
@@ -608,6 +616,16 @@ export const objects = lazyTable<Fields>()({
     "timeUnit": ["undefined",{"oneOf":["ms","ns","s","us"]}],
     "title": ["string","undefined"]
   }`,
+  'ParsedOperation': `{
+    "error": ["string","undefined"],
+    "f": ["string","undefined"],
+    "key": ["number","string","undefined"],
+    "node": ["string","undefined"],
+    "process": ["number","string","undefined"],
+    "time": ["number","undefined"],
+    "type": {"oneOf":["fail","info","invoke","ok"]},
+    "value": "any"
+  }`,
   'Picture': `{
     "lanes": {"list":{"type":"Lane"}},
     "legend": "string",
@@ -645,11 +663,14 @@ export const objects = lazyTable<Fields>()({
     "votedFor": ["string","undefined"]
   }`,
   'ReadColumnsOptions': `{
+    "autocommit": ["undefined",{"oneOf":["all","untimed"]}],
     "concurrentTies": ["boolean","undefined"],
     "emptyIsAbsent": ["boolean","undefined"],
+    "excerpts": ["boolean","undefined"],
     "failedCas": ["undefined",{"oneOf":["evidence","nothing"]}],
     "format": ["undefined",{"oneOf":["auto","clew","csv","edn","elle-explanation","json","porcupine-kv","porcupine-log","redpanda-log","schedule","sessions"]}],
     "ignore": ["undefined",{"list":"string"}],
+    "init": ["json","undefined"],
     "internsValues": ["boolean","undefined"],
     "keyed": ["boolean","undefined"],
     "lists": ["boolean","undefined"],
@@ -658,10 +679,12 @@ export const objects = lazyTable<Fields>()({
     "onChunk": ["function","undefined"],
     "packed": ["boolean","undefined"],
     "read": ["undefined",{"returns":"any"}],
+    "rename": ["undefined",{"record":"string"}],
     "run": ["boolean","undefined"],
     "stdin": ["object","undefined"],
     "tolerateCut": ["boolean","undefined"],
     "transactions": ["boolean","undefined"],
+    "transform": ["undefined",{"returns":["null",{"type":"ParsedOperation"}]}],
     "written": ["boolean","undefined"]
   }`,
   'ReadHistoryOptions': `{
@@ -1266,8 +1289,10 @@ export const objects = lazyTable<Fields>()({
     "mayLackReads": ["boolean","undefined"]
   }`,
   'toPass.options': `{
+    "autocommit": ["undefined",{"oneOf":["all","untimed"]}],
     "concurrentTies": ["boolean","undefined"],
     "emptyIsAbsent": ["boolean","undefined"],
+    "excerpts": ["boolean","undefined"],
     "failedCas": ["undefined",{"oneOf":["evidence","nothing"]}],
     "format": ["undefined",{"oneOf":["auto","clew","csv","edn","elle-explanation","json","porcupine-kv","porcupine-log","redpanda-log","schedule","sessions"]}],
     "ignore": ["undefined",{"list":"string"}],
@@ -1279,9 +1304,11 @@ export const objects = lazyTable<Fields>()({
     "onChunk": ["function","undefined"],
     "packed": ["boolean","undefined"],
     "read": ["undefined",{"returns":"any"}],
+    "rename": ["undefined",{"record":"string"}],
     "run": ["boolean","undefined"],
     "tolerateCut": ["boolean","undefined"],
     "transactions": ["boolean","undefined"],
+    "transform": ["undefined",{"returns":["null",{"type":"ParsedOperation"}]}],
     "written": ["boolean","undefined"]
   }`,
   'weigh.findings': `{

@@ -2,7 +2,7 @@
 
 import { jsonText } from '../../core/json.ts';
 import { MISMATCH, type Json } from '../operation.ts';
-import { FAIL, INFO, OK } from './history-builder.ts';
+import { FAIL, INFO, OK } from './event-types.ts';
 import { isEmpty, plainName, type FieldReader } from './field-reader.ts';
 import { httpOutcome, httpStatusNames, type HttpOutcome } from './http-status.ts';
 import type { Success } from './unread.ts';

@@ -9,7 +9,7 @@ import { MISMATCH, NO_SUCCESS, type Json } from '../operation.ts';
 import { casPair, fromNames, toNames } from '../cas-pair.ts';
 import { keyText } from '../statements.ts';
 import { endOf, isBoolean, isDone, isMismatch, type CallEnd } from './call-end.ts';
-import { FAIL, INFO, OK } from './history-builder.ts';
+import { FAIL, INFO, OK } from './event-types.ts';
 import { ForeignRecord, SyntaxProblem } from './problem.ts';
 import { isEmpty, plainName, FieldReader, type Left } from './field-reader.ts';
 import { Fields } from './fields.ts';
@@ -362,7 +362,9 @@ function deleteCall(parts: Parts, end: CallEnd, key: string, f: string): Omit<Ca
   if (element !== undefined) {
     const call = { f: 'delete', input: element };
     if (end.refusal === 'not-found') return { ...call, output: false, type: OK };
-    const answer = wasThere ?? answerOf(parts) ?? null;
+    const answer = wasThere ?? answerOf(parts);
+    // Without a result field, the value may be the result, as it is for the `remove` of a stack.
+    if (answer === undefined) return { ...call, output: parts.response === null ? element : null, ...ended };
     return { ...call, output: isBare(answer, parts) ? null : answer, ...ended };
   }
   if (wasThere !== undefined && isKnown) return { f: 'delete-if-there', input: null, output: wasThere, ...ended };

@@ -4,6 +4,7 @@ import { UsageError } from '../../core/errors.ts';
 import type { FailedCas } from '../columns.ts';
 import { listBuilder } from '../list-builder.ts';
 import { beginsWithLists } from '../list-columns.ts';
+import type { Json } from '../operation.ts';
 import { TransactionPacker } from '../packed-transactions.ts';
 import { runBuilder } from '../run-columns.ts';
 import { csv, headerIn } from './csv.ts';
@@ -15,16 +16,19 @@ import { areIntervals, beginsWith, beginsWithInterval, isPorcupineEvent } from '
 import { isOfPorcupine, jepsenLog } from './jepsen-log.ts';
 import { jsonLines } from './json-lines.ts';
 import { jsonObjects } from './json-objects.ts';
-import { hasLoneEnds, withBeginnings } from './lone-ends.ts';
+import { withLoneEnds } from './lone-ends.ts';
+import type { Merge } from './merge.ts';
 import { ownRecords, type ReadRecord } from './own-records.ts';
 import { hasKeyedMaps } from './pairs-of-key.ts';
 import { porcupineEvents } from './porcupine-events.ts';
-import { foundAt, problemAt } from './problem.ts';
+import { EmptyFile, foundAt, problemAt } from './problem.ts';
 import { redpandaLog } from './redpanda-log.ts';
 import { withoutRemarks } from './remarks.ts';
 import { after, type ScanOptions, type Scanner } from './scanner.ts';
 import { sessions } from './sessions.ts';
+import type { Autocommit } from './statement-rows.ts';
 import { textbook } from './textbook.ts';
+import { withTransform, type TransformOperation } from './transform.ts';
 import { holdsIntervals, listWithin, wrapped } from './wrapped.ts';
 
 /** Options for parsing a history. */
@@ -36,7 +40,7 @@ export interface FormOptions {
    * Knossos, and is left out.
    */
   readonly nil?: 'absent' | 'wildcard';
-  /** For `edn` and Jepsen logs: every value is a pair `[key value]` (`jepsen.independent`). */
+  /** Every value is a pair `[key, value]`, as with `jepsen.independent`. Formats of transactions refuse this. */
   readonly keyed?: boolean;
   /** Whether `""` means a missing key. By default true only for `porcupine-kv`. */
   readonly emptyIsAbsent?: boolean;
@@ -54,6 +58,15 @@ export interface FormOptions {
   readonly ignore?: readonly string[];
   /** Translates the records of a custom format into operations. For a table, set `format` to `csv`. */
   readonly read?: ReadRecord;
+  /** New names of operations, by the names in the file: `{ 'final-read': 'read' }`. */
+  readonly rename?: Readonly<Record<string, string>>;
+  /** Changes each invocation and completion after it was parsed, in any format. */
+  readonly transform?: TransformOperation;
+  /**
+   * The initial value that the check will get. Formats that imply one, such as 0 in `sessions`, then don't replace it
+   * with null.
+   */
+  readonly init?: Json;
   /** Leave out a last operation that is cut off, as a killed writer leaves it. By default it is an error. */
   readonly tolerateCut?: boolean;
   /**
@@ -73,6 +86,10 @@ export interface FormOptions {
   readonly written?: boolean;
   /** @internal False: equal values may get different numbers, which is much faster. Only `--checker` can work with that. */
   readonly internsValues?: boolean;
+  /** @internal Also read a history that begins in the middle of a run. Its violations may then be none. */
+  readonly excerpts?: boolean;
+  /** @internal With `transactions`. */
+  readonly autocommit?: Autocommit;
 }
 
 export interface Chosen {
@@ -81,14 +98,16 @@ export interface Chosen {
   readonly scanner: Scanner;
   /** How many bytes to skip before the history. */
   readonly before: number;
+  /** Whether its times, if it has any, can be compared with those of another file. */
+  readonly hasClock: boolean;
 }
 
-export type Reading = FormOptions & ScanOptions & { readonly isOfRun: boolean };
+export type Reading = FormOptions & ScanOptions & { readonly isOfRun: boolean; readonly merge: Merge | undefined };
 
 /** Detects the format of the history that starts with `head`. Throws a UsageError if it is unknown. */
 export function chooseReader(head: string, options: Reading): Chosen {
   const { source, tolerateCut, note } = options;
-  if (head === '') throw problemAt(source, 1, 1, { expected: 'an operation', found: 'an empty file' });
+  if (head === '') throw new EmptyFile(`${source}:1:1: expected an operation, found an empty file`);
   const container = describeContainer(head, source);
   if (container !== null) throw new UsageError(`${source} is ${container}`);
   // Trailing NUL bytes may be the remains of a truncated last line.
@@ -97,19 +116,11 @@ export function chooseReader(head: string, options: Reading): Chosen {
   const before = head.startsWith('\uFEFF') ? 3 : 0;
   if (options.read !== undefined) {
     const isTable = options.format === 'csv' || /\.(?:csv|tsv)(?:\.\w+)?$/.test(source);
-    const taken = createHistoryBuilder({
-      sparse: true,
-      run: options.run === true ? runBuilder() : undefined,
-      ...(options.nil === undefined ? {} : { nil: options.nil }),
-      failedCas: options.failedCas,
-      ignore: options.ignore,
-      joinsStatements: options.transactions,
-      keepsWritten: keepsWritten(options),
-      order: 'either',
-      concurrentTies: options.concurrentTies,
-    });
+    // The text says nothing about what the function makes of it.
+    const format = isTable ? 'csv' : 'json';
+    const taken = historyBuilders(format, '', options)({ order: 'either' });
     const scanner = ownRecords(taken, options.read, { source, tolerateCut, note }, { head, isTable });
-    return { format: isTable ? 'csv' : 'json', taken, scanner, before };
+    return { format, taken, scanner, before, hasClock: true };
   }
   const format = options.format === undefined || options.format === 'auto' ? detect(head) : options.format;
   if (format === null) {
@@ -120,16 +131,20 @@ export function chooseReader(head: string, options: Reading): Chosen {
     if (isSql(head)) throw problemAt(source, line, column, { ...sqlProblem, isUnknownForm: true });
     throw problemAt(source, line, column, { expected, found, isUnknownForm: true });
   }
-  if (options.keyed === true && !keyedFormats.includes(format)) {
+  if (options.keyed === true && formatsWithKeys.includes(format))
     throw new UsageError(
-      `${source}: --key applies only to EDN and Jepsen logs, whose values can be [key value] pairs, but this history is ${format}`,
+      `${source}: --key splits values that are [key, value] pairs, and the format ${format} has none`,
     );
+  const hasClock = !formatsWithoutClock.includes(format) && !(format === 'json' && beginsWith(head, isPorcupineEvent));
+  if (options.merge !== undefined && !hasClock) {
+    const what = format === 'json' ? "Porcupine's list of events" : `the format ${format}`;
+    throw new UsageError(`${source}: --merge orders the files by the times of one clock, and ${what} has none`);
   }
-  return { before, ...readerOf(format, head, options) };
+  return { before, hasClock, ...readerOf(format, head, options) };
 }
 
-const keepsWritten = ({ written = true, lists, transactions, packed }: FormOptions): boolean =>
-  written && lists !== true && transactions !== true && packed !== true;
+const keepsWritten = ({ written = true, lists, transactions, packed, transform }: FormOptions): boolean =>
+  written && transform === undefined && lists !== true && transactions !== true && packed !== true;
 
 /** For a binary file that holds a history: what it is, and how to get the history. */
 function describeContainer(head: string, source: string): string | null {
@@ -150,52 +165,64 @@ const sqlProblem = {
   found: 'SQL, which Clew does not interpret',
 };
 
-const keyedFormats: readonly Format[] = ['edn', 'porcupine-kv', 'porcupine-log'];
+const formatsWithKeys: readonly Format[] = ['redpanda-log', 'sessions', 'schedule', 'elle-explanation'];
+const formatsWithoutClock: readonly Format[] = [...formatsWithKeys, 'porcupine-log'];
 
-/** Returns a factory of history builders for that format. */
+/**
+ * Returns a factory of history builders for that format. A parser's operations pass through up to three steps before
+ * they become rows: the user's function, the merging of files, and the adding of missing invocations.
+ */
 function historyBuilders(
   format: Format,
   head: string,
   options: Reading,
 ): (more?: HistoryBuilderOptions) => HistoryBuilder {
-  const { nil, ignore, keyed = false } = options;
+  const { nil, ignore, keyed = false, source, transform, merge, isOfRun } = options;
   const isOfEvidence = format === 'porcupine-log' && (options.format === format || isOfPorcupine(head));
-  const isAlone = ['clew', 'edn'].includes(format) && hasLoneEnds(head);
   const isWhole = format !== 'elle-explanation' && !/[:"](?:begin|commit)\b(?![-_])/.test(head);
-  const hasLists = options.lists === true && !keyed && !isAlone && isWhole && beginsWithLists(head);
-  return (more = {}) => {
-    const taken = createHistoryBuilder({
+  // The builders of lists and of packed transactions take their values straight from the text.
+  const keepsValues = !keyed && transform === undefined;
+  const hasLists = options.lists === true && keepsValues && isWhole && beginsWithLists(head);
+  const isPacked = options.packed === true && transform === undefined && !hasLists && head.length >= headBytes / 2;
+  const create = (more: HistoryBuilderOptions): HistoryBuilder => {
+    const rows = createHistoryBuilder({
       ...(nil === undefined ? {} : { nil }),
       failedCas: options.failedCas ?? (isOfEvidence ? 'evidence' : undefined),
       lists: hasLists ? listBuilder() : undefined,
-      packer:
-        options.packed === true && !hasLists && head.length >= headBytes / 2 ? new TransactionPacker() : undefined,
+      packer: isPacked ? new TransactionPacker() : undefined,
       run: options.run === true ? runBuilder() : undefined,
       ignore,
+      keyed,
+      rename: options.rename,
       internsValues: options.internsValues,
       joinsStatements: options.transactions,
+      autocommit: options.autocommit,
       concurrentTies: options.concurrentTies,
       keepsWritten: keepsWritten(options),
-      mayBeEdited: !options.isOfRun,
+      mayBeEdited: !isOfRun,
       ...more,
-      sparse: isAlone || more.sparse !== false,
+      sparse: more.sparse !== false,
     });
-    return isAlone ? withBeginnings(taken) : taken;
+    if (isOfRun) return rows;
+    return withLoneEnds(rows, {
+      takesExcerpts: options.excerpts === true,
+      hasInit: options.init !== undefined,
+      isLog: format === 'porcupine-log',
+    });
+  };
+  return (more = {}) => {
+    const taken = merge === undefined ? create(more) : merge.beginFile(source, () => create(more));
+    return transform === undefined ? taken : withTransform(taken, transform, source);
   };
 }
 
-function readerOf(
-  format: Format,
-  head: string,
-  options: Reading,
-): Omit<Chosen, 'before'> & Partial<Pick<Chosen, 'before'>> {
+type Reader = Pick<Chosen, 'format' | 'taken' | 'scanner'> & Partial<Pick<Chosen, 'before'>>;
+
+function readerOf(format: Format, head: string, options: Reading): Reader {
   const { source, tolerateCut, note, keyed = false } = options;
   const takenAs = historyBuilders(format, head, options);
   const scanOptions = { source, tolerateCut, note };
-  const by = (
-    taken: HistoryBuilder,
-    reader: (taken: HistoryBuilder, how: ScanOptions) => Scanner,
-  ): Omit<Chosen, 'before'> => {
+  const by = (taken: HistoryBuilder, reader: (taken: HistoryBuilder, how: ScanOptions) => Scanner): Reader => {
     return { format, taken, scanner: reader(taken, scanOptions) };
   };
   switch (format) {
@@ -225,18 +252,18 @@ function readerOf(
       return by(taken, (rows, how) => csv(rows, header, how));
     }
     case 'sessions':
-      return by(takenAs(), sessions);
+      return by(takenAs(), (taken, how) => sessions(taken, how, options.init));
     case 'schedule':
-      return by(takenAs(), textbook);
+      return by(takenAs(), (taken, how) => textbook(taken, how, options.init));
     case 'elle-explanation':
       return by(takenAs({ order: 'times' }), elleExplanation);
     case 'redpanda-log':
       return by(takenAs(), redpandaLog);
     case 'porcupine-log':
-      return by(takenAs(), (taken, how) => jepsenLog(taken, { ...how, keyed }));
+      return by(takenAs(), jepsenLog);
     case 'edn':
     case 'porcupine-kv': {
-      const emptyIsAbsent = options.emptyIsAbsent ?? format === 'porcupine-kv';
+      const emptyIsAbsent = options.emptyIsAbsent ?? (format === 'porcupine-kv' && options.init !== '');
       const isInProgram = /^\uFEFF?(?:\s|;[^\n]*\n)*\((?!\s*[#{])/.test(head) && vectorIn(head) >= 0;
       const program = isInProgram ? head.slice(0, vectorIn(head)) : '';
       if (isInProgram) {

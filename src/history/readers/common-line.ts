@@ -7,7 +7,7 @@
 import type { ListBuilder } from '../list-builder.ts';
 import { isDigit, spells } from '../list-scan.ts';
 import { hashByte, hashStart } from '../text-table.ts';
-import { FAIL, INFO, INVOKE, OK, types } from './history-builder.ts';
+import { FAIL, INFO, INVOKE, OK, types } from './event-types.ts';
 import { depthMax } from './json-text.ts';
 
 export const NEWLINE = 10;

@@ -18,6 +18,8 @@ import { OverLimit, SyntaxProblem } from './problem.ts';
 export interface CellOptions {
   /** The rows are for a user's function, which gets text as it is, and may parse it. */
   readonly isForUser: boolean;
+  /** As `Renames.of`. */
+  readonly rename: (name: string) => string;
   readonly note: (text: string) => void;
 }
 
@@ -50,7 +52,7 @@ export function cellReader(
 /** Reads the arguments and results that only tables have: `1->2` for a cas, and `1,200`. Undefined for other cells. */
 function valueReader(
   { names, delimiter }: Header,
-  { note }: CellOptions,
+  { note, rename }: CellOptions,
 ): (record: readonly string[], column: number) => Field | undefined {
   const plain = names.map(plainName);
   const isPairColumn = plain.map(
@@ -66,7 +68,7 @@ function valueReader(
   return (record, column) => {
     if (isValue[column] !== true) return undefined;
     const cell = record[column] ?? '';
-    const f = plainName(record[call] ?? '');
+    const f = plainName(rename(record[call] ?? ''));
     if (isPairColumn[column] !== true || !isCasName(f)) return read(cell, f);
     const sides = /^[[{]/.test(cell) ? [] : cell.split(/->|=>|→/);
     return sides.length === 2 ? { value: sides.map((side) => read(side.trim(), f)?.value ?? null), at: 0 } : undefined;

@@ -66,6 +66,7 @@ export function csv(
   const hasIntervals = areIntervals(names);
   const fieldsIn = cellReader(header, times, {
     isForUser: hand !== undefined,
+    rename: (name) => historyBuilder.renames.of(name),
     note: (text) => note(`${source}:${historyBuilder.order.line}: ${text}`),
   });
   if (names.some((name) => fromNames.includes(plainName(name)))) historyBuilder.missing.spreadsCas = true;
@@ -73,17 +74,7 @@ export function csv(
 
   const rows = (text: string, isLast: boolean): void => {
     const first = line;
-    let records: readonly Row[];
-    try {
-      records = splitRows(withoutTitles(text, header.line + 2 - first), delimiter);
-    } catch (thrown) {
-      if (!(thrown instanceof TableProblem)) throw thrown;
-      throw problemAt(source, first + thrown.line, 1, {
-        expected: 'cells of a table',
-        found: thrown.message,
-        cut: isLast,
-      });
-    }
+    const records = rowsIn(withoutTitles(text, header.line + 2 - first), delimiter, { source, first, isLast });
     for (const row of records) {
       const { cells: record } = row;
       const at = first + row.line;
@@ -164,6 +155,24 @@ export function csv(
     },
     place: () => ({ line, column: 1 }),
   };
+}
+
+/** `first` is the line on which `text` begins. Throws a UsageError. */
+function rowsIn(
+  text: string,
+  delimiter: string,
+  { source, first, isLast }: { readonly source: string; readonly first: number; readonly isLast: boolean },
+): readonly Row[] {
+  try {
+    return splitRows(text, delimiter);
+  } catch (thrown) {
+    if (!(thrown instanceof TableProblem)) throw thrown;
+    throw problemAt(source, first + thrown.line, 1, {
+      expected: 'cells of a table',
+      found: thrown.message,
+      cut: isLast,
+    });
+  }
 }
 
 const isEmptyOrDashes = (cell: string): boolean => cell === '' || (cell.includes('-') && /^:?-+:?$/.test(cell));

@@ -21,10 +21,11 @@ import type { ListBuilder } from '../list-builder.ts';
 import type { Json } from '../operation.ts';
 import { hashBytes, textTable, type TextTable } from '../text-table.ts';
 import { CLOSE_MAP, KEYWORD, TAG, form, smallInteger, tag, toNext, tokenEnd, type Cursor } from './edn-forms.ts';
-import { OK, types } from './history-builder.ts';
+import { OK, types } from './event-types.ts';
 import { NEMESIS, NO_PROCESS } from './processes.ts';
 import { processMax } from './operation-line.ts';
 import { SyntaxProblem } from './problem.ts';
+import type { Time } from './times.ts';
 import type { Left } from './field-reader.ts';
 
 const fields = ['process', 'type', 'f', 'value', 'time', 'index', 'error', 'key', 'rebalance-log'] as const;
@@ -46,7 +47,7 @@ export interface EdnOperation {
   /** Whether the value had the tag of a pair of key and value. */
   isTuple: boolean;
   /** NaN where there is none. */
-  time: number;
+  time: Time;
   /** -1 where there is none. */
   index: number;
   error: string | undefined;
@@ -110,7 +111,7 @@ export function operationReader(
         read.time = countAt(cursor, 'time') ?? NaN;
         return;
       case 'index':
-        read.index = countAt(cursor, 'index') ?? -1;
+        read.index = Number(countAt(cursor, 'index') ?? -1);
         return;
       case 'error': {
         const error = form(cursor, 'a value for :error', 1);
@@ -230,13 +231,12 @@ function nameAt(cursor: Cursor, names: LateNames, field: 'f' | 'key'): number {
 }
 
 /** Undefined for nil and negative numbers. */
-function countAt(cursor: Cursor, field: 'time' | 'index'): number | undefined {
+function countAt(cursor: Cursor, field: 'time' | 'index'): Time | undefined {
   const from = cursor.at;
   const small = smallInteger(cursor);
   const read = Number.isNaN(small) ? form(cursor, `a value for :${field}`, 1) : small;
   if (read === null) return undefined;
-  // The order of the operations counts here, so rounding a time changes no verdict.
-  if (typeof read === 'bigint' && field === 'time') return read < 0n ? undefined : Number(read);
+  if (typeof read === 'bigint' && field === 'time') return read < 0n ? undefined : String(read);
   if (typeof read !== 'number' || (field === 'index' && !Number.isSafeInteger(read))) {
     throw new SyntaxProblem(from, `a whole number as :${field}`);
   }

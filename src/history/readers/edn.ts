@@ -18,6 +18,7 @@ import {
   OPEN_MAP,
   OPEN_VECTOR,
   TAG,
+  form,
   needMore,
   skipSpace,
   tag,
@@ -25,10 +26,10 @@ import {
   type Cursor,
 } from './edn-forms.ts';
 import { lateNames, operationReader, type EdnOperation, type LateNames } from './edn-operation.ts';
-import { INVOKE, type HistoryBuilder } from './history-builder.ts';
+import { INVOKE } from './event-types.ts';
+import type { HistoryBuilder } from './history-builder.ts';
 import { TAKEN } from './operation-names.ts';
 import { NEMESIS } from './processes.ts';
-import { keyAndValue } from './pairs-of-key.ts';
 import { placeKeeper, type ScanOptions, type Scanner } from './scanner.ts';
 import { SyntaxProblem, foundAt, problemAt } from './problem.ts';
 
@@ -39,16 +40,18 @@ export interface EdnOptions extends ScanOptions {
   readonly emptyIsAbsent: boolean;
   /** Whether the history is a vector inside a Clojure program, whose remaining text is ignored. */
   readonly isInProgram: boolean;
+  /** Gets the maps instead of the history builder. */
+  readonly hand?: (map: Json) => void;
 }
 
 const orBracket = (closing: number): string => (closing > 0 ? ` or "${String.fromCharCode(closing)}"` : '');
 
 export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanner {
   const { source, tolerateCut, note, keyed, emptyIsAbsent, isInProgram } = options;
-  const { builder, run } = historyBuilder;
+  const { builder, run, order, renames, keyPairs } = historyBuilder;
   const cursor: Cursor = { bytes: Buffer.alloc(0), at: 0, end: 0, last: false };
   const places = placeKeeper();
-  const names = lateNames(builder.name);
+  const names = lateNames((name) => builder.name(renames.of(name)));
   const keys = lateNames(builder.key);
   const readOperation = operationReader(cursor, names, keys, historyBuilder.lists);
   /** The bracket that closes the whole history: 0 before it is known whether there is one, -1 where there is none. */
@@ -58,12 +61,13 @@ export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanne
   let done = 0;
 
   const noteEmpty = emptyNoter(options, historyBuilder);
-  const how = { keyed, builder, keys };
+  const how = { keyed, builder, keys, keyPairs };
 
-  const take = (start: number, operation: EdnOperation): void => {
-    const { type, time, index, error, at, client, left } = operation;
+  const take = (operation: EdnOperation): void => {
+    const { type, index, error, at, client, left } = operation;
+    // In one file the order of the lines counts, so rounding a time changes no verdict.
+    const time = order.lines.areOfFiles ? order.measure(operation.time) : Number(operation.time);
     const process = client === undefined ? operation.process : historyBuilder.processes.named(client);
-    historyBuilder.order.line = places.line(cursor.bytes, start);
     let problem;
     if (process === NEMESIS) {
       const { f, value } = operation;
@@ -72,8 +76,7 @@ export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanne
     } else {
       if (left.length > 0) historyBuilder.unread(type, left);
       const f = operation.f < 0 ? -1 : names.number(operation.f);
-      const who = client === undefined ? process : historyBuilder.processes.numberOf(process, false);
-      const [key, value] = heldBy(operation, who, how);
+      const [key, value] = heldBy(operation, process, how);
       const empty = emptyIsAbsent && value === '';
       if (empty) noteEmpty(type);
       const number = operation.isTaken ? TAKEN : empty ? ABSENT : historyBuilder.value(value, type);
@@ -109,7 +112,9 @@ export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanne
         }
         if (cursor.bytes[cursor.at] !== OPEN_MAP)
           throw new SyntaxProblem(done, `an operation as a map${orBracket(closing)}`);
-        take(done, readOperation());
+        order.line = places.line(cursor.bytes, done);
+        if (options.hand === undefined) take(readOperation());
+        else options.hand(form(cursor, 'an operation', 0));
         done = cursor.at;
       }
     }
@@ -126,13 +131,8 @@ export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanne
       done = end;
       return;
     }
-    const rest = bytes.toString('utf8', at, Math.min(end, at + 200));
     const { line, column } = places.at(bytes, at);
-    throw problemAt(source, line, column, {
-      expected,
-      found: found ?? foundAt(rest, 0, at >= end ? 'the end of the file' : 'the end of the line'),
-      cut: isCut,
-    });
+    throw problemAt(source, line, column, { expected, found: found ?? foundIn(cursor, at), cut: isCut });
   };
 
   return {
@@ -152,6 +152,11 @@ export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanne
     },
     place: places.next,
   };
+}
+
+function foundIn({ bytes, end }: Cursor, at: number): string {
+  const rest = bytes.toString('utf8', at, Math.min(end, at + 200));
+  return foundAt(rest, 0, at >= end ? 'the end of the file' : 'the end of the line');
 }
 
 /** Notes once that `""` was treated as a missing key. */
@@ -174,13 +179,19 @@ const reachesEnd = (bytes: Buffer, at: number, end: number): boolean =>
 function heldBy(
   operation: EdnOperation,
   process: number,
-  { keyed, builder, keys }: Pick<EdnOptions, 'keyed'> & Pick<HistoryBuilder, 'builder'> & { readonly keys: LateNames },
+  {
+    keyed,
+    builder,
+    keys,
+    keyPairs,
+  }: Pick<EdnOptions, 'keyed'> & Pick<HistoryBuilder, 'builder' | 'keyPairs'> & { readonly keys: LateNames },
 ): readonly [key: number, value: Json] {
   const { type, at, rebalanced } = operation;
   let key = operation.key < 0 ? -1 : keys.number(operation.key);
   let { value } = operation;
   if (keyed !== false || operation.isTuple) {
-    [key, value] = keyAndValue(builder, { process, type, value, at: at.value, isBare: keyed === 'maps' });
+    const pair = keyPairs.split({ process, type, value, at: at.value, isBare: keyed === 'maps' });
+    [key, value] = [builder.key(pair[0]), pair[1]];
   }
   return [key, rebalanced.length > 0 && isList(value) ? [...value, ['rebalance', rebalanced]] : value];
 }

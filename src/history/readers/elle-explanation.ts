@@ -11,14 +11,15 @@ import { canonical, fieldsOf, isList, listOf } from '../../core/json.ts';
 import { historyLimits } from '../limits.ts';
 import type { Json } from '../operation.ts';
 import { form, type Cursor } from './edn-forms.ts';
-import { INFO, INVOKE, OK, types, type HistoryBuilder } from './history-builder.ts';
+import { INFO, INVOKE, OK, types } from './event-types.ts';
+import type { HistoryBuilder } from './history-builder.ts';
+import { exactInteger } from './json-text.ts';
+import { missingWriters, type Added, type Micro } from './missing-writers.ts';
 import { problemAt, SyntaxProblem } from './problem.ts';
 import { after, type ScanOptions, type Scanner } from './scanner.ts';
 
 export const isExplanation = (head: string): boolean =>
   /^[\s>]*T\d+ = (?:#[\w.]+)?\{\s*:/m.test(head) || /:cycle\s*[[(]\s*(?:#[\w.]+)?\{\s*:/.test(head);
-
-type Micro = readonly [f: Json, key: Json, value: Json];
 
 interface Transaction {
   readonly type: number;
@@ -119,29 +120,6 @@ function transactionOf(operation: Json, line: number): Transaction | null {
   };
 }
 
-interface Added {
-  readonly micro: Micro;
-  readonly line: number;
-}
-
-function missingWriters(listed: readonly Transaction[]): readonly Added[] {
-  const written = new Set(
-    listed.flatMap(({ micros }) => micros.flatMap(([f, key, value]) => (f === 'r' ? [] : [canonical([key, value])]))),
-  );
-  const writers: Added[] = [];
-  for (const { micros, line } of listed) {
-    for (const [f, key, result] of micros) {
-      if (f !== 'r' || result === null) continue;
-      for (const value of isList(result) ? result : [result]) {
-        if (written.has(canonical([key, value]))) continue;
-        written.add(canonical([key, value]));
-        writers.push({ micro: [isList(result) ? 'append' : 'w', key, value], line });
-      }
-    }
-  }
-  return writers;
-}
-
 /**
  * Elle learns the order of two appends from a read that it does not show. That read began with the longest listed one.
  * It is added only if it places every listed append to the key: what a read lacks counts as appended later.
@@ -150,15 +128,16 @@ function statedOrders(text: string, listed: readonly Transaction[]): readonly Ad
   const byKey = new Map<string, Micro[]>();
   for (const { micros } of listed) for (const micro of micros) addTo(byKey, canonical(micro[1]), micro);
   const stated = text.matchAll(/T\d+ appended (\d+) after T\d+ appended (\d+) to (\d+)/g);
-  return [...stated].flatMap(({ 1: second, 2: first, 3: key = '', index }): readonly Added[] => {
+  return [...stated].flatMap(({ 1: later = '', 2: earlier = '', 3: key = '', index }): readonly Added[] => {
+    const [first, second] = [exactInteger(earlier), exactInteger(later)];
     const micros = byKey.get(key) ?? [];
     const reads = micros.flatMap(([f, , value]) => (f === 'r' ? [listOf(value)] : []));
     const longest = reads.reduce<readonly Json[]>((most, read) => (read.length > most.length ? read : most), []);
-    if (longest.includes(Number(second))) return [];
+    if (longest.includes(second)) return [];
     const own = micros.flatMap(([f, , value]) => (f === 'append' && !longest.includes(value) ? [value] : []));
-    if (own.some((value) => value !== Number(first) && value !== Number(second))) return [];
-    const order = [...longest, ...(longest.includes(Number(first)) ? [] : [Number(first)]), Number(second)];
-    return [{ micro: ['r', Number(key), order], line: after({ line: 1, column: 1 }, text.slice(0, index)).line }];
+    if (own.some((value) => value !== first && value !== second)) return [];
+    const order = [...longest, ...(longest.includes(first) ? [] : [first]), second];
+    return [{ micro: ['r', exactInteger(key), order], line: after({ line: 1, column: 1 }, text.slice(0, index)).line }];
   });
 }
 

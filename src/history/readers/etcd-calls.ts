@@ -11,7 +11,7 @@
 import { fieldsOf, isFields, isList, jsonText, listOf, textOf, type Fields } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
 import type { Call } from './calls.ts';
-import { INFO, OK } from './history-builder.ts';
+import { INFO, OK } from './event-types.ts';
 import { isEmpty, type FieldReader } from './field-reader.ts';
 import type { EtcdGaps, Interval } from './etcd-gaps.ts';
 

@@ -23,6 +23,7 @@ export class EtcdGaps {
   readonly #requests: RevisionRequest[] = [];
   /** The revisions in all responses, and whether such a request may have created that revision. */
   readonly #revisions = new Map<number, boolean>();
+  readonly #responses: (Interval & { readonly revision: number })[] = [];
   /** Each may have created one revision: a lease by its expiry, and a write whose revision is unknown. */
   readonly #leases = new Set<string>();
   #openWrites = 0;
@@ -50,18 +51,39 @@ export class EtcdGaps {
         Type === 'delete-operation' ? fieldsOf(listOf(Results)[i])['Deleted'] !== 0 : Type === 'put-operation',
       );
     const current = isOk ? Number(output['Revision']) : NaN;
+    if (current > 0) this.#responses.push({ ...interval, revision: current });
     if (current > 0) this.#revisions.set(current, mayWrite || this.#revisions.get(current) === true);
     else if (mayWrite) this.#openWrites++;
   }
 
   /** A clause for each kind of unexplained response that the user has not declared irrelevant. */
   unexplained(ignores: (name: string) => boolean): readonly string[] {
-    return Object.entries({ 'revision-gaps': this.#revisionGap(), compactions: this.#compactionGap() }).flatMap(
-      ([name, gap]) =>
-        gap === null || ignores(name)
-          ? []
-          : `${gap}: if that is expected, as in an incomplete history, pass --ignore ${name}`,
-    );
+    const revisions = ignores('revision-gaps') ? null : this.#revisionGap();
+    const compactions = ignores('compactions') ? null : this.#compactionGap();
+    const merge = 'if other clients have logs of their own, pass all files with --merge';
+    return [
+      ...(revisions === null
+        ? []
+        : [`${revisions}: ${merge}, and if they changed only other keys, pass --ignore revision-gaps`]),
+      ...(compactions === null
+        ? []
+        : [`${compactions}: if that is expected, as in an incomplete history, pass --ignore compactions`]),
+    ];
+  }
+
+  /** Whether writes are missing that might explain a violation. No write explains a revision that goes back. */
+  lacksWrites(ignores: (name: string) => boolean): boolean {
+    return !ignores('revision-gaps') && this.#revisionGap() !== null && !this.#revisionGoesBack();
+  }
+
+  #revisionGoesBack(): boolean {
+    const groups = Map.groupBy(this.#responses, ({ revision }) => revision);
+    let firstEndOfGreater = Infinity;
+    for (const [, responses] of [...groups].sort(([a], [b]) => b - a)) {
+      if (responses.some(({ beginsAt }) => beginsAt > firstEndOfGreater)) return true;
+      for (const { endsAt } of responses) firstEndOfGreater = Math.min(firstEndOfGreater, endsAt);
+    }
+    return false;
   }
 
   #revisionGap(): string | null {

@@ -62,10 +62,6 @@ export class FieldReader {
     return this.#layout.placesOf(names).some((place) => this.#isTaken[place] === false);
   }
 
-  hasMatch(pattern: RegExp): boolean {
-    return this.#layout.matchesOf(pattern).length > 0;
-  }
-
   /** Consumes the first of these fields that is not null, or else the first that is present. */
   take(names: Names): Field | undefined {
     const places = this.#layout.placesOf(names);

@@ -21,7 +21,7 @@ import {
 } from './canonical-names.ts';
 import type { Left, Matched } from './field-reader.ts';
 import type { Field, Fields } from './fields.ts';
-import { OK } from './history-builder.ts';
+import { OK } from './event-types.ts';
 import type { Layout, Names, PatternMatch } from './record-layout.ts';
 import { isAnnotation } from './unread.ts';
 

@@ -12,24 +12,20 @@ import type { Json, OperationType } from '../operation.ts';
 import type { RunBuilder } from '../run-columns.ts';
 import { count as toText } from '../format.ts';
 import { abbreviated, OperationNames, TAKEN } from './operation-names.ts';
+import { FAIL, INVOKE, OK, types } from './event-types.ts';
+import { KeyPairs } from './pairs-of-key.ts';
+import { Renames } from './renames.ts';
 import { MissingValues } from './missing-values.ts';
 import { Order, type OrderOptions } from './order.ts';
 import type { SequenceProblem } from './problem.ts';
 import { Processes } from './processes.ts';
 import type { Left } from './field-reader.ts';
 import { unpackedBy, type TransactionPacker } from '../packed-transactions.ts';
-import { Statements } from './statement-rows.ts';
+import { Statements, type Autocommit } from './statement-rows.ts';
 import { Account, type Success } from './unread.ts';
 import { EtcdGaps } from './etcd-gaps.ts';
 import { WholeValues } from './whole-values.ts';
 import { WrittenOperations } from './written-operations.ts';
-
-/** `types.indexOf` is the number of a type. */
-export const types: readonly OperationType[] = ['invoke', 'ok', 'fail', 'info'];
-export const INVOKE = 0;
-export const OK = 1;
-export const FAIL = 2;
-export const INFO = 3;
 
 export interface HistoryBuilderOptions extends OrderOptions {
   /**
@@ -48,6 +44,11 @@ export interface HistoryBuilderOptions extends OrderOptions {
   readonly ignore?: readonly string[] | undefined;
   /** Whether rows with single statements are joined into transactions. */
   readonly joinsStatements?: boolean | undefined;
+  readonly autocommit?: Autocommit | undefined;
+  /** New names of operations, by their old ones. */
+  readonly rename?: Readonly<Record<string, string>> | undefined;
+  /** Whether every value is a pair of a key and a value. */
+  readonly keyed?: boolean | undefined;
   readonly internsValues?: boolean | undefined;
   /** Whether operations are also kept as they were written. */
   readonly keepsWritten?: boolean;
@@ -63,6 +64,9 @@ export interface HistoryBuilder {
   /** The scanner sets each operation's line and the time unit here. */
   readonly order: Order;
   readonly processes: Processes;
+  /** A parser applies these two before it interprets a name or a value. */
+  readonly renames: Renames;
+  readonly keyPairs: KeyPairs;
   /** Null unless rows with single statements are joined into transactions. */
   readonly statements: Statements | null;
   /** Null unless operations are also kept as they were written. */
@@ -120,12 +124,28 @@ export interface HistoryBuilder {
    * `did` has its name and value.
    */
   nemesis(type: number, f: string | null, time: number, index: number, did?: NemesisAct): SequenceProblem | null;
+  /** The name of the operation that a process has open: empty if it is ignored, and undefined if there is none. */
+  openName(process: number): string | undefined;
+  /** Adds a transaction that began before the history and never ends, after all other operations. */
+  addEarlierTransaction(micros: Json, line: number): void;
+  /** The parser has reached the end of its file. */
+  endFile(): void;
+  /** Undefined unless the history begins in the middle of a run. Call it after `columns`. */
+  excerpt(): Excerpt | undefined;
   /** Drops the row of the last operation, which must be a client's. */
   leaveOut(): void;
   /** Notes for the user on how the operations were interpreted. Call it after `columns`. */
   notes(source: string): readonly string[];
   /** Warnings about why the verdict may be wrong. */
   doubts(source: string): readonly string[];
+}
+
+/** How Clew knows that a history begins in the middle of a run, and what it has done about that. */
+export interface Excerpt {
+  /** The number of the first line whose call began before the history. */
+  readonly line: number;
+  /** Each value that was read from a list has a writer, of unknown outcome if none is in the history. */
+  readonly hasAllWriters: boolean;
 }
 
 export interface NemesisAct {
@@ -143,12 +163,13 @@ const tooManyNames: SequenceProblem = {
 };
 
 export function createHistoryBuilder(options: HistoryBuilderOptions = {}): HistoryBuilder {
-  const { nil = 'absent', failedCas, lists = null, run = null, ignore, packer, joinsStatements = false } = options;
+  const { failedCas, lists = null, run = null, ignore, packer, joinsStatements = false } = options;
   const builder = columnsBuilder(failedCas, options.internsValues);
   const order = new Order(options);
   const processes = new Processes();
   const names = new OperationNames(builder);
-  let lastRow = -1;
+  const renames = new Renames(options.rename);
+  const keyPairs = new KeyPairs(options.keyed === true);
   let unansweredLine = 0;
   const account = new Account(ignore);
   const written = options.keepsWritten === true ? new WrittenOperations(builder, ignore) : null;
@@ -156,23 +177,18 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
   const leftOut = new Map<string, number>();
   const assumptions = new Set<string>();
 
-  const placeOf = options.placeOf ?? ((position: number): string => `on line ${order.lineOf(position)}`);
+  const placeOf = options.placeOf ?? ((position: number): string => order.lines.onLine(order.lineOf(position)));
   const ignores = (name: string): boolean => account.ignores(name);
-  const statements = joinsStatements ? new Statements(ignores, placeOf) : null;
-  const problems = sequenceProblems(builder, names, placeOf);
-  const place = (): string => (order.line === 0 ? placeOf(order.positions) : `on line ${order.line}`);
+  const statements = joinsStatements ? new Statements(ignores, placeOf, options.autocommit) : null;
+  const place = (): string => (order.line === 0 ? placeOf(order.positions) : order.lines.onLine(order.currentLine()));
   const fields = fieldRecorder(account, { builder, written }, place);
+  const parts = { builder, lists, packer, run, order, processes, statements, written, ...fields };
 
   return {
-    builder,
-    lists,
-    packer,
-    run,
-    order,
-    processes,
-    ...fields,
-    statements,
-    written,
+    ...parts,
+    ...eventRecorder({ ...parts, account, names }, { ...options, placeOf }),
+    renames,
+    keyPairs,
     etcd: new EtcdGaps(),
     init: undefined,
     ignores,
@@ -184,12 +200,42 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
       return lists?.take(value, type === OK) === true ? TAKEN : (packer?.take(value) ?? builder.value(value));
     },
     leaveOutAs: (why) => void leftOut.set(why, (leftOut.get(why) ?? 0) + 1),
-    lacksAnswer: () => void (unansweredLine ||= order.line === 0 ? order.positions + 1 : order.line),
-    columns: () => finished({ builder, lists, packer, run, order, written, ...fields }, account, statements, isUntimed),
+    lacksAnswer: () => void (unansweredLine ||= order.currentLine()),
+    columns: () => finished(parts, account, statements, isUntimed),
     reserve(times) {
       builder.reserve(Math.ceil(builder.rows() * times));
       lists?.reserve(times);
     },
+    endFile: () => undefined,
+    excerpt: () => undefined,
+    notes: (source) => [
+      ...renames.notes(source),
+      ...keyPairs.notes(source),
+      ...order.notes(source),
+      ...(statements?.notes(source) ?? []),
+      ...notesOf(source, { order, processes, leftOut, unansweredLine, lacksF: names.lacksF }),
+      ...[...assumptions, ...similarKeys(builder.keys)].map((note) => `${source}: ${note}`),
+    ],
+    doubts: (source) => order.doubts(source),
+  };
+}
+
+type EventParts = Pick<
+  HistoryBuilder,
+  'builder' | 'lists' | 'run' | 'order' | 'processes' | 'statements' | 'written' | 'unread'
+> & { readonly account: Account; readonly names: OperationNames };
+
+/** Adds invocations and completions as rows. */
+function eventRecorder(
+  { builder, lists, run, order, processes, statements, written, unread, account, names }: EventParts,
+  { nil = 'absent', ignore, mayBeEdited = false, placeOf }: HistoryBuilderOptions & { readonly placeOf: PlaceOf },
+): Pick<HistoryBuilder, 'client' | 'nemesis' | 'openName' | 'addEarlierTransaction' | 'leaveOut'> {
+  const problems = sequenceProblems({ builder, processes }, names, placeOf);
+  let lastRow = -1;
+  let isNemesisPaired = true;
+  let unusedProcess = -1;
+
+  return {
     client(named, type, rawF, key, rawValue, time, index, error, node = -1) {
       const isInvocation = type === INVOKE;
       const problem = order.problem(index, named) ?? processes.unclear(named, isInvocation);
@@ -204,7 +250,7 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
         order.add(time, index, named);
         return null;
       }
-      if (error !== undefined && type === OK) fields.unread(OK, [['error', error]]);
+      if (error !== undefined && type === OK) unread(OK, [['error', error]]);
       const open = builder.open(process);
       const f = rawF < 0 ? names.missing(open, rawValue) : isInvocation ? names.byShape(rawF, rawValue) : rawF;
       const value = rawValue === TAKEN ? ABSENT : rawValue;
@@ -225,24 +271,40 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
       return null;
     },
     nemesis(type, f, time, index, did = { f, value: null }) {
-      const problem =
-        order.problem(index, NEMESIS) ?? (f === null ? null : problems.ofNemesis(type, f, order.positions));
+      const problem = order.problem(index, NEMESIS);
       if (problem !== null) return problem;
+      const misfit = f === null || !isNemesisPaired ? null : problems.ofNemesis(type, f, order.positions);
+      // Only Clew's own nemesis is known to pair its lines. Jepsen's writes two of type `info`.
+      if (misfit !== null && !mayBeEdited) return misfit;
+      isNemesisPaired &&= misfit === null;
       builder.skip();
-      run?.nemesis(order.positions, f === null ? null : (types[type] as OperationType), did, order.timeOf(time));
+      const pairedType = f === null || !isNemesisPaired ? null : (types[type] as OperationType);
+      run?.nemesis(order.positions, pairedType, did, order.timeOf(time));
       order.add(time, index, NEMESIS);
       return null;
     },
+    openName(named) {
+      const process = processes.peek(named);
+      if (process < 0) return undefined;
+      const open = builder.open(process);
+      return open >= 0 ? names.text(builder.fOf(open)) : account.isIdle(process) ? '' : undefined;
+    },
+    addEarlierTransaction(micros, line) {
+      if (unusedProcess < 0)
+        unusedProcess = builder.growing().process.reduce((a, b) => Math.max(a, b), processes.names.length);
+      do unusedProcess++;
+      while (builder.open(unusedProcess) >= 0);
+      const isTaken = lists?.take(micros, false) === true;
+      const row = builder.invoke(unusedProcess, builder.name('txn'), -1, isTaken ? ABSENT : builder.value(micros), NaN);
+      if (isTaken) lists.assign(row);
+      order.beginsBeforeAll(order.positions);
+      order.add(NaN, -1, unusedProcess, line);
+    },
     leaveOut: () => builder.drop(lastRow),
-    notes: (source) => [
-      ...order.notes(source),
-      ...(statements?.notes(source) ?? []),
-      ...notesOf(source, { processes, leftOut, unansweredLine, lacksF: names.lacksF }),
-      ...[...assumptions, ...similarKeys(builder.keys)].map((note) => `${source}: ${note}`),
-    ],
-    doubts: (source) => order.doubts(source),
   };
 }
+
+type PlaceOf = (position: number) => string;
 
 type Collected = 'echoingNames' | 'renamed' | 'wholeValues' | 'missing';
 
@@ -338,10 +400,11 @@ function similarKeys(keys: readonly string[]): readonly string[] {
   ];
 }
 
-/** The notes that do not concern order. Each is appended to the history's name. */
+/** The notes that do not concern order. */
 function notesOf(
   source: string,
   taken: {
+    readonly order: Order;
     readonly processes: Processes;
     readonly leftOut: ReadonlyMap<string, number>;
     /** 0 if every read has a result. */
@@ -351,17 +414,23 @@ function notesOf(
 ): readonly string[] {
   const { named, nameless } = taken.processes.notes();
   const missing = 'a read that ended without a value was treated as a read of null.';
+  const { unansweredLine, order } = taken;
   return [
-    ...named.map((note) => `: ${note}`),
-    ...[...taken.leftOut].map(([why, times]) => `: left out ${toText(times, 'operation')}, as ${why}.`),
-    ...(taken.unansweredLine === 0 ? [] : [`:${taken.unansweredLine}: ${missing}`]),
-    ...nameless.map((note) => `: ${note}`),
-    ...(taken.lacksF ? [': operations without f were treated as transactions (txn).'] : []),
-  ].map((note) => source + note);
+    ...named.map((note) => `${source}: ${note}`),
+    ...[...taken.leftOut].map(([why, times]) => `${source}: left out ${toText(times, 'operation')}, as ${why}.`),
+    ...(unansweredLine === 0 ? [] : [`${order.lines.inSource(source, unansweredLine)}: ${missing}`]),
+    ...nameless.map((note) => `${source}: ${note}`),
+    ...(taken.lacksF ? [`${source}: operations without f were treated as transactions (txn).`] : []),
+  ];
 }
 
 /** Checks that an operation is consistent with the earlier ones. `placeOf` describes where an earlier one is. */
-function sequenceProblems(builder: ColumnsBuilder, names: OperationNames, placeOf: (position: number) => string) {
+function sequenceProblems(
+  { builder, processes }: Pick<HistoryBuilder, 'builder' | 'processes'>,
+  names: OperationNames,
+  placeOf: PlaceOf,
+) {
+  const clientName = (process: number): string => processes.names[process] ?? `process ${process}`;
   let nemesisOpen: { readonly f: string; readonly position: number } | null = null;
   const keyName = (key: number): string => (key < 0 ? 'no key' : `key ${JSON.stringify(builder.keys[key])}`);
   const busy = (who: string, f: string, position: number, next: string): SequenceProblem => ({
@@ -383,11 +452,11 @@ function sequenceProblems(builder: ColumnsBuilder, names: OperationNames, placeO
   return {
     /** `open` is the row that the process has open, or -1. */
     ofClient(process: number, open: number, type: number, f: number, key: number): SequenceProblem | null {
-      if (open < 0) return type === INVOKE ? null : nothingOpen(`process ${process}`, type, names.text(f));
+      if (open < 0) return type === INVOKE ? null : nothingOpen(clientName(process), type, names.text(f));
       const invokedF = builder.fOf(open);
       const invokedKey = builder.keyOf(open);
       const position = builder.invokedOf(open);
-      if (type === INVOKE) return busy(`process ${process}`, names.text(invokedF), position, names.text(f));
+      if (type === INVOKE) return busy(clientName(process), names.text(invokedF), position, names.text(f));
       if (!names.completes(f, invokedF)) {
         return another(position, 'f', `f "${names.text(invokedF)}"`, `"${names.text(f)}"`);
       }

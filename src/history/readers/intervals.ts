@@ -15,7 +15,8 @@ import type { Json } from '../operation.ts';
 import { callOf, changeNames, echoesNumber, nameOfCall, readNames, scanOf, type Call } from './calls.ts';
 import { etcdCall } from './etcd-calls.ts';
 import type { Interval } from './etcd-gaps.ts';
-import { FAIL, INFO, INVOKE, OK, type HistoryBuilder } from './history-builder.ts';
+import { FAIL, INFO, INVOKE, OK } from './event-types.ts';
+import type { HistoryBuilder } from './history-builder.ts';
 import type { SequenceProblem } from './problem.ts';
 import { objectEnd, parseFields } from './json-text.ts';
 import { Fields, type Field } from './fields.ts';
@@ -39,6 +40,7 @@ import {
   takeInstant,
   typeNames,
   unitsNs,
+  valueOrInputNames,
 } from './canonical-names.ts';
 import { mixesUnits } from '../epoch-unit.ts';
 
@@ -88,7 +90,7 @@ export function beginsWith(text: string, isWanted: (fields: Fields) => boolean):
 
 /** Whether a record has a start time but no type, like an operation that never returned. */
 const isOpenInterval = (fields: Fields): boolean =>
-  !fields.has('type') && fields.names.some((name) => beginName.test(plainName(name)));
+  !fields.has('type') && fields.layout.matchesOf(beginName).length > 0;
 
 /** Whether these are the fields of a statement that has a session or a transaction, but neither times nor a type. */
 export function isUntimedStatement(names: readonly string[]): boolean {
@@ -105,17 +107,37 @@ export function takeObject(
   start: number,
   isInterval?: boolean,
 ): SequenceProblem | null {
-  // Only the general path keeps operations as they were written.
-  const flat = historyBuilder.written === null && isInterval !== false ? flatRecord(fields) : null;
-  if (flat !== null && hasReturned(flat.end) && !isNemesis(flat.who)) return takeFlat(historyBuilder, flat, start);
   if (isLogEvent(fields)) return takeLogEvent(historyBuilder, fields);
   if (isCallOrReturn(fields)) return takeCallOrReturn(historyBuilder, fields);
-  const record = readerOf(historyBuilder, fields);
-  if (isInterval ?? (record.hasMatch(beginName) && (record.hasMatch(endName) || !fields.has('type'))))
-    return takeInterval(historyBuilder, record, start);
+  if (isInterval ?? hasInterval(fields)) return takeRecord(historyBuilder, fields, start);
   if (historyBuilder.statements !== null && isUntimedStatement(fields.names))
     return takeUntimed(historyBuilder, fields, start);
   return takeForeign(historyBuilder, operationOf(fields, start));
+}
+
+const hasInterval = (fields: Fields): boolean =>
+  fields.layout.matchesOf(endName).length > 0 ? fields.layout.matchesOf(beginName).length > 0 : isOpenInterval(fields);
+
+/** Adds a record with a start and an end. `instant` is as in `StatementFields`. */
+function takeRecord(historyBuilder: HistoryBuilder, raw: Fields, start: number, instant = NaN): SequenceProblem | null {
+  const { renames, keyPairs, written } = historyBuilder;
+  if (raw.layout.placesOf(processNames).some((place) => isNemesis(raw.list[place])))
+    return takeNemesis(historyBuilder, new FieldReader(raw), start);
+  const fields = keyPairs.ofRecord(renames.ofRecord(raw));
+  // Only the general path keeps operations as they were written.
+  const flat = written === null && Number.isNaN(instant) ? flatRecord(fields) : null;
+  if (flat !== null && hasReturned(flat.end)) return takeFlat(historyBuilder, flat, start);
+  return takeInterval(historyBuilder, readerOf(historyBuilder, fields), start, instant);
+}
+
+function takeNemesis(historyBuilder: HistoryBuilder, record: FieldReader, start: number): SequenceProblem | null {
+  const { beginsAt, endsAt } = intervalOf(historyBuilder, record.match(beginName), record.match(endName), start);
+  const f = record.value(callNames);
+  const did = { f: typeof f === 'string' ? f : null, value: record.value(valueOrInputNames) ?? null };
+  return (
+    historyBuilder.nemesis(INVOKE, null, beginsAt, -1, did) ??
+    historyBuilder.nemesis(INFO, null, endsAt === Infinity ? beginsAt : endsAt, -1, did)
+  );
 }
 
 /** Rows may be listed session by session, so only the order within a session counts. */
@@ -130,7 +152,7 @@ function takeUntimed(historyBuilder: HistoryBuilder, raw: Fields, start: number)
   const instant = historyBuilder.ignores('time')
     ? undefined
     : takeInstant(new FieldReader(raw, historyBuilder.ignores));
-  return takeInterval(historyBuilder, readerOf(historyBuilder, fields), start, Number(instant?.value));
+  return takeRecord(historyBuilder, fields, start, Number(instant?.value));
 }
 
 const revisionNote =
@@ -141,12 +163,11 @@ function takeInterval(
   historyBuilder: HistoryBuilder,
   record: FieldReader,
   start: number,
-  instant = NaN,
+  instant: number,
 ): SequenceProblem | null {
   const interval = intervalOf(historyBuilder, record.match(beginName), record.match(endName), start);
-  const { beginsAt, endsAt } = interval;
+  const { endsAt } = interval;
   const who = record.take(processNames);
-  if (isNemesis(who)) return historyBuilder.nemesis(INFO, null, beginsAt, -1);
   if ((who?.value ?? null) === null) historyBuilder.order.lacksClients = true;
   record.take('index');
   const { statements, order, ignores, written } = historyBuilder;
@@ -186,7 +207,7 @@ function takeFlat(historyBuilder: HistoryBuilder, record: FlatRecord, start: num
   const interval = intervalOf(historyBuilder, begin, end, start);
   statements?.describe(order.positions, { result, instant: NaN });
   if (result !== null && echoesNumber(call)) historyBuilder.echoingNames.add(call.f);
-  if (call.lacksValue === true) historyBuilder.missing.lacksValue(call.f, order.line);
+  if (call.lacksValue === true) historyBuilder.missing.lacksValue(call.f, order.currentLine());
   historyBuilder.succeeded(call.f, undefined);
   historyBuilder.unread(INVOKE, left);
   return takeCall(historyBuilder, processOf(historyBuilder, who), call, interval, run?.number(nodeIn(left)));
@@ -221,17 +242,18 @@ function timeOf({ field, groups }: Matched): Time | undefined {
 const isNemesis = (who: Field | undefined): boolean => who?.value === 'nemesis' || who?.value === ':nemesis';
 
 /** Records the parts of a translation that only the whole history, or its checker, can confirm. */
-function noteGuesses({ missing, renamed, wholeValues, order: { line }, ignores }: HistoryBuilder, call: Call): void {
+function noteGuesses({ missing, renamed, wholeValues, order, ignores }: HistoryBuilder, call: Call): void {
+  const line = order.currentLine();
+  const place = (): string => order.lines.onLine(line);
   const { f, input, type, error, writtenName, isSpread, whole = [] } = call;
   if (call.lacksValue === true) missing.lacksValue(f, line);
   if (call.answersEmpty === true) missing.answersEmpty(line);
   if (writtenName !== undefined) renamed.set(f, writtenName);
   if (isSpread === true) missing.spreadsCas = true;
   if (ignores(f) || (type === FAIL && error === undefined)) return;
-  if (isSpread === false) missing.lacksFrom(listOf(input)[1] ?? null, line);
+  if (isSpread === false) missing.lacksFrom(listOf(input)[1] ?? null, place);
   // A transaction is recognised by its value, also under the name `read`.
-  for (const value of whole)
-    if (value.side === 'result' || !isReadsAndWrites(input)) wholeValues.add(f, value, () => `on line ${line}`);
+  for (const value of whole) if (value.side === 'result' || !isReadsAndWrites(input)) wholeValues.add(f, value, place);
 }
 
 function noteWritten({ written, builder, order, ignores }: HistoryBuilder, original: WrittenCall, call: Call): void {
@@ -242,7 +264,12 @@ function noteWritten({ written, builder, order, ignores }: HistoryBuilder, origi
   if (hasResult) written.hasResult(f);
   else if (onlyValue !== null) written.lacksResult(f, builder.rows(), onlyValue);
   if (call.lacksValue === true && /^\d$/.test(f))
-    written.valuelessCode ??= { name: 'op', value: Number(f), place: `on line ${order.line}`, times: 1 };
+    written.valuelessCode ??= {
+      name: 'op',
+      value: Number(f),
+      place: order.lines.onLine(order.currentLine()),
+      times: 1,
+    };
 }
 
 function takeCall(
@@ -299,7 +326,8 @@ function takeCallOrReturn(historyBuilder: HistoryBuilder, raw: Fields): Sequence
   const action = raw.get('action') as Field;
   const type = canonicalType(action.value);
   if (type === 'dump') return null;
-  const { builder, written } = historyBuilder;
+  refuseKeyPairs(historyBuilder, action.at);
+  const { builder, written, renames } = historyBuilder;
   const { at, value: whole } = raw.get('data') as Field;
   const record = readerOf(historyBuilder, raw);
   record.take('action');
@@ -307,7 +335,7 @@ function takeCallOrReturn(historyBuilder: HistoryBuilder, raw: Fields): Sequence
   const beside = written === null ? [] : record.left().filter(([name]) => name !== 'data');
   const data = record.part('data') ?? new FieldReader(Fields.from([]));
   if (type === 'invoke') {
-    const op = data.value('op') ?? null;
+    const op = renames.ofCode(data.value('op') ?? null);
     // The tools that write this form mean a write by true.
     const known = typeof op === 'boolean' ? (op ? 'write' : 'read') : nameOfCall(op);
     if (known === null && written === null) throw new SyntaxProblem(at, 'data with the name of an operation (Op)');
@@ -320,17 +348,20 @@ function takeCallOrReturn(historyBuilder: HistoryBuilder, raw: Fields): Sequence
     return historyBuilder.client(process, INVOKE, builder.name(f), -1, value, NaN, -1, undefined);
   }
   if (type !== 'ok') throw new SyntaxProblem(action.at, '"call", "return" or "dump" as the action');
-  const open = builder.open(process);
-  const isChange = open >= 0 && changeNames.includes(builder.names[builder.fOf(open)] ?? '');
+  const isChange = changeNames.includes(historyBuilder.openName(process) ?? '');
   data.take('op');
   const isUnknown = data.value('unknown') === true;
   const rawValue = data.value('value') ?? null;
-  const key = open < 0 ? -1 : builder.keyOf(open);
   historyBuilder.unread(isUnknown ? INFO : OK, record.left(), beside);
   written?.noteRecord({ output: whole });
   const isUnset = isChange && rawValue !== false && isEmpty(rawValue);
   const value = builder.value(isUnknown || isUnset ? null : rawValue);
-  return historyBuilder.client(process, isUnknown ? INFO : OK, -1, key, value, NaN, -1, undefined);
+  return historyBuilder.client(process, isUnknown ? INFO : OK, -1, -1, value, NaN, -1, undefined);
+}
+
+function refuseKeyPairs({ keyPairs }: HistoryBuilder, at: number): void {
+  if (keyPairs.areExpected)
+    throw new SyntaxProblem(at, 'a format with pairs of keys and values, for --key', 'one without keys');
 }
 
 /** Maps a log service's operations to those of a counter of its records. */
@@ -339,6 +370,7 @@ const logCalls: Readonly<Record<string, string>> = { append: 'add-and-get', chec
 /** `{"event": {"Start": call}, "client_id": …}`, where a call is a name or `{name: {…}}`; then `{"Finish": …}`. */
 function takeLogEvent(historyBuilder: HistoryBuilder, raw: Fields): SequenceProblem | null {
   const { value: event, at } = raw.get('event') as Field;
+  refuseKeyPairs(historyBuilder, at);
   const { builder, written } = historyBuilder;
   const record = readerOf(historyBuilder, raw);
   const process = processOf(historyBuilder, record.take(processNames));
@@ -348,7 +380,7 @@ function takeLogEvent(historyBuilder: HistoryBuilder, raw: Fields): SequenceProb
   const fields = readerOf(historyBuilder, Fields.ofObject(fieldsOf(inner), at));
   const call = plainName(name);
   if (plainName(phase) === 'start') {
-    const f = logCalls[call];
+    const f = logCalls[plainName(historyBuilder.renames.of(name))];
     if (f === undefined) throw new SyntaxProblem(at, 'Append, Read or CheckTail as what starts');
     const value = historyBuilder.value(fields.value('numrecords') ?? null, INVOKE);
     historyBuilder.unread(INVOKE, [...record.left(), ...fields.left()], record.left());

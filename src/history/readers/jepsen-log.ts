@@ -45,12 +45,7 @@ export const isLog = (head: string): boolean =>
 export const isOfPorcupine = (head: string): boolean =>
   /^[A-Z]{4,5}\s+jepsen\.util\s+-\s+(?:\d+|:nemesis)\s+:/.test(head);
 
-export interface LogOptions extends ScanOptions {
-  /** Whether every value of a client is a pair `[key value]`. */
-  readonly keyed: boolean;
-}
-
-export function jepsenLog(historyBuilder: HistoryBuilder, { source, tolerateCut, note, keyed }: LogOptions): Scanner {
+export function jepsenLog(historyBuilder: HistoryBuilder, { source, tolerateCut, note }: ScanOptions): Scanner {
   let line = 1;
   /** Whether the file has only operations, so that any other line is an error; null before the first line. */
   let isPlain: boolean | null = null;
@@ -58,7 +53,7 @@ export function jepsenLog(historyBuilder: HistoryBuilder, { source, tolerateCut,
   let open: { text: string; line: number; lines: number } | null = null;
   /** The logger's prefix of the last operation, which the next one usually shares. */
   let lastPrefix = '';
-  const readOperation = loggedOperation(historyBuilder, keyed);
+  const readOperation = loggedOperation(historyBuilder);
 
   /** Reads an operation. If its value continues past the line and `mayGoOn`, it is kept open. */
   const take = (text: string, at: number, isLast: boolean, mayGoOn: boolean): void => {

@@ -7,7 +7,8 @@
 import { ABSENT } from '../columns.ts';
 import { hashBytes, textTable, type TextTable } from '../text-table.ts';
 import type { Json } from '../operation.ts';
-import { INVOKE, type HistoryBuilder } from './history-builder.ts';
+import { INVOKE } from './event-types.ts';
+import type { HistoryBuilder } from './history-builder.ts';
 import { parseJson } from './json-text.ts';
 import { abbreviated, TAKEN } from './operation-names.ts';
 import { SyntaxProblem } from './problem.ts';
@@ -24,7 +25,7 @@ const NO_JSON = -Infinity;
 const recentValues = 2048;
 
 export function jsonLines(historyBuilder: HistoryBuilder, options: ScanOptions): Scanner {
-  const { builder, lists, packer, run, written } = historyBuilder;
+  const { builder, lists, packer, run, written, renames, keyPairs } = historyBuilder;
   const { origin } = historyBuilder.order;
   const names = textTable();
   const keys = textTable();
@@ -45,6 +46,7 @@ export function jsonLines(historyBuilder: HistoryBuilder, options: ScanOptions):
     const known = table.find(bytes, from, to, hash);
     return known >= 0 ? known : table.add(bytes, from, to, hash, make(bytes.toString('utf8', from, to)));
   };
+  const newName = (text: string): number => builder.name(renames.of(text));
   const newError = (text: string): number => errorTexts.push(text) - 1;
   /** The transactions that `abbreviated` has changed, by their text. */
   const originals = new Map<string, Json>();
@@ -98,7 +100,7 @@ export function jsonLines(historyBuilder: HistoryBuilder, options: ScanOptions):
     if (originals.size > 0 && common.kind === kinds.text) noteOriginal(bytes);
     const { process, type, index } = common;
     const time = origin.offset === 0n ? common.time : origin.since(common.time);
-    const f = numberOf(names, bytes, common.f, builder.name);
+    const f = numberOf(names, bytes, common.f, newName);
     const key = common.key.to < 0 ? -1 : numberOf(keys, bytes, common.key, builder.key);
     const error = common.error.to < 0 ? undefined : errorTexts[numberOf(errors, bytes, common.error, newError)];
     const node = run === null || common.node.to < 0 ? -1 : numberOf(nodes, bytes, common.node, run.number);
@@ -109,7 +111,7 @@ export function jsonLines(historyBuilder: HistoryBuilder, options: ScanOptions):
   const lines = (bytes: Buffer, from: number, to: number): void => {
     for (let at = from; at < to; line++) {
       historyBuilder.order.line = line;
-      const next = commonLine(bytes, at, to);
+      const next = keyPairs.areExpected ? -1 : commonLine(bytes, at, to);
       const end = next < 0 ? bytes.indexOf(NEWLINE, at) : next - 1;
       if (next < 0) anyLine(bytes, at, end, false);
       at = end + 1;

@@ -3,9 +3,9 @@
 import { jsonText } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
 import { form, skipSpace, type Cursor } from './edn-forms.ts';
-import { OK, types, type HistoryBuilder } from './history-builder.ts';
+import { OK, types } from './event-types.ts';
+import type { HistoryBuilder } from './history-builder.ts';
 import { processMax } from './operation-line.ts';
-import { keyAndValue } from './pairs-of-key.ts';
 import { SyntaxProblem } from './problem.ts';
 import { NEMESIS } from './processes.ts';
 
@@ -42,22 +42,19 @@ function afterDigits(text: string, at: number): number {
 /** Adds the operation at offset `at` of `text` to the history. Throws a SyntaxProblem. */
 export type ReadLogged = (text: string, at: number, line: number) => void;
 
-/** `keyed` is as in `LogOptions`. */
-export function loggedOperation(historyBuilder: HistoryBuilder, keyed: boolean): ReadLogged {
-  const { builder } = historyBuilder;
+export function loggedOperation(historyBuilder: HistoryBuilder): ReadLogged {
+  const { builder, renames, keyPairs } = historyBuilder;
 
   const ofClient = (call: LoggedCall, process: number, at: number, end: number, line: number): void => {
     if (process > processMax) throw tooLarge(at);
     const { type, error, typeAt, fAt } = call;
-    const [key, value] = keyed
-      ? keyAndValue(builder, { process, type, value: call.value, at: end + call.valueAt })
-      : [-1, call.value];
+    const [key, value] = keyPairs.ofEvent({ process, type, value: call.value, at: end + call.valueAt }, undefined);
     historyBuilder.order.line = line;
     const problem = historyBuilder.client(
       process,
       type,
-      builder.name(call.f),
-      key,
+      builder.name(renames.of(call.f)),
+      builder.key(key),
       historyBuilder.value(value, type),
       NaN,
       -1,

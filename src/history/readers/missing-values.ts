@@ -15,9 +15,9 @@ export class MissingValues {
   spreadsCas = false;
 
   /** A cas has only this value, which was taken for the new one. */
-  lacksFrom(value: Json, line: number): void {
+  lacksFrom(value: Json, place: () => string): void {
     const expected = '[from, to], { from, to }, or the fields from and to';
-    this.#firstLoneCas ??= { name: 'cas', value, place: `on line ${line}`, times: 1, expected };
+    this.#firstLoneCas ??= { name: 'cas', value, place: place(), times: 1, expected };
   }
 
   /** A missing expected value is null only in a history that has a field for it. */

@@ -7,7 +7,8 @@
 
 import { canonical, jsonText } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
-import { INVOKE, OK, types, type HistoryBuilder } from './history-builder.ts';
+import { INVOKE, OK, types } from './event-types.ts';
+import type { HistoryBuilder } from './history-builder.ts';
 import { parseFields } from './json-text.ts';
 import type { Fields } from './fields.ts';
 import { ForeignRecord, SyntaxProblem, quoted, foundAt, problemAt, type SequenceProblem } from './problem.ts';
@@ -49,7 +50,7 @@ export interface OperationLine {
 }
 
 /** Invocations that are meaningless without a value. A missing value is an error here, not `null`. */
-const valued = new Set(['write', 'cas', 'append', 'add', 'enqueue', 'push', 'txn']);
+export const valuedNames: ReadonlySet<string> = new Set(['write', 'cas', 'append', 'add', 'enqueue', 'push', 'txn']);
 
 /** Parses one operation. Throws a SyntaxProblem. */
 export function operationLine(text: string): OperationLine {
@@ -74,7 +75,7 @@ export function operationOf(given: Fields, start: number): OperationLine {
   };
   const f = fields.get('f')?.value;
   const isInvocation = fields.get('type')?.value === 'invoke';
-  if (isInvocation && typeof f === 'string' && valued.has(f) && !fields.has('value')) {
+  if (isInvocation && typeof f === 'string' && valuedNames.has(f) && !fields.has('value')) {
     throw wrong('value', 'there (null for none)');
   }
   const optional = (name: string): string | undefined => {
@@ -146,9 +147,11 @@ export function takeLine(
 ): OperationLine | null {
   // A machine that crashes may leave NUL bytes in place of the rest of a line.
   const text = isLast ? whole.replace(/\0+$/, '') : whole;
-  let operation: OperationLine;
   try {
-    operation = operationLine(text);
+    const operation = operationLine(text);
+    const problem = take(historyBuilder, operation);
+    if (problem !== null) throw problemAt(source, line, operation.at(problem.field) + 1, problem);
+    return operation;
   } catch (thrown) {
     if (!(thrown instanceof SyntaxProblem)) throw thrown;
     const { at, expected, found = foundAt(text, at) } = thrown;
@@ -158,9 +161,6 @@ export function takeLine(
     note(`${source}:${line}: the last line is cut off and was left out.`);
     return null;
   }
-  const problem = take(historyBuilder, operation);
-  if (problem !== null) throw problemAt(source, line, operation.at(problem.field) + 1, problem);
-  return operation;
 }
 
 /** Adds another tool's operation to the history builder. Nemesis operations are counted but not validated. */
@@ -172,18 +172,21 @@ export function takeForeign(historyBuilder: HistoryBuilder, operation: Operation
 }
 
 function take(historyBuilder: HistoryBuilder, operation: OperationLine): SequenceProblem | null {
-  const { client, type, f, key, value, index, error, node } = operation;
+  const { client, type, index, error, node } = operation;
   const time = historyBuilder.order.measure(operation.time);
   if (operation.hasTimeUnit) historyBuilder.order.hasUnit = true;
   if (operation.concurrentTies) historyBuilder.order.concurrentTies = true;
-  if (operation.process === NEMESIS) return historyBuilder.nemesis(type, f, time, index, operation);
+  if (operation.process === NEMESIS) return historyBuilder.nemesis(type, operation.f, time, index, operation);
   const process = client === undefined ? operation.process : historyBuilder.processes.named(client);
   const { builder, run } = historyBuilder;
+  const f = operation.f === null ? null : historyBuilder.renames.of(operation.f);
+  const paired = { process, type, value: operation.value, at: operation.at('value') };
+  const [key, value] = historyBuilder.keyPairs.ofEvent(paired, operation.key);
   const answered = run?.number(node);
-  if (!operation.hasValue && f !== null) historyBuilder.missing.lacksValue(f, historyBuilder.order.line);
+  if (!operation.hasValue && f !== null) historyBuilder.missing.lacksValue(f, historyBuilder.order.currentLine());
   if (!operation.hasValue && type === OK && (f === 'read' || f === 'get')) historyBuilder.lacksAnswer();
   const name = f === null ? -1 : builder.name(f);
-  if (operation.writtenName !== undefined && type === INVOKE)
+  if (operation.writtenName !== undefined && type === INVOKE && f === operation.f)
     historyBuilder.written?.note({ f: operation.writtenName });
   historyBuilder.unread(type, operation.left);
   return historyBuilder.client(

@@ -5,9 +5,18 @@
  */
 
 import { doubled } from '../../core/arrays.ts';
-import { inOrderOfTime, firstRowOutOfOrder, timesInOrder, timesInUnits, timesSinceStart } from '../by-time.ts';
+import {
+  inOrderOfTime,
+  firstRowOutOfOrder,
+  timesInOrder,
+  timesInUnits,
+  timesSinceStart,
+  timeSpan,
+  withEarlyInvocations,
+} from '../by-time.ts';
 import type { HistoryColumns } from '../columns.ts';
 import { epochUnit } from '../epoch-unit.ts';
+import { LineNumbers } from './line-numbers.ts';
 import type { SequenceProblem } from './problem.ts';
 import { TimeOrigin, type Time } from './times.ts';
 import { coarseClockWarning, ordersTies } from '../ties.ts';
@@ -33,7 +42,7 @@ const sinceStartMax = 3e17;
 const unitSince1970 = (time: number): number => (time < 1e11 ? 1e9 : time < 1e14 ? 1e6 : time < 1e17 ? 1e3 : 1);
 
 export class Order {
-  readonly #sparse: boolean;
+  #sparse: boolean;
   readonly #mayBeEdited: boolean;
   /** The first missing index, and the line after it. */
   #gap: { readonly index: number; readonly line: number } | null = null;
@@ -57,8 +66,13 @@ export class Order {
   #isInSeconds = false;
   /** The line of the next operation, from 1; 0: each is on a line of its own. */
   line = 0;
+  readonly lines = new LineNumbers();
+  /** The first and the last time as the history has written them, once it is ordered. */
+  span: readonly [from: number, to: number] | undefined;
+  /** The positions of invocations that belong before all other events. */
+  readonly #early = new Set<number>();
   #nextIndex = 0;
-  /** The line of each position, as soon as it is not simply one more. */
+  /** The number of each position's line, as soon as it is not simply one more. */
   #lines: Int32Array | null = null;
   /** Operations whose time goes back: how many, on which line the first, and by how many ns at most. */
   readonly #back = { count: 0, line: 0, mostNs: 0 };
@@ -81,6 +95,22 @@ export class Order {
     this.#by = order;
   }
 
+  /** The number in `lines` of the next operation's line. */
+  currentLine(): number {
+    return this.line === 0 ? this.positions + 1 : this.lines.numberOf(this.line);
+  }
+
+  /** Indices no longer equal the positions, because operations are added or left out. */
+  allowGaps(): void {
+    this.#sparse = true;
+  }
+
+  /** The invocation at this position stands for one before the first line of the history. */
+  beginsBeforeAll(position: number): void {
+    this.#early.add(position);
+  }
+
+  /** The number in `lines` of the line of a position. */
   lineOf(position: number): number {
     return this.#lines?.[position] ?? position + 1;
   }
@@ -141,11 +171,11 @@ export class Order {
   }
 
   /** Records that the next operation was added. */
-  add(time: number, index: number, process: number): void {
-    if (this.#lines !== null || (this.line !== 0 && this.line !== this.positions + 1)) {
+  add(time: number, index: number, process: number, line = this.currentLine()): void {
+    if (this.#lines !== null || line !== this.positions + 1) {
       this.#lines ??= Int32Array.from({ length: Math.max(1024, 2 * this.positions) }, (_, position) => position + 1);
       if (this.positions >= this.#lines.length) this.#lines = doubled(this.#lines);
-      this.#lines[this.positions] = this.line;
+      this.#lines[this.positions] = line;
     }
     if (index >= 0) this.#addIndex(index, process);
     if (this.positions++ === 0) this.#first = time;
@@ -161,6 +191,11 @@ export class Order {
   /** The same columns in the order in which things happened. */
   ordered(given: HistoryColumns): HistoryColumns {
     let columns = given;
+    if (this.#early.size > 0) {
+      const moved = withEarlyInvocations(columns, this.#early);
+      this.#lines = moved.before.map((position) => this.lineOf(position));
+      ({ columns } = moved);
+    }
     if (this.#by === 'times' || (this.#by === 'either' && this.#back.count > 0)) {
       const outOfOrder = this.#by === 'times' || this.#nextIndex > 0 ? null : firstRowOutOfOrder(columns);
       this.#isSorted = this.#by === 'times' || (this.#nextIndex === 0 && outOfOrder === null);
@@ -179,6 +214,8 @@ export class Order {
       }
     }
     if (this.concurrentTies && !this.#isSorted) columns = { ...columns, concurrentTies: true };
+    const span = columns.isUntimed === true ? undefined : timeSpan(columns);
+    this.span = span && [this.origin.asWritten(span[0]), this.origin.asWritten(span[1])];
     this.#noteOnTies = this.#describeTies(columns);
     const unit = this.unitNs > 0 || this.hasUnit ? undefined : epochUnit(columns, this.#first);
     if (unit !== undefined) {

@@ -28,6 +28,9 @@ export class OverLimit extends SyntaxProblem {}
 /** A history in a format that Clew does not know, which a `--read` function could translate. */
 export class UnknownForm extends UsageError {}
 
+/** A file without any bytes. */
+export class EmptyFile extends UsageError {}
+
 interface Problem {
   readonly expected: string;
   readonly found: string;

@@ -19,6 +19,7 @@ export class Processes {
   /** How clients' operations name their processes; null before the first. */
   #naming: 'number' | 'name' | 'nothing' | null = null;
   readonly #clients = new Map<string, number>();
+  #names: string[] = [];
   /** For operations without a process: how many were invoked, and the processes assigned to the open ones. */
   #nameless = 0;
   readonly #open: number[] = [];
@@ -27,9 +28,24 @@ export class Processes {
   named(name: string): number {
     const known = this.#clients.get(name);
     if (known !== undefined) return known;
-    const process = firstNamed - this.#clients.size;
+    const process = this.added(name);
     this.#clients.set(name, process);
     return process;
+  }
+
+  /** The process of a new client, even if another has that name. */
+  added(name: string): number {
+    return firstNamed - (this.#names.push(name) - 1);
+  }
+
+  /** The number or name that the history has for a process; undefined if it has none. */
+  asWritten(process: number): number | string | undefined {
+    return process >= 0 ? process : this.#names[firstNamed - process];
+  }
+
+  /** Changes the names by number, after the last operation. */
+  replaceNames(names: readonly string[]): void {
+    this.#names = [...names];
   }
 
   /** The problem if the operation's process is ambiguous, or null. */
@@ -39,7 +55,7 @@ export class Processes {
     const open = this.#open.length;
     if (isHere !== naming) {
       const expected = naming === 'nothing' ? 'no process' : isHere === 'nothing' ? 'a process' : `a ${naming}`;
-      const name = [...this.#clients.keys()].at(firstNamed - process);
+      const name = this.asWritten(process);
       const found = isHere === 'nothing' ? 'none' : isHere === 'name' ? JSON.stringify(name) : String(process);
       return { field: 'process', expected: `${expected}, as in the operations before`, found };
     }
@@ -58,15 +74,26 @@ export class Processes {
     return this.#nameless++;
   }
 
+  /** The number that a completion would get; -1 if it names no process and none is open. */
+  peek(process: number): number {
+    if (process === NO_PROCESS) return this.#open.at(-1) ?? -1;
+    return process >= 0 ? process : firstNamed - process;
+  }
+
+  /** Whether the operations name no process. */
+  get areMadeUp(): boolean {
+    return this.#naming === 'nothing';
+  }
+
   /** The names of named clients, by number. */
   get names(): readonly string[] {
-    return [...this.#clients.keys()];
+    return this.#names;
   }
 
   /** A sentence about clients that have names, and one about operations without processes. */
   notes(): { readonly named: readonly string[]; readonly nameless: readonly string[] } {
-    const names = [...this.#clients.keys()].slice(0, namesMax).map((name, number) => `${name} is ${number}`);
-    const more = this.#clients.size > namesMax ? ' and so on' : '';
+    const names = this.#names.slice(0, namesMax).map((name, number) => `${name} is ${number}`);
+    const more = this.#names.length > namesMax ? ' and so on' : '';
     return {
       named: names.length === 0 ? [] : [`in output files and JSON, clients are numbered: ${names.join(', ')}${more}.`],
       nameless: this.#nameless === 0 ? [] : ['operations have no process; each was assigned to a separate client.'],

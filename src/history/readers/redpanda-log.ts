@@ -13,7 +13,9 @@
  */
 
 import type { Json } from '../operation.ts';
-import { FAIL, INFO, INVOKE, OK, type HistoryBuilder } from './history-builder.ts';
+import { FAIL, INFO, INVOKE, OK } from './event-types.ts';
+import type { HistoryBuilder } from './history-builder.ts';
+import { exactInteger } from './json-text.ts';
 import { problemAt, quoted } from './problem.ts';
 import { eachLine, type ScanOptions, type Scanner } from './scanner.ts';
 
@@ -27,6 +29,8 @@ export const isWorkloadLog = (head: string): boolean =>
 
 /** Events that don't concern messages, and `cmt`, whose outcome only its response gives. */
 const idle: readonly string[] = ['constructing', 'event', 'log', 'cmt'];
+
+const offsetOf = (text: string): Json => (/^\d{1,30}$/.test(text) ? exactInteger(text) : Number(text));
 
 /** The state of a thread. */
 interface Thread {
@@ -66,7 +70,7 @@ export function redpandaLog(historyBuilder: HistoryBuilder, { source, tolerateCu
       const problem = historyBuilder.client(
         Number(who),
         type,
-        builder.name(f),
+        builder.name(historyBuilder.renames.of(f)),
         -1,
         builder.value(value),
         us * 1000,
@@ -77,7 +81,7 @@ export function redpandaLog(historyBuilder: HistoryBuilder, { source, tolerateCu
     };
     const poll = (partition: string, offset: string, message: string): void => {
       take(INVOKE, 'poll', [['poll']]);
-      take(OK, 'poll', [['poll', { [partition]: [[Number(offset), message]] }]]);
+      take(OK, 'poll', [['poll', { [partition]: [[offsetOf(offset), message]] }]]);
     };
     const send = (partition: string, message: string): void => {
       thread.sent = [['send', partition, message]];
@@ -87,7 +91,7 @@ export function redpandaLog(historyBuilder: HistoryBuilder, { source, tolerateCu
       if (thread.sent === null) return;
       const [[, partition, message]] = thread.sent as unknown as readonly [readonly [string, string, string]];
       const isKnown = type === OK && offset !== undefined && offset !== '';
-      take(type, 'send', isKnown ? [['send', partition, [Number(offset), message]]] : thread.sent);
+      take(type, 'send', isKnown ? [['send', partition, [offsetOf(offset), message]]] : thread.sent);
       thread.sent = null;
       thread.isAborted = false;
     };

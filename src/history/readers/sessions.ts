@@ -12,7 +12,10 @@
 
 import { fieldsOf, isFields, isList, listOf } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
-import { FAIL, INVOKE, OK, type HistoryBuilder } from './history-builder.ts';
+import { keyText } from '../statements.ts';
+import { FAIL, INVOKE, OK } from './event-types.ts';
+import type { HistoryBuilder } from './history-builder.ts';
+import { exactInteger } from './json-text.ts';
 import { problemAt, quoted } from './problem.ts';
 import type { RecordLimit, ScanOptions, Scanner } from './scanner.ts';
 import { historyLimits } from '../limits.ts';
@@ -38,7 +41,7 @@ export function isOfSessions(head: string): boolean {
   return first !== undefined && [plume, awdit, dbcop].some((form) => form.test(first.trim()));
 }
 
-export function sessions(historyBuilder: HistoryBuilder, { source, note }: ScanOptions): Scanner {
+export function sessions(historyBuilder: HistoryBuilder, { source, note }: ScanOptions, init: Json = null): Scanner {
   return {
     record: wholeSessions,
     scan(bytes, from, to, last) {
@@ -48,7 +51,10 @@ export function sessions(historyBuilder: HistoryBuilder, { source, note }: ScanO
       const read = form(lines, (line, text) =>
         problemAt(source, line, 1, { expected: 'a read or a write, or the end of a session', found: quoted(text) }),
       );
-      takeSessions(historyBuilder, withoutInitial(read, source, note));
+      takeSessions(
+        historyBuilder,
+        withoutInitial(read, init, (text) => note(`${source}: ${text}`)),
+      );
       return to;
     },
     place: () => ({ line: 1, column: 1 }),
@@ -64,7 +70,7 @@ function plumeSessions(lines: readonly string[], refuse: Refuse): Sessions {
   const all = new Map<string, Map<string, Transaction>>();
   for (const [i, text] of lines.entries()) {
     if (text.trim() === '') continue;
-    const [, f, key, value, session = '', transaction = ''] = plume.exec(text.trim()) ?? [];
+    const [, f, key = '', value = '', session = '', transaction = ''] = plume.exec(text.trim()) ?? [];
     if (f === undefined) throw refuse(i + 1, text);
     const mine = all.get(session) ?? new Map<string, Transaction>();
     all.set(session, mine);
@@ -73,7 +79,7 @@ function plumeSessions(lines: readonly string[], refuse: Refuse): Sessions {
     const name = isAborted ? `aborted ${i}` : transaction;
     const one = mine.get(name) ?? { micros: [], isAborted, line: i + 1 };
     mine.set(name, one);
-    one.micros.push([f as 'r' | 'w', Number(key), Number(value)]);
+    one.micros.push([f as 'r' | 'w', valueOf(key), valueOf(value)]);
   }
   return [...all.values()].map((mine) => [...mine.values()]);
 }
@@ -98,7 +104,12 @@ function markedSessions(lines: readonly string[], refuse: Refuse): Sessions {
   return all;
 }
 
-const valueOf = (text: string): Json => (/^\d{1,15}$/.test(text) ? Number(text) : text === '?' ? null : text);
+const valueOf = (text: string): Json => {
+  if (text === '?') return null;
+  return /^-?\d+$/.test(text) && text.length <= historyLimits.digits
+    ? exactInteger(text.replace(/^(-?)0+(?=\d)/, '$1'))
+    : text;
+};
 
 function bracketed(text: string, line: number, refuse: Refuse): readonly Transaction[] {
   const all = [...text.matchAll(/\[([^\]]*)\](!?)\s*/g)];
@@ -142,13 +153,14 @@ function microOf(event: Json): Micro | null {
   return null;
 }
 
-/** These tools initialise every key to 0, so a read of 0 that was never written is a read of null. */
-function withoutInitial(all: Sessions, source: string, note: (note: string) => void): Sessions {
+/** These tools initialise every key to 0, so a read of 0 that was never written is a read of null, unless `init` gives the key a value. */
+function withoutInitial(all: Sessions, init: Json, note: (note: string) => void): Sessions {
   const micros = all.flat().flatMap((one) => one.micros);
   const written = new Set(micros.filter(([f, , value]) => f === 'w' && value === 0).map(([, key]) => key));
-  const isInitial = ([f, key, value]: Micro): boolean => f === 'r' && value === 0 && !written.has(key);
+  const isInitial = ([f, key, value]: Micro): boolean =>
+    f === 'r' && value === 0 && !written.has(key) && initialValueOf(init, keyText(key)) === null;
   if (!micros.some(isInitial)) return all;
-  note(`${source}: a read of 0 from a key to which 0 was never written was treated as a read of null.`);
+  note('a read of 0 from a key to which 0 was never written was treated as a read of null.');
   return all.map((session) =>
     session.map((one) => ({
       ...one,
@@ -156,6 +168,9 @@ function withoutInitial(all: Sessions, source: string, note: (note: string) => v
     })),
   );
 }
+
+/** What `--init` says about a key. These formats have no objects as values, so an object has a value for each key. */
+export const initialValueOf = (init: Json, key: string): Json => (isFields(init) ? (init[key] ?? null) : init);
 
 /** Adds the transactions, keeping the order within each session. The interleaving of sessions is arbitrary. */
 export function takeSessions(historyBuilder: HistoryBuilder, all: Sessions): void {

@@ -6,7 +6,7 @@ import { count } from '../format.ts';
 import { joinStatements } from '../join-statements.ts';
 import type { Json } from '../operation.ts';
 import { isBoundary, verbOf } from '../statement-names.ts';
-import { statementRows } from '../statement-table.ts';
+import { NoStatement, statementRows } from '../statement-table.ts';
 import { namesTransaction, type Account, type Unread } from './unread.ts';
 
 interface Rows {
@@ -22,6 +22,12 @@ export interface StatementFields {
   readonly instant: number;
 }
 
+/**
+ * Which histories without `begin` and `commit` count as statements that each commit by themselves: `all` that have only
+ * statements, or only the `untimed` ones among them. By default, only those with a `select` do.
+ */
+export type Autocommit = 'all' | 'untimed';
+
 export class Statements {
   /** The transaction field of each row that has one, by the position of its invocation. */
   readonly #ids = new Map<number, string>();
@@ -29,8 +35,10 @@ export class Statements {
   readonly #notes: string[] = [];
   readonly #ignores: (name: string) => boolean;
   readonly #placeOf: (position: number) => string;
+  readonly #autocommit: Autocommit | undefined;
 
-  constructor(ignores: (name: string) => boolean, placeOf: (position: number) => string) {
+  constructor(ignores: (name: string) => boolean, placeOf: (position: number) => string, autocommit?: Autocommit) {
+    this.#autocommit = autocommit;
     this.#ignores = ignores;
     this.#placeOf = placeOf;
   }
@@ -50,7 +58,7 @@ export class Statements {
     const verbs = rows.names.map(verbOf);
     const hasBoundaries = verbs.some(isBoundary) && rows.f.some((f) => isBoundary(verbs[f]));
     const hasScans = verbs.includes('scan') && rows.f.some((f) => verbs[f] === 'scan');
-    if (!hasBoundaries && !hasScans && this.#ids.size === 0) {
+    if (!hasBoundaries && !hasScans && this.#ids.size === 0 && !this.#commitsEach(rows)) {
       if (verbs.includes('commit') || verbs.includes('begin'))
         this.#notes.push(
           'without begin and commit, single statements were checked, which hides the anomalies of transactions.',
@@ -61,15 +69,30 @@ export class Statements {
     if (!hasBoundaries && !this.#repeatsAnId(rows) && rows.f.every((f) => rows.names[f] === 'txn'))
       return { rows, left: others };
     if (hasLists) return { rows, left };
-    const joined = this.#join(rows, builder);
-    return { rows: joined.rows, left: [...others, ...joined.left] };
+    try {
+      const joined = this.#join(rows, builder);
+      return { rows: joined.rows, left: [...others, ...joined.left] };
+    } catch (thrown) {
+      if (thrown instanceof NoStatement) thrown.position = rows.invoked[thrown.row] as number;
+      throw thrown;
+    }
+  }
+
+  #commitsEach(rows: HistoryColumns): boolean {
+    const isAsked = this.#autocommit === 'all' || (this.#autocommit === 'untimed' && rows.isUntimed === true);
+    return (isAsked || rows.names.some((name) => /^select/i.test(name))) && areStatements(rows);
   }
 
   #join(rows: HistoryColumns, builder: ColumnsBuilder): Rows {
     const resultAt = (row: number) => this.#fields.get(rows.invoked[row] as number)?.result;
     const table = statementRows(rows, { resultAt, ignores: this.#ignores });
     const { transactions, setUp } = joinStatements(this.#withInstants(rows), table, builder, this.#ids);
-    this.#notes.push(`${rows.count} rows were joined into ${count(transactions.count, 'transaction')}.`);
+    const isOfSingles = this.#ids.size === 0 && !table.some(({ verb }) => isBoundary(verb));
+    this.#notes.push(
+      isOfSingles
+        ? 'without begin and commit, each statement commits by itself.'
+        : `${rows.count} rows were joined into ${count(transactions.count, 'transaction')}.`,
+    );
     if (setUp > 0)
       this.#notes.push(
         `the first ${setUp} writes count as one transaction that fills the tables; give the first its own begin and commit to keep them apart.`,
@@ -131,4 +154,12 @@ export class Statements {
       return seen.add(`${process[row] as number} ${id}`).size === before;
     });
   }
+}
+
+/** Whether every row reads or changes one key. Other data types have such names too, as the `read` of a bank or a set. */
+function areStatements({ names, f, key, input, output, values }: HistoryColumns): boolean {
+  const verbs = names.map(verbOf);
+  if (key.includes(-1) || f.some((name) => verbs[name] === undefined || verbs[name] === 'txn')) return false;
+  const isContainer = (value: number): boolean => typeof values[value] === 'object' && values[value] !== null;
+  return verbs.includes('append') || input.some(isContainer) || !output.some(isContainer);
 }

@@ -13,10 +13,12 @@
  */
 
 import type { Json } from '../operation.ts';
-import { FAIL, INVOKE, OK, type HistoryBuilder } from './history-builder.ts';
+import { FAIL, INVOKE, OK } from './event-types.ts';
+import type { HistoryBuilder } from './history-builder.ts';
 import { exactInteger } from './json-text.ts';
 import { problemAt, quoted } from './problem.ts';
 import { after, type ScanOptions, type Scanner } from './scanner.ts';
+import { initialValueOf } from './sessions.ts';
 import { historyLimits } from '../limits.ts';
 
 const access = String.raw`([rwd])c?_?(\d{1,9})\s*[[(]([^\])\n]+)[\])]`;
@@ -41,16 +43,16 @@ interface Step {
   readonly predicate?: string;
 }
 
-export function textbook(historyBuilder: HistoryBuilder, { source, note }: ScanOptions): Scanner {
+export function textbook(historyBuilder: HistoryBuilder, { source, note }: ScanOptions, init: Json = null): Scanner {
   return {
     record: { name: 'a schedule', bytesMax: historyLimits.rowBytes },
     scan(bytes, from, to, last) {
       if (!last) return from;
       const steps = parse(withDigits(bytes.toString('utf8', from, to)), source);
-      const versioned = withVersions(steps);
+      const versioned = withVersions(steps, init);
       if (versioned === null && steps.some(({ kind, value }) => kind === 'r' && value === undefined))
         note(`${source}: a read without a value was treated as a read of the latest write before it.`);
-      take(historyBuilder, versioned ?? steps);
+      take(historyBuilder, versioned ?? steps, init);
       return to;
     },
     place: () => ({ line: 1, column: 1 }),
@@ -94,7 +96,7 @@ function itemOf(text: string): Pick<Step, 'item' | 'value' | 'predicate'> | null
 }
 
 /** The steps with versions as their values, if every write names its own transaction as in `w1(x1)`. Otherwise null. */
-function withVersions(steps: readonly Step[]): readonly Step[] | null {
+function withVersions(steps: readonly Step[], init: Json): readonly Step[] | null {
   const versionOf = ({ item }: Step) => /^(\p{L}+)_?(\d+|init)(?:\.\d+)?$/u.exec(item);
   const accesses = steps.filter(({ item }) => item !== '');
   const writes = accesses.filter(({ kind }) => kind === 'w');
@@ -105,14 +107,15 @@ function withVersions(steps: readonly Step[]): readonly Step[] | null {
     const [, item, writer] = versionOf(step) ?? [];
     if (item === undefined) return step;
     const isInitial = !written.has(step.item) && (writer === '0' || writer === 'init');
-    return { ...step, item, value: isInitial ? null : step.item };
+    return { ...step, item, value: isInitial ? initialValueOf(init, item) : step.item };
   });
 }
 
 /** The micro-operations of each transaction, and the values that were read before any write. */
-function execute(steps: readonly Step[]) {
+function execute(steps: readonly Step[], init: Json) {
   const predicates = new Set(steps.map(({ predicate }) => predicate));
-  const initial = new Map<string, Json>();
+  const given = steps.map(({ item }) => [item, initialValueOf(init, item)] as const);
+  const initial = new Map(given.filter(([item, value]) => item !== '' && value !== null));
   const written = new Set<string>();
   for (const { kind, item, value } of steps) {
     if (kind === 'w') written.add(item);
@@ -150,8 +153,8 @@ function execute(steps: readonly Step[]) {
   return { micros, initial: [...initial].filter(([, value]) => value !== null) };
 }
 
-function take(historyBuilder: HistoryBuilder, steps: readonly Step[]): void {
-  const { micros, initial } = execute(steps);
+function take(historyBuilder: HistoryBuilder, steps: readonly Step[], init: Json): void {
+  const { micros, initial } = execute(steps, init);
   if (initial.length > 0) historyBuilder.init = Object.fromEntries(initial);
   const txn = historyBuilder.builder.name('txn');
   // Exercises on serializability leave out the commits.

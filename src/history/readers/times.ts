@@ -78,6 +78,11 @@ export class TimeOrigin {
     return this.offset !== 0n;
   }
 
+  /** Undoes `since`, but may round. */
+  asWritten(time: number): number {
+    return this.offset === 0n || (time >= 0 && time < this.#from) ? time : time + Number(this.offset);
+  }
+
   /** NaN stays NaN. */
   since(time: Time): number {
     const rough = Number(time);

@@ -1,6 +1,6 @@
 /**
  * Collects the fields of a history, in any format, that no reader recognised. The verdict may depend on any of them, so
- * none is given until the user translates them (`--read`) or declares them irrelevant (`--ignore`).
+ * none is given until the user translates them (`--transform`) or declares them irrelevant (`--ignore`).
  */
 
 import { canonical, formatValue } from '../../core/json.ts';
@@ -38,7 +38,7 @@ const annotations: ReadonlySet<string> = new Set([
   ...['latency', 'duration', 'elapsed', 'took', 'walltime', 'date'],
   ...['thread', 'threadid', 'worker', 'workerid', 'opid', 'operationid', 'requestid', 'reqid', 'callid', 'eventid'],
   ...['traceid', 'spanid', 'attempt', 'attempts', 'retry', 'retries', 'seed', 'comment'],
-  ...['comments', 'remark', 'remarks', 'description', 'explanation'],
+  ...['comments', 'metadata', 'remark', 'remarks', 'description', 'explanation'],
   // Jepsen's clients and generators.
   ...['final?', 'exception', 'position', 'link', 'clockoffsets', 'debug', 'trace', 'via', 'cause', 'pollms'],
   ...[
@@ -113,6 +113,11 @@ export class Account {
     if (f < 0 || !(this.#leftOut[f] ??= this.ignores(names.text(f)))) return false;
     this.#idle.add(process);
     return true;
+  }
+
+  /** Whether the open operation of a process is ignored. */
+  isIdle(process: number): boolean {
+    return this.#idle.has(process);
   }
 
   /** Whether the user has declared fields or operations of this name irrelevant. */
@@ -215,6 +220,6 @@ export function notUnderstood(unread: readonly Unread[] | undefined): string | n
   const ignored = [first, ...more].map((one) => one.name.slice(one.name.lastIndexOf('.') + 1)).join(',');
   return (
     `the verdict may depend on ${name} = ${formatValue(value)} ${place}${others}, which Clew does not know: ` +
-    `pass --ignore ${ignored} if it is irrelevant, or translate it with --read`
+    `pass --ignore ${ignored} if it is irrelevant, or translate it with --transform`
   );
 }

@@ -33,6 +33,10 @@ export class WholeValues {
     }
   }
 
+  forget(f: string, side: Side): void {
+    this.#unread.delete(`${side} ${f}`);
+  }
+
   isEmpty(): boolean {
     return this.#unread.size === 0;
   }

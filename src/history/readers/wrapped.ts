@@ -4,7 +4,8 @@
  */
 
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import { INVOKE, type HistoryBuilder } from './history-builder.ts';
+import { INVOKE } from './event-types.ts';
+import type { HistoryBuilder } from './history-builder.ts';
 import { areIntervals } from './intervals.ts';
 import { operationList, type ListScanner } from './json-objects.ts';
 import { parseFields, parseJson, valueEnd } from './json-text.ts';

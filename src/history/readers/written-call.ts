@@ -11,7 +11,7 @@ import { fromNames, toNames } from '../cas-pair.ts';
 import { nameFields, readNames, requestNames, unusedNames, type Call } from './calls.ts';
 import { keyNames, outputNames, valueNames } from './canonical-names.ts';
 import { plainName, type FieldReader } from './field-reader.ts';
-import { OK } from './history-builder.ts';
+import { OK } from './event-types.ts';
 import type { Success } from './unread.ts';
 
 export interface WrittenCall extends WrittenOperation {

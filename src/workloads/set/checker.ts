@@ -157,7 +157,7 @@ const resultRules: ResultRules = {
   meaningOfFalse: ({ invocation }) => (setCalls.of(invocation.f) === 'add' ? 'info' : undefined),
   doubt(pair) {
     const { f } = pair.invocation;
-    if (setCalls.of(f) === 'contains') return `${uninterpreted(pair)}: use --model set, or pass --ignore ${f}`;
+    if (setCalls.of(f) === 'contains') return `${uninterpreted(pair)}: use --model set`;
     return setCalls.of(f) === 'add' ? updateDoubt(pair) : null;
   },
 };
