@@ -33,6 +33,7 @@ export const typeSchemas: Readonly<Record<string, Schema>> = {
   ...each(['History', 'HistoryColumns', 'CompactHistory', 'AnyHistory', 'Chunks'], 'any'),
   ...each(['Model', 'OwnModel', 'GeneratorLike', 'Step', 'Iterable'], 'any'),
   ReadRecord: { returns: 'any' },
+  TransformOperation: { returns: 'any' },
   // Clew or a driver makes these.
   ...each(['NemesisTarget', 'StepGuard', 'SqlConnection', 'TimedOperation', 'Recorded', 'TestSuite'], 'object'),
 };

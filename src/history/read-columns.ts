@@ -83,10 +83,12 @@ export interface ColumnsRead {
   readonly fileOf?: (position: number) => string | undefined;
   /** @internal The first and the last time as the file has written them, if other files may have the same clock. */
   readonly span?: readonly [from: number, to: number];
+  /** @internal The index of the first line, or -1. */
+  readonly startIndex?: number;
   /** @internal False if Clew has made up the processes. */
   readonly namesClients?: boolean;
   /** @internal Set if the history begins in the middle of a run. `place` says where that shows: `on line 2`. */
-  readonly excerpt?: Pick<Excerpt, 'hasAllWriters'> & { readonly place: string };
+  readonly excerpt?: Pick<Excerpt, 'hasUniqueWriters'> & { readonly place: string };
 }
 
 /**
@@ -276,6 +278,7 @@ export function concludeRead(scanned: Scanned): ColumnsRead {
     doubts: taken.doubts(source),
     unexplained: taken.etcd.unexplained(taken.ignores),
     lacksWrites: taken.etcd.lacksWrites(taken.ignores),
+    startIndex: order.startIndex,
     namesClients: !order.lacksClients && !taken.processes.areMadeUp,
     lineOf: (position) => placeOf(position).line,
     ...omitUndefined({
@@ -284,7 +287,7 @@ export function concludeRead(scanned: Scanned): ColumnsRead {
       clients: taken.processes.names.length === 0 ? undefined : taken.processes.names,
       fileOf: lines.areOfFiles ? (position: number) => placeOf(position).file : undefined,
       span: scanned.hasClock ? order.span : undefined,
-      excerpt: excerpt && { hasAllWriters: excerpt.hasAllWriters, place: lines.onLine(excerpt.line) },
+      excerpt: excerpt && { hasUniqueWriters: excerpt.hasUniqueWriters, place: lines.onLine(excerpt.line) },
     }),
   };
 }

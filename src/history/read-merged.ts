@@ -2,6 +2,7 @@
 
 import { UsageError } from '../core/errors.ts';
 import { equal } from '../core/json.ts';
+import { andMore } from './format.ts';
 import { concludeRead, scanHistory, type ColumnsRead, type ReadColumnsOptions, type Scanned } from './read-columns.ts';
 import { Merge } from './readers/merge.ts';
 import { EmptyFile } from './readers/problem.ts';
@@ -17,9 +18,11 @@ export async function readMerged({ name, paths }: MergedFiles, options: ReadColu
   const merge = new Merge();
   const files: Scanned[] = [];
   const notes: string[] = [];
+  const empty: string[] = [];
   let bytes = 0;
   for (const path of paths) {
     const before = bytes;
+    const positions = merge.positions();
     const onChunk: ReadColumnsOptions['onChunk'] = (progress) =>
       options.onChunk?.({ ...progress, bytes: before + progress.bytes });
     // A small file is read without chunks, but many of them can exceed a budget.
@@ -30,16 +33,19 @@ export async function readMerged({ name, paths }: MergedFiles, options: ReadColu
       notes.push(...file.notes);
       bytes += file.bytes;
     } catch (thrown) {
-      // A client that made no call leaves such a file.
       if (!(thrown instanceof EmptyFile)) throw thrown;
-      notes.push(`${name}: ${path} is empty.`);
     }
+    if (merge.positions() === positions) empty.push(path);
   }
   const [first] = files;
   if (first === undefined) throw new UsageError(`${name}: expected an operation, found only empty files`);
   const taken = { ...merge.finish(), init: initOf(files) };
   const read = concludeRead({ ...first, taken, source: name, bytes, notes, isOfRun: false });
-  return { ...read, files: files.map(({ source }) => source) };
+  // A client that made no call leaves such a file, but so does one that never flushed its log.
+  const ofEmpty = empty
+    .slice(0, 1)
+    .map((path) => `The verdict may be wrong if a log was lost: ${path} has no operations${andMore(empty.length)}.`);
+  return { ...read, doubts: [...ofEmpty, ...read.doubts], files: files.map(({ source }) => source) };
 }
 
 /** Throws a UsageError if the files state different initial values. */

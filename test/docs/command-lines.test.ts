@@ -65,6 +65,7 @@ const standIns: (readonly [RegExp, string])[] = [
   [/\.\/broadcast(\.js)?/, './examples/maelstrom/broadcast.ts'],
   [/\S+(?= --checker \S+#tables)/, 'tables.edn'],
   [/(?<=--checker )\.\/examples\//, inCheckout('examples/')],
+  [/(?<= )examples\/histories\//g, inCheckout('examples/histories/')],
   [/\.\/test\//g, inCheckout('test/')],
   [/\S+\/failures\/[\w…-]+|<run>/, 'store/latest'],
   [/(?<=^(replay|debug|explain|keep|pack) )store\/latest(?!\S* --system)/, 'bundled/latest'],

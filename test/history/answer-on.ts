@@ -18,7 +18,7 @@ export async function answerOn(
   text: string,
   asked: Asked,
   options: ReadColumnsOptions = {},
-): Promise<Verdict & { readonly notes: string }> {
+): Promise<Verdict & { readonly notes: string; readonly doubts: readonly string[] }> {
   const [flag, name] = asked.split(' ');
   const read = { ...options, stdin: Readable.from([Buffer.from(text)]) };
   const question =
@@ -28,5 +28,5 @@ export async function answerOn(
         ? ofData({ checker: name as DataKindName, read, options: {} })
         : ofConsistency({ only: [name as SpectrumModel], atLeast: name as SpectrumModel, read }, placeHistory);
   const answered = await ask('-', question);
-  return { ...answered.answer.verdict, notes: answered.read.notes.join('\n') };
+  return { ...answered.answer.verdict, notes: answered.read.notes.join('\n'), doubts: answered.read.doubts };
 }

@@ -97,6 +97,26 @@ test('an anomaly among the transactions of an excerpt counts, but elements witho
   expect((await answerOn(text('ok'), '--consistency serializable', { init: null })).valid).toBe(false);
 });
 
+test('an excerpt of transactions on registers is valid if earlier writes can explain it, and otherwise unknown', async () => {
+  const text = (last: number) =>
+    log('3 :ok :txn [[:r 1 7] [:w 1 8]]', '3 :invoke :txn [[:r 1 nil]]', `3 :ok :txn [[:r 1 ${last}]]`);
+  expect((await answerOn(text(8), '--consistency strict-serializable')).valid).toBe(true);
+  expect((await answerOn(text(7), '--consistency strict-serializable')).valid).toBe('unknown');
+});
+
+test('a violation gets a warning if only the first index shows that lines may be missing', async () => {
+  const from = (index: number) =>
+    log(
+      `{:index ${index} :process 0 :type :invoke :f :read}`,
+      `{:index ${index + 1} :process 0 :type :ok :f :read :value 3}`,
+    );
+  expect(await answerOn(from(0), '--model register')).toMatchObject({ valid: false, doubts: [] });
+  expect(await answerOn(from(900), '--model register')).toMatchObject({
+    valid: false,
+    doubts: [expect.stringContaining('the first line has the index 900')],
+  });
+});
+
 test('balances that do not add up and repeated ids count in an excerpt, but unexpected elements do not', async () => {
   const excerpt = (f: string, first: string, second: string) =>
     log(`5 :ok :${f} ${first}`, `3 :invoke :${f} nil`, `3 :ok :${f} ${second}`);

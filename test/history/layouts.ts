@@ -40,7 +40,16 @@ function events(calls: readonly TimedCall[]): readonly Row[] {
 
 const records = (calls: readonly TimedCall[]): readonly Row[] =>
   calls.map(({ process, f, key, input, output, start, end, type = 'ok', more }) => {
-    return { client: process, op: f, key, value: input ?? output, start, end, status: type, ...more };
+    return {
+      client: process,
+      op: f,
+      key,
+      value: f === 'read' ? output : (input ?? output),
+      start,
+      end,
+      status: type,
+      ...more,
+    };
   });
 
 const ofPorcupine = (calls: readonly TimedCall[]): readonly Row[] =>
@@ -48,7 +57,7 @@ const ofPorcupine = (calls: readonly TimedCall[]): readonly Row[] =>
     ClientId: process,
     Input: { Op: f, ...(key !== undefined && { Key: key }), Value: input },
     Call: start,
-    Output: { Value: input === null ? output : null, Status: type },
+    Output: { Value: f === 'read' || input === null ? output : null, Status: type },
     Return: end,
     ...more,
   }));

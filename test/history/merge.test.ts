@@ -115,9 +115,9 @@ describe('the times of merged files', () => {
 
 test('messages name the file and its own line', async () => {
   const first = records(inTurn([write(0, 1), write(0, 2)]));
-  const { columns, notes } = await merged([first, '', records([{ ...at(read(1, 2), 30, 31), more: { shard: 3 } }])]);
+  const { columns, doubts } = await merged([first, '', records([{ ...at(read(1, 2), 30, 31), more: { shard: 3 } }])]);
   expect(columns.unread).toMatchObject([{ name: 'shard', place: `on line ${join(folder, '2.log')}:1` }]);
-  expect(notes).toContain(`all: ${join(folder, '1.log')} is empty.`);
+  expect(doubts).toEqual([`The verdict may be wrong if a log was lost: ${join(folder, '1.log')} has no operations.`]);
 });
 
 test('files that state different initial values are refused', async () => {

@@ -26,14 +26,23 @@ export function judgeIncomplete(answer: Answer, read: ColumnsRead, hasInit: bool
     const verdict = { valid: 'unknown', reason: unexplained.join('; '), findings: [] } as const;
     return { answer: undecided(verdict, read, answer), doubts: [] };
   }
-  if (excerpt === undefined) return { answer, doubts: [] };
-  const cause = `history begins in the middle of a run, since the completion ${excerpt.place} has no invocation`;
   const isProved =
     hasInit ||
-    (answer.checker === 'consistency' && excerpt.hasAllWriters) ||
+    (answer.checker === 'consistency' && excerpt?.hasUniqueWriters === true) ||
     (answer.isBundledChecker === true && localCheckers.includes(answer.checker));
+  if (excerpt === undefined) return { answer, doubts: isViolated && !isProved ? doubtsOnStart(read) : [] };
+  const cause = `history begins in the middle of a run, since the completion ${excerpt.place} has no invocation`;
   if (isProved || !isViolated) return { answer, doubts: [`The verdict is only about an excerpt: the ${cause}.`] };
   const reason = `the ${cause}; these lines alone would be invalid, but earlier operations may explain them`;
   const verdict = { valid: 'unknown', reason, advice: excerptAdvice, findings: [] } as const;
   return { answer: { ...undecided(verdict, read, answer), hints: answer.hints }, doubts: [] };
+}
+
+/** Late indices prove nothing by themselves: the history of one key of a Jepsen test has them too, and is complete. */
+function doubtsOnStart({ startIndex = -1, doubts }: ColumnsRead): readonly string[] {
+  // JSON lines already have a warning about each gap.
+  if (startIndex <= 1 || doubts.length > 0) return [];
+  return [
+    `The verdict may be wrong if earlier operations used the same keys: the first line has the index ${startIndex}.`,
+  ];
 }

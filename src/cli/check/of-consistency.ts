@@ -104,12 +104,12 @@ export function ofConsistency(
 
 /**
  * An isolation level needs transactions, so single statements each become one. Where the level has a counterpart for
- * operations, such as linearizability, that decides more, unless the rows have no start and end.
+ * operations, such as linearizability, that decides more, unless each row has only one time.
  */
 function autocommitFor(level: SpectrumModel | null): Pick<ReadColumnsOptions, 'autocommit'> {
   const isOfOperations = (one: SpectrumModel): boolean => lattice.some(({ model }) => model === one);
   if (level === null || isOfOperations(level)) return {};
-  return { autocommit: isOfOperations(modelFor(level, 'operations')) ? 'untimed' : 'all' };
+  return { autocommit: isOfOperations(modelFor(level, 'operations')) ? 'instants' : 'all' };
 }
 
 /** The violation that the report leads with, in its plain sentence, and a line for each verdict in place of the table. */

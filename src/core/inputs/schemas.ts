@@ -164,7 +164,7 @@ export const objects = lazyTable<Fields>()({
   'ConsistencyOptions': `{
     "allow": ["undefined",{"list":{"oneOf":["G1a","G1b","cyclic-versions","dirty-update","duplicate-elements","future-read","garbage-read","incompatible-order","internal","lost-update"]}}],
     "assume": ["undefined",{"list":{"oneOf":["linearizable-keys","sequential-keys","wfr-keys"]}}],
-    "autocommit": ["undefined",{"oneOf":["all","untimed"]}],
+    "autocommit": ["undefined",{"oneOf":["all","instants"]}],
     "concurrentTies": ["boolean","undefined"],
     "emptyIsAbsent": ["boolean","undefined"],
     "excerpts": ["boolean","undefined"],
@@ -186,7 +186,7 @@ export const objects = lazyTable<Fields>()({
     "timeBudgetMs": ["number","undefined"],
     "tolerateCut": ["boolean","undefined"],
     "transactions": ["boolean","undefined"],
-    "transform": ["undefined",{"returns":["null",{"type":"ParsedOperation"}]}],
+    "transform": ["undefined",{"returns":"any"}],
     "written": ["boolean","undefined"]
   }`,
   'Contention': `{
@@ -452,7 +452,7 @@ export const objects = lazyTable<Fields>()({
     "to": ["null","number","undefined"]
   }`,
   'MatcherOptions': `{
-    "autocommit": ["undefined",{"oneOf":["all","untimed"]}],
+    "autocommit": ["undefined",{"oneOf":["all","instants"]}],
     "cancelled": ["undefined",{"returns":"boolean"}],
     "concurrentTies": ["boolean","undefined"],
     "emptyIsAbsent": ["boolean","undefined"],
@@ -484,7 +484,7 @@ export const objects = lazyTable<Fields>()({
     "timeBudgetMs": ["number","undefined"],
     "tolerateCut": ["boolean","undefined"],
     "transactions": ["boolean","undefined"],
-    "transform": ["undefined",{"returns":["null",{"type":"ParsedOperation"}]}],
+    "transform": ["undefined",{"returns":"any"}],
     "written": ["boolean","undefined"]
   }`,
   'MembershipRequests': `{
@@ -616,16 +616,6 @@ export const objects = lazyTable<Fields>()({
     "timeUnit": ["undefined",{"oneOf":["ms","ns","s","us"]}],
     "title": ["string","undefined"]
   }`,
-  'ParsedOperation': `{
-    "error": ["string","undefined"],
-    "f": ["string","undefined"],
-    "key": ["number","string","undefined"],
-    "node": ["string","undefined"],
-    "process": ["number","string","undefined"],
-    "time": ["number","undefined"],
-    "type": {"oneOf":["fail","info","invoke","ok"]},
-    "value": "any"
-  }`,
   'Picture': `{
     "lanes": {"list":{"type":"Lane"}},
     "legend": "string",
@@ -663,7 +653,7 @@ export const objects = lazyTable<Fields>()({
     "votedFor": ["string","undefined"]
   }`,
   'ReadColumnsOptions': `{
-    "autocommit": ["undefined",{"oneOf":["all","untimed"]}],
+    "autocommit": ["undefined",{"oneOf":["all","instants"]}],
     "concurrentTies": ["boolean","undefined"],
     "emptyIsAbsent": ["boolean","undefined"],
     "excerpts": ["boolean","undefined"],
@@ -684,7 +674,7 @@ export const objects = lazyTable<Fields>()({
     "stdin": ["object","undefined"],
     "tolerateCut": ["boolean","undefined"],
     "transactions": ["boolean","undefined"],
-    "transform": ["undefined",{"returns":["null",{"type":"ParsedOperation"}]}],
+    "transform": ["undefined",{"returns":"any"}],
     "written": ["boolean","undefined"]
   }`,
   'ReadHistoryOptions': `{
@@ -1289,7 +1279,7 @@ export const objects = lazyTable<Fields>()({
     "mayLackReads": ["boolean","undefined"]
   }`,
   'toPass.options': `{
-    "autocommit": ["undefined",{"oneOf":["all","untimed"]}],
+    "autocommit": ["undefined",{"oneOf":["all","instants"]}],
     "concurrentTies": ["boolean","undefined"],
     "emptyIsAbsent": ["boolean","undefined"],
     "excerpts": ["boolean","undefined"],
@@ -1308,7 +1298,7 @@ export const objects = lazyTable<Fields>()({
     "run": ["boolean","undefined"],
     "tolerateCut": ["boolean","undefined"],
     "transactions": ["boolean","undefined"],
-    "transform": ["undefined",{"returns":["null",{"type":"ParsedOperation"}]}],
+    "transform": ["undefined",{"returns":"any"}],
     "written": ["boolean","undefined"]
   }`,
   'weigh.findings': `{

@@ -144,8 +144,8 @@ export interface HistoryBuilder {
 export interface Excerpt {
   /** The number of the first line whose call began before the history. */
   readonly line: number;
-  /** Each value that was read from a list has a writer, of unknown outcome if none is in the history. */
-  readonly hasAllWriters: boolean;
+  /** Its transactions are on lists, and each element that was read has one writer, which Clew has added if necessary. */
+  readonly hasUniqueWriters: boolean;
 }
 
 export interface NemesisAct {

@@ -5,14 +5,14 @@
  * these guesses cause no violation, but they may hide one.
  */
 
-import { isList } from '../../core/json.ts';
 import { ABSENT, outcomes } from '../columns.ts';
 import { areOnLists, listTransaction } from '../list-columns.ts';
+import { unpackedBy } from '../packed-transactions.ts';
 import { FAIL, INFO, INVOKE, types } from './event-types.ts';
 import type { Excerpt, HistoryBuilder } from './history-builder.ts';
-import { missingWriters, type Micro } from './missing-writers.ts';
+import { missingWriters, type ListedTransaction, type Micro } from './missing-writers.ts';
 import { valuedNames } from './operation-line.ts';
-import { TAKEN } from './operation-names.ts';
+import { isReadsAndWrites, TAKEN } from './operation-names.ts';
 import type { SequenceProblem } from './problem.ts';
 
 export interface LoneEndOptions {
@@ -116,7 +116,7 @@ class LoneEnds {
     // Before the first completion of a run, each client has had time for only one invocation.
     const skipsLines = this.#first.index > new Set(this.#ends.map(({ process }) => process)).size;
     if (!this.#options.takesExcerpts || (!this.#hasInvocations && !skipsLines)) return;
-    this.excerpt = { line: this.#first.line, hasAllWriters: !this.#options.hasInit && this.#addWriters() };
+    this.excerpt = { line: this.#first.line, hasUniqueWriters: !this.#options.hasInit && this.#addWriters() };
   }
 
   notes(source: string): readonly string[] {
@@ -157,20 +157,33 @@ class LoneEnds {
     order.isByTimes();
   }
 
-  /** Only the elements of lists are known to be unique, so that a write in the history is the one that was read. */
+  /**
+   * Adds a writer for each value that transactions have read and none has written. Returns whether they are on lists:
+   * only their elements are known to be unique, so that a write in the history is the one that was read.
+   */
   #addWriters(): boolean {
-    const { builder, lists, order } = this.#inner;
-    const { count, invoked, input, output, outcome, values } = builder.columns();
+    const { builder, lists, packer, order, statements } = this.#inner;
+    // Only the checks of consistency, which ask for transactions, know what such a writer means.
+    if (statements === null) return false;
+    const rows = builder.columns();
+    const packed = packer?.packed();
+    const { count, invoked, input, output, outcome, values } =
+      packed === undefined ? rows : unpackedBy({ ...rows, packed }, builder.value);
     const inLists = lists?.columns(count);
-    if (inLists === undefined ? !areOnLists(values) : inLists.strange >= 0) return false;
-    const transactions = Array.from(invoked, (position, row) => {
+    if (inLists !== undefined && inLists.strange >= 0) return false;
+    const isOfLists = inLists !== undefined || areOnLists(values);
+    const transactions: ListedTransaction[] = [];
+    for (let row = 0; row < count; row++) {
       const isOk = outcome[row] === outcomes.ok;
-      const value = inLists ? listTransaction(inLists, row, isOk) : values[(isOk ? output : input)[row] as number];
-      const isTransaction = value !== undefined && isList(value) && value.every((micro) => isList(micro));
-      return { micros: isTransaction ? (value as readonly Micro[]) : [], line: order.lineOf(position) };
-    });
-    if (transactions.some(({ micros }) => micros.length === 0)) return false;
-    for (const { micro, line } of missingWriters(transactions)) this.#inner.addEarlierTransaction([micro], line);
-    return true;
+      const value = inLists
+        ? listTransaction(inLists, row, isOk)
+        : (values[(isOk ? output : input)[row] as number] ?? null);
+      if (!isReadsAndWrites(value)) return false;
+      transactions.push({ micros: value as readonly Micro[], line: order.lineOf(invoked[row] as number) });
+    }
+    const writers = missingWriters(transactions);
+    if (!isOfLists && writers.some(({ micro }) => micro[0] === 'append')) return false;
+    for (const { micro, line } of writers) this.#inner.addEarlierTransaction([micro], line);
+    return isOfLists;
   }
 }

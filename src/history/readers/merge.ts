@@ -71,6 +71,11 @@ export class Merge {
     };
   }
 
+  /** The number of invocations and completions so far. */
+  positions(): number {
+    return this.#whole?.order.positions ?? 0;
+  }
+
   /** The builder with the operations of all files. Throws a UsageError if their times have different units. */
   finish(): HistoryBuilder {
     const whole = this.#whole;

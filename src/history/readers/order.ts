@@ -72,6 +72,8 @@ export class Order {
   /** The positions of invocations that belong before all other events. */
   readonly #early = new Set<number>();
   #nextIndex = 0;
+  /** The index of the first line, or -1. */
+  startIndex = -1;
   /** The number of each position's line, as soon as it is not simply one more. */
   #lines: Int32Array | null = null;
   /** Operations whose time goes back: how many, on which line the first, and by how many ns at most. */
@@ -108,6 +110,8 @@ export class Order {
   /** The invocation at this position stands for one before the first line of the history. */
   beginsBeforeAll(position: number): void {
     this.#early.add(position);
+    // The excerpt gets a warning of its own.
+    if (this.#gap?.index === 0) this.#gap = null;
   }
 
   /** The number in `lines` of the line of a position. */
@@ -178,6 +182,7 @@ export class Order {
       this.#lines[this.positions] = line;
     }
     if (index >= 0) this.#addIndex(index, process);
+    if (this.positions === 0) this.startIndex = index;
     if (this.positions++ === 0) this.#first = time;
     if (time > this.latest) this.latest = time;
     else if (time === this.latest) this.#hasEqualTimes ||= this.positions > 1;

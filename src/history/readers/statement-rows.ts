@@ -24,9 +24,9 @@ export interface StatementFields {
 
 /**
  * Which histories without `begin` and `commit` count as statements that each commit by themselves: `all` that have only
- * statements, or only the `untimed` ones among them. By default, only those with a `select` do.
+ * statements, or only those among them with `instants`, one time for each row. By default, those with a `select` do.
  */
-export type Autocommit = 'all' | 'untimed';
+export type Autocommit = 'all' | 'instants';
 
 export class Statements {
   /** The transaction field of each row that has one, by the position of its invocation. */
@@ -79,7 +79,9 @@ export class Statements {
   }
 
   #commitsEach(rows: HistoryColumns): boolean {
-    const isAsked = this.#autocommit === 'all' || (this.#autocommit === 'untimed' && rows.isUntimed === true);
+    const hasInstants =
+      rows.isUntimed === true && [...this.#fields.values()].some(({ instant }) => !Number.isNaN(instant));
+    const isAsked = this.#autocommit === 'all' || (this.#autocommit === 'instants' && hasInstants);
     return (isAsked || rows.names.some((name) => /^select/i.test(name))) && areStatements(rows);
   }
 

@@ -166,6 +166,12 @@ const cases: readonly Case[] = [
     after: '--consistency serializable',
   },
   {
+    advice: 'check for serializable instead',
+    files: (isValid) => save(`session,op,key,value\n1,insert,x,1\n2,select,x,${isValid ? '' : 2}\n`, 'csv'),
+    before: '--consistency strict-serializable',
+    after: '--consistency serializable',
+  },
+  {
     advice: 'check a weaker model with --consistency sequential',
     files: (isValid) =>
       save(

@@ -99,8 +99,7 @@ const features: Readonly<Record<string, Feature>> = {
     invalid: [write(0, big + 1n), read(1, big + 2n)],
   },
   '--key': {
-    valid: paired.valid.map((step) => (step.f === 'read' ? { ...step, input: ['x', 2] } : step)),
-    invalid: paired.invalid.map((step) => (step.f === 'read' ? { ...step, input: ['x', 3] } : step)),
+    ...paired,
     options: ['--key'],
     refusal: (layout) => !hasNames(layout) && '--key splits values',
     files: (layout, steps) => [save(layout.write(inTurn(hasNames(layout) ? steps : valid)), layout.extension)],
@@ -141,7 +140,7 @@ const features: Readonly<Record<string, Feature>> = {
     refusal: (_, name) => name === 'wrapped JSON' && 'use --transform in place of --read',
   },
   '--read with --key': {
-    ...both((steps) => steps.map((step) => ({ ...withPair(step, 'x'), input: ['x', step.input ?? step.output] }))),
+    ...paired,
     options: ['--read', module('same.mjs', '(record) => record.operations ?? record'), '--key'],
     isExpressible: (layout) => layout.hasFields && layout !== layouts['EDN lines'],
   },
