@@ -42,7 +42,9 @@ async function takeDefaults(command: Command, file: string, all: readonly Comman
     if (!isObject(section)) throw new UsageError(`${name}: ${one.name()}: expected an object, not ${shown(section)}`);
     checkNames(section, name, `field of ${one.name()}`, settingNames(one));
   }
-  const values = { ...config, ...(config[command.name()] as Fields | undefined) };
+  // `--merge` has another meaning for `check`, so outside of the sections it is that of `fuzz`.
+  const shared: Fields = command.name() === 'check' ? { ...config, merge: undefined } : config;
+  const values = { ...shared, ...(config[command.name()] as Fields | undefined) };
   for (const setting of settingNames(command)) {
     const value = values[setting];
     if (value === undefined || isGiven(command, setting)) continue;

@@ -24,10 +24,10 @@ type Settings<Flags> = {
 /**
  * Defaults for the options of `clew test`, `clew fuzz` and `clew check`, named like the options: `--time-limit` is
  * `timeLimit`, and `--no-shrink` is `shrink: false`. A field outside of `test`, `fuzz` and `check` is for every command
- * that has such an option. Paths are relative to the configuration file.
+ * that has such an option, but `merge` is only for `fuzz` there. Paths are relative to the configuration file.
  * @see docs/reference/options.md
  */
-export interface ClewConfig extends Settings<TestFlags & FuzzFlags & CheckFlags> {
+export interface ClewConfig extends Settings<TestFlags & FuzzFlags & Omit<CheckFlags, 'merge'>> {
   /** Known failures. `test` and `fuzz` count and show them, but do not fail because of them. */
   readonly accept?: readonly Acceptance[];
   /** Defaults for `clew test` alone. */

@@ -76,6 +76,16 @@ test("etcd's report is one history, as a folder and as the logs of its clients",
   }
 });
 
+test('a configuration file merges and renames only in the section of check', async () => {
+  const paths = [save(writes), save(log(45, { ...read(2, 'x'), f: 'look' }))];
+  const verdictsWith = async (config: string) => {
+    const module = save(`export default ${config};\n`, 'mjs');
+    return (await check([...paths, '--model', 'kv', '--config', module])).map(({ valid }) => valid);
+  };
+  expect(await verdictsWith("{ check: { merge: true, rename: ['look=get'] } }")).toEqual([false]);
+  expect(await verdictsWith("{ merge: ['a-campaign'] }")).toHaveLength(2);
+});
+
 test.each([
   [['twice.jsonl', './twice.jsonl', '--merge'], './twice.jsonl would be merged twice'],
   [['run', '--merge'], `run is the folder of a run, whose whole history is ${join('run', 'history.edn')}`],
