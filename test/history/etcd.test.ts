@@ -6,6 +6,7 @@ import { kv } from '../../checkers/models/kv.ts';
 import { requireCoverage } from '../../src/cli/check/coverage.ts';
 import type { Fields } from '../../src/core/json.ts';
 import { readColumnsSync } from '../../src/history/read-columns.ts';
+import { answerOn } from './answer-on.ts';
 
 type Request = readonly [input: Fields, output: Fields];
 
@@ -45,4 +46,19 @@ it.each<[string, boolean | 'unknown', readonly Request[], string?]>([
   );
   const read = readColumnsSync(Buffer.from(records.join('\n')), { ignore: [ignored] });
   expect(requireCoverage(checkLinearizable(read.columns, kv), read).valid).toBe(expected);
+});
+
+const get = (Value: string, ModRevision: number, Revision: number): Request => [
+  { Type: 'range', Range: { Start: 'k' } },
+  { Revision, Range: { KVs: [{ Key: 'k', Value: { Value }, ModRevision }] } },
+];
+
+it.each<[string, boolean | 'unknown', readonly Request[]]>([
+  ['a value that nobody wrote', 'unknown', [put({ Revision: 5 }), get('w', 8, 8)]],
+  ['a revision that goes back', false, [put({ Revision: 5 }), put({ Revision: 9 }), get('v', 5, 5)]],
+])('where revisions show that writes are missing, %s is %s', async (_, expected, requests) => {
+  const records = requests.map(([Input, Output], i) =>
+    JSON.stringify({ ClientId: i, Input, Output, Call: 2 * i, Return: 2 * i + 1 }),
+  );
+  expect((await answerOn(records.join('\n'), '--model kv')).valid).toBe(expected);
 });
