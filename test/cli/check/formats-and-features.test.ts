@@ -70,6 +70,10 @@ const convert = module(
   }`,
 );
 
+const oneFile = (layout: Layout, steps: readonly Step[]): readonly string[] => [
+  save(layout.write(inTurn(steps)), layout.extension),
+];
+
 function perClient(layout: Layout, steps: readonly Step[]): readonly string[] {
   const groups = Map.groupBy(inTurn(steps), ({ process }) => process);
   return [...groups.values()].map((calls) => save(layout.write(calls), layout.extension));
@@ -102,7 +106,7 @@ const features: Readonly<Record<string, Feature>> = {
     ...paired,
     options: ['--key'],
     refusal: (layout) => !hasNames(layout) && '--key splits values',
-    files: (layout, steps) => [save(layout.write(inTurn(hasNames(layout) ? steps : valid)), layout.extension)],
+    files: (layout, steps) => oneFile(layout, hasNames(layout) ? steps : valid),
   },
   'the nemesis': {
     ...both((steps) => [{ process: 'nemesis', f: 'kill', input: 'n1', output: 'n1' }, ...steps]),
@@ -173,8 +177,7 @@ const questionFor = ({ kind }: Layout): readonly string[] =>
   kind === 'transactions' ? ['--consistency', 'serializable'] : ['--model', 'register'];
 
 describe.each(Object.entries(features))('%s', (_, feature) => {
-  const { options = [], isExpressible = () => true, refusal } = feature;
-  const { files = (layout, steps) => [save(layout.write(inTurn(steps)), layout.extension)] } = feature;
+  const { options = [], isExpressible = () => true, refusal, files = oneFile } = feature;
 
   test.each(layoutNames.filter((name) => isExpressible(layouts[name])))('in %s', async (name) => {
     const layout = layouts[name];
