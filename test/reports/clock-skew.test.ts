@@ -90,7 +90,7 @@ it('a run with a small skew gets advice only if it is shrunk, or has no other ki
 });
 
 it('the terminal and the reports of a campaign and its run state the skew', { tags: ['long'] }, async () => {
-  const line = 'fuzz quorum-store --mutant wall-clock --faults clock --seeds 200 --fail-fast --jobs 1';
+  const line = 'fuzz quorum-store --mutant wall-clock --faults clock --seeds 1..200 --fail-fast --jobs 1';
   const { stdout } = await clew([...line.split(' '), '--store', store]);
   const pages = globSync(join(store, 'quorum-store/campaign-*/**/report.html')).map((path) =>
     readFileSync(path, 'utf8'),

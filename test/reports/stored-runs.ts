@@ -1,11 +1,13 @@
 /**
  * Small failing runs of different families, for tests that need neither a simulation nor a seed. Each is one compressed
- * file in `stored-runs`. `node test/reports/store-run.ts DIRECTORY NAME` adds one.
+ * file in `stored-runs`. test/README.md says how to add one.
  */
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { renderReport } from '../../reports/run/page.ts';
+import { readShownRun } from '../../reports/run/shown-run.ts';
 
 export const storedRunsFolder = join(import.meta.dirname, 'stored-runs');
 export const storedRunSuffix = '.json.gz';
@@ -24,3 +26,7 @@ export function unpackRun(name: string, folder: string): string {
   }
   return directory;
 }
+
+/** The report of a stored run, whose files are written into `folder`. */
+export const storedPage = async (name: string, folder: string): Promise<string> =>
+  renderReport(await readShownRun(unpackRun(name, folder)));

@@ -15,6 +15,7 @@ import type { TraceRecord } from '../../src/store/run.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { failingPage, sentencesIn } from './failing-page.ts';
 import { sampleRun } from './sample-run.ts';
+import { storedPage } from './stored-runs.ts';
 import { describeViolated } from '../../reports/run/guarantee.ts';
 
 type Call = readonly [f: string, value: Json, completion?: Partial<Operation>];
@@ -198,44 +199,36 @@ it('errors that differ in a duration are of one kind, unlike those with another 
   ).toEqual([2, 1, 1]);
 });
 
-describe('the open part of a report', { tags: ['long'] }, () => {
+describe('the open part of a report', () => {
   const storeDirectory = temporaryFolder('updates');
 
-  it.each([
-    [
-      'causal-store',
-      'lww-wall-clock',
-      /Causal consistency was violated.*Fault: clock .*(?:ahead|behind).*Discards k\d/,
-    ],
-    [
-      'two-phase-commit',
-      'aborts-alone',
-      /Participant \w has waited .* Participant \w sends “abort” to itself.* Participant \w aborts it/,
-    ],
-    ['multi-paxos', 'own-value', /The invariant “.*” was violated.*in the promises for slot \d+/],
-    [
-      'locks',
-      'wall-clock',
-      /(?:Mutual exclusion|The contract of locks and permits) was violated.*Applies “expire lock\d+ lease \d+”; removes token.*of 1 permits free/,
-    ],
-    [
-      'semaphore',
-      'newcomers-first',
-      /of \d permits free.*waiting: process \d+ for|adds the waiting request.*of \d permits free/,
-    ],
-    ['ben-or', 'tosses-anyway', /Counts the proposals of round \d+ for k\d+ \([^)]*: [01][^)]*\); tosses/],
-    ['quorum-store', 'ack-before-sync', /only in memory, not yet synced/],
-    ['quorum-store', 'quorums-apart', /^(?!.*Gets “[^”]*” from n\d; has key [^.]*, on disk).*Syncs k\d[^.]*, on disk/s],
-    ['raft', 'no-own-vote', /syncs hard-state = \(term \d+, votedFor null\)/i],
-  ])('of %s with %s shows the cause', async (system, mutant, cause) => {
-    const page = await failingPage({
-      system,
-      mutant,
-      storeDirectory,
-      ...(system === 'semaphore' && { timeLimitS: 8 }),
-    });
-    expect(openText(page.replaceAll(/<samp>.*?<\/samp>/gs, ''))).toMatch(cause);
+  function expectShortAndPlain(page: string): void {
     expect(sentencesIn(page).split(' ').length).toBeLessThanOrEqual(200);
     expect(sentencesIn(page)).not.toMatch(/[{}]|[\da-f]{14}/);
+  }
+
+  it.each([
+    ['causal-clock', /Causal consistency was violated.*Fault: clock 1 s ahead.*Discards k1 = 2/],
+    [
+      'two-phase-commit-abort',
+      /Participant b has waited 522 ms .* Participant b sends “abort” to itself.* Participant b aborts it/,
+    ],
+    ['multi-paxos-promise', /The invariant “applied-is-chosen” was violated.*in the promises for slot 1/],
+    ['lock-expiry', /Mutual exclusion was violated.*Applies “expire k1 lease 1”; removes token 1.*1 of 1 permits free/],
+    ['semaphore-turn', /0 of 3 permits free.*waiting: process 3 for 2/],
+    ['ben-or-coin', /Counts the proposals of round 1 for k1 \(n1: \?, n2: 0, n5: \?\); tosses/],
+    ['quorum-unsynced', /Has key k0: “1 at time 1” \(t1\), only in memory, not yet synced/],
+    ['quorum-too-small', /^(?!.*Gets “[^”]*” from n\d; has key [^.]*, on disk).*Syncs k1[^.]*, on disk/s],
+    ['raft-own-vote', /syncs hard-state = \(term 1, votedFor null\)/],
+  ])('of the stored run %s shows the cause', async (name, cause) => {
+    const page = await storedPage(name, storeDirectory);
+    expect(openText(page.replaceAll(/<samp>.*?<\/samp>/gs, ''))).toMatch(cause);
+    expectShortAndPlain(page);
+  });
+
+  it('of a simulated run shows the write that is only in memory', { tags: ['long'] }, async () => {
+    const page = await failingPage({ system: 'quorum-store', mutant: 'ack-before-sync', storeDirectory });
+    expect(sentencesIn(page)).toContain('only in memory, not yet synced');
+    expectShortAndPlain(page);
   });
 });

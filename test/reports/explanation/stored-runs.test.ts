@@ -23,8 +23,8 @@ const folder = temporaryFolder('explanations');
 
 const recordsIn = (directory: string, file: string): readonly unknown[] =>
   readFileSync(join(directory, file), 'utf8')
-    .trim()
     .split('\n')
+    .filter((line) => line !== '')
     .map((line) => JSON.parse(line) as unknown);
 
 const numbersIn = (text: string): readonly string[] => text.match(/(?<![\w.])\d+(?![\w.]*\w)/g) ?? [];
@@ -100,7 +100,7 @@ describe.each(storedRunNames)('the explanation of %s', (name) => {
         for (const ns of [fromNs, (fromNs + toNs) / 2]) {
           const term = reportedAt(node, 'term', ns);
           expect(label).toBe(
-            `${textOf(reportedAt(node, 'role', ns))}${typeof term === 'number' ? `, term ${term}` : ''}`,
+            `${textOf(reportedAt(node, 'role', ns))}${typeof term === 'number' ? `, ${view.subject.term} ${term}` : ''}`,
           );
         }
       }

@@ -1,4 +1,4 @@
-/** A whole explanation as text: its rows as the page marks them, its messages, its lanes, and where the diagram draws each. */
+/** A whole explanation as text: its rows as the page marks them, its messages, its lanes, where the diagram draws each, and with which marks. */
 
 import type { Box, Label, Point } from '../../../reports/explanation/diagram/geometry.ts';
 import { labelsBesideShapes, labelsInColumn, ticksOf } from '../../../reports/explanation/diagram/labels.ts';
@@ -48,6 +48,25 @@ export function drawingLines(explanation: Explanation, lanes: readonly Lane[], s
   ]);
 }
 
+/** An element of the SVG with its classes, such as `g.message.lost`. */
+function markOf(tag: string, attributes: string): string {
+  const [, classes = ''] = /class="([^"]*)"/.exec(attributes) ?? [];
+  return [tag, ...classes.split(' ').filter((name) => name !== '')].join('.');
+}
+
+/** A line for each mark of the SVG: its classes, which decide how it looks, its shapes, and its tooltip. */
+function markLines(svg: string): readonly string[] {
+  const groupOrBar = /<g\s.*?<\/g\s*>|<rect class="duration[^>]*>/gs;
+  return [...svg.matchAll(groupOrBar)].flatMap(([whole]) => {
+    const marks = [...whole.matchAll(/<(g|path|rect|circle)\s([^>]*)>/g)].map(([, tag = '', attributes = '']) =>
+      markOf(tag, attributes),
+    );
+    const [, tooltip] = /<title>(.*?)<\/title/s.exec(whole) ?? [];
+    if (marks[0] === 'g.tick') return [];
+    return [...marks, ...(tooltip === undefined ? [] : [`“${textOf(tooltip)}”`])].join(' ');
+  });
+}
+
 function laneLine({ name, periods, hasMoreFaults }: Lane): string {
   const strips = periods.map(
     ({ label: text, fromNs, toNs }) =>
@@ -64,6 +83,8 @@ export function transcriptOf(view: View): string {
   const markup = explanationSection(view)?.body.markup ?? '';
   const found = (pattern: RegExp, within = markup): readonly string[] =>
     [...within.matchAll(pattern)].map(([, inner = '']) => textOf(inner));
+  // Both widths have the same marks.
+  const [svg = ''] = /<svg.*?<\/svg>/s.exec(markup) ?? [];
   const marks = markup
     .split('<li class="is-')
     .slice(1)
@@ -84,5 +105,6 @@ export function transcriptOf(view: View): string {
     ...section('Lanes', [...lanes.map(laneLine), ...found(/<figcaption>(.*?)<\/figcaption>/gs)]),
     ...drawingLines(explanation, lanes, 'wide'),
     ...drawingLines(explanation, lanes, 'narrow'),
+    ...section('Marks of the SVG', markLines(svg)),
   ].join('\n')}\n`;
 }

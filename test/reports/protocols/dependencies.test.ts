@@ -15,7 +15,7 @@ import { runTest } from '../../../src/runner/run-test.ts';
 import { readRun } from '../../../src/store/read.ts';
 import type { ActivitiesIdiom, TraceRecord } from '../../../src/store/run.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
-import { searchSeeds } from '../../seeds.ts';
+import { storedPage } from '../stored-runs.ts';
 
 const words: ActivitiesIdiom = {
   title: 'Dependencies',
@@ -243,13 +243,17 @@ it('the graph is built even if all commands of a long run conflict', { tags: ['e
 
 const storeDirectory = temporaryFolder('dependencies');
 
+function sectionIn(page: string): string {
+  const [, section = ''] = /<section[^>]*id="dependencies"[^>]*>(.*?)<\/section>/su.exec(page) ?? [];
+  return section;
+}
+
 async function reportOf(options: Partial<Parameters<typeof runTest>[0]>) {
   const all = { system: 'epaxos', cluster: 'sim', timeLimitS: 5, storeDirectory, ...options } as const;
   const { runs } = await runTest(all, silentObserver, new AbortController().signal);
   const directory = runs.at(-1)?.directory ?? '';
   const page = readFileSync(join(directory, 'report.html'), 'utf8');
-  const [, section = ''] = /<section[^>]*id="dependencies"[^>]*>(.*?)<\/section>/su.exec(page) ?? [];
-  return { run: await readRun(directory), section };
+  return { run: await readRun(directory), section: sectionIn(page) };
 }
 
 it('for a simulated run, the computed execution order explains all results', { tags: ['exhaustive'] }, async () => {
@@ -279,19 +283,8 @@ it('for a simulated run, the computed execution order explains all results', { t
 });
 
 it('for a planted bug, the graph names the command that was decided twice', async () => {
-  const options = {
-    mutant: 'commit-not-safe',
-    world: 'drawn',
-    faults: ['kill'],
-    timeLimitS: 8,
-    faultIntervalS: 0.7,
-  } as const;
-  const { section } = await searchSeeds(
-    { first: 23, count: 100 },
-    (seed) => reportOf({ ...options, failFast: true, seed }),
-    ({ run }) => run.results?.valid === false,
-  );
-  expect(section).toMatch(/n\d\.\d+ was decided twice, with different dependencies/);
+  const section = sectionIn(await storedPage('epaxos-decided-twice', storeDirectory));
+  expect(section).toContain('n2.2 was decided twice, with different dependencies');
 });
 
 it(
