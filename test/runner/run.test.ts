@@ -13,6 +13,7 @@ import { silentObserver, type RunEvent } from '../../src/runner/execute/run-even
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { replay } from '../../src/runner/replay/replay.ts';
 import { runTest } from '../../src/runner/run-test.ts';
+import { drawKnobs, traitsOf } from '../../src/sim/engine/draw-knobs.ts';
 import { readRun } from '../../src/store/read.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { system as raft } from '../../systems/order/raft/system.ts';
@@ -134,15 +135,15 @@ describe('the world of a simulated run', () => {
     const plain = await recordOf();
     expect(plain.test).toMatchObject({ world: { kind: 'plain', traits: [] }, settings: {} });
     expect(plain.history.length / 2).toBeGreaterThan(8 * 75);
+    // Most worlds with these traits halve the rate. Only those are simulated.
+    const slow = ['wide network', 'slow disks', 'slow syncs'];
+    const isSlow = (seed: number): boolean => slow.every((trait) => traitsOf(drawKnobs(seed)).includes(trait));
     const drawn = await searchSeeds(
-      { first: short.seed, count: 20 },
-      (seed) => recordOf({ world: 'drawn', seed }),
-      ({ history }) => history.length < plain.history.length / 2,
+      { count: 1000 },
+      (seed) => (isSlow(seed) ? recordOf({ world: 'drawn', seed }) : null),
+      (record) => record !== null && record.history.length < plain.history.length / 2,
     );
-    expect(drawn.test.world).toEqual({
-      kind: 'drawn',
-      traits: expect.arrayContaining([expect.stringContaining('slow')]) as unknown,
-    });
+    expect(drawn?.test.world).toEqual({ kind: 'drawn', traits: expect.arrayContaining(slow) as unknown });
   });
 
   it(

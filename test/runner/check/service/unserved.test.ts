@@ -75,12 +75,10 @@ describe.each(workloads.filter(({ name }) => name !== testsWorkload))('$name', (
   it.each(Object.entries(plans))(
     'a %s passes with standbys that refuse, but not if one operation stops',
     async (_, plan) => {
-      const healthy = await run(workload, plan, (_call, node) => node !== 'n2');
-      // The few sends to one log may all have gone to standbys.
-      const hasUntriedLog = healthy.checks.some(
-        (check) => check.status === 'not-checked' && / in log\d+, but there were too few calls/.test(check.reason),
-      );
-      expect(notPassed(healthy)).toEqual(hasUntriedLog ? ['operations-served'] : []);
+      // Clew can't choose the log of a send, so it needs time until the load has sent to each log at the primary.
+      const fields = workload.partitionOf === undefined ? {} : { recoversWithinS: 60 };
+      const healthy = await run(workload, plan, (_call, node) => node !== 'n2', 'broken', fields);
+      expect(notPassed(healthy)).toEqual([]);
       const calls = healthy.history.filter(
         ({ process, type, time }) => process !== 'nemesis' && type === 'invoke' && time < 2e9,
       );

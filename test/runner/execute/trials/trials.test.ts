@@ -28,15 +28,14 @@ function changed(plan: RunPlan, trials: Partial<Trials>): RunPlan {
 }
 
 it('a campaign on a service begins with trials, and has long runs too', async () => {
-  const campaign = Array.from({ length: 12 }, (_, i) => i + 1);
-  const withTrials = async (options: Partial<FuzzOptions>) => {
+  // The later runs of a campaign draw their kind.
+  const opening = [1, 2, 3, 4];
+  const withTrials = async (options: Partial<FuzzOptions>, among = seeds) => {
     const draw = await drawOf(options);
-    return campaign.filter((seed) => trialsOf(stored(draw(seed))) !== undefined);
+    return among.filter((seed) => trialsOf(stored(draw(seed))) !== undefined);
   };
-  const byDefault = await withTrials({});
-  expect(byDefault.slice(0, 3)).toEqual([1, 2, 3]);
-  expect(byDefault).not.toEqual(campaign);
-  expect(await withTrials({ trials: 'only' })).toEqual(campaign);
+  expect(await withTrials({}, opening)).toEqual([1, 2, 3]);
+  expect(await withTrials({ trials: 'only' })).toEqual(seeds);
   expect(await withTrials({ trials: 'none' })).toEqual([]);
   expect(await withTrials({ faults: ['clock'] })).toEqual([]);
   expect(await withTrials({ system: 'raft' })).toEqual([]);
