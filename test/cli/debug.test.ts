@@ -51,7 +51,9 @@ describe.runIf(canCompile && findTool('gdb') !== null)('clew debug, on a program
   beforeAll(async () => {
     const program = compile(join(import.meta.dirname, '../sim/linux/programs/debugged.c'), folder, '-g');
     system = defineIdCluster(join(folder, 'c'), program);
-    stored = await storeRun(requestsPlan(system, faults), join(folder, 'run'));
+    // The time that a process takes to start is otherwise drawn.
+    const simulator = { process: { startUs: [50_000] } };
+    stored = await storeRun({ ...requestsPlan(system, faults), simulator }, join(folder, 'run'));
   });
 
   it('stops gdb at a conditional breakpoint, also at a site and after a restart, and the hash stays', async () => {
@@ -66,7 +68,7 @@ describe.runIf(canCompile && findTool('gdb') !== null)('clew debug, on a program
     expect(stderr).toMatch(/^0\.25s\n0\.45\d*s\n/m);
     expect(stdout).toContain('<successor>:\tpush');
     expect(stderr).toContain('Cannot access memory');
-    expect(stderr).toMatch(/n1 has restarted at 0\.[7-9]/);
+    expect(stderr).toContain('n1 has restarted at 0.8s,');
     expect(stdout).toMatch(/recover \(first=1\)[^]*\$2 = 61\n/);
     expect(stdout).toContain(stored.same);
     expect(code).toBe(0);

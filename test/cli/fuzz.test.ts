@@ -66,9 +66,16 @@ describe('clew fuzz', () => {
   });
 
   it('reports that nothing failed, and which probes were never reached', { tags: ['long'] }, async () => {
-    const { code, stdout } = await clew(['fuzz', 'raft', '--seeds', '1..6', '--jobs', '1', '--store', store]);
+    const { code, stdout } = await clew([
+      ...'fuzz raft --faults none --seeds 1..6 --jobs 1'.split(' '),
+      '--store',
+      store,
+    ]);
     expect(stdout).toContain('✓ 6 runs, nothing failed');
-    expect(stdout).toMatch(/coverage: (?:no run|few runs) reached \w/);
+    const { coverage } = JSON.parse(readFileSync(join(newest('raft'), 'campaign.json'), 'utf8')) as CampaignRecord;
+    // Without faults, Raft can't reach all its probes.
+    const unreached = coverage.filter(({ runs }) => runs === 0).map(({ probe }) => probe);
+    expect(stdout).toContain(`coverage: no run reached ${unreached.join(', ')}\n`);
     expect(code).toBe(0);
   });
 

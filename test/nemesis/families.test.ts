@@ -13,7 +13,6 @@ import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import { simulate, type SimulateOptions } from '../../src/search/fuzz/execute/simulate.ts';
 import { withScenarioChanges } from '../../src/store/plan.ts';
-import { searchSeeds } from '../seeds.ts';
 
 const planned = async (options: TestOptions) => (await prepareTest({ cluster: 'sim', seed: 1, ...options })).next(0);
 
@@ -62,27 +61,31 @@ it('crashes alone are no writes on both sides', async () => {
   expect(situations).toMatchObject({ splitWrites: 0, movedSessions: 0 });
 });
 
-it.each([
-  ['two-phase-commit', ['committing', 'preparing']],
-  ['saga', ['compensating', 'executing']],
-])('the coordinator of %s crashes in each of its phases', async (system, expected) => {
-  const crashes = async (seed: number) => {
-    const phases = new Map<string, unknown>();
-    const exits: { readonly atMs: number; readonly phases: unknown }[] = [];
-    const onEvent: SimulateOptions['onEvent'] = ({ node, kind, name, detail }, atMs) => {
-      if (name === 'phases') phases.set(node, detail);
-      if (kind === 'start') phases.delete(node);
-      if (kind === 'exit') exits.push({ atMs, phases: phases.get(node) });
-    };
-    const { scenarios, situations } = await runValid({ system, faults: ['kill'], timeLimitS: 10, seed }, { onEvent });
-    const { fromMs = 0, toMs } = scenarios.find(({ name }) => name === 'coordinatorCrash') ?? {};
-    const own = exits.filter(({ atMs }) => atMs >= fromMs && atMs < (toMs ?? 0));
-    return { situations, hit: new Set(own.flatMap((exit) => exit.phases)) };
+it('the coordinator of two-phase-commit crashes in each of its phases', async () => {
+  const phases = new Map<string, unknown>();
+  const exits: { readonly atMs: number; readonly phases: unknown }[] = [];
+  const onEvent: SimulateOptions['onEvent'] = ({ node, kind, name, detail }, atMs) => {
+    if (name === 'phases') phases.set(node, detail);
+    if (kind === 'start') phases.delete(node);
+    if (kind === 'exit') exits.push({ atMs, phases: phases.get(node) });
   };
-  // The scenario waits only so long for a saga that compensates.
-  const { situations, hit } = await searchSeeds({ count: 20 }, crashes, (one) => one.hit.size > 1);
-  expect(hit).toEqual(new Set(expected));
+  const options = { system: 'two-phase-commit', faults: ['kill'], timeLimitS: 10 };
+  const { scenarios, situations } = await runValid(options, { onEvent });
+  const { fromMs = 0, toMs } = scenarios.find(({ name }) => name === 'coordinatorCrash') ?? {};
+  const own = exits.filter(({ atMs }) => atMs >= fromMs && atMs < (toMs ?? 0));
+  expect(new Set(own.flatMap((exit) => exit.phases))).toEqual(new Set(['committing', 'preparing']));
   expect(situations?.coordinatorCrashes).toBeGreaterThanOrEqual(2);
+});
+
+// Whether a saga compensates in time for its crash depends on the seed. scenarios/coordinators.test.ts scripts both cases.
+it('a test of sagas plays the coordinator scenario, and the orchestrator reports both its phases', async () => {
+  const reported = new Set<string>();
+  const onEvent: SimulateOptions['onEvent'] = ({ name, detail }) => {
+    if (name === 'phases') for (const phase of detail as readonly string[]) reported.add(phase);
+  };
+  const { scenarios } = await runValid({ system: 'saga', faults: ['kill'], timeLimitS: 10 }, { onEvent });
+  expect(reported).toEqual(new Set(['compensating', 'executing']));
+  expect(scenarios.map(({ name }) => name)).toContain('coordinatorCrash');
 });
 
 it.each([

@@ -17,7 +17,6 @@ import { familyMixes } from '../../src/runner/plan/family-mixes.ts';
 import { scenariosOf } from '../../src/runner/plan/read-scenarios.ts';
 import { extraSteps, scenarioMixes, type ScenarioMix } from '../../src/runner/plan/scenario-mixes.ts';
 import { rulesOf } from '../../src/runner/plan/rules.ts';
-import { searchSeeds } from '../seeds.ts';
 
 const ids = {
   system: './test/verdicts/ids.clew.mjs',
@@ -107,17 +106,14 @@ it('a long outage cuts off and then pauses each node in turn, and is listed with
 it('a run whose start has a fault says so in the log of the node, and lists it in its schedule', async () => {
   const course = { trials: { count: 1, violations: 1, moves: [], faults: {} } };
   const startFault = { kind: 'pause', node: 'n2', atMs: 100, forMs: 3000 } as const;
-  const plan = { ...(await planOf('failoversAtSites', ids, course)), simulator: {}, startFault };
+  // All nodes start at once, since the fault would spare a node that has not started yet.
+  const simulator = { process: { startUs: [15_000] } };
+  const plan = { ...(await planOf('failoversAtSites', ids, course)), simulator, startFault };
   const lines: string[] = [];
-  const subject = await subjectOf(plan);
-  // A node that starts later than the fault is spared.
-  const outcome = await searchSeeds(
-    { count: 20 },
-    (seed) => simulate({ ...plan, seed }, subject, { onEvent: ({ name }) => void lines.push(name) }),
-    () => lines.includes('n2 is paused for 3000 ms while the cluster forms'),
-  );
+  const outcome = await simulate(plan, await subjectOf(plan), { onEvent: ({ name }) => void lines.push(name) });
   expect(outcome.failures).toEqual([]);
   expect(outcome.startMs).toBeGreaterThan(3100);
+  expect(lines).toContain('n2 is paused for 3000 ms while the cluster forms');
   expect(planFrom(JSON.parse(formatPlan(outcome.listed())), 'the plan')).toMatchObject({ version: 9, startFault });
 });
 

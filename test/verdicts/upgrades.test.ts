@@ -10,7 +10,6 @@ import { loadAnySystem, subjectOf } from '../../src/runner/resolve/extensions.ts
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { planOfSeed } from '../../src/search/fuzz/plan/plan-of-seed.ts';
 import { quorumRuns } from './quorum.ts';
-import { searchSeeds } from '../seeds.ts';
 
 const { run, doctor, moduleOf } = quorumRuns();
 const exhaustive = { tags: ['exhaustive'], timeout: 900_000 };
@@ -26,11 +25,8 @@ it('a correct server passes each phase', async () => {
 });
 
 it('a node that never becomes ready fails the run, and the later phases are not checked', async () => {
-  const { verdict, reason, notChecked } = await searchSeeds(
-    { count: 10 },
-    (seed) => run('rollback', 'new-hangs', { ...short, rate: 2, seed }),
-    (one) => !one.reason.includes('never began'),
-  );
+  // A time limit could end the run before its upgrade.
+  const { verdict, reason, notChecked } = await run('rollback', 'new-hangs', { faults: ['upgrade'], rate: 2 });
   expect([verdict, reason]).toEqual(['invalid', expect.stringContaining('never became ready after its upgrade')]);
   expect(notChecked).toEqual(expect.arrayContaining(phases.slice(2).map((name) => `fault ${name}`)));
 });

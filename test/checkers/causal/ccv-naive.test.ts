@@ -109,7 +109,10 @@ const shapes: readonly (readonly [string, number, Shape])[] = [
 
 test.each(shapes)('sessions, %s: the violations in %i histories match the naive patterns', (name, count, shape) => {
   const seen = { stale: 0, initial: 0, cycles: 0, none: 0 };
-  for (let seed = 0; seed < count; seed++) {
+  const hasStaleReads = shape.lies > 0 && shape.reads > 0.1;
+  // Some histories have few violations, so the test goes on until it has compared enough of them.
+  const needsMore = (): boolean => (hasStaleReads && seen.stale <= 20) || (!shape.converges && seen.cycles < 4);
+  for (let seed = 0; seed < count || (needsMore() && seed < 10 * count); seed++) {
     const lists = replicated(random(seed, name), shape);
     const expected = naivePatterns(lists);
     const related = relations(columnsOfSessions(...lists));
@@ -135,7 +138,7 @@ test.each(shapes)('sessions, %s: the violations in %i histories match the naive 
     if (before === null) seen.cycles++;
     else seen.none++;
   }
-  if (shape.lies > 0 && shape.reads > 0.1) expect(seen.stale).toBeGreaterThan(5);
+  if (hasStaleReads) expect(seen.stale).toBeGreaterThan(20);
   if (!shape.converges) expect(seen.cycles).toBeGreaterThanOrEqual(4);
   if (shape.converges && shape.lies === 0) expect(seen).toEqual({ stale: 0, initial: 0, cycles: 0, none: count });
 });

@@ -9,7 +9,6 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { isSiteHold, siteHoldsIn } from '../../../nemesis/target/troubles.ts';
 import { describeSites } from '../../../reports/campaign/observations.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
-import { classOf } from '../../../src/runner/check/failures.ts';
 import { checkFix } from '../../../src/search/fuzz/fixes/check-fix.ts';
 import { withRates } from '../../../src/search/fuzz/fixes/failure-rate.ts';
 import { measureFailure } from '../../../src/search/fuzz/fixes/measure.ts';
@@ -26,6 +25,7 @@ import { formatPlan, trialsOf, type RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { run, trialPlan } from '../../runner/check/races/runs.ts';
 import { planOfProfile } from '../../search/fuzz/plans.ts';
+import { hasFailed, searchSeeds } from '../../seeds.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, compile } from './compile.ts';
 import { scenariosOf } from '../../../src/runner/plan/read-scenarios.ts';
@@ -45,11 +45,32 @@ function build(name: string, ...flags: readonly string[]): string {
   return module;
 }
 
+/** n1 is killed in the gap of its first compaction, and then repeats an id. The faults of n2 are harmless. */
+function killedInGap(system: string): RunPlan {
+  const operations = [100, 200, 2500, 2600, 4000].map((atMs, i) => ({
+    atMs,
+    thread: i % 2,
+    f: 'generate',
+    key: 'k0',
+    value: null,
+  }));
+  const faults = [
+    { kind: 'pause', node: 'n2', atMs: 300, untilMs: 400 },
+    { kind: 'hold', node: 'n1', site: gap, stops: 'node', atMs: 300, untilMs: 1501 },
+    { kind: 'kill', node: 'n1', atMs: 1500, untilMs: 1600 },
+    { kind: 'kill', node: 'n2', atMs: 1700, untilMs: 1800 },
+  ];
+  const format = { format: 'clew-schedule', version: 9, clew: '0.10.0' };
+  const cluster = { system, mutant: null, workload: 'unique-ids', nodes: ['n1', 'n2'], concurrency: 2, settings: {} };
+  const simulator = { process: { startUs: [15_000] } };
+  const course = { kind: 'listed', operations, faults, healMs: [] };
+  return planFrom({ ...format, ...cluster, seed: 1, simulator, progress: null, course }, 'the plan');
+}
+
 describe.runIf(canCompile)('trials at sites', () => {
+  const failure = 'unique-ids: duplicate';
+  let broken: string;
   let fixed: string;
-  let failing: Awaited<ReturnType<typeof run>>;
-  let failure: string;
-  let drawn: RunPlan;
   let minimal: ListedPlan;
   const checkWith = async (system: string) =>
     checkFix({ ...minimal, system }, await subjectOf({ ...minimal, system }), failure, { variations: 0 });
@@ -59,19 +80,26 @@ describe.runIf(canCompile)('trials at sites', () => {
     await simulate(plan, await subjectOf(plan), { onSite: (_node, { name }) => names.add(name) });
     return [...names];
   };
+  const firstFailingRun = () =>
+    searchSeeds(
+      { count: 60 },
+      async (seed) => {
+        const drawn = await planOfProfile('sites', { system: broken, faults: ['kill'] }, seed);
+        return { drawn, failing: await run(drawn) };
+      },
+      ({ failing }) => hasFailed(failing),
+    );
 
   beforeAll(async () => {
-    const system = build('broken');
+    broken = build('broken');
     fixed = build('fixed', '-DFIXED');
-    let seed = 1;
-    do failing = await run((drawn = await planOfProfile('sites', { system, faults: ['kill'] }, seed)));
-    while (failing.failures.length === 0 && ++seed < 30);
-    failure = failing.failures.map(classOf).join();
+    const plan = killedInGap(broken);
     const options = { budgetMs: Infinity, onProgress: () => undefined };
-    minimal = (await shrinkListed(failing, await subjectOf(failing.listed()), failure, options)).plan;
+    minimal = (await shrinkListed(await run(plan), await subjectOf(plan), failure, options)).plan;
   }, 240_000);
 
-  it('replay from their listed plan, with the same responses at the same times', async () => {
+  it('find the bug, and replay from their listed plan with the same responses at the same times', async () => {
+    const { failing } = await firstFailingRun();
     const again = await run(planFrom(JSON.parse(formatPlan(failing.listed())), 'the plan'));
     const responses = ({ history }: typeof failing) =>
       history.filter(({ type }) => type === 'ok').map(({ time, value }) => [time, value]);
@@ -79,14 +107,15 @@ describe.runIf(canCompile)('trials at sites', () => {
     expect(again.failures).toMatchObject([{ kind: 'duplicate' }]);
   });
 
-  it('shrink to the hold and the kill, and the report says where the node died', async () => {
-    // An earlier kill may stay, if the failure depends on its timing.
-    expect(minimal.course.faults.length).toBeLessThanOrEqual(3);
-    expect(minimal.course.faults.slice(-2)).toMatchObject([{ kind: 'hold', site: gap }, { kind: 'kill' }]);
-    const directory = join(folder, 'run');
-    await keepSmallest(minimal, directory);
+  it('shrink to the hold and the kill', () => {
+    expect(minimal.course.faults).toMatchObject([{ kind: 'hold', site: gap }, { kind: 'kill' }]);
+  });
+
+  it.each(['whole', 'shrunk'])('say in the report of the %s run where the node died', async (which) => {
+    const directory = join(folder, which);
+    await keepSmallest(which === 'whole' ? killedInGap(broken) : minimal, directory);
     expect(readFileSync(join(directory, 'report.html'), 'utf8')).toMatch(
-      /Is killed.* before rename log.# in replace_log[^]*last changes to files: [^<]*syncs /,
+      /Is killed before rename log.# in replace_log[^]*last changes to files: [^<]*syncs /,
     );
   });
 
@@ -107,6 +136,7 @@ describe.runIf(canCompile)('trials at sites', () => {
   });
 
   it('check a fix with their scenario where a site is lost', { tags: ['long', 'exhaustive'] }, async () => {
+    const { drawn } = await firstFailingRun();
     const subject = await subjectOf(minimal);
     const { plan } = await measureFailure(withOriginal(minimal, drawn), subject, failure, { budgetMs: Infinity });
     expect(plan.measured?.rates.map(({ of }) => of).sort()).toEqual(['scenario', 'schedule']);

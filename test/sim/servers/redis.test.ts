@@ -31,10 +31,25 @@ function comparable(answer: unknown, isOrdered: boolean): unknown {
   }
   return String(answer).replace(/^-(?:ERR|WRONGTYPE) .*/, 'error');
 }
-/** The servers get a command at different times, so no key may be about to expire. */
-const lasting = (words: readonly string[]): readonly string[] =>
-  words[0] === 'setex' && Number(words[2]) > 0 ? words.with(2, '100') : words;
-const secondsOf = (answer: unknown): number => Number(String(answer).slice(1));
+
+/** In the year 2100. */
+const farFutureS = 4_102_444_800;
+
+/** The two servers get a command at different times, so its time to live becomes a date. Invalid times stay. */
+function withAbsoluteTimes(words: readonly string[]): readonly string[] {
+  const [name, key = '', time = '', ...rest] = words;
+  const isTime = (word = ''): boolean => /^[1-9]\d{0,8}$/.test(word);
+  const dateAfter = (seconds: number): string => String(farFutureS + seconds);
+  if (name === 'ttl') return words.with(0, 'expiretime');
+  if (name === 'expire' && isTime(time)) return ['expireat', key, dateAfter(Number(time)), ...rest];
+  if (name === 'setex' && isTime(time) && rest.length === 1)
+    return ['set', key, ...rest, 'EXAT', dateAfter(Number(time))];
+  const option = words.findIndex((word, i) => ['EX', 'PX'].includes(word) && isTime(words[i + 1]));
+  if (name !== 'set' || option < 0) return words;
+  const seconds = Number(words[option + 1]) / (words[option] === 'PX' ? 1000 : 1);
+  return words.toSpliced(option, 2, 'EXAT', dateAfter(seconds));
+}
+
 const unordered = /^(?:smembers|sunion|sinter|sdiff|spop|keys|scan|hgetall|hkeys|hvals|exec)$/;
 
 it.skipIf(findTool('redis-server') === null).each([2, 3] as const)(
@@ -47,14 +62,12 @@ it.skipIf(findTool('redis-server') === null).each([2, 3] as const)(
 
     const source = random(protocol, 'redis');
     for (let round = 0; round < 60; round++) {
-      const commands = Array.from({ length: 60 }, () => lasting(drawCommand(source)));
+      const commands = Array.from({ length: 60 }, () => withAbsoluteTimes(drawCommand(source)));
       const [wanted, found] = await Promise.all([real.askAll(commands), own.askAll(commands)]);
       for (const [i, [name = '']] of commands.entries()) {
         const isOrdered = !unordered.test(name);
         const lately = commands.slice(Math.max(0, i - 5), i + 1).map((words) => words.join(' '));
-        const isTime = name === 'ttl' && secondsOf(found[i]) > 0 && secondsOf(wanted[i]) > 0;
-        if (isTime) expect(Math.abs(secondsOf(found[i]) - secondsOf(wanted[i])), lately.join('; ')).toBeLessThan(3);
-        else expect(comparable(found[i], isOrdered), lately.join('; ')).toEqual(comparable(wanted[i], isOrdered));
+        expect(comparable(found[i], isOrdered), lately.join('; ')).toEqual(comparable(wanted[i], isOrdered));
       }
     }
   },
@@ -132,6 +145,22 @@ it('an expired key stays expired, whatever the clock says after a restart', asyn
   expect(readFileSync(join(before.directory, 'appendonly.aof'), 'latin1')).toMatch(/\r\nDEL\r\n\$4\r\ngone\r\n/);
   // The key had not expired when it was incremented, but it has when the log is replayed.
   expect(await (await start('own', 3, before.directory)).ask(['get', 'counted'])).toBe('_');
+});
+
+it('a time to live counts from its command, and is rounded to the nearest second', async () => {
+  const server = await start('own');
+  setClock(server, 1000);
+  await server.askAll([
+    ['set', 'ex', '1', 'EX', '100'],
+    ['set', 'px', '1', 'PX', '90400'],
+    ['setex', 'setex', '80', '1'],
+    ['set', 'expire', '1'],
+    ['expire', 'expire', '70'],
+    ['set', 'lasting', '1'],
+  ]);
+  setClock(server, 11_200);
+  const keys = ['ex', 'px', 'setex', 'expire', 'lasting', 'absent'];
+  expect(await server.askAll(keys.map((key) => ['ttl', key]))).toEqual([':90', ':80', ':70', ':60', ':-1', ':-2']);
 });
 
 it('a transaction fails if a watched key has expired', async () => {

@@ -44,6 +44,9 @@ const appliedBefore = (draw: Random, call: Call, all: Calls): Calls =>
 
 const keyOf = ({ start }: Call): string => (start % 4 === 3 ? 'b' : 'a');
 
+/** The revision of the key's last change, even if that was its deletion. */
+const lastChangeOf = (log: Log, key: string): number => log.findLast((change) => change[1] === key)?.[0] ?? 0;
+
 /** The next log and the response. `choices` has what the client and the node are free to choose. */
 function configStep(log: Log, call: Call, choices: Fields): readonly [Log, Json] {
   const [{ f, input }, key, revision] = [call, keyOf(call), log.length];
@@ -59,8 +62,7 @@ function configStep(log: Log, call: Call, choices: Fields): readonly [Log, Json]
     const upTo = Math.min(Number(next) - 1, revision);
     return [log, { from: Number(from), next: upTo + 1, changes: log.slice(Number(from) - 1, upTo) }];
   }
-  // A store with tombstones may also compare with the revision of the key's deletion.
-  const isTombstone = choices['isDone'] === true && expected === log.findLast((change) => change[1] === key)?.[0];
+  const isTombstone = choices['acceptsTombstone'] === true && expected === lastChangeOf(log, key);
   const isDone = f === 'put' || (f === 'delete' ? value !== null : expected === modified || isTombstone);
   const after: Log = isDone ? [...log, [revision + 1, key, input]] : log;
   return [after, { isDone, revision: after.length, ...(f === 'replace' && { expected }) }];
@@ -74,11 +76,19 @@ function resumesAt(calls: Calls, watch: Call): number {
 
 const unseenChanges = [...keys, 'other'].map((key) => [key, 'unseen'] as const);
 
-/** With `isLenient`, an update without a response may also write a value that no client sees, to any key. */
-const isConfigStore = (calls: Calls, isLenient = false): boolean =>
+interface Leniency {
+  /** A `replace` may succeed if it expects the revision of the key's deletion. */
+  readonly hasTombstones?: boolean;
+  /** An update without a response may also write a value that no client sees, to any key. */
+  readonly hasUnseenChanges?: boolean;
+}
+
+const isConfigStore = (calls: Calls, { hasTombstones = false, hasUnseenChanges = false }: Leniency = {}): boolean =>
   hasOrder<Log>(withoutFailed(calls), [], (log, call) => {
-    const [after, response] = configStep(log, call, fieldsOf(call.output));
-    if (isLenient && call.type === 'info' && !['get', 'watch'].includes(call.f))
+    const output = fieldsOf(call.output);
+    const acceptsTombstone = hasTombstones && output['isDone'] === true;
+    const [after, response] = configStep(log, call, { ...output, acceptsTombstone });
+    if (hasUnseenChanges && call.type === 'info' && !['get', 'watch'].includes(call.f))
       return [after, ...unseenChanges.map((change): Log => [...log, [log.length + 1, ...change]])];
     return (call.type === 'info' ? after !== log : equal(response, call.output)) ? [after] : [];
   });
@@ -111,15 +121,19 @@ agreesWithOracle('watch', {
     const poll = draw.int(4) > 0 && { from, next: from + draw.int(4) };
     // Some deletes make a revision whether or not their key exists.
     const applied = call.f === 'delete' && draw.int(4) === 0 ? { ...call, f: 'put' } : call;
-    const [, response] = configStep(log, applied, { ...poll, ...(draw.int(2) === 0 && { expected: draw.int(3) }) });
+    const tombstone = { expected: lastChangeOf(log, keyOf(call)), acceptsTombstone: true };
+    const condition = draw.pick<Fields>([{}, { expected: draw.int(3) }, tombstone]);
+    const [, response] = configStep(log, applied, { ...poll, ...condition });
     return call.f === 'replace' && draw.int(4) === 0 ? { ...fieldsOf(response), expected: draw.int(3) } : response;
   },
   holds: (calls) => resumes(calls) && isConfigStore(calls),
   limits: {
+    'a replace that expects the revision of the key’s deletion': (calls) =>
+      resumes(calls) && isConfigStore(calls, { hasTombstones: true }),
     'an unseen revision that no update without a response fits': (calls) =>
-      resumes(calls) && isConfigStore(calls, true),
+      resumes(calls) && isConfigStore(calls, { hasTombstones: true, hasUnseenChanges: true }),
     'a delete of an absent key that makes a revision': (calls) =>
-      resumes(calls) && isConfigStore(calls.map(asPutOfNull)),
+      resumes(calls) && isConfigStore(calls.map(asPutOfNull), { hasTombstones: true }),
   },
 });
 

@@ -1,22 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { likelihoods, type Likelihoods } from '../../../../src/search/fuzz/explain/likelihood.ts';
-import { key, uniform } from '../../../../src/core/random.ts';
+import { likelihoods } from '../../../../src/search/fuzz/explain/likelihood.ts';
 import { shareOf } from '../../../../src/store/explanation.ts';
 
 const never = (): boolean => false;
 const moments = Array.from({ length: 100 }, (_, i) => 10 * i);
 
-/** Fails from `atMs` on with the probability that `likely` says. */
-const failing =
-  (likely: (atMs: number) => number, seed = 7) =>
-  (atMs: number, salt: number) =>
-    Promise.resolve(uniform(key(seed, 'test', atMs), salt) < likely(atMs));
-
-/** With few futures the search may err, so it is judged by its share of right results. */
-async function shareFinding(atMs: number, search: (seed: number) => Promise<Likelihoods>): Promise<number> {
-  const results = await Promise.all(Array.from({ length: 100 }, (_, seed) => search(seed)));
-  return results.filter(({ points, rise }) => rise.isExact && points[rise.place]?.atMs === atMs).length / 100;
-}
+/**
+ * From `atMs` on, the share of futures that `likely` says fails, at even intervals. Each moment begins elsewhere in that
+ * pattern, so the first few futures of some moments are misleading.
+ */
+const failing = (likely: (atMs: number) => number) => (atMs: number, salt: number) => {
+  const failuresAmong = (futures: number): number => Math.floor(futures * likely(atMs));
+  const future = atMs / 10 + salt;
+  return Promise.resolve(failuresAmong(future) > failuresAmong(future - 1));
+};
 
 describe('likelihoods', () => {
   it.each([0, 1, 37, 50, 98])('finds the one moment at which the failure becomes likely: number %i', async (at) => {
@@ -52,16 +49,11 @@ describe('likelihoods', () => {
     expect(runs).toBeLessThan((moments.length * 40) / 3);
   });
 
-  it('mostly finds the moment with fewer than 150 futures if they are expensive', async () => {
-    const runs: number[] = [];
-    const share = await shareFinding(420, async (seed) => {
-      const fails = failing((atMs) => (atMs > 420 ? 0.95 : 0.05), seed);
-      const result = await likelihoods({ moments, fails, futures: 16, isFrugal: true, isEnough: never });
-      runs.push(result.runs);
-      return result;
-    });
-    expect(share).toBeGreaterThan(0.9);
-    expect(runs.filter((count) => count < 150).length / runs.length).toBeGreaterThan(0.9);
+  it('finds the moment with fewer than 150 futures if they are expensive', async () => {
+    const fails = failing((atMs) => (atMs > 420 ? 0.95 : 0.05));
+    const { runs, rise, points } = await likelihoods({ moments, fails, futures: 16, isFrugal: true, isEnough: never });
+    expect([points[rise.place]?.atMs, rise.isExact]).toEqual([420, true]);
+    expect(runs).toBeLessThan(150);
   });
 
   it('ends with the certain failure, even if only the last event caused it', async () => {
@@ -78,12 +70,15 @@ describe('likelihoods', () => {
   });
 
   it('finds the moment when there is time for a few futures only', async () => {
-    const share = await shareFinding(420, (seed) => {
-      let left = 200;
-      const fails = failing((atMs) => (atMs > 420 ? 0.9 : 0.1), seed);
-      return likelihoods({ moments, fails, futures: 40, isEnough: () => left-- <= 0 });
+    let left = 200;
+    const { rise, points } = await likelihoods({
+      moments,
+      fails: failing((atMs) => (atMs > 420 ? 0.9 : 0.1)),
+      futures: 40,
+      isEnough: () => left-- <= 0,
     });
-    expect(share).toBeGreaterThan(0.8);
+    expect(rise.isExact).toBe(true);
+    expect(points[rise.place]?.atMs).toBe(420);
   });
 
   it('reports an inexact result if time runs out', async () => {
