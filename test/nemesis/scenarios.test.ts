@@ -64,7 +64,9 @@ it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady
     const avoid = Object.keys(scenarios).filter((name) => !names.includes(name));
     const drawn = await planOf('failoversAtSites', ids);
     const plan = { ...drawn, concurrency: 12, opening: names, avoid, course: { ...drawn.course, ...course } };
-    const { failures, unknown, played, injected } = await run(withScenarioChanges(plan as RunPlan, { load }));
+    // Scenarios about elections are left out until a status has shown a leader.
+    const delayed = withScenarioChanges(plan as RunPlan, { load, firstFaultMs: 1000 });
+    const { failures, unknown, played, injected } = await run(delayed);
     expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
     expect(played.slice(0, names.length).map(({ name }) => name)).toEqual(names);
     expect(played.filter(({ name }) => avoid.includes(name))).toEqual([]);

@@ -75,9 +75,12 @@ describe.each(workloads.filter(({ name }) => name !== testsWorkload))('$name', (
   it.each(Object.entries(plans))(
     'a %s passes with standbys that refuse, but not if one operation stops',
     async (_, plan) => {
-      // Clew can't choose the log of a send, so it needs time until the load has sent to each log at the primary.
-      const fields = workload.partitionOf === undefined ? {} : { recoversWithinS: 60 };
-      const healthy = await run(workload, plan, (_call, node) => node !== 'n2', 'broken', fields);
+      const isNotPrimary = (_call: Invocation, node: string): boolean => node !== 'n2';
+      const { failures } = await run(workload, plan, isNotPrimary);
+      // The scripted results are not consistent.
+      expect(failures.filter(({ check }) => check !== 'consistency')).toEqual([]);
+      // A rare operation or log passes only once the load has brought it to the primary, and that can take long.
+      const healthy = await run(workload, plan, isNotPrimary, 'broken', { recoversWithinS: 60 });
       expect(notPassed(healthy)).toEqual([]);
       const calls = healthy.history.filter(
         ({ process, type, time }) => process !== 'nemesis' && type === 'invoke' && time < 2e9,
