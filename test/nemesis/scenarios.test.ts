@@ -43,7 +43,7 @@ it('some kind of run plays each scenario', () => {
 });
 
 const allowed = Object.fromEntries(['n1', 'n2', 'n3'].map((node) => [node, ids.faults]));
-/** A run has only a few restarts, so each group has a run of its own. */
+/** Under a steady load, each group has a run of its own. */
 const groups = [
   'deposedLeader majorityCrash divergingLogs bareMajority lateMessages slowSync slowNode clockJump command',
   'laggardLeads crashInElection interruptedCommand deafLeader farBehind partialCut oneWayCut crashInRecovery',
@@ -54,7 +54,11 @@ const groups = [
   'interruptedElection interruptedNewLeader interruptedRecovery',
 ].map((names) => names.split(' '));
 
-it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady'] as const]))(
+// A directed run ends after a few restarts, which one scenario may use up.
+const directed = groups.flat().map((name) => [[name], 'directed'] as [string[], 'directed']);
+const steady = groups.map((names) => [names, 'steady'] as const);
+
+it.each([...directed, ...steady])(
   '%s pass on a correct cluster without sites, under a %s load, and each injects and ends its faults',
   async (names, load) => {
     const course =
@@ -85,9 +89,9 @@ it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady
 );
 
 it('a plain run has only basic scenarios, and needs version 6', async () => {
-  const course = {
-    trials: { count: 8, violations: 1, moves: [], faults: allowed },
-  };
+  // Restarts would end the run early.
+  const faults = Object.fromEntries(Object.keys(allowed).map((node) => [node, ['pause', 'partition']]));
+  const course = { trials: { count: 8, violations: 1, moves: [], faults } };
   const plan = await planOf('plainFailovers', ids, course);
   const { failures, played } = await run({ ...plan, concurrency: 12 });
   expect([plan.version, failures, played.length]).toEqual([9, [], 8]);

@@ -62,8 +62,9 @@ function configStep(log: Log, call: Call, choices: Fields): readonly [Log, Json]
     const upTo = Math.min(Number(next) - 1, revision);
     return [log, { from: Number(from), next: upTo + 1, changes: log.slice(Number(from) - 1, upTo) }];
   }
-  const isTombstone = choices['acceptsTombstone'] === true && expected === lastChangeOf(log, key);
-  const isDone = f === 'put' || (f === 'delete' ? value !== null : expected === modified || isTombstone);
+  const sinceLastChange = Number(expected) >= lastChangeOf(log, key) && Number(expected) <= revision;
+  const isAccepted = expected === modified || (choices['acceptsLater'] === true && sinceLastChange);
+  const isDone = f === 'put' || (f === 'delete' ? value !== null : isAccepted);
   const after: Log = isDone ? [...log, [revision + 1, key, input]] : log;
   return [after, { isDone, revision: after.length, ...(f === 'replace' && { expected }) }];
 }
@@ -77,17 +78,20 @@ function resumesAt(calls: Calls, watch: Call): number {
 const unseenChanges = [...keys, 'other'].map((key) => [key, 'unseen'] as const);
 
 interface Leniency {
-  /** A `replace` may succeed if it expects the revision of the key's deletion. */
-  readonly hasTombstones?: boolean;
+  /** A `replace` may succeed if it expects the revision of the key's deletion, or any since the key's last change. */
+  readonly acceptsLaterRevisions?: boolean;
   /** An update without a response may also write a value that no client sees, to any key. */
   readonly hasUnseenChanges?: boolean;
 }
 
-const isConfigStore = (calls: Calls, { hasTombstones = false, hasUnseenChanges = false }: Leniency = {}): boolean =>
+const isConfigStore = (
+  calls: Calls,
+  { acceptsLaterRevisions = false, hasUnseenChanges = false }: Leniency = {},
+): boolean =>
   hasOrder<Log>(withoutFailed(calls), [], (log, call) => {
     const output = fieldsOf(call.output);
-    const acceptsTombstone = hasTombstones && output['isDone'] === true;
-    const [after, response] = configStep(log, call, { ...output, acceptsTombstone });
+    const acceptsLater = acceptsLaterRevisions && output['isDone'] === true;
+    const [after, response] = configStep(log, call, { ...output, acceptsLater });
     if (hasUnseenChanges && call.type === 'info' && !['get', 'watch'].includes(call.f))
       return [after, ...unseenChanges.map((change): Log => [...log, [log.length + 1, ...change]])];
     return (call.type === 'info' ? after !== log : equal(response, call.output)) ? [after] : [];
@@ -121,19 +125,20 @@ agreesWithOracle('watch', {
     const poll = draw.int(4) > 0 && { from, next: from + draw.int(4) };
     // Some deletes make a revision whether or not their key exists.
     const applied = call.f === 'delete' && draw.int(4) === 0 ? { ...call, f: 'put' } : call;
-    const tombstone = { expected: lastChangeOf(log, keyOf(call)), acceptsTombstone: true };
-    const condition = draw.pick<Fields>([{}, { expected: draw.int(3) }, tombstone]);
+    const later = { expected: log.length, acceptsLater: true };
+    const condition = draw.pick<Fields>([{}, { expected: draw.int(3) }, later]);
     const [, response] = configStep(log, applied, { ...poll, ...condition });
     return call.f === 'replace' && draw.int(4) === 0 ? { ...fieldsOf(response), expected: draw.int(3) } : response;
   },
   holds: (calls) => resumes(calls) && isConfigStore(calls),
+  // A history may meet several limits, so each includes those before it.
   limits: {
-    'a replace that expects the revision of the key’s deletion': (calls) =>
-      resumes(calls) && isConfigStore(calls, { hasTombstones: true }),
+    'a replace that expects the revision of the key’s deletion, or a later one of another key': (calls) =>
+      resumes(calls) && isConfigStore(calls, { acceptsLaterRevisions: true }),
     'an unseen revision that no update without a response fits': (calls) =>
-      resumes(calls) && isConfigStore(calls, { hasTombstones: true, hasUnseenChanges: true }),
+      resumes(calls) && isConfigStore(calls, { acceptsLaterRevisions: true, hasUnseenChanges: true }),
     'a delete of an absent key that makes a revision': (calls) =>
-      resumes(calls) && isConfigStore(calls.map(asPutOfNull), { hasTombstones: true }),
+      resumes(calls) && isConfigStore(calls.map(asPutOfNull), { acceptsLaterRevisions: true, hasUnseenChanges: true }),
   },
 });
 
