@@ -25,6 +25,8 @@ export interface FaultEvidence extends Idle {
   /** Index of the completion that ended it; null if it never ended. */
   readonly stop: number | null;
   readonly effect: FaultEffect;
+  /** Only the success of its commands was observed. */
+  readonly hasOnlyRun?: true;
   /** What was measured. */
   readonly detail: string;
   /** The error, if starting or stopping the fault failed. */
@@ -101,14 +103,17 @@ export function faults(
         return `${early}${asked.length === 0 ? 'No faults were requested.' : 'No fault had begun.'}`;
       const fates = all.map(fateOf);
       const observed = fates.filter((fate) => fate === 'observed').length;
-      const every = observed < all.length && !endsEarly ? ', at least one of each kind' : '';
+      const isMeasured = (kind: string): boolean =>
+        all.some((fault, i) => fault.kind === kind && fates[i] === 'observed');
+      const every = observed < all.length && !endsEarly && asked.every(isMeasured) ? ', at least one of each kind' : '';
       const unseen = describeUnseen(fates);
       return `${early}${number(observed)} of ${count(all.length, 'fault')} ${all.length === 1 ? 'was' : 'were'} measured to take effect${every}${unseen === '' ? '' : `; ${unseen}`}.`;
     },
   };
 }
 
-const fateOf = (fault: FaultEvidence): FaultFate => idleFate(fault) ?? (fault.stop === null ? 'cut' : fault.effect);
+const fateOf = (fault: FaultEvidence): FaultFate =>
+  idleFate(fault) ?? (fault.stop === null ? 'cut' : fault.hasOnlyRun === true ? 'ran' : fault.effect);
 
 function problemOf({ id, kind, effect, detail, error }: FaultEvidence): readonly string[] {
   const name = id === null ? `a ${kind} fault` : `${kind} fault ${id}`;
@@ -117,7 +122,7 @@ function problemOf({ id, kind, effect, detail, error }: FaultEvidence): readonly
 }
 
 function evidenceOf(fault: RecordedFault): FaultEvidence {
-  const { id, kind, shape, start, stop, effect, isMissed, isRefused, detail, errors } = fault;
+  const { id, kind, shape, start, stop, effect, isMissed, isRefused, hasOnlyRun, detail, errors } = fault;
   return {
     id: typeof id === 'number' ? id : null,
     kind,
@@ -125,7 +130,7 @@ function evidenceOf(fault: RecordedFault): FaultEvidence {
     start,
     stop,
     effect: effect ?? 'unknown',
-    ...omitUndefined({ isMissed, isRefused }),
+    ...omitUndefined({ isMissed, isRefused, hasOnlyRun }),
     detail: detail ?? 'never measured',
     error: errors[0] ?? null,
   };

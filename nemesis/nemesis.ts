@@ -2,7 +2,7 @@
  * The nemesis, as a process of the test. Its operations start and stop the faults of a schedule, and their completions
  * record what was done and whether it had an effect.
  * - `start-<kind>` {id} completes with {id, kind, shape, done, error?}.
- * - `stop-<kind>` {id} completes with {id, kind, shape, evidence: {effect, detail, isMissed?, isRefused?, reachedNoData?}, error?}.
+ * - `stop-<kind>` {id} completes with {id, kind, shape, evidence: {effect, detail, isMissed?, isRefused?, reachedNoData?, hasOnlyRun?}, error?}.
  * - `heal` completes with {ended, started, silent, lost?, errors}; see `Healed`.
  * All completions are `info`, as in Jepsen. Any error is in `error`.
  */
@@ -41,7 +41,9 @@ export type Ended = {
   readonly id: number;
   readonly kind: string;
   readonly shape: string;
-  readonly evidence: Readonly<Pick<Evidence, 'effect' | 'detail' | 'isMissed' | 'isRefused' | 'reachedNoData'>>;
+  readonly evidence: Readonly<
+    Pick<Evidence, 'effect' | 'detail' | 'isMissed' | 'isRefused' | 'reachedNoData' | 'hasOnlyRun'>
+  >;
   readonly error?: string;
 };
 
@@ -189,8 +191,8 @@ export function makeNemesis(
       errors.push(`ending it: ${messageOf(thrown)}`);
     }
     if (sampled && evidence.effect === 'unknown' && (sampled.effect === 'observed' || !isMeasured)) evidence = sampled;
-    const { effect, detail, isMissed, isRefused, reachedNoData } = evidence;
-    const measured = { effect, detail, ...omitUndefined({ isMissed, isRefused, reachedNoData }) };
+    const { effect, detail, isMissed, isRefused, reachedNoData, hasOnlyRun } = evidence;
+    const measured = { effect, detail, ...omitUndefined({ isMissed, isRefused, reachedNoData, hasOnlyRun }) };
     return { ...identity, evidence: measured, ...(errors.length > 0 ? { error: errors.join('; ') } : {}) };
   };
 

@@ -11,6 +11,7 @@ import { UsageError } from '../../src/core/errors.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import type { NodeId } from '../../systems/protocol.ts';
 import { allDone, background, untilStopped, type Pause } from '../background.ts';
+import { watchService, type Service } from '../effects/declared-outage.ts';
 import { planNumber } from '../fault-plan.ts';
 import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget, Release, Strike } from '../fault.ts';
 import { drawGroup, groupShapes, resolveGroup, type GroupShape } from '../selection/group.ts';
@@ -140,6 +141,8 @@ async function takeOut(
 ): Promise<ActiveFault> {
   const running: RunningAction[] = [];
   const undo = (): Promise<undefined> => allDone(running.map(({ stop }) => stop())).then(() => undefined);
+  // A node that is cut off from its peers may well serve its clients.
+  const afterCommands = watchService(target, action.actsAs === 'partition' ? [] : nodes);
   try {
     const findings = await allDone(
       nodes.map(async (subject) => {
@@ -148,11 +151,12 @@ async function takeOut(
         return { subject, finding: await findingOf(begun) };
       }),
     );
-    const evidence = weigh(findings);
-    const isUncertain = findings.some(({ finding }) => finding.effect !== 'observed');
+    const serviceOf = await afterCommands();
+    const out = nodes.filter((node) => serviceOf(node) !== 'goes on');
+    const isUncertain = out.length < nodes.length || findings.some(({ finding }) => finding.effect !== 'observed');
     return {
-      done: isUncertain ? { nodes, isUncertain } : { nodes },
-      observe: () => Promise.resolve(evidence.effect === 'observed' ? evidence : { ...evidence, isRefused: true }),
+      done: isUncertain ? { nodes: out, isUncertain } : { nodes },
+      observe: () => Promise.resolve(evidenceOfOutage(findings, serviceOf)),
       undo,
     };
   } catch (thrown) {
@@ -160,6 +164,22 @@ async function takeOut(
     throw thrown;
   }
 }
+
+function evidenceOfOutage(ofCommands: Parameters<typeof weigh>[0], serviceOf: (node: NodeId) => Service): Evidence {
+  const findings = ofCommands.map(({ subject, finding }) => {
+    const service = finding.effect === 'observed' ? serviceOf(subject) : 'unknown';
+    return { subject, finding: service === 'unknown' ? finding : findingsOfService[service] };
+  });
+  const evidence = weigh(findings);
+  if (evidence.effect === 'unknown') return { ...evidence, isRefused: true };
+  const isMeasured = findings.some(({ finding }) => Object.values(findingsOfService).includes(finding));
+  return isMeasured ? evidence : { ...evidence, hasOnlyRun: true };
+}
+
+const findingsOfService: Readonly<Record<Exclude<Service, 'unknown'>, Finding>> = {
+  stopped: { effect: 'observed', detail: 'stopped serving after the commands' },
+  'goes on': { effect: 'absent', detail: 'served calls throughout, although the commands succeeded' },
+};
 
 /**
  * One fault of an action. Until the action has succeeded once in the run it is repeated undisturbed, which measures its
@@ -252,7 +272,7 @@ class Injection {
     if (ended === null) return;
     const evidence = weigh(ended);
     if (evidence.effect === 'observed') {
-      this.#evidence = evidence;
+      this.#evidence = { ...evidence, hasOnlyRun: true };
       if (this.#struck === null) strikes?.durationsMs.set(this.#action.name, clock.now() - beganMs);
     } else if (this.#evidence.effect !== 'observed') this.#evidence = { ...evidence, isRefused: true };
   }

@@ -1,12 +1,13 @@
 /**
- * Plays the scenarios of a plan on the groups of a stage: the essential and the first ones, then each kind of fault that
- * has had no effect yet, and then random ones with extra steps, some of them under a fault of the schedule.
+ * Plays the scenarios of a plan on the groups of a stage: the essential and the first ones, then the empty rows of the table
+ * of faults and each kind of fault that has had no effect yet, and then random ones with extra steps, some of them under a fault of the schedule.
  */
 
 import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
 import { key, pickByName, random } from '../../src/core/random.ts';
 import { baseName } from '../../src/history/nemesis-record.ts';
 import type { FaultPlan, Release, ScheduledFault } from '../fault.ts';
+import type { FaultTable, FaultRow } from '../selection/fault-rows.ts';
 import { majorityOf } from '../topology.ts';
 import { surveyFunctions } from './at-sites.ts';
 import { divergeClocks } from './clocks.ts';
@@ -25,6 +26,7 @@ import {
 } from './library.ts';
 import { restoreMembers } from './maintenance.ts';
 import { clockSkews, composition, durationsMs } from './odds.ts';
+import { RowChoice } from './row-choice.ts';
 import type { SkewCoverage } from './skew-coverage.ts';
 import { hasSites, isRemoval, type Stage } from './stage.ts';
 import { leaderOf } from './steps.ts';
@@ -45,6 +47,7 @@ export interface DriverOptions {
   readonly recoveryMs: number;
   /** The kinds of fault that a role has yet to meet. */
   readonly missingKinds: (role: string) => readonly string[];
+  readonly table: FaultTable;
   /** The faults between scenarios. Those whose time passes in a scenario are skipped. */
   readonly schedule: readonly ScheduledFault[];
   readonly inject: (kind: string, plan: FaultPlan) => Promise<{ readonly done: Json; readonly release: Release }>;
@@ -75,6 +78,8 @@ const shortestMs = 600;
 
 /** The part of a time limit that is kept for the last scenarios. */
 const shareOfLast = 0.4;
+/** The most that is kept for the empty rows of the table. */
+const shareOfRows = 0.25;
 
 /** The time that a test may need to see an effect of this many kinds of fault. */
 export const eachKindWithinMs = (kinds: number): number => kinds * attemptsPerKind * reserveMs;
@@ -87,6 +92,7 @@ export class ScenarioDriver {
   /** The stage of each group. */
   readonly #stages: readonly Stage[];
   readonly #options: DriverOptions;
+  readonly #rows: RowChoice;
   readonly #fromMs: number;
   readonly #lengthMs: number;
   #untilMs: number;
@@ -104,6 +110,7 @@ export class ScenarioDriver {
     this.#stage = stage;
     this.#stages = stage.groups.map((group) => ({ ...stage, ...group }));
     this.#options = options;
+    this.#rows = new RowChoice(options.plan.fillsTable === true ? options.table : null, stage, options.seed);
     const sharesTime = options.plan.last !== undefined && options.plan.ending.mayOverrun !== true;
     this.#fromMs = options.fromMs ?? 0;
     this.#lengthMs = options.untilMs - this.#fromMs;
@@ -134,6 +141,7 @@ export class ScenarioDriver {
     ]);
     if (plan.essentials.length > 0) await this.#playEssentials();
     await this.#playFirst();
+    await this.#fillEmptyRows();
     await this.#tryEachKind();
     this.#options.beforeRandom();
     await this.#playRandom(this.#choices(plan.random));
@@ -195,8 +203,14 @@ export class ScenarioDriver {
 
   async #playRandom(rows: readonly Choice[]): Promise<void> {
     this.#setDeadline(this.#untilMs);
-    while (this.#goesOn() && rows.length + this.#unused.length > 0) {
+    while (this.#goesOn() && (rows.length + this.#unused.length > 0 || this.#rows.leastFilled() !== undefined)) {
       const choice = key(this.#options.seed, 'turn', this.#randomTurns++);
+      const isTurnOfTable = rows.length === 0 || random(choice, 'table').next() < composition.tableRow;
+      const ofTable = isTurnOfTable ? this.#rows.leastFilled() : undefined;
+      if (ofTable !== undefined) {
+        await this.#injectRow(ofTable);
+        continue;
+      }
       const row = pickByName(rows, choice);
       const releaseOther =
         row === undefined || random(choice, 'scheduled').next() < composition.scheduled
@@ -261,9 +275,32 @@ export class ScenarioDriver {
     this.#setDeadline(this.#firstDeadlineMs());
     for (const name of this.#possible(this.#options.plan.first))
       for (const stage of this.#stagesFor(name)) {
+        if (this.#isTimeForRows()) await this.#fillEmptyRows();
         const wasPlayed = this.#played.some((one) => one[0] === name && one[1] === stage);
         if (!wasPlayed && this.#hasTimeForFirst()) await this.#play(stage, name, 'first');
       }
+  }
+
+  /** The empty rows get the end of the time, but at most a share of it. The first scenarios fill many of them. */
+  #isTimeForRows(): boolean {
+    const neededMs = this.#rows.empty().length * (shortestMs + this.#stage.wait.failoverMs());
+    return this.#firstDeadlineMs() - this.#options.nowMs() < Math.min(neededMs, shareOfRows * this.#lengthMs);
+  }
+
+  async #fillEmptyRows(): Promise<void> {
+    while (this.#goesOn()) {
+      const [row] = this.#rows.empty();
+      if (row === undefined) return;
+      await this.#injectRow(row);
+    }
+  }
+
+  async #injectRow(row: FaultRow): Promise<void> {
+    const plan = await this.#rows.drawWhenReady(row);
+    if (plan === undefined) return;
+    // A clock has jumped as soon as it is set.
+    const [forMs, maxMs] = row.direction === undefined ? [shortestMs, reserveMs] : [clockSkews.jumpLastsMs, 0];
+    await this.#scheduled({ kind: row.kind.name, plan, forMs }, maxMs);
   }
 
   #firstConditionsOf(name: ScenarioName, { toleratesMinority }: Stage): readonly string[] {

@@ -107,6 +107,8 @@ export const composition = {
   leadMs: 100,
   /** A scenario is played under a fault of the schedule. */
   scheduled: 0.5,
+  /** A fault from the table takes the place of a random scenario. It takes much less time than one. */
+  tableRow: 0.5,
   concurrentMax: 2,
   perScenarioMax: 5,
   /** A step hits the node that the situation is about, or else the leader, or else any. */

@@ -32,6 +32,8 @@ export interface ScenarioPlan {
   readonly firstConditions: readonly string[];
   /** Those take the hardest fault and no optional step. */
   readonly firstAreHardest: boolean;
+  /** The empty rows of the table of faults follow them. Later, its least filled rows come between the random scenarios. */
+  readonly fillsTable?: boolean;
   /** The remaining scenarios are drawn from these. */
   readonly random: readonly string[];
   /** The run ends with these, in order and alone, since a node may stay down after them. */

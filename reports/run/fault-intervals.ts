@@ -16,6 +16,8 @@ import { clockChanges, describeChange } from './clocks.ts';
 import { packetEffectNames } from '../../src/cluster/faults.ts';
 
 export interface FaultInterval extends Idle {
+  /** Only the success of its commands was observed. */
+  readonly hasOnlyRun?: true;
   readonly kind: string;
   readonly shape: string;
   /** What the nemesis recorded as actually done. */
@@ -76,7 +78,7 @@ function cutOf(kind: string, done: Json, nodes: readonly string[]): string | und
 export function faultIntervals(history: History, nodes: readonly string[]): readonly FaultInterval[] {
   const endNs = history.at(-1)?.time ?? 0;
   return nemesisRecord(history).faults.flatMap((fault): readonly FaultInterval[] => {
-    const { kind, done, fromNs, overNs, stop, effect, isMissed, isRefused, detail, errors } = fault;
+    const { kind, done, fromNs, overNs, stop, effect, isMissed, isRefused, hasOnlyRun, detail, errors } = fault;
     if (kind === '') return [];
     const shape = fault.shape ?? '';
     const { nodes: subjects, groups, paused } = fieldsOf(done);
@@ -96,7 +98,7 @@ export function faultIntervals(history: History, nodes: readonly string[]): read
         toNs: Math.min(overNs, endNs),
         ended: stop !== null,
         effect,
-        ...omitUndefined({ isMissed, isRefused, cut: cutOf(kind, done, nodes) }),
+        ...omitUndefined({ isMissed, isRefused, hasOnlyRun, cut: cutOf(kind, done, nodes) }),
         detail: [detail ?? '', ...errors].filter((part) => part !== '').join('; '),
       },
     ];
@@ -104,7 +106,7 @@ export function faultIntervals(history: History, nodes: readonly string[]): read
 }
 
 export const fateOf = (fault: FaultInterval): FaultFate =>
-  idleFate(fault) ?? fault.effect ?? (fault.ended ? 'unknown' : 'cut');
+  idleFate(fault) ?? (fault.hasOnlyRun === true ? 'ran' : fault.effect) ?? (fault.ended ? 'unknown' : 'cut');
 
 // Describes the targets of a fault.
 

@@ -27,7 +27,7 @@ import { spectrumIn } from './spectrum.ts';
 import { standings } from '../protocols/members.ts';
 import { nodeStories, type NodeStory, withPolls } from '../protocols/timeline.ts';
 import { answeredBy } from '../protocols/responder.ts';
-import { count, inLines, labelledField, listLengthMax, number, operation, sentence } from '../format/values.ts';
+import { count, listed, inLines, labelledField, listLengthMax, number, operation, sentence } from '../format/values.ts';
 import type { Coverage, RoleFaults } from '../../src/store/coverage.ts';
 import { neverChecked, type Check, type SkippedCheck } from '../../checkers/checks.ts';
 import { describeSkippedCount } from '../format/checks.ts';
@@ -176,17 +176,28 @@ function answerOfAll(results: Composed | null): VerdictStatus {
 }
 
 /** Scenarios inject many faults that are too short to measure. The verdict needs only an effect of each kind. */
-function summariseFaults(faults: readonly FaultInterval[]): string {
-  const observed = faults.filter(({ effect }) => effect === 'observed');
-  const kinds = new Set(observed.map(({ kind }) => kind));
-  return observed.length < faults.length && faults.every(({ kind }) => kinds.has(kind))
+function summariseFaults(faults: readonly FaultInterval[], checks: readonly Check[]): string {
+  const kindsOf = (some: readonly FaultInterval[]) => new Set(some.map(({ kind }) => kind));
+  const measured = faults.filter((fault) => fateOf(fault) === 'observed');
+  const [all, effective] = [kindsOf(faults), kindsOf(measured)];
+  // The list of checks also knows of kinds that never began, or took effect only in an outage.
+  const isUnchecked = ({ kind, name }: SkippedCheck): boolean =>
+    kind === 'fault' && (all.has(name) || faultKindNames.includes(name));
+  const unchecked = neverChecked(checks)
+    .filter(isUnchecked)
+    .map(({ name }) => name);
+  if (unchecked.length > 0 && faults.length > 0)
+    return ` under ${count(faults.length, 'fault')}, which did not test ${listed(unchecked)}`;
+  return measured.length < faults.length && effective.size === all.size
     ? ` under ${count(faults.length, 'fault')}. Each kind of fault took effect`
     : `, and ${describeFaults(faults)}`;
 }
 
+const faultKindNames = ['partition', 'packet', 'kill', 'pause', 'clock', 'disk', 'power'];
+
 export function describeFaults(faults: readonly FaultInterval[]): string {
   if (faults.length === 0) return 'no faults were injected';
-  const observed = faults.filter((fault) => fault.effect === 'observed').length;
+  const observed = faults.filter((fault) => fateOf(fault) === 'observed').length;
   if (observed === faults.length) return `${count(observed, 'fault')} took effect`;
   const unseen = describeUnseen(faults.map(fateOf));
   return `${number(observed)} of ${count(faults.length, 'fault')} were seen to take effect (${unseen})`;
@@ -209,7 +220,7 @@ function reasonOf(
     );
     const judged = promised === null ? '' : ` The history was checked against the guarantee: ${titles.join(' and ')}.`;
     const passed = lines.filter((line) => markOf(line).colour === 'valid');
-    return `${count(passed.length, 'checker')} found nothing wrong in ${operations}${run.faults === null ? '' : summariseFaults(faults)}.${judged}`;
+    return `${count(passed.length, 'checker')} found nothing wrong in ${operations}${run.faults === null ? '' : summariseFaults(faults, run.results?.checks ?? [])}.${judged}`;
   }
   if (answer === 'placed') return lines[0]?.says ?? '';
   // The card shows the first finding, which has no anomaly's name from the literature. Where several models were checked,

@@ -69,6 +69,7 @@ export function checkersTable(lines: readonly CheckerLine[], lineOf: (index: num
 
 const fateMarks: Readonly<Record<FaultFate, Html>> = {
   observed: html`<span class="answer valid">✓ yes</span>`,
+  ran: html`<span class="answer valid">✓ its commands ran</span>`,
   absent: html`<span class="answer invalid">✗ no</span>`,
   missed: html`<span class="answer unknown">– was down</span>`,
   refused: html`<span class="answer unknown">– refused</span>`,

@@ -20,6 +20,7 @@ const textMax = 300;
 
 const fateLabels: Readonly<Record<FaultFate, string>> = {
   observed: 'yes',
+  ran: 'its commands ran',
   absent: 'no',
   missed: 'was down already',
   refused: 'no: refused by the cluster',

@@ -40,6 +40,8 @@ export interface Idle {
 
 /** A fault as the nemesis recorded it. */
 export interface RecordedFault extends Idle {
+  /** Its commands have succeeded, which counts as its effect. Nothing else could be measured. */
+  readonly hasOnlyRun?: true;
   /** Empty for a Jepsen nemesis with a single kind of fault. */
   readonly kind: string;
   readonly id: Json;
@@ -191,6 +193,7 @@ function enterEnd(fault: Writable<RecordedFault>, { index, type, time }: Operati
   if (assumedEffects.has(fault.detail)) Object.assign(fault, unmeasured);
   if (evidence['isMissed'] === true) fault.isMissed = true;
   if (evidence['isRefused'] === true) fault.isRefused = true;
+  if (evidence['hasOnlyRun'] === true) fault.hasOnlyRun = true;
   if (evidence['reachedNoData'] === true) fault.reachedNoData = true;
   if (typeof report['error'] === 'string') fault.errors = [...fault.errors, report['error']];
 }
@@ -208,9 +211,10 @@ export const idleFate = ({ isMissed, isRefused }: Idle): 'missed' | 'refused' | 
  * The result of a fault: its effect, or `missed` (all its targets were down), `refused` (the cluster refused the
  * request) or `cut` (the run ended first).
  */
-export type FaultFate = FaultEffect | 'missed' | 'refused' | 'cut';
+export type FaultFate = FaultEffect | 'ran' | 'missed' | 'refused' | 'cut';
 
 const fateLabels: Readonly<Record<Exclude<FaultFate, 'observed'>, string>> = {
+  ran: 'ran commands whose effect Clew does not measure',
   absent: 'had no effect',
   missed: 'hit only nodes that were down already',
   refused: 'had no effect, as the cluster refused',

@@ -15,6 +15,7 @@ export const scenarioPlanCheck = (moment: Check): Check =>
     first: texts,
     firstConditions: texts,
     firstAreHardest: flag,
+    fillsTable: optional(flag),
     random: texts,
     last: optional(texts),
     hasVersionPhases: optional(flag),

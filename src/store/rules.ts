@@ -32,7 +32,7 @@ export const optionalChecks = [
   'extended-defaults',
   // The cluster polls `ready` after every restart of a server.
   'polls-starts',
-  // A run that is invalid already ends, where it would wait long for a restarted server.
+  // A run that is invalid already ends, where it would wait long for a restarted server. So does one that serves no call.
   'stops-waiting',
 ] as const;
 

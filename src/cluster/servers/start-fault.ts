@@ -10,10 +10,11 @@ export const describeStartFault = ({ kind, node, forMs }: StartFault): string =>
   `${node} is ${kind === 'pause' ? 'paused' : 'cut off'} for ${forMs} ms while the cluster forms`;
 
 /** Resolves when the fault has ended. */
-export async function injectStartFault({ clock, machines, emit }: Site, fault: StartFault): Promise<void> {
+export async function injectStartFault({ clock, machines, emit, waiting }: Site, fault: StartFault): Promise<void> {
   const { kind, node, atMs, forMs } = fault;
   await clock.sleep(atMs);
   const machine = machines.all.find(({ name }) => name === node);
+  waiting.onFault?.(machine?.runs() === true);
   if (machine?.runs() !== true) return;
   const edges = machines.all.flatMap(({ name }): readonly Edge[] =>
     name === node

@@ -57,6 +57,13 @@ export function faultChecks(run: FinishedRun): readonly Check[] {
   );
 }
 
+export const startFaultCheck = 'while the cluster forms';
+
+export function startFaultChecks({ faults }: FinishedRun): readonly Check[] {
+  const result = faults.effects.get(startFaultCheck);
+  return result === undefined ? [] : [{ kind: 'fault', name: startFaultCheck, isRequired: false, ...result }];
+}
+
 /** Campaigns don't measure effects, which would change the timing of their faults. */
 function wasInjected(fault: RecordedFault): boolean {
   const { kind, done, errors, effect, reachedNoData } = fault;

@@ -8,6 +8,7 @@ import type { SqlStatement } from '../../../systems/sql-statement.ts';
 import type { CompactHistory } from '../../history/compact-history.ts';
 import type { Cutoff } from '../../store/plan.ts';
 import type { CommandWatch } from './commands.ts';
+import type { FaultStarts } from './fault-starts.ts';
 import type { ExceptionWatch } from './logged-exceptions.ts';
 import type { FailureWatch } from './node-failures.ts';
 import type { ReferenceInstance } from './races/instance.ts';
@@ -54,6 +55,8 @@ export interface Observers {
   readonly exceptions: ExceptionWatch;
   /** Leaders, terms and the digests of replicas. */
   readonly replication: ReplicationWatch;
+  /** How things stood when each fault began. */
+  readonly faultStarts: FaultStarts;
   /** Which calls were served, and which outages a fault excuses. */
   readonly service: ServiceWatch;
   /** The violations that incremental checkers have found. Null if the history is checked only at the end. */

@@ -6,10 +6,10 @@ import { claimNames } from '../../../systems/protocol.ts';
 import { andMore } from '../../history/format.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import { finalRestartChecks } from './restart-scope.ts';
-import { faultChecks } from './fault-checks.ts';
+import { startFaultChecks, faultChecks } from './fault-checks.ts';
 import { isModulePath } from '../resolve/modules.ts';
 import type { FinishedRun } from './finished-run.ts';
-import { roleChecks } from './role-faults.ts';
+import { rowChecks } from './fault-table.ts';
 import { phaseChecks } from './service/version-phases.ts';
 import { crashLimitOf } from '../../../systems/operator.ts';
 import { roleGroups } from '../../../systems/groups.ts';
@@ -50,10 +50,12 @@ const lastOfEach = (checks: readonly Check[]): readonly Check[] =>
   );
 
 export function checksOf(run: FinishedRun, verdicts: Readonly<Record<string, Verdict>>): readonly Check[] {
+  const ofKinds = faultChecks(run);
   return lastOfEach([
     ...checksOfVerdicts(run, verdicts),
-    ...roleChecks(run),
-    ...faultChecks(run),
+    ...rowChecks(run, ofKinds),
+    ...ofKinds,
+    ...startFaultChecks(run),
     ...phaseChecks(run),
     ...fullOutageChecks(run),
     ...finalRestartChecks(run),

@@ -13,7 +13,7 @@ import type { ResultsRecord, ScenarioPeriod } from '../../store/run.ts';
 import { cameTrue } from '../../workloads/service/statements.ts';
 import type { CheckedRun } from '../check/check-run.ts';
 import type { Election } from '../check/replication/watch.ts';
-import { faultsByRole } from '../check/role-faults.ts';
+import { faultsByRole } from '../check/fault-table.ts';
 import { listedPlan } from './listed-plan.ts';
 import { longestRemovalMs } from './run-faults.ts';
 import type { Played, Run } from './run.ts';

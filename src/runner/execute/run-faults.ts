@@ -33,6 +33,7 @@ import { roleGroups } from '../../../systems/groups.ts';
 import { untilNodesAreBack } from '../../cluster/node-starts.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { withFaultEvents, type FaultListener } from '../../../nemesis/activities/fault-events.ts';
+import { nodeCallsWatch, type NodeCallsWatch } from './watchers/node-calls.ts';
 
 export interface RunFaults extends InjectedFaults {
   /** Injects the faults that the plan schedules by kind. */
@@ -46,6 +47,8 @@ export interface RunFaults extends InjectedFaults {
   readonly effects: Map<string, CheckResult>;
   /** When all faults were healed, in ms since the test started. */
   readonly healMs: readonly number[];
+  /** Measures the faults with `actsAs`. */
+  readonly nodeCalls: NodeCallsWatch | null;
   /** Each is told when a fault begins or ends. */
   readonly listeners: FaultListener[];
   /** A run may surround the start of each fault that takes nodes out with calls of its own. */
@@ -67,7 +70,9 @@ export function runFaults(run: RunSetup, onViolation: (event: NodeEvent) => void
   const { schedule, lasting } = course.kind === 'drawn' ? course : { schedule: [], lasting: [] };
   const isMeasured = rulesOf(plan).measuresFaults;
   const isReactive = reactiveOf(plan) !== undefined;
-  const { target, ...state } = faultTarget(plan, system, cluster, time);
+  const nodeCalls = nodeCallsWatch(run);
+  const { target: plain, ...state } = faultTarget(plan, system, cluster, time);
+  const target = nodeCalls === null ? plain : { ...plain, callsAt: nodeCalls.callsAt };
   const { healMs } = state;
   state.commands.onViolation = (name, node, detail) =>
     onViolation({ kind: 'violation', name, node, detail, at: cluster.clock.now() });
@@ -98,6 +103,7 @@ export function runFaults(run: RunSetup, onViolation: (event: NodeEvent) => void
     ...state,
     target,
     sampler,
+    nodeCalls,
     removals,
     nemesis: { ...nemesis, invoke },
     newId: () => nextId++,

@@ -6,6 +6,7 @@ import type { Waiting } from '../../cluster/cluster.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { count } from '../../history/format.ts';
 import { machinesOf } from '../../store/plan.ts';
+import { startFaultCheck } from '../check/fault-checks.ts';
 import type { Run } from './run.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
 
@@ -25,8 +26,12 @@ export async function startCluster(run: Run, waiting: Waiting = {}): Promise<voi
     run.say(text);
     hooks.onActivity?.({ text });
   };
+  const onFault = (isInjected: boolean): void => {
+    const reason = 'its node had not started yet';
+    run.faults.effects.set(startFaultCheck, isInjected ? { status: 'passed' } : { status: 'not-checked', reason });
+  };
   const ofCluster = isSimulated ? omitUndefined({ fault: plan.startFault }) : omitUndefined({ signal: hooks.signal });
-  await cluster.start(traitorsOf(plan), { say, ...ofCluster, ...waiting });
+  await cluster.start(traitorsOf(plan), { say, onFault, ...ofCluster, ...waiting });
   if (subject.workload.beforeFaults !== undefined)
     await subject.workload.beforeFaults(cluster, plan.seed, plan.startSeed ?? plan.seed);
   cluster.endStart?.();

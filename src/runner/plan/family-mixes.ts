@@ -58,6 +58,9 @@ export const familyMixes: Readonly<Record<Family, ScenarioMix>> = {
   chain: { ...leaderless, first: ['writesOnBothSides', ...leaderless.first] },
 };
 
+/** Its clock has none to diverge from. */
+export const singleNodeMix: ScenarioMix = { ...beginningWith('clockJumpsUnderLoad'), firstConditions: [] };
+
 /**
  * For a simulated protocol, whose first scenarios fill most of its test. TCP hides duplicates from servers, and a real
  * cluster would spend time on starting and ending that fault for each scenario.

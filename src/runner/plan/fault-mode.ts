@@ -23,7 +23,7 @@ export interface FaultContext {
   readonly cluster: ClusterKind;
   readonly can: Omit<Abilities, 'stopAtSites'>;
   readonly disks: TestDisks;
-  /** The system fails over, and the user has given neither a script nor `--fault-interval`. */
+  /** Scenarios can wait for the system, and the user has given neither a script nor `--fault-interval`. */
   readonly mayReact: boolean;
 }
 
@@ -67,7 +67,7 @@ export function chooseFaultMode({ options, can, disks, mayReact }: FaultContext)
 }
 
 export function planFaults(context: FaultContext): FaultPlan {
-  const { options, policy, mayReact } = context;
+  const { options, policy, can, mayReact } = context;
   const intervalS = options.faultIntervalS ?? (mayReact ? reactiveIntervalS : defaults.faultIntervalS);
   const ofFamily = mixOf(policy, familyOf(options.system));
   switch (chooseFaultMode(context)) {
@@ -76,7 +76,7 @@ export function planFaults(context: FaultContext): FaultPlan {
     case 'timed':
       return { intervalS, isTimed: true };
     case 'reactive':
-      return planScenarios(context, ofFamily, { hasVersionPhases: false });
+      return planScenarios(context, can.failOver ? ofFamily : mixOf(policy, 'singleNode'), { hasVersionPhases: false });
     case 'upgrade':
       return planScenarios(context, ofFamily, { hasVersionPhases: true });
     case 'bad-disk':
@@ -100,7 +100,7 @@ function planScenarios(
     hasRoles: scenarioGroups(system, plan).length > 1,
     showsFailovers: !can.outlastTimeouts,
     // No default suits both a failover of a second and one of a minute.
-    mayOverrun: can.runPrograms && !hasTimeLimit,
+    mayOverrun: can.runPrograms && !hasTimeLimit && (can.failOver || hasVersionPhases),
     // A limit that is too short to try each kind would leave the test without a verdict.
     ...(hasTimeLimit && {
       lastStartMs: Math.max(1000 * plan.course.timeLimitS, eachKindWithinMs(injectedKinds(options).length)),

@@ -1,7 +1,7 @@
 /** A search as one value. `clew test` has `testPolicy`, and campaigns have theirs in src/search/fuzz/plan. */
 
 import type { Family } from '../../../systems/protocol.ts';
-import { familyMixes } from './family-mixes.ts';
+import { singleNodeMix, familyMixes } from './family-mixes.ts';
 import { scenarioMixes, type ScenarioMix } from './scenario-mixes.ts';
 
 /** The heuristics of the search, each with what happens without it. */
@@ -13,6 +13,7 @@ export const layers = {
   network: 'runs with primitive faults have a plain network',
   startFaults: 'no node is cut off or paused while the cluster forms',
   firstScenarios: 'all scenarios of a run are drawn',
+  table: 'no fault is drawn from the empty rows of the table of faults',
   optionalSteps: 'scenarios take none of their optional steps',
   extraSteps: 'nothing is added to a scenario',
   conditions: 'links, disks and clocks are normal during a scenario',
@@ -57,14 +58,15 @@ export function mixOf<Profile extends string>(policy: SearchPolicy<Profile>, nam
   return mix;
 }
 
-/** A test has the profile of its system's family, unless its faults harm one disk. */
-export const testPolicy: SearchPolicy<Family | 'badDisk'> = {
+/** A test has the profile of its system's family, unless it has a single node, or its faults harm one disk. */
+export const testPolicy: SearchPolicy<Family | 'singleNode' | 'badDisk'> = {
   profiles: {
     leader: { share: 1, scenarios: familyMixes.leader },
     leaderless: { share: 1, scenarios: familyMixes.leaderless },
     coordinator: { share: 1, scenarios: familyMixes.coordinator },
     byzantine: { share: 1, scenarios: familyMixes.byzantine },
     chain: { share: 1, scenarios: familyMixes.chain },
+    singleNode: { share: 1, scenarios: singleNodeMix },
     badDisk: { share: 1, scenarios: scenarioMixes.badDiskTest },
   },
   opening: {},

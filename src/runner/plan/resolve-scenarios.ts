@@ -66,6 +66,7 @@ export function resolveScenarios(
     first: has('firstScenarios') || mix.random.length === 0 ? first : [],
     firstConditions: has('conditions') ? mix.firstConditions : [],
     firstAreHardest: mix.firstAreHardest,
+    ...(mix.fillsTable === true && has('table') && { fillsTable: true }),
     random: [...mix.random, ...lag],
     ...(last.length > 0 && { last }),
     ...(hasVersionPhases && { hasVersionPhases }),

@@ -5,7 +5,10 @@ import type { ScenarioName } from '../../../nemesis/scenarios/library.ts';
 import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
 
 /** What `resolveScenarios` draws a `ScenarioPlan` from. A list of numbers is drawn from uniformly. */
-export interface ScenarioMix extends Pick<ScenarioPlan, 'faults' | 'firstAreHardest' | 'checksReplicas' | 'ending'> {
+export interface ScenarioMix extends Pick<
+  ScenarioPlan,
+  'faults' | 'fillsTable' | 'firstAreHardest' | 'checksReplicas' | 'ending'
+> {
   /** A workload that can't be directed gets a steady load. */
   readonly load: ScenarioPlan['load'];
   readonly usesSites: boolean;
@@ -234,7 +237,14 @@ export const withClockSkew = (mix: ScenarioMix): ScenarioMix => ({
 
 export const scenarioMixes = {
   /** A test is a single run, so it can't leave an extra step to another, and has time for no longer outage. `familyMixes` builds on this. */
-  test: { ...firstFailovers, extraStepOdds: [0.5], enabledOdds: 1, outagesMs: [12_000], ending: endingOfTests },
+  test: {
+    ...firstFailovers,
+    fillsTable: true,
+    extraStepOdds: [0.5],
+    enabledOdds: 1,
+    outagesMs: [12_000],
+    ending: endingOfTests,
+  },
   badDiskTest: {
     ...steady,
     first: onBadDisk,
@@ -242,6 +252,8 @@ export const scenarioMixes = {
     random: onBadDisk,
     ending: endingOfTests,
   },
+  /** Single faults, each at a system that serves. A single node gets few other scenarios. */
+  faultTable: { ...steady, first: ['clockJumpsUnderLoad'], fillsTable: true },
   firstFailovers,
   failovers,
   longOutages,

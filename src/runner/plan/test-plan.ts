@@ -4,6 +4,7 @@ import type { Check } from '../../../checkers/checks.ts';
 import { damageableOf } from '../../../nemesis/faults/damage.ts';
 import type { ScheduledFault } from '../../../nemesis/fault.ts';
 import { damageMaxOf } from '../../../nemesis/faults/membership.ts';
+import { drawRow } from '../../../nemesis/selection/fault-rows.ts';
 import { capabilitiesWithin } from '../../../nemesis/selection/memory.ts';
 import { withScriptedKinds } from '../../../nemesis/scripts/bind.ts';
 import { schedule, shortestLimitMs } from '../../../nemesis/schedule.ts';
@@ -13,6 +14,7 @@ import { simulatedWorld } from '../../sim/capabilities.ts';
 import { simulatorDefaults, type SimulatorKnobs } from '../../sim/engine/knobs.ts';
 import { knobsOf, traitsOf } from '../../sim/engine/draw-knobs.ts';
 import { mixedKind } from '../../core/roles.ts';
+import { random } from '../../core/random.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { machinesOf, overlappingUpdates, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
 import type { TestRecord } from '../../store/run.ts';
@@ -26,8 +28,9 @@ import { commandOf } from '../resolve/test-options.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
 import { faultsOfClasses } from '../../../systems/bad-disk.ts';
 import { placeInOpening } from '../../store/opening.ts';
-import { testPolicy, type SearchPolicy } from './policy.ts';
+import { hasLayer, testPolicy, type SearchPolicy } from './policy.ts';
 import { healingTimeMs } from './run-kind.ts';
+import { rowsFor } from './table-rows.ts';
 import { drawVariations } from './variations.ts';
 import { testRules } from './rules.ts';
 import { omittedPacketEffects } from '../resolve/omitted-packets.ts';
@@ -65,6 +68,27 @@ function drawSchedule(
       : {}),
     surelyMeasured: true,
     damageFromMs: Math.max(timeLimitMs / 2, timeLimitMs - damagedMs),
+  });
+}
+
+/** Keeps the kinds and the times of a schedule. The first faults of each kind fill its rows of the table, in random order. */
+function withRowsFirst(drawn: readonly ScheduledFault[], run: ResolvedRun): readonly ScheduledFault[] {
+  const { options, seed, policy, can, capabilities } = run;
+  if (!hasLayer(policy, 'table')) return drawn;
+  const rows = rowsFor({ ...options, capabilities, hasLeader: () => can.readStatus });
+  const target = { machines: machinesOf(options.plan), capabilities };
+  const unused = random(seed, 'rows')
+    .shuffle(rows)
+    .flatMap((row) => {
+      const plan = drawRow(row, target, random(seed, 'row', row.name));
+      return plan === undefined ? [] : { kind: row.kind, plan };
+    });
+  return drawn.map((fault) => {
+    const index = unused.findIndex(
+      ({ kind }) => kind.name === fault.kind && kind.damaging?.includes(fault.plan.shape) !== true,
+    );
+    const [row] = index < 0 ? [] : unused.splice(index, 1);
+    return row === undefined ? fault : { ...fault, plan: row.plan };
   });
 }
 
@@ -138,7 +162,8 @@ function resolveRun(
   const whole = { kind, machines: machinesOf(plan), capabilities };
   const target = can.runPrograms ? whole : withinTimeLimit(test, system, whole);
   const faults = faultsFor(test, system, target);
-  const mayReact = test.faultIntervalS === null && can.failOver && faults.every(({ script }) => script === undefined);
+  const mayReact =
+    test.faultIntervalS === null && can.waitForRecovery && faults.every(({ script }) => script === undefined);
   const disks = planDisks({ ...test, system, faults }, target, mayReact);
   const hasDefaultFaults = test.faultSource === 'all';
   const omitted = [
@@ -204,13 +229,14 @@ export function planTest(
   return { plan, subject: judgedBy(plan, { ...options, faults: faultKinds }), about };
 }
 
-function drawCourse(run: ResolvedRun, { intervalS, scenarios }: FaultPlan): DrawnCourse {
+function drawCourse(run: ResolvedRun, { intervalS, scenarios, isTimed }: FaultPlan): DrawnCourse {
   const { options, seed, can, capabilities, disks } = run;
   const scheduled = options.faults.filter(({ name }) => !faultsOfClasses(disks.classes).includes(name));
+  const drawn = drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS);
   const course = {
     ...options.plan.course,
     asked: injectedKinds(options),
-    schedule: drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS),
+    schedule: isTimed ? withRowsFirst(drawn, run) : drawn,
     // The clients of a protocol all go to its leader, where they meet anyway.
     ...(can.runPrograms && overlappingUpdates),
     ...valueOffsetFor(options.system),

@@ -49,6 +49,10 @@ export function abilitiesOfSystem(system: Definition) {
   };
 }
 
+/** A node with a bad disk may stay down, so a single one gets timed faults, which damage it last. */
+const isAlone = ({ needs, compose, badDisk, damage }: Definition): boolean =>
+  (needs ?? compose ?? badDisk ?? damage) === undefined;
+
 export function abilitiesOf({ system, workload, nodes, cluster, isNative, faults = [] }: TestTarget) {
   const ofSystem = abilitiesOfSystem(system);
   const { runPrograms, readStatus: hasStatus, judgeLongRuns } = ofSystem;
@@ -69,6 +73,8 @@ export function abilitiesOf({ system, workload, nodes, cluster, isNative, faults
     observeService: !hasTests,
     /** Scenarios take nodes out until the others have taken over. */
     failOver,
+    /** Each fault waits until the system serves again. A single server needs no failover for that. */
+    waitForRecovery: failOver || (playScenarios && runPrograms && !hasTests && isAlone(system)),
     /** Scenarios are played in each phase of an upgrade, also on a single node. */
     playVersionPhases: playScenarios && canUpgrade(system),
     /** Where nothing shows a failover, faults last for minutes. A compose project may have a standby that is no node. */

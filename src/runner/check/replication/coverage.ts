@@ -22,6 +22,8 @@ interface LostLeader {
   readonly faults: number;
   hadClients: boolean;
   hadWrites: boolean;
+  /** The crashes of other nodes since then. They were in an election only if another node takes over. */
+  crashes: number;
   /** Whether a successor has served an update. */
   isReplaced: boolean;
 }
@@ -96,7 +98,7 @@ class TierCoverage {
   #onExit(node: NodeId, atMs: number): void {
     if (atMs - (this.#restartedAtMs.get(node) ?? -Infinity) < recoveryMs) this.#count('recoveryCrashes');
     const lost = this.#lost.at(-1);
-    if (lost?.isReplaced === false && lost.node !== node && lost.faults < this.#faults) this.#count('electionCrashes');
+    if (lost?.isReplaced === false && lost.node !== node && lost.faults < this.#faults) lost.crashes++;
     if (this.#view.phasesOf(node).length > 0)
       this.#unconfirmed.push({ situation: 'coordinatorCrashes', sinceMs: atMs });
     this.#exited.add(node);
@@ -105,6 +107,7 @@ class TierCoverage {
   }
 
   #onLeader(node: NodeId): void {
+    for (const lost of this.#lost) for (; lost.crashes > 0; lost.crashes--) this.#count('electionCrashes');
     if (this.#leader !== null && this.#view.updates > 0) this.#count('leaderChanges');
     if ((this.#missed.get(node) ?? 0) >= laggingUpdates) this.#count('laggingLeaders');
     if (this.#restored.has(node)) this.#count('snapshotLeaders');
@@ -137,7 +140,14 @@ class TierCoverage {
     const leader = this.#leader;
     if (view.unavailable().length === 0 && !this.#lost.some(({ node }) => this.#isLost(node))) this.#lost = [];
     if (leader !== null && this.#isLost(leader) && this.#lost.at(-1)?.node !== leader)
-      this.#lost.push({ node: leader, faults: this.#faults, hadClients: false, hadWrites: false, isReplaced: false });
+      this.#lost.push({
+        node: leader,
+        faults: this.#faults,
+        hadClients: false,
+        hadWrites: false,
+        crashes: 0,
+        isReplaced: false,
+      });
     const lost = this.#lost.at(-1);
     if (lost === undefined || !view.isUp(lost.node)) return;
     const { node = '' } = operation;

@@ -56,6 +56,13 @@ export class StandbyWatch {
     return (now >= 2 || now < this.#countPeers(this.#beforeFaults?.serving ?? [], node, operation)) && 'possibly';
   }
 
+  /** Whether the node's refusals of this operation fit a standby, which serves only while it leads. */
+  mayRefuse(node: NodeId, operation: string, hasLed: boolean): boolean {
+    const { everyNodeRecovers, everyNodeUpdates } = this.#system;
+    if (everyNodeUpdates === true || everyNodeRecovers === true || this.#hasNoStandbys(node)) return false;
+    return hasLed || (this.#table.operationAt(operation, node)?.served ?? 0) === 0;
+  }
+
   /** The nodes that have served this operation since `sinceMs`, if no other is expected to. Otherwise null. */
   nodesServing(operation: string, sinceMs: number): readonly NodeId[] | null {
     const nodesOf = (rows: readonly Row[]) =>

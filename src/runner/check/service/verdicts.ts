@@ -46,11 +46,21 @@ export function addOperationsServed(
   results.add('operations-served', verdict, { isQuiet: true, excuse });
 }
 
-function reportedElsewhere({ watchers }: FinishedRun, outage: Verdict, progress: Verdict | null): string | undefined {
+/** Updates that succeed for this long after a crash show that the cluster has outlived it. */
+const outlivedMs = 1000;
+
+function reportedElsewhere(
+  { watchers, rules, can }: FinishedRun,
+  outage: Verdict,
+  progress: Verdict | null,
+): string | undefined {
   const { failures, service } = watchers;
   const { atMs = Infinity, outageStart: start, stuckNodes = [] } = outage;
+  const isOutlived = (crashMs: number): boolean =>
+    rules.requiresCoverage && can.restartAfterCrash && start !== undefined && start.fromMs > crashMs + outlivedMs;
   // A restart that fails is noticed late, and has the time at which it began.
-  if (failures.crashes.some((crash) => crash.atMs <= atMs)) return 'an earlier crash explains its outage';
+  if (failures.crashes.some((crash) => crash.atMs <= atMs && !isOutlived(crash.atMs)))
+    return 'an earlier crash explains its outage';
   const isSame = (other: Verdict | null | undefined): boolean =>
     other?.valid === false &&
     ((start !== undefined && start.fromMs === other.outageStart?.fromMs) ||

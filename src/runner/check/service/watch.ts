@@ -150,7 +150,11 @@ function recoveryTimer({ plan, timeouts, can }: Parts, seen: Observations, slow:
   };
 }
 
-export function serviceWatch(run: Parts, replication: ReplicationWatch, hasCrashed: () => boolean): ServiceWatch {
+export function serviceWatch(
+  run: Parts,
+  replication: ReplicationWatch,
+  lastCrashMs: () => number | undefined,
+): ServiceWatch {
   const { plan, subject, timeouts, can, asksNodes, requiresService } = run;
   const { system, workload } = subject;
   const { checks } = run.rules;
@@ -181,7 +185,13 @@ export function serviceWatch(run: Parts, replication: ReplicationWatch, hasCrash
       })
     : null;
   const progress = livenessOf(run, table);
-  const calm = (): Calm | null => calmOf(run, seen, progress, hasCrashed());
+  // A crash that the cluster has outlived is like a kill. It may be an accepted one, which must not hide a later outage.
+  const isOutlived = (crashMs: number): boolean =>
+    run.rules.requiresCoverage && can.restartAfterCrash && table.updates.hasServedSince(crashMs);
+  const calm = (): Calm | null => {
+    const crashMs = lastCrashMs();
+    return calmOf(run, seen, progress, crashMs !== undefined && !isOutlived(crashMs));
+  };
   const operations = new OperationsWatch(table, {
     calm,
     standbys,

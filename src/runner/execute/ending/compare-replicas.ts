@@ -70,7 +70,9 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
     };
   if (system.replicaDigest !== undefined)
     return notChecked('"replicaDigest" returned a value for no two nodes of a role or shard');
-  const remedy = run.can.runPrograms ? 'add "replicaDigest" to the definition' : 'report the probe "applied"';
+  const remedy = run.can.runPrograms
+    ? 'add "replicaDigest" to the definition, or a method "final" that reads a node\'s own copy'
+    : 'report the probe "applied"';
   return notChecked(`the replicas could not be compared: ${remedy}`);
 }
 

@@ -94,8 +94,9 @@ function reads(
   const used = new Set(history.callColumns().names);
   const isPlain = hasPlainRead(workload) && used.has('read') && [...used].every((f) => plainOperations.has(f));
   const keys = isPlain ? [...watchers.keys.used] : [];
+  const hasFinal = cluster.clients?.methods.has('final') === true;
   // Without `final` or the claim, a follower may well refuse to read.
-  const mustAnswer = isClaimed(system, 'replicas-agree') || cluster.clients?.methods.has('final') === true;
+  const mustAnswer = hasFinal || isClaimed(system, 'replicas-agree');
   const normalized = (value: Json): Json => {
     if (!isList(value)) return value;
     if (value.length === 0) return null;
@@ -103,6 +104,8 @@ function reads(
   };
   return async (node, agreed) => {
     if (!plan.nodes.includes(node)) return [];
+    const hasLed = watchers.replication.elections.some((election) => election.node === node);
+    const mayBeStandby = !hasFinal && watchers.service.standbys.mayRefuse(node, 'read', hasLed);
     let connection = cluster.connect(node, `replica ${node}`);
     // On a slow network some reads fail. Without retries, no round would get through many keys.
     const read = async (key: (typeof keys)[number]) => {
@@ -110,6 +113,8 @@ function reads(
       for (;;) {
         try {
           const response = await connection.request({ f: 'final', key }, cluster.clients?.answersWithinMs ?? 0);
+          // Its status has to show its data.
+          if (response.type !== 'ok' && mustAnswer && mayBeStandby) return null;
           if (response.type !== 'ok') throw new NoAnswer(`${node} refused to read ${key}`, false);
           return response;
         } catch (thrown) {
@@ -127,7 +132,7 @@ function reads(
         if (agreed.has(group)) continue;
         const response = await read(key);
         // A client that went to another node has learnt nothing about this one.
-        if ((response.node ?? node) !== node) break;
+        if (response === null || (response.node ?? node) !== node) break;
         replicas.push({ node, group, key, value: normalized(response.value ?? null) });
       }
     } catch (thrown) {

@@ -4,6 +4,7 @@ import type { FaultPlan, Release } from '../../../../nemesis/fault.ts';
 import { needSurvives } from '../../../../nemesis/index.ts';
 import { SkewCoverage } from '../../../../nemesis/scenarios/skew-coverage.ts';
 import type { Injector, RemovalKind } from '../../../../nemesis/scenarios/stage.ts';
+import { groupShapes } from '../../../../nemesis/selection/group.ts';
 import { separate } from '../../../../nemesis/topology.ts';
 import { faultActionsOf } from '../../../../systems/fault-commands.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
@@ -85,7 +86,9 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
       kind !== 'partition' &&
       kind !== 'pause' &&
       run.watchers.replication.groups.some((group) => group.nodes.every((node) => nodes.includes(node)));
-    const several = kind === 'power' ? 'majority' : 'minority';
+    // Below five machines, a minority has only one node.
+    const isMinority = kind === 'partition' || (kind !== 'power' && groupShapes(machines.length).includes('minority'));
+    const several = isMinority ? 'minority' : 'majority';
     const shape = nodes.length === 1 ? 'one' : isWholeGroup ? 'all' : several;
     return kind === 'partition'
       ? { shape, groups: [nodes, machines.filter((node) => !nodes.includes(node))] }

@@ -24,7 +24,7 @@ import { haveSameMembers, inspect, settle, type Directed } from './after-scenari
 import { directedLoad, measuringFailovers } from './directed-load.ts';
 import { hasVersionPhases, injectorOf, nemesisOperations, type NemesisOperations } from './injector.ts';
 import { harmedDisk, hasGivenUp } from './harmed-disk.ts';
-import { missingKinds } from '../../check/role-faults.ts';
+import { faultTable, missingKinds } from '../../check/fault-table.ts';
 import type { ReadBack } from './read-back.ts';
 import { toleratesMinority } from '../../resolve/claims.ts';
 import { timeoutsOf } from '../../plan/timeouts.ts';
@@ -157,6 +157,7 @@ async function play(
     untilMs: reactiveOf(plan)?.untilMs ?? Infinity,
     recoveryMs,
     missingKinds: (role) => missingKinds(run, role),
+    table: faultTable(run),
     nowMs: time.nowMs,
     slowdown: () => cluster.clock.slowdownSince?.(time.startMs()) ?? 1,
     schedule: later.filter(({ kind }) => plan.avoid?.includes(kind) !== true),

@@ -11,6 +11,7 @@ import { crashHandler } from './after-crash.ts';
 
 /** A campaign's run goes on for this long, so that it has the stack trace or the crash that follows a violation. */
 const afterViolationMs = 1000;
+const neverServedMs = 45_000;
 
 /** The replay of an interrupted run ends where that run did. */
 export function lastCallWatch({ plan: { course }, cluster, abort }: Run): Watcher | null {
@@ -61,6 +62,20 @@ export function delayedAbort({ cluster, abort }: Run, isSuspect: () => boolean, 
       });
     },
     stop: () => cancel?.(),
+  };
+}
+
+/** Ends a test of servers in which no call has succeeded in the time that a recovery may take. Its faults would test nothing. */
+export function neverServedAbort({ rules, can, watchers, timeouts, time, abort, say }: Run): Watcher | null {
+  if (!rules.checks.includes('stops-waiting') || !can.runPrograms || !can.observeService) return null;
+  const limitMs = Math.max(neverServedMs, timeouts.grace.failover * timeouts.failoverMs);
+  const { all } = watchers.service.table;
+  return {
+    poll() {
+      if (all.served > 0 || all.failed === 0 || time.nowMs() < limitMs || abort.signal.aborted) return;
+      say(`no call has succeeded in ${limitMs / 1000} s, so the run ends`);
+      abort.request();
+    },
   };
 }
 

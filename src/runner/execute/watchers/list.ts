@@ -1,5 +1,6 @@
 /** The watchers of a run. Each event reaches them in the order of this file, so a watcher may read those above it. */
 
+import { faultStartsWatch } from '../../check/fault-starts.ts';
 import { exceptionWatch } from '../../check/logged-exceptions.ts';
 import { failureWatch } from '../../check/node-failures.ts';
 import { pairsWatch } from '../../check/replication/pairs.ts';
@@ -7,7 +8,14 @@ import { replicationWatch } from '../../check/replication/watch.ts';
 import { serviceWatch } from '../../check/service/watch.ts';
 import type { Watcher } from '../../check/watcher.ts';
 import type { Run, Watchers } from '../run.ts';
-import { clientMistakeWatch, lostClusterWatch, invariantAbort, nodeFailureAbort, lastCallWatch } from './aborts.ts';
+import {
+  neverServedAbort,
+  clientMistakeWatch,
+  lostClusterWatch,
+  invariantAbort,
+  nodeFailureAbort,
+  lastCallWatch,
+} from './aborts.ts';
 import { activeFaultsWatch } from './active-faults.ts';
 import { healingWatch, hookCaller } from './callbacks.ts';
 import { heldSitesWatch } from './held-sites.ts';
@@ -24,7 +32,7 @@ import { violationWatch } from './violations.ts';
 export function namedWatchers(run: Omit<Run, 'watchers'>): Watchers {
   const failures = failureWatch(run.cluster);
   const replication = replicationWatch(run);
-  const service = serviceWatch(run, replication, () => failures.crashes.length > 0);
+  const service = serviceWatch(run, replication, () => failures.crashes.at(-1)?.atMs);
   const activeFaults = activeFaultsWatch(run.emit);
   return {
     probes: probeWatch(run),
@@ -32,6 +40,7 @@ export function namedWatchers(run: Omit<Run, 'watchers'>): Watchers {
     failures,
     exceptions: exceptionWatch(run),
     replication,
+    faultStarts: faultStartsWatch(run, replication),
     pairs: run.hooks.countsPairs === true ? pairsWatch(run, replication.tiers) : null,
     keys: keyWatch(),
     activeFaults,
@@ -45,6 +54,7 @@ export function namedWatchers(run: Omit<Run, 'watchers'>): Watchers {
 export const watcherList = (run: Run): readonly (Watcher | null)[] => [
   ...(Object.values(run.watchers) as (Watcher | null)[]),
   run.faults.commands,
+  run.faults.nodeCalls,
   heldSitesWatch(run),
   lastCallWatch(run),
   hookCaller(run),
@@ -52,6 +62,7 @@ export const watcherList = (run: Run): readonly (Watcher | null)[] => [
   nodeFailureAbort(run),
   invariantAbort(run),
   violationWatch(run),
+  neverServedAbort(run),
   highRateWatch(run),
   cutoffWatch(run),
   lostClusterWatch(run),

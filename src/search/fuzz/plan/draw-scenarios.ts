@@ -70,6 +70,9 @@ export function drawFailovers(setup: Setup, mix: ScenarioMix, odds: number): Run
   return underSteadyLoad(plan, drawScenarios(setup, mix), plan.progress?.fromMs ?? lengthMs);
 }
 
+export const drawFaultTable = (setup: Setup, mix: ScenarioMix): RunPlan =>
+  drawOnlyScenarios(setup, drawScenarios(setup, mix), lengthsMs.programs, 'usual');
+
 /** Scenarios in each phase of an upgrade. */
 export function drawVersionPhases(setup: Setup, mix: ScenarioMix): RunPlan {
   const scenarios = { ...drawScenarios(setup, mix), hasVersionPhases: true };

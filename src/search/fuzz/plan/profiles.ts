@@ -3,13 +3,21 @@
  * is for situations that the random mix would reach too seldom. `campaign-policy.ts` has their shares and scenarios.
  */
 
+import { faultKinds } from '../../../../nemesis/index.ts';
 import { neededBy } from '../../../../systems/server.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { WorkloadMix } from '../../../workloads/workload.ts';
 import { drawPlan, withShapes, type Choices } from './draw-plan.ts';
 import { groupsOf, kindsNamed, withFewestNodes, type Setup } from './draw-setup.ts';
 import { connectionMoves, drawTrials, faultMoves, raceMoves, someOf } from './draw-trials.ts';
-import { drawEveryFault, drawFailovers, drawLongOutages, drawSiteSearch, drawVersionPhases } from './draw-scenarios.ts';
+import {
+  drawFaultTable,
+  drawEveryFault,
+  drawFailovers,
+  drawLongOutages,
+  drawSiteSearch,
+  drawVersionPhases,
+} from './draw-scenarios.ts';
 import { swarm } from './swarm.ts';
 import { drawTests } from './draw-tests.ts';
 import { mixOf } from '../../../runner/plan/policy.ts';
@@ -146,6 +154,16 @@ export const profiles = {
   everyFault: {
     appliesTo: (setup) => allowsLoad(setup) && setup.can.failOver && setup.kinds.length > 0,
     draw: (setup) => drawEveryFault(withFewestNodes(setup, 3)),
+  },
+  /** Each kind of fault at each place, again and again. The many short runs of a protocol have that anyway. */
+  faultTable: {
+    appliesTo: (setup) =>
+      allowsLoad(setup) &&
+      setup.can.runPrograms &&
+      setup.can.waitForRecovery &&
+      hasFault(setup, ...faultKinds.map(({ name }) => name)),
+    draw: (setup) =>
+      drawFaultTable(setup.can.failOver ? withFewestNodes(setup, 3) : setup, mixOf(setup.policy, 'faultTable')),
   },
   /** Errors, hangs and damage on the disk of one node. */
   badDisk: {

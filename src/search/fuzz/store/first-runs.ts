@@ -4,12 +4,14 @@
  */
 
 import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '../../../core/errors.ts';
 import { isServerCluster } from '../../../runner/resolve/abilities.ts';
 import { loadSimulated } from '../../../runner/resolve/extensions.ts';
 import type { FailureClass } from '../../../store/campaign.ts';
 import { runFile } from '../../../store/layout.ts';
+import { formatPlan, type RunPlan } from '../../../store/plan.ts';
 import { mayContinue, executedPlan, type CampaignState } from '../campaign-state.ts';
 import { storeRun } from '../shrink/minimal-runs.ts';
 import { recordOf } from './record.ts';
@@ -24,10 +26,10 @@ export async function storeFirstRuns(state: CampaignState): Promise<void> {
     const folder = `failures/seed-${seed}`;
     const isStored = (): boolean => existsSync(runFile(join(options.directory, folder), 'report'));
     // A run from an earlier session stays, since the program may have changed.
+    const planOf = (): RunPlan => ({ ...executedPlan(state, seed), found: { failure, reason } });
     if (!isStored() && mayContinue(state)) {
       onProgress({ kind: 'storing', seed, what: 'failure' });
-      const plan = { ...executedPlan(state, seed), found: { failure, reason } };
-      const storing = storeRun({ seed, plan }, folder, state).then(({ problem }) => problem, messageOf);
+      const storing = storeRun({ seed, plan: planOf() }, folder, state).then(({ problem }) => problem, messageOf);
       const why = await Promise.race([storing, aborted]);
       if (why !== null) {
         onProgress({ kind: 'problem', failure, why });
@@ -35,7 +37,15 @@ export async function storeFirstRuns(state: CampaignState): Promise<void> {
       }
     }
     if (isStored()) shrunk.firstRuns.set(failure, folder);
+    else if (signal.aborted)
+      await storeSchedule(planOf(), join(options.directory, folder)).catch(state.writeErrors.note);
   }
+}
+
+/** CI kills a job soon after its signal, so there is no time to execute the run again. Its schedule replays it. */
+async function storeSchedule(plan: RunPlan, directory: string): Promise<void> {
+  await mkdir(directory, { recursive: true });
+  await writeFile(runFile(directory, 'schedule'), formatPlan(plan));
 }
 
 /** A shrunk run stands for its class, except for a cluster of servers, whose shrinking may arrive at another bug. */

@@ -45,7 +45,7 @@ export function scripted({ fields = {}, workload = {}, plan = {}, without = [] }
   const service = serviceWatch(
     run as never,
     { view, tiers: [view], groups: [{ nodes }], outages: { isPartitioned: () => false } } as never,
-    () => false,
+    () => undefined,
   );
   let nowMs = 0;
   let index = 0;
