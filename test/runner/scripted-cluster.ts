@@ -6,7 +6,7 @@
 import assert from 'node:assert';
 import { faultKindsOf } from '../../nemesis/index.ts';
 import { NoAnswer, type Cluster, type NodeEvent } from '../../src/cluster/cluster.ts';
-import { realProcesses, type Capabilities } from '../../src/cluster/faults.ts';
+import { realProcesses, type Capabilities, type Edge } from '../../src/cluster/faults.ts';
 import { executePlan } from '../../src/runner/execute/execute-plan.ts';
 import type { RunEvent, RunHooks } from '../../src/runner/execute/run-events.ts';
 import { testRules } from '../../src/runner/plan/rules.ts';
@@ -27,6 +27,8 @@ export interface Moment {
   /** How often the node has been restarted, and the seconds since its last start. */
   readonly restarts: number;
   readonly upS: number;
+  /** The nodes that run and that no partition separates from this one, with itself. */
+  readonly peers: readonly string[];
 }
 
 export interface Call extends Moment {
@@ -73,15 +75,19 @@ export function scriptedCluster(script: Script = {}) {
   const machines = new Map(nodes.map((node) => [node, { isUp: false, isPaused: false, starts: 0, sinceMs: 0 }]));
   const machineOf = (node: string) => machines.get(node) ?? assert.fail(`${node} is no node`);
   const store = new Map<string, Json>();
+  let cut: { readonly edges: readonly Edge[]; readonly sinceMs: number } = { edges: [], sinceMs: 0 };
   /** What Clew has done to the cluster, apart from the calls of clients. */
   const journal: string[] = [];
 
   const runs = (node: string): boolean => machineOf(node).isUp && !machineOf(node).isPaused;
+  const isCut = (a: string, b: string): boolean => cut.edges.some(([from, to]) => from === a && to === b);
+  const silentMs = (from: string, to: string): number => (isCut(from, to) ? clock.now() - cut.sinceMs : 0);
   const momentOf = (node: string): Moment => ({
     node,
     s: (clock.now() - startMs) / 1000,
     restarts: machineOf(node).starts - 1,
     upS: (clock.now() - machineOf(node).sinceMs) / 1000,
+    peers: nodes.filter((peer) => runs(peer) && !isCut(node, peer) && !isCut(peer, node)),
   });
   const emit = (event: Omit<NodeEvent, 'at'>): void => {
     if (event.kind === 'exit' || event.kind === 'crash') machineOf(event.node).isUp = false;
@@ -168,12 +174,12 @@ export function scriptedCluster(script: Script = {}) {
     faults: {
       nodes,
       clock,
-      capabilities: { ...realProcesses, real: 'it is scripted', kill: true, pause: true } as Capabilities,
+      capabilities: { ...realProcesses, real: 'it is scripted', kill: true, pause: true, cut: true } as Capabilities,
       kill: act('kill', (node) => machineOf(node).isUp && emit({ node, kind: 'exit', name: 'exit' })),
       start: act('start', start),
       pause: act('pause', (node) => (machineOf(node).isPaused = true)),
       resume: act('resume', (node) => (machineOf(node).isPaused = false)),
-      cut: async () => undefined,
+      cut: async (edges) => void (cut = { edges, sinceMs: clock.now() }),
       shape: async () => undefined,
       skew: async () => undefined,
       dropped: async () => null,
@@ -183,7 +189,7 @@ export function scriptedCluster(script: Script = {}) {
           ? {
               incarnation: String(machineOf(node).starts),
               skewMs: 0,
-              heardMs: {},
+              heardMs: Object.fromEntries(nodes.map((peer) => [peer, silentMs(peer, node)])),
               rttMs: {},
               probes: status?.(momentOf(node)) ?? {},
             }

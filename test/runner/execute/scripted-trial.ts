@@ -1,0 +1,50 @@
+/** The parts of a run of trials on a scripted cluster, for tests that make its calls and moves one at a time. */
+
+import { pairsOf } from '../../../src/history/compact-history.ts';
+import type { Run } from '../../../src/runner/execute/run.ts';
+import { withTrialClients } from '../../../src/runner/execute/trials/clients.ts';
+import { trialFaults } from '../../../src/runner/execute/trials/faults.ts';
+import type { TrialParts } from '../../../src/runner/execute/trials/trial.ts';
+import { workloadSource, type WorkloadSource } from '../../../src/runner/execute/trials/workload-source.ts';
+import { optionsOf } from '../../../src/runner/execute/workload-options.ts';
+import type { Trials } from '../../../src/store/plan.ts';
+import type { Script } from '../scripted-cluster.ts';
+import { callWatch, constantRandom, inRun, withFaultControl } from '../scripts.ts';
+
+export interface TrialScript extends Script {
+  readonly trials?: Partial<Trials>;
+}
+
+export type ScriptedParts = TrialParts & { readonly source: WorkloadSource };
+
+/** Each random choice of the trial draws `chance`. */
+export function inTrial<Result>(script: TrialScript, chance: number, work: (parts: ScriptedParts) => Promise<Result>) {
+  const cluster: Script['cluster'] = (plain) => {
+    const own = { ...plain, ...script.cluster?.(plain) };
+    return { ...own, ...withFaultControl({ ...callWatch, ...own.faults })(own) };
+  };
+  return inRun({ ...script, cluster }, async (run) => {
+    const { nodes, concurrency, seed } = run.plan;
+    const trials = { count: 1, violations: 1, moves: [], faults: {}, ...script.trials };
+    const open = (thread: number, process: number) => {
+      const node = nodes[thread % nodes.length] ?? '';
+      return { node, client: run.subject.workload.open(run.cluster, node, process) };
+    };
+    const { nemesis } = run.faults;
+    const options = { clock: run.cluster.clock, concurrency, seed, open, nemesis, record: run.recorder, log: run.say };
+    const result = Promise.withResolvers<Result>();
+    await withTrialClients(run, options, async (clients) => {
+      const prng = constantRandom(chance);
+      const source = workloadSource(run, clients, optionsOf(run, {}), prng);
+      const faults = trialFaults(run, trials.faults, clients.sleep);
+      result.resolve(await work({ run, trials, clients, source, prng, faults }));
+    });
+    return result.promise;
+  });
+}
+
+/** Such as `write n1 ok`, for each call of a client. */
+export const callsIn = ({ history }: Run): readonly string[] =>
+  pairsOf(history)
+    .filter(({ invocation }) => invocation.process !== 'nemesis')
+    .map(({ invocation: { f, node }, completion }) => `${f} ${node} ${completion?.type ?? 'open'}`);
