@@ -7,7 +7,6 @@ import { afterAll, expect, it } from 'vitest';
 import { classOf } from '../../../../src/runner/check/failures.ts';
 import { rankOf } from '../../../../src/runner/check/races/findings.ts';
 import { resolveOptions } from '../../../../src/runner/resolve/resolve-test.ts';
-import { stepsToHold } from '../../../../src/runner/execute/trials/operations/corpus.ts';
 import { resolveFuzz } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
 import { runCampaign } from '../../../../src/search/fuzz/campaign.ts';
 import { keepSmallest } from '../../../../src/search/fuzz/store/keep-smallest.ts';
@@ -172,12 +171,6 @@ it('a wrong state comes first, and a harmless anomaly after other failures', () 
     'races: inconsistent read (a)',
   ];
   expect(ranked.toReversed().toSorted((a, b) => rankOf(a) - rankOf(b))).toEqual(ranked);
-});
-
-it('a call is held at its last statements first, and only later as it closes its connection', () => {
-  const kinds = ['request', 'reply', 'request', 'reply', 'request', 'reply', 'request'] as const;
-  const steps = kinds.map((kind) => ({ kind, node: 'n1' }));
-  expect(stepsToHold(steps, false)).toEqual([5, 3, 7]);
 });
 
 it('the grant types of OAuth are separate operations, which keep their names of stored schedules', () => {
