@@ -3,12 +3,12 @@
 import { appendFileSync, cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { compose, type Verdict } from '../../checkers/verdict.ts';
-import { runTest } from '../../src/runner/run-test.ts';
-import { runFile } from '../../src/store/layout.ts';
-import type { ResultsRecord, runFiles } from '../../src/store/run.ts';
-import { temporaryFolder } from '../temporary-folder.ts';
-import { clew } from './clew.ts';
+import { compose, type Verdict } from '../../../checkers/verdict.ts';
+import { runTest } from '../../../src/runner/run-test.ts';
+import { runFile } from '../../../src/store/layout.ts';
+import type { ResultsRecord, runFiles } from '../../../src/store/run.ts';
+import { temporaryFolder } from '../../temporary-folder.ts';
+import { clew } from '../../cli/clew.ts';
 
 const folder = temporaryFolder('check-run');
 let valid = '';
