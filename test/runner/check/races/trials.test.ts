@@ -2,7 +2,6 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../../../src/core/json.ts';
-import type { Operation } from '../../../../src/history/operation.ts';
 import { trialsIn, type Response, type Trial, type TrialCall } from '../../../../src/runner/check/races/calls.ts';
 import { Comparison, learn } from '../../../../src/runner/check/races/compare.ts';
 import { withReportedErrors } from '../../../../src/runner/check/races/error-responses.ts';
@@ -12,24 +11,7 @@ import { isolatedPlans, withoutFaults } from '../../../../src/runner/check/races
 import type { Violation } from '../../../../src/runner/check/races/judge-trial.ts';
 import { search } from '../../../../src/runner/check/races/orders.ts';
 import type { ListedCourse, RunPlan } from '../../../../src/store/plan.ts';
-import { resetName } from '../../../../src/workloads/service/resets.ts';
-
-/** What happens from one millisecond to another: a call on a key, a reset, or a fault of that kind. */
-type Span = readonly [what: string, fromMs: number, toMs: number, response?: Json];
-
-function historyOf(...spans: readonly Span[]): readonly Operation[] {
-  const events = spans.flatMap(([what, fromMs, toMs, response = { answer: 1 }], id) => {
-    const [f = '', key] = what.replace('reset', resetName).split(' ');
-    const pair = (fields: object, times: number[], type: string, values: Json[]) =>
-      times.map((ms, i) => ({ ...fields, type: i === 0 ? 'invoke' : type, time: ms * 1e6, value: values[i] }));
-    if (key !== undefined || f === resetName)
-      return pair({ process: id, f, key }, [fromMs, toMs], 'ok', [{ n: id + 1, args: [], user: 'user1' }, response]);
-    const step = (verb: string, ms: number) =>
-      pair({ process: 'nemesis', f: `${verb}-${f}` }, [ms, ms], 'info', [{ id }, { id }]);
-    return [...step('start', fromMs), ...step('stop', toMs)];
-  });
-  return events.sort((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }) as Operation);
-}
+import { historyOf, type Span } from './spans.ts';
 
 const trialsOf = (...spans: readonly Span[]) => trialsIn(historyOf(...spans), { hasObjects: false });
 const trialOf = (...spans: readonly Span[]) => trialsOf(...spans).at(-1) as Trial;

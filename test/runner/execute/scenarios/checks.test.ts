@@ -1,0 +1,76 @@
+/** What is checked and read between two scenarios. */
+
+import { expect, it } from 'vitest';
+import type { Stage } from '../../../../nemesis/scenarios/stage.ts';
+import { haveSameMembers } from '../../../../src/runner/execute/scenarios/after-scenario.ts';
+import { readBack, type ReadBack } from '../../../../src/runner/execute/scenarios/read-back.ts';
+import { optionsOf } from '../../../../src/runner/execute/workload-options.ts';
+import { versionProbe } from '../../../../src/core/roles.ts';
+import type { Run } from '../../../../src/runner/execute/run.ts';
+import { lift } from '../../../../src/workloads/generator/index.ts';
+import type { Script } from '../../scripted-cluster.ts';
+import { inRun, recordCall, scenarioPlan, withFaultControl } from '../../scripts.ts';
+import { inTrial } from '../scripted-trial.ts';
+
+it.each<[string, Script['status'], { isServed?: boolean; isLate?: boolean; isClaimed?: boolean }, boolean]>([
+  ['agree', () => ({ members: ['n1', 'n2'] }), {}, true],
+  ['differ', ({ node }) => ({ members: [node] }), {}, false],
+  ['differ only at a node that has left', ({ node }) => ({ members: node === 'n3' ? [] : ['n1'] }), {}, true],
+  ['differ while nobody leads', ({ node }) => ({ members: [node] }), { isServed: false }, true],
+  ['differ at the deadline of the scenarios', ({ node }) => ({ members: [node] }), { isLate: true }, true],
+  ['differ without a claim', ({ node }) => ({ members: [node] }), { isClaimed: false }, true],
+])('before nodes join again, a run goes on unless its members differ: they %s', (_, status, situation, goesOn) => {
+  const { isServed = true, isLate = false, isClaimed = true } = situation;
+  const cluster = withFaultControl({ membershipOf: (node: string) => (node === 'n3' ? 'out' : 'member') });
+  return inRun(
+    { ...(status && { status }), cluster, fields: { claims: ['replicas-agree'], settlesWithinS: 1 } },
+    async (run) => {
+      const stage = {
+        view: run.watchers.replication.view,
+        load: { untilServed: async (nodes: string[]) => isServed && nodes.join() === 'n1,n2' },
+        wait: { sleep: (ms: number) => run.cluster.clock.sleep(ms), isOver: () => isLate },
+        faults: { comparesMembers: () => isClaimed },
+      };
+      expect([await haveSameMembers(run, stage as unknown as Stage), run.abort.signal.aborted]).toEqual([
+        goesOn,
+        !goesOn,
+      ]);
+    },
+  );
+});
+
+type During = Parameters<ReadBack['run']>[0];
+
+/** The keys that `request` reads, in a run that has written k0 to k3, retired them, and written k4 and k5. */
+const keysRead = (request: (reads: ReadBack, during: During, run: Run) => Promise<void>, script: Script = {}) =>
+  inTrial({ nodes: ['n1', 'n2'], course: { scenarios: scenarioPlan([]) }, ...script }, 0, async ({ run, clients }) => {
+    const reads = readBack(run, optionsOf(run, {}));
+    for (const key of ['k0', 'k1', 'k2', 'k3']) recordCall(run, { key, process: 9 });
+    reads.retireKeys();
+    for (const key of ['k4', 'k5']) recordCall(run, { key, process: 9 });
+    recordCall(run, { key: 'refused', process: 9, type: 'fail' });
+    const from = run.history.length;
+    await request(reads, () => clients.follow(reads.within(lift([]))), run);
+    return run.history
+      .slice(from)
+      .flatMap(({ type, key }) => (type === 'ok' ? key : []))
+      .toSorted()
+      .join(' ');
+  });
+
+it('after a crash the latest keys are read, unless their reads show all updates anyway', async () => {
+  expect(await keysRead((reads, during) => reads.run(during))).toBe('k0 k1 k2 k3 k4 k5');
+  const showingAll = { workload: { reads: { showsAllUpdates: true, isRead: () => false, of: () => expect.fail() } } };
+  expect(await keysRead((reads, during) => reads.run(during), showingAll)).toBe('');
+});
+
+it('a phase reads the keys of earlier ones once for each node, and leaves half of them unread while versions are mixed', async () => {
+  expect(await keysRead((reads, during) => reads.readRetired(false, during))).toBe('k0 k0 k1 k1 k2 k2 k3 k3');
+  expect(await keysRead((reads, during) => reads.readRetired(true, during))).toBe('k0 k0 k2 k2');
+  expect(await keysRead((reads, during) => reads.readAll(during))).toBe('k0 k1 k2 k3 k4 k5');
+  const whileMixed = (reads: ReadBack, during: During, { feed, cluster }: Run) => {
+    feed.onNodeEvent({ node: 'n1', kind: 'probe', name: versionProbe, detail: 'new', at: cluster.clock.now() });
+    return reads.readAll(during);
+  };
+  expect(await keysRead(whileMixed, { fields: { upgrade: {} } })).toBe('k0 k2 k4 k5');
+});
