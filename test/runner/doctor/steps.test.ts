@@ -18,7 +18,7 @@ import { checkUpgrade } from '../../../src/runner/doctor/upgrade.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { scriptedSubject, type Script } from '../scripted-cluster.ts';
-import { inRun, withVersions } from '../scripts.ts';
+import { inRun, newRun, withVersions } from '../scripts.ts';
 
 const folder = temporaryFolder('doctor-steps');
 type Check = (session: Session, group: MachineGroup) => Promise<Step | readonly Step[] | null>;
@@ -296,3 +296,26 @@ it(
     expect(await runProgram(join(folder, 'missing'))).toEqual({ ok: false, text: 'not installed, or not in PATH' });
   },
 );
+
+it('doctor knows which calls are updates, also of a workload that does not list them', () => {
+  const kindsOf = (workload: object) => {
+    const run = newRun({ workload });
+    const session = new Session(run, run.subject.system as ServerSystem);
+    const calls = ['read', 'write', 'ping'].map((f) => ({ f, key: 'k', value: 1 }));
+    return [calls.filter((call) => session.isUpdate(call)), calls.filter((call) => session.changesData(call))].map(
+      (some) => some.map(({ f }) => f).join(),
+    );
+  };
+  expect([kindsOf({}), kindsOf({ contention: undefined })]).toEqual([
+    ['write', 'write'],
+    ['write', 'write'],
+  ]);
+  expect(kindsOf({ updates: undefined, background: ['ping'] })).toEqual(['write', 'write']);
+  expect(kindsOf({ updates: undefined, contention: undefined })).toEqual(['write,ping', '']);
+});
+
+it('doctor stops calling as soon as it knows what each node serves', () =>
+  inRun({}, async (run) => {
+    await checkMethods(new Session(run, run.subject.system as ServerSystem));
+    expect(run.time.nowMs()).toBeLessThan(5000);
+  }));

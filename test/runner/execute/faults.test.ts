@@ -71,3 +71,14 @@ it('a workload learns whether reads may be stale, and how much longer than a def
   expect(optionsFor({})).toEqual([false, 3]);
   expect(optionsFor({ fields: { consistency: 'sequential', settlesWithinS: 1 } })).toEqual([true, undefined]);
 });
+
+it('the SQL of each operation can be read back, however many there are', () => {
+  const { recorder, statements } = newRun();
+  const indices = [0, 1, 2, 3].map((process) => {
+    const call = recorder.invoke({ type: 'invoke', process, f: 'txn', value: null, time: 0 }, 0, 'n1');
+    recorder.complete(call, { type: 'ok', value: null, statements: [{ text: `SELECT ${process}` } as never] }, 0);
+    return call.index;
+  });
+  expect(indices.map((index) => statements.get(index))).toEqual([0, 1, 2, 3].map((i) => [{ text: `SELECT ${i}` }]));
+  expect(statements.has(1)).toBe(false);
+});

@@ -5,6 +5,7 @@ import { begin } from '../../../../nemesis/target/records.ts';
 import type { Operation } from '../../../../src/history/operation.ts';
 import { isOutage } from '../../../../src/runner/check/service/outage-start.ts';
 import { UndeclaredRefusals } from '../../../../src/runner/check/service/refusals.ts';
+import { Row } from '../../../../src/runner/check/service/table.ts';
 import { trackStatuses } from '../../../../src/runner/check/service/statuses.ts';
 import { addOperationsServed, isInOutage } from '../../../../src/runner/check/service/verdicts.ts';
 import { phaseChecks } from '../../../../src/runner/check/service/version-phases.ts';
@@ -236,4 +237,10 @@ it('a workload that declares no refusals gets a warning if an operation ends the
     /^Service was not checked: the last 10 calls of "take" were refused \(busy\)/,
   );
   expect([warnsAfter(...ten.slice(1)), warnsAfter(...ten, 'ok')]).toEqual([undefined, undefined]);
+});
+
+it('a row that is refused all night keeps a sample of its calls, with the first one', () => {
+  const row = new Row();
+  for (let atMs = 0; atMs <= 20_000; atMs++) row.onAttempt({ atMs } as never);
+  expect([row.attempts.length, row.attempts[0]?.atMs]).toEqual([10_001, 0]);
 });

@@ -110,3 +110,24 @@ describe('a listed plan', () => {
     expect(calls.slice(1, 2).map(({ f, s }) => [f, Math.floor(s)])).toEqual([['read', 62]]);
   });
 });
+
+it('the observer hears of the healing once, and of no fault as a healing', async () => {
+  const { events } = await runScript({ faults: [kill], course: short, rules: { checks: [] } });
+  const steps = events.flatMap((event) =>
+    event.kind === 'phase' ? event.phase : event.kind === 'fault' ? event.action : [],
+  );
+  expect(steps).toEqual(['start', 'run', 'start', 'stop', 'heal', 'check']);
+});
+
+it('the workload leaves its keys after the healing only in a run that has faults and asks the nodes', async () => {
+  const keysOf = async (script: Script) => {
+    const { calls } = await runScript({ course: { timeLimitS: 4 }, rules: { checks: ['asks-nodes'] }, ...script });
+    return new Set(calls.map(({ key }) => key)).size;
+  };
+  const counts = [
+    await keysOf({ faults: [kill] }),
+    await keysOf({}),
+    await keysOf({ faults: [kill], rules: { checks: [] } }),
+  ];
+  expect(counts.map((count) => count > 5)).toEqual([true, false, false]);
+});

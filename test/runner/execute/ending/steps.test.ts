@@ -9,6 +9,7 @@ import { replicaReads } from '../../../../src/runner/execute/ending/replica-read
 import { faultRecorder } from '../../../../src/runner/execute/fault-records.ts';
 import type { Run } from '../../../../src/runner/execute/run.ts';
 import { trialCaller } from '../../../../src/runner/execute/trials/caller.ts';
+import { lift } from '../../../../src/workloads/generator/index.ts';
 import { runScript, type Script } from '../../scripted-cluster.ts';
 import { inRun, newRun, recordCall, rulesOfCampaigns } from '../../scripts.ts';
 import { callsIn, inTrial } from '../scripted-trial.ts';
@@ -187,12 +188,50 @@ it('a run of a campaign without a liveness phase heals after its last fault, and
   expect([Math.floor(healedMs / 500), Math.floor((load.endMs - healedMs) / 500)]).toEqual([5, 3]);
 });
 
-it('the load slows down while Clew only waits for a system to recover', async () => {
-  const { calls } = await runScript({
-    faults: [kill],
-    course: { timeLimitS: 3, rate: 100 },
-    serve: ({ s }) => (s > 1.2 && s < 20 ? 'refuse' : undefined),
-  });
-  const rateAt = (fromS: number) => calls.filter(({ s }) => s >= fromS && s < fromS + 3).length / 3;
-  expect([rateAt(4) > 60, rateAt(16) < 25]).toEqual([true, true]);
+it.each([
+  [{}, true],
+  [{ everyCallReturns: true }, false],
+])(
+  'the load slows down while Clew only waits for a system to recover, unless rare hangs matter: %j',
+  async (fields, isSlowed) => {
+    const { calls } = await runScript({
+      faults: [kill],
+      fields,
+      course: { timeLimitS: 3, rate: 100 },
+      serve: ({ s }) => (s > 1.2 && s < 20 ? 'refuse' : undefined),
+    });
+    const rateAt = (fromS: number) => calls.filter(({ s }) => s >= fromS && s < fromS + 3).length / 3;
+    expect([rateAt(4) > 60, rateAt(16) < 25]).toEqual([true, isSlowed]);
+  },
+);
+
+it('replicas that have to converge are each asked for their own copy', () =>
+  inTrial({ fields: { consistency: 'convergence' } }, 0, async (parts) => {
+    const asked: unknown[] = [];
+    const caller = trialCaller(parts);
+    const call: Caller['call'] = (request) => {
+      asked.push(request.call);
+      return caller.call(request);
+    };
+    await parts.clients.call(0, { f: 'write', key: 'k', value: 1 });
+    expect(await replicaReads(parts.run, { ...caller, call })()).toBe(true);
+    expect(asked).toMatchObject([{ node: 'n1' }, { node: 'n2' }, { node: 'n3' }]);
+  }));
+
+it('a final phase that is not only reads is repeated only if its workload allows that', async () => {
+  const finalGenerator = () =>
+    lift([
+      { f: 'write', key: 'end', value: -1 },
+      { f: 'read', key: 'end', value: null },
+    ]);
+  const finalWritesOf = async (workload: object) => {
+    const { calls } = await runScript({
+      faults: [kill],
+      course: { timeLimitS: 3 },
+      rules: { checks: ['final-restart'] },
+      workload: { finalGenerator, ...workload },
+    });
+    return calls.filter(({ value }) => value === -1).length;
+  };
+  expect([await finalWritesOf({}), await finalWritesOf({ canRepeatFinalPhase: true })]).toEqual([1, 2]);
 });

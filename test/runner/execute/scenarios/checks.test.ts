@@ -2,7 +2,8 @@
 
 import { expect, it } from 'vitest';
 import type { Stage } from '../../../../nemesis/scenarios/stage.ts';
-import { haveSameMembers } from '../../../../src/runner/execute/scenarios/after-scenario.ts';
+import { haveSameMembers, inspect } from '../../../../src/runner/execute/scenarios/after-scenario.ts';
+import { directedLoad } from '../../../../src/runner/execute/scenarios/directed-load.ts';
 import { readBack, type ReadBack } from '../../../../src/runner/execute/scenarios/read-back.ts';
 import { optionsOf } from '../../../../src/runner/execute/workload-options.ts';
 import { versionProbe } from '../../../../src/core/roles.ts';
@@ -74,3 +75,34 @@ it('a phase reads the keys of earlier ones once for each node, and leaves half o
   };
   expect(await keysRead(whileMixed, { fields: { upgrade: {} } })).toBe('k0 k2 k4 k5');
 });
+
+it.each<[string, object, boolean, number]>([
+  ['healthy after a failover', {}, true, 1],
+  ['in a run without failovers', {}, false, 0],
+  ['in a scenario without optional steps', { hasOptionalSteps: false }, true, 0],
+  ['on a bad disk', { disk: { node: null } }, true, 0],
+])(
+  'the nodes that a scenario has hit may restart once more, so that they read their files: %s',
+  (_, changes, hasFailovers, restarts) =>
+    inTrial({ course: { scenarios: scenarioPlan([]) } }, 0, async (parts) => {
+      const removed: string[][] = [];
+      const load = directedLoad(parts, parts.source);
+      const takeOut = async (_kind: string, nodes: string[]) => {
+        removed.push(nodes);
+        return async () => undefined;
+      };
+      const stage = {
+        view: parts.run.watchers.replication.view,
+        load,
+        wait: { sleep: parts.clients.sleep, until: async (holds: () => boolean) => holds(), electionMs: () => 0 },
+        faults: { allows: (kind: string) => kind === 'kill', mayUpgrade: () => false, takeOut },
+        random: parts.prng,
+        hasOptionalSteps: true,
+        struck: new Set(['n2']),
+        untilListens: async () => undefined,
+        ...changes,
+      };
+      expect(await inspect({ ...parts, load }, stage as unknown as Stage, hasFailovers)).toBe('healthy');
+      expect(removed).toEqual(Array.from({ length: restarts }, () => ['n2']));
+    }),
+);

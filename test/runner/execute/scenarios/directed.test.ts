@@ -1,6 +1,7 @@
 /** Scenarios that start each call themselves, on a scripted cluster. */
 
 import { expect, it } from 'vitest';
+import { restartBudget } from '../../../../nemesis/scenarios/odds.ts';
 import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
 import { runScript, type Moment, type Script } from '../../scripted-cluster.ts';
 import { callWatch, replicated, rulesOfCampaigns, scenarioPlan, withFaultControl } from '../../scripts.ts';
@@ -93,4 +94,19 @@ it('no scenario follows the crash of a program', async () => {
   const events = [{ s: 0.01, node: 'n3', kind: 'crash', name: 'boom' }] as const;
   const { count, failed } = await play(crashes, { events });
   expect([count, failed]).toEqual([0, ['crashes']]);
+});
+
+it('the scenarios of a run end when it has used up its restarts', async () => {
+  const { injected, count } = await play(Array<string>(20).fill('majorityCrash'), {}, {}, 20);
+  expect([count, injected().length]).toEqual([Math.ceil(restartBudget.least / 3), 3 * count]);
+});
+
+it('a run on native programs records which sites its scenarios have tried', async () => {
+  const sites = { listen: () => () => undefined, heldBy: () => null, coverFunctions: () => undefined };
+  const cluster: Script['cluster'] = (plain) => ({
+    ...withFaultControl({ ...callWatch, sites })(plain),
+    native: () => ({ unsupported: new Set() }),
+  });
+  const run = await play(['majorityCrash'], { cluster }, { triedSites: [] });
+  expect([run.failures, run.count, run.sites !== null]).toEqual([[], 1, true]);
 });

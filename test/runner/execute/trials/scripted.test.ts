@@ -220,3 +220,40 @@ describe('after the trials', () => {
       expect(await caller.call({ node: 'n2', call: () => true })).toBeNull();
     }));
 });
+
+it('a power cut of a trial counts as tested only if it could reach the data of its node', async () => {
+  const effectOf = (kind: 'kill' | 'power', why: string | null) => {
+    const cluster = withFaultControl({ losePower: async () => true, whyDiskUnused: async () => why }, { power: true });
+    return inTrial({ cluster }, 0, async ({ faults, run }) => {
+      await faults.inject({ kind, node: 'n1' });
+      return run.faults.effects.get('power');
+    });
+  };
+  expect([await effectOf('power', null), await effectOf('kill', null)]).toEqual([{ status: 'passed' }, undefined]);
+  expect(await effectOf('power', 'keeps no files')).toEqual({
+    status: 'not-checked',
+    reason: 'n1 keeps no files, so it was only a kill',
+  });
+});
+
+it('a call that may not be held can still meet a crash, at some moment of its duration', () =>
+  inTrial(
+    { ...writes, trials: { moves: ['crash'], faults: { n3: ['kill'] } }, serve: () => 'hang' },
+    0.7,
+    async (parts) => {
+      await trialMaker({ ...parts, source: { ...parts.source, mayBeHeld: () => false } })();
+      expect(parts.run.faults.listed().faults).toMatchObject([{ kind: 'kill', node: 'n3', atMs: 7 }]);
+    },
+  ));
+
+it('background calls start on clients that are to spare, and are never the call of a trial', () => {
+  const { workload } = making('read', 'read', 'write');
+  return inTrial(
+    { workload: { ...workload, background: ['read'] }, plan: { concurrency: 6 } },
+    0.4,
+    async ({ source, run }) => {
+      expect(source.draw(0)?.f).toBe('write');
+      expect(run.history.toArray()).toMatchObject([{ f: 'read', process: 4, node: 'n2' }]);
+    },
+  );
+});
