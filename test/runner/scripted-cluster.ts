@@ -189,7 +189,7 @@ export function scriptedCluster(script: Script = {}) {
           ? {
               incarnation: String(machineOf(node).starts),
               skewMs: 0,
-              heardMs: Object.fromEntries(nodes.map((peer) => [peer, silentMs(peer, node)])),
+              heardMs: Object.fromEntries(nodes.filter(runs).map((peer) => [peer, silentMs(peer, node)])),
               rttMs: {},
               probes: status?.(momentOf(node)) ?? {},
             }
