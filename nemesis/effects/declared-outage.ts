@@ -3,16 +3,6 @@
 import type { NodeId } from '../../systems/protocol.ts';
 import type { NemesisTarget } from '../fault.ts';
 
-/** Times are on the cluster's clock, and -Infinity if there was no such call. */
-export interface NodeCalls {
-  /** When the latest call was invoked. */
-  readonly invokedMs: number;
-  /** When the latest call was invoked that has succeeded. */
-  readonly servedMs: number;
-  /** When a call last ended without a response, or without a connection. */
-  readonly failedMs: number;
-}
-
 /** A server may go on for a moment after a signal. */
 const graceMs = 300;
 /** How long the start of the fault waits for a call to show its effect. */

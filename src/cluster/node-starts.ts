@@ -1,7 +1,8 @@
 /** What a cluster of servers knows about their starts. */
 
 import type { NodeId } from '../../systems/protocol.ts';
-import type { Cluster } from './cluster.ts';
+import type { Clock } from './clock.ts';
+import type { FaultControl } from './faults.ts';
 import { startTimeout } from './timeouts.ts';
 
 export type StartState =
@@ -31,7 +32,7 @@ const pollMs = 250;
 
 /** For a definition with `crashesAtOnce` or `restartGroup`. Until then a node counts as crashed, so a further fault would be left out, or keep the operator waiting. */
 export async function untilNodesAreBack(
-  { clock, nodes, faults }: Cluster,
+  { clock, nodes, faults }: { readonly clock: Clock; readonly nodes: readonly NodeId[]; readonly faults: FaultControl },
   timeoutMs: number,
   signal?: AbortSignal,
 ): Promise<void> {

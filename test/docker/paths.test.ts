@@ -22,22 +22,16 @@ const folder = temporaryFolder('paths');
 startsOfServers('in containers', (options) => containerPlatform(options, engine));
 
 describe('in containers', () => {
-  // Clients run in the same kind of process on every real cluster, so the gate takes the paths with the most hooks.
-  const [inGate, others] = [true, false].map((isInGate) =>
-    clientPaths.filter(({ path }) => path.includes('sessions at') === isInGate),
-  );
-  const expectHooks = async (path: (typeof clientPaths)[number]) => {
+  it.each(clientPaths)('$path gets every hook', async (path) => {
     const events: NodeEvent[] = [];
     const hooks = { onEvent: (event: NodeEvent) => void events.push(event) };
     const options = { workload: path.workload, faults: ['none'], timeLimitS: 3, rate: 20, concurrency: 3, hooks };
     const { verdict, reason, outcome } = await runDefinition(path.system, { ...options, cluster: 'docker' });
     expect([verdict, reason]).toEqual(['valid', '']);
     expectRow(path, outcome.history, events);
-  };
-  it.each(inGate ?? [])('$path gets every hook', expectHooks);
-  it.each(others ?? [])('$path gets every hook', { tags: ['exhaustive'] }, expectHooks);
+  });
 
-  it('a command that depends on "isRestart" gets a warning', { tags: ['exhaustive'] }, async () => {
+  it('a command that depends on "isRestart" gets a warning', async () => {
     const system = join(folder, 'founder.mjs');
     const run = '(node, isRestart) => ({ ...base.run(node), env: { FOUNDS: String(!isRestart) } })';
     writeFileSync(

@@ -8,6 +8,7 @@ import { planOfSeed } from '../../src/search/fuzz/plan/plan-of-seed.ts';
 import { campaignPolicy, type ProfileName } from '../../src/search/fuzz/plan/campaign-policy.ts';
 import { profiles } from '../../src/search/fuzz/plan/profiles.ts';
 import { swarmOptionsOf } from '../../src/search/fuzz/plan/strategy.ts';
+import { currentPlanVersion } from '../../src/store/plan-version.ts';
 import { formatPlan, withScenarioChanges, type RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { run } from '../runner/check/races/runs.ts';
@@ -94,7 +95,7 @@ it('a plain run has only basic scenarios, and needs version 6', async () => {
   const course = { trials: { count: 8, violations: 1, moves: [], faults } };
   const plan = await planOf('plainFailovers', ids, course);
   const { failures, played } = await run({ ...plan, concurrency: 12 });
-  expect([plan.version, failures, played.length]).toEqual([9, [], 8]);
+  expect([plan.version, failures, played.length]).toEqual([currentPlanVersion, [], 8]);
   expect(scenarioMixes.plainFailovers.random).toEqual(expect.arrayContaining(played.map(({ name }) => name)));
 });
 
@@ -120,7 +121,10 @@ it('a run whose start has a fault says so in the log of the node, and lists it i
   expect(outcome.failures).toEqual([]);
   expect(outcome.startMs).toBeGreaterThan(3100);
   expect(lines).toContain('n2 is paused for 3000 ms while the cluster forms');
-  expect(planFrom(JSON.parse(formatPlan(outcome.listed())), 'the plan')).toMatchObject({ version: 9, startFault });
+  expect(planFrom(JSON.parse(formatPlan(outcome.listed())), 'the plan')).toMatchObject({
+    version: currentPlanVersion,
+    startFault,
+  });
 });
 
 it('the opening of a cluster has five nodes, a fault in the start, the rare steps and each fault', async () => {

@@ -7,6 +7,8 @@ import assert from 'node:assert';
 import { faultKindsOf } from '../../nemesis/index.ts';
 import { NoAnswer, type Cluster, type NodeEvent } from '../../src/cluster/cluster.ts';
 import { realProcesses, type Capabilities, type Edge } from '../../src/cluster/faults.ts';
+import type { NodeStarts } from '../../src/cluster/node-starts.ts';
+import { messageOf } from '../../src/core/errors.ts';
 import { executePlan } from '../../src/runner/execute/execute-plan.ts';
 import type { RunEvent, RunHooks } from '../../src/runner/execute/run-events.ts';
 import { testRules } from '../../src/runner/plan/rules.ts';
@@ -196,7 +198,26 @@ export function scriptedCluster(script: Script = {}) {
           : null,
     },
   };
-  return { cluster: { ...cluster, ...script.cluster?.(cluster) }, journal };
+  const scripted = { ...cluster, ...script.cluster?.(cluster) };
+  return { cluster: { starts: startsOf(scripted), ...scripted }, journal };
+}
+
+/** It asks the script whenever the run does, and never polls by itself. */
+function startsOf({ callDefinition, clock }: Cluster): NodeStarts {
+  const errorOf = (node: string) => Promise.resolve(callDefinition?.('ready', node)).then(() => null, messageOf);
+  return {
+    stateOf: () => ({ is: 'down' }),
+    isReady: async (node) => (await errorOf(node)) === null,
+    async untilReady(node, { pauseMs = 200, hasEnded, onError }) {
+      while (hasEnded?.() !== true) {
+        const error = await errorOf(node);
+        if (error === null) return true;
+        onError?.(error);
+        await clock.sleep(pauseMs);
+      }
+      return false;
+    },
+  };
 }
 
 /** A test of 8 s with the workload `register`, which heals at 6 s. */

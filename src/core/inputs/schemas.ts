@@ -224,6 +224,7 @@ export const objects = lazyTable<Fields>()({
   'Evidence': `{
     "detail": "string",
     "effect": {"oneOf":["absent","observed","unknown"]},
+    "hasOnlyRun": ["boolean","undefined"],
     "isMissed": ["boolean","undefined"],
     "isRefused": ["boolean","undefined"],
     "reachedNoData": ["boolean","undefined"]

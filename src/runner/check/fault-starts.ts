@@ -57,24 +57,28 @@ export function faultStartsWatch({ plan, time }: RunSetup, { groups }: Replicati
     servedAtMs = -Infinity;
   }
 
+  function onInvocation(operation: Operation): void {
+    invocations.set(operation.process, operation);
+    hasLeases ||= leaseMsOf(operation) > 0;
+    if (hasLeases && releases.includes(operation.f)) leaseEndsMs.delete(operation.process);
+  }
+
+  function onCompletion({ process, type, time: ns }: Operation): void {
+    const invocation = invocations.get(process);
+    if (type === 'info') invocations.delete(process);
+    if (type !== 'ok' || invocation === undefined) return;
+    if (invocation.time > lastRemovalNs) servedAtMs = ns / 1e6;
+    // The server may have granted it at any time during the call, so only the first half is certain enough.
+    if (leaseMsOf(invocation) > 0) leaseEndsMs.set(process, ns / 1e6 + leaseMsOf(invocation) / 2);
+  }
+
   return {
     now,
     at: (index) => noted.get(index),
     onOperation(operation) {
-      const { process, type, f } = operation;
-      if (process === 'nemesis') return onNemesis(operation);
-      if (type === 'invoke') {
-        invocations.set(process, operation);
-        hasLeases ||= leaseMsOf(operation) > 0;
-        if (hasLeases && releases.includes(f)) leaseEndsMs.delete(process);
-        return;
-      }
-      const invocation = invocations.get(process);
-      if (type === 'info') invocations.delete(process);
-      if (type !== 'ok' || invocation === undefined) return;
-      if (invocation.time > lastRemovalNs) servedAtMs = operation.time / 1e6;
-      // The server may have granted it at any time during the call, so only the first half is certain enough.
-      if (leaseMsOf(invocation) > 0) leaseEndsMs.set(process, operation.time / 1e6 + leaseMsOf(invocation) / 2);
+      if (operation.process === 'nemesis') onNemesis(operation);
+      else if (operation.type === 'invoke') onInvocation(operation);
+      else onCompletion(operation);
     },
   };
 }

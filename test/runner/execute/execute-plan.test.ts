@@ -114,7 +114,7 @@ it('the progress line names what the run waits for, once its faults should be ov
   expect([...new Set(ticks.flatMap(({ waitingFor = [] }) => waitingFor))]).toEqual([
     'the system to recover',
     'the final reads',
-    'the final restart',
+    'n1 to become ready, until 3 min 10 s',
     'the replicas to agree',
   ]);
 });

@@ -56,7 +56,8 @@ const badDisk = (...survives: string[]) => ({ badDisk: { survives }, survives: [
 
 it.each<[string, Test, string]>([
   ['a cluster', {}, 'reactive'],
-  ['a single node', { nodes: 1 }, 'timed every 4 s'],
+  ['a single node', { nodes: 1 }, 'reactive'],
+  ['a single node that depends on another server', { nodes: 1, fields: { needs: {} } }, 'timed every 4 s'],
   ['a cluster with --fault-interval', { faultIntervalS: 2 }, 'timed every 2 s'],
   ['a cluster without faults', { faults: ['none'] }, 'timed every 1.5 s'],
   ['Byzantine nodes alone', { system: 'pbft', faults: ['byzantine'] }, 'timed every 1.5 s'],

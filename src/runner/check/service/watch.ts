@@ -135,6 +135,10 @@ function calmOf(
   return calmSince(seen, sinceMs, isDamaged);
 }
 
+/** A crash that the cluster has outlived is like a kill. It may be an accepted one, which must not hide a later outage of a test. */
+const mayExplainOutage = ({ rules, can }: Parts, table: ServiceTable, crashMs: number | undefined): boolean =>
+  crashMs !== undefined && !(rules.requiresCoverage && can.restartAfterCrash && table.updates.hasServedSince(crashMs));
+
 /** Returns a function for each completion, which measures the time from the healing to the first update. */
 function recoveryTimer({ plan, timeouts, can }: Parts, seen: Observations, slow: SlowRecoveries) {
   const { timeline, table } = seen;
@@ -185,13 +189,7 @@ export function serviceWatch(
       })
     : null;
   const progress = livenessOf(run, table);
-  // A crash that the cluster has outlived is like a kill. It may be an accepted one, which must not hide a later outage.
-  const isOutlived = (crashMs: number): boolean =>
-    run.rules.requiresCoverage && can.restartAfterCrash && table.updates.hasServedSince(crashMs);
-  const calm = (): Calm | null => {
-    const crashMs = lastCrashMs();
-    return calmOf(run, seen, progress, crashMs !== undefined && !isOutlived(crashMs));
-  };
+  const calm = (): Calm | null => calmOf(run, seen, progress, mayExplainOutage(run, table, lastCrashMs()));
   const operations = new OperationsWatch(table, {
     calm,
     standbys,

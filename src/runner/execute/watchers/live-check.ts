@@ -3,13 +3,13 @@
 import { freeName } from '../../../../checkers/names.ts';
 import { consistency } from '../../../../checkers/spectrum/spectrum.ts';
 import type { Checker, Verdict } from '../../../../checkers/verdict.ts';
+import type { Operation } from '../../../history/operation.ts';
 import { isFatalCheck } from '../../check/early-end.ts';
 import { classOf, failuresOf, timeOfFailure } from '../../check/failures.ts';
 import type { Verdicts } from '../../check/results.ts';
 import type { RunSetup } from '../../check/run-setup.ts';
 import type { Watcher } from '../../check/watcher.ts';
 import type { LiveViolation, RunEvent, RunHooks } from '../run-events.ts';
-import type { Run } from '../run.ts';
 
 interface RunParts extends RunSetup {
   readonly hooks: RunHooks;
@@ -97,7 +97,9 @@ export function liveCheck(run: RunParts): LiveCheck | null {
 }
 
 /** Like `look`, but in the simulator the answer does not depend on this machine's speed. */
-export function isHistoryInvalidSoFar(run: Run): boolean {
+export function isHistoryInvalidSoFar(
+  run: RunParts & { readonly history: Iterable<Operation>; readonly watchers: { readonly live: LiveCheck | null } },
+): boolean {
   const { cluster, history, watchers, time } = run;
   if (cluster.kind !== 'sim' && watchers.live !== null) return watchers.live.look(time.nowMs() / 1000);
   // A watcher may spend a share of the time that has passed since it was made.

@@ -75,7 +75,9 @@ it.each<[string, object]>([
   [`${served}, kill n3, start n3, kill n3`, { recoveryCrashes: 1 }],
   [`${served}, kill n3, start n3, wait, kill n3`, {}],
   [`${served}, kill n1, kill n2, kill n3, start n1, start n2, start n3, write n1`, { fullRestarts: 1, recoveries: 3 }],
-  [`${served}, kill n1, try n2, kill n2`, { electionCrashes: 1 }],
+  // Without a successor, there may have been no election.
+  [`${served}, kill n1, try n2, kill n2`, {}],
+  [`${served}, kill n1, try n2, kill n2, lead n3`, { electionCrashes: 1, leaderChanges: 1 }],
   [`${served}, kill n1, try n2, lead n2, write n2, kill n3`, { leaderChanges: 1, bareMajorities: 1 }],
   [
     `${served}, cut n1, try n1, lead n2, write n2, write n2`,

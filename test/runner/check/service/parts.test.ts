@@ -187,12 +187,16 @@ it('the clients go on for an operation whose calls keep failing or hang, and for
 
 it('an outage is reported once: a crash before it, or a check that has the same one, explains it', () => {
   const outage = { valid: false, reason: 'not served', atMs: 5000, stuckNodes: ['n1'], outageStart: { fromMs: 1000 } };
-  const reasonWith = (crashesMs: number[], progress: object | null) => {
+  const reasonWith = (crashesMs: number[], progress: object | null, requiresCoverage = false) => {
     const service = { operations: { verdict: () => outage }, progress: null, majority: null };
     const results = new Results();
     addOperationsServed(
       results,
-      { watchers: { service, failures: { crashes: crashesMs.map((atMs) => ({ atMs })) } } } as never,
+      {
+        watchers: { service, failures: { crashes: crashesMs.map((atMs) => ({ atMs })) } },
+        rules: { requiresCoverage },
+        can: { restartAfterCrash: true },
+      } as never,
       progress as never,
     );
     return results.listed()['operations-served']?.reason;
@@ -201,6 +205,12 @@ it('an outage is reported once: a crash before it, or a check that has the same 
   expect([reasonWith([4000], null), reasonWith([6000], null)]).toEqual([
     'an earlier crash explains its outage',
     'not served',
+  ]);
+  // In a test, the cluster has outlived a crash if updates succeeded afterwards.
+  expect([reasonWith([-500], null, true), reasonWith([500], null, true), reasonWith([-500], null)]).toEqual([
+    'not served',
+    'an earlier crash explains its outage',
+    'an earlier crash explains its outage',
   ]);
   const others = [
     { stuckNodes: ['n1'] },
