@@ -135,6 +135,11 @@ function calmOf(
   return calmSince(seen, sinceMs, isDamaged);
 }
 
+const judgesMajority = ({ rules, can, subject: { system } }: Parts, { tiers }: ReplicationWatch): boolean =>
+  rules.checks.includes('majority-progress') &&
+  can.observeService &&
+  tiers.some(({ nodes }) => toleratesMinority(system, nodes.length));
+
 /** A crash that the cluster has outlived is like a kill. It may be an accepted one, which must not hide a later outage of a test. */
 const mayExplainOutage = ({ rules, can }: Parts, table: ServiceTable, crashMs: number | undefined): boolean =>
   crashMs !== undefined && !(rules.requiresCoverage && can.restartAfterCrash && table.updates.hasServedSince(crashMs));
@@ -162,11 +167,8 @@ export function serviceWatch(
   const { plan, subject, timeouts, can, asksNodes, requiresService } = run;
   const { system, workload } = subject;
   const { checks } = run.rules;
-  const { view, tiers } = replication;
-  const hasMajority =
-    checks.includes('majority-progress') &&
-    can.observeService &&
-    tiers.some(({ nodes }) => toleratesMinority(system, nodes.length));
+  const { view } = replication;
+  const hasMajority = judgesMajority(run, replication);
   const timeline = timelineOf(run, replication);
   const slow = new SlowRecoveries();
   const restarts = new RestartWatch({ startsWithinS: system.startsWithinS, grace: timeouts.grace.start, slow });
