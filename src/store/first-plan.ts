@@ -41,7 +41,10 @@ export function isFirstPlan(plan: RunPlan): plan is FirstPlan {
 
 /** Like the version, the checks keep the type that 0.8.0 gave them. A later plan has further names. */
 interface ReleasedRules extends RunRules {
-  readonly checks: readonly Exclude<OptionalCheck, 'service' | 'final-restart' | 'asks-nodes' | 'extended-defaults'>[];
+  readonly checks: readonly Exclude<
+    OptionalCheck,
+    'service' | 'final-restart' | 'asks-nodes' | 'extended-defaults' | 'polls-starts' | 'stops-waiting'
+  >[];
 }
 
 /** A plan as programs for Clew 0.2.0 and 0.3.0 know it. */
