@@ -3,22 +3,22 @@
  * Work through the TODOs, and run "clew doctor" on this file after each: it names the next line to change.
  */
 
-import { defineSystem, Refused, type ServerNode } from 'clew/system';
+import { defineSystem, httpRequest, type ServerNode } from 'clew/system';
 
 const port = 8080;
 const address = ({ host }: ServerNode) => `${host}:${port}`;
 
 /**
- * Sends one request, once. If you use a driver, turn off its retries and its failover.
- * Throw Refused only if the operation certainly did not happen. After any other error its outcome is unknown.
+ * Sends one request, once. If you use a driver instead, turn off its retries and its failover, and throw Refused from
+ * clew/system only if the operation certainly did not happen. After any other error its outcome is unknown.
  */
 async function request<Result>(node: ServerNode, path: string, body: object = {}): Promise<Result> {
-  const response = await fetch(`http://${address(node)}${path}`, { method: 'POST', body: JSON.stringify(body) });
-  const text = await response.text();
-  // TODO: recognize how a standby rejects a call. Remove this if every node serves.
-  if (response.status === 421) throw new Refused('not the leader');
-  if (!response.ok) throw new Error(`${path} returned ${response.status}: ${text}`);
-  return JSON.parse(text) as Result;
+  const response = await httpRequest(`http://${address(node)}${path}`, {
+    json: body,
+    // TODO: the statuses with which a standby rejects a call. Remove this if every node serves.
+    refusedStatuses: [421],
+  });
+  return response.json<Result>();
 }
 
 export const system = defineSystem({

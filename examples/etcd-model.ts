@@ -8,7 +8,7 @@
  */
 
 import * as fc from 'fast-check';
-import { defineSystem, Refused, type ServerNode } from 'clew/system';
+import { defineSystem, httpRequest, Refused, type ServerNode } from 'clew/system';
 
 /** What etcd's documentation says about one key. Each key has a lease and a permission of its own. */
 class Key {
@@ -85,16 +85,14 @@ async function ask(node: ServerNode, user: string | null, path: string, body: ob
     tokens.set(session, (await login.catch((error: unknown) => Promise.reject(new Refused(String(error))))).token);
   }
   const headers = user === null ? {} : { authorization: tokens.get(session) ?? '' };
-  const response = await fetch(`${url(node, 2379)}/v3/${path}`, {
-    method: 'POST',
-    headers,
-    body: JSON.stringify(body),
-  });
-  if (response.ok) return (await response.json()) as Reply;
-  const error = await response.text();
-  // A member forgets its tokens in a restart.
-  if (error.includes('invalid auth token')) tokens.delete(session);
-  throw refusals.test(error) ? new Refused(error) : new Error(error);
+  try {
+    return (await httpRequest(`${url(node, 2379)}/v3/${path}`, { headers, json: body })).json<Reply>();
+  } catch (error) {
+    const { message } = error as Error;
+    // A member forgets its tokens in a restart.
+    if (message.includes('invalid auth token')) tokens.delete(session);
+    throw refusals.test(message) ? new Refused(message) : error;
+  }
 }
 
 /** One request. `body` gets the key in base64, and the operation's arguments. */
@@ -141,9 +139,7 @@ export const system = defineSystem({
       ...['--initial-cluster', node.nodes.map((peer) => `${peer.name}=${url(peer, 2380)}`).join()],
     ],
   }),
-  async ready(node) {
-    if (!(await fetch(`${url(node, 2379)}/health`)).ok) throw new Error('it has no leader');
-  },
+  ready: (node) => httpRequest(`${url(node, 2379)}/health`),
   async setup([first]) {
     const node = first as ServerNode;
     for (const name of ['root', 'guest']) {

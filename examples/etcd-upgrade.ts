@@ -1,6 +1,6 @@
 /** An upgrade of etcd from 3.3 to 3.4. OLD_ETCD is the path of the old program, and the new one is on PATH. */
 
-import { defineSystem, type ServerNode } from 'clew/system';
+import { defineSystem, httpRequest, type ServerNode } from 'clew/system';
 
 type Range = { kvs?: [{ value: string }] };
 type Status = { version: string; leader: string; raftTerm: string; header: { member_id: string } };
@@ -12,9 +12,8 @@ const encode = (value: unknown) => btoa(JSON.stringify(value));
 
 /** One client talks to both versions, and 3.3 does not have the prefix /v3 yet. */
 async function call<Result>(node: ServerNode, path: string, body: object): Promise<Result> {
-  const response = await fetch(`${url(node, 2379)}/v3beta/${path}`, { method: 'POST', body: JSON.stringify(body) });
-  if (!response.ok) throw new Error(await response.text());
-  return (await response.json()) as Result;
+  const response = await httpRequest(`${url(node, 2379)}/v3beta/${path}`, { json: body });
+  return response.json<Result>();
 }
 
 const etcd = (program: string) => (node: ServerNode) => ({

@@ -1,4 +1,4 @@
-import { defineSystem, Refused, type ServerNode } from 'clew/system';
+import { defineSystem, httpRequest, type ServerNode } from 'clew/system';
 
 type Range = { kvs?: [{ value: string }] };
 type Status = { leader: string; raftTerm: string; header: { member_id: string; revision: string } };
@@ -7,13 +7,8 @@ const url = ({ host }: ServerNode, port: number) => `http://${host}:${port}`;
 const encode = (value: unknown) => btoa(JSON.stringify(value));
 
 async function call<Result>(node: ServerNode, path: string, body: object): Promise<Result> {
-  const request = { method: 'POST', body: JSON.stringify(body) };
-  const response = await fetch(`${url(node, 2379)}/v3/${path}`, request).catch((error: unknown) => {
-    const { cause } = error as { cause?: { code?: string } };
-    throw cause?.code === 'ECONNREFUSED' ? new Refused('connection refused') : error;
-  });
-  if (!response.ok) throw new Error(await response.text());
-  return (await response.json()) as Result;
+  const response = await httpRequest(`${url(node, 2379)}/v3/${path}`, { json: body });
+  return response.json<Result>();
 }
 
 export const system = defineSystem({

@@ -3,11 +3,11 @@
  * `ignores-errors`, `leftover` and `waits-for-all`.
  */
 
-import { defineSystem, type Json, type ServerNode } from 'clew/system';
+import { defineSystem, httpRequest, type Json, type ServerNode } from 'clew/system';
 
 async function call({ host }: ServerNode, body: object): Promise<Json> {
-  const response = await fetch(`http://${host}:8080`, { method: 'POST', body: JSON.stringify(body) });
-  return (await response.json()) as Json;
+  const response = await httpRequest(`http://${host}:8080`, { json: body });
+  return response.json();
 }
 
 export const system = defineSystem({

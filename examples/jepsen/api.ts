@@ -1,6 +1,6 @@
 /** The calls of etcd's JSON gateway, in which keys and values are base64, and 64-bit numbers are strings. */
 
-import { Refused, type ServerNode } from 'clew/system';
+import { httpRequest, type ServerNode } from 'clew/system';
 
 export interface Entry {
   readonly key: string;
@@ -18,13 +18,8 @@ export const encode = (value: string | number) => btoa(String(value));
 export const numberIn = ({ value }: Entry) => Number(atob(value));
 
 export async function post<Result>(node: ServerNode, path: string, body: object): Promise<Result> {
-  const request = { method: 'POST', body: JSON.stringify(body) };
-  const response = await fetch(`${url(node, 2379)}/v3/${path}`, request).catch((error: unknown) => {
-    const { cause } = error as { cause?: { code?: string } };
-    throw cause?.code === 'ECONNREFUSED' ? new Refused('connection refused') : error;
-  });
-  if (!response.ok) throw new Error(await response.text());
-  return (await response.json()) as Result;
+  const response = await httpRequest(`${url(node, 2379)}/v3/${path}`, { json: body });
+  return response.json<Result>();
 }
 
 /** With `--set weak=true` a member reads its own copy, which may be stale. */

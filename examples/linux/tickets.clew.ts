@@ -10,7 +10,7 @@
  * ```
  */
 
-import { defineSystem } from 'clew/system';
+import { defineSystem, httpRequest } from 'clew/system';
 
 const here = import.meta.dirname;
 const python = ['python3', `${here}/python/tickets.py`];
@@ -32,8 +32,8 @@ export const system = defineSystem({
   }),
   client: ({ host }) => ({
     async generate(key) {
-      const response = await fetch(`http://${host}:8080/${key}`, { method: 'POST' });
-      return Number(await response.text());
+      const response = await httpRequest(`http://${host}:8080/${key}`, { method: 'POST' });
+      return response.json<number>();
     },
   }),
 });

@@ -1,13 +1,9 @@
 /** Three devices that edit the maps and lists of one Yjs document. Run `npm ci` in this folder first. */
 
-import { dataTypeOf, defineSystem, Refused } from 'clew/system';
+import { dataTypeOf, defineSystem, httpRequest } from 'clew/system';
 
 async function call(host, ...request) {
-  const response = await fetch(`http://${host}:8080`, { method: 'POST', body: JSON.stringify(request) }).catch(
-    (error) => {
-      throw error.cause?.code === 'ECONNREFUSED' ? new Refused('the device is down') : error;
-    },
-  );
+  const response = await httpRequest(`http://${host}:8080`, { json: request });
   return response.json();
 }
 

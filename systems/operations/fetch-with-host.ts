@@ -7,12 +7,17 @@ export type Fetch = (url: string | URL, init: RequestInit) => Promise<Response>;
 /** As for `fetch`. Many servers close an idle connection after 5 s, and a request at that moment would be lost. */
 const idleMs = 4000;
 
-async function responseOf(message: IncomingMessage): Promise<Response> {
-  const body = Buffer.concat((await message.toArray()) as Buffer[]);
-  const headers = Object.entries(message.headersDistinct).flatMap(([name, values = []]) =>
+export function headersOf(message: IncomingMessage): Headers {
+  const pairs = Object.entries(message.headersDistinct).flatMap(([name, values = []]) =>
     values.map((value): [string, string] => [name, value]),
   );
-  return new Response(body.length === 0 ? null : body, { status: message.statusCode ?? 200, headers });
+  return new Headers(pairs);
+}
+
+async function responseOf(message: IncomingMessage): Promise<Response> {
+  const body = Buffer.concat((await message.toArray()) as Buffer[]);
+  const status = message.statusCode ?? 200;
+  return new Response(body.length === 0 ? null : body, { status, headers: headersOf(message) });
 }
 
 /** A `fetch` for one client. With a `Host` header it follows no redirect. */

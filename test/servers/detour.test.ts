@@ -15,6 +15,7 @@ const program = `
 import { connect, Socket } from 'node:net';
 import { once } from 'node:events';
 import { takeDetours } from ${JSON.stringify(resolve(import.meta.dirname, '../../src/cluster/servers/detour.ts'))};
+import { httpRequest } from ${JSON.stringify(resolve(import.meta.dirname, '../../systems/operations/http-request.ts'))};
 takeDetours('10.87.3.');
 const request = 'GET / HTTP/1.0\\r\\n\\r\\n';
 const answer = async (socket) => {
@@ -29,6 +30,8 @@ process.send({ said: [
   await answer(connect({ host: '10.87.3.2', port: 8080 })),
   await answer(new Socket().connect(8080, '10.87.3.2')),
   await errorOf(connect(1, '10.87.3.2')),
+  (await httpRequest('http://10.87.3.2:8080')).text,
+  await httpRequest('http://10.87.3.2:1').catch(({ name }) => name),
 ] });
 `;
 
@@ -45,5 +48,5 @@ it('clients reach nodes at their own addresses, and get an error where nothing l
   );
   clients.kill();
   server.close();
-  expect(said).toEqual(['served', '10.87.3.2', '10.87.3.2', 'ECONNREFUSED']);
+  expect(said).toEqual(['served', '10.87.3.2', '10.87.3.2', 'ECONNREFUSED', 'served', 'Refused']);
 });

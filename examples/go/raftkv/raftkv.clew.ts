@@ -7,7 +7,7 @@
  * ```
  */
 
-import { defineSystem, Refused, type Json } from 'clew/system';
+import { defineSystem, httpRequest, Refused, type Json } from 'clew/system';
 
 export const system = defineSystem({
   name: 'raftkv',
@@ -29,13 +29,13 @@ export const system = defineSystem({
     const host = (): string | undefined => nodes[at % nodes.length]?.host;
     async function ask(key: string, command: object): Promise<Json> {
       for (const last = at + nodes.length; at < last; at++) {
-        const answer = await fetch(`http://${host() ?? ''}:8080/${key}`, {
-          method: 'POST',
-          body: JSON.stringify(command),
+        const url = `http://${host() ?? ''}:8080/${key}`;
+        const response = await httpRequest(url, { json: command, refusedStatuses: [421] }).catch((error: unknown) => {
+          // Only a request that certainly had no effect may go to the next node.
+          if (error instanceof Refused) return null;
+          throw error;
         });
-        const text = await answer.text();
-        if (answer.ok) return JSON.parse(text) as Json;
-        if (answer.status !== 421) throw new Error(text);
+        if (response !== null) return response.json();
       }
       throw new Refused('no node leads');
     }
@@ -46,5 +46,5 @@ export const system = defineSystem({
       host,
     };
   },
-  status: async ({ host }) => (await (await fetch(`http://${host}:8080/status`)).json()) as Record<string, Json>,
+  status: async ({ host }) => (await httpRequest(`http://${host}:8080/status`)).json<Record<string, Json>>(),
 });

@@ -55,7 +55,7 @@ export function takeDetours(network: string): void {
       if (this.destroyed) return;
       if (door.port === undefined) {
         const message = `connect ECONNREFUSED ${host}:${port}`;
-        this.destroy(Object.assign(new Error(message), { code: 'ECONNREFUSED' }));
+        this.destroy(Object.assign(new Error(message), { code: 'ECONNREFUSED', syscall: 'connect' }));
         return;
       }
       Object.defineProperty(this, 'remoteAddress', { value: host });

@@ -59,6 +59,13 @@ function contradiction({ valid, findings, checks, models }: Readonly<Record<stri
     : `"valid: true" with the violation "${String(violation['reason'])}": write "valid: false"`;
 }
 
+function ambiguousRequest(options: Readonly<Record<string, unknown>>): string | null {
+  const { json, body, expectedStatuses, refusedStatuses } = options;
+  if (json !== undefined && body !== undefined) return 'both "json" and "body": a request has one body';
+  const status = items(expectedStatuses).find((one) => items(refusedStatuses).includes(one));
+  return status === undefined ? null : `${Number(status)} in both "expectedStatuses" and "refusedStatuses"`;
+}
+
 export const rules: Readonly<Partial<Record<TypeName, Rules>>> = {
   ServerSystem: {
     strict: 'all',
@@ -145,6 +152,13 @@ export const rules: Readonly<Partial<Record<TypeName, Rules>>> = {
   ServerClient: { ...own, lenient: 'all', unwrapped: 'all' },
   ServerStatus: { ...own, lenient: 'all', strict: ['digest'] },
   RequestOptions: { lenient: ['headers'] },
+  HttpRequestOptions: {
+    ...closed,
+    limits: {
+      timeoutS: ['a number above 0, up to 86400', (value) => Number(value) > 0 && Number(value) <= 86_400],
+    },
+    problem: ambiguousRequest,
+  },
 
   System: {
     argumentMayLack: ['description', 'survives', 'mutants', 'workloads'],
@@ -218,6 +232,7 @@ export const rules: Readonly<Partial<Record<TypeName, Rules>>> = {
     elsewhere: { set, store: 'write "storeDirectory"', nemesis: 'write "faults"', ...withoutCheckers },
     strict: ['consistency'],
   },
+  ReplayOptions: { elsewhere: { set } },
   RegressionOptions: { elsewhere: { set } },
   ScenarioOptions: {
     elsewhere: { set, checkers: 'write "promises"', invariants: 'they belong to the system' },

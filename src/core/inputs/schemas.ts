@@ -339,6 +339,16 @@ export const objects = lazyTable<Fields>()({
     "decided": "string",
     "undecided": "string"
   }`,
+  'HttpRequestOptions': `{
+    "body": ["string","undefined"],
+    "expectedStatuses": ["undefined",{"list":"number"}],
+    "headers": ["undefined",{"record":"string"}],
+    "json": "any",
+    "method": ["string","undefined"],
+    "refusedStatuses": ["undefined",{"list":"number"}],
+    "signal": ["object","undefined"],
+    "timeoutS": ["number","undefined"]
+  }`,
   'Idiom': `{
     "activities": ["undefined",{"type":"ActivitiesIdiom"}],
     "blocks": ["undefined",{"type":"ActivitiesIdiom"}],
@@ -508,6 +518,10 @@ export const objects = lazyTable<Fields>()({
   'MessageSummary.said': `{
     "about": ["null","string"],
     "isAct": "boolean"
+  }`,
+  'MixOptions': `{
+    "salt": ["number","string","undefined"],
+    "weights": ["undefined",{"list":"number"}]
   }`,
   'Model': `{
     "admits": ["undefined",{"returns":"boolean"}],
@@ -711,6 +725,7 @@ export const objects = lazyTable<Fields>()({
     "named": ["undefined",{"type":"OpenOptions"}],
     "run": "string",
     "runs": ["number","undefined"],
+    "settings": ["undefined",{"record":"json"}],
     "sshConfig": ["string","undefined"],
     "storeDirectory": ["string","undefined"]
   }`,
@@ -802,7 +817,7 @@ export const objects = lazyTable<Fields>()({
     "system": [{"type":"ServerSystem"},{"type":"System"}]
   }`,
   'ScriptStep': `{
-    "at": ["undefined",{"oneOf":["others","same"]}],
+    "at": ["undefined",{"oneOf":["follower","others","same"]}],
     "forS": ["number","undefined"],
     "start": ["object","string","undefined"],
     "stop": ["string","undefined"],
@@ -1323,6 +1338,7 @@ export const signatures = lazyTable<Signature>()({
   'compose': `{"parameters":[["checkers",{"record":{"type":"Verdict"}}]]}`,
   'consistency': `{"parameters":[["atLeast",["null","string"]],["options",["undefined",{"type":"consistency.options"}]]]}`,
   'createSqlTables': `{"parameters":[["connection","object"],["dialect",{"type":"SqlDialect"}]],"isAsync":true}`,
+  'delay': `{"parameters":[["seconds","number"],["generator","any"]]}`,
   'eachJobRuns': `{"parameters":[["options",{"type":"LibraryOptions"}]]}`,
   'eachMessageArrives': `{"parameters":[["options",{"type":"LibraryOptions"}]]}`,
   'eachNode': `{"parameters":[["nodes",{"list":"string"}],["generator","any"]]}`,
@@ -1332,10 +1348,11 @@ export const signatures = lazyTable<Signature>()({
   'forgetsForGood': `{"parameters":[["options",{"type":"LibraryOptions"}]]}`,
   'fromHar': `{"parameters":[["path","string"],["options",["undefined",{"type":"HarOptions"}]]]}`,
   'fromOpenApi': `{"parameters":[["path","string"],["options",["undefined",{"type":"OpenApiOptions"}]]],"isAsync":true}`,
+  'httpRequest': `{"parameters":[["url","string"],["options",["undefined",{"type":"HttpRequestOptions"}]]],"isAsync":true}`,
   'limit': `{"parameters":[["count","number"],["generator","any"]]}`,
   'linearizable': `{"parameters":[["model","any"],["options",{"type":"LinearizableOptions"}]]}`,
   'map': `{"parameters":[["change",{"returns":{"type":"Invocation"}}],["generator","any"]]}`,
-  'mix': `{"parameters":[["generators",{"list":"any"}],["options",["undefined",{"type":"Salted"}]]]}`,
+  'mix': `{"parameters":[["generators",{"list":"any"}],["options",["undefined",{"type":"MixOptions"}]]]}`,
   'observeSilence': `{"parameters":[["target","object"],["edges",{"list":{"list":"string"}}],["cutAt","number"],["options",["undefined",{"type":"SilenceLabels"}]]],"isAsync":true}`,
   'oneHolder': `{"parameters":[["options",{"type":"LockOptions"}]]}`,
   'passes': `{"parameters":[["checker",{"type":"Checker"}],["options",["undefined",{"type":"passes.options"}]]]}`,

@@ -166,7 +166,7 @@ function brokenNodes(session: Session, table: readonly MethodAtNode[]): Step | n
   const detail = `"${method}" always throws at ${nodes.join(', ')}: ${errorOf(calls)}`;
   return (unknown === undefined ? warning : failed)('methods', detail, {
     field: `client.${method}`,
-    advice: `if a standby rejects the call, write "throw new Refused('standby')" for that error. Any other error leaves the outcome unknown`,
+    advice: `if a standby rejects the call, write "throw new Refused('standby')" for that error, or list its status in "refusedStatuses" of httpRequest. Any other error leaves the outcome unknown`,
   });
 }
 

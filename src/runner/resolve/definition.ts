@@ -53,7 +53,7 @@ const examples = {
   versionCommand: "() => ['redis-server', '--version']",
   files: "() => ({ 'my.conf': 'port 8080' })",
   prepare: "() => [{ command: ['initdb'] }]",
-  ready: '({ host }) => fetch(`http://${host}:8080`)',
+  ready: '({ host }) => httpRequest(`http://${host}:8080`)',
   port: '8080',
   afterStart: "() => [{ command: ['join'] }]",
   afterEachStart: 'async ({ host }) => { … }',

@@ -53,7 +53,7 @@ test('services and their dependencies crash, pause and restart, deterministicall
   const troubled = async (t: Scenario): Promise<void> => {
     t.crash(1);
     t.node(1).isDown();
-    await t.client('anna').at(1).ask('generate').isUnknown();
+    await t.client('anna').at(1).ask('generate').isRefused();
     await t.restart(1);
     await t.leader();
     await t.ask('generate').returns(1);
