@@ -6,9 +6,9 @@ import type { Schema } from '../../src/core/inputs/schema.ts';
 export const uncheckedFunctions: readonly string[] = [
   // Their definitions are checked when Clew loads or uses them.
   ...['defineConfig', 'defineSystem', 'defineWorkload', 'promised', 'linearizableAs', 'nondeterministic', 'withInit'],
-  ...['lift', 'phases', 'repeat', 'any', 'cycle', 'eachThread'],
+  ...['lift', 'phases', 'repeat', 'any', 'cycle', 'eachThread', 'flipFlop', 'untilOk'],
   // They check their own arguments, and `lift` their generators.
-  ...['reserve', 'independentKeys'],
+  ...['reserve', 'independentKeys', 'weighted', 'zipf'],
   // Its options depend on its first argument.
   'dataChecker',
   // They run inside the system under test, which does not load the schemas.

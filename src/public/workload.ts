@@ -3,6 +3,7 @@
 import { checking } from '../core/inputs/check.ts';
 import { read as plainRead, update as plainUpdate } from '../workloads/definition.ts';
 import {
+  delay as plainDelay,
   eachNode as plainEachNode,
   filter as plainFilter,
   limit as plainLimit,
@@ -43,17 +44,29 @@ export type { ServerNode } from '../../systems/server-node.ts';
 export { byKey, impossible } from '../../checkers/models/model.ts';
 export { random } from '../core/random.ts';
 
-export type { Context, Generator, GeneratorLike, StatefulOptions, Template } from '../workloads/generator/index.ts';
+export type {
+  Context,
+  Generator,
+  GeneratorLike,
+  MixOptions,
+  StatefulOptions,
+  Template,
+} from '../workloads/generator/index.ts';
 export {
   any,
   cycle,
   eachThread,
+  flipFlop,
   independentKeys,
   lift,
   phases,
   repeat,
   reserve,
+  untilOk,
+  weighted,
+  zipf,
 } from '../workloads/generator/index.ts';
+export const delay = checking('delay', plainDelay);
 export const eachNode = checking('eachNode', plainEachNode);
 export const filter = checking('filter', plainFilter);
 export const map = checking('map', plainMap);

@@ -5,7 +5,15 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../src/core/json.ts';
 import { workloadFrom } from '../../src/workloads/from-definition.ts';
-import { defineWorkload, read, update, type CheckedRun } from '../../src/public/workload.ts';
+import { initialContext } from '../../src/workloads/generator/context.ts';
+import {
+  defineWorkload,
+  filter,
+  read,
+  update,
+  type CheckedRun,
+  type InheritedOperations,
+} from '../../src/public/workload.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
@@ -97,6 +105,36 @@ describe('a workload of defineWorkload', () => {
     expect([await failuresWith('lags'), await failuresWith('none')]).toEqual([1, 0]);
   });
 
+  it('is shrunk and replayed with the generators that follow results and times', async () => {
+    const workload =
+      moduleWith(`import { defineWorkload, delay, flipFlop, mix, phases, random, read, repeat, untilOk, update, weighted, zipf } from 'clew/workload';
+      import { ask } from '${new URL('suite/server.ts', import.meta.url).href}';
+      export const workload = defineWorkload({
+        name: 'paced',
+        operations: { put: update(), list: read() },
+        client: (node) => ({ put: ({ key, input }) => ask(node, key, input), list: ({ key }) => ask(node, key) }),
+        generator({ call }) {
+          const puts = ({ seed }) => call.put({ key: 'k' + zipf(random(seed, 'key'), 9), input: weighted(random(seed, 'value'), [[3, 1], [1, 2]]) });
+          const lists = repeat(call.list({ key: 'first' }));
+          return phases(untilOk(repeat(call.put({ key: 'first', input: 0 }))), delay(0.05, flipFlop(lists, mix([puts, lists], { weights: [3, 1] }))));
+        },
+        checkers: { visible: (calls) => calls.filter(({ output }) => output?.length === 0).map((call) => ({ call, reason: 'a list is empty' })) },
+      });`);
+    const options = { system, workload, cluster: 'sim', seed: 1, ...short, rate: 100, concurrency: 1 } as const;
+    const { plan, subject } = (await prepareTest({ ...options, settings: { bug: 'lags' } })).next(0);
+    const failing = await simulate(plan, subject);
+    expect((await simulate(plan, subject)).history).toEqual(failing.history);
+    const times = failing.history
+      .filter(({ type, f }) => type === 'invoke' && /put|list/.test(f))
+      .map(({ time }) => time);
+    expect(Math.min(...times.slice(2).map((time, i) => time - (times[i + 1] ?? 0)))).toBeGreaterThanOrEqual(50e6);
+
+    const shrinking = { budgetMs: 60_000, onProgress: () => undefined };
+    const shrunk = await shrinkListed(failing, subject, 'visible: violation', shrinking);
+    expect(shrunk.plan.course).toMatchObject({ operations: [{ f: 'put' }, { f: 'list' }], faults: [] });
+    expect((await simulate({ ...shrunk.plan, settings: { bug: 'none' } }, subject)).failures).toEqual([]);
+  });
+
   it('is drawn by campaigns', async () => {
     const draw = await drawFor((await resolveFuzz({ system, storeDirectory: folder })).asked);
     expect([1, 2, 3, 4].map((seed) => draw(seed).workload)).toEqual(['visible', 'offsets', 'counted', 'set']);
@@ -164,6 +202,25 @@ describe('a workload of defineWorkload', () => {
       checkers: { none: (_, { settings }) => ({ valid: true as const satisfies typeof settings.weak }) },
     });
     expect([workload.name, flagged.name]).toEqual(['typed', 'flagged']);
+  });
+
+  it('has a filter that knows the names of the operations that it is given', () => {
+    const operations = { get: read(), set: update() };
+    const get = { f: 'get' };
+    const filters = [
+      filter<typeof operations>(({ f }) => f === 'get' && f in operations, get),
+      // @ts-expect-error the operation is misspelt
+      filter<typeof operations>(({ f }) => f === 'gett', get),
+      // @ts-expect-error the operation is misspelt
+      filter<InheritedOperations['register']>(({ f }) => f === 'raed', get),
+      filter(({ f }) => f !== 'any name', get),
+    ];
+    expect(filters.map((one) => one.next(initialContext(1, 1)).kind)).toEqual([
+      'operation',
+      'done',
+      'done',
+      'operation',
+    ]);
   });
 });
 

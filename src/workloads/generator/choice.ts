@@ -1,10 +1,12 @@
 /** Combinators that interleave several generators. */
 
+import { UsageError } from '../../core/errors.ts';
 import { key, uniform } from '../../core/random.ts';
 import type { Operation } from '../../history/operation.ts';
 import { reseed } from './context.ts';
+import { checkWeights, positionByWeight } from './distributions.ts';
 import type { Context, Generator, OperationStep, Step } from './generator.ts';
-import { done, lift, withRest, type GeneratorLike } from './lift.ts';
+import { done, lift, nothing, withRest, type GeneratorLike } from './lift.ts';
 
 /** One of several generators. `id` stays the same when earlier ones are exhausted. */
 interface Branch {
@@ -36,38 +38,78 @@ export interface Salted {
   readonly salt?: string | number;
 }
 
-/**
- * Takes each operation from one of the generators, chosen uniformly among those that are not exhausted. While the
- * chosen one is pending, so is the mix. All of them receive every event.
- */
-export function mix(generators: readonly GeneratorLike[], { salt = 0 }: Salted = {}): Generator {
-  return mixed(salt, 0, branches(generators));
+/** The options of `mix`. */
+export interface MixOptions extends Salted {
+  /** One for each generator: `[3, 1]` chooses the first three times as often as the second, and 0 never. Default: all equal. */
+  readonly weights?: readonly number[];
 }
 
-function mixed(salt: string | number, ordinal: number, all: readonly Branch[]): Generator {
+/**
+ * Takes each operation from one of the generators, chosen at random among those that are not exhausted. While the
+ * chosen one is pending, so is the mix. All of them receive every event.
+ */
+export function mix(generators: readonly GeneratorLike[], { salt = 0, weights }: MixOptions = {}): Generator {
+  if (weights === undefined) return mixed({ salt }, 0, branches(generators));
+  if (weights.length !== generators.length)
+    throw new UsageError(`mix needs one weight for each of its ${generators.length} generators, not ${weights.length}`);
+  checkWeights('mix', weights);
+  const possible = branches(generators).filter(({ id }) => weights[id] !== 0);
+  return mixed({ salt, weights }, 0, possible);
+}
+
+/** `share` is in [0, 1). Undefined if no branch is left. */
+function branchAt(share: number, left: readonly Branch[], weights?: readonly number[]): Branch | undefined {
+  if (weights === undefined) return left[Math.floor(share * left.length)];
+  const weightsLeft = left.map(({ id }) => weights[id] ?? 0);
+  return left[positionByWeight(weightsLeft, share)];
+}
+
+function mixed(options: MixOptions & Required<Salted>, ordinal: number, all: readonly Branch[]): Generator {
   const self: Generator = {
     next(context) {
-      const family = key(context.seed, 'mix', salt);
+      const family = key(context.seed, 'mix', options.salt);
       let left = all;
       for (let at = ordinal; ; at++) {
-        const branch = left[Math.floor(uniform(family, at) * left.length)];
+        const branch = branchAt(uniform(family, at), left, options.weights);
         if (branch === undefined) return done;
         const step = branch.generator.next(reseed(context, branch.id));
         if (step.kind === 'done') left = advance(left, branch, null);
         else if (step.kind === 'pending') {
-          return { kind: 'pending', rest: mixed(salt, at, advance(left, branch, step.rest)) };
+          return { kind: 'pending', rest: mixed(options, at, advance(left, branch, step.rest)) };
         } else {
           const after = advance(left, branch, step.rest);
-          return { ...step, rest: after.length === 0 ? null : mixed(salt, at + 1, after) };
+          return { ...step, rest: after.length === 0 ? null : mixed(options, at + 1, after) };
         }
       }
     },
     update(context, event) {
       const after = updated(all, context, event);
-      return after === all ? self : mixed(salt, ordinal, after);
+      return after === all ? self : mixed(options, ordinal, after);
     },
   };
   return self;
+}
+
+/**
+ * Takes one operation from `first`, then one from `second`, and so on. It ends when the one whose turn it is has no
+ * more. Both receive every event.
+ */
+export function flipFlop(first: GeneratorLike, second: GeneratorLike): Generator {
+  return alternating(0, branches([first, second]));
+}
+
+function alternating(turn: number, both: readonly Branch[]): Generator {
+  return {
+    next(context) {
+      const branch = both[turn] as Branch;
+      const step = branch.generator.next(reseed(context, branch.id));
+      if (step.kind === 'done') return done;
+      const after = advance(both, branch, step.rest ?? nothing);
+      if (step.kind === 'pending') return { kind: 'pending', rest: alternating(turn, after) };
+      return withRest(step, alternating(1 - turn, after));
+    },
+    update: (context, event) => alternating(turn, updated(both, context, event)),
+  };
 }
 
 /** Takes the earliest operation that any of the generators offers. All of them receive every event. */

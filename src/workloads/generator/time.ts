@@ -1,5 +1,6 @@
 /** When operations happen. Durations are seconds, as in Jepsen; times inside are nanoseconds since the test started. */
 
+import { UsageError } from '../../core/errors.ts';
 import { family, uniform } from '../../core/random.ts';
 import type { Salted } from './choice.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -94,6 +95,30 @@ class Staggered implements Generator {
     const updated = this.#inner.update(context, event);
     return updated === this.#inner ? this : new Staggered(this.#intervals, this.#ordinal, this.#due, updated);
   }
+}
+
+/**
+ * Begins an operation every `seconds`, over all threads together, and the first at once. If an operation begins late,
+ * for lack of a free thread or because of the rate, the next interval counts from then.
+ */
+export function delay(seconds: number, generator: GeneratorLike): Generator {
+  if (!Number.isFinite(seconds) || seconds < 0)
+    throw new UsageError(`delay needs a number of seconds that is not negative, not ${seconds}`);
+  return delayed(nanoseconds(seconds), 0, lift(generator));
+}
+
+function delayed(interval: number, due: number, inner: Generator): Generator {
+  return {
+    next(context) {
+      const step = inner.next(context);
+      if (step.kind === 'done') return done;
+      if (step.kind === 'pending') return { kind: 'pending', rest: delayed(interval, due, step.rest) };
+      const time = Math.max(due, step.operation.time);
+      const rest = step.rest && delayed(interval, time + interval, step.rest);
+      return { kind: 'operation', operation: { ...step.operation, time }, rest };
+    },
+    update: (context, event) => delayed(interval, due, inner.update(context, event)),
+  };
 }
 
 export interface ScheduledOperation {

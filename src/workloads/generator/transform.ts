@@ -30,10 +30,15 @@ const rejectedInARowMax = 100_000;
 
 /**
  * Drops the operations that `accepts` rejects. Throws a RunError after 100,000 rejections in a row, since an infinite
- * generator would otherwise be searched forever.
+ * generator would otherwise be searched forever. With `filter<typeof operations>(…)`, the compiler checks the names
+ * that `f` is compared with.
  */
-export function filter(accepts: (operation: Invocation) => boolean, generator: GeneratorLike): Generator {
-  return new Filtered(accepts, lift(generator));
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- only the caller knows the operations
+export function filter<Declared = Readonly<Record<string, unknown>>>(
+  accepts: (operation: Invocation & { readonly f: NoInfer<(keyof Declared & string) | 'sleep'> }) => boolean,
+  generator: GeneratorLike,
+): Generator {
+  return new Filtered(accepts as (operation: Invocation) => boolean, lift(generator));
 }
 
 class Filtered implements Generator {

@@ -4,9 +4,10 @@ import type { Clock } from '../../../src/cluster/clock.ts';
 import {
   any,
   clients,
+  delay,
   eachThread,
-  limit,
   lift,
+  limit,
   mix,
   nemesis,
   phases,
@@ -14,9 +15,10 @@ import {
   scheduled,
   sleep,
   stagger,
+  untilOk,
   type GeneratorLike,
 } from '../../../src/workloads/generator/index.ts';
-import { delay, log, onUpdate, untilOk } from '../../workloads/generator/tools.ts';
+import { log, onUpdate } from '../../workloads/generator/tools.ts';
 import type { Generator, Invocation } from '../../../src/workloads/generator/generator.ts';
 import { simulate } from '../../workloads/generator/simulate.ts';
 import type { Operation } from '../../../src/history/operation.ts';

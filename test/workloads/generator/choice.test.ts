@@ -1,6 +1,16 @@
 import { expect, test } from 'vitest';
-import { any, clients, limit, mix, onThreads, repeat, stagger } from '../../../src/workloads/generator/index.ts';
-import { delay, untilOk } from './tools.ts';
+import {
+  any,
+  clients,
+  delay,
+  flipFlop,
+  limit,
+  mix,
+  onThreads,
+  repeat,
+  stagger,
+  untilOk,
+} from '../../../src/workloads/generator/index.ts';
 import { imperfect, perfect, perfectInfo, quick } from './simulate.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { show } from './show.ts';
@@ -43,6 +53,38 @@ test('mix waits for the one that it has chosen', () => {
 test('mix of nothing ends', () => {
   expect(perfect(mix([]))).toEqual([]);
   expect(perfect(mix([null, null]))).toEqual([]);
+});
+
+test('mix chooses in proportion to its weights, and never a weight of 0', () => {
+  const generators = ['a', 'b', 'c'].map((f) => repeat({ f }));
+  const letters = fs(perfect(limit(4000, mix(generators, { weights: [3, 0, 1] }))));
+  expect(letters).not.toContain('b');
+  // Five standard deviations of a binomial with n = 4000, p = 3/4 are 137.
+  expect(Math.abs(letters.replaceAll('c', '').length - 3000)).toBeLessThan(137);
+});
+
+test('a weight stays with its generator when an earlier one is exhausted', () => {
+  const generators = [{ f: 'a' }, repeat(5, { f: 'b' }), { f: 'c' }, { f: 'd' }];
+  expect(fs(perfect(mix(generators, { weights: [1e18, 1, 1e9, 0] })))).toBe('acbbbbb');
+});
+
+test.each([[[1]], [[1, -1]], [[0, 0]], [[1, Infinity]]])('mix refuses the weights %j for two generators', (weights) => {
+  expect(() => mix([null, null], { weights })).toThrow('mix needs');
+});
+
+test('flipFlop alternates, and ends when the one whose turn it is has no more', () => {
+  expect(fs(perfect(flipFlop(repeat({ f: 'a' }), repeat(2, { f: 'b' }))))).toBe('ababa');
+  expect(fs(perfect(flipFlop({ f: 'a' }, repeat({ f: 'b' }))))).toBe('ab');
+});
+
+test('flipFlop keeps the turn of a generator that is pending', () => {
+  const onFirst = onThreads((thread) => thread === 0, repeat({ f: 'a' }));
+  expect(fs(perfect(limit(6, flipFlop(onFirst, repeat({ f: 'b' })))))).toBe('ababab');
+});
+
+test('flipFlop passes events on', () => {
+  const generator = clients(flipFlop(untilOk(repeat({ f: 'a' })), repeat({ f: 'b' })));
+  expect(fs(perfect(generator, { concurrency: 1 }))).toBe('ab');
 });
 
 test('any takes whatever comes soonest', () => {

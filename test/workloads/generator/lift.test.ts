@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Generator } from '../../../src/workloads/generator/generator.ts';
-import { clients, lift, limit, repeat } from '../../../src/workloads/generator/index.ts';
-import { untilOk } from './tools.ts';
+import { clients, lift, limit, repeat, untilOk } from '../../../src/workloads/generator/index.ts';
 import { initialContext, withBusy } from '../../../src/workloads/generator/context.ts';
 import { imperfect, perfect, perfectInfo, quick, simulate } from './simulate.ts';
 import { random } from '../../../src/core/random.ts';

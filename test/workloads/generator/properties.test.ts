@@ -3,8 +3,10 @@ import { expect, test } from 'vitest';
 import {
   any,
   clients,
+  delay,
   eachThread,
   filter,
+  flipFlop,
   limit,
   map,
   mix,
@@ -15,9 +17,9 @@ import {
   stagger,
   synchronize,
   timeLimit,
+  untilOk,
   type GeneratorLike,
 } from '../../../src/workloads/generator/index.ts';
-import { delay, untilOk } from './tools.ts';
 import type { Context, Generator } from '../../../src/workloads/generator/generator.ts';
 import { lift } from '../../../src/workloads/generator/lift.ts';
 import { simulate, type Outcome } from './simulate.ts';
@@ -39,6 +41,8 @@ const { tree } = fc.letrec<{ tree: GeneratorLike; leaf: GeneratorLike }>((tie) =
       { maxDepth: 4, depthIdentifier: 'tree' },
       tie('leaf'),
       list.map((all) => mix(all)),
+      list.map((all) => mix([...all, null], { weights: [...all.keys(), 1] })),
+      fc.tuple(tie('tree'), tie('tree')).map(([a, b]) => flipFlop(a, b)),
       list.map((all) => any(...all)),
       list.map((all) => phases(...all)),
       tie('tree').map((inner) => clients(inner)),

@@ -8,8 +8,8 @@ import {
   nemesis,
   onThreads,
   repeat,
+  untilOk,
 } from '../../../src/workloads/generator/index.ts';
-import { untilOk } from './tools.ts';
 import { imperfect, perfect, perfectInfo, quick } from './simulate.ts';
 import { numbered, show } from './show.ts';
 
