@@ -13,7 +13,8 @@ import { omitUndefined } from '../src/core/omit-undefined.ts';
 import { messageWithPlace } from '../src/core/user-code.ts';
 import { fieldsOf, listOf } from '../src/core/json.ts';
 import { any } from '../src/workloads/generator/choice.ts';
-import { aimedAt, playScript } from './scripts/play.ts';
+import { aimedPlan, aimOf } from './scripts/aim.ts';
+import { playScript } from './scripts/play.ts';
 import { scheduled } from '../src/workloads/generator/time.ts';
 import { baseName, faultStep } from '../src/history/nemesis-record.ts';
 import type { Generator, Invocation } from '../src/workloads/generator/generator.ts';
@@ -112,14 +113,6 @@ function generatorOf(schedule: readonly ScheduledFault[], untilMs: number): Retu
   return scripted === undefined ? atTimes : any(playScript(scripted, untilMs), atTimes);
 }
 
-/** Applies the `at` of a script's step. `hit` are the nodes of the fault before it. */
-function aimed(fault: Fault, hit: readonly unknown[], kinds: readonly FaultKind[], target: NemesisTarget): Fault {
-  const at = fault.step?.at;
-  if (at === undefined) return fault;
-  const nodes = target.nodes.filter((node) => hit.includes(node) === (at === 'same'));
-  return { ...fault, plan: aimedAt(nodes, kindOf(kinds, fault.kind), fault.plan, target) };
-}
-
 /**
  * Runs a `schedule` whose faults are all among `kinds`. Without `measures` faults end exactly on time, and their effects
  * are unknown.
@@ -137,12 +130,15 @@ export function makeNemesis(
   /** The nodes that the latest fault has hit. */
   let hit: readonly unknown[] = [];
 
-  const start = async (fault: Fault): Promise<NemesisCompletion> => {
-    const { id, kind, plan, isMeasured = true } = fault;
-    const identity = { id, kind, shape: plan.shape };
-    byId.set(id, fault);
+  const start = async (drawn: Fault): Promise<NemesisCompletion> => {
+    const { id, kind, step, isMeasured = true } = drawn;
+    let { plan } = drawn;
     try {
       const known = kindOf(kinds, kind);
+      const at = aimOf(step);
+      if (at !== undefined) plan = await aimedPlan(at, known, plan, hit, target);
+      const fault = { ...drawn, plan };
+      byId.set(id, fault);
       // A fault that nodes start with has affected them, whether or not they are up now.
       const mayMiss = measures && isMeasured && known.isInborn !== true;
       const down = mayMiss ? await downNodes(target) : new Set<NodeId>();
@@ -152,11 +148,11 @@ export function makeNemesis(
       const first = measures && known.isInborn === true ? applied.observe().catch(() => null) : null;
       hit = listOf(fieldsOf(applied.done)['nodes']);
       active.set(id, { applied, sampling, miss, first });
-      return { type: 'info', value: { ...identity, done: applied.done } };
+      return { type: 'info', value: { id, kind, shape: plan.shape, done: applied.done } };
     } catch (thrown) {
       const error = startError(kind, thrown);
       failed.set(id, error);
-      return { type: 'info', value: { ...identity, done: null, error }, error };
+      return { type: 'info', value: { id, kind, shape: plan.shape, done: null, error }, error };
     }
   };
 
@@ -223,7 +219,7 @@ export function makeNemesis(
         const error = `the nemesis does not know the operation ${f} ${JSON.stringify(value)}`;
         return { type: 'info', value: null, error };
       }
-      if (step.verb === 'start') return start(aimed(fault, hit, kinds, target));
+      if (step.verb === 'start') return start(fault);
       const ended = await stop(fault);
       return { type: 'info', value: ended, ...(ended.error === undefined ? {} : { error: ended.error }) };
     },

@@ -54,9 +54,13 @@ function timelineOf({ name, steps }: FaultScript, find: Parameters<typeof boundS
       if (typeof start !== 'string' && start.script !== undefined) refuse('starts a script: copy its steps');
       const kind = find(start);
       if (kind.isInborn === true) refuse(`starts ${kind.name}, which only a node's own start can`);
-      if (at !== undefined && position === 0) refuse('has "at", but no fault comes before it');
+      if (at !== undefined && at !== 'follower' && position === 0) refuse('has "at", but no fault comes before it');
       if (at !== undefined && !canBeAimed(kind)) refuse(`has "at", but ${kind.name} chooses its nodes itself`);
-      active.push({ kind, fromMs: nowMs, position: position++, ...(at && { at }) });
+      // The follower could lack the role that such a name asks for.
+      if (at === 'follower' && kind.name.replace(/:one$/, '') !== baseName(kind.name))
+        refuse(`aims at a follower, but ${kind.name} names its nodes: write "${baseName(kind.name)}"`);
+      const aim = at === 'follower' ? ({ isAtFollower: true } as const) : at && { at };
+      active.push({ kind, fromMs: nowMs, position: position++, ...aim });
     }
     nowMs += 1000 * (forS ?? waitS ?? 0);
     if (forS !== undefined) end(active.slice(-1));

@@ -1,13 +1,14 @@
 /** Turns a script into a schedule, and plays that schedule. */
 
 import { UsageError } from '../../src/core/errors.ts';
+import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import { random } from '../../src/core/random.ts';
 import type { Capabilities } from '../../src/cluster/faults.ts';
 import type { Generator } from '../../src/workloads/generator/generator.ts';
 import { lift, sleep, type GeneratorLike } from '../../src/workloads/generator/lift.ts';
 import type { NodeId } from '../../systems/protocol.ts';
-import type { BoundScript, FaultKind, FaultPlan, ScheduledFault, ScriptedFault } from '../fault.ts';
-import { majorityOf } from '../topology.ts';
+import type { BoundScript, ScheduledFault, ScriptedFault } from '../fault.ts';
+import { aimOf } from './aim.ts';
 
 interface ScriptOptions {
   readonly seed: number;
@@ -26,42 +27,30 @@ export function scriptSchedule(
   const rounds = repeats ? Math.max(1, Math.floor((options.untilMs - options.fromMs) / lengthMs)) : 1;
   return Array.from({ length: rounds }, (_, round) =>
     faults.map((fault, index): ScheduledFault => {
-      const { kind, at, order, fromMs, toMs } = fault;
+      const { kind, at, isAtFollower, order, fromMs, toMs } = fault;
       return {
         id: round * faults.length + index,
         kind: kind.name,
         plan: planOf(fault, options, round),
         atMs: options.fromMs + round * lengthMs + fromMs,
         forMs: toMs - fromMs,
-        step: { script, round, order, ...(at && { at }) },
+        step: { script, round, order, ...omitUndefined({ at, isAtFollower }) },
       };
     }),
   ).flat();
 }
 
-function planOf({ kind, at, order }: ScriptedFault, { seed, nodes, capabilities }: ScriptOptions, round: number) {
+function planOf(fault: ScriptedFault, { seed, nodes, capabilities }: ScriptOptions, round: number) {
+  const { kind, order } = fault;
   const prng = random(seed, 'script', round, order[0]);
   const all = kind.shapes(nodes, capabilities);
   // Nothing would keep such damage within the system's budget.
   const shapes = all.filter((shape) => kind.damaging?.includes(shape) !== true);
   if (shapes.length === 0)
     throw new UsageError(`a script can't have the fault ${kind.name}, which damages data for good`);
-  const plan = kind.draw(prng, nodes, at === undefined ? prng.pick(shapes) : 'one');
+  const plan = kind.draw(prng, nodes, aimOf(fault) === undefined ? prng.pick(shapes) : 'one');
   // An action is otherwise interrupted by a fault that the script does not have.
   return 'isStruck' in plan ? { ...plan, isStruck: false } : plan;
-}
-
-/** The plan for exactly these nodes. */
-export function aimedAt(
-  nodes: readonly NodeId[],
-  kind: FaultKind,
-  plan: FaultPlan,
-  { nodes: all, capabilities }: Pick<ScriptOptions, 'nodes' | 'capabilities'>,
-): FaultPlan {
-  const size = nodes.length === all.length ? 'all' : nodes.length >= majorityOf(all.length) ? 'majority' : 'minority';
-  const shape = nodes.length > 1 && kind.shapes(all, capabilities).includes(size) ? size : 'one';
-  const others = all.filter((node) => !nodes.includes(node));
-  return 'groups' in plan ? { ...plan, shape, groups: [nodes, others] } : { ...plan, shape, nodes };
 }
 
 /**

@@ -37,3 +37,15 @@ export function leadersIn(claims: readonly Claim[], { among, preferred }: Leader
   const [shard = ''] = chosen === undefined ? [] : shardsOf(chosen);
   return byTerm(leaders.filter((claim) => shardsOf(claim).includes(shard)));
 }
+
+/**
+ * The nodes whose role is `follower`. A system may have another word for that, so without any they are all that report a
+ * role and don't lead. A node that reports nothing may be the leader, or a dependency.
+ */
+export function followersIn(claims: readonly Claim[]): readonly NodeId[] {
+  const reportsRole = ({ probes }: Claim): boolean =>
+    typeof probes?.['role'] === 'string' || Array.isArray(probes?.['leads']);
+  const notLeading = claims.filter((claim) => reportsRole(claim) && shardsOf(claim).length === 0);
+  const named = notLeading.filter(({ probes }) => probes?.['role'] === 'follower');
+  return (named.length > 0 ? named : notLeading).map(({ node }) => node);
+}

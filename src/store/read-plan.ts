@@ -210,6 +210,7 @@ const scriptStep = object({
   round: whole(0),
   order: list('two whole numbers', Number.isInteger, 2, 2),
   at: optional(oneOf(['same', 'others'])),
+  isAtFollower: optional(oneOf([true])),
 });
 
 function drawnCourse(nodes: readonly NodeId[], threads: number): Check {

@@ -1,8 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { followersIn } from '../../nemesis/selection/leaders.ts';
+import type { NodeEvent } from '../../src/cluster/cluster.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
-import { fieldsOf } from '../../src/core/json.ts';
+import { fieldsOf, listOf } from '../../src/core/json.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
@@ -73,6 +75,37 @@ describe('a script', () => {
     expect(first.history.filter(({ f }) => f === 'start-quiet')).toHaveLength(2);
   });
 
+  it('aims at a node that follows at that moment, also from its stored plan', { tags: ['long'] }, async () => {
+    const steps = `[{ waitS: 1.5 }, { start: 'pause', at: 'follower', forS: 0.1 }, { start: 'partition', at: 'follower', forS: 0.1 }, { start: 'kill:leader', forS: 0.5 }]`;
+    const faults = [scriptOf(steps, 'repeats: true')];
+    const test = await prepareTest({ system: 'raft', cluster: 'sim', seed: 1, ...options, faults, timeLimitS: 30 });
+    const stored = planFrom(JSON.parse(formatPlan(test.next(0).plan)), 'the plan');
+    const roles: NodeEvent[] = [];
+    const onEvent = (event: NodeEvent) => {
+      if (event.name === 'role') roles.push(event);
+    };
+    const outcome = await simulate(stored, await subjectOf(stored), { onEvent });
+    const aimed = nemesisRecord(outcome.compactHistory).faults.filter(({ kind }) => kind !== 'kill:leader');
+    const hits = aimed.flatMap(({ done, fromNs }) =>
+      listOf(fieldsOf(done)['nodes']).map((node) => ({
+        node,
+        role: roles.findLast((event) => event.node === node && (event.at - outcome.startMs) * 1e6 <= fromNs)?.detail,
+      })),
+    );
+    expect(aimed.length).toBeGreaterThan(10);
+    expect(hits.map(({ role }) => role)).toEqual(aimed.map(() => 'follower'));
+    expect(new Set(hits.map(({ node }) => node)).size).toBeGreaterThan(1);
+  });
+
+  it('has no verdict if it aims at a follower, and no node reports a role', { tags: ['long'] }, async () => {
+    const faults = [scriptOf(`[{ start: 'kill', at: 'follower', forS: 1 }]`)];
+    const { verdict, outcome } = await runDefinition('quorum-store', { ...options, faults, timeLimitS: 5 });
+    expect(verdict).toBe('unknown');
+    expect(outcome.history.find(({ f, type }) => f === 'start-kill' && type === 'info')?.error).toContain(
+      'no node is a follower',
+    );
+  });
+
   it('is the whole schedule of its runs in a campaign', async () => {
     const { asked } = await resolveFuzz({ system: 'raft', faults: [scriptOf(island)], storeDirectory: folder });
     const draw = await drawFor(asked);
@@ -99,6 +132,8 @@ describe('a script', () => {
     [`[{ start: 'kill', forS: 1 }, { stop: 'kill' }]`, {}, 'step 2 of the script mine stops kill, which is not active'],
     [`[{ start: 'kill', at: 'same', forS: 1 }]`, {}, 'no fault comes before it'],
     [`[{ start: 'kill' }, { start: 'quiet', at: 'same', forS: 1 }]`, {}, 'quiet chooses its nodes itself'],
+    [`[{ start: 'kill:leader', at: 'follower', forS: 1 }]`, {}, 'kill:leader chooses its nodes itself'],
+    [`[{ start: 'kill:n2', at: 'follower', forS: 1 }]`, {}, 'kill:n2 names its nodes'],
     [`[{ waitS: 1 }]`, {}, 'starts no fault'],
     [island, { timeLimitS: 5 }, 'does not fit into so short a run: ask for --time-limit'],
     [island, { faultIntervalS: 2 }, '--fault-interval does not apply'],
@@ -107,6 +142,14 @@ describe('a script', () => {
     const test = { system: 'raft', cluster: 'sim', faults: [scriptOf(steps), ...faults], ...more } as const;
     await expect(prepareTest(test)).rejects.toThrow(message);
   });
+});
+
+it.each([
+  [{ n1: { role: 'primary' }, n2: { role: 'standby' }, n3: undefined, redis: {} }, ['n2']],
+  [{ n1: { role: 'candidate' }, n2: { role: 'follower' }, n3: { role: 'leader' } }, ['n2']],
+  [{ n1: { role: 'follower', leads: ['a'] }, n2: { leads: [] } }, ['n2']],
+])('the followers among %j are %j', (nodes, followers) => {
+  expect(followersIn(Object.entries(nodes).map(([node, probes]) => ({ node, probes })))).toEqual(followers);
 });
 
 it('claims are checked under a fault only if it says what it acts as', { tags: ['long'] }, async () => {
