@@ -90,7 +90,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
   replay: {
     groups: {
       'Usual options': 'runs fail-fast trust',
-      'After a fix': 'variations no-variations budget current-files bisect',
+      'After a fix': 'set variations no-variations budget current-files bisect',
       ...changedModules,
       'Other machines': 'hosts ssh-config',
     },

@@ -1,9 +1,10 @@
 /** `clew replay --bisect`: says whether the checked-out commit has one failure, with the exit codes of `git bisect run`. */
 
 import { execa } from 'execa';
+import type { Settings } from '../../systems/protocol.ts';
 import { messageOf, UsageError } from '../core/errors.ts';
 import { clewCommand, quote } from '../core/shell.ts';
-import { planAt, type OpenOptions } from '../runner/replay/replay.ts';
+import { planAt, withSettings, type OpenOptions } from '../runner/replay/replay.ts';
 import { subjectOf } from '../runner/resolve/extensions.ts';
 import { anyOtherFailure, checkFix, type CheckFixOptions } from '../search/fuzz/fixes/check-fix.ts';
 import { describeFix } from '../search/fuzz/fixes/describe-fix.ts';
@@ -19,7 +20,7 @@ const codes = { good: 0, bad: 1, skip: 125 } as const;
 /** `build` is a shell command. Throws a UsageError if the file could show no commit to be good. */
 export async function bisectStep(
   file: string,
-  named: OpenOptions,
+  { settings, ...named }: OpenOptions & { readonly settings: Settings },
   build: string | null,
   options: CheckFixOptions,
 ): Promise<void> {
@@ -32,12 +33,13 @@ export async function bisectStep(
 
   const judge = async (signal: AbortSignal): Promise<readonly [keyof typeof codes, string]> => {
     if (build !== null) await execa(build, { shell: true, stdio: 'inherit', cancelSignal: signal });
-    const plan = await planAt(file, { ...named, currentFiles: true });
+    const opened = await planAt(file, { ...named, currentFiles: true });
+    const plan = await withSettings(opened, settings, file);
     await checkOriginal(plan, file, named);
     const check = await checkFix(plan, await subjectOf(plan), failure, { ...options, ...anyOtherFailure, signal });
     return [
       check.valid === 'unknown' ? 'skip' : check.valid ? 'good' : 'bad',
-      describeFix(check, file, named).join('; '),
+      describeFix(check, file, { ...named, settings }).join('; '),
     ];
   };
   await interruptible(async (signal) => {

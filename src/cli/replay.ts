@@ -2,16 +2,18 @@
 
 import { realpath } from 'node:fs/promises';
 import { Command } from 'commander';
+import type { Settings } from '../../systems/protocol.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { isPack } from '../runner/pack/name.ts';
 import type { OpenOptions } from '../runner/replay/replay.ts';
 import type { ReplayedFix } from '../search/fuzz/fixes/replay-fix.ts';
-import { parseCount, parseList, parseNumber, parseSeconds, withOpenOptions } from './option-values.ts';
+import { parseCount, parseList, parseNumber, parseSeconds, parseSetting, withOpenOptions } from './option-values.ts';
 import { runAndReport, shortPath } from './run-output.ts';
 import { isBrief, verboseOption, wrapped, type Verbosity } from './screen.ts';
 import { joinLines, stdout } from './terminal.ts';
 
 interface Flags extends OpenOptions {
+  readonly set?: Settings;
   readonly hosts?: readonly string[];
   readonly sshConfig?: string;
   readonly runs?: number;
@@ -27,6 +29,11 @@ interface Flags extends OpenOptions {
 export function replayCommand(): Command {
   return withOpenOptions(new Command('replay'))
     .argument('<run>', 'the directory of the run, e.g. store/latest, a schedule file, or a pack')
+    .option(
+      '--set <name=value>',
+      'a setting in place of the stored one, so that the replay is not exact; can be repeated',
+      parseSetting,
+    )
     .option('--hosts <hosts>', 'required for the clusters ssh and existing: the hosts, as for "test"', parseList)
     .option('--ssh-config <file>', 'the configuration file of ssh (default: your own)')
     .option('--runs <count>', 'number of runs (default: 1)', parseNumber)
@@ -57,18 +64,24 @@ export function replayCommand(): Command {
     .action(replayRun);
 }
 
-async function replayRun(run: string, { bisect, verbose = false, ...flags }: Flags & Verbosity): Promise<void> {
+async function replayRun(run: string, given: Flags & Verbosity): Promise<void> {
+  const { bisect, set: settings = {}, verbose = false, ...flags } = given;
   const { hosts, sshConfig, runs, failFast, variations, budget, accept = [], store, json = false, ...named } = flags;
   if (bisect !== undefined) {
     const { bisectStep } = await import('./replay-bisect.ts');
-    return bisectStep(run, named, bisect === true ? null : bisect, {
+    return bisectStep(run, { ...named, settings }, bisect === true ? null : bisect, {
       variations: variations === false ? undefined : variations,
       budgetS: budget,
     });
   }
   const { replayFix } = await import('../search/fuzz/fixes/replay-fix.ts');
   const { describeReplayedFix } = await import('../search/fuzz/fixes/describe-fix.ts');
-  const options = { run, named, ...omitUndefined({ hosts, sshConfig, runs, failFast, storeDirectory: store }) };
+  const options = {
+    run,
+    named,
+    settings,
+    ...omitUndefined({ hosts, sshConfig, runs, failFast, storeDirectory: store }),
+  };
   const known = accept.map((failure) => ({ failure, reason: '--accept' }));
   // A pack has the old code, so its variations could not show a fix.
   const isOldCode = isPack(run) && named.system === undefined;
@@ -84,13 +97,14 @@ async function replayRun(run: string, { bisect, verbose = false, ...flags }: Fla
   const { fix, outcome } = result;
   const lines = [
     ...(outcome === null ? [] : [outcome.sentence]),
-    ...(fix === undefined ? [] : describeReplayedFix(fix, path, named)),
+    ...(fix === undefined ? [] : describeReplayedFix(fix, path, { ...named, settings })),
   ];
   if (lines.length > 0) stdout.write(`${wrapped(joinLines(lines), process.stdout)}\n`);
 }
 
 function jsonFields(result: ReplayedFix): object {
-  const { fix, outcome } = result;
+  const { fix, outcome, changed } = result;
+  const changedSettings = Object.keys(changed).length === 0 ? undefined : changed;
   const variations = fix && { valid: fix.valid, tried: fix.tried, passed: fix.passed, needed: fix.evidence?.needed };
-  return { same: outcome?.same ?? null, outcome: outcome?.kind ?? null, variations };
+  return { same: outcome?.same ?? null, outcome: outcome?.kind ?? null, variations, changedSettings };
 }

@@ -34,6 +34,8 @@ export interface Recorded {
 export interface Replayed extends Pick<RunSummary, 'hash' | 'valid'> {
   readonly history: Iterable<Operation>;
   readonly failures: readonly string[];
+  /** The settings that the user has changed, in words. */
+  readonly changes?: string | null;
 }
 
 /**
@@ -64,9 +66,20 @@ function haveSameCalls(a: Iterable<Operation>, b: Iterable<Operation>): boolean 
 
 /** Null if the replay has no verdict, or if nothing can be compared. */
 export function outcomeOf(recorded: Recorded, replayed: Replayed): ReplayOutcome | null {
+  const outcome = comparison(recorded, replayed);
+  const { changes = null } = replayed;
+  if (outcome === null || changes === null) return outcome;
+  const sentence =
+    outcome.kind === 'exact'
+      ? `${outcome.sentence}; ${changes} made no difference`
+      : `not an exact replay: with ${changes}, ${outcome.sentence}`;
+  return { ...outcome, sentence };
+}
+
+function comparison(recorded: Recorded, replayed: Replayed): ReplayOutcome | null {
   // One run does not show whether the cause is the same.
   const failure = recorded.failure === undefined ? undefined : withoutCause(recorded.failure);
-  const { hash, valid, failures } = replayed;
+  const { hash, valid, failures, changes = null } = replayed;
   const isCompared = recorded.hash !== null && hash !== null;
   if (isCompared && hash === recorded.hash)
     return { kind: 'exact', same: true, sentence: `the same run, event by event: hash ${hash}` };
@@ -77,7 +90,9 @@ export function outcomeOf(recorded: Recorded, replayed: Replayed): ReplayOutcome
     : recorded.clew === packageVersion()
       ? 'has the code or the machine changed since?'
       : `it was recorded by Clew ${recorded.clew}`;
-  const difference = isCompared ? `not the same run: hash ${hash}, before it was ${recorded.hash}; ${cause}` : null;
+  // Other settings are expected to give another run.
+  const needsCause = isCompared && changes === null;
+  const difference = needsCause ? `not the same run: hash ${hash}, before it was ${recorded.hash}; ${cause}` : null;
   const say = (kind: ReplayOutcome['kind'], what: string): ReplayOutcome => ({
     kind,
     same,
@@ -108,6 +123,7 @@ export async function compareReplay(
   original: RunData | CompactRun | null,
   plan: RunPlan,
   runs: readonly RunSummary[],
+  changes: string | null,
 ): Promise<ReplayOutcome | null> {
   const recorded = recordedOf(original, plan);
   const all: (ReplayOutcome | null)[] = [];
@@ -115,7 +131,7 @@ export async function compareReplay(
     const needsHistory = recorded.history !== null && hash !== null && hash !== recorded.hash;
     const data = needsHistory ? (lost?.data ?? (await readCompactRun(directory, { keepTrace: () => false }))) : null;
     const classes = failures.flatMap(({ failure, earlierName = [] }) => [failure, earlierName].flat());
-    all.push(outcomeOf(recorded, { hash, valid, failures: classes, history: data?.history ?? [] }));
+    all.push(outcomeOf(recorded, { hash, valid, failures: classes, history: data?.history ?? [], changes }));
   }
   const closest = kinds.map((kind) => all.filter((one) => one?.kind === kind)).find(({ length }) => length > 0) ?? [];
   const [first = null] = closest;

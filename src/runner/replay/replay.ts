@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import type { Settings } from '../../../systems/protocol.ts';
 import { machinesWithoutClients } from '../../../systems/server.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { simulatorDefaults } from '../../sim/engine/knobs.ts';
@@ -21,6 +22,7 @@ import { subjectOf } from '../resolve/extensions.ts';
 import { requireInjectable } from '../resolve/fault-selection.ts';
 import { classOf, failureOf } from '../check/failures.ts';
 import { isPack } from '../pack/name.ts';
+import { changedSettings, describeChanges, settingOptions, withChangedSettings } from './changed-settings.ts';
 import { withRecordedListings } from './recorded-listings.ts';
 import { compareReplay } from './replay-outcome.ts';
 import { trustedExtensions, type NamedExtensions } from '../resolve/modules.ts';
@@ -56,6 +58,8 @@ export interface ReplayOptions extends Partial<NamedHosts> {
   readonly run: string;
   /** Modules to use in place of those that the run names. */
   readonly named?: OpenOptions;
+  /** They replace the stored settings of the same names, so the replay is no longer exact. Flag: `--set`. */
+  readonly settings?: Settings;
   /** How often; the default is once. */
   readonly runs?: number;
   readonly failFast?: boolean;
@@ -74,7 +78,8 @@ export async function replay(
   signal: AbortSignal,
 ): Promise<ReplayResult> {
   const read = isPack(options.run) ? null : await readRun(options.run);
-  const { plan: _plan, outcome: _outcome, original, ...result } = await replayPlan(options, observer, signal, read);
+  const replayed = await replayPlan(options, observer, signal, read);
+  const { plan: _plan, outcome: _outcome, changed: _changed, original, ...result } = replayed;
   const run = original as RunData | CompactRun;
   return { ...result, original: { ...run, history: arrayOf(run.history) } };
 }
@@ -84,6 +89,7 @@ export async function replayPlan(
   {
     run,
     named = {},
+    settings = {},
     runs: total = 1,
     failFast = false,
     storeDirectory = defaults.storeDirectory,
@@ -95,8 +101,13 @@ export async function replayPlan(
 ) {
   const opened = await openRun(run, named, signal);
   const original = read ?? (opened.directory === null ? null : await readCompactRun(opened.directory));
-  const plan = toItsEnd(opened.plan);
-  for (const text of opened.notes) observer.onEvent({ kind: 'message', level: 'info', text });
+  const changed = changedSettings(opened.plan, settings);
+  const plan = toItsEnd(await withSettings(opened.plan, changed, run));
+  const changes = Object.keys(changed).length === 0 ? null : describeChanges(opened.plan, changed);
+  const notes = [...opened.notes];
+  if (changes !== null) notes.push(`this is not an exact replay: it has ${changes}`);
+  else if (Object.keys(settings).length > 0) notes.push('--set changes nothing: the stored run has these values');
+  for (const text of notes) observer.onEvent({ kind: 'message', level: 'info', text });
   const subject = { ...(await subjectOf(plan)), hosts: namedHosts(plan.cluster ?? 'sim', remote) };
   const clusterReason = original === null ? 'as in the schedule' : `as in ${isPack(run) ? run : original.directory}`;
   const { kind } = await selectCluster({ kind: plan.cluster ?? 'sim', reason: clusterReason });
@@ -105,15 +116,28 @@ export async function replayPlan(
   const faults = subject.faults.filter(({ name }) => asked.includes(name));
   const machines = await capabilitiesOn(plan, subject, faults);
   requireInjectable(faults, { kind, machines: machinesOf(plan), capabilities: machines });
-  const next = (): PlannedRun => ({ plan, subject, about: { clusterReason, ...(plan.pack && aboutPack(run)) } });
+  const about = { clusterReason, ...(plan.pack && aboutPack(run, changed)) };
+  const next = (): PlannedRun => ({ plan, subject, about });
   const result = await runAll(next, { total, store: resolve(storeDirectory), failFast }, observer, signal);
   /** The failure recorded with the plan, if any. */
   const found = omitUndefined({ found: plan.found });
-  return { ...result, ...found, original, plan, outcome: await compareReplay(original, plan, result.runs) };
+  const outcome = await compareReplay(original, plan, result.runs, changes);
+  return { ...result, ...found, original, plan, changed, outcome };
+}
+
+/** The opened plan with the user's settings. Throws a UsageError if it can't run with them. */
+export async function withSettings(opened: RunPlan, settings: Settings, path: string): Promise<RunPlan> {
+  if (Object.keys(settings).length === 0) return opened;
+  const plan = await withChangedSettings(opened, settings);
+  await checkPlan(plan, path);
+  return plan;
 }
 
 /** The unpacked files are removed when this process ends, so later commands need the pack. */
-export const aboutPack = (pack: string) => ({ pack, command: `${clewCommand()} replay ${quote(pack)} --trust` });
+export const aboutPack = (pack: string, settings: Settings = {}) => ({
+  pack,
+  command: `${clewCommand()} replay ${quote(pack)} --trust${settingOptions(settings)}`,
+});
 
 /** An interrupted run is replayed to its planned end. */
 export function toItsEnd(plan: RunPlan): RunPlan {

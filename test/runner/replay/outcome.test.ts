@@ -29,3 +29,11 @@ it('the outcome names both hashes, and another version of Clew', () => {
     'the same failure ("set: lost") in another history, but not the same run: hash b, before it was a; it was recorded by Clew 0.1.0',
   );
 });
+
+it('with changed settings, another hash is blamed on neither the code nor the machine', () => {
+  expect(outcomeOf(recorded, { ...failing, changes: 'weak=false' })).toEqual({
+    kind: 'same-failure',
+    same: false,
+    sentence: 'not an exact replay: with weak=false, the same failure ("set: lost") in another history',
+  });
+});

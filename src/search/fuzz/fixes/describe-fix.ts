@@ -1,15 +1,25 @@
 /** What a measurement and the check of a fix have shown, and what to do if that is too little. */
 
 import { count } from '../../../../reports/format/values.ts';
+import type { Settings } from '../../../../systems/protocol.ts';
 import { clewCommand, quote } from '../../../core/shell.ts';
 import { checkOf } from '../../../runner/check/failures.ts';
+import { settingOptions } from '../../../runner/replay/changed-settings.ts';
 import { extensionOptions, type NamedExtensions } from '../../../runner/resolve/modules.ts';
 import type { FixCheck } from './check-fix.ts';
 import { describeRate, ratesOf, runsNeeded } from './failure-rate.ts';
 import type { Measurement } from './measure.ts';
 
-function commandOn(name: string, run: string, { system = '', workload = '', faults = [] }: NamedExtensions): string {
-  return `${clewCommand()} ${name} ${quote(run)}${extensionOptions({ system, workload, faults })}`;
+/** What the user has named on the command line, and has to name again. */
+interface Named extends NamedExtensions {
+  /** They may be the fix, so only `replay` gets them: `keep` measures the bug. */
+  readonly settings?: Settings;
+}
+
+function commandOn(name: 'keep' | 'replay', run: string, named: Named): string {
+  const { system = '', workload = '', faults = [], settings = {} } = named;
+  const options = extensionOptions({ system, workload, faults }) + (name === 'replay' ? settingOptions(settings) : '');
+  return `${clewCommand()} ${name} ${quote(run)}${options}`;
 }
 
 /** Rounded up, as options take it. */
@@ -39,7 +49,7 @@ export function describeMeasurement(
 }
 
 /** The conclusion, its details, and what to do without a verdict. `run` is the checked run or file. */
-export function describeFix(check: FixCheck, run: string, named: NamedExtensions = {}): readonly string[] {
+export function describeFix(check: FixCheck, run: string, named: Named = {}): readonly string[] {
   const { valid, undecided, misses, refused, holds, sites, failing } = check;
   return [
     conclusionOf(check),
@@ -65,7 +75,7 @@ export function describeFix(check: FixCheck, run: string, named: NamedExtensions
 }
 
 /** A failing variation becomes the latest run, but the measured rate stays with `run`. */
-export const describeReplayedFix = (check: FixCheck, run: string, named: NamedExtensions): readonly string[] => [
+export const describeReplayedFix = (check: FixCheck, run: string, named: Named): readonly string[] => [
   ...describeFix(check, run, named),
   ...(check.failing === null ? [] : [`to check your next fix: ${commandOn('replay', run, named)}`]),
 ];
@@ -82,11 +92,7 @@ function conclusionOf({ valid, failure, tried, passed, isOutOfTime, isMeasured, 
   return `"${failure}" may still be there: ${tally}${isOutOfTime ? ', and there was no time for the others' : ''}`;
 }
 
-function evidenceOf(
-  { valid, isMeasured, evidence, isOutOfTime, originalSize }: FixCheck,
-  run: string,
-  named: NamedExtensions,
-) {
+function evidenceOf({ valid, isMeasured, evidence, isOutOfTime, originalSize }: FixCheck, run: string, named: Named) {
   const [keep, replay] = [commandOn('keep', run, named), commandOn('replay', run, named)];
   if (!isMeasured) {
     return [

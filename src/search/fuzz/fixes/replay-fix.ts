@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { Settings } from '../../../../systems/protocol.ts';
 import { exitCodes, messageOf, UsageError } from '../../../core/errors.ts';
 import { subjectOf, type Subject } from '../../../runner/resolve/extensions.ts';
 import { executeAndStore } from '../../../runner/store/execute-and-store.ts';
@@ -37,7 +38,7 @@ export async function replayFix(
   const subject = await subjectOf(plan);
   let saidMs = performance.now();
   await checkOriginal(plan, options.run, options.named);
-  const kept = ratesOf(plan).length > 0 ? null : await keptPlan(plan, plan.found.failure, subject);
+  const kept = ratesOf(plan).length > 0 ? null : await keptPlan(plan, plan.found.failure, subject, options.settings);
   if (kept !== null) say(`using the failure rate in ${kept.file}`);
   const checked = await checkFix(
     kept?.plan ?? plan,
@@ -61,8 +62,8 @@ export async function replayFix(
   return isUnproven ? { ...result, valid: 'unknown', exitCode: exitCodes.unknown } : result;
 }
 
-/** What `clew keep` has measured for this run, with the run's mutant and the settings that shrinking has not removed. */
-async function keptPlan(run: RunPlan, failure: string, { system }: Subject) {
+/** What `clew keep` has measured for this run, with the run's mutant, the settings that shrinking has not removed, and those `given`. */
+async function keptPlan(run: RunPlan, failure: string, { system }: Subject, given: Settings = {}) {
   const file = await regressionPath(run, failure);
   if (!existsSync(file)) return null;
   const kept = await readRegression(file, run.system, run.workload).catch((cause: unknown) => {
@@ -74,5 +75,5 @@ async function keptPlan(run: RunPlan, failure: string, { system }: Subject) {
   const settings = Object.entries(run.settings).filter(
     ([name]) => name in kept.settings || !(name in system.variations),
   );
-  return { file, plan: { ...kept, mutant: run.mutant, settings: Object.fromEntries(settings) } };
+  return { file, plan: { ...kept, mutant: run.mutant, settings: { ...Object.fromEntries(settings), ...given } } };
 }

@@ -8,6 +8,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  realpathSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -131,6 +132,56 @@ describe('replay', () => {
   });
 });
 
+describe('replay --set', () => {
+  const again = (...words: readonly string[]) => run('replay', stored, '--system', system, ...words);
+  let stored: string;
+  beforeAll(async () => {
+    await replay('unlocked');
+    stored = realpathSync(join(project, 'store/latest'));
+  });
+
+  it('runs the stored failure with the setting, and says that this is no exact replay', async () => {
+    const { code, stdout, stderr } = await again('--set', 'variant=locked', '--no-variations');
+    const output = `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
+    expect(output).toContain('not an exact replay: with variant=locked in place of variant=unlocked, a pass');
+    expect(code).toBe(0);
+    const { settings } = JSON.parse(readFileSync(join(project, 'store/latest/schedule.json'), 'utf8')) as RunPlan;
+    expect(settings).toEqual({ variant: 'locked' });
+  });
+
+  it('tries the variations with the setting, and keeps it in the command for the next check', async () => {
+    const { code, stdout } = await again('--set', 'variant=wrong');
+    expect(stdout).toContain('is not fixed');
+    expect(stdout).toMatch(/^to check your next fix: .* --set variant=wrong$/m);
+    expect(code).toBe(1);
+  });
+
+  it('stays exact with the stored value', async () => {
+    const { stdout, stderr } = await again('--set', 'variant=unlocked', '--json');
+    expect(JSON.parse(stdout)).toMatchObject({ outcome: 'exact' });
+    expect(stderr).toContain('--set changes nothing');
+  });
+
+  it('reports a setting that the definition has not read', async () => {
+    const { stdout, stderr } = await again('--set', 'colour=red');
+    expect(`${stdout}${stderr}`).toContain('has not read the setting "colour"');
+    expect(stdout).toContain('colour=red made no difference');
+    expect(JSON.parse((await again('--set', 'colour=red', '--json')).stdout)).toMatchObject({
+      changedSettings: { colour: 'red' },
+    });
+  });
+
+  it.each([
+    ["settingNames: ['variant']", 'varient=locked', 'unknown setting "varient"; did you mean "variant"?'],
+    ['firstNode: ({ first = 1 }) => first', 'first=0', 'has the nodes n0, but the run was recorded with n1'],
+  ])('with %s refuses %s', async (field, setting, message) => {
+    const module = join(project, `${setting.replace('=', '-')}.clew.mjs`);
+    writeFileSync(module, definition.replace('sizes:', `${field}, sizes:`));
+    const { code, stderr } = await run('replay', stored, '--system', module, '--set', setting);
+    expect([code, stderr]).toEqual([254, expect.stringContaining(message)]);
+  });
+});
+
 describe('a regression file', () => {
   const fuzz = (variant: string, ...words: readonly string[]) =>
     run(
@@ -168,6 +219,17 @@ describe('a regression file', () => {
     const before = planIn(keptFile());
     expect((await run('keep', schedule('locked'), '--system', system)).stdout).toContain('keeps its earlier rate');
     expect(planIn(keptFile())).toEqual(before);
+  });
+
+  it('gives its rate to a replay with --set, also for a varied setting that the kept run lacks', async () => {
+    const before = readFileSync(keptFile(), 'utf8');
+    writeFileSync(keptFile(), JSON.stringify({ ...planIn(keptFile()), settings: {} }));
+    const words = ['--set', 'variant=locked', '--variations', '1'];
+    const varied = join(project, 'varied.clew.mjs');
+    writeFileSync(varied, definition.replace('sizes:', "variations: { variant: ['unlocked', 'locked'] }, sizes:"));
+    const { code, stdout } = await run('replay', schedule('unlocked'), '--system', varied, ...words);
+    writeFileSync(keptFile(), before);
+    expect([code, stdout]).toEqual([0, expect.stringContaining('is gone')]);
   });
 
   it('gives no verdict if its failure is too rare for the budget', async () => {
