@@ -129,6 +129,7 @@ export interface Phase {
 }
 
 export interface TableOptions {
+  /** @internal The published `Workload` lacks one of these fields. */
   readonly workload: Pick<
     Workload,
     | 'updates'
