@@ -1,16 +1,19 @@
 /** Checks that operations in memory are linearizable. */
 
+import { checkDefaults } from '../../checkers/linearizability/check-parts.ts';
 import { plainVerdict, withShrunkOnDemand, type CheckOptions } from '../../checkers/linearizability/linearizable.ts';
 import type { LinearizableVerdict } from '../../checkers/linearizability/verdict.ts';
 import { isBundled, originOf, type Model as JsonModel } from '../../checkers/models/model.ts';
 import { prepareModel } from '../../checkers/models/own-model.ts';
 import { requireObservation } from '../../checkers/observed.ts';
+import { attempt } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
 import { timesInUnits } from '../history/by-time.ts';
 import { epochUnit } from '../history/epoch-unit.ts';
 import { jsonFor, jsonToShow, withJsonValues } from './encoding.ts';
 import { isModel, signatureProblem } from './model-shape.ts';
 import { OwnValues } from './own-values.ts';
+import { describeDifference, inOneOrder } from './property-order.ts';
 import { historyOfRecords, recordsOfEvents, type HistoryEvent, type OperationRecord } from './records.ts';
 import { translatorFor } from './translation.ts';
 import type { Model } from './typed-model.ts';
@@ -96,17 +99,44 @@ function historyFor(
     const values = new OwnValues(2 * records.length);
     const history = historyOfRecords(records, { kind: 'own', values }, nameOf);
     // The methods of a family compare values as JSON, in which the order of properties does not count.
-    if (model.family === undefined || !values.isJson) return { ...history, isJson: values.isJson };
+    if (model.family === undefined || !values.isJson) return { ...history, isJson: values.isJson, keepsOrder: true };
   }
   const translate = isBundled(model) && model.reading !== 'written' ? translatorFor(model) : null;
   const encode = (value: unknown): Json => jsonFor(model.name, value);
-  return { ...historyOfRecords(records, { kind: 'json', encode, translate }, nameOf), isJson: true };
+  return { ...historyOfRecords(records, { kind: 'json', encode, translate }, nameOf), isJson: true, keepsOrder: false };
 }
 
 /** Only the general search takes values that are not JSON. */
 function withoutFamily(model: JsonModel<unknown>): JsonModel<unknown> {
   const { family: _family, ...general } = prepareModel(model);
   return general;
+}
+
+/**
+ * A sentence for a violation that goes away, or moves, if all objects with the same properties have them in one order.
+ * `failing` is the source of the completion that has failed.
+ */
+function noteOnOrder(
+  records: readonly OperationRecord[],
+  model: JsonModel<unknown>,
+  options: CheckOptions,
+  failing: number,
+  nameOf: (source: number) => string,
+): string | null {
+  const { records: reordered, differences } = inOneOrder(records);
+  const [first] = differences.values();
+  if (first === undefined) return null;
+  const { columns, sources, isJson } = historyFor(model, reordered, nameOf);
+  const brief = { ...options, evidence: false, linearization: false };
+  // The model now gets to calls that it has not seen, and an error there must not hide the verdict.
+  const again = attempt<LinearizableVerdict | null>(
+    () => plainVerdict(columns, isJson ? model : withoutFamily(model), brief),
+    null,
+  );
+  if (again?.failures.some(({ completion }) => sources[completion] === failing) === true) return null;
+  const difference = describeDifference(differences.get(failing) ?? first, nameOf);
+  const effect = again?.valid === true ? 'with one order the history is linearizable' : 'that may be the cause';
+  return `The values ${difference}, and ${effect}. If that order means nothing, let the model compare with isDeepStrictEqual, and not with === or as text`;
 }
 
 function check(
@@ -122,15 +152,22 @@ function check(
     return Number(source % 2 === 0 ? start : end);
   };
   const nameOf = (source: number): string => `${form}[${indexOfSource(source)}]`;
-  const { columns, sources, isJson } = historyFor(model, records, nameOf);
+  const { columns, sources, isJson, keepsOrder } = historyFor(model, records, nameOf);
   const decide = (more: CheckOptions): LinearizableVerdict => {
-    const found = plainVerdict(columns, isJson ? model : withoutFamily(model), { ...options, ...more });
-    const findings = found.findings.map((one) =>
+    const plain = plainVerdict(columns, isJson ? model : withoutFamily(model), { ...options, ...more });
+    const findings = plain.findings.map((one) =>
       isJson ? one : { ...one, smallest: withJsonValues(one.smallest ?? null) },
     );
-    return requireObservation({ ...found, findings }, columns, !isBundled(model));
+    return requireObservation({ ...plain, findings }, columns, !isBundled(model));
   };
-  const verdict = decide({});
+  const found = decide({});
+  const failing = keepsOrder ? sources[found.failures[0]?.completion ?? -1] : undefined;
+  const timeBudgetMs = Math.max(0, (options.timeBudgetMs ?? checkDefaults.timeBudgetMs) - (performance.now() - began));
+  const note =
+    failing === undefined ? null : noteOnOrder(records, model, { ...options, timeBudgetMs }, failing, nameOf);
+  const withNote = (one: LinearizableVerdict): LinearizableVerdict =>
+    note === null || one.valid !== false ? one : { ...one, reason: `${one.reason ?? ''}. ${note}` };
+  const verdict = withNote(found);
   const checking = performance.now() - began;
   const indexOf = (position: number): number => {
     const source = sources[position];
@@ -148,7 +185,7 @@ function check(
         ? (epochUnit(columns, Number(records[0]?.start))?.ns ?? unitNs[usualUnit])
         : unitNs[timeUnit];
     const isComplete = options.linearization === true || verdict.valid === 'unknown';
-    const detailed = isComplete ? verdict : decide({ linearization: true, evidence: true });
+    const detailed = isComplete ? verdict : withNote(decide({ linearization: true, evidence: true }));
     return renderPage({
       read: {
         columns: timesInUnits(

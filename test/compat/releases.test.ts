@@ -40,6 +40,7 @@ describe('programs', () => {
     'operations',
     'weak',
     'own-models',
+    'records',
   ];
   it.concurrent.each(scripts)('%s.ts runs', (name) => expectSuccess(run(project, process.execPath, [`${name}.ts`])));
 

@@ -18,6 +18,7 @@ import {
   type Model,
   type OperationRecord,
 } from '../../src/public/check.ts';
+import { remarksOf } from '../inputs/remarks.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const folder = temporaryFolder('check-entry');
@@ -367,4 +368,102 @@ it('refuses an outcome in the field type, and confirms no verdict on nothing', (
     'has "type" but no "outcome"',
   );
   expect(checkOperations([], models.register)).not.toHaveProperty('confirmed');
+});
+
+describe('a record without an outcome', () => {
+  const readsOne = { f: 'read', output: 1, start: 2, end: 3 };
+  const withField = (field: object) => [{ f: 'write', input: 1, start: 0, end: 1, ...field }, readsOne];
+
+  it.each([
+    { status: 200 },
+    { status: '204 No Content' },
+    { Status: 'OK' },
+    { ok: true },
+    { ok: 1 },
+    { success: true },
+    { failed: false },
+    { err: null },
+  ])('counts as a success with %j, and gets a warning', async (field) => {
+    const remarks = await remarksOf(() => expect(checkOperations(withField(field), models.register).valid).toBe(true));
+    expect(remarks).toContain(`does not read the field "${Object.keys(field).join()}"`);
+  });
+
+  it.each([
+    { status: 503 },
+    { status: 404 },
+    { status: 0 },
+    { status: 1 },
+    { status: null },
+    { status: 'timeout' },
+    { status: 'fail' },
+    { ok: false },
+    { success: 0 },
+    { failed: true },
+    { err: 'lost' },
+  ])('is refused with %j, also after records that tell of a success', (field) => {
+    const earlier = withField({ status: 200, ok: true, success: true, failed: false, err: null });
+    expect(() => checkOperations([...earlier, ...withField(field)], models.register)).toThrow(
+      `operations[2] has "${Object.keys(field).join()}" but no`,
+    );
+  });
+});
+
+describe('values that differ in the order of their properties', () => {
+  const asText: Model<unknown, unknown, unknown> = {
+    init: null,
+    step: (state, { f, input, output }) =>
+      f === 'write' ? input : JSON.stringify(state) === JSON.stringify(output) ? state : impossible,
+  };
+  const history = (written: unknown, ...seen: readonly unknown[]): OperationRecord[] => [
+    { f: 'write', input: written, start: 0, end: 1 },
+    ...seen.map((output, i) => ({ f: 'read', output, start: 2 * i + 2, end: 2 * i + 3 })),
+  ];
+  const [user, swapped, other] = [
+    { id: 1, name: 'a' },
+    { name: 'a', id: 1 },
+    { name: 'b', id: 1 },
+  ];
+  const difference =
+    '{ id, name } in the input of operations[0] and { name, id } in the output of operations[1] differ in the order of their properties';
+
+  it.each([
+    ['whole values', user, swapped],
+    ['nested values', { users: [user] }, { users: [swapped] }],
+  ])('are named with the violation that they cause, as %s', async (_, written, seen) => {
+    const { valid, reason, page } = checkOperations(history(written, seen), asText);
+    expect([valid, reason]).toEqual([
+      false,
+      expect.stringContaining(`${difference}, and with one order the history is`),
+    ]);
+    expect(await page()).toContain('differ in the order of their properties');
+    expect(Object.keys(swapped)).toEqual(['name', 'id']);
+  });
+
+  it('are named for a model that compares with ===, and in events', () => {
+    const byIdentity: typeof asText = {
+      init: null,
+      step: (state, { f, input, output }) => (f === 'write' ? input : state === output ? state : impossible),
+    };
+    const events: HistoryEvent[] = [
+      { kind: 'call', id: 1, f: 'write', value: user },
+      { kind: 'return', id: 1 },
+      { kind: 'call', id: 2, f: 'read' },
+      { kind: 'return', id: 2, value: swapped },
+    ];
+    expect(checkEvents(events, byIdentity).reason).toContain('{ name, id } in the output of events[3] differ');
+  });
+
+  it('do not excuse a history that fails later with one order', () => {
+    expect(checkOperations(history(user, swapped, other), asText).reason).toContain(
+      `${difference}, and that may be the cause`,
+    );
+  });
+
+  it('are not mentioned if the violation has another cause', () => {
+    for (const result of [
+      checkOperations(history(user, other), asText),
+      checkOperations(history(user, swapped, other), cell),
+    ])
+      expect([result.valid, result.reason]).toEqual([false, expect.not.stringContaining('differ in the order')]);
+  });
 });
