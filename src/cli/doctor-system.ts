@@ -80,10 +80,12 @@ function summarize(steps: readonly LocatedStep[], interrupted: boolean): DoctorJ
 
 const nameWidth = 14;
 
-function describeStep({ name, status, detail, fix }: LocatedStep, { green, red, yellow, bold }: Colours): string {
+function describeStep(step: LocatedStep, { green, red, yellow, bold }: Colours): string {
+  const { name, status, detail, fix, logs = [] } = step;
   const mark = { passed: green('✓'), failed: red('✗'), warning: yellow('!'), 'not-checked': yellow('–') }[status];
   const text = detail.trim().replaceAll(/\s*\n\s*/g, ' | ');
   const lines = [`${mark} ${name.padEnd(nameWidth)} ${status === 'not-checked' ? 'not checked: ' : ''}${text}`];
+  for (const line of logs) lines.push(`  ${`log of ${line.node}`.padStart(nameWidth - 1)}: ${line.text}`);
   if (fix !== undefined) {
     const { file, line, action = 'change', field, group, advice } = fix;
     const place = file === undefined ? '' : `${file}${line === undefined ? '' : `:${line}`}: `;

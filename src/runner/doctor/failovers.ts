@@ -186,10 +186,13 @@ async function failover(session: Session, { group, node, shards }: Victim, how: 
     }
     if (!isChecked(system, 'majority-progress')) return skipped('failover', `${detail}; "claims" promises no failover`);
     const isPromised = isClaimed(system, 'majority-progress') && peersOf(session, group).length >= 3;
-    return (isPromised ? failed : warning)('failover', detail, {
-      field: 'recoversWithinS',
-      advice: `if a failover takes longer, ${longerLimit(timeoutMs).advice}. If there is none, list "claims" without 'majority-progress'`,
-    });
+    const advice = [
+      `if a new follower can't vote or take over at once, wait for that in "ready" or "setup"`,
+      `If a failover takes longer, ${longerLimit(timeoutMs).advice}`,
+      `If there is none, list "claims" without 'majority-progress'`,
+    ].join('. ');
+    const step = (isPromised ? failed : warning)('failover', detail, { field: 'ready', group: group.name, advice });
+    return { ...step, logs: lastLinesOf(session, peersOf(session, group).filter(isOther)) };
   }
   if (electedMs === null) {
     const advice = 'ask the server for its current role';
@@ -203,6 +206,13 @@ async function failover(session: Session, { group, node, shards }: Victim, how: 
   // Clients that wait for a lost response notice the end of a failover only at their timeout.
   const isCertain = tookMs > recoveryMs + (session.cluster.clients?.answersWithinMs ?? 0);
   return { ...(isCertain ? failed : warning)('failover', detail, longerLimit(tookMs)), tookMs };
+}
+
+const linesPerNode = 3;
+
+function lastLinesOf({ run }: Session, nodes: readonly NodeId[]): NonNullable<Step['logs']> {
+  const lines = run.watchers.lastLines.lines().map(({ node, text }) => ({ node, text }));
+  return nodes.flatMap((node) => lines.filter((line) => line.node === node).slice(-linesPerNode));
 }
 
 async function restart(session: Session, victim: Victim): Promise<Step> {

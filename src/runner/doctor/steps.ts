@@ -38,6 +38,8 @@ export interface Step {
   readonly status: 'passed' | 'failed' | 'warning' | 'not-checked';
   readonly detail: string;
   readonly fix?: Fix;
+  /** What the nodes printed last, where that may show the cause. */
+  readonly logs?: readonly { readonly node: string; readonly text: string }[];
   /** The time that a start, failover or restart took, on the cluster's clock. */
   readonly tookMs?: number;
 }

@@ -16,6 +16,7 @@ const read = "request<number | null>(node, '/read', { key })";
 const write = "request(node, '/write', { key, value })";
 const cas = "request<boolean>(node, '/cas', { key, from, to })";
 const withFlag = (flag: string): Edits => ({ '`--data=': `'${flag}', \`--data=` });
+const withRefused = { '{ defineSystem,': '{ defineSystem, Refused,' };
 const quickly = { 'recoversWithinS: 10': 'recoversWithinS: 4, startsWithinS: 2' };
 
 /** The step that has to notice it, what that says, and the beginning of the line that it names. */
@@ -56,21 +57,21 @@ const mistakes: readonly (readonly [title: string, edits: Edits, step: string, c
   ['a cas without a result', { [cas]: `${cas}.then(() => {})` }, 'methods', /did not return false/, 'cas:'],
   [
     'a standby whose refusal is a plain error',
-    { "new Refused('not": "new Error('not" },
+    { 'refusedStatuses: [421],': '' },
     'methods',
-    /at n2, n3.*throw new Refused/,
+    /at n2, n3.*throw new Refused.*refusedStatuses/,
     'write:',
   ],
   [
     'Refused for every error',
-    { [write]: `${write}.catch(() => { throw new Refused('failed'); })` },
+    { ...withRefused, [write]: `${write}.catch(() => { throw new Refused('failed'); })` },
     'errors',
     /rethrow the error/,
     'write:',
   ],
   [
     'a write that swallows errors',
-    { [write]: `${write}.catch((error) => { if (error instanceof Refused) throw error; })` },
+    { ...withRefused, [write]: `${write}.catch((error) => { if (error instanceof Refused) throw error; })` },
     'errors',
     /succeeded while no node was running/,
     'write:',
@@ -97,6 +98,26 @@ it('doctor passes the template for a server whose standbys refuse, and each cont
   expect(names('passed')).toEqual(expect.arrayContaining([...controls, 'kill', 'failover', 'restart']));
   expect(steps.find(({ name }) => name === 'methods')?.detail).toMatch(/^n1 served cas, read, write; n2, n3 refused/);
   expect(exitCode).toBe(0);
+});
+
+it('doctor advises to wait for followers that cannot take over yet, and shows their logs', async () => {
+  const edits = { ...withFlag('--learns=20'), 'recoversWithinS: 10': 'recoversWithinS: 4' };
+  const { stdout, code } = await clew(
+    ['doctor', definition, '--cluster', 'sim'],
+    {},
+    undefined,
+    await project(parent, edits),
+  );
+  const [, advice] = stdout.split('✗ failover');
+  expect(advice).toMatch(/log of n2: a learner cannot vote\n.*log of n3: a learner cannot vote\n/s);
+  expect(advice).toMatch(/change "ready": if a new follower can't vote .* wait for that in "ready" or "setup"/);
+  expect(advice).not.toContain('log of n1');
+  expect(code).toBe(1);
+
+  const waits =
+    "ready: async (node) => { if ((await request(node, '/status')).isLearner) throw new Error('learns'); },";
+  const { names } = await doctor(await project(parent, { ...edits, [ready]: waits }));
+  expect(names('passed')).toContain('failover');
 });
 
 it('a control that the guarantee allows is no pass', async () => {

@@ -21,6 +21,9 @@ if ('bootstrap' in flags && !isNew) exit('error: already bootstrapped');
 
 let data = isNew ? {} : JSON.parse(readFileSync(file, 'utf8'));
 let isLeader = isNew && index === 0;
+// With --learns, a new standby can take over only after it has followed a leader for that many seconds.
+let isLearner = isNew && !isLeader && 'learns' in flags;
+const startedAt = Date.now();
 
 function save(next) {
   data = next;
@@ -32,7 +35,7 @@ function save(next) {
 save(data);
 
 function respond(path, { key, value, from, to }) {
-  if (path === '/status') return [200, { isLeader, data }];
+  if (path === '/status') return [200, { isLeader, isLearner, data }];
   if (path === '/local') return [200, data[key] ?? null];
   if (path === '/admin') return [403, 'forbidden'];
   if (!isLeader) return [421, 'standby'];
@@ -63,7 +66,8 @@ while (!isLeader) {
   if (leader !== undefined) {
     save(leader.data);
     seenAt = Date.now();
-  }
-  isLeader = Date.now() - seenAt > 1000 * (Number(flags.lease ?? 0) + 2 * index);
+    isLearner &&= seenAt - startedAt < 1000 * Number(flags.learns);
+  } else if (isLearner) console.log('a learner cannot vote');
+  isLeader = !isLearner && Date.now() - seenAt > 1000 * (Number(flags.lease ?? 0) + 2 * index);
   await sleep(seenAt === Infinity ? 10 : 500);
 }
