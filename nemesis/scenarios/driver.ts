@@ -239,13 +239,28 @@ export class ScenarioDriver {
 
   /** Yields each step only when the one before has ended, since that decides whether it is needed. */
   *#essentialSteps(): Generator<() => Promise<unknown>> {
-    const { plan, missingKinds } = this.#options;
+    const { plan } = this.#options;
     for (const [name, isNeeded] of essentials)
       for (const stage of this.#stagesFor(name)) {
         if (!plan.essentials.includes(name) || !isNeeded(stage, plan.ending.mayOverrun === true)) continue;
         this.#played.push([name, stage]);
         yield () => this.#play(stage, name, 'first');
       }
+    yield* plan.fillsTable === true ? this.#rowsOfRoles() : this.#missingKindsOfRoles();
+  }
+
+  /** Of several roles, each has to meet each kind of fault alone, however long that takes. */
+  *#rowsOfRoles(): Generator<() => Promise<unknown>> {
+    while (this.#stages.length > 1) {
+      const row = this.#rows.ofUntestedRole();
+      if (row === undefined) return;
+      yield () => this.#injectRow(row);
+    }
+  }
+
+  /** For plans without the table. A fault counts for each role that it has hit. */
+  *#missingKindsOfRoles(): Generator<() => Promise<unknown>> {
+    const { missingKinds } = this.#options;
     for (const stage of this.#stages)
       for (const kind of missingKinds(stage.name)) {
         const drawn = drawAtGroup({ ...stage, random: random(this.#options.seed, stage.name, kind) }, kind);

@@ -31,6 +31,13 @@ export class RowChoice {
     return this.#candidates().flatMap(({ row, count }) => (count === 0 ? row : []));
   }
 
+  /** An empty row of a role that has yet to meet this kind of fault alone. */
+  ofUntestedRole(): FaultRow | undefined {
+    const filled = (this.#table?.rows() ?? []).filter(({ count }) => count > 0).map(({ row }) => row);
+    const isSame = (a: FaultRow, b: FaultRow): boolean => a.kind === b.kind && a.nodes.join() === b.nodes.join();
+    return this.empty().find((row) => row.place !== 'all' && !filled.some((other) => isSame(row, other)));
+  }
+
   /** Crashes come before the other kinds, since most of their bugs need a narrow window, and so many tries. */
   leastFilled(): FaultRow | undefined {
     if (this.#draws >= drawsMax) return undefined;
@@ -46,7 +53,7 @@ export class RowChoice {
     this.#draws++;
     if (!(await wait.until(() => this.#table?.isReadyFor(row) === true, readyWithinMs))) return undefined;
     const leaders = groups.flatMap(({ view }) => view.leaders());
-    return drawRow(row, { ...faults, leaders }, random(this.#seed, 'row', row.name, attempt));
+    return drawRow(row, { capabilities: faults.capabilities, leaders }, random(this.#seed, 'row', row.name, attempt));
   }
 
   #attemptsAt({ name }: FaultRow): number {

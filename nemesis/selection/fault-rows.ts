@@ -18,6 +18,8 @@ export interface FaultRow {
   readonly place: 'leader' | 'other' | 'all';
   /** The nodes of the role, or all nodes. */
   readonly nodes: readonly NodeId[];
+  /** All machines that this kind may hit, or cut off. */
+  readonly machines: readonly NodeId[];
   /** For a clock: whether it jumps forwards (1) or backwards (-1). */
   readonly direction?: 1 | -1;
 }
@@ -26,8 +28,8 @@ export interface TableShape {
   /** The kinds that may hit any node. The user may have limited others to some nodes on purpose. */
   readonly kinds: readonly FaultKind[];
   readonly roles: readonly (Pick<NodeGroup, 'name' | 'nodes'> & { readonly hasLeader: boolean })[];
-  /** The servers that the nodes depend on. */
-  readonly needs: readonly NodeId[];
+  /** The servers that the nodes depend on, and that survive this kind of fault. */
+  readonly needsFor: (kind: string) => readonly NodeId[];
   /** The definition allows a crash of all nodes at once. */
   readonly mayCrashAll: boolean;
   readonly capabilities: Capabilities;
@@ -38,7 +40,7 @@ const jumpsMs = [60_000, 600_000, 3_600_000];
 
 type Place = Pick<FaultRow, 'place' | 'nodes'> & { readonly words: readonly string[] };
 
-function placesOf({ roles, needs }: TableShape): readonly Place[] {
+function placesOf({ roles }: TableShape, needs: readonly NodeId[]): readonly Place[] {
   const all = roles.flatMap(({ nodes }) => nodes);
   const ofRoles = roles.flatMap(({ name, nodes, hasLeader }): readonly Place[] => {
     const role = roles.length > 1 ? [name] : [];
@@ -56,28 +58,31 @@ function placesOf({ roles, needs }: TableShape): readonly Place[] {
   ];
 }
 
-export function faultRows(table: TableShape): readonly FaultRow[] {
-  const { kinds, roles, needs, mayCrashAll, capabilities } = table;
+export const faultRows = (table: TableShape): readonly FaultRow[] =>
+  table.kinds.flatMap((kind) => rowsOfKind(kind, table));
+
+function rowsOfKind(kind: FaultKind, table: TableShape): readonly FaultRow[] {
+  const { roles, mayCrashAll, capabilities } = table;
+  const needs = table.needsFor(kind.name);
   const machines = [...roles.flatMap(({ nodes }) => nodes), ...needs];
-  return kinds.flatMap((kind) =>
-    placesOf(table).flatMap(({ words, ...place }): readonly FaultRow[] => {
-      const shapes = simpleShapes(kind, place.nodes, machines, capabilities);
-      const rowOf = (...variant: readonly string[]) => ({
-        name: [kind.name, ...variant, ...words].join(':'),
-        kind,
-        ...place,
-      });
-      if (kind.name === 'clock')
-        return shapes.includes('jump')
-          ? [
-              { ...rowOf('forwards'), direction: 1 },
-              { ...rowOf('backwards'), direction: -1 },
-            ]
-          : [];
-      const isPossible = place.place === 'all' ? mayCrashAll && shapes.includes('all') : shapes.length > 0;
-      return isPossible ? [rowOf()] : [];
-    }),
-  );
+  return placesOf(table, needs).flatMap(({ words, ...place }): readonly FaultRow[] => {
+    const shapes = simpleShapes(kind, place.nodes, machines, capabilities);
+    const rowOf = (...variant: readonly string[]) => ({
+      name: [kind.name, ...variant, ...words].join(':'),
+      kind,
+      machines,
+      ...place,
+    });
+    if (kind.name === 'clock')
+      return shapes.includes('jump')
+        ? [
+            { ...rowOf('forwards'), direction: 1 },
+            { ...rowOf('backwards'), direction: -1 },
+          ]
+        : [];
+    const isPossible = place.place === 'all' ? mayCrashAll && shapes.includes('all') : shapes.length > 0;
+    return isPossible ? [rowOf()] : [];
+  });
 }
 
 const limitedTo = (kind: FaultKind, nodes: readonly NodeId[]): FaultKind =>
@@ -98,19 +103,14 @@ function simpleShapes(
 }
 
 export interface RowTarget {
-  readonly machines: readonly NodeId[];
   readonly capabilities: Capabilities;
   /** The nodes that lead now. Undefined before the run, when only some kinds can aim at a leader. */
   readonly leaders?: readonly NodeId[];
 }
 
 /** A fault that fills the row. Undefined if there is none at the moment. */
-export function drawRow(
-  row: FaultRow,
-  { machines, capabilities, leaders }: RowTarget,
-  random: Random,
-): FaultPlan | undefined {
-  const { kind, place, direction } = row;
+export function drawRow(row: FaultRow, { capabilities, leaders }: RowTarget, random: Random): FaultPlan | undefined {
+  const { kind, place, machines, direction } = row;
   if (place === 'leader' && leaders === undefined)
     return kind.aimed?.includes('primaries') === true
       ? limitedTo(kind, row.nodes).draw(random, machines, 'primaries')

@@ -16,6 +16,7 @@ import { replay } from '../../src/runner/replay/replay.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { runTest } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
+import { currentPlanVersion } from '../../src/store/plan-version.ts';
 import { readRun } from '../../src/store/read.ts';
 import { searchSeeds } from '../seeds.ts';
 import { traitorsOf } from '../../src/runner/plan/planned-faults.ts';
@@ -109,7 +110,7 @@ describe('a test with Byzantine nodes', () => {
         const { valid, runs } = await run({ mutant: 'believes-anyone', seed, failFast: true });
         expect(valid).toBe(false);
         const plan: unknown = JSON.parse(await readFile(join(runs[0]?.directory ?? '', 'schedule.json'), 'utf8'));
-        expect(plan).toMatchObject({ version: 9 });
+        expect(plan).toMatchObject({ version: currentPlanVersion });
       },
     );
 

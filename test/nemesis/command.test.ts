@@ -39,7 +39,7 @@ it('runs its commands on the leader, and records their output', async () => {
     start: ({ run, host, directory }) => run(['repair', host, directory]),
     stop: ({ run }) => run(['undo']),
   });
-  expect(await active.observe()).toEqual({ effect: 'observed', detail: 'n2 ran the commands: done' });
+  expect(await active.observe()).toEqual({ effect: 'observed', hasOnlyRun: true, detail: 'n2 ran the commands: done' });
   await active.undo();
   expect(commands).toEqual(['n2: repair n2.host /n2', 'n2: undo']);
 });

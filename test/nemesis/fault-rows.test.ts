@@ -11,7 +11,7 @@ const rowsOf = (kinds: readonly string[], more: Partial<TableShape> = {}) =>
   faultRows({
     kinds: kinds.map((name) => bundledFault(name)),
     roles: [{ name: 'nodes', nodes: five, hasLeader: true }],
-    needs: [],
+    needsFor: () => [],
     mayCrashAll: true,
     capabilities,
     ...more,
@@ -37,8 +37,15 @@ describe('the rows', () => {
       { name: 'gateway', nodes: ['gateway1', 'gateway2'], hasLeader: false },
       { name: 'store', nodes: ['store1', 'store2', 'store3'], hasLeader: true },
     ];
-    expect(namesOf(['kill'], { roles, needs: ['db'] })).toEqual(
+    expect(namesOf(['kill'], { roles, needsFor: () => ['db'] })).toEqual(
       ['gateway', 'leader:store', 'store', 'db', 'all'].map((place) => `kill:${place}`),
+    );
+  });
+
+  it('spare a needed server that does not survive the kind, also as the other side of a partition', () => {
+    const rows = rowsOf(['partition', 'kill'], { needsFor: (kind) => (kind === 'kill' ? ['db'] : []) });
+    expect(rows.filter(({ machines }) => machines.includes('db')).map(({ name }) => name)).toEqual(
+      ['leader', 'one', 'db', 'all'].map((place) => `kill:${place}`),
     );
   });
 
@@ -69,7 +76,7 @@ describe('a fault', () => {
   it('that is drawn for a row fills that row', () => {
     const leaders = ['n3'];
     for (const row of rowsOf(['partition', 'kill', 'power', 'pause', 'clock'])) {
-      const plan = drawRow(row, { machines: five, capabilities, leaders }, random(1, row.name));
+      const plan = drawRow(row, { capabilities, leaders }, random(1, row.name));
       const victims = (plan?.['nodes'] ?? (plan?.['groups'] as string[][])[0]) as string[];
       const hit = { kind: row.kind.name, victims, leaders, jumpMs: Number(plan?.['offsetMs'] ?? 0) };
       expect(fillsRow(row, hit), row.name).toBe(true);
@@ -79,7 +86,7 @@ describe('a fault', () => {
   it('is not drawn for a leader that nobody knows, unless its kind can aim at one', () => {
     const shapes = rowsOf(['kill', 'clock'])
       .filter(({ place }) => place === 'leader')
-      .map((row) => drawRow(row, { machines: five, capabilities }, random(1))?.shape);
+      .map((row) => drawRow(row, { capabilities }, random(1))?.shape);
     expect(shapes).toEqual(['primaries', undefined, undefined]);
   });
 });

@@ -12,6 +12,7 @@ import { prepareTest } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { familySituations } from '../../src/runner/check/replication/family-situations.ts';
+import { currentPlanVersion } from '../../src/store/plan-version.ts';
 import { plannedFaults, reactiveOf } from '../../src/store/plan.ts';
 import { scenarioAt } from '../../reports/run/fault-lanes.ts';
 import { hasFailed, searchSeeds } from '../seeds.ts';
@@ -200,7 +201,7 @@ it('a majority that can elect no leader violates the claim of progress', async (
 
 it.each([{ faultIntervalS: 4 }, { nodes: 1 }, { faults: ['none'] }])('%j has no reactive faults', async (options) => {
   const { plan } = await planned(options);
-  expect([reactiveOf(plan), plan.version]).toEqual([undefined, 9]);
+  expect([reactiveOf(plan), plan.version]).toEqual([undefined, currentPlanVersion]);
 });
 
 it('without hints, a mutant gets the plan of the correct system', async () => {

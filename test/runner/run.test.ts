@@ -14,6 +14,7 @@ import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { replay } from '../../src/runner/replay/replay.ts';
 import { runTest } from '../../src/runner/run-test.ts';
 import { drawKnobs, traitsOf } from '../../src/sim/engine/draw-knobs.ts';
+import type { RunPlan } from '../../src/store/plan.ts';
 import { readRun } from '../../src/store/read.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { system as raft } from '../../systems/order/raft/system.ts';
@@ -171,17 +172,22 @@ describe('the world of a simulated run', () => {
         failFast: true,
         consistency: true,
       } as const;
-      const { directory, test, results } = await recordOf(more);
-      const again = async () => {
-        const { signal } = new AbortController();
-        return (await replay({ run: directory, storeDirectory }, observer, signal)).runs[0]?.hash;
+      const replayed = async (run: string) => {
+        const { runs } = await replay({ run, storeDirectory }, observer, new AbortController().signal);
+        return readRun(runs[0]?.directory ?? '');
       };
-      expect(await again()).toBe(results?.hash);
+      const recorded = await recordOf(more);
+      expect((await replayed(recorded.directory)).results?.hash).toBe(recorded.results?.hash);
+      // They also had the rules of version 1, by which a run ends sooner.
+      const schedule = join(recorded.directory, 'schedule.json');
+      const { rules: _rules, ...plan } = JSON.parse(readFileSync(schedule, 'utf8')) as RunPlan;
+      writeFileSync(schedule, JSON.stringify({ ...plan, version: 1 }));
+      const { directory, test, results } = await replayed(schedule);
       rmSync(join(directory, 'schedule.json'));
       // The first versions always drew the world, and did not say so.
       const { world: _, plan: __, ...older } = test;
       writeFileSync(join(directory, 'test.json'), JSON.stringify(older));
-      expect(await again()).toBe(results?.hash);
+      expect((await replayed(directory)).results?.hash).toBe(results?.hash);
     },
   );
 });

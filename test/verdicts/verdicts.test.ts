@@ -102,8 +102,8 @@ describe('a check that did not run', () => {
   it('is in the report, the JSON and the JUnit file of a test', async () => {
     const { code, file } = await run(`test ${ids} --time-limit 8 --rate 20`);
     expect(code).toBe(0);
-    const { checks } = JSON.parse(file('results.json')) as { checks: { kind: string }[] };
-    expect(checks.filter(({ kind }) => kind === 'fault')).toMatchObject([
+    const { checks } = JSON.parse(file('results.json')) as { checks: { kind: string; name: string }[] };
+    expect(checks.filter(({ kind, name }) => kind === 'fault' && !name.includes(':'))).toMatchObject([
       { name: 'kill', status: 'passed' },
       { name: 'final-restart', status: 'not-checked' },
       { name: 'compact', status: 'not-checked' },

@@ -1,7 +1,7 @@
 /** The rows of the table of faults that a plan's definition and options allow. */
 
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import { faultKinds } from '../../../nemesis/index.ts';
+import { needSurvives, faultKinds } from '../../../nemesis/index.ts';
 import { faultRows, type FaultRow } from '../../../nemesis/selection/fault-rows.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import { roleGroups } from '../../../systems/groups.ts';
@@ -29,7 +29,8 @@ export function rowsFor({ plan, system, faults, capabilities, hasLeader }: Table
   return faultRows({
     kinds: faultKinds.flatMap(({ name }) => faults.find((kind) => kind.name === name && isGeneral(kind)) ?? []),
     roles: roles.map((role) => ({ ...role, hasLeader: hasLeader(role.nodes) })),
-    needs: (plan.needs ?? []).filter((need) => !roles.some(({ nodes }) => nodes.includes(need))),
+    needsFor: (kind) =>
+      Object.entries(system.needs ?? {}).flatMap(([name, needed]) => (needSurvives(needed, kind) ? name : [])),
     mayCrashAll:
       system.budget?.amnesia === undefined && roles.every(({ nodes }) => crashLimitOf(system, nodes) >= nodes.length),
     capabilities,

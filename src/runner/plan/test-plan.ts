@@ -76,11 +76,10 @@ function withRowsFirst(drawn: readonly ScheduledFault[], run: ResolvedRun): read
   const { options, seed, policy, can, capabilities } = run;
   if (!hasLayer(policy, 'table')) return drawn;
   const rows = rowsFor({ ...options, capabilities, hasLeader: () => can.readStatus });
-  const target = { machines: machinesOf(options.plan), capabilities };
   const unused = random(seed, 'rows')
     .shuffle(rows)
     .flatMap((row) => {
-      const plan = drawRow(row, target, random(seed, 'row', row.name));
+      const plan = drawRow(row, { capabilities }, random(seed, 'row', row.name));
       return plan === undefined ? [] : { kind: row.kind, plan };
     });
   return drawn.map((fault) => {

@@ -73,7 +73,7 @@ it('a plan is refused if its system now needs other servers', async () => {
 it('several replays report the closest outcome, and how often it came', async () => {
   const found = { failure: 'set: lost', reason: '' };
   const runs = [{ valid: true }, { valid: false, failures: [found] }].map((run) => ({ hash: null, ...run }));
-  expect(await compareReplay(null, { ...plan, found }, runs as never)).toEqual({
+  expect(await compareReplay(null, { ...plan, found }, runs as never, null)).toEqual({
     kind: 'same-failure',
     same: null,
     sentence: 'in 1 of 2 runs, the same failure ("set: lost")',

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { planOfSeed, profileOf } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { campaignPolicy } from '../../../src/search/fuzz/plan/campaign-policy.ts';
+import { currentPlanVersion } from '../../../src/store/plan-version.ts';
 import { normalize } from '../../../systems/definition.ts';
 import { systemNamed } from './plans.ts';
 
@@ -39,6 +40,6 @@ it('most seeds share the start of Linux programs, and some search for races in i
   const native = { ...options, hasLinuxPrograms: true };
   const startSeeds = [1, 2, 5, 49, 51].map((seed) => planOfSeed(native, seed).startSeed);
   expect(startSeeds).toEqual([1, 1, undefined, 1, 2]);
-  expect(planOfSeed(native, 2).version).toBe(9);
+  expect(planOfSeed(native, 2).version).toBe(currentPlanVersion);
   expect(planOfSeed(options, 2)).not.toHaveProperty('startSeed');
 });

@@ -165,7 +165,7 @@ describe('what a node holds', () => {
 
   it('is not read if a read may change it, or shows only a part of it', async () => {
     expect(await valuesAtFirstNode(holding(1), 'enqueue')).toEqual([]);
-    expect(await valuesAtFirstNode({ ...holding(1), workload: ownReads })).toEqual([]);
+    expect(await valuesAtFirstNode({ ...holding(1), workload: { ...ownReads, operatesOn: undefined } })).toEqual([]);
   });
 
   it('is not read at the nodes of a service, unless it claims that they are replicas', async () => {
