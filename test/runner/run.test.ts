@@ -1,6 +1,6 @@
 // @module-tag long
 
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -182,7 +182,7 @@ describe('the world of a simulated run', () => {
       const schedule = join(recorded.directory, 'schedule.json');
       const { rules: _rules, ...plan } = JSON.parse(readFileSync(schedule, 'utf8')) as RunPlan;
       writeFileSync(schedule, JSON.stringify({ ...plan, version: 1 }));
-      const { directory, test, results } = await replayed(schedule);
+      const { directory, test, results } = await replayed(recorded.directory);
       rmSync(join(directory, 'schedule.json'));
       // The first versions always drew the world, and did not say so.
       const { world: _, plan: __, ...older } = test;
