@@ -78,7 +78,7 @@ const shortestMs = 600;
 
 /** The part of a time limit that is kept for the last scenarios. */
 const shareOfLast = 0.4;
-/** The most that is kept for the empty rows of the table. */
+/** The most that the empty rows of the table take from the first scenarios. */
 const shareOfRows = 0.25;
 
 /** The time that a test may need to see an effect of this many kinds of fault. */
@@ -105,6 +105,9 @@ export class ScenarioDriver {
   #isOver = false;
   /** How long scenarios have waited for sites in vain. */
   #missedMs = 0;
+  /** How long the empty rows of the table have taken. */
+  #rowsMs = 0;
+  #longestScenarioMs = 0;
 
   constructor(stage: Stage, options: DriverOptions) {
     this.#stage = stage;
@@ -290,23 +293,28 @@ export class ScenarioDriver {
     this.#setDeadline(this.#firstDeadlineMs());
     for (const name of this.#possible(this.#options.plan.first))
       for (const stage of this.#stagesFor(name)) {
-        if (this.#isTimeForRows()) await this.#fillEmptyRows();
+        if (this.#isTimeForRows()) await this.#fillEmptyRows(shareOfRows * this.#lengthMs);
         const wasPlayed = this.#played.some((one) => one[0] === name && one[1] === stage);
         if (!wasPlayed && this.#hasTimeForFirst()) await this.#play(stage, name, 'first');
       }
   }
 
-  /** The empty rows get the end of the time, but at most a share of it. The first scenarios fill many of them. */
+  /** The first scenarios fill many rows, so the others wait until one more scenario might leave them too little time. */
   #isTimeForRows(): boolean {
     const neededMs = this.#rows.empty().length * (shortestMs + this.#stage.wait.failoverMs());
-    return this.#firstDeadlineMs() - this.#options.nowMs() < Math.min(neededMs, shareOfRows * this.#lengthMs);
+    const leftMs = this.#firstDeadlineMs() - this.#options.nowMs();
+    return leftMs < Math.min(neededMs, shareOfRows * this.#lengthMs) + this.#longestScenarioMs;
   }
 
-  async #fillEmptyRows(): Promise<void> {
-    while (this.#goesOn()) {
+  /** They take at most `maxMs` in the whole run. */
+  async #fillEmptyRows(maxMs = Infinity): Promise<void> {
+    const { nowMs } = this.#options;
+    while (this.#goesOn() && this.#rowsMs < maxMs) {
       const [row] = this.#rows.empty();
       if (row === undefined) return;
+      const startMs = nowMs();
       await this.#injectRow(row);
+      this.#rowsMs += nowMs() - startMs;
     }
   }
 
@@ -475,6 +483,7 @@ export class ScenarioDriver {
     const onEnd = this.#isOver ? undefined : this.#options.onScenario?.(name);
     const hasMissed = !this.#isOver && (await playComposed(stage, name, options)) === false;
     onEnd?.();
+    this.#longestScenarioMs = Math.max(this.#longestScenarioMs, nowMs() - startMs);
     if (hasMissed) this.#missedMs += nowMs() - startMs;
     await releaseOther?.();
     if (!this.#stage.faults.areAllMembers()) this.#isOver ||= (await this.#options.beforeRejoin?.()) === false;
