@@ -1,7 +1,26 @@
 /** The account of a run: each claim, assertion, test command and requested fault has passed, failed, or was not checked. */
 
-/** A `claim` is one of the definition's claims, or another of its fields. `checker` is any other verdict. */
-export type CheckKind = 'checker' | 'claim' | 'assertion' | 'command' | 'fault' | 'workload';
+/**
+ * A `claim` is one of the definition's claims, or another of its fields. `checker` is any other verdict. The kinds from
+ * `workload` on are things that the user has supplied, and that a run may leave unused.
+ */
+export type CheckKind =
+  | 'checker'
+  | 'claim'
+  | 'assertion'
+  | 'command'
+  | 'fault'
+  | 'workload'
+  | 'operation'
+  | 'method'
+  | 'callback'
+  | 'setting'
+  | 'disk';
+
+/** A check of these kinds says only whether a run has used something. */
+export const useKinds: readonly CheckKind[] = ['workload', 'operation', 'method', 'callback', 'setting', 'disk'];
+
+export const checkKinds: readonly CheckKind[] = ['checker', 'claim', 'assertion', 'command', 'fault', ...useKinds];
 
 export interface CheckSubject {
   readonly kind: CheckKind;
@@ -11,7 +30,7 @@ export interface CheckSubject {
   readonly isRequired: boolean;
 }
 
-/** A fault has passed if it took effect, and a workload if it ran. A reason is a clause. */
+/** A fault has passed if it took effect, and a method or a workload if it was used. A reason is a clause. */
 export type CheckResult =
   | { readonly status: 'passed' }
   | { readonly status: 'failed' | 'not-checked'; readonly reason: string };
@@ -21,6 +40,14 @@ export type Check = CheckSubject & CheckResult;
 export type SkippedCheck = CheckSubject & { readonly reason: string };
 
 export const checkId = ({ kind, name }: Pick<CheckSubject, 'kind' | 'name'>): string => `${kind} ${name}`;
+
+/** `whyUnused` is null if the run has used it. */
+export function useCheck(kind: CheckKind, name: string, whyUnused: string | null): Check {
+  const subject = { kind, name, isRequired: false };
+  return whyUnused === null
+    ? { ...subject, status: 'passed' }
+    : { ...subject, status: 'not-checked', reason: whyUnused };
+}
 
 /** Those that are not checked in any of their entries, which may be from several runs. */
 export function neverChecked(checks: readonly Check[]): readonly SkippedCheck[] {

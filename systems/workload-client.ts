@@ -29,10 +29,14 @@ export interface ClientParts {
 }
 
 /** The workload's settings: its defaults, and the given values of those names. */
-export const settingsOfWorkload = (defaults: Settings = {}, given: Settings = {}): Settings =>
-  Object.fromEntries(
-    Object.entries(defaults).map(([name, value]): [string, Json] => [
-      name,
-      Object.hasOwn(given, name) ? (given[name] ?? null) : value,
-    ]),
-  );
+export function settingsOfWorkload(defaults: Settings = {}, given: Settings = {}): Settings {
+  const settings = { ...defaults };
+  // Clew notices which of the given settings are read, and a copy would read them all.
+  for (const name of Object.keys(defaults).filter((one) => Object.hasOwn(given, one))) {
+    Object.defineProperty(settings, name, {
+      get: () => given[name] ?? null,
+      set: (value: Json) => void Object.defineProperty(settings, name, { value, writable: true }),
+    });
+  }
+  return settings;
+}

@@ -13,7 +13,7 @@ const shortcuts = ['family', 'observes', 'key', 'keyAmong', 'admits', 'among', '
 export function prepareModel<State>(given: OwnModel<State>, shared?: StateComparer): Model<State> {
   const named = given as Model<State>;
   if (isBundled(named) || named.guard?.comparer instanceof StateComparer) return named;
-  const model = checkModel(withoutInheritedShortcuts({ ...fieldsOf(named), name: given.name ?? 'model' }));
+  const model = checkModel(withoutInheritedShortcuts({ ...boundFieldsOf(named), name: given.name ?? 'model' }));
   const comparer = shared ?? new StateComparer(model.unordered === false ? 'structure' : 'properties', model.unordered);
   const step = stepUsing(model, comparer) ?? model.step.bind(given);
   const getsFailures = model.matters === undefined && model.family === undefined;
@@ -31,7 +31,7 @@ export function prepareModel<State>(given: OwnModel<State>, shared?: StateCompar
 }
 
 /** Spreading would lose the methods of a model that is an instance of a class. */
-function fieldsOf<State>(model: Model<State>): Model<State> {
+export function boundFieldsOf<Given extends object>(model: Given): Given {
   const fields: Record<PropertyKey, unknown> = {};
   for (let owner = model; ;) {
     for (const name of Reflect.ownKeys(owner)) {
@@ -40,8 +40,8 @@ function fieldsOf<State>(model: Model<State>): Model<State> {
       fields[name] = owner !== model && typeof value === 'function' ? value.bind(model) : value;
     }
     const prototype: unknown = Object.getPrototypeOf(owner);
-    if (prototype === null || Object.getPrototypeOf(prototype) === null) return fields as unknown as Model<State>;
-    owner = prototype as Model<State>;
+    if (prototype === null || Object.getPrototypeOf(prototype) === null) return fields as Given;
+    owner = prototype as Given;
   }
 }
 

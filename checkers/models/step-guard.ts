@@ -50,6 +50,12 @@ function canReject<State>(
   );
 }
 
+/**
+ * The initial states that a `step` has changed, each with its problem. They stay changed for all later checks, such as
+ * the one at the end of a run, which would then fail a correct history.
+ */
+const changedInits = new WeakMap<object, string>();
+
 export function guardStep<State>(
   model: Model<State>,
   step: Model<State>['step'],
@@ -59,8 +65,12 @@ export function guardStep<State>(
   // A model that compares its own states may keep caches in them.
   const fingerprint = (state: State): string | number =>
     model.key?.(state) ?? model.hash?.(state) ?? contents.hash(state);
-  const refuse = (problem: string): ModelError => new ModelError(`the step of the model "${model.name}" ${problem}`);
   const initial = fingerprint(model.init);
+  const hasChangedInit = (): boolean => !Object.is(fingerprint(model.init), initial);
+  const refuse = (problem: string): ModelError => {
+    if (hasChangedInit()) changedInits.set(Object(model.init) as object, problem);
+    return new ModelError(`the step of the model "${model.name}" ${problem}`);
+  };
   const samples: { readonly state: State; readonly operation: ModelOperation; readonly isPossible: boolean }[] = [];
   let calls = 0;
   let isSuspended = false;
@@ -99,7 +109,9 @@ export function guardStep<State>(
         }
       },
       verify() {
-        if (!Object.is(fingerprint(model.init), initial)) throw refuse(`changed the initial state: ${copyAdvice}`);
+        const earlier = changedInits.get(Object(model.init) as object);
+        if (earlier !== undefined) throw refuse(earlier);
+        if (hasChangedInit()) throw refuse(`changed the initial state: ${copyAdvice}`);
         if (suspect !== null && !(hasRejected ||= canReject(step, [suspect, ...samples]))) {
           throw refuse(
             `returned ${describeState(suspect.next)} for ${describeCall(suspect.operation)}, and rejected nothing: return the next state alone, or \`impossible\` to reject an operation`,

@@ -1,5 +1,6 @@
 /** What the last night has found, in the words that the terminal, the job summary and the pages share. */
 
+import { checkId } from '../../checkers/checks.ts';
 import {
   failureStatuses,
   isNews,
@@ -14,6 +15,7 @@ import {
   type Revision,
   type TrackedFailure,
 } from '../../src/store/nights.ts';
+import { describeSkipped } from '../format/checks.ts';
 import { count, number } from '../format/values.ts';
 import { describePairs } from '../campaign/pairs.ts';
 
@@ -105,6 +107,7 @@ export function summariseNight(all: Nights, steps: ReadonlyMap<number, NextSteps
     isComplete,
     warnings: [
       ...gaps,
+      ...newlySkipped(night, nights.at(-2)),
       ...(byName === 0 ? [] : [`${count(byName, 'failure')} matched only by name, which may hide a new bug`]),
       ...(undecided === 0 ? [] : [`${count(undecided, 'run')} had no verdict`]),
       ...(unattributed === 0
@@ -116,6 +119,15 @@ export function summariseNight(all: Nights, steps: ReadonlyMap<number, NextSteps
     ...(all.pairs && { pairs: `in all nights, ${describePairs(all.pairs)}` }),
     failures: failures.sort(byStatus),
   };
+}
+
+/** The checks that did not run, unless the night before has reported them too. */
+function newlySkipped({ notChecked = [] }: Night, before: Night | undefined): readonly string[] {
+  const known = new Set(before?.notChecked?.map(checkId));
+  const fresh = notChecked.filter((check) => !known.has(checkId(check)));
+  return describeSkipped(fresh.map((check) => ({ ...check, isRequired: false }))).map(
+    (line) => `newly not checked: ${line}`,
+  );
 }
 
 function* detailsOf(

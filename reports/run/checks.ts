@@ -1,6 +1,6 @@
 /** The table of a run's claims, assertions, test commands and faults. */
 
-import type { Check } from '../../checkers/checks.ts';
+import { useKinds, type Check } from '../../checkers/checks.ts';
 import type { Section } from '../html/document.ts';
 import { html, type Html } from '../html/html.ts';
 import { wideTable } from '../html/wide-table.ts';
@@ -11,11 +11,11 @@ const marks: Readonly<Record<Check['status'], Html>> = {
   passed: html`<span class="answer valid">✓ passed</span>`,
 };
 
-/** `checks` are those without a row among the checkers. Faults that took effect have their own section. */
+/** `checks` are those without a row among the checkers. Faults that took effect have their own section, and a method that was called is no news. */
 export function checksSection(checks: readonly Check[]): Section | null {
   const shown = Object.keys(marks)
     .flatMap((status) => checks.filter((check) => check.status === status))
-    .filter(({ kind, status }) => kind !== 'fault' || status !== 'passed');
+    .filter(({ kind, status }) => status !== 'passed' || (kind !== 'fault' && !useKinds.includes(kind)));
   const rows = shown.map(
     (check) =>
       html`<tr>

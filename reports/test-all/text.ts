@@ -1,6 +1,7 @@
 /** The result of `clew test-all` for the terminal, and as JUnit XML. */
 
 import type { CombinationRun, TestAllRecord } from '../../src/store/test-all.ts';
+import { describeSkipped } from '../format/checks.ts';
 import { shorten, visibleLine } from '../format/values.ts';
 import { html as xml, type Html } from '../html/html.ts';
 import { documentOf } from '../text/junit.ts';
@@ -24,6 +25,7 @@ export function testAllLines(record: TestAllRecord): readonly string[] {
     ),
     ...table.map((row) => `  ${row.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join('   ')}`.trimEnd()),
     '',
+    ...describeSkipped(record.notChecked ?? []).map((line) => visibleLine(`checked in no test: ${line}`)),
     describeTotals(record),
   ];
 }

@@ -6,6 +6,8 @@
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import type { Command, Option } from 'commander';
 import { messageOf, unknownName, UsageError } from '../core/errors.ts';
+import { doubtAboutSeconds } from '../core/inputs/seconds.ts';
+import { warnOnce } from '../core/inputs/warnings.ts';
 import { isObject } from '../core/json.ts';
 import { findConfigFile } from '../runner/resolve/config-file.ts';
 import { quote, settingArg } from '../core/shell.ts';
@@ -102,6 +104,9 @@ function parse(option: Option | null, value: unknown, directory: string, where: 
     if (typeof value === 'boolean') return value;
     throw expected('true or false');
   }
+  const doubt =
+    typeof value === 'number' && option?.flags.includes('<time>') === true ? doubtAboutSeconds(value) : null;
+  if (doubt !== null) warnOnce(`${where} ${doubt}`);
   const isPath = /<(dir|file)>/.test(option?.flags ?? '');
   const args = (Array.isArray(value) ? value : [value]).map((one: unknown) => {
     if (typeof one !== 'string' && typeof one !== 'number') throw expected('text or a number');

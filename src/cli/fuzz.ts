@@ -12,6 +12,7 @@ import type { Campaign } from '../search/fuzz/campaign.ts';
 import type { CampaignOptions } from '../search/fuzz/campaign-api.ts';
 import type { FuzzOptions, ResolvedFuzz } from '../search/fuzz/resolve/campaign-options.ts';
 import { withoutConfig } from '../runner/resolve/config-file.ts';
+import { testOptions } from '../runner/resolve/test-options.ts';
 import { nameNow } from '../runner/check/failures.ts';
 import { clewCommand } from '../core/shell.ts';
 import type { CampaignAsked, ReadCampaign } from '../store/campaign.ts';
@@ -31,6 +32,7 @@ import { shortPath, describeReport, pointToDoctor, printLoss, addToStepSummary }
 import {
   parseCount,
   parseFaults,
+  parseList,
   parseSeconds,
   parseOmission,
   parseSetting,
@@ -114,6 +116,7 @@ export function fuzzCommand(): Command {
       'with "invariants": skip the invariants and check only the client history',
       parseOmission,
     )
+    .option(testOptions.requireChecks.flag, testOptions.requireChecks.help, parseList)
     .option('--feedback', 'for a protocol: let half of the runs vary an earlier one that reached a new state')
     .option(
       '--no-function-coverage',
@@ -209,6 +212,7 @@ const notInMatrix = [
   'trials',
   'consistency',
   'without',
+  'requireChecks',
   'failFast',
   'checkDeterminism',
   'resume',

@@ -13,7 +13,7 @@ interface Layout {
 const testGroups = {
   'Usual options': 'faults time-limit cluster nodes set seed runs fail-fast',
   'Clients and faults': 'workload concurrency rate mix fault-interval world mutant no-hints',
-  Checks: 'consistency at-least without',
+  Checks: 'consistency at-least without require-checks',
   Debugging: 'logs watch keep keep-files capture',
   'Other machines': 'hosts ssh-config queue',
   'Nightly runs': 'nights allow-known',
@@ -34,7 +34,8 @@ export const layouts: Readonly<Record<string, Layout>> = {
     groups: {
       'Usual options': 'seeds budget fail-fast faults set jobs resume',
       'What runs do': 'workload nodes concurrency trials feedback no-function-coverage beyond-budget',
-      'Checks and shrinking': 'consistency without check-determinism no-regressions no-shrink shrink-budget',
+      'Checks and shrinking':
+        'consistency without require-checks check-determinism no-regressions no-shrink shrink-budget',
       'Planted bugs': 'mutant no-hints campaigns kill-budget control write',
       'Other machines': 'shard merge queue',
       'Nightly runs': 'nights allow-known check-budget bisect-build match-by-name',

@@ -83,7 +83,17 @@ const rules: Readonly<Record<string, readonly Rule[]>> = {
   fuzz: [
     ...nightRules,
     {
-      flags: ['--jobs', '--json', '--feedback', '--no-shrink', '--shrink-budget', '--resume', '--merge', '--store'],
+      flags: [
+        '--jobs',
+        '--json',
+        '--feedback',
+        '--no-shrink',
+        '--shrink-budget',
+        '--resume',
+        '--merge',
+        '--store',
+        '--require-checks',
+      ],
       reason: 'with --check-determinism',
       applies: ({ checkDeterminism }) => checkDeterminism === true,
     },

@@ -12,6 +12,7 @@ import type { RunSummary } from '../runner/store/execute-and-store.ts';
 import type { RunObserver } from '../runner/execute/run-events.ts';
 import { sumUp } from '../runner/run-test.ts';
 import { planAll, type PlannedTest, type TestAllOptions } from '../runner/test-all.ts';
+import { runChecksOf } from '../store/check-totals.ts';
 import { createDirectory, readIfThere, runFile } from '../store/layout.ts';
 import type { ResultsRecord } from '../store/run.ts';
 import { testAllFiles, type CombinationRun, type RunVerdict, type TestAllRecord } from '../store/test-all.ts';
@@ -66,7 +67,7 @@ async function runTests(
   const folder = await createDirectory(first.options.storeDirectory, first.options.system.name, 'test-all');
   const tests = planned.map(({ combination }) => ({ ...combination, runs: [] as CombinationRun[] }));
   const system = first.options.system.name;
-  const record: TestAllRecord = {
+  let record: TestAllRecord = {
     version: 1,
     clew: packageVersion(),
     system,
@@ -88,6 +89,7 @@ async function runTests(
       all.push(run);
       tests[i]?.runs.push(await recordOf(run, test.next(n).about.command ?? '', folder));
     }
+    record = { ...record, notChecked: runChecksOf(all.flatMap(({ checks = [] }) => checks)).notChecked };
     await keep(folder, record);
   }
   return { folder, record, exitCode: sumUp(all, all.length, signal.aborted).exitCode };

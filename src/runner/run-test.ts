@@ -18,6 +18,7 @@ import { resolveOptions, type ResolvedOptions } from './resolve/resolve-test.ts'
 import { tooFewNodes, type TestOptions } from './resolve/test-options.ts';
 import { selectCluster, type Selection } from './resolve/select-cluster.ts';
 import { capabilitiesOn } from './build/create-cluster.ts';
+import { hasObjection } from './check/altered-results.ts';
 import { planTest, type PlannedRun } from './plan/test-plan.ts';
 import { buildPrograms } from './build/programs.ts';
 import { withoutCheck, reactions, withRules } from './plan/rules.ts';
@@ -66,7 +67,7 @@ export async function prepareTest(request: TestOptions, leave?: EvidenceOptions[
 
   await buildPrograms(resolved, selection.kind, request.settings);
   const options = selection.kind === 'sim' ? withPrograms(resolved) : resolved;
-  const { plan, runs: total, storeDirectory: store, logs, accept } = options;
+  const { plan, runs: total, storeDirectory: store, logs, accept, requiredChecks } = options;
   const capabilities = await capabilitiesOn({ ...plan, cluster: selection.kind }, options, [
     ...options.faults,
     ...declaredDiskFaults(options),
@@ -76,7 +77,7 @@ export async function prepareTest(request: TestOptions, leave?: EvidenceOptions[
   // A fault that can't be injected is a mistake in the options, so it has to show before anything starts.
   next(0);
 
-  const series = { total, store, failFast: plan.failFast === true, logs, accept, evidence };
+  const series = { total, store, failFast: plan.failFast === true, logs, accept, requiredChecks, evidence };
   return {
     options,
     next,
@@ -121,18 +122,21 @@ interface Series {
   readonly failFast: boolean;
   readonly logs?: boolean;
   readonly accept?: readonly Acceptance[];
+  readonly requiredChecks?: readonly string[];
   readonly evidence?: EvidenceOptions;
 }
 
 /** Executes `total` runs in order, each planned by `next`, and combines their results. */
 export async function runAll(
   next: (i: number) => PlannedRun,
-  { total, store, failFast, logs = false, accept = [], evidence = {} }: Series,
+  { total, store, failFast, logs = false, accept = [], requiredChecks = [], evidence = {} }: Series,
   observer: RunObserver,
   signal: AbortSignal,
 ): Promise<RunResult> {
   const runs: RunSummary[] = [];
   let doctor: string | undefined;
+  // Once the user's checkers have objected to a wrong history, later runs need not try them.
+  let haveObjected = false;
   for (let i = 0; i < total && !signal.aborted; i++) {
     const number = i + 1;
     const { plan: drawn, subject, about } = next(i);
@@ -142,12 +146,15 @@ export async function runAll(
       about,
       place: { number, total },
       earlierChecks: () => runs.flatMap(({ checks = [] }) => checks),
+      triesCheckers: plan.course.kind === 'drawn' && !haveObjected,
+      requiredChecks,
       logs,
       accept,
       signal,
       evidence,
     });
     runs.push(summary);
+    haveObjected ||= hasObjection(summary.checks ?? [], subject);
     const { valid, reason, directory, broke } = summary;
     if (valid === 'unknown') doctor ??= doctorCommandFor(plan, subject.system);
     observer.onEvent({ kind: 'done', number, total, valid, reason, directory });

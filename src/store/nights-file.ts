@@ -52,6 +52,7 @@ const night = object({
   undecided: whole(0),
   unattributed: whole(0),
   gaps: texts,
+  notChecked: optional(objects('check', object({ kind: text, name: text, reason: text }))),
   results: objects(
     'result',
     object({

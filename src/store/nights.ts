@@ -1,5 +1,6 @@
 /** The nights file: what earlier campaigns or series of one system have found. schemas/nights.json describes it for other tools. */
 
+import type { SkippedCheck } from '../../checkers/checks.ts';
 import type { Fields } from '../core/checks.ts';
 import type { PairTable } from './pairs.ts';
 
@@ -39,6 +40,8 @@ export interface WorkflowRun {
   readonly attempt: number;
 }
 
+export type NightCheck = Pick<SkippedCheck, 'kind' | 'name' | 'reason'>;
+
 export interface Night extends Revision {
   /** From 1. */
   readonly number: number;
@@ -53,6 +56,8 @@ export interface Night extends Revision {
   readonly unattributed: number;
   /** Why the night has tested less than it should, such as a missing shard. */
   readonly gaps: readonly string[];
+  /** The checks that no run of the night has made. Only the latest nights keep them. */
+  readonly notChecked?: readonly NightCheck[];
   /** One for each failure, except those that an earlier night has found fixed and that are not back. */
   readonly results: readonly NightResult[];
 }

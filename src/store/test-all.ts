@@ -1,5 +1,6 @@
 /** `tests.json`: the result of `clew test-all`, which runs each combination of workloads, faults and settings. */
 
+import type { SkippedCheck } from '../../checkers/checks.ts';
 import type { Json } from '../history/operation.ts';
 
 export const testAllFiles = { record: 'tests.json', report: 'report.html', junit: 'junit.xml' } as const;
@@ -32,6 +33,8 @@ export interface TestAllRecord {
   readonly clew: string;
   readonly system: string;
   readonly startedAt: string;
+  /** The checks that none of the tests has made. Absent up to release 0.10.0. */
+  readonly notChecked?: readonly SkippedCheck[];
   /** A combination has no runs if the command ended before its turn. */
   readonly tests: readonly (Combination & { readonly runs: readonly CombinationRun[] })[];
 }

@@ -7,10 +7,10 @@
 import { copyOf } from '../../checkers/names.ts';
 import { takesCompact, type Checker, type Verdict, type Watcher } from '../../checkers/verdict.ts';
 import { attempt } from '../core/errors.ts';
-import { canonical, isFields, isList } from '../core/json.ts';
 import { listed } from '../history/format.ts';
 import type { History, Json, Operation } from '../history/operation.ts';
 import { pairs } from '../history/pairs.ts';
+import { hasOwnResult, shifted, withoutEffect, withReplaced, type CompletedPair } from './alterations.ts';
 import type { Client, Workload } from './workload.ts';
 
 type Completions = NonNullable<Workload['completions']>;
@@ -18,38 +18,18 @@ type Completions = NonNullable<Workload['completions']>;
 const earlierNames = ['write', 'append', 'cas', 'add', 'broadcast', 'increment', 'enqueue', 'transfer'];
 
 /** An acknowledged update that had its argument in its completion up to 0.9.0. */
-interface Update {
-  readonly invocation: Operation;
-  readonly completion: Operation;
-}
+type Update = CompletedPair;
 
 const updatesIn = (history: History): readonly Update[] =>
   pairs(history).flatMap(({ invocation, completion }) =>
     earlierNames.includes(invocation.f) && completion?.type === 'ok' ? { invocation, completion } : [],
   );
 
-const hasOwnResult = ({ invocation, completion }: Update): boolean =>
-  canonical(completion.value) !== canonical(invocation.value);
-
-function withReplaced(history: History, operations: readonly Operation[]): History {
-  const byIndex = new Map(operations.map((one) => [one.index, one]));
-  return history.map((one) => byIndex.get(one.index) ?? one);
-}
-
 const withArguments = (history: History, change = (value: Json): Json => value): History =>
   withReplaced(
     history,
     updatesIn(history).map(({ invocation, completion }) => ({ ...completion, value: change(invocation.value) })),
   );
-
-/** Other values with the same order, and the same ones equal. */
-function shifted(value: Json): Json {
-  if (typeof value === 'number') return value + 2 ** 40;
-  if (typeof value === 'string') return `~${value}`;
-  if (isList(value)) return value.map(shifted);
-  if (!isFields(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, shifted(field ?? null)]));
-}
 
 /** For a workload with `completions: 'arguments'`, the client records what it did up to 0.9.0. */
 export function withStatedCompletions({ completions }: Pick<Workload, 'completions'>, client: Client): Client {
@@ -192,19 +172,4 @@ function withoutOthers(history: History, updates: readonly Update[], kept: reado
     );
   const others = updates.filter((update) => !kept.includes(update));
   return [withUnknown(others), withUnknown([...others, ...elsewhere])];
-}
-
-/**
- * Gives the update an argument that no read shows. Its result changes too if it identifies the update. A server that
- * drops an update would still return the `OK` that it returns for others.
- */
-function withoutEffect(history: History, update: Update, updates: readonly Update[]): History {
-  const { invocation, completion } = update;
-  const hasSameResult = (other: Update): boolean =>
-    other !== update && canonical(other.completion.value) === canonical(completion.value);
-  const isAcknowledgement = updates.some(hasOwnResult) && updates.some(hasSameResult);
-  return withReplaced(history, [
-    { ...invocation, value: shifted(invocation.value) },
-    isAcknowledgement ? completion : { ...completion, value: shifted(completion.value) },
-  ]);
 }

@@ -3,11 +3,13 @@
 import { listedFindings, type Finding } from '../../checkers/finding.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
 import type { Model } from '../../checkers/models/model.ts';
+import { boundFieldsOf } from '../../checkers/models/own-model.ts';
 import { copyOf } from '../../checkers/names.ts';
 import { checkWith, notChecked, type Checker, type Verdict } from '../../checkers/verdict.ts';
 import type { Json, Settings } from '../../systems/protocol.ts';
 import { settingsOfWorkload } from '../../systems/workload-client.ts';
 import { unknownName, UsageError } from '../core/errors.ts';
+import { unwatched } from '../core/inputs/setting-reads.ts';
 import { formatValue } from '../core/json.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { callOf } from '../history/call.ts';
@@ -102,8 +104,8 @@ function refuseGaps(definition: WorkloadDefinition, base: Workload | null): void
 }
 
 /** Throws a UsageError for a value of another type than its default. */
-export function settingsOf({ name, settings: defaults = {} }: WorkloadDefinition, given?: Settings): Settings {
-  const settings = settingsOfWorkload(defaults, given);
+export function settingsOf({ name, settings: defaults = {} }: WorkloadDefinition, given: Settings = {}): Settings {
+  const settings = settingsOfWorkload(defaults, unwatched(given));
   for (const [setting, example] of Object.entries(defaults)) {
     const value = settings[setting] ?? null;
     if (example !== null && (typeof value !== typeof example || value === null))
@@ -111,7 +113,7 @@ export function settingsOf({ name, settings: defaults = {} }: WorkloadDefinition
         `the setting ${setting} of the workload ${name} takes values such as ${formatValue(example)}, not ${formatValue(value)}`,
       );
   }
-  return settings;
+  return settingsOfWorkload(defaults, given);
 }
 
 const templatesOf = (names: readonly string[]): CallTemplates<Operations> =>
@@ -193,7 +195,7 @@ function checkersOf(definition: WorkloadDefinition, base: Workload | null): Work
   const seesAll = base === null || own.length === 0 || definition.modelSeesInherited === true;
   const ofOwn = (checker: Checker): Checker => (seesAll ? checker : seeing((f) => own.includes(f), checker));
   // Without `reading`, Clew would try whether the model expects the names of its bundled operations.
-  const named = model && ({ ...model, name, reading: 'written' } as unknown as Model<unknown>);
+  const named = model && ({ ...boundFieldsOf(model), name, reading: 'written' } as unknown as Model<unknown>);
   return (budgetMs, tests, given) => {
     const settings = settingsOf(definition, given);
     // The model is what the user has asked for, whatever the system's definition promises.

@@ -16,13 +16,13 @@ async function test(...words: string[]) {
 }
 
 it.each([
-  ['slip=none', 0, /^(?![^]*(warning|has not read))/],
+  ['slip=none', 0, /^(?![^]*(warning|has not read|never read))/],
   ['slip=asserts', 1, 'an assertion failed: too few slots'],
   ['slip=throws', 0, '"invariant" threw "too few slots", which counts as no response'],
   ['slip=false', 255, '"invariant" returned false'],
   ['slip=map', 255, '"status().digest" is a Map'],
   ['silp=asserts', 2, 'has not read the setting "silp"; did you mean "slip"?'],
-  ['colour=red', 0, 'has not read the setting "colour"'],
+  ['colour=red', 0, 'not checked: setting colour: never read by the definition'],
 ])('a server with %s exits with %i', async (setting, expected, text) => {
   const { code, output } = await test(`${fixtures}/server.clew.mjs`, '--set', setting);
   expect(output).toMatch(text);

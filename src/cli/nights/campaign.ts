@@ -36,6 +36,7 @@ import { fuzzDefaults, seedRange, type FuzzOptions } from '../../search/fuzz/res
 import { keepSmallest } from '../../search/fuzz/store/keep-smallest.ts';
 import { acceptedFor } from '../../store/acceptance.ts';
 import type { CampaignAsked, CampaignRecord } from '../../store/campaign.ts';
+import { checkedInNoRun } from '../../store/check-totals.ts';
 import { readRevision, writeRevision } from '../../store/nights-file.ts';
 import type { Nights, Revision, TrackedFailure } from '../../store/nights.ts';
 import { extensionsOf } from '../../store/plan.ts';
@@ -182,6 +183,7 @@ async function finishNight(
       unattributed: record.failures.reduce((sum, one) => sum + one.count - attributedRuns(one), 0),
       gaps: [...started.gaps, ...gapsIn(record, regressions), ...buildGaps],
     },
+    skipped: checkedInNoRun(record.checks),
     states,
     range: await commitsSince(before.nights, revision, history),
     accept,

@@ -1,6 +1,7 @@
 /** `clew test --nights`: a series that continues earlier ones. It checks no fixes, so a failure can only be "not seen". */
 
 import { resolve } from 'node:path';
+import { neverChecked } from '../../../checkers/checks.ts';
 import { exitCodes } from '../../core/errors.ts';
 import type { RunObserver } from '../../runner/execute/run-events.ts';
 import { defaults, type TestOptions } from '../../runner/resolve/test-options.ts';
@@ -98,6 +99,7 @@ async function recordSeries(
       unattributed: 0,
       gaps: runs.length < asked ? [`the series ended after ${runs.length} of ${asked} runs`] : [],
     },
+    skipped: neverChecked(runs.flatMap(({ checks = [] }) => checks)),
     states,
     range: await commitsSince(before.nights, revision, await readHistory()),
     accept: acceptedFor(options.accept ?? [], before.system),

@@ -94,7 +94,7 @@ export interface Machine {
   /** Discards unsynced writes; false if nothing was lost. Call it only while no program runs. */
   losePower(): Promise<boolean>;
   /** Present where programs may keep their data elsewhere. See `FaultControl.whyDiskUnused`. */
-  whyDiskUnused?(): Promise<string | null>;
+  readonly whyDiskUnused?: () => Promise<string | null>;
   /** Present with the capability `disk` on real machines. */
   readonly faulty?: FaultyDisk;
   /** Reads its files, also while no program runs. Absent where they are not kept. */
@@ -141,6 +141,8 @@ export interface ServerMachine extends Machine {
   dataFiles?(): readonly DataFile[];
   /** All files that a simulated machine has written, by their absolute paths. */
   writtenFiles?(): readonly DataFile[];
+  /** Calls `listener` when a simulated machine next changes a file on its disk. */
+  readonly onFirstWrite?: (listener: () => void) => void;
   /** Empties the directory, while no program runs. Present only with the capability `anew`. */
   empty?(): Promise<void>;
   /** Makes the next `run` use the programs that it gets, on the same data. Absent where it always does. */

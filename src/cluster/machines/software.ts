@@ -35,6 +35,7 @@ export interface Software<Own extends Machines = Machines> {
     | 'containerDigests'
     | 'polledRoles'
     | 'logFilesRead'
+    | 'definitionUse'
     | 'onStatus'
   >;
   /** Preparation that runs while the machines are being created. */

@@ -26,7 +26,7 @@ import { checkInput } from '../../core/inputs/check.ts';
 import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
 import { warnOnce } from '../../core/inputs/warnings.ts';
 import { invariantAt, transferable } from './observations.ts';
-import { sendingRemarks } from './remarks.ts';
+import { nothingUsed, sendingRemarks } from './remarks.ts';
 
 /** The configuration of the client process. */
 export interface ClientsConfig {
@@ -121,24 +121,27 @@ type CallsConfig = Pick<ClientsConfig, 'places' | 'settings' | 'workloadClient'>
 
 /** Executes calls, and checks what the definition's functions return. The control process needs `takeRemarks` for the results. */
 export function answering(given: ServerSystem, config: CallsConfig, control: Orders): (call: Call) => Promise<unknown> {
-  const system = checkInput('ServerSystem', given, { subject: `the definition in ${config.module ?? given.name}` });
+  const used = nothingUsed();
+  const system = checkInput('ServerSystem', given, {
+    subject: `the definition in ${config.module ?? given.name}`,
+    watchCallback: (path) => () => void used.callbacks.add(path),
+  });
   watchSettingsOf(system, settingsWatcher(system.name));
-  return sendingRemarks(
-    system.name,
-    executing(system, config, control, clientPartsOf(given, config.workloadClient, config.workload)),
-  );
+  const workload = clientPartsOf(given, config.workloadClient, config.workload);
+  const clients = new OpenClients(system, config.workloadClient, workload, used.methods);
+  return sendingRemarks(system.name, used, executing(system, config, control, workload, clients));
 }
 
 function executing(
   system: ServerSystem,
-  { places, settings, workloadClient, module = system.name }: CallsConfig,
+  { places, settings, module = system.name }: CallsConfig,
   control: Orders,
   workload: ClientParts | undefined,
+  clients: OpenClients,
 ): (call: Call) => Promise<unknown> {
   const outside = answerOutside(system);
   const parts = partsOf(system, places, settings, (needed) => (typeof needed === 'function' ? { port: 80 } : needed));
   const nodes = parts[0]?.server.nodes ?? [];
-  const clients = new OpenClients(system, workloadClient, workload);
   const ofWorkload = async (step: 'setup' | 'teardown'): Promise<null> => {
     await workload?.[step]?.(nodes, settingsOfWorkload(workload.settings, nodes[0]?.settings));
     return null;

@@ -41,6 +41,7 @@ import { testRunner } from './test-runner.ts';
 import { countsCrashes, GroupRestarts } from './group-restarts.ts';
 import { crashOutput } from '../../core/crash-output.ts';
 import { takeRemarks } from './remarks.ts';
+import { UseRecord } from './use-record.ts';
 import { InputError } from '../../core/inputs/place.ts';
 
 /** Default timeouts in seconds, long enough for a busy machine. A system may override them. */
@@ -165,19 +166,23 @@ function clientsOf(
 ) {
   const numbered = numberedNames();
   const answers = new Answers();
+  const methods = new Set<string>();
+  const use = new UseRecord(system);
   /** The first wrong result of a function of the definition. */
   let wrongResult: UsageError | null = null;
   const onMistake = (message: string): never => {
     wrongResult ??= new InputError(message);
     throw new CallFailed(message, false);
   };
-  const withoutRemarks = <Result>(response: Result): Result => takeRemarks(system.name, response, onMistake);
+  const withoutRemarks = <Result>(response: Result): Result =>
+    takeRemarks(system.name, use.ofClientProcess, response, onMistake);
   const errorOf = (problem: string | null): UsageError | null =>
     problem === null ? null : new UsageError(`the clients of ${system.name} in ${module} are wrong: ${problem}`);
   return {
+    use,
     about: {
       /** The names of the clients' methods. */
-      methods: new Set<string>(),
+      methods,
       answersWithinMs: 1000 * answersWithinS(system),
       canConnectTo: (node: string) => !machinesWithoutClients(system, settings).includes(node),
       idleMs: () =>
@@ -193,6 +198,9 @@ function clientsOf(
         early: () => wrongResult ?? errorOf(answers.earlyProblem()),
         stalling: () => errorOf(answers.stallingProblem()),
       },
+    },
+    learnMethods(names: readonly string[]): void {
+      for (const name of [...names, ...Object.keys(system.promises?.operations ?? {})]) methods.add(name);
     },
     mistake: () => wrongResult ?? errorOf(answers.problem()),
     wrongResult: () => wrongResult,
@@ -300,12 +308,13 @@ function servers(
       ...resets,
       ...definitionCalls(system, called),
       logFilesRead: logs.filesRead,
+      definitionUse: () => clients.use.soFar(),
       async settle() {
         const error = refusal ?? clients.mistake();
         if (error !== null) throw error;
         await watched?.settle();
         assertions?.poll();
-        await Promise.all([logs.readFiles(), reportFailedServices(at())]);
+        await Promise.all([logs.readFiles(), reportFailedServices(at()), clients.use.disks.settle()]);
       },
       async tearDown() {
         if (deployment.workloadClient?.hasTeardown !== true) return;
@@ -323,15 +332,16 @@ function servers(
         .startClients(config, controlSide(started, parts, groups), startsWithinMs)
         .then((connected) => (driver = clients.listeningTo(connected)));
       const start = { system, site: started, driver: connecting, parts, starts, startsWithinMs, connectsWithinMs };
-      const names = await startServers(start).catch((thrown: unknown) => {
+      const { methods, offered } = await startServers(start).catch((thrown: unknown) => {
         throw refusal ?? clients.wrongResult() ?? thrown;
       });
-      for (const name of [...names, ...Object.keys(system.promises?.operations ?? {})]) clients.about.methods.add(name);
+      clients.learnMethods(methods);
       await saveState(start);
+      clients.use.start(started.machines.all, offered);
       watched = watch(started, own, called(), system.invariant !== undefined, statusMs);
     },
     ...life,
-    faults: (control) => damage.faults(disks.faults(control), life.faults),
+    faults: (control) => damage.faults(disks.faults(clients.use.disks.faults(control)), life.faults),
     mayExit: (node) => disks.isFailing(node) || damage.mayExit(node),
     // Don't wait for the server: it may be unable to serve without its peers.
     answers: () => Promise.resolve(null),

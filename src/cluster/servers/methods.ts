@@ -52,6 +52,8 @@ const clientMethods = new Map<string, Method>([
 /** The method behind an operation of a bundled workload, or of one without declarations. */
 export const clientMethod = (name: string): Method => clientMethods.get(name) ?? { result: 'recorded' };
 
+export const isKnownMethod = (name: string): boolean => clientMethods.has(name);
+
 /** An operation of `defineWorkload` has no meaning for Clew, so its result is recorded. */
 export function declaredMethod(name: string, owner: 'definition' | 'workload'): Method {
   if (owner === 'workload') return { result: 'data' };

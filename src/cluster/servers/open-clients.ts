@@ -10,6 +10,7 @@ import type { Json } from '../../../systems/protocol.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { asksItself, ClientMistake, isBug, isMistake, reasonOf } from './answers.ts';
 import { FeedStreams } from './feed-streams.ts';
+import { offeredMethods, watchLookups } from './method-use.ts';
 import { argumentsOf, clientMethod, declaredMethod, doubtAbout, lacksResult, mistakeIn } from './methods.ts';
 
 export interface Invocation {
@@ -40,8 +41,15 @@ export type Invoked = {
   readonly statements?: readonly SqlStatement[];
 };
 
-/** The names of a client's methods, or the bug that keeps `client` from creating one. */
-export type Inspected = { readonly methods: readonly string[] } | { readonly bug: string };
+/** The names of a client's methods. */
+export interface ClientMethods {
+  readonly methods: readonly string[];
+  /** Without hooks and helpers. */
+  readonly offered: readonly string[];
+}
+
+/** The methods, or the bug that keeps `client` from creating a client. */
+export type Inspected = ClientMethods | { readonly bug: string };
 
 const owners = ['workload', 'definition'] as const;
 type Owner = (typeof owners)[number];
@@ -67,8 +75,17 @@ export class OpenClients {
   readonly #replacesClient: boolean;
   readonly #feeds: FeedStreams | null;
   readonly #open = new Map<string, OpenClient>();
+  /** Gets the name of each method that Clew or a client calls. */
+  readonly #used: Set<string>;
+  #offered: readonly string[] = [];
 
-  constructor(system: ServerSystem, about: WorkloadClient | undefined, workload: ClientParts | undefined) {
+  constructor(
+    system: ServerSystem,
+    about: WorkloadClient | undefined,
+    workload: ClientParts | undefined,
+    used: Set<string>,
+  ) {
+    this.#used = used;
     this.#system = system;
     this.#workload = workload;
     this.#declared = about?.operations ?? [];
@@ -80,6 +97,7 @@ export class OpenClients {
   async open(name: string, node: ServerNode): Promise<boolean> {
     const client = await this.#connect(node, this.#feeds);
     this.#open.set(name, client);
+    for (const owner of owners) watchLookups(client[owner], this.#offered, this.#used);
     return owners.some((owner) => this.#hookOf(client, owner, 'takeStatements') !== undefined);
   }
 
@@ -95,8 +113,15 @@ export class OpenClients {
       const client = await this.#connect(node, null);
       const names = [...methodNames(client.definition), ...methodNames(client.workload)];
       const methods = names.filter((name) => methodOf(client[this.#ownerOf(client, name)], name) !== undefined);
+      const offered = owners.flatMap((owner) =>
+        offeredMethods(
+          client[owner],
+          methods.filter((name) => methodOf(client[owner], name) !== undefined),
+        ),
+      );
+      this.#offered = [...new Set(offered)];
       await this.#release(client);
-      return { methods };
+      return { methods, offered: this.#offered };
     } catch (thrown) {
       if (!isBug(thrown) && !isMistake(thrown)) throw thrown;
       return { bug: reasonOf(thrown) };
@@ -128,8 +153,10 @@ export class OpenClients {
     if (call === undefined)
       return { ...nothing, mistake: `the workload calls "${f}", but the clients have no such method` };
 
+    this.#used.add(stream === undefined ? f : 'watch');
     const method = isDeclared ? declaredMethod(f, owner) : clientMethod(f);
     const takesRecord = owner === 'workload' && stream === undefined && (isDeclared || !sessionHooks.includes(f));
+    if (takesRecord) warnOfParameters(client.workload, f);
     const given = takesRecord
       ? [{ key, input: value }]
       : argumentsOf(method, key, value, this.#system.dataTypes !== undefined);
@@ -209,6 +236,15 @@ export function clientPartsOf(system: object, about?: WorkloadClient, exported?:
   if (parts === undefined)
     throw new ClientMistake(`the definition has no workload ${about.name} when the clients load it`);
   return parts;
+}
+
+/** The method would get the whole record as its key, and nothing as its value, so a correct server would seem to lose data. */
+function warnOfParameters(client: object, f: string): void {
+  const method: unknown = Reflect.get(client, f);
+  if (typeof method !== 'function' || method.length < 2) return;
+  warnOnce(
+    `"${f}" of the workload's client takes ${method.length} arguments, but Clew passes one object: write "${f}({ key, input })". Only a definition's client gets the key and the value as two arguments`,
+  );
 }
 
 /** Undefined unless the client has a method of that name, apart from those of every object. */

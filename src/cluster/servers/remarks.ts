@@ -1,6 +1,6 @@
 /**
  * Carries what the client process learns about the user's code to the control process: mistakes, warnings, and the
- * settings that were read. They travel with the next response, so they add no call to a run.
+ * settings, callbacks and methods that were used. They travel with the next response, so they add no call to a run.
  */
 
 import { isInputError } from '../../core/inputs/place.ts';
@@ -12,20 +12,41 @@ interface Remarks {
   readonly mistake?: string;
   readonly warnings: readonly (readonly [key: string, text: string])[];
   readonly settings: readonly string[];
+  readonly callbacks: readonly string[];
+  readonly methods: readonly string[];
 }
+
+/** What the client process has used so far: the paths of the definition's callbacks, and the names of the clients' methods. */
+export interface UsedCode {
+  readonly callbacks: Set<string>;
+  readonly methods: Set<string>;
+}
+
+export const nothingUsed = (): UsedCode => ({ callbacks: new Set(), methods: new Set() });
 
 const field = 'clew:remarks';
 
 /** For the client process: `answer`, with the news in its results. */
-export function sendingRemarks<Call>(system: string, answer: (call: Call) => Promise<unknown>): typeof answer {
+export function sendingRemarks<Call>(
+  system: string,
+  used: UsedCode,
+  answer: (call: Call) => Promise<unknown>,
+): typeof answer {
   const reads = settingReadsOf(system);
   // The control process has loaded the same definition, and so has the warnings up to here.
   let sentWarnings = warnings.size;
-  let sentReads = 0;
+  let sentUses = 0;
   const withRemarks = (result: unknown, more?: Pick<Remarks, 'mistake'>): unknown => {
-    if (more === undefined && warnings.size === sentWarnings && reads.size === sentReads) return result;
-    const remarks: Remarks = { ...more, warnings: [...warnings].slice(sentWarnings), settings: [...reads] };
-    [sentWarnings, sentReads] = [warnings.size, reads.size];
+    const uses = reads.size + used.callbacks.size + used.methods.size;
+    if (more === undefined && warnings.size === sentWarnings && uses === sentUses) return result;
+    const remarks: Remarks = {
+      ...more,
+      warnings: [...warnings].slice(sentWarnings),
+      settings: [...reads],
+      callbacks: [...used.callbacks],
+      methods: [...used.methods],
+    };
+    [sentWarnings, sentUses] = [warnings.size, uses];
     return { [field]: remarks, result };
   };
   const withMistake = (thrown: unknown): unknown => {
@@ -36,10 +57,17 @@ export function sendingRemarks<Call>(system: string, answer: (call: Call) => Pro
 }
 
 /** For the control process: takes the remarks out of a response. */
-export function takeRemarks<Result>(system: string, response: Result, onMistake: (message: string) => never): Result {
+export function takeRemarks<Result>(
+  system: string,
+  used: UsedCode,
+  response: Result,
+  onMistake: (message: string) => never,
+): Result {
   if (!isObject(response) || !(field in response)) return response;
   const remarks = response[field] as Remarks;
   for (const [key, text] of remarks.warnings) warnOnce(text, key);
   for (const name of remarks.settings) settingReadsOf(system).add(name);
+  for (const path of remarks.callbacks) used.callbacks.add(path);
+  for (const name of remarks.methods) used.methods.add(name);
   return remarks.mistake === undefined ? ((response['result'] ?? null) as Result) : onMistake(remarks.mistake);
 }

@@ -6,7 +6,7 @@ import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { ServiceFailed, type ServerMachine, type ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
 import type { Driver } from './calls.ts';
-import type { Inspected } from './open-clients.ts';
+import type { ClientMethods, Inspected } from './open-clients.ts';
 import type { Parts } from './parts.ts';
 import type { Starts } from './starts.ts';
 import {
@@ -42,7 +42,7 @@ export interface StartOptions {
 }
 
 /** Resolves to the names of the methods that clients have. */
-export async function startServers(options: StartOptions): Promise<ReadonlySet<string>> {
+export async function startServers(options: StartOptions): Promise<ClientMethods> {
   const { site, startsWithinMs } = options;
   const { clock } = site;
   for (const notice of site.machines.notices ?? []) site.waiting.say?.(notice);
@@ -219,7 +219,7 @@ function errorWatch({ clock, waiting }: Site<ServerMachines>, state: string, tim
 }
 
 /** Returns the client's method names, as soon as a client can be opened at any node. */
-async function findMethods(options: StartOptions, driver: Driver, deadline: Deadline): Promise<ReadonlySet<string>> {
+async function findMethods(options: StartOptions, driver: Driver, deadline: Deadline): Promise<ClientMethods> {
   const { system, site, parts, startsWithinMs, connectsWithinMs } = options;
   const all = site.machines.all.filter((one) => !parts.of(one).isNeeded && parts.of(one).runs.hasClients !== false);
   const showError = errorWatch(site, 'no client can connect yet', startsWithinMs);
@@ -230,7 +230,7 @@ async function findMethods(options: StartOptions, driver: Driver, deadline: Dead
       (inspected) => inspected as Inspected,
       (thrown: unknown) => ({ error: messageOf(thrown) }),
     );
-    if ('methods' in found) return new Set(found.methods);
+    if ('methods' in found) return found;
     if ('bug' in found && ++bugs >= bugsMax)
       throw new UsageError(`"client" of ${system.name} did not create a client: ${found.bug}`);
     const error = 'bug' in found ? found.bug : found.error;

@@ -18,7 +18,7 @@ const lineMax = 300;
 
 /** A compose file has no functions to call, so it needs no client process. */
 export const noClients: Driver = {
-  call: ({ what }) => Promise.resolve(what === 'methods' ? { methods: [] } : {}),
+  call: ({ what }) => Promise.resolve(what === 'methods' ? { methods: [], offered: [] } : {}),
   close: () => undefined,
 };
 

@@ -118,6 +118,7 @@ const fits = (schema: Schema, value: unknown): boolean => alternativeFor(schema,
 function check(schema: Schema, value: unknown, place: Place, wraps = true): unknown {
   const one = alternativeFor(schema, value);
   if (one === undefined) return mismatch(alternativesOf(schema), value, place);
+  if (one === 'number') place.doubtUnit(value as number);
   if (one === 'json') {
     const found = nonDataIn(value, true);
     if (found !== null) place.refuse(`${place.clause} ${found}`);
@@ -144,7 +145,7 @@ function mismatch(expected: readonly Alternative[], value: unknown, place: Place
   const { isResult, severity } = place;
   if (value === null && expected.includes('undefined')) return undefined;
   if (expected.includes('number') && typeof value === 'string' && /^-?\d{1,15}(?:\.\d+)?$/.test(value))
-    return Number(value);
+    return check('number', Number(value), place);
   const wanted = describeSchema(isResult ? expected : expected.filter((one) => one !== 'undefined'));
   const problem = `${place.clause} ${describeValue(value)}, and has to ${isResult ? 'return' : 'be'} ${wanted}`;
   if (value === undefined && expected.includes('null')) {
@@ -260,10 +261,12 @@ function wrap(callback: Callback, original: AnyFunction, place: Place): AnyFunct
     callback,
     () => {
       const { settingsAt, returns } = callback;
-      const { watchSettings } = place.options;
+      const { watchSettings, watchCallback } = place.options;
+      const onCall = watchCallback?.(place.path);
       const result = place.at(call, place.severity === 'strict' ? 'usual' : place.severity);
       const [takesNull, takesText, takesFlag] = [null, '', true].map((value) => fits(returns, value));
       return like(original, function (this: object, ...args: unknown[]) {
+        onCall?.();
         if (settingsAt !== undefined && watchSettings !== undefined && isRecord(args[settingsAt]))
           args[settingsAt] = watchSettings(args[settingsAt]);
         const value: unknown = Reflect.apply(original, originals.get(this) ?? this, args);

@@ -1,6 +1,7 @@
 /** Where a value is within a user's input, and how a mistake there is reported. */
 
 import { UsageError } from '../errors.ts';
+import { doubtAboutSeconds, isInSeconds } from './seconds.ts';
 import { warnOnce } from './warnings.ts';
 
 /** A value from the user's code does not have its type. */
@@ -25,6 +26,8 @@ export interface InputOptions {
   readonly examples?: Readonly<Record<string, string>>;
   /** Callbacks get its result in place of the settings. */
   readonly watchSettings?: (settings: object) => object;
+  /** Gets the path of each callback, and returns a function that is called whenever that callback is. */
+  readonly watchCallback?: (path: string) => () => void;
 }
 
 /**
@@ -76,6 +79,13 @@ export class Place {
   get clause(): string {
     if (this.isResult) return `"${this.#parent?.path ?? ''}" returned`;
     return this.path === '' ? 'it is' : `"${this.path}" is`;
+  }
+
+  /** The number is legal, so even a strict place only warns. */
+  doubtUnit(value: number): void {
+    const doubt = doubtAboutSeconds(value);
+    if (doubt !== null && isInSeconds(this.#step))
+      warnOnce(`in ${this.options.subject}, "${this.path}" ${doubt}`, `${this.options.subject} ${this.path} unit`);
   }
 
   /** Throws, or only warns in a lenient place. */

@@ -63,7 +63,7 @@ export const objects = lazyTable<Fields>()({
   }`,
   'Check': `{
     "isRequired": "boolean",
-    "kind": {"oneOf":["assertion","checker","claim","command","fault","workload"]},
+    "kind": {"oneOf":["assertion","callback","checker","claim","command","disk","fault","method","operation","setting","workload"]},
     "name": "string",
     "reason": ["string","undefined"],
     "status": {"oneOf":["failed","not-checked","passed"]}
@@ -1110,6 +1110,7 @@ export const objects = lazyTable<Fields>()({
     "mutant": ["string","undefined"],
     "nodes": ["number","undefined"],
     "rate": ["number","undefined"],
+    "requireChecks": ["undefined",{"list":"string"}],
     "runs": ["number","undefined"],
     "seed": ["number","undefined"],
     "settings": ["undefined",{"record":"json"}],

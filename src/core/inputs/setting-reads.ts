@@ -8,6 +8,12 @@ const lookups = new Map<string, Set<string>>();
 
 export const settingReadsOf = (system: string): Set<string> => remembered(lookups, system, () => new Set());
 
+const originals = new WeakMap<object, object>();
+
+/** For Clew's own look at the settings, which is no use of them. */
+export const unwatched = <Settings extends object>(settings: Settings): Settings =>
+  (originals.get(settings) ?? settings) as Settings;
+
 /** Returns a function that copies settings into an object which records each lookup. Unlike a Proxy, that can be cloned. */
 export const settingsWatcher =
   (system: string) =>
@@ -32,6 +38,7 @@ export const settingsWatcher =
         set: (value: unknown) => void Object.defineProperty(watched, name, { value, writable: true }),
       });
     }
+    originals.set(watched, unwatched(settings));
     return watched;
   };
 

@@ -15,6 +15,7 @@ import { addOperationsServed, progressVerdict } from './service/verdicts.ts';
 import { settingsVerdict } from './settings.ts';
 import { excuseStarvation } from './starvation.ts';
 import { noteUnsupported } from './unsupported-calls.ts';
+import { addGeneratorAdvice } from './use/generator.ts';
 import { addChecksWithoutFaults } from './without-faults.ts';
 
 interface Row {
@@ -54,6 +55,7 @@ const checkTable: readonly (SingleCheck | ResultsUpdate)[] = [
   { name: 'error-rate', judge: ({ watchers }) => watchers.service.reliability.verdict() },
   // Each check that has a time limit belongs above this row.
   { name: 'limit-advice', update: addLimitAdvice },
+  { name: 'generator-advice', update: addGeneratorAdvice },
   { name: 'interrupted', applies: ({ hooks }) => hooks.signal?.aborted === true, judge: () => interrupted },
   { name: 'machine', applies: ({ cluster }) => cluster.kind !== 'sim', update: excuseStarvation },
   // Any process is busy on a starved machine, which has its own note.

@@ -26,6 +26,8 @@ export interface FinishedRun extends RunSetup {
   readonly faults: InjectedFaults;
   /** What was observed while the run went on. */
   readonly watchers: Observers;
+  /** What became of the workload's generator. */
+  readonly load: Readonly<LoadRecord>;
   /** What the last phases have found. */
   readonly end: Readonly<RunEnd>;
   /** Whether and when an interrupt or a violation stopped the run. `atMs` is Infinity if none did. */
@@ -34,6 +36,13 @@ export interface FinishedRun extends RunSetup {
   readonly cutoff: { readonly record: Cutoff | null; readonly atMs: number };
   /** The caller's options for the checks. */
   readonly hooks: CheckHooks;
+}
+
+export interface LoadRecord {
+  /** The operations that were left out, because a server's client has no method for them. */
+  readonly withoutMethod: Set<string>;
+  /** After how many calls a generator of the user's had no more. Null if it still had some. */
+  endedAfterCalls: number | null;
 }
 
 export type Statements = Pick<ReadonlyMap<number, readonly SqlStatement[]>, 'size' | 'has' | 'get'>;
@@ -102,6 +111,8 @@ export interface CheckHooks {
   readonly signal?: AbortSignal;
   /** Receives what a checker throws, and lets the other checkers go on. Absent: the run rejects with the error. */
   readonly onCheckerError?: (thrown: unknown) => void;
+  /** Tries the user's checkers on altered results, if only they judge the data. */
+  readonly triesCheckers?: boolean;
   /** Saves fresh starts for a service without a model: its trials are not judged, or a failure is not confirmed. */
   readonly races?: 'skip' | 'unconfirmed';
   /** Confirms a failure of such a service even if the plan has it as `found`. */

@@ -11,6 +11,8 @@ import { isModulePath } from '../resolve/modules.ts';
 import type { FinishedRun } from './finished-run.ts';
 import { rowChecks } from './fault-table.ts';
 import { phaseChecks } from './service/version-phases.ts';
+import { useChecks } from './use/list.ts';
+import { alteredResultsChecks } from './altered-results.ts';
 import { crashLimitOf } from '../../../systems/operator.ts';
 import { roleGroups } from '../../../systems/groups.ts';
 import { definitionsOf } from '../../../systems/roles.ts';
@@ -60,6 +62,8 @@ export function checksOf(run: FinishedRun, verdicts: Readonly<Record<string, Ver
     ...fullOutageChecks(run),
     ...finalRestartChecks(run),
     ...logFileChecks(run),
+    ...useChecks(run),
+    ...(run.hooks.triesCheckers === true && run.end.isComplete ? alteredResultsChecks(run, verdicts) : []),
   ]);
 }
 

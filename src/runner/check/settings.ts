@@ -1,22 +1,73 @@
-/** Reports a setting of the user's that the definition has not read. */
+/** Reports the settings that the definition has not read. */
 
+import { useCheck, type Check } from '../../../checkers/checks.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
-import { unreadSettings } from '../../core/inputs/setting-reads.ts';
-import type { FinishedRun } from './finished-run.ts';
+import { settingsHere } from '../../../systems/server.ts';
+import { settingReadsOf, unreadSettings } from '../../core/inputs/setting-reads.ts';
 import { declaredSettings } from '../resolve/extensions.ts';
+import { isModulePath } from '../resolve/module-path.ts';
+import { ownPartsOf } from '../resolve/own-parts.ts';
+import type { FinishedRun } from './finished-run.ts';
 
-/** Null if there is none. After a misspelling the wrong system was tested, so the run is no pass. */
-export function settingsVerdict({ plan, cluster, subject: { system, workload } }: FinishedRun): Verdict | null {
-  // Then the names were checked before the run.
-  if (system.settingNames !== undefined) return null;
-  // Its nodes read their settings in other processes.
-  if (system.systemKind === 'protocol' && cluster.kind !== 'sim') return null;
-  const fromDefinition = [
+/** The nodes of a real protocol read their settings in other processes. */
+const seesReads = ({ subject, cluster }: FinishedRun): boolean =>
+  subject.system.systemKind === 'servers' || cluster.kind === 'sim';
+
+/** Planning adds these to the user's settings. */
+const plannedSettings = ({ subject: { system } }: FinishedRun): readonly string[] =>
+  [
     system.systemKind === 'protocol' ? system.testSettings : system.badDisk?.settings,
     ...system.mutants.map(({ variations }) => variations),
   ].flatMap((settings = {}) => Object.keys(settings));
-  const unread = unreadSettings(system.name, plan.settings, [...declaredSettings(system, workload), ...fromDefinition]);
-  if (unread === null) return null;
-  const { text, isMisspelt } = unread;
-  return isMisspelt ? { valid: 'unknown', reason: text } : { valid: true, summary: text, warning: text };
+
+/** After a misspelling the wrong system was tested, so the run is no pass. Null if there is none. */
+export function settingsVerdict(run: FinishedRun): Verdict | null {
+  const { system, workload } = run.subject;
+  // With `settingNames`, the names were checked before the run.
+  if (system.settingNames !== undefined || !seesReads(run)) return null;
+  const known = [...declaredSettings(system, workload), ...plannedSettings(run)];
+  const unread = unreadSettings(system.name, run.plan.settings, known);
+  return unread?.isMisspelt === true ? { valid: 'unknown', reason: unread.text } : null;
+}
+
+export function settingChecks(run: FinishedRun): readonly Check[] {
+  if (!seesReads(run)) return joinedSettings(run);
+  const { system } = run.subject;
+  const reads = settingReadsOf(system.name);
+  // Clew itself reads the setting that chooses the program of a needed server.
+  const isRead = (name: string): boolean => reads.has(name) || Object.hasOwn(settingsHere(system, {}), name);
+  return [
+    ...expectedSettings(run).map((name) =>
+      useCheck('setting', name, isRead(name) ? null : 'never read by the definition'),
+    ),
+    ...joinedSettings(run),
+  ];
+}
+
+/** The settings that the user has given, and those that a server's definition varies. */
+function expectedSettings(run: FinishedRun): readonly string[] {
+  const { plan, subject } = run;
+  const { system, workload } = subject;
+  const isUsersServer = system.systemKind === 'servers' && isModulePath(plan.system);
+  const ofOtherWorkloads = (ownPartsOf(system).ownWorkloads ?? []).flatMap(({ settingNames = [] }) => settingNames);
+  const optional = [
+    ...plannedSettings(run),
+    ...(isUsersServer ? ['mayLose', ...ofOtherWorkloads] : declaredSettings(system)),
+  ].filter((name) => workload.settingNames?.includes(name) !== true);
+  return Object.keys({ ...system.variations, ...plan.settings }).filter((name) => !optional.includes(name));
+}
+
+/** `--set batch=8,bug=stale` sets only `batch`. A value that consists of pairs, such as `a=1,b=2`, may be meant as it is. */
+function joinedSettings({ plan: { settings }, subject: { system, workload } }: FinishedRun): readonly Check[] {
+  return Object.entries(settings).flatMap(([given, value]) => {
+    if (typeof value !== 'string' || !value.includes(',')) return [];
+    const known = [...settingReadsOf(system.name), ...declaredSettings(system, workload)];
+    const [first = '', ...others] = value.split(',');
+    const reason = `only a part of the value of "${given}": give each setting its own --set`;
+    return others.flatMap((part) => {
+      const name = /^\s*([\w.-]+)=/.exec(part)?.[1];
+      const isSetting = name !== undefined && (known.includes(name) || !first.includes('='));
+      return isSetting ? useCheck('setting', part.trim(), reason) : [];
+    });
+  });
 }

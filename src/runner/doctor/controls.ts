@@ -7,10 +7,11 @@ import { refusals } from '../../../checkers/exceptions.ts';
 import { consistency } from '../../../checkers/spectrum/spectrum.ts';
 import { judge, type Verdict } from '../../../checkers/verdict.ts';
 import { shorten } from '../../../reports/format/values.ts';
-import { canonical, isList, listOf } from '../../core/json.ts';
+import { isList, listOf } from '../../core/json.ts';
 import { count } from '../../history/format.ts';
 import type { History, Operation } from '../../history/operation.ts';
 import { pairs } from '../../history/pairs.ts';
+import { haveSameValue, withResult, withUnsentUpdate } from '../../workloads/alterations.ts';
 import { keysOf } from '../../workloads/reads.ts';
 import type { Run } from '../execute/run.ts';
 import { isOk, type Call, type CompletedCall, type Session } from './session.ts';
@@ -54,7 +55,7 @@ function returnsNothing(f: string, history: History): boolean {
   const served = pairs(history).flatMap(({ invocation, completion }) =>
     invocation.f === f && completion?.type === 'ok' ? { invocation, completion } : [],
   );
-  return served.length > 0 && served.every(({ invocation, completion }) => isSame(invocation, completion));
+  return served.length > 0 && served.every(({ invocation, completion }) => haveSameValue(invocation, completion));
 }
 
 export async function recordBaseline(session: Session): Promise<Baseline> {
@@ -84,14 +85,13 @@ async function readAroundUpdate(session: Session, thread: number): Promise<ReadP
     if (read === null) return null;
     const before = await session.call(thread, read);
     if (!isOk(before) || !isOk(await session.call(thread, update))) continue;
-    const hasChanged = (call: CompletedCall): boolean => isOk(call) && !isSame(call.completion, before.completion);
+    const hasChanged = (call: CompletedCall): boolean =>
+      isOk(call) && !haveSameValue(call.completion, before.completion);
     const after = await session.poll(lagMs, () => session.call(thread, read), hasChanged);
     if (hasChanged(after)) return { read, before: before.completion, after: after.completion };
   }
   return null;
 }
-
-const isSame = (a: Operation, b: Operation): boolean => canonical(a.value) === canonical(b.value);
 
 /** The verdicts that a test would give on the data in this history. */
 function verdictsOn({ demands }: Run, operations: History): readonly (Verdict & { readonly checker: string })[] {
@@ -176,10 +176,8 @@ export function droppedWrite({ run, history, finalIndex, unsent }: Baseline): St
       `only a server can acknowledge an update of the workload ${run.subject.workload.name}${adviceOnSingleCalls(run)}`,
     );
   const change = 'when one update is acknowledged, but never sent';
-  const time = history[finalIndex - 1]?.time ?? 0;
   for (const update of unsent) {
-    const pair = (['invoke', 'ok'] as const).map((type) => ({ ...update, type, time, index: finalIndex }));
-    const violation = violationIn(run, history.toSpliced(finalIndex, 0, ...pair));
+    const violation = violationIn(run, withUnsentUpdate(history, finalIndex, update));
     if (violation !== undefined) return detected('dropped-write', change, violation);
   }
   return undetectedLoss('dropped-write', change, run);
@@ -194,7 +192,7 @@ export function staleRead({ run, history, reads }: Baseline): Step {
     );
   const { before, after } = reads;
   const change = "when one read returns the value from before its client's update";
-  const violation = violationIn(run, history.with(after.index, { ...after, value: before.value }));
+  const violation = violationIn(run, withResult(history, after, before.value));
   if (violation !== undefined) return detected('stale-read', change, violation);
   const detail = `no checker fails ${change}`;
   if (demandsLinearizability(demands) || demandsOwnWrites(demands))
@@ -238,7 +236,7 @@ export async function wipedDisks({ run, history, finalIndex, reads }: Baseline, 
   if (violation !== undefined) return detected('wiped-disks', change, violation);
   if (reads !== null) {
     const again = await session.call(served.thread, reads.read);
-    if (isOk(again) && isSame(again.completion, reads.after))
+    if (isOk(again) && haveSameValue(again.completion, reads.after))
       return failed('wiped-disks', 'the data is still there, although every node got an empty disk', {
         field: 'run',
         advice:

@@ -52,6 +52,7 @@ export function createRun(plan: RunPlan, subject: Subject, cluster: Cluster, hoo
     faults: runFaults(setup, (event) => feed.onNodeEvent(event)),
     feed,
     played: { possible: [], scenarios: [], steps: [], trialStartsMs: [], sites: null },
+    load: { withoutMethod: new Set(), endedAfterCalls: null },
     end: beforeEnd(),
     abort: createAbort(hooks.signal, () => cluster.clock.now() - time.startMs()),
     cutoff: new CutoffState(),

@@ -2,7 +2,7 @@
 
 import { key } from '../../core/random.ts';
 import type { OperationRecord } from '../../store/plan.ts';
-import { hasDependentCalls } from '../../workloads/declared.ts';
+import { hasDependentCalls, isUsersWorkload } from '../../workloads/declared.ts';
 import type { Generator } from '../../workloads/generator/generator.ts';
 import { done, nothing, withRest } from '../../workloads/generator/lift.ts';
 import { withSeed } from '../../workloads/generator/transform.ts';
@@ -14,14 +14,34 @@ import type { Run } from './run.ts';
 const overdueNs = 5e9;
 
 /** Shrinking runs the generator of dependent calls again, where it has to make the same random choices. */
-export function loadOf({ plan, subject: { workload } }: Run, options: WorkloadOptions): Generator {
-  const load = workload.generator(options);
-  return hasDependentCalls(workload) ? withSeed(key(plan.seed, 'load'), load) : load;
+export function loadOf(run: Run, options: WorkloadOptions): Generator {
+  const { workload } = run.subject;
+  const given = workload.generator(options);
+  const load = isUsersWorkload(workload) ? notingEnd(run, given) : given;
+  return hasDependentCalls(workload) ? withSeed(key(run.plan.seed, 'load'), load) : load;
+}
+
+/** The same calls. The run learns when they end. */
+function notingEnd(run: Run, inner: Generator): Generator {
+  return {
+    next(context) {
+      const step = inner.next(context);
+      if (step.kind === 'done' || step.rest === null) {
+        run.load.endedAfterCalls ??= run.history.callCount + Number(step.kind === 'operation');
+        return step;
+      }
+      const rest = notingEnd(run, step.rest);
+      return step.kind === 'pending' ? { ...step, rest } : withRest(step, rest);
+    },
+    update: (context, event) => notingEnd(run, inner.update(context, event)),
+  };
 }
 
 /** Without the calls for which a server's client has no method. */
-export const callable = ({ cluster, subject }: Run, load: Generator): Generator =>
-  cluster.clients === undefined ? load : withMethods(subject.workload, load, cluster.clients.methods);
+export const callable = ({ cluster, subject, load }: Run, calls: Generator): Generator =>
+  cluster.clients === undefined
+    ? calls
+    : withMethods(subject.workload, calls, cluster.clients.methods, load.withoutMethod);
 
 /** Takes one call from `load` at the time of each record, and offers it to that record's thread first. `records` are sorted by time. */
 export function atTimesOf(records: readonly OperationRecord[], load: Generator, position = 0): Generator {

@@ -2,7 +2,7 @@
 
 import type { SiteCoverage } from '../../store/observations.ts';
 import type { ScenarioPeriod } from '../../store/run.ts';
-import type { FinishedRun, RunEnd, Observers } from '../check/finished-run.ts';
+import type { FinishedRun, LoadRecord, RunEnd, Observers } from '../check/finished-run.ts';
 import type { PairsWatch } from '../check/replication/pairs.ts';
 import type { Abort } from './abort.ts';
 import type { CutoffState } from './cutoff.ts';
@@ -32,6 +32,8 @@ export interface Run extends FinishedRun {
   readonly feed: WatcherFeed;
   /** The scenarios and trials so far. */
   readonly played: Played;
+  /** What became of the workload's generator. */
+  readonly load: LoadRecord;
   /** What the last phases have found. */
   readonly end: RunEnd;
   /** Stops the run at once, without healing or final reads. */

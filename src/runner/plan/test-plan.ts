@@ -35,6 +35,7 @@ import { drawVariations } from './variations.ts';
 import { testRules } from './rules.ts';
 import { omittedPacketEffects } from '../resolve/omitted-packets.ts';
 import { unusedDeclarations } from '../resolve/declarations.ts';
+import { omittedWorkloads } from '../resolve/workload-checks.ts';
 import { declaredDiskFaults, planDisks } from './test-disks.ts';
 import { valueOffsetFor } from './value-offset.ts';
 
@@ -169,6 +170,7 @@ function resolveRun(
     ...(hasDefaultFaults ? omittedFaults(system, target) : []),
     ...omittedPacketEffects(withScriptedKinds(disks.faults), kind, cluster.capabilities),
     ...unusedDeclarations({ system, command: 'test', cluster: kind, hasDefaultFaults, whyNoDiskFault: disks.whyNot }),
+    ...(test.listsOtherWorkloads ? omittedWorkloads(system, test.workload) : []),
   ];
   const options = { ...test, system, faults: disks.faults };
   return { options, seed, policy, cluster: kind, can, mayReact, settings, capabilities, disks, omitted };

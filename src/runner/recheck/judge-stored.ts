@@ -1,6 +1,6 @@
 /** Judges a stored run with today's checkers, and keeps the violations and doubts that only the live run could see. */
 
-import { checkId, neverChecked, type Check } from '../../../checkers/checks.ts';
+import { checkId, neverChecked, useKinds, type Check } from '../../../checkers/checks.ts';
 import { crashes, invariants } from '../../../checkers/crashes.ts';
 import { duplicateRows } from '../../../checkers/duplicate-rows.ts';
 import { withDistinctNames } from '../../../checkers/names.ts';
@@ -15,6 +15,7 @@ import { crashOf } from '../check/crash-classes.ts';
 import { finalStateExcuse, findingsIn, type WithFindings } from '../check/final-state.ts';
 import { checkersOfRun } from '../check/history-checkers.ts';
 import { withKnownViolation, budgetsFor } from '../check/judge-history.ts';
+import { alteredResultsChecks, alteredResultsName } from '../check/altered-results.ts';
 import { checksOfVerdicts, missingChecksVerdict } from '../check/run-checks.ts';
 import { Results, type Excuse, type Verdicts } from '../check/results.ts';
 import { starvationExcuse } from '../check/starvation.ts';
@@ -78,10 +79,17 @@ export function judgeStored(stored: StoredRun, budgetMs: number) {
     if (Object.hasOwn(fresh, name)) results.add(name, fresh[name]);
     else if (!isOutdated) results.add(name, run.earlier[name], { isQuiet: true });
   }
-  const repeated = checksOfVerdicts(run, fresh);
+  const repeated = [...checksOfVerdicts(run, fresh), ...triedAgain(run, fresh)];
   const live = liveChecks(run, fresh, repeated);
   addCoverage(results, run, [...repeated, ...live]);
   return { verdicts: results.verdicts(), checks: [...repeated, ...live.map(withoutPass)], tookMs };
+}
+
+/** The user may have corrected a checker that objected to nothing. */
+function triedAgain(run: Parts, fresh: Verdicts): readonly Check[] {
+  const earlier = run.original?.checks?.find(({ name }) => name === alteredResultsName(run.subject));
+  if (earlier === undefined) return [];
+  return alteredResultsChecks(run, fresh).map((check) => ({ ...check, isRequired: earlier.isRequired }));
 }
 
 /** The results that take the place of the run's own. */
@@ -207,13 +215,14 @@ function liveChecks(run: Parts, fresh: Verdicts, repeated: readonly Check[]): re
   // A part that the run could not check may be missing from the history, as a test command that never started is.
   const parts = Object.keys(fresh).flatMap((name) => earlier[name]?.checks ?? []);
   const outdated = parts.filter(({ status, kind }) => status !== 'not-checked' || kind === 'checker');
-  const replaced = new Set([...repeated, ...outdated].map(checkId));
+  const tried = { kind: 'checker', name: alteredResultsName(run.subject) } as const;
+  const replaced = new Set([...repeated, ...outdated, tried].map(checkId));
   return (original?.checks ?? checksOfVerdicts(run, earlier)).filter((check) => !replaced.has(checkId(check)));
 }
 
-/** That a fault took effect is a fact of the run, and no verdict. */
+/** That a fault took effect, or that a method was called, is a fact of the run, and no verdict. */
 const withoutPass = (check: Check): Check =>
-  check.status === 'passed' && check.kind !== 'fault'
+  check.status === 'passed' && check.kind !== 'fault' && !useKinds.includes(check.kind)
     ? {
         ...check,
         isRequired: false,

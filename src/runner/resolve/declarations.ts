@@ -29,11 +29,13 @@ type WhyUnused<Kind = ServerSystem> = (usage: Usage & { readonly system: Kind })
 
 type Row<Kind = ServerSystem> =
   /** It labels the system, says how to run or observe it, or limits other checks. Without it, a run checks no less. */
-  | { readonly asksFor: 'nothing' }
+  | { readonly asksFor: 'nothing'; readonly isOnDemand?: true }
   /** Without `whyUnused`, each run gives the result of that check or fault, which may be "not checked". */
   | { readonly asksFor: 'check' | 'fault'; readonly whyUnused?: WhyUnused<Kind>; readonly isTriedByDoctor?: true };
 
 const passive = { asksFor: 'nothing' } as const;
+/** A function that a run may have no need for. Any other function that a run never calls is listed as not checked. */
+const onDemand = { ...passive, isOnDemand: true } as const;
 const check = { asksFor: 'check' } as const;
 const fault = { asksFor: 'fault' } as const;
 const triedCheck = { ...check, isTriedByDoctor: true } as const;
@@ -81,7 +83,7 @@ export const declarations = {
   paper: passive,
   idiom: passive,
   install: passive,
-  versionCommand: passive,
+  versionCommand: onDemand,
 
   // Which runs there are. A test takes the first size, workload and variation, and a campaign draws them.
   family: passive,
@@ -106,23 +108,23 @@ export const declarations = {
   afterStart: passive,
   afterEachStart: passive,
   setup: passive,
-  reset: passive,
-  firstNode: passive,
+  reset: onDemand,
+  firstNode: onDemand,
   isCarried: passive,
-  client: passive,
+  client: onDemand,
   recognizableValues: passive,
   status: passive,
-  time: passive,
+  time: onDemand,
 
   // These weaken or bound a guarantee.
-  consistency: passive,
+  consistency: onDemand,
   mayLose: passive,
   feed: passive,
   budget: passive,
   maxClockSkewMs: passive,
-  restarts: passive,
+  restarts: onDemand,
   crashesAtOnce: passive,
-  restartGroup: passive,
+  restartGroup: onDemand,
   excludedFaults: passive,
   startsWithinS: passive,
   connectsWithinS: passive,
@@ -170,6 +172,13 @@ export const declarations = {
     whyUnused: (usage) => (isSet(usage.system.needs) ? onlyInCampaigns(usage) : 'it is for "needs"'),
   },
 } as const satisfies Record<keyof ServerSystem, Row>;
+
+/** Whether a run should call the function in this field. A field that asks for a check or a fault has the result of that. */
+export function isCalledInEachRun(field: string): boolean {
+  const rows: Readonly<Record<string, Row>> = declarations;
+  const row = rows[field];
+  return row?.asksFor === 'nothing' && row.isOnDemand !== true;
+}
 
 /** The row of a field that defines the fault of this name. */
 const defines = (name: string): Row<System> => ({

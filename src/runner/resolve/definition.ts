@@ -12,6 +12,7 @@ import { checkRoles } from './definition-roles.ts';
 import type { System } from '../../../systems/protocol.ts';
 import { families } from '../../../systems/families.ts';
 import { checkDataTypes } from './definition-data-types.ts';
+import { countingIn, withCallbackCalls, type CallbackCalls } from '../../core/inputs/callback-calls.ts';
 import { checkInput } from '../../core/inputs/check.ts';
 import { isInputError } from '../../core/inputs/place.ts';
 import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
@@ -107,9 +108,11 @@ export function checkDefinition(module: string, definition: unknown): System | S
   const nearFamily = typeof family === 'string' ? nearestName(family, families) : undefined;
   if (nearFamily !== undefined && nearFamily !== family)
     refuse(unknownName('family', String(family), families).message);
+  const calls: CallbackCalls = new Map();
   const system = checkInput('ServerSystem', definition as ServerSystem, {
     subject,
     watchSettings,
+    watchCallback: countingIn(calls),
     examples: { ...examples, ...operationExamples },
   });
   checkModelsAndFaults(system, refuse);
@@ -122,7 +125,7 @@ export function checkDefinition(module: string, definition: unknown): System | S
   checkRepair(system, refuse);
   checkFaultCommands(system, refuse);
   checkExcludedFaults(system, refuse);
-  return system;
+  return withCallbackCalls(system, calls);
 }
 
 function checkModelsAndFaults(system: ServerSystem, refuse: Refuse): void {

@@ -19,7 +19,7 @@ import { checkModels } from './checkable-models.ts';
 import { chooseFaults, checkSettingNames, loadSubject } from './extensions.ts';
 import { defaultFaults, withTimeForScript } from './scripts.ts';
 import type { FaultRequest } from './fault-selection.ts';
-import { moduleRecords } from './modules.ts';
+import { isModulePath, moduleRecords } from './modules.ts';
 import { isRemote, namedHosts } from './remote-clusters.ts';
 import { clusterFor, clusterKinds, type WantedCluster } from './select-cluster.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
@@ -46,6 +46,8 @@ export interface ResolvedOptions extends SeriesOptions {
   readonly mutant: Mutant | null;
   /** The operations of the clients, and their checkers. */
   readonly workload: Workload;
+  /** The user's definition has chosen that workload by its order. One who names a workload leaves the others out on purpose. */
+  readonly listsOtherWorkloads: boolean;
   /** The kinds of fault that the test wants, whether or not the cluster can inject them. */
   readonly faults: readonly FaultKind[];
   /** Who has chosen those kinds. A kind that the cluster can't inject is an error only if the user has named it. */
@@ -142,6 +144,7 @@ export async function resolveOptions(options: TestOptions): Promise<ResolvedOpti
     system,
     module,
     workload,
+    listsOtherWorkloads: options.workload === undefined && mutant === null && isModulePath(options.system),
     faults,
     faultSource,
     faultModules,

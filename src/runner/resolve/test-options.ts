@@ -15,6 +15,7 @@ import { omitUndefined } from '../../core/omit-undefined.ts';
 import { count } from '../../history/format.ts';
 import { machinesOf, type DrawnCourse, type Omission, type RunPlan } from '../../store/plan.ts';
 import { planLimits } from '../../store/read-plan.ts';
+import { checkRequired } from '../../store/required-checks.ts';
 import type { Acceptance } from '../../store/acceptance.ts';
 import type { Workload, WorkloadMix } from '../../workloads/workload.ts';
 import { withoutConfig } from './config-file.ts';
@@ -120,6 +121,13 @@ export interface TestOptions {
    * @see docs/reference/commands.md#known-failures
    */
   readonly accept?: readonly Acceptance[] | undefined;
+  /**
+   * The checks that have to run, or there is no verdict: `['all']`, kinds such as `'method'`, names such as
+   * `'operation:cas'`, and exceptions such as `'-fault:clock'`. Flag: `--require-checks`.
+   * @defaultValue only those that are always required
+   * @see docs/reference/commands.md#failing-on-checks-that-did-not-run
+   */
+  readonly requireChecks?: readonly string[];
   /**
    * Sends each line that a node prints to the observer. Flag: `--logs`.
    * @defaultValue `false`
@@ -263,6 +271,8 @@ export interface SeriesOptions {
   readonly hints: boolean;
   /** How many runs the test has, each with the next seed. */
   readonly runs: number;
+  /** The entries of `--require-checks`. */
+  readonly requiredChecks: readonly string[];
   /** The lines that nodes print are shown while the run goes on. */
   readonly logs: boolean;
   /** The packets of a real cluster are recorded. */
@@ -272,7 +282,10 @@ export interface SeriesOptions {
 }
 
 /** What is needed to print the command that repeats a run. */
-interface Repeatable extends Pick<SeriesOptions, 'world' | 'faultIntervalS' | 'hasTimeLimit' | 'hints'> {
+interface Repeatable extends Pick<
+  SeriesOptions,
+  'world' | 'faultIntervalS' | 'hasTimeLimit' | 'hints' | 'requiredChecks'
+> {
   readonly plan: CommonPlan;
   readonly system: SystemFace;
   readonly faults: readonly FaultKind[];
@@ -447,6 +460,13 @@ export const testOptions = {
     takes: 'omission',
     plan: (asked) => omitUndefined({ without: asked && [asked] }),
     again: ({ plan }) => plan.without ?? null,
+  },
+  requireChecks: {
+    flag: '--require-checks <checks>',
+    help: 'give no verdict if one of these checks did not run: all, kinds such as method, names such as operation:cas, and exceptions such as -fault:clock',
+    takes: 'list',
+    around: (asked) => ({ requiredChecks: checkRequired(asked) }),
+    again: ({ requiredChecks }) => requiredChecks.join(',') || null,
   },
   failFast: {
     flag: '--fail-fast',

@@ -4,6 +4,7 @@ import { type Verdict } from '../../../checkers/verdict.ts';
 import { UsageError } from '../../core/errors.ts';
 import { messageWithPlace } from '../../core/user-code.ts';
 import { acceptanceOf } from '../../store/acceptance.ts';
+import { absentChecks, withRequired } from '../../store/required-checks.ts';
 import { decide, type Decision } from '../check/decide.ts';
 import { classOf, failuresIn, leadingWith, type RunFailure, namedFailure } from '../check/failures.ts';
 import type { Check } from '../../../checkers/checks.ts';
@@ -37,7 +38,7 @@ export function finalVerdict(
   const results = resultsOf(execution);
   const found = probed ?? failuresIn(results.verdicts());
   const unaccepted = found.find((one) => acceptanceOf(accept, namedFailure(one)) === undefined);
-  const checks = [...(outcome?.checks ?? []), ...(about.omittedFaults ?? [])];
+  const checks = checksAsRequired(run, [...(outcome?.checks ?? []), ...(about.omittedFaults ?? [])]);
   if (unaccepted === undefined) {
     results.add('required-checks', missingChecks(results.verdicts(), checks, run));
     adviseOnStarvation(results);
@@ -51,6 +52,19 @@ export function finalVerdict(
     firstFailure: unaccepted ?? found[0],
     hasFailed: unaccepted !== undefined || (results.has('run') && !(error instanceof UsageError)),
   };
+}
+
+function checksAsRequired(
+  { requiredChecks = [], earlierChecks, place }: OpenedRun,
+  checks: readonly Check[],
+): readonly Check[] {
+  if (requiredChecks.length === 0) return checks;
+  const absent =
+    place.number === place.total ? absentChecks([...checks, ...(earlierChecks?.() ?? [])], requiredChecks) : [];
+  return [
+    ...withRequired(checks, requiredChecks),
+    ...absent.map((check): Check => ({ ...check, status: 'not-checked' })),
+  ];
 }
 
 /** A run that broke keeps the violations that it had found. */

@@ -19,7 +19,7 @@ import type { Check } from '../../../checkers/checks.ts';
 /** Either a new directory in the store, which `latest` then points to, or the given directory, which is replaced. */
 export type RunPlace = { readonly store: string } | { readonly directory: string };
 
-export interface StoreOptions extends Pick<RunHooks, 'confirms'> {
+export interface StoreOptions extends Pick<RunHooks, 'confirms' | 'triesCheckers'> {
   /** Sends each line that a node prints to the observer. */
   readonly logs?: boolean;
   readonly about?: AboutPlan;
@@ -32,6 +32,8 @@ export interface StoreOptions extends Pick<RunHooks, 'confirms'> {
   readonly place?: { readonly number: number; readonly total: number };
   /** The checks of the series so far. Its last run has no verdict if a required one has run in none. */
   readonly earlierChecks?: () => readonly Check[];
+  /** The checks that `--require-checks` names. */
+  readonly requiredChecks?: readonly string[];
   /** False skips the search for the damaged values of a failure, which may repeat the run. */
   readonly followsValues?: boolean;
   readonly signal?: AbortSignal;

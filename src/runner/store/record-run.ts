@@ -53,7 +53,7 @@ export interface Execution {
 }
 
 export async function recordRun(run: OpenedRun): Promise<Execution> {
-  const { plan, subject, observer, place, signal, confirms, logs = false, evidence = {} } = run;
+  const { plan, subject, observer, place, signal, confirms, triesCheckers, logs = false, evidence = {} } = run;
   const hasFullTrace = place.total === 1;
   const cluster = await createCluster(run, hasFullTrace ? 'full' : 'state');
   const stuck = stackRecorder(cluster);
@@ -72,7 +72,7 @@ export async function recordRun(run: OpenedRun): Promise<Execution> {
     },
     place,
     checkBudgetMs,
-    ...omitUndefined({ signal, confirms }),
+    ...omitUndefined({ signal, confirms, triesCheckers }),
     onOperation: recording.operation,
     onViolation: recording.violation,
     onCheckerError: (thrown) => void (error ??= thrown),

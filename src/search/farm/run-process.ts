@@ -16,6 +16,7 @@ export type RunEnd =
       readonly reason: string | null;
       readonly hash: string | null;
       readonly failures?: NonNullable<RunSummary['failures']>;
+      readonly checks?: NonNullable<RunSummary['checks']>;
       /** Why there is no verdict; null where there is one. */
       readonly broke: string | null;
     }
@@ -41,14 +42,14 @@ async function run(options: TestOptions): Promise<RunEnd> {
     const { runs } = await runTest(options, silentObserver, stop.signal);
     const [one] = runs;
     if (one === undefined) return { kind: 'refused', message: 'the run was not begun', isUnable: false };
-    const { directory, valid, reason, hash, broke, failures } = one;
+    const { directory, valid, reason, hash, broke, failures, checks } = one;
     return {
       kind: 'ran',
       directory,
       valid,
       reason,
       hash,
-      ...omitUndefined({ failures }),
+      ...omitUndefined({ failures, checks }),
       broke: broke === null ? null : messageOf(broke),
     };
   } catch (thrown) {

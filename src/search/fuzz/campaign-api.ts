@@ -30,6 +30,8 @@ export interface CampaignOptions {
   readonly failFast: boolean;
   /** Known failures, which are counted but not shrunk, and do not trigger `failFast`. */
   readonly accept?: readonly Acceptance[];
+  /** The entries of `--require-checks`. Like `accept`, they may differ when a campaign is resumed or merged. */
+  readonly requiredChecks?: readonly string[];
   /** The time for shrinking each failure class; null: do not shrink. */
   readonly shrinkMs: number | null;
   /** Collects failed writes of the campaign's files. The campaign ends with the first of them, and reports what it has found. */

@@ -64,7 +64,7 @@ export async function openCampaign(
   const startedAt = new Date().toISOString();
   const code = await clewCode();
   const beganMs = performance.now();
-  const tally = await emptyTally(options.asked, options.accept ?? []);
+  const tally = await emptyTally(options.asked, options.accept ?? [], options.requiredChecks);
   const draw = await drawFor(options.asked);
   const proposedPlans = proposals(options.asked, draw, await strategiesOf(options, draw, tally));
   const results = { tally, suspects: suspectList(tally.isAccepted), proposals: proposedPlans };

@@ -19,7 +19,7 @@ import type { Parent } from '../os/process.ts';
 import { prepared } from './prepared.ts';
 import { isNative } from './scripts.ts';
 import type { Simulation } from './simulation.ts';
-import { nodeDataFiles, writtenFiles } from '../os/fs/data-files.ts';
+import { nodeDataFiles, onFirstWrite, writtenFiles } from '../os/fs/data-files.ts';
 
 /** Applies a fault, and adds it to the run's hash. */
 export type Act = (name: string, detail: unknown, action: () => void) => Promise<void>;
@@ -116,6 +116,7 @@ export function serverMachine(
     sync: async () => disk.syncAll(),
     dataFiles: () => nodeDataFiles(disk, directory, [...folders]),
     writtenFiles: () => writtenFiles(disk),
+    onFirstWrite: (onWrite) => onFirstWrite(disk, onWrite),
     async losePower() {
       await act('power', name, () => cutPower(simulation, host, directory, listener));
       return true;

@@ -12,7 +12,7 @@ import type { SeedResult } from '../../../store/seed-results.ts';
 import type { OnProgress } from '../campaign-api.ts';
 import { drawSetup, withMostNodes, type Setup } from '../plan/draw-setup.ts';
 import { swarmOptionsOf } from '../plan/strategy.ts';
-import { expectedWorkloads } from './workload-checks.ts';
+import { expectedWorkloads } from '../../../runner/resolve/workload-checks.ts';
 import { badDiskClasses, expectedDiskFaults, untriedDiskFaults } from '../plan/draw-bad-disk.ts';
 import { unusedDeclarations } from '../../../runner/resolve/declarations.ts';
 
@@ -66,11 +66,12 @@ export function firstWarnings(asked: CampaignAsked, onProgress: OnProgress): (re
     // A failure ends its run before the later checks.
     if (failures.length > 0) return;
     for (const check of checks?.notChecked ?? []) {
-      // Most runs lack some of the default faults, test commands and optional assertions.
+      // Most runs lack some of the default faults, test commands and optional assertions, and a short one uses few operations.
       const isRoutine =
         check.kind === 'fault'
           ? !namesFaults(asked)
-          : ['assertion', 'command'].includes(check.kind) && !check.isRequired;
+          : ['assertion', 'command', 'operation', 'method', 'callback', 'disk'].includes(check.kind) &&
+            !check.isRequired;
       if (!isRoutine)
         warn(checkId(check), `the ${check.kind} "${check.name}" was not checked in this run: ${check.reason}`);
     }

@@ -5,15 +5,20 @@ import { testsWorkload } from '../../../core/tests-workload.ts';
 import { isExpectedRefusal } from '../../../runner/check/races/evidence.ts';
 import { loadSimulated } from '../../../runner/resolve/extensions.ts';
 import { acceptedFor, type Acceptance } from '../../../store/acceptance.ts';
-import type { CampaignAsked } from '../../../store/campaign.ts';
+import type { CampaignAsked, CampaignRecord } from '../../../store/campaign.ts';
 import type { DeclaredOperation } from '../../../store/exercised.ts';
+import { absentChecks, withRequired } from '../../../store/required-checks.ts';
 import { expectedChecks, optionalFaults } from './campaign-checks.ts';
 import { expectedPairs } from './expected-pairs.ts';
 import { tally, type Tally } from './tally.ts';
 
-export async function emptyTally(options: CampaignAsked, accept: readonly Acceptance[]): Promise<Tally> {
+export async function emptyTally(
+  options: CampaignAsked,
+  accept: readonly Acceptance[],
+  requiredChecks: readonly string[] = [],
+): Promise<Tally> {
   const { system } = await loadSimulated(options.system, options.settings);
-  return tally(
+  const sums = tally(
     expectedCoverage(system),
     system.figures,
     acceptedFor(accept, system.name),
@@ -22,6 +27,14 @@ export async function emptyTally(options: CampaignAsked, accept: readonly Accept
     await optionalFaults(options),
     await expectedPairs(options),
   );
+  return { ...sums, record: (...parts) => withRequiredChecks(sums.record(...parts), requiredChecks) };
+}
+
+function withRequiredChecks(record: CampaignRecord, entries: readonly string[]): CampaignRecord {
+  const { checks, runs } = record;
+  if (checks === undefined) return record;
+  const absent = absentChecks(checks, entries).map((check) => ({ ...check, passed: 0, failed: 0, notChecked: runs }));
+  return { ...record, checks: [...withRequired(checks, entries), ...absent] };
 }
 
 /** The probes, or `sometimes` statements, that some run should reach. */

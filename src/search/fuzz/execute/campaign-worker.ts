@@ -6,6 +6,7 @@ import { thread } from '../../../sim/thread.ts';
 import { messageOf } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { placeOf, type CampaignAsked } from '../../../store/campaign.ts';
+import { placeInOpening } from '../../../store/opening.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { ProposedPlans } from '../../../store/proposed-plan.ts';
 import { brokenRun, type SeedResult } from '../../../store/seed-results.ts';
@@ -126,7 +127,11 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
     const isFirst = placeOf(asked, seed) === 0;
     const onActivity = (activity: Activity): void => post({ kind: 'activity', seed, ...activity });
     const stopsAtFirstRace = isFirst ? ('always' as const) : ('if-costly' as const);
-    const first = { checksExactness: isFirst, ...(accept?.length === 0 && { stopsAtFirstRace }) };
+    const first = {
+      checksExactness: isFirst,
+      openingPlace: placeInOpening(asked, seed),
+      ...(accept?.length === 0 && { stopsAtFirstRace }),
+    };
     // A result that waits in a queue for a resumed campaign must bring its plan along.
     const withPlan = (result: SeedResult) => ({ ...result, ...omitUndefined({ plan: assignment.plans?.[seed] }) });
     const onProvisional = (result: SeedResult): void =>

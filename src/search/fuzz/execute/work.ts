@@ -1,5 +1,6 @@
 /** The work of a campaign worker: running seeds and shrinking failures. It also works on the main thread. */
 
+import type { Definition } from '../../../../systems/definition.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Activity } from '../../../runner/check/finished-run.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
@@ -16,7 +17,7 @@ import { milestones } from './milestones.ts';
 import { simulate } from './simulate.ts';
 import type { Draw } from '../plan/strategy.ts';
 import type { RunObservations } from '../../../store/observations.ts';
-import { workloadChecks } from '../check/workload-checks.ts';
+import { workloadChecks } from '../../../runner/resolve/workload-checks.ts';
 import { runChecksOf } from '../../../store/check-totals.ts';
 import { mayNeedStrictDisk, seedFailures } from '../check/seed-failures.ts';
 import type { FunctionCoverage } from '../../../cluster/sites.ts';
@@ -36,6 +37,8 @@ let lastFailed: { readonly plan: string; readonly outcome: Outcome } | undefined
 
 interface SeedOptions extends Pick<RunHooks, 'onActivity' | 'stopsAtFirstRace'> {
   readonly hasFeedback?: boolean;
+  /** See `placeInOpening`. The first runs of a campaign try the user's checkers. */
+  readonly openingPlace?: number;
   /** The beginning of a run with native programs is repeated, because they may not be deterministic. */
   readonly checksExactness?: boolean;
   readonly measuresFunctions?: boolean;
@@ -70,11 +73,20 @@ function progressHooks(report: RunHooks['onActivity']): Required<Pick<RunHooks, 
   };
 }
 
+/**
+ * One run of each workload is enough, unless it ends early or has few calls. The first runs of servers take the workloads
+ * in turn, and those of a protocol draw them.
+ */
+function runsThatTryCheckers({ systemKind, workloads: { length } }: Definition): number {
+  return systemKind === 'protocol' && length > 1 ? Infinity : length + 2;
+}
+
 export async function runSeed(
   draw: Draw,
   seed: number,
   {
     hasFeedback = false,
+    openingPlace = Infinity,
     checksExactness = false,
     measuresFunctions = false,
     onActivity,
@@ -105,6 +117,7 @@ export async function runSeed(
     },
     talliesSuspects: true,
     countsPairs: true,
+    triesCheckers: openingPlace < runsThatTryCheckers(subject.system),
     onEvent(event, atMs) {
       reached?.onEvent(event, atMs);
       if (onLog !== undefined) log.onEvent(event, atMs);

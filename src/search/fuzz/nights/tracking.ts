@@ -12,6 +12,7 @@ import {
   type CommitRange,
   type FailureStatus,
   type Night,
+  type NightCheck,
   type Nights,
   type Revision,
   type TrackedFailure,
@@ -70,6 +71,7 @@ export const nightsLimits = {
   failures: 200,
   scheduleBytes: 250_000,
   allScheduleBytes: 3_000_000,
+  checks: 500,
   sites: 20_000,
   text: 400,
 } as const;
@@ -164,7 +166,9 @@ export function acceptedReason(
 }
 
 export interface Tonight {
-  readonly night: Omit<Night, 'number' | 'results'>;
+  readonly night: Omit<Night, 'number' | 'results' | 'notChecked'>;
+  /** The checks that no run has made. */
+  readonly skipped?: readonly NightCheck[];
   readonly states: readonly FailureState[];
   /** Since the night before. */
   readonly range: CommitRange | undefined;
@@ -173,7 +177,8 @@ export interface Tonight {
   readonly pairs?: PairTable | undefined;
 }
 
-export function withNight(before: Nights, { night, states, range, accept, triedSites = [], pairs }: Tonight): Nights {
+export function withNight(before: Nights, tonight: Tonight): Nights {
+  const { night, skipped = [], states, range, accept, triedSites = [], pairs } = tonight;
   const results = states.flatMap((state) => {
     const status = statusOf(state);
     const runs = state.occurrences.reduce((sum, one) => sum + one.runs, 0);
@@ -205,6 +210,9 @@ export function withNight(before: Nights, { night, states, range, accept, triedS
       range: isNews(statusOf(state)) ? (state.range ?? range) : tracked.range,
     };
   });
+  const notChecked = skipped
+    .slice(0, nightsLimits.checks)
+    .map(({ kind, name, reason }) => ({ kind, name, reason: shorten(reason, nightsLimits.text) }));
   const allSites = [...new Set([...before.triedSites, ...triedSites])];
   // Once a night finds no untried site, the list tells none apart, so another round begins.
   const isExhausted =
@@ -218,7 +226,7 @@ export function withNight(before: Nights, { night, states, range, accept, triedS
       (before.pairs === undefined || night.firstSeed >= before.nextSeed) && {
         pairs: addPairTables(before.pairs ?? [], pairs),
       }),
-    nights: [...before.nights, { number: nextNumber(before), ...night, results }],
+    nights: [...before.nights, { number: nextNumber(before), ...night, notChecked, results }],
     failures,
   });
 }
@@ -243,7 +251,12 @@ function withinLimits(all: Nights): Nights {
   return {
     ...all,
     failures,
-    nights: nights.map((night) => ({ ...night, results: night.results.filter(({ id }) => ids.has(id)) })),
+    nights: nights.map(({ notChecked, ...night }, place) => ({
+      ...night,
+      // A summary compares only the last two nights, and a night that is run again replaces one of them.
+      ...(notChecked !== undefined && place >= nights.length - 3 && { notChecked }),
+      results: night.results.filter(({ id }) => ids.has(id)),
+    })),
   };
 }
 

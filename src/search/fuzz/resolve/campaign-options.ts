@@ -18,6 +18,7 @@ import { chooseFaults, checkSettingNames, loadSimulated, loadSubject } from '../
 import { moduleRecords } from '../../../runner/resolve/modules.ts';
 import { concurrencyOf, defaults, tooFewNodes, within } from '../../../runner/resolve/test-options.ts';
 import { requireInjectable } from '../../../runner/resolve/fault-selection.ts';
+import { checkRequired } from '../../../store/required-checks.ts';
 import type { Acceptance } from '../../../store/acceptance.ts';
 import type { Omission } from '../../../store/plan.ts';
 import { seedCount, type CampaignAsked, type PolicyChanges, type Shard } from '../../../store/campaign.ts';
@@ -64,6 +65,8 @@ export interface FuzzOptions {
   readonly failFast?: boolean;
   /** Known failures. They are counted and shown, but do not fail the campaign. */
   readonly accept?: readonly Acceptance[];
+  /** The checks that some run has to make, as in a test. */
+  readonly requireChecks?: readonly string[];
   readonly shrink?: boolean;
   /** CPU time for shrinking each class of failure, in s. */
   readonly shrinkBudgetS?: number;
@@ -144,6 +147,7 @@ export async function resolveFuzz(options: FuzzOptions) {
     budgetMs: options.budget === undefined ? null : parseDuration(options.budget),
     failFast: options.failFast ?? false,
     accept: options.accept ?? [],
+    requiredChecks: checkRequired(options.requireChecks),
     shrinkMs: options.shrink === false ? null : (options.shrinkBudgetS ?? shrinkBudgetS) * 1000,
     storeDirectory: resolve(options.storeDirectory ?? defaults.storeDirectory),
     /** What the user should know before it starts. */

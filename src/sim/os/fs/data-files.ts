@@ -36,6 +36,15 @@ export const nodeDataFiles = (disk: Disk, directory: string, folders: readonly s
 export const writtenFiles = (disk: Disk): readonly DataFile[] =>
   dataFilesBelow(disk, '/', 'written').map((file) => ({ ...file, name: `/${file.name}` }));
 
+/** Calls `listener` at the next change of a file that is not only in memory. */
+export function onFirstWrite(disk: Disk, listener: () => void): void {
+  const stop = disk.watch(({ kind, entry }) => {
+    if (kind !== 'content' || entry.kind !== 'file' || isInMemory(entry)) return;
+    stop();
+    listener();
+  });
+}
+
 /** Those of the volumes that only this container writes, or else what it has written over its image. */
 export function containerDataFiles(disk: Disk): readonly DataFile[] {
   const { all = [], written } = disk.mounts ?? {};

@@ -1,0 +1,33 @@
+/** Lists the operations of the user's workload or service that a run did not get to, and those that the client lacks. */
+
+import { useCheck, type Check } from '../../../../checkers/checks.ts';
+import { isUsersWorkload } from '../../../workloads/declared.ts';
+import { ownWorkload } from '../../../workloads/service/workload.ts';
+import { isModulePath } from '../../resolve/module-path.ts';
+import { nameInWorkload } from '../../resolve/workload-checks.ts';
+import type { FinishedRun } from '../finished-run.ts';
+
+/** The operations of a service that another of its workloads calls are left to the check of that workload. */
+function operationsOfService({ subject: { system, workload } }: FinishedRun): readonly string[] {
+  const isLeftToOther = workload !== ownWorkload(system) && system.workloads.includes('promise');
+  return isLeftToOther ? [] : Object.keys(system.promises?.operations ?? {});
+}
+
+export const declaredOperations = (run: FinishedRun): readonly string[] => [
+  ...(run.subject.workload.ownClient?.operations ?? []),
+  ...operationsOfService(run),
+];
+
+export function operationChecks(run: FinishedRun): readonly Check[] {
+  const { plan, subject, history, load } = run;
+  if (!isModulePath(plan.system) && !isUsersWorkload(subject.workload)) return [];
+  const operations = new Set([...declaredOperations(run), ...load.withoutMethod]);
+  if (operations.size === 0) return [];
+  // The checker `stats` reports an operation whose calls all fail.
+  const called = history.callColumns().names;
+  const whyUnused = (f: string): string | null => {
+    if (called.includes(f)) return null;
+    return load.withoutMethod.has(f) ? 'the client has no such method' : 'never called';
+  };
+  return [...operations].map((f) => useCheck('operation', nameInWorkload(f, subject), whyUnused(f)));
+}

@@ -1,0 +1,148 @@
+/** Makes histories that a broken system might have given in place of a run's own. Clew knows nothing of their operations' meaning. */
+
+import { canonical, formatValue, isList } from '../../core/json.ts';
+import type { History, Json } from '../../history/operation.ts';
+import { pairs } from '../../history/pairs.ts';
+import {
+  farOffset,
+  hasOwnResult,
+  mapLeaves,
+  shifted,
+  withoutEffect,
+  withReplaced,
+  withUnsentUpdate,
+  type CompletedPair,
+} from '../../workloads/alterations.ts';
+
+export interface WrongHistory {
+  /** What differs from the run, as a clause. */
+  readonly change: string;
+  readonly history: History;
+}
+
+/** Which calls may be altered, and how. */
+export interface Alterable {
+  readonly includes: (call: CompletedPair) => boolean;
+  readonly isRead: (call: CompletedPair) => boolean;
+  /** The part of a completion's value that the system has returned, and a value with another such part. */
+  readonly resultOf: (value: Json) => Json;
+  readonly valueWith: (value: Json, result: Json) => Json;
+}
+
+/** Returns another result for the call. `earlier` gives the results of the calls before it, newest first. */
+type ResultChange = (result: Json, earlier: () => readonly Json[]) => Json;
+
+const isSame = (a: Json, b: Json): boolean => canonical(a) === canonical(b);
+
+const opposite = (leaf: Json): Json => {
+  if (typeof leaf === 'number') return -farOffset - leaf;
+  return typeof leaf === 'boolean' ? !leaf : (leaf ?? farOffset);
+};
+
+/** A checker may look only for an upper or a lower bound, for repeated values, or for missing ones. */
+const resultChanges: readonly ResultChange[] = [
+  shifted,
+  (result, earlier) => earlier().find((older) => !isSame(older, result)) ?? result,
+  (result) => mapLeaves(result, opposite),
+  (result) => (isList(result) ? result.slice(1) : result),
+];
+
+const describeCall = ({ invocation: { f, key, index } }: CompletedPair): string =>
+  `"${f}"${key === undefined ? '' : ` of ${key}`} in line ${index + 1}`;
+
+/** Nothing has overwritten the last call, and later calls follow the one in the middle. */
+const samplesOf = <Item>(items: readonly Item[]): readonly Item[] => [
+  ...new Set([...items.slice(-1), ...items.slice(items.length / 2).slice(0, 1)]),
+];
+
+/** Lazily, since a working checker objects to one of the first. Changes of single calls come first. */
+export function* wrongHistories(history: History, alterable: Alterable): Generator<WrongHistory, undefined> {
+  const calls = pairs(history).flatMap(({ invocation, completion }) =>
+    completion !== null && alterable.includes({ invocation, completion }) ? { invocation, completion } : [],
+  );
+  const served = calls.filter(({ completion }) => completion.type === 'ok');
+  const withResults = byOperation(served.filter((call) => alterable.isRead(call) || hasOwnResult(call)));
+  const updates = byOperation(served.filter((call) => !alterable.isRead(call)));
+  for (const change of resultChanges)
+    for (const same of withResults)
+      for (const call of samplesOf(same)) yield* withOtherResults(history, alterable, same, [call], change);
+  for (const same of updates) yield* withDroppedUpdates(history, same);
+  for (const same of updates) yield* withoutRefusals(history, same, calls);
+  // A checker may look at only a few of the calls, such as the final reads.
+  for (const change of resultChanges)
+    for (const same of withResults) yield* withOtherResults(history, alterable, same, same, change);
+}
+
+const byOperation = (calls: readonly CompletedPair[]): readonly (readonly CompletedPair[])[] => [
+  ...Map.groupBy(calls, ({ invocation }) => invocation.f).values(),
+];
+
+/** How far back an older result is looked for. */
+const earlierMax = 100;
+
+/** Changes the results of the `chosen` among the `calls` of one operation. */
+function withOtherResults(
+  history: History,
+  { resultOf, valueWith }: Alterable,
+  calls: readonly CompletedPair[],
+  chosen: readonly CompletedPair[],
+  change: ResultChange,
+): readonly WrongHistory[] {
+  const isChosen = new Set(chosen);
+  const changed = calls.flatMap((call, place) => {
+    if (!isChosen.has(call)) return [];
+    const earlier = () =>
+      calls
+        .slice(Math.max(0, place - earlierMax), place)
+        .filter(({ invocation }) => invocation.key === call.invocation.key)
+        .map(({ completion }) => resultOf(completion.value))
+        .reverse();
+    const result = resultOf(call.completion.value);
+    const other = change(result, earlier);
+    return isSame(other, result) ? [] : { call, result, other };
+  });
+  const [first] = changed;
+  if (first === undefined) return [];
+  const completions = changed.map(({ call: { completion }, other }) => ({
+    ...completion,
+    value: valueWith(completion.value, other),
+  }));
+  const more = changed.length > 1 ? ', and others change too' : '';
+  return [
+    {
+      change: `${describeCall(first.call)} returns ${formatValue(first.other)} in place of ${formatValue(first.result)}${more}`,
+      history: withReplaced(history, completions),
+    },
+  ];
+}
+
+/** An update without an argument, such as an increment, can be lost only by acknowledging one more. */
+function* withDroppedUpdates(history: History, updates: readonly CompletedPair[]): Generator<WrongHistory, undefined> {
+  for (const update of samplesOf(updates)) {
+    const { invocation, completion } = update;
+    if (!isSame(shifted(invocation.value), invocation.value))
+      yield { change: `${describeCall(update)} has no effect`, history: withoutEffect(history, update, updates) };
+    yield {
+      change: `${describeCall(update)} is acknowledged twice`,
+      history: withUnsentUpdate(history, completion.index + 1, invocation, completion.value),
+    };
+  }
+}
+
+/** A lock or a quota shows its state only by refusing. `served` are the successful calls of one operation. */
+function withoutRefusals(
+  history: History,
+  served: readonly CompletedPair[],
+  calls: readonly CompletedPair[],
+): readonly WrongHistory[] {
+  const [example] = served as [CompletedPair];
+  const { f } = example.invocation;
+  const refused = calls.filter(({ invocation, completion }) => invocation.f === f && completion.type === 'fail');
+  if (refused.length === 0) return [];
+  const completions = refused.map(({ invocation, completion: { error: _error, ...completion } }) => ({
+    ...completion,
+    type: 'ok' as const,
+    value: hasOwnResult(example) ? example.completion.value : invocation.value,
+  }));
+  return [{ change: `each refused "${f}" succeeds`, history: withReplaced(history, completions) }];
+}

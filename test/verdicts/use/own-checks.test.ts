@@ -1,0 +1,128 @@
+/**
+ * The user's own models and checkers: they are tried on altered results, and their slips don't blame the server.
+ * @module-tag long
+ */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { clewAlone } from '../../cli/clew.ts';
+import { temporaryFolder } from '../../temporary-folder.ts';
+import { testStore, writeStore } from './definitions.ts';
+
+const folder = temporaryFolder('own-checks');
+const short = [...'--cluster sim --seed 1 --time-limit 2 --faults none'.split(' '), '--store', folder];
+const lenientCell = `cell({ model: { init: null, step: stepWith(null) } })`;
+
+async function triedOn(fields: string) {
+  const { exitCode, checks } = await testStore(folder, fields);
+  expect(exitCode).toBe(0);
+  return checks.find(({ name }) => name === 'altered-results');
+}
+
+it('a model that rejects nothing is listed, with a line of the history that it would have let change', async () => {
+  const { exitCode, lines, runs } = await testStore(folder, `workloads: [${lenientCell}]`);
+  const example =
+    /^checker altered-results: "linearizable" objected to no .* "read" of x in line (\d+) returns \d+ in place of/;
+  expect([exitCode, lines]).toEqual([0, [expect.stringMatching(example)]]);
+  const history = readFileSync(join(runs[0]?.directory ?? '', 'history.jsonl'), 'utf8').split('\n');
+  const line = history[Number(example.exec(lines[0] ?? '')?.[1]) - 1];
+  expect(JSON.parse(line ?? '')).toMatchObject({ type: 'invoke', f: 'read' });
+});
+
+it.each([
+  ['a model', 'cell()'],
+  ['a checker of an upper bound', `withFinalRead('increment', (updates, total) => total <= updates.length)`],
+  ['a checker of a lower bound', `withFinalRead('increment', (_updates, total) => total >= 0)`],
+  ['a checker of lost elements', `withFinalRead('add', (updates, all) => all.length >= updates.length)`],
+  [
+    'a checker that throws',
+    `withFinalRead('increment', (updates, total) => { if (total > 1e6) throw new Error('no'); return true; })`,
+  ],
+  [
+    'a checker of repeated results',
+    `cell({
+      operations: { take: update() },
+      client: (node) => ({ take: () => ask(node, 'increment', 'x') }),
+      generator: ({ call }) => repeat(call.take()),
+      model: undefined,
+      checkers: { distinct: (calls) => ({ valid: new Set(calls.map(({ output }) => output)).size === calls.length }) },
+    })`,
+  ],
+  [
+    'a checker of a quota',
+    `cell({
+      operations: { buy: update({ refusals: ['sold out'] }) },
+      client: (node) => ({ async buy() { if ((await ask(node, 'increment', 'x')) % 4 === 0) throw new Refused('sold out'); } }),
+      generator: ({ call }) => repeat(call.buy()),
+      model: undefined,
+      checkers: { limited: (calls) => ({ valid: calls.some(({ outcome }) => outcome === 'fail') }) },
+    })`,
+  ],
+])('%s objects to some alteration', async (_what, workload) => {
+  expect(await triedOn(`workloads: [${workload}]`)).toMatchObject({ status: 'passed' });
+});
+
+it.each([
+  ['reads a field that does not exist', `(updates, total) => !(total.count < updates.length)`],
+  ['only throws a TypeError at a wrong value', `(_updates, total) => (total < 0 ? null.count : true)`],
+])('a checker that %s is listed, and is not required', async (_what, isRight) => {
+  const tried = await triedOn(`workloads: [withFinalRead('increment', ${isRight})]`);
+  expect(tried).toMatchObject({ status: 'not-checked', isRequired: false });
+});
+
+it('the checkers of a bundled workload are not tried, also where a workload extends it', async () => {
+  expect(await triedOn('')).toBeUndefined();
+  const extension = `defineWorkload({ name: 'more', extends: 'register', checkers: { any: () => [] } })`;
+  expect(await triedOn(`workloads: [${extension}]`)).toBeUndefined();
+});
+
+it('the runs of a test try the checkers only until they have objected', async () => {
+  const { checks } = await testStore(folder, 'workloads: [cell()]', { runs: 3, timeLimitS: 1 });
+  expect(checks.filter(({ name }) => name === 'altered-results')).toHaveLength(1);
+});
+
+it('a stored run that is checked again tries the corrected model', async () => {
+  const system = writeStore(folder, `workloads: [${lenientCell}]`);
+  const { directory } = JSON.parse((await clewAlone(['test', system, ...short, '--json'])).stdout) as {
+    directory: string;
+  };
+  const recheck = async () => (await clewAlone(['check', directory, '--system', system])).stdout;
+  expect(await recheck()).toContain('checker altered-results');
+  writeFileSync(system, readFileSync(system, 'utf8').replace('stepWith(null)', 'stepWith(impossible)'));
+  const output = await recheck();
+  expect(output).toContain('VALID');
+  expect(output).not.toMatch(/altered-results|operations? read/);
+});
+
+it('a model may be an instance of a class with private fields', async () => {
+  const model = `new (class { #step = stepWith(impossible); get init() { return null; } step(...args) { return this.#step(...args); } })()`;
+  const { valid, lines } = await testStore(folder, `workloads: [cell({ model: ${model} })]`);
+  expect([valid, lines]).toEqual([true, []]);
+});
+
+it('a step that changes its state leaves each run without a verdict, also after the live check has used it', async () => {
+  const model = `{
+    init: new Map(),
+    step: (state, { f, input, output, outcome }) =>
+      f === 'write' ? state.set('x', input) : outcome !== 'ok' || output === (state.get('x') ?? null) ? state : impossible,
+  }`;
+  // A read comes first, which the changed initial state can't explain.
+  const generator = `(options) => [options.call.read({ key: 'x' }), cell().generator(options)]`;
+  const workload = `cell({ model: ${model}, generator: ${generator} })`;
+  const { runs } = await testStore(folder, `workloads: [${workload}]`, { failFast: true, runs: 2, concurrency: 1 });
+  const refused = {
+    valid: 'unknown',
+    reason: expect.stringContaining('changed the state that it was given') as unknown,
+  };
+  expect(runs).toMatchObject([refused, refused]);
+});
+
+it("a workload's client with the arguments of a definition's client gets a hint", async () => {
+  const stderrOf = async (workload: string) =>
+    (await clewAlone(['test', writeStore(folder, `workloads: [${workload}]`), ...short])).stderr;
+  expect(await stderrOf('cell({ client: registerClient })')).toContain(
+    `"write" of the workload's client takes 2 arguments, but Clew passes one object: write "write({ key, input })"`,
+  );
+  expect(await stderrOf('cell()')).not.toContain('warning');
+});
