@@ -23,7 +23,7 @@ describe('a short test', { tags: ['long'] }, () => {
   const options = { faults: ['kill'], timeLimitS: 8, faultIntervalS: 2, rate: 40, concurrency: 3 };
 
   it('passes the correct broker, and exercises aborts, fencing and rebalances', async () => {
-    expect(await runDefinition(system, options)).toMatchObject({ verdict: 'valid', notChecked: [] });
+    expect(await runDefinition(system, options)).toMatchObject({ verdict: 'valid', notChecked: ['workload kafka'] });
   });
 
   it.each(['aborted-read', 'torn-transaction', 'lost-commit', 'group-stops'] as const)('finds %s', async (bug) => {

@@ -29,7 +29,7 @@ describe('a cluster that needs an operator', () => {
 
   it('is valid with crashesAtOnce, and the verdict says what that leaves out', async () => {
     const { reason, notChecked } = await run('minority-crashes', 'needs-operator', crashes);
-    expect([reason, notChecked]).toEqual(['', ['fault crash of all nodes']]);
+    expect([reason, notChecked]).toEqual(['', ['fault crash of all nodes', 'operation cas']]);
   });
 
   it('is valid with restartGroup, also in a replay', async () => {

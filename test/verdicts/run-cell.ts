@@ -43,7 +43,8 @@ export async function runDefinition(system: string, { hooks, ...options }: RunOp
   return {
     verdict: failure === undefined ? (doubt === undefined ? 'valid' : 'unknown') : 'invalid',
     reason: failure?.reason ?? doubt ?? '',
-    notChecked: neverChecked(checks).map(checkId),
+    // The client has the methods of all workloads, and each definition lists only one of those.
+    notChecked: neverChecked(checks.filter(({ kind }) => kind !== 'method')).map(checkId),
     outcome,
   };
 }

@@ -7,13 +7,13 @@ import { isBug } from '../../cluster/servers/answers.ts';
 import { fieldsOf } from '../../core/json.ts';
 import { listed } from '../../history/format.ts';
 import type { History } from '../../history/operation.ts';
-import { isRead, isUsersWorkload } from '../../workloads/declared.ts';
+import { isExpectedRefusal, isRead, isUsersWorkload } from '../../workloads/declared.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
 import { demandsOf } from '../resolve/demands.ts';
 import { nameInWorkload } from '../resolve/workload-checks.ts';
 import type { FinishedRun } from './finished-run.ts';
 import type { Verdicts } from './results.ts';
-import { wrongHistories, type Alterable } from './wrong-histories.ts';
+import { canBeAltered, wrongHistories, type Alterable, type WrongHistory } from './wrong-histories.ts';
 
 type JudgedRun = Pick<FinishedRun, 'plan' | 'subject' | 'demands' | 'history'>;
 
@@ -39,6 +39,7 @@ function alterableIn({ subject: { system, workload }, demands }: JudgedRun): Alt
   return {
     includes: ({ invocation }) => !isExtension || own.includes(invocation.f),
     isRead: ({ invocation }) => isRead(workload, invocation),
+    isRefusal: ({ completion: { type, f, error = '' } }) => type === 'fail' && isExpectedRefusal(workload, f, error),
     resultOf: (value) => value,
     valueWith: (_value, result) => result,
   };
@@ -48,6 +49,7 @@ function alterableIn({ subject: { system, workload }, demands }: JudgedRun): Alt
 const ofService: Alterable = {
   includes: ({ completion }) => completion.type === 'ok' && 'answer' in fieldsOf(completion.value),
   isRead: () => true,
+  isRefusal: () => false,
   resultOf: (value) => fieldsOf(value)['answer'] ?? null,
   valueWith: (value, answer) => ({ ...fieldsOf(value), answer }),
 };
@@ -63,24 +65,30 @@ function verdictOn(checker: Checker, history: History): Valid {
 }
 
 /** `verdicts` are those on the run's own history. */
-export function alteredResultsChecks(run: JudgedRun, verdicts: Verdicts, budgetMs = defaultBudgetMs): readonly Check[] {
+export function alteredResultsChecks(run: JudgedRun, verdicts: Verdicts): readonly Check[] {
   const alterable = alterableIn(run);
   if (alterable === null) return [];
   const own = run.demands.checkers.map(({ name }) => verdicts[name]).filter((verdict) => verdict?.isChecked !== false);
   // Only a pass needs this check.
   if (own.length === 0 || own.some((verdict) => verdict?.valid !== true)) return [];
-  return [useCheck('checker', alteredResultsName(run.subject), whyNoObjection(run, alterable, budgetMs))];
+  const { checkers } = demandsOf(run.plan, run.subject, defaultBudgetMs);
+  const history = checkers.every(takesCompact) ? run.history.slice(0, prefixLength) : run.history.toArray();
+  if (!canBeAltered(history, alterable)) return [];
+  const reason = whyNoObjection(checkers, wrongHistories(history, alterable), defaultBudgetMs);
+  return [useCheck('checker', alteredResultsName(run.subject), reason)];
 }
 
 /** Null as soon as a checker objects to a wrong history. */
-function whyNoObjection({ plan, subject, history }: JudgedRun, alterable: Alterable, budgetMs: number): string | null {
+export function whyNoObjection(
+  checkers: readonly Checker[],
+  histories: Iterable<WrongHistory>,
+  budgetMs: number,
+): string | null {
   const deadline = performance.now() + budgetMs;
-  const { checkers } = demandsOf(plan, subject, budgetMs);
   const names = listed(checkers.map(({ name }) => `"${name}"`));
-  const original = checkers.every(takesCompact) ? history.slice(0, prefixLength) : history.toArray();
   const accepted: string[] = [];
   let isLate = false;
-  for (const wrong of wrongHistories(original, alterable)) {
+  for (const wrong of histories) {
     const verdicts: Valid[] = [];
     for (const checker of checkers) if (verdicts.at(-1) !== false) verdicts.push(verdictOn(checker, wrong.history));
     if (verdicts.includes(false)) return null;

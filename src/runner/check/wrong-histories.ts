@@ -24,6 +24,8 @@ export interface WrongHistory {
 export interface Alterable {
   readonly includes: (call: CompletedPair) => boolean;
   readonly isRead: (call: CompletedPair) => boolean;
+  /** A failure with which a working system responds. */
+  readonly isRefusal: (call: CompletedPair) => boolean;
   /** The part of a completion's value that the system has returned, and a value with another such part. */
   readonly resultOf: (value: Json) => Json;
   readonly valueWith: (value: Json, result: Json) => Json;
@@ -55,19 +57,29 @@ const samplesOf = <Item>(items: readonly Item[]): readonly Item[] => [
   ...new Set([...items.slice(-1), ...items.slice(items.length / 2).slice(0, 1)]),
 ];
 
+const callsIn = (history: History, { includes }: Alterable): readonly CompletedPair[] =>
+  pairs(history).flatMap(({ invocation, completion }) =>
+    completion !== null && includes({ invocation, completion }) ? { invocation, completion } : [],
+  );
+
+const hasResult = (call: CompletedPair, { isRead }: Alterable): boolean =>
+  call.completion.type === 'ok' && (isRead(call) || hasOwnResult(call));
+
+/** Without a result or a refusal, a checker can only look for errors that Clew does not know, and so can't imitate. */
+export const canBeAltered = (history: History, alterable: Alterable): boolean =>
+  callsIn(history, alterable).some((call) => hasResult(call, alterable) || alterable.isRefusal(call));
+
 /** Lazily, since a working checker objects to one of the first. Changes of single calls come first. */
 export function* wrongHistories(history: History, alterable: Alterable): Generator<WrongHistory, undefined> {
-  const calls = pairs(history).flatMap(({ invocation, completion }) =>
-    completion !== null && alterable.includes({ invocation, completion }) ? { invocation, completion } : [],
-  );
+  const calls = callsIn(history, alterable);
   const served = calls.filter(({ completion }) => completion.type === 'ok');
-  const withResults = byOperation(served.filter((call) => alterable.isRead(call) || hasOwnResult(call)));
+  const withResults = byOperation(served.filter((call) => hasResult(call, alterable)));
   const updates = byOperation(served.filter((call) => !alterable.isRead(call)));
   for (const change of resultChanges)
     for (const same of withResults)
       for (const call of samplesOf(same)) yield* withOtherResults(history, alterable, same, [call], change);
   for (const same of updates) yield* withDroppedUpdates(history, same);
-  for (const same of updates) yield* withoutRefusals(history, same, calls);
+  for (const same of updates) yield* withoutRefusals(history, same, calls.filter(alterable.isRefusal));
   // A checker may look at only a few of the calls, such as the final reads.
   for (const change of resultChanges)
     for (const same of withResults) yield* withOtherResults(history, alterable, same, same, change);
@@ -133,11 +145,11 @@ function* withDroppedUpdates(history: History, updates: readonly CompletedPair[]
 function withoutRefusals(
   history: History,
   served: readonly CompletedPair[],
-  calls: readonly CompletedPair[],
+  refusals: readonly CompletedPair[],
 ): readonly WrongHistory[] {
   const [example] = served as [CompletedPair];
   const { f } = example.invocation;
-  const refused = calls.filter(({ invocation, completion }) => invocation.f === f && completion.type === 'fail');
+  const refused = refusals.filter(({ invocation }) => invocation.f === f);
   if (refused.length === 0) return [];
   const completions = refused.map(({ invocation, completion: { error: _error, ...completion } }) => ({
     ...completion,

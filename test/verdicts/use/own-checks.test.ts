@@ -6,6 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { whyNoObjection } from '../../../src/runner/check/altered-results.ts';
 import { clewAlone } from '../../cli/clew.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { testStore, writeStore } from './definitions.ts';
@@ -75,6 +76,26 @@ it('the checkers of a bundled workload are not tried, also where a workload exte
   expect(await triedOn('')).toBeUndefined();
   const extension = `defineWorkload({ name: 'more', extends: 'register', checkers: { any: () => [] } })`;
   expect(await triedOn(`workloads: [${extension}]`)).toBeUndefined();
+});
+
+it('a checker of unexpected errors is not tried if the calls have no results', async () => {
+  const workload = `cell({
+    operations: { write: update() },
+    client: (node) => ({ write: cell().client(node).write }),
+    generator: ({ call }) => repeat(call.write({ key: 'x', input: 1 })),
+    model: undefined,
+    checkers: { found: (calls) => ({ valid: calls.every(({ error }) => error !== 'no such key') }) },
+  })`;
+  expect(await triedOn(`workloads: [${workload}]`)).toBeUndefined();
+});
+
+it('no further history is tried once the time is up, and the line says so', () => {
+  const lenient = { name: 'lenient', check: () => ({ valid: true }) };
+  const histories = ['first', 'second'].map((change) => ({ change, history: [] }));
+  expect(whyNoObjection([lenient], histories, 0)).toBe(
+    '"lenient" objected to no wrong history (1 tried before the time was up), such as one where first',
+  );
+  expect(whyNoObjection([lenient], histories, Infinity)).toContain('(2 tried)');
 });
 
 it('the runs of a test try the checkers only until they have objected', async () => {

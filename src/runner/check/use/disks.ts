@@ -1,7 +1,7 @@
 /** Lists the disks that faults were meant for, and that held no data. */
 
 import { useCheck, type Check } from '../../../../checkers/checks.ts';
-import { roleGroups } from '../../../../systems/groups.ts';
+import { neededBy } from '../../../../systems/server.ts';
 import type { DefinitionUse } from '../../../cluster/cluster.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { plannedFaults } from '../../../store/plan.ts';
@@ -24,9 +24,8 @@ export function diskChecks(run: FinishedRun, { disks }: DefinitionUse): readonly
   // All paths of a simulated machine are on its disk.
   const where = cluster.kind === 'sim' ? '' : ' under node.directory';
   const reason = `no file was written${where} after the start, so power cuts and disk faults reached no data`;
-  return roleGroups(subject.system, plan).flatMap(({ nodes }) => {
-    // A single node of a role, such as a standby, may rightly have written nothing.
-    const isUsed = nodes.some((node) => disks.get(node) === true);
-    return nodes.filter((node) => disks.has(node)).map((node) => useCheck('disk', node, isUsed ? null : reason));
-  });
+  const nodes = [...disks.keys()].filter((node) => !neededBy(subject.system).includes(node));
+  // Some nodes, such as proxies and standbys, rightly store nothing.
+  const isUsed = nodes.some((node) => disks.get(node) === true);
+  return nodes.map((node) => useCheck('disk', node, isUsed ? null : reason));
 }
