@@ -18,6 +18,7 @@ import { timeline } from '../../src/sim/engine/timeline.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import type { Definition } from '../../systems/definition.ts';
 import { currentPlanVersion } from '../../src/store/plan-version.ts';
+import { isUsersWorkload, markAsUsers } from '../../src/workloads/declared.ts';
 import { register } from '../../src/workloads/register.ts';
 import type { Json, Response } from '../../systems/protocol.ts';
 
@@ -261,7 +262,9 @@ export function scriptedSubject({ fields, workload, status, digest }: Script = {
     replicaDigest: digest && (() => null),
     ...fields,
   } as unknown as Definition;
-  return { system, workload: { ...register, ...workload }, faults: faultKindsOf(system) };
+  const changed = { ...register, ...workload };
+  if (workload !== undefined && isUsersWorkload(workload)) markAsUsers(changed);
+  return { system, workload: changed, faults: faultKindsOf(system) };
 }
 
 /** Executes the script's plan, or else `plan`, on a new scripted cluster. */

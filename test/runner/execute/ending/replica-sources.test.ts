@@ -8,6 +8,7 @@ import {
 } from '../../../../src/runner/execute/ending/compare-replicas.ts';
 import { lastMembers, replicaSources } from '../../../../src/runner/execute/ending/replica-sources.ts';
 import type { Run } from '../../../../src/runner/execute/run.ts';
+import { markAsUsers } from '../../../../src/workloads/declared.ts';
 import { defineWorkload, update } from '../../../../src/workloads/definition.ts';
 import { workloadFrom } from '../../../../src/workloads/from-definition.ts';
 import type { Json } from '../../../../systems/protocol.ts';
@@ -142,10 +143,13 @@ describe('the comparison of the replicas', () => {
 });
 
 describe('what a node holds', () => {
-  const ownReads = workloadFrom(
-    defineWorkload({ name: 'own', operations: { read: update() }, generator: () => null, checkers: { any: () => [] } }),
-    null,
-  );
+  const own = defineWorkload({
+    name: 'own',
+    operations: { read: update() },
+    generator: () => null,
+    checkers: { any: () => [] },
+  });
+  const ownReads = markAsUsers({ ...workloadFrom(own, null), operatesOn: undefined });
   const valuesAtFirstNode = (script: Script, update?: string) =>
     afterCalls(
       script,
@@ -165,7 +169,7 @@ describe('what a node holds', () => {
 
   it('is not read if a read may change it, or shows only a part of it', async () => {
     expect(await valuesAtFirstNode(holding(1), 'enqueue')).toEqual([]);
-    expect(await valuesAtFirstNode({ ...holding(1), workload: { ...ownReads, operatesOn: undefined } })).toEqual([]);
+    expect(await valuesAtFirstNode({ ...holding(1), workload: ownReads })).toEqual([]);
   });
 
   it('is not read at the nodes of a service, unless it claims that they are replicas', async () => {
