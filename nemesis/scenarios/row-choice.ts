@@ -33,7 +33,9 @@ export class RowChoice {
 
   /** An empty row of a role that has yet to meet this kind of fault alone. */
   ofUntestedRole(): FaultRow | undefined {
-    const filled = (this.#table?.rows() ?? []).filter(({ count }) => count > 0).map(({ row }) => row);
+    const filled = (this.#table?.rows() ?? []).flatMap(({ row, count }) =>
+      count > 0 && row.place !== 'all' ? row : [],
+    );
     const isSame = (a: FaultRow, b: FaultRow): boolean => a.kind === b.kind && a.nodes.join() === b.nodes.join();
     return this.empty().find((row) => row.place !== 'all' && !filled.some((other) => isSame(row, other)));
   }

@@ -60,12 +60,13 @@ function describeAwaited({ cluster }: Run, { node, untilMs }: AwaitedNode): stri
 }
 
 /** What keeps the clients and the nemesis from ending. Undefined while the run is on schedule. */
-export function pendingWork({ kind, end, history, time }: Run): string | undefined {
+export function pendingWork({ kind, end, history, time, watchers }: Run): string | undefined {
   if (end.comparedAtMs !== null) return 'the final restart';
   if (end.finalPhaseIndex !== null) return 'the final reads';
   if (kind.name !== 'test' || time.nowMs() <= kind.healAtMs) return undefined;
   const last = history.nemesis.at(-1);
-  if (last?.f !== 'heal') return 'the last faults';
+  if (last?.f !== 'heal')
+    return watchers.activeFaults.any() ? 'the last faults' : 'the system to be ready for the next fault';
   if (last.type === 'invoke') return 'all nodes to respond';
   return time.nowMs() > 1000 * kind.timeLimitS ? 'the system to recover' : undefined;
 }

@@ -140,6 +140,14 @@ describe('the report of other runs', () => {
     expect(words).not.toContain('What went wrong');
   });
 
+  it('does not say that faults took effect if the list of checks has a kind that did not', async () => {
+    const run = sampleRun();
+    const checks = [{ kind: 'fault', name: 'clock', isRequired: false, status: 'not-checked', reason: 'none began' }];
+    const words = wordsOf(await renderReport({ ...run, results: { ...run.results, checks } } as RunData));
+    expect(words).toContain('operations under 11 faults, which did not test clock.');
+    expect(words).not.toContain('Each kind of fault took effect');
+  });
+
   it('shows what there is of a run that was cut off', async () => {
     const base = sampleRun();
     const note = 'results.json is missing: the run ended before there was a verdict.';

@@ -3,7 +3,9 @@
 import { expect, it } from 'vitest';
 import type { Operation } from '../../../src/history/operation.ts';
 import { executePlan } from '../../../src/runner/execute/execute-plan.ts';
+import { pendingWork } from '../../../src/runner/execute/ticks.ts';
 import { runScript, scriptedCluster, scriptedPlan, scriptedSubject, type Script } from '../scripted-cluster.ts';
+import { inRun } from '../scripts.ts';
 
 const faults = [{ kind: 'kill', nodes: ['n2'], s: 2, forS: 1 }];
 const agreeing = { faults, digest: () => 1, fields: { claims: ['replicas-agree'] } };
@@ -135,4 +137,30 @@ it('the listed plan of a run gives the same operations, and the same failure', a
   expect(clientOperations(replay)).toEqual(clientOperations(run));
   expect(run.failures.map(({ check }) => check)).toEqual(['linearizable']);
   expect(replay.reasons).toEqual(run.reasons);
+});
+
+it.each([
+  [true, { status: 'passed' }],
+  [false, { status: 'not-checked', reason: 'its node had not started yet' }],
+])('lists a fault during the start by whether it was injected: %s', async (isInjected, result) => {
+  const { checkNamed } = await runScript({
+    cluster: ({ start }) => ({
+      start: (...[traitors, waiting]: Parameters<typeof start>) => {
+        waiting?.onFault?.(isInjected);
+        return start(traitors, waiting);
+      },
+    }),
+  });
+  expect(checkNamed('while the cluster forms')).toMatchObject({ kind: 'fault', isRequired: false, ...result });
+});
+
+it('says that it waits for the last faults only while one is in force', async () => {
+  const { ticks } = await runScript({ faults: [{ kind: 'pause', nodes: ['n1'], s: 5, forS: 0.9 }] });
+  const lastFaults = ticks.filter(({ waitingFor }) => waitingFor === 'the last faults');
+  expect(lastFaults.filter(({ faults }) => faults.length === 0)).toEqual([]);
+  const isIdle = await inRun({}, async (run) => {
+    await run.cluster.clock.sleep(7000);
+    return pendingWork(run);
+  });
+  expect(isIdle).toBe('the system to be ready for the next fault');
 });

@@ -172,6 +172,21 @@ describe('what a node holds', () => {
     expect(await valuesAtFirstNode({ ...holding(1), workload: ownReads })).toEqual([]);
   });
 
+  describe('if the node refuses to read', () => {
+    const refusedAtThirdNode = (fields: object) =>
+      afterCalls({ serve: ({ node }) => (node === 'n3' ? 'refuse' : undefined), fields }, (run) =>
+        replicaSources(run)[0]?.('n3', new Set()),
+      );
+
+    it('is left to its status, since it may be a standby', async () => {
+      expect(await refusedAtThirdNode({ everyNodeRecovers: undefined, everyNodeUpdates: undefined })).toEqual([]);
+    });
+
+    it('is missed if the definition says that every node serves', async () => {
+      await expect(refusedAtThirdNode({ everyNodeUpdates: true })).rejects.toThrow('n3 refused to read k');
+    });
+  });
+
   it('is not read at the nodes of a service, unless it claims that they are replicas', async () => {
     expect(await valuesAtFirstNode({ ...holding(1), fields: { needs: {}, claims: undefined } })).toEqual([]);
     expect(await valuesAtFirstNode({ ...holding(1), fields: { needs: {} } })).toEqual([1]);

@@ -196,3 +196,18 @@ it('the caller hears of a stall before the healing ends it, and the workload hea
   expect(seen.slice(0, 3)).toEqual(['start', 'stall at 15000', 'healing']);
   expect(seen.filter((one) => one === 'healing')).toHaveLength(1);
 });
+
+describe('a test of 100 s', () => {
+  const lengthS = async (script: Script) => {
+    const { calls } = await runScript({ course: { timeLimitS: 100, rate: 5 }, ...script });
+    return Math.round((calls.at(-1)?.s ?? 0) / 5) * 5;
+  };
+
+  it('ends after 45 s if no call has succeeded', async () => {
+    expect(await lengthS({ serve: () => 'refuse' })).toBe(45);
+  });
+
+  it('goes on if one has', async () => {
+    expect(await lengthS({ serve: ({ s }) => (s < 40 ? 'refuse' : undefined) })).toBe(100);
+  });
+});

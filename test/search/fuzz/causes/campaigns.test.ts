@@ -158,4 +158,7 @@ it('every failing run keeps its log, also after an interrupt', async () => {
     expect(String(log)).toMatch(/start-kill[^]* ok read [^]*FAILURE linearizable/);
     expect(log.length).toBeLessThanOrEqual(256 * 1024);
   }
+  // There is no time to execute the run again, but its schedule replays the failure.
+  const plan = await readPlan(join(directory, `failures/seed-${failures[0]?.seeds[0]}`, 'schedule.json'));
+  expect((await simulate(plan, await subjectOf(plan))).failures).toMatchObject([{ check: 'linearizable' }]);
 });
