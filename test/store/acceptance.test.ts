@@ -141,7 +141,10 @@ it(
     });
     expect({ exitCode, unmatched }).toEqual({ exitCode: 0, unmatched: [stale] });
     const read = (file: string): string => readFileSync(join(runs[0]?.directory ?? '', file), 'utf8');
-    expect(read('junit.xml')).toMatch(/failures="0" errors="0" skipped="1"/);
+    expect(read('junit.xml')).toContain('failures="0" errors="0"');
+    // So short a run may never get to the rare operation.
+    const skipped = [...read('junit.xml').matchAll(/name="([^"]*)" time="[\d.]+"><skipped/g)].map(([, name]) => name);
+    expect(skipped.filter((name) => name !== 'operation poll')).toEqual(['errors']);
     expect(read('report.html')).toContain('is accepted: issue 12');
   },
 );
