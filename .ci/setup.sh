@@ -105,6 +105,7 @@ install_for_release() { # <job…>
       all-histories | other-prng | slow-causal | slow-checkers | slow-explore | slow-linearizability) ;;
       machines) needs+=(machines) ;;
       slow-ssh) needs+=(ssh) ;;
+      slow-kubernetes) needs+=(kubernetes) ;;
       *) needs+=(servers tools) ;;
     esac
   done

@@ -24,6 +24,7 @@ import { outlast } from './faults/outlast.ts';
 import { packet } from './faults/packet.ts';
 import { partition } from './faults/partition.ts';
 import { pause } from './faults/pause.ts';
+import { podFaults } from './faults/pods.ts';
 import { power } from './faults/power.ts';
 import { quiet } from './faults/quiet.ts';
 import { stall } from './faults/stall.ts';
@@ -65,6 +66,8 @@ export type FaultBearer = Pick<System, 'traitors' | 'moves' | 'budget' | 'advers
   Upgradable &
   Pick<ServerSystem, 'faultCommands' | 'damage' | 'badDisk' | 'excludedFaults'> & {
     readonly runsGo?: boolean;
+    /** It is tested on Kubernetes. */
+    readonly hasPods?: boolean;
     /** The user's faults that a loaded definition holds. */
     readonly ownFaults?: readonly FaultKind[];
   };
@@ -73,6 +76,12 @@ function adaptedTo({ needs, maxClockSkewMs }: FaultBearer, kind: FaultKind): Fau
   if (kind === kill && needs !== undefined) return killBeside(Object.keys(needs));
   return kind === clock && maxClockSkewMs !== undefined ? boundedClock(maxClockSkewMs) : kind;
 }
+
+/** The user's faults keep their names, which they may have had before Clew had faults for pods. */
+const withPodFaults = (own: readonly FaultKind[], { hasPods = false }: FaultBearer): readonly FaultKind[] => [
+  ...podFaults.filter(({ name }) => hasPods && own.every((one) => one.name !== name)),
+  ...own,
+];
 
 /**
  * All faults for a system: the common ones, client faults, and those that need support from the system, such as
@@ -97,8 +106,7 @@ export const faultKindsOf = (system: FaultBearer): readonly FaultKind[] =>
     ...('client' in system && !('isCarried' in system) ? [connection(Object.keys(system.needs ?? {}))] : []),
     ...((system.damage ?? system.badDisk) === undefined ? [] : [damage]),
     ...(system.runsGo === true || runsGo(system) ? [stall(Object.keys(system.needs ?? {}))] : []),
-    ...definedFaults(system),
-    ...(system.ownFaults ?? []),
+    ...withPodFaults([...definedFaults(system), ...(system.ownFaults ?? [])], system),
   ].map((kind) => sparing(kind, system));
 
 /** The faults that apply to services but not to protocols. `needed` names the service's dependencies. */

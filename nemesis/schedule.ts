@@ -2,6 +2,7 @@
 
 import type { NodeId } from '../systems/protocol.ts';
 import type { Capabilities } from '../src/cluster/faults.ts';
+import { whyAbsent } from '../src/cluster/faults.ts';
 import { UsageError } from '../src/core/errors.ts';
 import { key, random, uniform } from '../src/core/random.ts';
 import { count } from '../src/history/format.ts';
@@ -235,7 +236,7 @@ function shapesOf(
 /** Explains why a fault has no possible shape on this cluster. */
 export function whyImpossible(kind: FaultKind, nodes: readonly NodeId[], capabilities: Capabilities): string {
   const reasons = new Set(
-    kind.needs.flatMap((need) => (capabilities[need] === true ? [] : (capabilities[need] ?? []))),
+    kind.needs.flatMap((need) => (capabilities[need] === true ? [] : (capabilities[need] ?? whyAbsent(need)))),
   );
   if (reasons.size > 0) return [...reasons].join('; ');
   const moreNodes = [...nodes, ...Array.from({ length: 9 }, (_, i) => `n${nodes.length + i + 1}`)];

@@ -87,6 +87,29 @@ jobs:
           name: fixed-examples
           path: store/
           retention-days: 14
+  kubernetes:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - name: Deploy etcd on kind
+        run: |
+          kind create cluster
+          docker build --tag clew-agent:local packaging/agent
+          kind load docker-image clew-agent:local
+          kubectl create namespace clew-test
+          kubectl --namespace clew-test apply --filename examples/kubernetes/etcd.yaml
+          kubectl --namespace clew-test rollout status statefulset/etcd --timeout 3m
+      - run: npx clew test ./examples/kubernetes/etcd.ts --cluster kubernetes --namespace clew-test --selector app=etcd --agent-image clew-agent:local
+      - run: npx clew pack store --refuse-secrets
+        if: failure()
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with:
+          name: kubernetes
+          path: store/
+          retention-days: 14
   # Each campaign on several machines, which share its seeds.
   shards:
     name: campaign of ${{ matrix.system.name }}, shard ${{ matrix.shard }}

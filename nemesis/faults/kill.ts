@@ -22,6 +22,8 @@ import { both, findReturn, killNode, shutdownGraceMs, type Victim } from './vict
  */
 const shapesOf = (n: number): readonly string[] => [...groupShapes(n), 'bounce', 'storm', ...(n > 2 ? ['unseat'] : [])];
 
+const repeating = ['storm', 'unseat'];
+
 export const kill: FaultKind = {
   name: 'kill',
   description:
@@ -29,13 +31,16 @@ export const kill: FaultKind = {
   colour: '#d1495b',
   needs: ['kill'],
   aimed: ['primaries', 'unseat'],
-  repeating: ['storm', 'unseat'],
+  repeating,
   campaigns: { 'last-words': ['partition', 'packet'] },
   amnesiaCampaigns: { 'forgotten-messages': ['partition', 'packet', 'clock'] },
   // A server that ignores the signal delays the faults after it.
   notFirst: ['shutdown'],
-  shapes: (nodes, { kill: able, shutdown }) =>
-    able === true ? [...shapesOf(nodes.length), ...(shutdown === true ? ['shutdown'] : [])] : [],
+  shapes(nodes, { kill: able, shutdown, ownStarts = true }) {
+    if (able !== true) return [];
+    const all = [...shapesOf(nodes.length), ...(shutdown === true ? ['shutdown'] : [])];
+    return ownStarts === true ? all : all.filter((shape) => !repeating.includes(shape));
+  },
   draw(random, nodes, shape) {
     const some = (): readonly NodeId[] => someNodes(random, nodes, 1 + random.int(nodes.length));
     if (shape === 'bounce') return { shape, nodes: some() };

@@ -6,6 +6,7 @@
  */
 
 import type { NodeVersions, Version } from '../../src/cluster/faults.ts';
+import { podCapability } from '../../src/cluster/faults.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import type { NodeId } from '../../systems/protocol.ts';
@@ -192,9 +193,10 @@ export function upgrade(system: Upgradable): FaultKind {
     name: 'upgrade',
     description: 'restarts one node after the other with a new version',
     colour: '#3d8f7a',
-    needs,
+    // Only Kubernetes lacks that, where a restart would keep the image.
+    needs: [...needs, podCapability('ownStarts')],
     shapes: (nodes, capabilities) =>
-      needs.every((need) => capabilities[need] === true)
+      needs.every((need) => capabilities[need] === true) && (capabilities.ownStarts ?? true) === true
         ? ['one', ...(nodes.length > 2 ? ['majority'] : []), ...(nodes.length > 1 ? ['all'] : [])]
         : [],
     draw: (prng, nodes, shape) => ({

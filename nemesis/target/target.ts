@@ -47,6 +47,7 @@ export function nemesisTarget(
       place: control.place,
       run: control.run,
       atEnd: control.atEnd,
+      pods: control.pods,
       damageFiles: control.damageFiles,
       isDiskUnused: control.isDiskUnused,
       whyDiskUnused: control.whyDiskUnused,

@@ -1,5 +1,6 @@
 /** `clew doctor <system>`: prints each step of the check of a definition, and sets the exit code. */
 
+import { kubernetesCluster } from '../cluster/cluster.ts';
 import { count } from '../../reports/format/values.ts';
 import { exitCodes, UsageError } from '../core/errors.ts';
 import { examine, type DoctorHooks } from '../runner/doctor/examine.ts';
@@ -28,7 +29,7 @@ export interface DoctorJson {
 
 export async function checkSystem(system: string, flags: TestFlags): Promise<void> {
   const { cluster = 'auto', json = false, logs = false } = flags;
-  if (cluster !== 'auto' && isRemote(cluster))
+  if (isRemote(cluster) && cluster !== kubernetesCluster)
     throw new UsageError(
       `doctor kills all nodes and wipes their disks, so it only runs on this machine: leave out --cluster ${cluster}`,
     );
@@ -81,10 +82,11 @@ function summarize(steps: readonly LocatedStep[], interrupted: boolean): DoctorJ
 const nameWidth = 14;
 
 function describeStep(step: LocatedStep, { green, red, yellow, bold }: Colours): string {
-  const { name, status, detail, fix, logs = [] } = step;
+  const { name, status, detail, fix, listing, logs = [] } = step;
   const mark = { passed: green('✓'), failed: red('✗'), warning: yellow('!'), 'not-checked': yellow('–') }[status];
   const text = detail.trim().replaceAll(/\s*\n\s*/g, ' | ');
   const lines = [`${mark} ${name.padEnd(nameWidth)} ${status === 'not-checked' ? 'not checked: ' : ''}${text}`];
+  for (const line of listing?.split('\n') ?? []) lines.push(`    ${line}`);
   for (const line of logs) lines.push(`  ${`log of ${line.node}`.padStart(nameWidth - 1)}: ${line.text}`);
   if (fix !== undefined) {
     const { file, line, action = 'change', field, group, advice } = fix;

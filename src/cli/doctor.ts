@@ -1,5 +1,6 @@
 /** `clew doctor`: shows which clusters and tools work on this machine, and removes leftovers of killed runs. With a system, it checks that definition. */
 
+import { podOptionNames } from '../runner/resolve/kubernetes.ts';
 import { Command } from 'commander';
 import { messageOf, UsageError } from '../core/errors.ts';
 import { clewCommand } from '../core/shell.ts';
@@ -51,8 +52,9 @@ type DoctorFlags = TestFlags & { readonly clean?: boolean; readonly remove?: str
 export function doctorCommand(): Command {
   const command = new Command('doctor')
     .argument('[system]', 'the definition to check: the path of a module, a bundled server, or a compose file')
-    .option('--cluster <kind>', 'netns, docker or sim (default: real processes, as in a test)');
-  for (const [, option] of optionsOf()) if (sharedOptions.includes(option.name())) command.addOption(option);
+    .option('--cluster <kind>', 'netns, docker, sim or kubernetes (default: real processes, as in a test)');
+  for (const [name, option] of optionsOf())
+    if (sharedOptions.includes(option.name()) || podOptionNames.some((one) => one === name)) command.addOption(option);
   return command
     .option(
       '--clean',

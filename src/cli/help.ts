@@ -10,12 +10,17 @@ interface Layout {
   readonly examples: readonly [string, string];
 }
 
+const kubernetes = {
+  Kubernetes: 'namespace selector agent-image container context operator-selector operator-namespace',
+};
+
 const testGroups = {
   'Usual options': 'faults time-limit cluster nodes set seed runs fail-fast',
   'Clients and faults': 'workload concurrency rate mix fault-interval world mutant no-hints',
   Checks: 'consistency at-least without require-checks',
   Debugging: 'logs watch keep keep-files capture',
   'Other machines': 'hosts ssh-config queue',
+  ...kubernetes,
   'Nightly runs': 'nights allow-known',
 };
 
@@ -94,6 +99,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
       'After a fix': 'set variations no-variations budget current-files bisect',
       ...changedModules,
       'Other machines': 'hosts ssh-config',
+      ...kubernetes,
     },
     examples: ['store/latest', 'store/latest --system ./mine.ts'],
   },
@@ -119,7 +125,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
   record: { examples: ['-- npm test', '--proxy 3000:8080 -- pytest'] },
   list: { examples: ['systems', 'workloads etcd'] },
   doctor: {
-    groups: { 'Usual options': 'cluster set workload nodes logs', 'Cleaning up': 'clean remove' },
+    groups: { 'Usual options': 'cluster set workload nodes logs', ...kubernetes, 'Cleaning up': 'clean remove' },
     examples: ['', './examples/etcd.ts'],
   },
 };

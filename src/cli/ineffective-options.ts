@@ -23,7 +23,7 @@ const withoutFaults: Rule = {
 const withoutFiles: Rule = {
   flags: ['--keep-files'],
   reason: 'on this cluster: Clew has no files of its nodes',
-  applies: ({ cluster }) => cluster === 'sim' || cluster === 'existing',
+  applies: ({ cluster }) => cluster === 'sim' || cluster === 'existing' || cluster === 'kubernetes',
 };
 
 const nightRules: readonly Rule[] = [

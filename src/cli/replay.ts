@@ -11,8 +11,11 @@ import { parseCount, parseList, parseNumber, parseSeconds, parseSetting, withOpe
 import { runAndReport, shortPath } from './run-output.ts';
 import { isBrief, verboseOption, wrapped, type Verbosity } from './screen.ts';
 import { joinLines, stdout } from './terminal.ts';
+import type { NamedPods } from '../cluster/kubernetes/selection.ts';
+import { podOptionNames, podOptionsIn } from '../runner/resolve/kubernetes.ts';
+import { testOptions } from '../runner/resolve/test-options.ts';
 
-interface Flags extends OpenOptions {
+interface Flags extends OpenOptions, Partial<NamedPods> {
   readonly set?: Settings;
   readonly hosts?: readonly string[];
   readonly sshConfig?: string;
@@ -27,7 +30,9 @@ interface Flags extends OpenOptions {
 }
 
 export function replayCommand(): Command {
-  return withOpenOptions(new Command('replay'))
+  const command = withOpenOptions(new Command('replay'));
+  for (const name of podOptionNames) command.option(testOptions[name].flag, testOptions[name].help);
+  return command
     .argument('<run>', 'the directory of the run, e.g. store/latest, a schedule file, or a pack')
     .option(
       '--set <name=value>',
@@ -66,7 +71,9 @@ export function replayCommand(): Command {
 
 async function replayRun(run: string, given: Flags & Verbosity): Promise<void> {
   const { bisect, set: settings = {}, verbose = false, ...flags } = given;
-  const { hosts, sshConfig, runs, failFast, variations, budget, accept = [], store, json = false, ...named } = flags;
+  const { hosts, sshConfig, runs, failFast, variations, budget, accept = [], store, json = false, ...rest } = flags;
+  const pods = podOptionsIn(rest);
+  const named: OpenOptions = Object.fromEntries(Object.entries(rest).filter(([name]) => !(name in pods)));
   if (bisect !== undefined) {
     const { bisectStep } = await import('./replay-bisect.ts');
     return bisectStep(run, { ...named, settings }, bisect === true ? null : bisect, {
@@ -80,6 +87,7 @@ async function replayRun(run: string, given: Flags & Verbosity): Promise<void> {
     run,
     named,
     settings,
+    ...pods,
     ...omitUndefined({ hosts, sshConfig, runs, failFast, storeDirectory: store }),
   };
   const known = accept.map((failure) => ({ failure, reason: '--accept' }));

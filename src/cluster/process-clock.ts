@@ -11,6 +11,7 @@ import { arch, constants, platform } from 'node:os';
 import { attempt, messageOf } from '../core/errors.ts';
 import type { Skew } from './faults.ts';
 import { writeByPtrace } from './ptrace-write.ts';
+import { signalProcess } from './signal-process.ts';
 import { skewedClock, type SkewedClock } from './vdso.ts';
 
 export type ProcessClock = ReturnType<typeof processClock>;
@@ -228,7 +229,7 @@ function isStopping(pid: number): boolean {
 
 /** Sends SIGSTOP, and returns whether the process can no longer execute its own code. */
 function stopProcess(pid: number): boolean {
-  process.kill(pid, 'SIGSTOP');
+  signalProcess(pid, 'SIGSTOP');
   for (const began = performance.now(); ;) {
     const states = threadStates(pid);
     // A thread in state D stops as it leaves the kernel, if it is the only one or another has taken the signal.

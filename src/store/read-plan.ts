@@ -156,11 +156,12 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   nodes: names,
   needs: optional(names),
   cluster: optional(
-    oneOf(['sim', 'netns', 'docker', 'local', 'ssh', 'existing'] satisfies readonly (
+    oneOf(['sim', 'netns', 'docker', 'local', 'ssh', 'existing', 'kubernetes'] satisfies readonly (
       | ClusterKind
       | 'local'
       | 'ssh'
       | 'existing'
+      | 'kubernetes'
     )[]),
   ),
   concurrency: whole(1, planLimits.concurrency),

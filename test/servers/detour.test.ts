@@ -8,7 +8,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import type { Relay, TcpAddress } from '../../src/cluster/docker/relay.ts';
+import type { TcpAddress } from '../../src/cluster/local-ports.ts';
 import { offerDetours } from '../../src/cluster/servers/detour.ts';
 
 const program = `
@@ -42,7 +42,7 @@ it('clients reach nodes at their own addresses, and get an error where nothing l
       ? Promise.resolve({ host: '127.0.0.1', port: (server.address() as AddressInfo).port })
       : Promise.reject(new Error('refused'));
   const clients = fork('-', [], { execArgv: ['--input-type=module', '--eval', program] });
-  offerDetours(clients, { reach } as unknown as Relay);
+  offerDetours(clients, { reach });
   const said = await new Promise((hear) =>
     clients.on('message', (message: object) => 'said' in message && hear(message.said)),
   );

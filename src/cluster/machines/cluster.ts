@@ -15,7 +15,7 @@ import { nodeEvents, wordsOf } from '../node-log.ts';
 import { errorLine, nothingPrinted, outOfMemory, withRecentOutput, withLine } from '../../core/printed.ts';
 import type { RecentOutput, Printed } from '../../core/printed.ts';
 import { settled } from '../settled.ts';
-import type { Machines, Platform } from './platform.ts';
+import type { Listener, Machines, Platform } from './platform.ts';
 import type { NodeStatus, Site, Software } from './software.ts';
 import { withLoggedErrors, type LoggedError, firstLoggedError, subclassOfOutput } from '../../core/first-error.ts';
 import { quoted, describeOutput, outputAtExit } from '../../core/crash-output.ts';
@@ -104,10 +104,7 @@ export function machineCluster<Own extends Machines>(
   };
 
   const stateOf = (node: NodeId): NodeState<Own> => states.get(node) ?? noState(node, nodes);
-  const network = async (): Promise<Machines['network']> => {
-    if (opening === null) throw new RunError('the cluster is not running');
-    return (await opening).network;
-  };
+  const network = async (): Promise<Machines['network']> => (await (opening ?? notRunning())).network;
   const emit: Site['emit'] = (node, kind, name, detail, fields) =>
     events.emit({ node, at: clock.now(), kind, ...hide({ ...omitUndefined({ name, detail }), ...fields }) });
 
@@ -116,7 +113,7 @@ export function machineCluster<Own extends Machines>(
     events.open();
     if (platform.kind !== 'sim') stopMonitor = monitorStarvation();
     if (software.onEvent !== undefined) events.onEvent(software.onEvent);
-    opening = platform.open({
+    const listener: Listener = {
       line(node, text, origin) {
         if (software.takeLine?.(node, text) === true) return;
         // Services beside the nodes have no state.
@@ -140,7 +137,8 @@ export function machineCluster<Own extends Machines>(
       },
       outOfMemory: outOfMemoryListener(states, emit),
       tell: (node, traced) => events.tell({ node, at: clock.now(), ...hide(traced), kind: traced.kind }),
-    });
+    };
+    opening = platform.open(listener, waiting.signal);
     const [machines] = await settled([opening, software.load()]);
     for (const machine of machines.all) states.set(machine.name, { machine, ...untouched });
     if (options.capturesPackets === true) await remains.beginCapture(machines);
@@ -236,6 +234,10 @@ async function shutDown<Own extends Machines>(state: NodeState<Own>, clock: Cloc
   const deadline = clock.now() + (graceMs === shutdownGraceMs ? stopGraceMs : Math.min(graceMs, stopGraceMs));
   await machine.terminate();
   while (machine.runs() && clock.now() < deadline) await clock.sleep(exitPollMs);
+}
+
+function notRunning(): never {
+  throw new RunError('the cluster is not running');
 }
 
 function noState(node: NodeId, nodes: readonly NodeId[]): never {

@@ -7,6 +7,7 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import type { Program } from '../../../systems/server.ts';
 import type { AssertionLoss } from '../../core/assertion-results.ts';
 import { RunError } from '../../core/errors.ts';
+import type { Printed } from '../../core/printed.ts';
 import type { Address } from '../protocol-host/config.ts';
 import type { Clock } from '../clock.ts';
 import type { ClusterKind, NodeEvent, Origin, ContainerDigests } from '../cluster.ts';
@@ -33,8 +34,8 @@ export interface Platform<Own extends Machines = Machines> {
   readonly messages?: () => number;
   /** See `Cluster.lost`. */
   readonly lost?: () => Error | null;
-  /** Creates the machines, with nothing running on them. Leaves nothing behind when it fails. */
-  open(listener: Listener): Promise<Own>;
+  /** Creates the machines, with nothing running on them. Leaves nothing behind when it fails. `signal` may end a long wait. */
+  open(listener: Listener, signal?: AbortSignal): Promise<Own>;
   /** Faults and measurements that only some platforms have. */
   readonly faults?: Partial<FaultControl>;
   /** Whether a fault of the machine, such as a full disk, excuses the exit of its programs. */
@@ -147,8 +148,8 @@ export interface ServerMachine extends Machine {
   empty?(): Promise<void>;
   /** Makes the next `run` use the programs that it gets, on the same data. Absent where it always does. */
   replacePrograms?(): Promise<void>;
-  /** Whether the machine has a policy that restarts a program after this exit, and so many restarts before it. */
-  restartsAfter?(status: string, restarts: number): boolean;
+  /** Whether the machine has a policy that restarts a program after this exit and output, and so many restarts before it. */
+  restartsAfter?(status: string, restarts: number, printed: Printed): boolean;
   /** Puts files into the directory, which is empty. */
   write(files: Readonly<Record<string, string>>): Promise<void>;
   /** Starts programs; none may be running. Containers restart with their original configuration. */
@@ -217,6 +218,8 @@ export interface ProjectContainers {
 export interface ServerMachines extends Machines {
   /** Why no machine has `assertions`, if the platform knows more than that they run elsewhere. */
   readonly whyNoAssertions?: string;
+  /** The node that has this address or name now, where nodes have others than their `host`. */
+  readonly nodeAt?: (host: string) => NodeId | undefined;
   readonly containers?: ProjectContainers | undefined;
   readonly digests?: ContainerDigests;
   /** How the machines differ from what the user has described, as sentences. */

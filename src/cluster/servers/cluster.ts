@@ -13,7 +13,7 @@ import {
 } from '../../../systems/server.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { isRefusal } from '../../core/stand-in.ts';
-import { existingCluster, NoAnswer, type Cluster, type ServerOptions } from '../cluster.ts';
+import { existingCluster, NoAnswer, runsAlready, type Cluster, type ServerOptions } from '../cluster.ts';
 import type { FaultControl } from '../faults.ts';
 import { machineCluster } from '../machines/cluster.ts';
 import type { Platform, ServerMachine, ServerMachines } from '../machines/platform.ts';
@@ -51,6 +51,10 @@ const connectsWithinS = (system: ServerSystem): number => system.connectsWithinS
 const answersWithinS = (system: ServerSystem): number =>
   system.answersWithinS ??
   (system.everyCallReturns === true ? 3 * (system.recoversWithinS ?? defaultRecoveryS) : limits.answersWithinS);
+const startLimits = (system: ServerSystem) => ({
+  connectsWithinMs: 1000 * connectsWithinS(system),
+  startsWithinMs: 1000 * (system.startsWithinS ?? limits.startsWithinS),
+});
 /** The timeout for querying a server's clock. */
 const timeMs = 1_000;
 /** The timeout for changing the faults of external services in the client process. */
@@ -215,7 +219,8 @@ function clientsOf(
           answers,
           connectsWithinMs: 1000 * connectsWithinS(system),
           nextName: () => numbered(client),
-          nodeAt: (host) => site().machines.all.find((machine) => machine.host === host)?.name,
+          nodeAt: (host) =>
+            site().machines.all.find((machine) => machine.host === host)?.name ?? site().machines.nodeAt?.(host),
         },
         name,
       ),
@@ -270,8 +275,7 @@ function servers(
 ): Software<ServerMachines> {
   const { deployment, nodes, seed } = options;
   const { system } = deployment;
-  const connectsWithinMs = 1000 * connectsWithinS(system);
-  const startsWithinMs = 1000 * (system.startsWithinS ?? limits.startsWithinS);
+  const { connectsWithinMs, startsWithinMs } = startLimits(system);
   let site: Site<ServerMachines> | null = null;
   let driver: Driver | null = null;
   let watched: Watch | null = null;
@@ -289,6 +293,7 @@ function servers(
   const { starts, supervisor, groups, versions, disks, damage, life, hasFailed } = nodeControls(context, options);
   const logs = logPatterns(system, own, at);
   const commands = commandFaults({ system, platform, site: at, driver: called, parts });
+  const isExcused = (node: string): boolean => hasFailed(node) || damage.mayExit(node);
   const { save: saveState, ...resets } = resetter();
   const tests = system.compose?.tests && testRunner({ suite: system.compose.tests, seed, site: at, startsWithinMs });
 
@@ -326,7 +331,8 @@ function servers(
     load: () => Promise.resolve(),
     async start(started) {
       site = started;
-      assertions = watchAssertions(started, (node) => hasFailed(node) || damage.mayExit(node), tests?.onSetUp);
+      // A program learns where to write its assertions when Clew starts it.
+      assertions = runsAlready(platform.kind) ? null : watchAssertions(started, isExcused, tests?.onSetUp);
       const config = { ...clientsConfig(deployment), ...(await parts.assign(started.machines.all)) };
       const connecting = started.machines
         .startClients(config, controlSide(started, parts, groups), startsWithinMs)

@@ -1,13 +1,18 @@
 /**
- * Routes clients' connections to nodes that only the control process can reach (`docker/relay.ts`). Clients connect to
- * the nodes' real addresses, including those that servers advertise. The client process then asks the control process
+ * Routes clients' connections to nodes that only the control process can reach (`docker/relay.ts`,
+ * `kubernetes/tunnels.ts`). Clients connect to the nodes' real addresses, including those that servers advertise. The client process then asks the control process
  * for a local port that is tunnelled there.
  */
 
 import type { ChildProcess } from 'node:child_process';
 import { Socket } from 'node:net';
 
-import type { Relay, TcpAddress } from '../docker/relay.ts';
+import type { TcpAddress } from '../local-ports.ts';
+
+export interface Tunnels {
+  /** Resolves to the address to use in place of `to`. Rejects if the connection is refused. */
+  readonly reach: (to: TcpAddress) => Promise<TcpAddress>;
+}
 
 type Question = TcpAddress & { readonly id: number };
 /** No port means that the connection was refused. */
@@ -20,18 +25,18 @@ interface Options {
 }
 
 /** In the control process: serves the client process's requests for tunnels. */
-export function offerDetours(clients: ChildProcess, relay: Relay): void {
+export function offerDetours(clients: ChildProcess, tunnels: Tunnels): void {
   clients.on('message', ({ id, host, port }: Question) => {
     const answer = (door?: TcpAddress): void => {
       if (clients.connected) clients.send({ id, ...door } satisfies Answer);
     };
-    relay.reach({ host, port }).then(answer, () => {
+    tunnels.reach({ host, port }).then(answer, () => {
       answer();
     });
   });
 }
 
-/** In the client process: redirects all connections to addresses with the prefix `network`. */
+/** In the client process: redirects all connections to addresses with the prefix `network`, which may be empty. */
 export function takeDetours(network: string): void {
   const waiting = new Map<number, (answer: Answer) => void>();
   let questions = 0;

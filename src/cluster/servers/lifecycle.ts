@@ -64,7 +64,8 @@ export function lifecycle({
     const { machines, look } = site();
     const machine = machines.all.find(({ name }) => name === node) as ServerMachine;
     const { restarts } = parts.of(machine).runs;
-    if (restarts === undefined) return machine.restartsAfter?.(status, restartCounts.get(node) ?? 0) ?? false;
+    if (restarts === undefined)
+      return machine.restartsAfter?.(status, restartCounts.get(node) ?? 0, look(node).printed) ?? false;
     if (!starts.hasServed(node)) return false;
     if (typeof restarts !== 'function') return restarts;
     try {

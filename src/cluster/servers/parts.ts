@@ -14,7 +14,7 @@ import {
   type ServerPlace,
 } from '../../../systems/server.ts';
 import { builtForm } from '../go/build.ts';
-import { existingCluster, localCluster, sshCluster, type ServerOptions } from '../cluster.ts';
+import { localCluster, runsAlready, sshCluster, type ServerOptions } from '../cluster.ts';
 import { pathsVariable, type Platform, type ServerMachine } from '../machines/platform.ts';
 import { placed } from '../nodejs/scripts.ts';
 import { outputVariable } from './assertions.ts';
@@ -40,7 +40,7 @@ export function makeParts({ system, settings, module }: ServerOptions['deploymen
   const of = (machine: ServerMachine): ServerPart => parts.get(machine) as ServerPart;
   /** Resolves a program for this platform. Local programs are found by PATH, those of an image by the image's own. */
   const found = (machine: ServerMachine, asked: Program): Program => {
-    if (kind === 'docker' || kind === existingCluster) return asked;
+    if (kind === 'docker' || runsAlready(kind)) return asked;
     if (kind === sshCluster)
       return { ...asked, env: { [pathsVariable]: (of(machine).runs.paths ?? []).join('\n'), ...asked.env } };
     const inPackage = system.promises !== undefined && !of(machine).isNeeded;
@@ -72,7 +72,7 @@ export function makeParts({ system, settings, module }: ServerOptions['deploymen
     execute,
     async executeAll(machine: ServerMachine, programs: readonly Program[] = []): Promise<void> {
       // Servers that exist already have been prepared.
-      if (kind === existingCluster) return;
+      if (runsAlready(kind)) return;
       for (const program of programs) await execute(machine, program);
     },
     /** Gives each machine its part. Throws a UsageError where a program is missing. */

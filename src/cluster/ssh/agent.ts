@@ -3,6 +3,7 @@
  * its input, and when the control node has been silent for too long. The script of `guard.ts` then cleans up.
  */
 
+import { once } from 'node:events';
 import { constants, existsSync, globSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
@@ -21,7 +22,10 @@ export const silenceMs = 90_000;
 
 const pieceBytes = 1 << 20;
 
-/** A connection to a Unix socket on the host. Bytes travel as base64; null closes it. */
+/** The path of a Unix socket, or a TCP address. */
+export type Endpoint = string | { readonly host: string; readonly port: number; readonly localPort?: number };
+
+/** A connection that the host has opened. Bytes travel as base64; null closes it. */
 type Carry = (connection: number, bytes: string | null) => void;
 
 export interface HostListener extends AgentListener {
@@ -110,12 +114,13 @@ function hostOrders(processes: Map<string, NodeProcesses>, control: () => HostLi
     },
     /** Replaces the script that the guard runs at the end. */
     undoWith: (script: string): void => replaceFile(guardFiles.undo, script),
-    open(connection: number, path: string): void {
-      const socket = connect(path)
+    async open(connection: number, to: Endpoint): Promise<void> {
+      const socket = connect(typeof to === 'string' ? { path: to } : { ...to, noDelay: true })
         .on('data', (bytes: Buffer) => control().carry(connection, bytes.toString('base64')))
         .on('error', () => undefined)
         .on('close', () => sockets.delete(connection) && control().carry(connection, null));
       sockets.set(connection, socket);
+      await once(socket, 'connect');
     },
     carry(...[connection, bytes]: Parameters<Carry>): void {
       const socket = sockets.get(connection);
@@ -125,7 +130,8 @@ function hostOrders(processes: Map<string, NodeProcesses>, control: () => HostLi
   };
 }
 
-export function runHostAgent(): void {
+/** `moreOrders` are those of another kind of cluster. */
+export function runHostAgent(moreOrders: object = {}): void {
   const processes = new Map<string, NodeProcesses>();
   const end = (): never => {
     for (const group of processes.values()) group.killNow();
@@ -140,9 +146,14 @@ export function runHostAgent(): void {
     () => control,
     () => void silence.refresh(),
   );
-  const { theirs: control } = callsByLine<HostListener, HostOrders>(orders, process.stdin, process.stdout, {
-    eventNames: ['ready', 'line', 'exit', 'carry'],
-  });
+  const { theirs: control } = callsByLine<HostListener, HostOrders>(
+    { ...orders, ...moreOrders },
+    process.stdin,
+    process.stdout,
+    {
+      eventNames: ['ready', 'line', 'exit', 'carry'],
+    },
+  );
   process.stdin.on('close', end).on('end', end);
   process.stdout.on('error', end);
   void control.ready();

@@ -6,17 +6,17 @@
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { NodeId } from '../../../systems/protocol.ts';
-import { RunError, UsageError } from '../../core/errors.ts';
+import { UsageError, type RunError } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
 import { existingCluster, type ServerOptions } from '../cluster.ts';
 import { noDisk } from '../disks.ts';
 import { realProcesses, type Observation } from '../faults.ts';
 import type { Platform, ServerMachine, ServerMachines } from '../machines/platform.ts';
+import type { Driver } from '../servers/calls.ts';
 import { makeWorkspace } from '../workspace.ts';
 import { localClients } from './clients.ts';
-import { executeOn } from './commands.ts';
+import { ControlNodeCommands } from './control-node.ts';
 import { checkedHosts, type NamedHosts } from './hosts.ts';
-import { startSession } from './session.ts';
 
 const notOurs =
   'Clew does not control servers that it has not started, except by the "faultCommands" of the definition';
@@ -46,6 +46,17 @@ function machineAt(name: NodeId, host: string, directory: string, execute: Serve
     skewMs: () => Promise.resolve(0),
   };
 }
+
+/** The calls of a definition for servers that were running before the test. */
+export const forRunningServers = (driver: Driver): Driver => ({
+  close: () => driver.close(),
+  call(call, timeoutMs) {
+    // The cluster has been formed already.
+    if (call.what === 'role-setup') return Promise.resolve(null);
+    // What earlier runs have left would look like values that nobody wrote.
+    return driver.call(call.what === 'setup' ? { ...call, resets: true } : call, timeoutMs);
+  },
+});
 
 export function existingPlatform(
   { runId, nodes, deployment }: ServerOptions,
@@ -79,48 +90,29 @@ export function existingPlatform(
     (typeof impossible)[number],
     string
   >;
-  let session: Awaited<ReturnType<typeof startSession>> | null = null;
   let lost: RunError | null = null;
+  const commands = new ControlNodeCommands(cwd, (error) => (lost ??= error));
   return {
     kind: existingCluster,
     clock: realClock,
     capabilities: { ...realProcesses, ...capabilities },
     lost: () => lost,
-    faults: {
-      atEnd: async (_node, command) =>
-        session?.atEnd(command, cwd) ?? Promise.reject(new RunError('the cluster is not running')),
-    },
+    faults: { atEnd: (_node, command) => commands.atEnd(command) },
     async open(listener) {
-      const own = (session = await startSession({
-        name: 'this machine',
-        shell: ['sh'],
-        node: process.execPath,
-        onLost: (error) => (lost ??= error),
-      }));
+      await commands.start();
       const home = makeWorkspace(runId);
       const clients = localClients(home);
       return {
         all: nodes.map((name, i) =>
           machineAt(name, hosts[i] ?? '', cwd, ({ command }) =>
-            executeOn(own, { command, cwd, env: {} }, (text) => listener.line(name, text)),
+            commands.execute(command, (text) => listener.line(name, text)),
           ),
         ),
         network: { cut: onlyHeals, shape: onlyHeals, dropped: () => Promise.resolve(null) },
-        async startClients(...given) {
-          const driver = await clients.startClients(...given);
-          return {
-            close: () => driver.close(),
-            call(call, timeoutMs) {
-              // The cluster has been formed already.
-              if (call.what === 'role-setup') return Promise.resolve(null);
-              // What earlier runs have left would look like values that nobody wrote.
-              return driver.call(call.what === 'setup' ? { ...call, resets: true } : call, timeoutMs);
-            },
-          };
-        },
+        startClients: async (...given) => forRunningServers(await clients.startClients(...given)),
         async stop() {
           clients.stop();
-          await own.end();
+          await commands.stop();
           await rm(home, { recursive: true, force: true });
         },
       };

@@ -33,13 +33,14 @@ export const reaperFunction = `as_reaper() {
 /**
  * `sizes` has the size of each file to receive, by name; one is `agent.cjs`. `node` is the path of Node.js, or null if
  * it is among the files. The shell reads the script from the same input as the files, so it is one compound command,
- * and each file is sent only when the script asks for it.
+ * and each file is sent only when the script asks for it. Its first line is empty, for a shell that waits for Clew.
  */
 export function guardScript(sizes: ReadonlyMap<string, number>, node: string | null): string {
   const receive = [...sizes].map(
     ([name, size]) => `echo '${nextLine}' && head -c ${size} > ${name} && [ $(wc -c < ${name}) -eq ${size} ] &&`,
   );
-  return `{
+  return `
+{
 trap '' HUP INT TERM PIPE
 PATH="$PATH:/usr/sbin:/sbin"
 run=$(mktemp -d "\${TMPDIR:-/var/tmp}/clew-run-XXXXXX") && cd "$run" || exit 1

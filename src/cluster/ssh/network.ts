@@ -29,18 +29,16 @@ export function networkCapabilities(hosts: readonly HostFacts[]): Able {
   return { cut, loss: cut, bandwidth: cut, duplicate: ofAll('duplicate'), delay, reorder: delay };
 }
 
-const name = 'clew_ssh';
-
-/** One node may be the jump host of another, or the control node itself, so the ports of all SSH servers are spared. */
-const table = (sshPorts: readonly number[]): string => `add table ip ${name}
+/** Replaces the table `name` with one without faults. They never hit TCP packets with one of the `sparedPorts`. */
+export const hostTable = (name: string, sparedPorts: readonly (number | string)[]): string => `add table ip ${name}
 delete table ip ${name}
 table ip ${name} {
   ${countersOf(bridgeCauses)}
   set cut { type ipv4_addr . ipv4_addr; }
   chain input {
     type filter hook input priority -200; policy accept;
-    tcp dport { ${sshPorts.join(', ')} } accept
-    tcp sport { ${sshPorts.join(', ')} } accept
+    tcp dport { ${sparedPorts.join(', ')} } accept
+    tcp sport { ${sparedPorts.join(', ')} } accept
     ip saddr . ip daddr @cut jump links
     ip saddr . ip daddr @cut counter name by_cut drop
     jump lose
@@ -49,6 +47,8 @@ table ip ${name} {
   chain links { }
 }
 `;
+
+const name = 'clew_ssh';
 
 function hostFaults(
   { name: self, facts, session }: NetworkHost,
@@ -62,7 +62,9 @@ function hostFaults(
   /** The guard learns how to remove a table before the table exists. */
   const install = async (): Promise<void> => {
     for (const own of [name, 'clew']) await session.atEnd(asRoot(['nft', 'delete', 'table', 'ip', own]));
-    await nft(`add table ip clew\ndelete table ip clew\n${table([...new Set(all.map((host) => host.facts.sshPort))])}`);
+    // One node may be the jump host of another, or the control node itself.
+    const sshPorts = [...new Set(all.map((host) => host.facts.sshPort))];
+    await nft(`add table ip clew\ndelete table ip clew\n${hostTable(name, sshPorts)}`);
   };
   const inNode = nodeTables({
     addresses,

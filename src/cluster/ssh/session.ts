@@ -1,9 +1,7 @@
 /** The control node's connection to the agent on one host: starts it, keeps it alive, and ends it. */
 
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { createReadStream, statSync } from 'node:fs';
-import { createServer, type Socket } from 'node:net';
 import { messageOf, RunError } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';
 import { quote } from '../../core/shell-words.ts';
@@ -12,7 +10,8 @@ import type { ProgramListener } from '../machines/platform.ts';
 import { lineReader } from '../node-log.ts';
 import { bundleCall, type Bundle } from '../protocol-host/bundle.ts';
 import { within } from '../settled.ts';
-import { silenceMs, type HostListener, type HostOrders } from './agent.ts';
+import { silenceMs, type Endpoint, type HostListener, type HostOrders } from './agent.ts';
+import { AgentTunnels } from './agent-tunnels.ts';
 import { guardScript, nextLine } from './guard.ts';
 
 const beatEveryMs = 2_000;
@@ -28,6 +27,8 @@ export interface SessionOptions {
   readonly shell: readonly [string, ...string[]];
   /** The path of Node.js on the host; null sends this process's own. */
   readonly node: string | null;
+  /** An agent with more orders than that of a host. */
+  readonly agent?: Bundle;
   /** Called if the agent is gone before `end` was called. */
   readonly onLost: (error: RunError) => void;
 }
@@ -37,8 +38,9 @@ export type Session = Awaited<ReturnType<typeof startSession>>;
 let bundling: Promise<Bundle> | null = null;
 
 /** Starts the shell and sends it the agent. Resolves when the agent is about to run. */
-async function launch({ name, shell: [program, ...args], node }: SessionOptions) {
-  const agent = await (bundling ??= bundleCall('host-agent', modulePath(import.meta.url, './agent'), 'runHostAgent()'));
+async function launch({ name, shell: [program, ...args], node, agent: given }: SessionOptions) {
+  const agent =
+    given ?? (await (bundling ??= bundleCall('host-agent', modulePath(import.meta.url, './agent'), 'runHostAgent()')));
   const files = new Map([['agent.cjs', agent.path], ...(node === null ? [['node', process.execPath] as const] : [])]);
   // Detached, or a Ctrl-C in the terminal would end it before the faults are healed.
   const child = spawn(program, args, { stdio: 'pipe', detached: true });
@@ -79,7 +81,7 @@ export async function startSession(options: SessionOptions) {
   const { name, onLost } = options;
   const { child, gone, failed } = await launch(options);
   const programs = new Map<string, ProgramListener>();
-  const sockets = new Map<number, Socket>();
+  const tunnels: AgentTunnels = new AgentTunnels(() => orders);
   const listener: HostListener = {
     ready: () => undefined,
     line: (id, text) => programs.get(id)?.line(text),
@@ -88,13 +90,10 @@ export async function startSession(options: SessionOptions) {
       programs.delete(id);
       program?.exit(how);
     },
-    carry(connection, bytes) {
-      if (bytes === null) sockets.get(connection)?.end();
-      else sockets.get(connection)?.write(bytes, 'base64');
-    },
+    carry: (connection, bytes) => tunnels.receive(connection, bytes),
   };
   const { theirs: orders, end } = callsByLine<HostOrders, HostListener>(listener, child.stdout, child.stdin, {
-    eventNames: ['open', 'carry'],
+    eventNames: ['carry'],
   });
   const about = await Promise.race([within(silenceMs, orders.about(), 'it does not answer').catch(messageOf), gone]);
   if (typeof about === 'string') throw failed(about);
@@ -107,6 +106,7 @@ export async function startSession(options: SessionOptions) {
     onLost(error);
     end(error);
     child.kill('SIGKILL');
+    tunnels.close();
     // Commands that wait for their end would wait forever.
     for (const [id, program] of programs) if (id.startsWith('command')) program.exit('a lost connection');
   };
@@ -121,8 +121,6 @@ export async function startSession(options: SessionOptions) {
         .reverse()
         .join(''),
     );
-  const servers: ReturnType<typeof createServer>[] = [];
-  let connections = 0;
 
   return {
     name,
@@ -143,29 +141,22 @@ export async function startSession(options: SessionOptions) {
       await writeUndo();
       return () => (undoing.delete(entry) ? writeUndo() : Promise.resolve());
     },
-    /** Connects a Unix socket here to one on the host, through the SSH connection, which no fault cuts. */
-    async forward(here: string, there: string): Promise<void> {
-      const server = createServer((socket) => {
-        const connection = connections++;
-        const ignore = (): undefined => undefined;
-        sockets.set(connection, socket);
-        orders.open(connection, there).catch(() => socket.destroy());
-        socket.on('data', (bytes: Buffer) => void orders.carry(connection, bytes.toString('base64')).catch(ignore));
-        socket.on('error', ignore).on('close', () => {
-          sockets.delete(connection);
-          orders.carry(connection, null).catch(ignore);
-        });
-      });
-      servers.push(server);
-      await once(server.listen(here), 'listening');
+    /** Opens a connection from the host, and carries it through the agent's connection, which no fault cuts. */
+    connect: (to: Endpoint) => tunnels.connect(to),
+    /** Runs an nftables script as the agent's user. */
+    nft: (input: string): Promise<string> => orders.run({ argv: ['nft', '-f', '-'], input }),
+    /** Throws the error of an order, unless the agent has ended or is lost. */
+    unlessOver: (thrown: unknown): void => {
+      if (!isOver) throw thrown;
     },
+    /** Connects a Unix socket here to one on the host. */
+    forward: (here: string, there: string) => tunnels.forward(here, there),
     /** Resolves when the host has cleaned up. If that takes too long, it goes on by itself. */
     async end(): Promise<void> {
       isOver = true;
       clearInterval(beats);
       end(new RunError('the cluster has been stopped'));
-      for (const server of servers) server.close();
-      for (const socket of sockets.values()) socket.destroy();
+      tunnels.close();
       child.stdin.end();
       await within(endsWithinMs, gone, 'timed out').catch(() => child.kill('SIGKILL'));
     },

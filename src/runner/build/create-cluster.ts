@@ -32,7 +32,7 @@ export const simulatorOf = (
   trace,
 });
 
-type LoadedSystem = Pick<Subject, 'system' | 'module' | 'hosts'> & Partial<Pick<Subject, 'workload'>>;
+type LoadedSystem = Pick<Subject, 'system' | 'module' | 'hosts' | 'pods'> & Partial<Pick<Subject, 'workload'>>;
 
 const workloadClientOf = ({ workload }: LoadedSystem) => workload?.ownClient && { workloadClient: workload.ownClient };
 
@@ -68,7 +68,7 @@ export async function clusterOf(
     return remoteCluster(
       kind,
       { ...rest, deployment: { system, module, mutant, settings, ...workloadClientOf(subject) } },
-      subject.hosts,
+      subject,
     );
   if (system.systemKind === 'servers') {
     const { serverCluster } = await import('../../cluster/servers/cluster.ts');
@@ -91,7 +91,7 @@ export async function clusterOf(
 async function remoteCluster(
   kind: ClusterKind,
   options: ClusterOptions<Subject['system']>,
-  hosts: NamedHosts | undefined,
+  { hosts, pods }: LoadedSystem,
 ): Promise<Cluster> {
   const named = namedHosts(kind, hosts ?? {}) as NamedHosts;
   const { deployment } = options;
@@ -100,6 +100,8 @@ async function remoteCluster(
   if (system.systemKind === 'servers') {
     const own = { ...options, deployment: { ...deployment, system } };
     const { serverCluster } = await import('../../cluster/servers/cluster.ts');
+    if (pods !== undefined)
+      return serverCluster(own, (await import('../../cluster/kubernetes/platform.ts')).podPlatform(own, pods));
     return serverCluster(
       own,
       kind === sshCluster ? await ssh() : (await import('../../cluster/ssh/existing.ts')).existingPlatform(own, named),

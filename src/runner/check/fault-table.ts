@@ -74,11 +74,12 @@ function hitsOf(run: FinishedRun): readonly FaultHit[] {
 
 export function faultTable(run: FinishedRun): FaultTable {
   const { plan, subject, faults, watchers } = run;
-  const planned = plannedFaults(plan).filter((name) => plan.avoid?.includes(name) !== true);
+  const isScripted = plan.course.kind === 'drawn' && plan.course.schedule.some(({ step }) => step !== undefined);
+  const planned = isScripted ? [] : plannedFaults(plan).filter((name) => plan.avoid?.includes(name) !== true);
   const target: TableTarget = {
     plan,
     system: subject.system,
-    faults: subject.faults.filter(({ name, script }) => planned.includes(name) || script !== undefined),
+    faults: subject.faults.filter(({ name, script }) => planned.includes(name)),
     capabilities: faults.target.capabilities,
     hasLeader: (nodes) =>
       watchers.replication.groups.some(({ view }) => view.hasLeaders && view.nodes.join() === nodes.join()),

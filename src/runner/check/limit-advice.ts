@@ -3,6 +3,7 @@
 import { neverReturns } from '../../../checkers/hung-calls.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { defaultRecoveryS } from '../../../systems/server.ts';
+import { existingCluster } from '../../cluster/cluster.ts';
 import type { FinishedRun } from './finished-run.ts';
 import type { LimitField } from '../plan/timeouts.ts';
 import { findingsIn } from './final-state.ts';
@@ -12,6 +13,9 @@ import type { Results } from './results.ts';
 export const neverReady = 'it never became ready';
 
 const outageChecks = ['progress', 'majority-progress', 'operations-served'];
+
+const movedHost =
+  'Check that each address in --hosts still leads to its server after a fault, which that of a pod or of a forwarded port does not.';
 
 /** Whether the final reads lasted as long as the shortest of their timeouts. */
 function hasWaitedInVain({ history, end, time, timeouts, subject }: FinishedRun): boolean {
@@ -51,8 +55,10 @@ function aboutLimit(run: FinishedRun, check: string, verdict: Verdict): Pick<Ver
       : `The time limit comes from "${field}: ${stated}" in the definition. If the system may take longer, raise that.`;
   const isOfOneNode = check === 'operations-served' && verdict.stuckNodes !== undefined;
   const standby = isOfOneNode && system.everyNodeRecovers === undefined && system.everyNodeUpdates !== true;
-  return {
-    ...reason,
-    advice: standby ? `${limit} If a node may stay on standby, set "everyNodeRecovers: false".` : limit,
-  };
+  const causes = [
+    ...(run.cluster.kind === existingCluster ? [movedHost] : []),
+    limit,
+    ...(standby ? ['If a node may stay on standby, set "everyNodeRecovers: false".'] : []),
+  ];
+  return { ...reason, advice: causes.join(' ') };
 }

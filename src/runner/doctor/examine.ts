@@ -31,6 +31,8 @@ import { failed, passed, seconds, skipped, type Fix, type Step } from './steps.t
 import { neverChecked } from '../../../checkers/checks.ts';
 import { unusedDeclarations } from '../resolve/declarations.ts';
 import { canUpgrade } from '../../../nemesis/faults/upgrade.ts';
+import { checkPods, stepOfMissingRights } from './kubernetes.ts';
+import { AgentFailed } from '../../cluster/cluster.ts';
 import { checkFullOutage } from './full-outage.ts';
 import { checkUpgrade } from './upgrade.ts';
 
@@ -74,7 +76,14 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
     report(passed('definition', `${system.name} loads`), skipped('start', next));
     return;
   }
-  const planned = (await prepareTest({ ...options, faults: ['none'] })).next(0);
+  const prepared = await prepareTest({ ...options, faults: ['none'] }).catch((thrown: unknown) => {
+    const step = stepOfMissingRights(thrown);
+    if (step === null) throw thrown;
+    report(step);
+    return null;
+  });
+  if (prepared === null) return;
+  const planned = prepared.next(0);
   const { plan, subject } = planned;
   report(
     passed(
@@ -82,6 +91,7 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
       `${system.name}, workload ${subject.workload.name}, cluster ${plan.cluster ?? 'sim'}, seed ${plan.seed}`,
     ),
   );
+  if (subject.pods !== undefined) report(...checkPods(subject.pods));
   const unused = unusedDeclarations({
     system,
     command: 'doctor',
@@ -102,6 +112,12 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
   const baseline = await onCluster(examination, 'start', (session) => withoutFaults(examination, session));
   if (baseline === null) return;
   report(droppedWrite(baseline), staleRead(baseline));
+  if (subject.pods !== undefined) {
+    report(
+      ...(['errors', 'wiped-disks', 'kill'] as const).map((name) => skipped(name, 'doctor injects no fault into pods')),
+    );
+    return;
+  }
   await onCluster(examination, 'wiped-disks', async (session) => {
     report(await wipedDisks(baseline, session));
     await withFaults(examination, session);
@@ -113,17 +129,29 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
 }
 
 /** Null if later steps would only repeat a failure. */
-async function withoutFaults({ report }: Examination, session: Session): Promise<Baseline | null> {
+async function withoutFaults({ report, subject }: Examination, session: Session): Promise<Baseline | null> {
   report(...(await checkStatus(session)));
   const checkDigests = await watchDigests(session);
   const methods = await checkMethods(session);
-  if (!report(...checkExits(session), ...methods)) return null;
+  if (!report(...checkExits(session), ...methods)) {
+    await checkTeardown(report, session);
+    return null;
+  }
   report(...(await checkFunctions(session)), ...(await checkDigests()));
   const baseline = await recordBaseline(session);
   const isValid = report(checkHistory(baseline));
   report(await checkAgreement(session));
   const hasNoExits = report(...checkExits(session));
-  return report(await checkErrors(session)) && isValid && hasNoExits ? baseline : null;
+  // The next step kills all nodes.
+  await checkTeardown(report, session);
+  const hasRightErrors = subject.pods !== undefined || report(await checkErrors(session));
+  return hasRightErrors && isValid && hasNoExits ? baseline : null;
+}
+
+async function checkTeardown(report: Examination['report'], { cluster }: Session): Promise<void> {
+  await cluster.tearDown?.().catch((thrown: unknown) => {
+    report({ name: 'teardown', status: 'failed', detail: messageOf(thrown) });
+  });
 }
 
 async function withFaults({ report }: Examination, session: Session): Promise<void> {
@@ -176,6 +204,7 @@ async function onCluster<Result>(
       } catch (thrown) {
         const detail = `${name === 'start' ? '' : 'a second start failed, perhaps on files outside node.directory: '}${messageOf(thrown)}`;
         if (thrown instanceof StartFailed) report(failed(name, detail, startFix(system, thrown.step)));
+        else if (thrown instanceof AgentFailed) report({ name: 'agent-image', status: 'failed', detail });
         else if (thrown instanceof RunError || thrown instanceof UsageError)
           report({
             name,
@@ -188,15 +217,11 @@ async function onCluster<Result>(
       }
       const tookMs = Math.round(run.time.start() - beganMs);
       run.feed.start();
+      if (subject.pods !== undefined)
+        report(passed('agent-image', `${subject.pods.named.agentImage} runs in each pod`));
       if (name === 'start')
         report({ ...passed(name, `${describeMachines(run)}: ready after ${seconds(tookMs)}`), tookMs });
-      const result = await work(new Session(run, system));
-      // Later clusters may have lost nodes.
-      if (name === 'start')
-        await cluster.tearDown?.().catch((thrown: unknown) => {
-          report({ name: 'teardown', status: 'failed', detail: messageOf(thrown) });
-        });
-      return result;
+      return work(new Session(run, system));
     });
   } finally {
     run.abort.request();

@@ -4,6 +4,11 @@ import type { Run } from '../execute/run.ts';
 
 export type StepName =
   | 'definition'
+  | 'pods'
+  | 'rights'
+  | 'pod-security'
+  | 'faults'
+  | 'agent-image'
   | 'fields'
   | 'start'
   | 'status'
@@ -38,6 +43,8 @@ export interface Step {
   readonly status: 'passed' | 'failed' | 'warning' | 'not-checked';
   readonly detail: string;
   readonly fix?: Fix;
+  /** Lines to show as they are, such as a manifest. */
+  readonly listing?: string;
   /** What the nodes printed last, where that may show the cause. */
   readonly logs?: readonly { readonly node: string; readonly text: string }[];
   /** The time that a start, failover or restart took, on the cluster's clock. */

@@ -27,6 +27,8 @@ import { withRecordedListings } from './recorded-listings.ts';
 import { compareReplay } from './replay-outcome.ts';
 import { trustedExtensions, type NamedExtensions } from '../resolve/modules.ts';
 import { refuseChosenCommands } from '../build/native-programs.ts';
+import { namedPods, resolvePods } from '../resolve/kubernetes.ts';
+import type { NamedPods } from '../../cluster/kubernetes/selection.ts';
 import { namedHosts } from '../resolve/remote-clusters.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import { runAll, type RunResult } from '../run-test.ts';
@@ -53,7 +55,7 @@ export interface OpenedRun {
 }
 
 /** The options of `replay`. Only `run` is required. */
-export interface ReplayOptions extends Partial<NamedHosts> {
+export interface ReplayOptions extends Partial<NamedHosts>, Partial<NamedPods> {
   /** The directory of the run, or its pack. */
   readonly run: string;
   /** Modules to use in place of those that the run names. */
@@ -108,8 +110,10 @@ export async function replayPlan(
   if (changes !== null) notes.push(`this is not an exact replay: it has ${changes}`);
   else if (Object.keys(settings).length > 0) notes.push('--set changes nothing: the stored run has these values');
   for (const text of notes) observer.onEvent({ kind: 'message', level: 'info', text });
-  const subject = { ...(await subjectOf(plan)), hosts: namedHosts(plan.cluster ?? 'sim', remote) };
-  const clusterReason = original === null ? 'as in the schedule' : `as in ${isPack(run) ? run : original.directory}`;
+  const { description, ...place } = await placeOf(plan, remote);
+  const subject = { ...(await subjectOf(plan)), ...place };
+  const source = original === null ? 'as in the schedule' : `as in ${isPack(run) ? run : original.directory}`;
+  const clusterReason = description === undefined ? source : `${source}; ${description}`;
   const { kind } = await selectCluster({ kind: plan.cluster ?? 'sim', reason: clusterReason });
   observer.onEvent({ kind: 'phase', phase: 'cluster', detail: `${kind} (${clusterReason})` });
   const { asked = [] } = plan.course.kind === 'drawn' ? plan.course : {};
@@ -123,6 +127,19 @@ export async function replayPlan(
   const found = omitUndefined({ found: plan.found });
   const outcome = await compareReplay(original, plan, result.runs, changes);
   return { ...result, ...found, original, plan, changed, outcome };
+}
+
+/** The hosts or the pods that the user has named for the plan's cluster. */
+async function placeOf(plan: RunPlan, remote: Partial<NamedHosts & NamedPods>) {
+  const { cluster = 'sim', nodes } = plan;
+  const hosts = namedHosts(cluster, remote);
+  const named = namedPods(cluster, remote);
+  if (named === undefined) return { hosts, description: undefined };
+  const { pods, description } = await resolvePods(named, true);
+  const { length } = pods.servers.pods;
+  if (length !== nodes.length)
+    throw new UsageError(`the run had ${nodes.length} nodes, and the selector matches ${length}`);
+  return { pods, description };
 }
 
 /** The opened plan with the user's settings. Throws a UsageError if it can't run with them. */

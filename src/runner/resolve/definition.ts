@@ -181,7 +181,11 @@ function checkFaultCommands(system: ServerSystem, refuse: Refuse): void {
 
 function checkExcludedFaults(system: ServerSystem, refuse: Refuse): void {
   if (system.excludedFaults === undefined) return;
-  const known = [...faultKindsOf(system), ...serviceFaults([]), ...ownValuesOf(system).faults].map(({ name }) => name);
+  const known = [
+    ...faultKindsOf({ ...system, hasPods: true }),
+    ...serviceFaults([]),
+    ...ownValuesOf(system).faults,
+  ].map(({ name }) => name);
   const unknown = system.excludedFaults.find((name) => !known.includes(name));
   if (unknown !== undefined) refuse(`"excludedFaults": ${unknownName('fault', unknown, known).message}`);
 }

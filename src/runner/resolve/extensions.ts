@@ -11,6 +11,10 @@ import { SettingError } from '../../../systems/parts/settings.ts';
 import type { Mutant, Settings, System, SystemFace } from '../../../systems/protocol.ts';
 import { isServerSystem, runsGo, settingsHere, watchSettingsOf, type ServerSystem } from '../../../systems/server.ts';
 import { normalize, type Definition } from '../../../systems/definition.ts';
+import { podFaults } from '../../../nemesis/faults/pods.ts';
+import { kubernetesCluster } from '../../cluster/cluster.ts';
+import type { PodSelection } from '../../cluster/kubernetes/selection.ts';
+import { onPods } from './kubernetes.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { unknownName, UsageError, nearestName } from '../../core/errors.ts';
 import { unknownSynonym } from '../../core/synonyms.ts';
@@ -260,6 +264,8 @@ async function loadFault(argument: string, system: Bearer): Promise<FaultKind> {
   if (targets.length > 0) return restrictedTo(await loadFault(name, system), targets, system);
   const others = ['all', 'none'];
   const bundled = faultKindsOf(system);
+  if (podFaults.some((kind) => kind.name === argument) && bundled.every((kind) => kind.name !== argument))
+    throw new UsageError(`the fault ${argument} needs --cluster kubernetes`);
   if (argument === 'byzantine' && system.traitors === undefined) {
     throw new UsageError(
       `${system.name} defines no Byzantine behaviours ("traitors"), which the fault byzantine needs: it is for systems such as pbft`,
@@ -328,11 +334,14 @@ export interface Subject {
   readonly faultModules?: Readonly<Record<string, string>>;
   /** The hosts of a cluster on other machines. They are no part of the plan, which may come from anybody. */
   readonly hosts?: NamedHosts | undefined;
+  /** @internal The same for the pods of the cluster `kubernetes`. */
+  readonly pods?: PodSelection | undefined;
 }
 
 /** A UsageError where there is no such system, mutant, workload or fault. */
 export async function subjectOf(plan: RunPlan) {
-  const { system, module, workload } = await loadSubject(plan);
+  const { system: defined, module, workload } = await loadSubject(plan);
+  const system = plan.cluster === kubernetesCluster ? onPods(defined, true) : defined;
   // Faults for a single host are loaded only for the runs that schedule them.
   const scheduled = plan.course.kind === 'drawn' ? plan.course.schedule.map(({ kind }) => kind) : [];
   const atHosts = scheduled.filter((kind) => kind.includes(':'));

@@ -74,10 +74,16 @@ export function checkFault(value: unknown, system: Bearer, where: string): Fault
       `the fault in ${where} has the name ${JSON.stringify(fault.name)}; use lowercase letters, digits and hyphens`,
     );
   }
-  if (['all', 'none', ...faultKindsOf({ ...system, ownFaults: [] }).map(({ name }) => name)].includes(fault.name))
+  if (
+    ['all', 'none', ...faultKindsOf({ ...system, ownFaults: [], hasPods: false }).map(({ name }) => name)].includes(
+      fault.name,
+    )
+  )
     throw new UsageError(`the fault in ${where} has the name ${fault.name}, which is taken: give it another one`);
   return boundScript(fault, (step) =>
-    typeof step === 'string' ? namedFault(step, system) : sparing(checkFault(step, system, where), system),
+    typeof step === 'string'
+      ? namedFault(step, { ...system, hasPods: true })
+      : sparing(checkFault(step, system, where), system),
   );
 }
 

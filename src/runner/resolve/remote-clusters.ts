@@ -1,21 +1,27 @@
-/** The clusters on other machines, `ssh` and `existing`. Their hosts come only from the user, never from a stored run. */
+/** The clusters on other machines: `ssh`, `existing` and `kubernetes`. Their hosts come only from the user, never from a stored run. */
 
 import { definitionsOf } from '../../../systems/roles.ts';
 import type { Definition } from '../../../systems/definition.ts';
-import { existingCluster, sshCluster, type ClusterKind } from '../../cluster/cluster.ts';
+import {
+  existingCluster,
+  kubernetesCluster,
+  runsAlready,
+  sshCluster,
+  type ClusterKind,
+} from '../../cluster/cluster.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { UsageError } from '../../core/errors.ts';
 
 export const isRemote = (kind: ClusterKind | 'auto' | undefined): boolean =>
-  kind === sshCluster || kind === existingCluster;
+  kind === sshCluster || kind === existingCluster || kind === kubernetesCluster;
 
-/** Checks that `--hosts` and `--ssh-config` fit the cluster. Undefined for a cluster on this machine. */
+/** Checks that `--hosts` and `--ssh-config` fit the cluster. Undefined for a cluster without hosts. */
 export function namedHosts(
   kind: ClusterKind | 'auto',
   { hosts = [], sshConfig }: Partial<NamedHosts>,
 ): NamedHosts | undefined {
   if (sshConfig !== undefined && kind !== sshCluster) throw new UsageError('--ssh-config goes with --cluster ssh');
-  if (!isRemote(kind)) {
+  if (kind !== sshCluster && kind !== existingCluster) {
     if (hosts.length === 0) return undefined;
     throw new UsageError('--hosts goes with --cluster ssh or --cluster existing');
   }
@@ -29,9 +35,12 @@ function whyNot(system: Definition, kind: ClusterKind): string | null {
   if (system.systemKind === 'protocol') return kind === sshCluster ? null : 'it is a protocol, which Clew has to start';
   if (system.needs !== undefined) return 'the servers in its "needs" run only on this machine';
   const definitions = definitionsOf(system);
-  if (definitions.some(({ ready, port }) => ready === undefined && port === undefined))
+  if (kind === kubernetesCluster) {
+    if ((system.roles ?? system.compose) !== undefined)
+      return 'each selected pod is a node, so it can have no roles and no compose project';
+  } else if (definitions.some(({ ready, port }) => ready === undefined && port === undefined))
     return 'it needs "ready" or "port"';
-  if (kind === existingCluster)
+  if (runsAlready(kind))
     return typeof system.reset === 'function'
       ? null
       : 'it needs "reset", a function that removes what earlier runs have written';

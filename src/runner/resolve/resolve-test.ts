@@ -17,8 +17,10 @@ import { ownWorkload } from '../../workloads/service/workload.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { checkModels } from './checkable-models.ts';
 import { chooseFaults, checkSettingNames, loadSubject } from './extensions.ts';
-import { defaultFaults, withTimeForScript } from './scripts.ts';
+import { defaultFaults, isScripted, withTimeForScript } from './scripts.ts';
 import type { FaultRequest } from './fault-selection.ts';
+import { namedPods, namesDeletion, onPods, resolvePods, withPodDefaults } from './kubernetes.ts';
+import type { PodSelection } from '../../cluster/kubernetes/selection.ts';
 import { isModulePath, moduleRecords } from './modules.ts';
 import { isRemote, namedHosts } from './remote-clusters.ts';
 import { clusterFor, clusterKinds, type WantedCluster } from './select-cluster.ts';
@@ -58,6 +60,8 @@ export interface ResolvedOptions extends SeriesOptions {
   readonly cluster: WantedCluster;
   /** The hosts of a cluster on other machines. */
   readonly hosts: NamedHosts | undefined;
+  /** The pods of the cluster `kubernetes`. */
+  readonly pods: PodSelection | undefined;
   /** The known failures of this system. */
   readonly accept: readonly Acceptance[];
   /** The absolute path of the directory for the files of runs. */
@@ -88,32 +92,39 @@ function nodesOf(system: Definition, { nodes: requested, hosts, settings = {} }:
   return nodeNames(system, count, settings);
 }
 
+/** The kind of cluster, and the hosts or pods that the user has named. */
+async function placeOf(loaded: Parameters<typeof clusterFor>[0], options: TestOptions) {
+  const cluster = await clusterFor(loaded, options.cluster ?? 'auto', options.settings);
+  const { kind } = cluster;
+  if (kind !== 'auto' && kind !== localCluster && !isRemote(kind) && !clusterKinds.includes(kind))
+    throw unknownName('cluster', kind, ['auto', ...clusterKinds, 'ssh', 'existing', 'kubernetes']);
+  const hosts = namedHosts(kind, options);
+  const named = namedPods(kind, options);
+  if (named === undefined) return { cluster, hosts, pods: undefined };
+  const { pods, description } = await resolvePods(named, namesDeletion(loaded.system, options));
+  return { cluster: { kind, reason: description }, hosts, pods };
+}
+
 /** Checks the options and fills in the defaults. Throws a UsageError that names the mistake, and the nearest valid name. */
-export async function resolveOptions(options: TestOptions): Promise<ResolvedOptions> {
-  const loaded = await loadSubject({ mutant: null, workload: null, ...options });
-  const { system, module, mutant, workload } = loaded;
-  checkSettingNames(system, options.settings, workload);
-  if (isModelFree(system.promises) && workload === ownWorkload(system)) {
+export async function resolveOptions(given: TestOptions): Promise<ResolvedOptions> {
+  const loaded = await loadSubject({ mutant: null, workload: null, ...given });
+  const { module, mutant, workload } = loaded;
+  checkSettingNames(loaded.system, given.settings, workload);
+  if (isModelFree(loaded.system.promises) && workload === ownWorkload(loaded.system)) {
     throw new UsageError(
-      `${system.name} has no "promise" class, so only the short trials of a campaign can be judged: run "${clewCommand()} fuzz ${quote(options.system)}"`,
+      `${loaded.system.name} has no "promise" class, so only the short trials of a campaign can be judged: run "${clewCommand()} fuzz ${quote(given.system)}"`,
     );
   }
-  const cluster = await clusterFor(loaded, options.cluster ?? 'auto', options.settings);
-  if (
-    cluster.kind !== 'auto' &&
-    cluster.kind !== localCluster &&
-    !isRemote(cluster.kind) &&
-    !clusterKinds.includes(cluster.kind)
-  )
-    throw unknownName('cluster', cluster.kind, ['auto', ...clusterKinds, 'ssh', 'existing']);
-  const hosts = namedHosts(cluster.kind, options);
+  const { cluster, hosts, pods } = await placeOf(loaded, given);
+  const system = pods === undefined ? loaded.system : onPods(loaded.system, pods.operator !== null);
+  const needed = mutant?.faults ?? [];
+  const wanted = given.faults ?? (needed.length > 0 ? needed : defaultFaults(loaded.system));
+  const faultSource: FaultRequest['faultSource'] =
+    wanted[0] === 'all' ? 'all' : given.faults === undefined && needed.length > 0 ? 'mutant' : 'user';
+  const { kinds: faults, modules: faultModules } = await chooseFaults(wanted, system, workload);
+  const options = pods === undefined ? given : withPodDefaults(given, pods, isScripted(given, faults));
   const nodes = nodesOf(system, options);
   const needs = machinesWithoutClients(system, options.settings ?? {});
-  const needed = mutant?.faults ?? [];
-  const wanted = options.faults ?? (needed.length > 0 ? needed : defaultFaults(system));
-  const faultSource: FaultRequest['faultSource'] =
-    wanted[0] === 'all' ? 'all' : options.faults === undefined && needed.length > 0 ? 'mutant' : 'user';
-  const { kinds: faults, modules: faultModules } = await chooseFaults(wanted, system, workload);
   const named = { system: options.system, workload: loaded.workloadArgument, faults: Object.values(faultModules) };
   const test = { system, mutant, workload, nodes, cluster: cluster.kind };
   const plan: CommonPlan = {
@@ -150,6 +161,7 @@ export async function resolveOptions(options: TestOptions): Promise<ResolvedOpti
     faultModules,
     cluster,
     hosts,
+    pods,
     mutant,
     ...partsOf('around', options, test),
     accept: acceptedFor(parseAcceptances(options.accept ?? [], 'accept'), system.name),

@@ -16,11 +16,16 @@ export function defaultFaults(system: Definition): readonly string[] {
   return scripts.length > 0 && scripts.length === system.survives.length ? scripts.slice(0, 1) : ['all'];
 }
 
+/** Whether a script is the schedule of the test. Among the default faults it is left out. */
+export const isScripted = (asked: TestOptions, faults: readonly FaultKind[]): boolean =>
+  faults.some(({ script }) => script !== undefined) &&
+  asked.faults?.[0] !== 'all' &&
+  (asked.faults !== undefined || faults.length === 1);
+
 /** Extends the default time limit to one round. Throws a UsageError for options that contradict the script. */
 export function withTimeForScript(asked: TestOptions, faults: readonly FaultKind[]): TestOptions {
-  const { name, takesMs = 0 } = faults.find(({ script }) => script !== undefined) ?? {};
-  if (name === undefined || asked.faults?.[0] === 'all' || (asked.faults === undefined && faults.length > 1))
-    return asked;
+  const { name = '', takesMs = 0 } = faults.find(({ script }) => script !== undefined) ?? {};
+  if (!isScripted(asked, faults)) return asked;
   const refuse = (why: string): never => {
     throw new UsageError(`the script ${name} ${why}`);
   };

@@ -8,6 +8,7 @@ import type { Json, Mutant, SystemFace } from '../../../systems/protocol.ts';
 import { askedCount } from '../../../systems/roles.ts';
 import { defaultSize } from '../../../systems/server.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
+import type { NamedPods } from '../../cluster/kubernetes/selection.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { worldKinds, type WorldKind } from '../../sim/engine/draw-knobs.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
@@ -60,6 +61,48 @@ export interface TestOptions {
    * @defaultValue the user's own
    */
   readonly sshConfig?: string;
+  /**
+   * For the cluster `kubernetes`: the namespace of the pods. Flag: `--namespace`.
+   * @defaultValue none
+   * @see docs/guides/kubernetes.md
+   */
+  readonly namespace?: string;
+  /**
+   * The label selector of the pods that are nodes, such as `app=etcd`. Flag: `--selector`.
+   * @defaultValue none
+   * @see docs/guides/kubernetes.md
+   */
+  readonly selector?: string;
+  /**
+   * The image of the agent that injects the faults in a pod. Flag: `--agent-image`.
+   * @defaultValue none
+   * @see docs/guides/kubernetes.md
+   */
+  readonly agentImage?: string;
+  /**
+   * The container of the server in each pod. Flag: `--container`.
+   * @defaultValue the pod's default container
+   * @see docs/guides/kubernetes.md
+   */
+  readonly container?: string;
+  /**
+   * The context of `kubectl`. Flag: `--context`.
+   * @defaultValue the current one
+   * @see docs/guides/kubernetes.md
+   */
+  readonly context?: string;
+  /**
+   * The label selector of the operator's pods, for the fault `operator`. Flag: `--operator-selector`.
+   * @defaultValue none
+   * @see docs/guides/kubernetes.md
+   */
+  readonly operatorSelector?: string;
+  /**
+   * The namespace of the operator's pods. Flag: `--operator-namespace`.
+   * @defaultValue that of the nodes
+   * @see docs/guides/kubernetes.md
+   */
+  readonly operatorNamespace?: string;
   /**
    * The network, disks and clocks of a simulated run: `plain`, or `drawn` from the seed. Flag: `--world`.
    * @defaultValue `plain`; for a mutant, the one that it needs
@@ -295,6 +338,7 @@ interface Repeatable extends Pick<
   readonly needsDefaultFaults?: boolean;
   readonly cluster: ClusterKind;
   readonly hosts?: NamedHosts | undefined;
+  readonly pods?: { readonly named: NamedPods } | undefined;
   readonly seed: number;
 }
 
@@ -355,7 +399,7 @@ export const testOptions = {
   },
   cluster: {
     flag: '--cluster <kind>',
-    help: 'auto, docker, netns or sim; ssh or existing, with --hosts; local for nodes of Maelstrom',
+    help: 'auto, docker, netns or sim; ssh or existing, with --hosts; kubernetes, with --selector; local for nodes of Maelstrom',
     defaultValue: 'auto',
     again: ({ cluster }) => cluster,
   },
@@ -370,6 +414,41 @@ export const testOptions = {
     flag: '--ssh-config <file>',
     help: 'the configuration file of ssh (default: your own)',
     again: ({ hosts }) => hosts?.sshConfig ?? null,
+  },
+  namespace: {
+    flag: '--namespace <name>',
+    help: 'for --cluster kubernetes: the namespace of the pods',
+    again: ({ pods }) => pods?.named.namespace ?? null,
+  },
+  selector: {
+    flag: '--selector <labels>',
+    help: 'the label selector of the pods that are nodes, such as app=etcd',
+    again: ({ pods }) => pods?.named.selector ?? null,
+  },
+  agentImage: {
+    flag: '--agent-image <image>',
+    help: 'the image of the agent that injects the faults in a pod',
+    again: ({ pods }) => pods?.named.agentImage ?? null,
+  },
+  container: {
+    flag: '--container <name>',
+    help: 'the container of the server in each pod (default: the one that kubectl takes)',
+    again: ({ pods }) => pods?.named.container ?? null,
+  },
+  context: {
+    flag: '--context <name>',
+    help: 'the context of kubectl (default: the current one)',
+    again: ({ pods }) => pods?.named.context ?? null,
+  },
+  operatorSelector: {
+    flag: '--operator-selector <labels>',
+    help: 'the label selector of the pods of an operator, for the fault operator',
+    again: ({ pods }) => pods?.named.operatorSelector ?? null,
+  },
+  operatorNamespace: {
+    flag: '--operator-namespace <name>',
+    help: 'the namespace of those pods (default: that of --namespace)',
+    again: ({ pods }) => pods?.named.operatorNamespace ?? null,
   },
   world: {
     flag: '--world <kind>',

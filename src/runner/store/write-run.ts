@@ -26,7 +26,7 @@ import type { Execution } from './record-run.ts';
 import type { FinalVerdict } from './final-verdict.ts';
 import { completeRun } from './complete-run.ts';
 import { writePage } from './write-page.ts';
-import { existingCluster } from '../../cluster/cluster.ts';
+import { runsAlready } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 
 /** `kept` lists the files that were copied from real nodes. Errors are collected in `run.writes`. */
@@ -65,7 +65,7 @@ async function serversOf({
   test,
   warn,
 }: OpenedRun): Promise<ResultsRecord['servers']> {
-  if (system.systemKind !== 'servers' || test.cluster === existingCluster) return undefined;
+  if (system.systemKind !== 'servers' || runsAlready(test.cluster)) return undefined;
   try {
     return await (await import('./server-records.ts')).serverRecords({ system, module }, test);
   } catch (thrown) {

@@ -36,8 +36,8 @@ process.once('message', (options: TestOptions) => {
 });
 
 async function run(options: TestOptions): Promise<RunEnd> {
-  if (options.hosts !== undefined)
-    return { kind: 'refused', message: 'a queued run may not name hosts', isUnable: false };
+  if ((options.hosts ?? options.selector) !== undefined)
+    return { kind: 'refused', message: 'a queued run may not name hosts or pods', isUnable: false };
   try {
     const { runs } = await runTest(options, silentObserver, stop.signal);
     const [one] = runs;

@@ -1,5 +1,6 @@
 /** `clew test --queue`: other machines execute the runs of a test, each on its own cluster. */
 
+import { kubernetesCluster } from '../../cluster/cluster.ts';
 import { fork, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -52,6 +53,8 @@ export async function runTestElsewhere(
   observer: RunObserver,
   signal: AbortSignal,
 ): Promise<RunResult> {
+  if (asked.cluster === kubernetesCluster)
+    throw new UsageError('--queue does not go with --cluster kubernetes: workers connect to no cluster of yours');
   if (asked.hosts !== undefined)
     throw new UsageError('--queue does not go with --hosts: workers connect to no hosts of yours');
   const options = await resolveOptions(asked);

@@ -149,7 +149,7 @@ describe('what a node holds', () => {
     generator: () => null,
     checkers: { any: () => [] },
   });
-  const ownReads = markAsUsers({ ...workloadFrom(own, null), operatesOn: undefined });
+  const ownReads = markAsUsers(Object.assign(workloadFrom(own, null), { operatesOn: undefined }));
   const valuesAtFirstNode = (script: Script, update?: string) =>
     afterCalls(
       script,

@@ -1,0 +1,71 @@
+/** Runs the user's own `kubectl`, so that logins work as they do for the user. */
+
+import { spawn } from 'node:child_process';
+import { execa } from 'execa';
+import { messageOf, RunError } from '../../core/errors.ts';
+import { lineReader } from '../node-log.ts';
+
+const timeoutMs = 30_000;
+
+/** Ends the command when the shell's input closes. A watch that prints nothing would otherwise outlive a killed Clew. */
+const untilInputEnds = 'exec 3<&0; "$@" </dev/null & child=$!; (read line <&3; kill $child) >&- 2>&- & wait $child';
+
+export interface Stream {
+  /** Resolves when the command has ended, to what it has printed on stderr. */
+  readonly ended: Promise<string>;
+  readonly stop: () => void;
+}
+
+/** Null if there is no kubeconfig, as inside a pod. */
+export async function currentContext(): Promise<string | null> {
+  const { stdout, failed } = await execa('kubectl', ['config', 'current-context'], { reject: false });
+  return failed ? null : stdout.trim();
+}
+
+/** Every call names the context, so that a user who switches to another one does not redirect the faults. */
+export class Kubectl {
+  readonly context: string | null;
+  readonly namespace: string;
+
+  constructor(context: string | null, namespace: string) {
+    this.context = context;
+    this.namespace = namespace;
+  }
+
+  argv(...args: readonly string[]): readonly [string, ...string[]] {
+    const context = this.context === null ? [] : [`--context=${this.context}`];
+    return ['kubectl', ...context, `--namespace=${this.namespace}`, ...args];
+  }
+
+  /** The URL of a resource in the namespace, for `--raw`. */
+  path(resource: string, query: Readonly<Record<string, string>> = {}): string {
+    return `/api/v1/namespaces/${this.namespace}/${resource}?${String(new URLSearchParams(query))}`;
+  }
+
+  /** Resolves to the output. Rejects with a RunError that has kubectl's message. */
+  async run(args: readonly string[], input = ''): Promise<string> {
+    const [program, ...all] = this.argv(...args);
+    // Detached, since the healing after a Ctrl-C still needs it.
+    const result = await execa(program, all, { input, timeout: timeoutMs, detached: true, reject: false });
+    if (!result.failed) return result.stdout;
+    const lastLine = result.stderr.trim().split('\n').at(-1) ?? '';
+    throw new RunError(lastLine || result.stdout || (result.shortMessage ?? 'kubectl has failed'));
+  }
+
+  async get<Resource>(resource: string, query?: Readonly<Record<string, string>>): Promise<Resource> {
+    return JSON.parse(await this.run(['get', '--raw', this.path(resource, query)])) as Resource;
+  }
+
+  stream(args: readonly string[], onLine: (line: string) => void): Stream {
+    const child = spawn('sh', ['-c', untilInputEnds, 'sh', ...this.argv(...args)], { detached: true });
+    let errors = '';
+    child.stdin.on('error', () => undefined);
+    child.stdout.setEncoding('utf8').on('data', lineReader(onLine));
+    child.stderr.setEncoding('utf8').on('data', (chunk: string) => (errors = (errors + chunk).slice(-500)));
+    const ended = new Promise<string>((resolve) => {
+      child.on('error', (error) => resolve(messageOf(error)));
+      child.on('close', () => resolve(errors.trim()));
+    });
+    return { ended, stop: () => void child.stdin.end() };
+  }
+}

@@ -1,0 +1,60 @@
+/** Carries the clients' connections into the cluster through the agents, so that they need no route, and no fault cuts them. */
+
+import type { Duplex } from 'node:stream';
+import { localPorts, type TcpAddress } from '../local-ports.ts';
+import { clientPorts } from './firewall.ts';
+import type { Slot } from './slot.ts';
+
+/** A port may still be taken by an earlier connection. */
+const portTries = 5;
+
+/** The address at which clients reach the node with this number, whichever pod it has. Nothing listens there. */
+export const nodeAddress = (index: number): string => `127.77.0.${index + 1}`;
+
+const isServiceName = (host: string): boolean => /\.svc(?:\.|$)/.test(host);
+
+export function podTunnels(slots: readonly Slot[]) {
+  const ports = localPorts();
+  let turn = 0;
+
+  /** Servers tell their clients the addresses of pods, and names such as `db-0.db`. */
+  const slotAt = (host: string): Slot | undefined =>
+    slots.find(
+      ({ pod }, i) => host === nodeAddress(i) || host === pod?.address || host.startsWith(`${pod?.name ?? ''}.`),
+    );
+
+  function toPod({ pod, isBlocked }: Slot, port: number): Promise<Duplex> {
+    const { network = null, address = null } = pod ?? {};
+    if (network === null || address === null || isBlocked) return Promise.reject(new Error('the pod is down'));
+    return network.connect({ host: address, port });
+  }
+
+  /** Any agent can look the name up, and its connection then passes the cluster's own proxy. */
+  async function toService(to: TcpAddress): Promise<Duplex> {
+    const agents = slots.flatMap(({ pod, isBlocked }) =>
+      isBlocked || pod?.isLeaving !== false ? [] : (pod.network ?? []),
+    );
+    for (let tries = 1; ; tries++) {
+      const agent = agents[++turn % agents.length];
+      if (agent === undefined) throw new Error('all pods are down');
+      const localPort = clientPorts.first + (turn % (clientPorts.last - clientPorts.first + 1));
+      try {
+        return await agent.connect({ ...to, localPort });
+      } catch (thrown) {
+        const { code = '' } = thrown as NodeJS.ErrnoException;
+        if (tries === portTries || !['EADDRINUSE', 'EADDRNOTAVAIL'].includes(code)) throw thrown;
+      }
+    }
+  }
+
+  return {
+    slotAt,
+    /** Where a client has to connect in place of `to`. Rejects if the connection is refused. */
+    async reach(to: TcpAddress): Promise<TcpAddress> {
+      const slot = slotAt(to.host);
+      if (slot === undefined && !isServiceName(to.host)) return to;
+      return ports.forOneConnection(await (slot === undefined ? toService(to) : toPod(slot, to.port)));
+    },
+    close: ports.close,
+  };
+}

@@ -1,0 +1,193 @@
+/** `--cluster kubernetes` on a real cluster, as a user with rights in one namespace. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { agentImage, descendants, example, testCluster, untilPrinted } from './cluster.ts';
+
+const { namespace, script } = testCluster();
+const manifest = (path: string) => () => readFileSync(path, 'utf8').replaceAll('AGENT_IMAGE', agentImage);
+const etcd = example('etcd.ts');
+
+describe('a StatefulSet of etcd', () => {
+  const { clew, kubectl, untilReady, faults, history, read } = namespace('clew-etcd', manifest(example('etcd.yaml')));
+  const test = (...more: readonly string[]) => clew('test', etcd, 'app=etcd', ...more);
+  beforeEach(untilReady, 300_000);
+
+  it('passes doctor, which names an image that does not start', async () => {
+    const good = await clew('doctor', etcd, 'app=etcd');
+    expect(good.exitCode, good.all).toBe(0);
+    expect(good.stdout).toMatch(/✓ rights[^]*kind: Role[^]*✓ pod-security[^]*✓ agent-image[^]*✓ history/);
+    const bad = await clew('doctor', etcd, 'app=etcd', '--agent-image=quay.io/coreos/etcd:v3.5.21');
+    expect(bad.exitCode, bad.all).toBe(1);
+    expect(bad.stdout).toMatch(/✗ agent-image .*can't start Clew's agent in the pod etcd-\d/);
+  });
+
+  it('is valid under all faults, and each kind is measured', async () => {
+    const { exitCode, all } = await test('--time-limit=100');
+    expect(exitCode, all).toBe(0);
+    expect(all).toMatch(
+      /^cluster: kubernetes \(context .*, namespace clew-etcd: n1 is etcd-0, n2 is etcd-1, n3 is etcd-2\)/,
+    );
+    const measured = new Set(faults().flatMap(({ kind, effect }) => (effect === 'observed' ? kind : [])));
+    expect([...measured].sort()).toEqual(['api-server', 'clock', 'delete-pod', 'kill', 'packet', 'partition', 'pause']);
+    const logs = ['n1', 'n2', 'n3'].map((node) => read(`${node}.log.txt`)).join('');
+    for (const line of [
+      'became leader',
+      'kubernetes: the new pod is etcd-',
+      'kubernetes: Killing: Stopping container etcd',
+    ])
+      expect(logs).toContain(line);
+  });
+
+  it('is invalid with local reads', async () => {
+    const { exitCode, stdout } = await test(
+      '--faults=partition:leader',
+      '--set=localReads=true',
+      '--time-limit=30',
+      '--fail-fast',
+    );
+    expect(exitCode, stdout).toBe(1);
+    expect(stdout).toContain('not linearizable');
+  });
+
+  it('stays cut off while its pod is replaced, and a broken watch is started again', async () => {
+    const steps = [
+      { start: 'partition:one' },
+      { waitS: 6 },
+      { start: 'delete-pod', at: 'same', forS: 1 },
+      { waitS: 8 },
+    ];
+    const running = test(`--faults=${script('replaced', [...steps, { stop: 'partition' }])}`, '--time-limit=45');
+    await untilPrinted(running, /^running$/m);
+    const watches = await descendants(running.pid, 'watch=1');
+    expect(watches).toHaveLength(2);
+    for (const pid of watches) process.kill(pid, 'SIGKILL');
+    const { exitCode, all } = await running;
+    expect(exitCode, all).toBe(0);
+    expect(faults().slice(0, 2)).toMatchObject([
+      { kind: 'delete-pod', effect: 'observed' },
+      {
+        kind: 'partition',
+        effect: 'observed',
+        detail: expect.stringContaining('4 of 4 cut links seen silent') as string,
+      },
+    ]);
+    const cut = history().find(({ f, type }) => f === 'start-partition' && type === 'info');
+    const end = history().find(({ f }) => f === 'stop-partition');
+    const [node] = (cut?.value as { done: { nodes: string[] } }).done.nodes;
+    const invoked = new Map<unknown, number>();
+    const served = history()
+      .slice(cut?.index, end?.index)
+      .filter(({ type, process, node: at, index }) => {
+        if (type === 'invoke') invoked.set(process, index);
+        return type === 'ok' && at === node && invoked.has(process);
+      });
+    expect(served).toEqual([]);
+  });
+
+  it('has no verdict if an agent is lost', async () => {
+    const running = test('--faults=none', '--time-limit=60');
+    await untilPrinted(running, /^running$/m);
+    for (const pid of await descendants(running.pid, 'attach etcd-1')) process.kill(pid, 'SIGKILL');
+    const { exitCode, all } = await running;
+    expect(exitCode, all).toBeGreaterThan(1);
+    expect(all).toContain('lost the connection to the pod etcd-1');
+    expect(all).not.toContain('INVALID');
+  });
+
+  it('is healed within 30 s after Clew is killed', async () => {
+    const steps = [
+      { start: 'clock:jump' },
+      { start: 'partition:one' },
+      { start: 'pause', at: 'others' },
+      { waitS: 60 },
+    ];
+    const running = test(`--faults=${script('abandoned', steps)}`);
+    await untilPrinted(running, /faults .*pause/);
+    const helpers = await descendants(running.pid, '');
+    running.kill('SIGKILL');
+    const agents = () => kubectl(['get', 'pods', '-o', 'jsonpath={..ephemeralContainerStatuses[*].state.running}']);
+    await expect.poll(agents, { timeout: 30_000, interval: 1000 }).toBe('');
+    for (const pid of helpers) expect(() => process.kill(pid, 0)).toThrow('ESRCH');
+    const { exitCode, all } = await test('--faults=none', '--time-limit=5');
+    expect(exitCode, all).toBe(0);
+    expect(new Set(history().flatMap(({ type, node }) => (type === 'ok' ? node : []))).size).toBe(3);
+    // etcd dates its responses by its own clock.
+    const skew =
+      "fetch('http://localhost:2379/version').then((r) => console.log(Date.parse(r.headers.get('date')) - Date.now()))";
+    const probe = ['debug', 'etcd-0', '-qi', '--profile=general', `--image=${agentImage}`, '--', 'sh'];
+    expect(Math.abs(Number.parseFloat(await kubectl(probe, `node -e "${skew}"; exit\n`)))).toBeLessThan(2000);
+  });
+});
+
+describe('a Deployment with an operator', () => {
+  const { clew, kubectl, faults, read } = namespace(
+    'clew-renamed',
+    manifest(join(import.meta.dirname, 'renamed.yaml')),
+  );
+  const test = (...more: readonly string[]) =>
+    clew('test', etcd, 'app=single', '--container=etcd', '--operator-selector=app=operator', ...more);
+  const pod = (field: string) => kubectl(['get', 'pods', '-l', 'app=single', '-o', `jsonpath={.items[*].${field}}`]);
+
+  it('keeps its pod with an emptyDir under the default faults, which spare the sidecar', async () => {
+    const uid = await pod('metadata.uid');
+    const { exitCode, all } = await test('--time-limit=60');
+    expect(exitCode, all).toBe(0);
+    expect(all).toContain('not checked: fault delete-pod: it would empty the volume "scratch"');
+    expect(faults().filter(({ effect }) => effect !== 'observed')).toEqual([]);
+    expect(await pod('metadata.uid')).toBe(uid);
+    expect(await pod('status.containerStatuses[?(@.name=="sidecar")].restartCount')).toBe('0');
+  });
+
+  it('is followed to a pod with another name, while the operator is killed and cut off', async () => {
+    const name = await pod('metadata.name');
+    const steps = ['operator:kill', 'delete-pod', 'operator:isolate', 'pause'].map((start) => ({ start, forS: 3 }));
+    const { exitCode, all } = await test(`--faults=${script('renamed', steps)}`, '--time-limit=70');
+    expect(exitCode, all).toBe(0);
+    const successor = await pod('metadata.name');
+    expect(successor).not.toBe(name);
+    expect(faults().slice(0, 4)).toMatchObject([
+      { effect: 'observed', detail: expect.stringMatching(/^operator-.* exited$/) as string },
+      { effect: 'observed', detail: `n1 came back in the new pod ${successor}` },
+      {
+        effect: 'observed',
+        detail: expect.stringMatching(/^operator-.* could no longer reach the API server$/) as string,
+      },
+      { effect: 'observed', kind: 'pause' },
+    ]);
+    expect(read('operator.log.txt')).toContain('the operator has started');
+  });
+});
+
+describe('a namespace of the level baseline', () => {
+  const { clew, faults } = namespace('clew-baseline', manifest(example('etcd.yaml')), 'baseline');
+
+  it('has only deletions, and the verdict lists the other faults', async () => {
+    const { exitCode, all } = await clew('test', etcd, 'app=etcd', '--time-limit=30');
+    expect(exitCode, all).toBe(0);
+    expect(new Set(faults().map(({ kind }) => kind))).toEqual(new Set(['delete-pod']));
+    expect(all).toMatch(
+      /not checked: faults partition, packet, api-server: the namespace clew-baseline admits no container with NET_ADMIN/,
+    );
+  });
+});
+
+describe('Patroni behind a Service, with its primary cut off from the API server and its standbys', () => {
+  const { clew, untilReady, faults } = namespace('clew-test', manifest(example('patroni.yaml')));
+  const test = (mode: string) =>
+    clew('test', example('patroni.ts'), 'app=patroni', '--faults=isolated-primary', `--set=replication=${mode}`);
+  beforeEach(untilReady, 300_000);
+
+  it('is valid with synchronous replication', async () => {
+    const { exitCode, all } = await test('sync');
+    expect(exitCode, all).toBe(0);
+    expect(faults().filter(({ effect }) => effect !== 'observed')).toEqual([]);
+  });
+
+  it('loses acknowledged writes with asynchronous replication', async () => {
+    const { exitCode, stdout } = await test('async');
+    expect(exitCode, stdout).toBe(1);
+    expect(stdout).toMatch(/lost|acknowledged/);
+  });
+});
