@@ -3,7 +3,7 @@
 import { key } from '../../core/random.ts';
 import type { OperationRecord } from '../../store/plan.ts';
 import { hasDependentCalls, isUsersWorkload } from '../../workloads/declared.ts';
-import type { Generator } from '../../workloads/generator/generator.ts';
+import type { Generator, Invocation } from '../../workloads/generator/generator.ts';
 import { done, nothing, withRest } from '../../workloads/generator/lift.ts';
 import { withSeed } from '../../workloads/generator/transform.ts';
 import { withMethods } from '../../workloads/methods.ts';
@@ -21,11 +21,19 @@ export function loadOf(run: Run, options: WorkloadOptions): Generator {
   return hasDependentCalls(workload) ? withSeed(key(run.plan.seed, 'load'), load) : load;
 }
 
-/** The same calls. The run learns when they end. */
+/** A call that is due this long after the time limit is held back, since the run would wait for it. */
+const beyondLimitNs = 5e9;
+
+const isAfterTest = ({ kind }: Run, nowNs: number, { time }: Invocation): boolean =>
+  kind.name === 'test' && time > Math.max(nowNs, 1e9 * kind.timeLimitS) + beyondLimitNs;
+
+/** The same calls, as far as they fit into the run. The run learns when they end. */
 function notingEnd(run: Run, inner: Generator): Generator {
   return {
     next(context) {
       const step = inner.next(context);
+      if (step.kind === 'operation' && isAfterTest(run, context.time, step.operation))
+        return { kind: 'pending', rest: notingEnd(run, inner) };
       if (step.kind === 'done' || step.rest === null) {
         run.load.endedAfterCalls ??= run.history.callCount + Number(step.kind === 'operation');
         return step;

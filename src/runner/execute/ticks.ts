@@ -37,26 +37,26 @@ export async function withTicks<Result>(
 
 type AwaitedNode = NonNullable<Run['end']['awaited']>;
 
-/** A restarted node that holds up healing or recovery: it has not responded in any way, and still has time. */
-function startingNode({ cluster, watchers, time }: Run): AwaitedNode | null {
+/** A restarted node that holds up healing or recovery: it has not responded in any way. */
+function startingNode({ cluster, watchers }: Run): AwaitedNode | null {
   const { restarts, table } = watchers.service;
   for (const [node, sinceMs] of restarts.silentSinceMs) {
     const untilMs = sinceMs + restarts.limitMs();
     const hasServed = table.nodes.get(node)?.hasServedSince(sinceMs) === true;
     const state = cluster.starts?.stateOf(node);
-    if (state?.is === 'starting' && state.lastError !== null && !hasServed && time.nowMs() < untilMs)
-      return { node, untilMs };
+    if (state?.is === 'starting' && state.lastError !== null && !hasServed) return { node, untilMs };
   }
   return null;
 }
 
-function describeAwaited({ cluster }: Run, { node, untilMs }: AwaitedNode): string {
+function describeAwaited({ cluster, time }: Run, { node, untilMs }: AwaitedNode): string {
   const state = cluster.starts?.stateOf(node);
   const error =
     state?.is === 'starting' && state.lastError !== null
       ? ` (${shorten(visibleLine(state.lastError), errorLengthMax)})`
       : '';
-  return `${node} to become ready${error}, until ${duration(untilMs * 1e6)}`;
+  const deadline = time.nowMs() <= untilMs ? 'until' : 'which was due at';
+  return `${node} to become ready${error}, ${deadline} ${duration(untilMs * 1e6)}`;
 }
 
 /** What keeps the clients and the nemesis from ending. Undefined while the run is on schedule. */

@@ -3,9 +3,12 @@
  * @module-tag long
  */
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { clew } from '../../cli/clew.ts';
 import { describe, expect, it } from 'vitest';
 import { temporaryFolder } from '../../temporary-folder.ts';
-import { testStore } from './definitions.ts';
+import { testStore, writeStore } from './definitions.ts';
 
 const folder = temporaryFolder('unused');
 
@@ -145,4 +148,20 @@ describe('disks', () => {
     expect(await ofDisks('run: () => storeWith()', 'pause')).toEqual([]);
     expect(await ofDisks('', 'power')).toEqual([]);
   });
+});
+
+it('a call that a generator delays beyond the time limit does not prolong the run', async () => {
+  const generator = `generator: ({ call }) => delay(500, repeat(call.write({ key: 'x', input: 1 })))`;
+  const { runs } = await testStore(folder, `workloads: [cell({ ${generator} })]`);
+  const lines = readFileSync(join(runs[0]?.directory ?? '', 'history.jsonl'), 'utf8')
+    .trim()
+    .split('\n');
+  expect((JSON.parse(lines.at(-1) ?? '') as { time: number }).time).toBeLessThan(100e9);
+});
+
+it("doctor calls a workload's teardown while the nodes still run", async () => {
+  const system = writeStore(folder, `workloads: [cell({ teardown: ([node]) => ask(node, 'read', 'x') })]`);
+  const { stdout } = await clew(['doctor', system, '--cluster', 'sim', '--seed', '1']);
+  expect(stdout).toMatch(/^. errors /m);
+  expect(stdout).not.toContain('teardown');
 });
