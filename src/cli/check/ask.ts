@@ -1,7 +1,7 @@
 /** Reads one history, and puts a `Question` to it. */
 
 import { hardlyAnything } from './coverage.ts';
-import { judgeIncomplete } from './incomplete.ts';
+import { judgeIncomplete, judgeWithoutResults } from './incomplete.ts';
 import type { HistorySource } from './histories.ts';
 import { asModelError } from './model-choice.ts';
 import { readWithin, type Budgets } from './read-within.ts';
@@ -28,7 +28,11 @@ export async function ask(source: HistorySource, question: Question, asker: Aske
   asker.signal?.throwIfAborted();
   const readMs = performance.now() - began;
   const { answer: found, read: raw } = await decide(question, given, { ...asker, spentMs });
-  const { answer, doubts: ofExcerpt } = judgeIncomplete(found, raw, options.init !== undefined);
+  const { answer, doubts: ofExcerpt } = judgeIncomplete(
+    judgeWithoutResults(found, raw, options.ignore),
+    raw,
+    options.init !== undefined,
+  );
   const read = answer.verdict.valid === true ? raw : { ...raw, columns: unpacked(raw.columns) };
   const checkMs = performance.now() - began - readMs;
   const doubts = [...ofExcerpt, ...read.doubts, ...(answer.verdict.valid === true ? hardlyAnything(read.columns) : [])];

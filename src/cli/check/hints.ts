@@ -39,6 +39,7 @@ export async function modelHints(
   };
   const first = said.init === undefined && !valid ? readAtFirst(columns) : undefined;
   const hints = first !== undefined && (await answer(() => again(columns, first))) === true ? [initHint(first)] : [];
+  if (!valid && model.name.endsWith('register') && writesOnlyPairs(columns)) hints.push(keyHint);
   const isOfSet = !valid && model.name === 'set';
   if (isOfSet && (await again({ ...columns, ignoresUpdateResults: true })) === true) hints.push(setResultsHint);
   const other =
@@ -48,6 +49,16 @@ export async function modelHints(
     ? 'It is invalid if each failed cas found another value: to assume that, pass --failed-cas evidence.'
     : 'It is valid if a failed cas says nothing about the value: to assume that, pass --failed-cas nothing.';
   return [...hints, hint];
+}
+
+const keyHint = 'Each value that is written is a pair. If it stands for a key and its value, pass --key.';
+
+function writesOnlyPairs({ count, names, f, keys, input, values }: HistoryColumns): boolean {
+  const written = [...f.subarray(0, count)].flatMap((name, row) =>
+    names[name] === 'write' ? [values[input[row] as number]] : [],
+  );
+  const isPair = (value: Json | undefined): boolean => Array.isArray(value) && value.length === 2;
+  return keys.every((key) => key === undefined) && written.length > 0 && written.every(isPair);
 }
 
 const setResultsHint =

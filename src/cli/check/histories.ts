@@ -59,11 +59,11 @@ const filesBelow = (folder: string): readonly string[] =>
     return entry.isDirectory() ? filesBelow(path) : path;
   });
 
-/** Without the hidden ones, and with `client-2` before `client-10`. */
+/** Without the hidden ones and a README, and with `client-2` before `client-10`. */
 function entriesOf(folder: string) {
   try {
     return readdirSync(folder, { withFileTypes: true })
-      .filter(({ name }) => !name.startsWith('.'))
+      .filter(({ name }) => !name.startsWith('.') && !/^readme\b/i.test(name))
       .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   } catch (thrown) {
     throw unreadable(folder, thrown);

@@ -3,6 +3,7 @@
  * etcd whose revisions show other writes. A violation counts only if it would stand whatever the missing operations were.
  */
 
+import { ABSENT, outcomes } from '../../history/columns.ts';
 import type { ColumnsRead } from '../../history/read-columns.ts';
 import { undecided, type Answer } from './question.ts';
 
@@ -15,8 +16,8 @@ interface Judged {
   readonly doubts: readonly string[];
 }
 
-const excerptAdvice =
-  'Check the whole history. If no missing call overlaps these lines, --init with the state before them also gives a verdict.';
+const wholeAdvice = 'Check the whole history.';
+const initAdvice = `${wholeAdvice} If no missing call overlaps these lines, --init with the state before them also gives a verdict.`;
 
 /** `hasInit`: the user has stated what was there before the history. */
 export function judgeIncomplete(answer: Answer, read: ColumnsRead, hasInit: boolean): Judged {
@@ -34,8 +35,28 @@ export function judgeIncomplete(answer: Answer, read: ColumnsRead, hasInit: bool
   const cause = `history begins in the middle of a run, since the completion ${excerpt.place} has no invocation`;
   if (isProved || !isViolated) return { answer, doubts: [`The verdict is only about an excerpt: the ${cause}.`] };
   const reason = `the ${cause}; these lines alone would be invalid, but earlier operations may explain them`;
-  const verdict = { valid: 'unknown', reason, advice: excerptAdvice, findings: [] } as const;
+  // The checkers of data have no initial state.
+  const advice = ['linearizable', 'consistency'].includes(answer.checker) ? initAdvice : wholeAdvice;
+  const verdict = { valid: 'unknown', reason, advice, findings: [] } as const;
   return { answer: { ...undecided(verdict, read, answer), hints: answer.hints }, doubts: [] };
+}
+
+/** Without the field that had their results, all reads would seem to have found nothing. */
+export function judgeWithoutResults(answer: Answer, read: ColumnsRead, ignored: readonly string[] = []): Answer {
+  if (answer.verdict.valid !== false || ignored.length === 0 || !hasOnlyEmptyReads(read.columns)) return answer;
+  const reason = `no read has a result, which may be because of --ignore ${ignored.join(',')}`;
+  const advice = 'If that field has the results, make it their "value" with --transform.';
+  return undecided({ valid: 'unknown', reason, advice, findings: [] }, read, answer);
+}
+
+function hasOnlyEmptyReads({ names, f, outcome, output, count }: ColumnsRead['columns']): boolean {
+  let reads = 0;
+  for (let row = 0; row < count; row++) {
+    if (!['read', 'get'].includes(names[f[row] as number] ?? '') || outcome[row] !== outcomes.ok) continue;
+    if (output[row] !== ABSENT) return false;
+    reads++;
+  }
+  return reads > 0;
 }
 
 /** Late indices prove nothing by themselves: the history of one key of a Jepsen test has them too, and is complete. */

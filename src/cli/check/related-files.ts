@@ -66,7 +66,9 @@ function areRelated(a: Outline, b: Outline): boolean {
   // A reader may begin just after the writer has ended, so a short gap counts like an overlap.
   const gap = Math.max(a.span[0], b.span[0]) - Math.min(a.span[1], b.span[1]);
   const length = Math.max(a.span[1] - a.span[0], b.span[1] - b.span[0]);
-  return gap <= length && !shareAny(a.clients, b.clients) && shareAny(a.keys, b.keys);
+  // A client that writes its own log may not know its number.
+  const areOfOneClientEach = a.clients.size === 1 && b.clients.size === 1;
+  return gap <= length && (areOfOneClientEach || !shareAny(a.clients, b.clients)) && shareAny(a.keys, b.keys);
 }
 
 const shareAny = <Item>(a: ReadonlySet<Item>, b: ReadonlySet<Item>): boolean => [...a].some((item) => b.has(item));

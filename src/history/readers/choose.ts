@@ -245,7 +245,8 @@ function readerOf(format: Format, head: string, options: Reading): Reader {
     case 'csv': {
       const header = headerIn(head) ?? headerIn(head, options.transactions);
       if (header === null) {
-        const expected = 'a row with the names of columns, such as client, op, value, start and end';
+        const expected =
+          'a row with the names of columns, such as client, op and value, with start and end, or with a type such as invoke and ok';
         throw problemAt(source, 1, 1, { expected, found: 'none', isUnknownForm: true });
       }
       const taken = takenAs({ order: areIntervals(header.names) ? 'times' : 'either' });

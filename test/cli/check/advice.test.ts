@@ -338,6 +338,17 @@ const cases: readonly Case[] = [
     after: '--consistency serializable --ignore time',
   },
   {
+    advice: 'pass --key',
+    files: (isValid) =>
+      events(
+        call(0, 'write', ['x', 1]),
+        call(0, 'write', ['y', 2]),
+        call(1, 'read', ['x', null], ['x', isValid ? 1 : 3]),
+      ),
+    before: '--model register',
+    after: '--model register --key',
+  },
+  {
     advice: '--format edn treats it as a value',
     files: (isValid) =>
       events({ ...call(0, 'put', ''), key: 'k' }, { ...call(0, 'get', null, isValid ? '' : null), key: 'k' }),
@@ -380,4 +391,25 @@ test('each option that a message tells the user to pass has a case', () => {
   advised.delete('use --faults');
   expect(advised.size).toBeGreaterThan(15);
   expect([...advised].filter((words) => !cases.some(({ advice }) => advice.includes(words)))).toEqual([]);
+});
+
+test('ignoring the field that has the results of the reads gives no verdict', async () => {
+  const calls = [
+    { client: 0, op: 'write', value: 1, start: 1, end: 2 },
+    { client: 1, op: 'read', got: 1, start: 3, end: 4 },
+  ];
+  const [result] = await check([save(JSON.stringify(calls), 'json'), '--model', 'register', '--ignore', 'got']);
+  expect(result?.valid).toBe('unknown');
+  expect(result?.text).toMatch(/^no read has a result, which may be because of --ignore got\n.*--transform/);
+});
+
+test('an excerpt for a checker of data gets no advice to pass --init, which that checker refuses', async () => {
+  const lines = [
+    { process: 0, type: 'ok', f: 'enqueue', value: 5 },
+    { process: 1, type: 'invoke', f: 'dequeue', value: null },
+    { process: 1, type: 'ok', f: 'dequeue', value: 3 },
+  ];
+  const path = save(lines.map((line) => JSON.stringify(line)).join('\n'), 'jsonl');
+  const [result] = await check([path, '--checker', 'total-queue']);
+  expect(result?.text).toMatch(/begins in the middle[^]*Check the whole history\.$/);
 });

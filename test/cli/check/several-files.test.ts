@@ -22,6 +22,7 @@ test.each([
   ['follow each other closely', log(45, read(2, null)), true],
   ['lie far apart', log(500, read(2, null)), false],
   ['have a client in common', log(15, read(2, null), read(1, null)), false],
+  ['each have one client, with the same number', log(15, read(1, null)), true],
   ['have different keys', log(15, { ...read(2, null), key: 'b' }), false],
 ])('only files of one run get a warning if they are checked separately: those that %s', async (_, reads, isWarned) => {
   const { stdout } = await run([save(writes), save(reads), '--model', 'kv']);
@@ -34,6 +35,7 @@ test('the text, the report and the next command name the files of a merged histo
   saveAs('logs/writer.jsonl', writes);
   saveAs('logs/more/reader.jsonl', log(45, read(2, 'x')));
   saveAs('logs/.hidden', 'no history');
+  saveAs('logs/README.md', '# No history');
   const { code, stdout } = await run([
     'logs',
     '--merge',
