@@ -58,7 +58,7 @@ function writesOnlyPairs({ count, names, f, keys, input, values }: HistoryColumn
     names[name] === 'write' ? [values[input[row] as number]] : [],
   );
   const isPair = (value: Json | undefined): boolean => Array.isArray(value) && value.length === 2;
-  return keys.every((key) => key === undefined) && written.length > 0 && written.every(isPair);
+  return keys.length === 0 && written.length > 0 && written.every(isPair);
 }
 
 const setResultsHint =

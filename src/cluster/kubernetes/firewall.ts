@@ -15,7 +15,14 @@ export interface Blocks {
   readonly apiServer: TcpAddress | null;
 }
 
-export const blockTable = 'inet clew_pod';
+const blockTable = 'inet clew_pod';
+/** Of the table for the faults between pods. */
+export const linkTableName = 'clew_links';
+
+/** Removes both tables, if they exist. */
+export const removalScript = [blockTable, `ip ${linkTableName}`]
+  .map((table) => `add table ${table}; delete table ${table}`)
+  .join('; ');
 
 /** Replaces the table in one transaction. */
 export function blockScript({ all, apiServer }: Blocks): string {

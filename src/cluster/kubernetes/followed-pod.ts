@@ -5,10 +5,9 @@ import { messageOf, RunError } from '../../core/errors.ts';
 import { AgentFailed } from '../cluster.ts';
 import { ownNamespace } from './agent.ts';
 import { addContainers, agentContainer, attachAgent, type AgentSettings, type PodAgent } from './agent-containers.ts';
-import { blockScript, blockTable, type Blocks } from './firewall.ts';
+import { blockScript, removalScript, type Blocks } from './firewall.ts';
 import type { Kubectl } from './kubectl.ts';
 import { ContainerLog } from './logs.ts';
-import { linkTable } from './network.ts';
 import { hasEnded, isTerminating, runningId, serverContainer, statusOf, whyUnsafe, type Pod } from './pod-status.ts';
 
 const pollMs = 50;
@@ -176,10 +175,9 @@ export class FollowedPod {
     if (agent === null) return;
     if (!(await agent.orders.reserve())) throw new RunError('another run of Clew is using it');
     if (this.#access.agent.privileges.includes('NET_ADMIN')) {
-      // An agent that was killed with its guard may have left them.
-      const removal = [blockTable, linkTable].map((table) => `add table ${table}; delete table ${table}`).join('; ');
-      await agent.atEnd(['nft', removal]);
-      await agent.nft(removal);
+      await agent.atEnd(['nft', removalScript]);
+      // An agent that was killed with its guard may have left its tables.
+      await agent.nft(removalScript);
     }
     await agent.orders.startPings();
     if (!this.#isOver) this.#network = agent;

@@ -5,11 +5,8 @@ import { bridgeTable } from '../bridge-table.ts';
 import type { Edge, NetworkFaults, PacketCause, PacketRule } from '../faults.ts';
 import { hostTable } from '../ssh/network.ts';
 import type { PodAgent } from './agent-containers.ts';
-import { clientPortRange } from './firewall.ts';
+import { clientPortRange, linkTableName } from './firewall.ts';
 import type { Slot } from './slot.ts';
-
-const name = 'clew_links';
-export const linkTable = `ip ${name}`;
 
 /** The table of one pod. */
 interface Table {
@@ -72,8 +69,8 @@ export class PodNetwork implements NetworkFaults {
     let table = this.#tables.get(agent);
     if (table === undefined) {
       if (edges.length + rules.length === 0) return;
-      await agent.nft(hostTable(name, [clientPortRange]));
-      const faults = bridgeTable({ name, family: 'ip', addresses: this.#addresses, run: agent.nft });
+      await agent.nft(hostTable(linkTableName, [clientPortRange]));
+      const faults = bridgeTable({ name: linkTableName, family: 'ip', addresses: this.#addresses, run: agent.nft });
       table = { faults, applied: '', counts: new Map() };
       this.#tables.set(agent, table);
     }

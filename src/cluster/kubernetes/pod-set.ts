@@ -2,9 +2,14 @@
 
 import type { FollowedPod } from './followed-pod.ts';
 import { hasEnded, isTerminating, type Pod } from './pod-status.ts';
-import type { Slot } from './slot.ts';
 
-type Place = Pick<Slot, 'pod' | 'fill'>;
+type Occupant = Pick<FollowedPod, 'name' | 'isLeaving' | 'containerId' | 'update' | 'stop'>;
+
+/** What a `Slot` has. */
+interface Place {
+  readonly pod: Occupant | null;
+  fill(pod: Pod): Occupant;
+}
 
 export const isUsable = (pod: Pod): boolean => !isTerminating(pod) && !hasEnded(pod);
 
@@ -16,7 +21,7 @@ export class PodSet {
   /** The names of the pods with which the slots begin. */
   readonly #firstNames: readonly string[];
   /** By uid. */
-  readonly #followed = new Map<string, FollowedPod>();
+  readonly #followed = new Map<string, Occupant>();
   readonly #stopping: Promise<void>[] = [];
 
   constructor(slots: readonly Place[], firstNames: readonly string[]) {
@@ -52,7 +57,7 @@ export class PodSet {
     await Promise.all(this.#stopping);
   }
 
-  #drop(uid: string, followed: FollowedPod): void {
+  #drop(uid: string, followed: Occupant): void {
     this.#followed.delete(uid);
     this.#stopping.push(followed.stop());
   }

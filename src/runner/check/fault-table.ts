@@ -79,7 +79,7 @@ export function faultTable(run: FinishedRun): FaultTable {
   const target: TableTarget = {
     plan,
     system: subject.system,
-    faults: subject.faults.filter(({ name, script }) => planned.includes(name)),
+    faults: subject.faults.filter(({ name }) => planned.includes(name)),
     capabilities: faults.target.capabilities,
     hasLeader: (nodes) =>
       watchers.replication.groups.some(({ view }) => view.hasLeaders && view.nodes.join() === nodes.join()),

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import type { FollowedPod } from '../../../src/cluster/kubernetes/followed-pod.ts';
 import { PodSet } from '../../../src/cluster/kubernetes/pod-set.ts';
 import { isTerminating, runningId, type Pod } from '../../../src/cluster/kubernetes/pod-status.ts';
 import { podNamed } from './pods.ts';
@@ -15,7 +14,7 @@ function followed(first: Pod) {
     },
     stop: async () => void Object.assign(pod, { isLeaving: true, containerId: null }),
   };
-  return pod as typeof pod & FollowedPod;
+  return pod;
 }
 
 /** Returns a function that passes on a list of pods, and returns the uid in each slot and those without a slot. */
