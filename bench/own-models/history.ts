@@ -1,5 +1,6 @@
 /** Histories of clients that call one data type at the same time. */
 
+import { addTo } from '../../src/core/arrays.ts';
 import { random } from '../../src/core/random.ts';
 import type { Json, Operation } from '../../src/history/operation.ts';
 
@@ -29,6 +30,10 @@ export interface Shape {
   readonly timeouts: number;
   /** Whether five responses after 70 % of the history come from an old state. */
   readonly isStale: boolean;
+  /** A timed-out call that takes effect does so after up to this many later invocations. Default: before its timeout. */
+  readonly lateBy?: number;
+  /** Gets the index of the invocation of each stale response. */
+  readonly onStale?: (invocation: number) => void;
 }
 
 interface OpenCall {
@@ -36,6 +41,7 @@ interface OpenCall {
   readonly key: number;
   readonly input: Json;
   readonly timesOut: boolean;
+  readonly invocation: number;
   output: Json;
 }
 
@@ -50,6 +56,8 @@ export function historyOf(type: Server<unknown, Json, Json>, shape: Shape, seed:
   const history: Operation[] = [];
   let invoked = 0;
   let staleLeft = shape.isStale ? 5 : 0;
+  /** The calls that have timed out and are still on their way, by the number of invocations after which they arrive. */
+  const late = new Map<number, OpenCall[]>();
 
   const record = (process: number, kind: Operation['type'], { f, key }: OpenCall, value: Json): void => {
     const index = history.length;
@@ -63,14 +71,16 @@ export function historyOf(type: Server<unknown, Json, Json>, shape: Shape, seed:
       time: index * 1e6,
     });
   };
-  const execute = ({ f, key, input, timesOut }: OpenCall): Json => {
+  const execute = ({ f, key, input, timesOut, invocation }: OpenCall): Json => {
     const past = states[key] as unknown[];
     const expired = below(10) === 0 ? type.expire?.(past.at(-1)) : null;
     const [next, output] = type.apply(expired ?? past.at(-1), f, input);
     if (!timesOut || below(2) === 0) past.push(next);
     if (staleLeft === 0 || invoked <= 0.7 * shape.operations) return output;
     const [, stale] = type.apply(past[past.length >> 1], f, input);
-    if (JSON.stringify(stale) !== JSON.stringify(output)) staleLeft--;
+    if (JSON.stringify(stale) === JSON.stringify(output)) return stale;
+    staleLeft--;
+    shape.onStale?.(invocation);
     return stale;
   };
   while (history.length < 2 * shape.operations) {
@@ -81,8 +91,12 @@ export function historyOf(type: Server<unknown, Json, Json>, shape: Shape, seed:
       const key = type.keyOf?.(invoked + 1) ?? below(type.keys ?? 1);
       const state = (states[key] ??= [type.init]).at(-1);
       const [f, input] = type.draw(state, below, ++invoked, { client: process % shape.clients, key });
-      client.call = { f, key, input, timesOut: rng.next() < shape.timeouts, output: null };
+      client.call = { f, key, input, timesOut: rng.next() < shape.timeouts, output: null, invocation: history.length };
       record(process, 'invoke', client.call, input);
+      for (const arriving of late.get(invoked) ?? []) execute(arriving);
+    } else if (call.output === null && call.timesOut && shape.lateBy !== undefined) {
+      addTo(late, invoked + 1 + below(shape.lateBy), call);
+      call.output = 'not yet known';
     } else if (call.output === null) call.output = execute(call);
     else {
       record(process, call.timesOut ? 'info' : 'ok', call, call.timesOut ? call.input : call.output);

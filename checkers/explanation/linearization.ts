@@ -45,6 +45,8 @@ export interface FailureWindow {
   readonly order: Linearization;
   /** The last earlier step of that order whose state allows the failed operation's result, as it does for a stale read. */
   readonly lastAllowed?: LinearizationStep;
+  /** All of this is about the orders in which the timed-out calls stay within their bounds. */
+  readonly isBounded?: true;
 }
 
 type Renumber = (index: number) => number;

@@ -6,7 +6,12 @@ import type { History } from '../../src/history/operation.ts';
 import { inReading } from '../../src/history/written.ts';
 import { describeOperation } from '../dependencies/describe.ts';
 import { windowHeading, type Finding, type FindingPart, type Possible } from '../finding.ts';
-import type { Failure, LinearizableVerdict } from '../linearizability/verdict.ts';
+import {
+  leadingUndecided,
+  type Failure,
+  type LinearizableVerdict,
+  type Undecided,
+} from '../linearizability/verdict.ts';
 import { complete, operationReader, type CompleteModel, type Model } from '../models/model.ts';
 import type { DescribedOperation, FailureWindow } from './linearization.ts';
 import { prepareModel } from '../models/own-model.ts';
@@ -104,8 +109,9 @@ const pendingMax = 6;
 const pathMax = 4;
 
 /**
- * The evidence of `verdict` on `history` without its reason; empty if there is no failure. Operations are named by the
- * lines of a file, or without `lineOf` by their positions in the history.
+ * The evidence of `verdict` on `history` without its reason: that of its failures, or else where the search got stuck.
+ * Empty for a valid verdict. Operations are named by the lines of a file, or without `lineOf` by their positions in the
+ * history.
  */
 export function evidenceLines<State>(
   verdict: LinearizableVerdict,
@@ -114,17 +120,41 @@ export function evidenceLines<State>(
   lineOf?: LineOf,
 ): readonly string[] {
   const { failures } = verdict;
-  if (failures.length === 0) return [];
+  const stuck = stuckPart(verdict);
+  if (failures.length === 0 && stuck === undefined) return [];
   const columns = withResultsInterpreted(
     model,
     'count' in history ? inReading(history, verdict.reading) : columnsOf(history),
   );
   const describe = describer(complete(prepareModel(model)), columns, lineOf);
+  if (stuck !== undefined) return stuckLines(stuck, describe);
   const shown = failures
     .slice(0, failuresMax)
     .flatMap((failure, i) => [...(i === 0 ? [] : ['', failure.explanation]), ...failureLines(failure, describe)]);
   const more = failures.length - failuresMax;
   return more <= 0 ? shown : [...shown, '', `... and ${more} more ${more === 1 ? 'key fails' : 'keys fail'}`];
+}
+
+/** The undecided part that the reason of an unknown verdict is about, if its search has begun. */
+function stuckPart({ valid, undecided }: LinearizableVerdict): Undecided | undefined {
+  const part = valid === 'unknown' ? leadingUndecided(undecided) : undefined;
+  return part?.operation === undefined ? undefined : part;
+}
+
+function stuckLines({ operation = -1, finding }: Undecided, describe: Describe): readonly string[] {
+  const { window, around = [] } = finding ?? {};
+  const line = (invoked: number): string | readonly string[] => describe(invoked)?.line ?? [];
+  return [
+    finding === undefined
+      ? 'The operation at which the search got stuck:'
+      : 'The operation that has no place in any order within these bounds:',
+    ...[operation].flatMap(line),
+    ...(window !== undefined
+      ? windowLines(window, describe)
+      : around.length > 1
+        ? ['Operations around it:', ...around.flatMap(line)]
+        : []),
+  ];
 }
 
 function failureLines(failure: Failure, describe: Describe): readonly string[] {
@@ -136,7 +166,7 @@ function failureLines(failure: Failure, describe: Describe): readonly string[] {
   const isListed = window === undefined || (shrunk !== null && rest.length <= window.order.steps.length);
   const orders = window === undefined ? paths : [];
   return [
-    'The operation that has no place in any valid order:',
+    `The operation that has no place in any ${failure.bounds === undefined ? 'valid order' : 'order within these bounds'}:`,
     `  ${describe(invocation)?.what ?? ''} (${describe(invocation)?.during ?? ''} in the history: ${smallest})`,
     ...(window === undefined ? [] : windowLines(window, describe)),
     ...(isListed
@@ -169,14 +199,15 @@ function windowLines(window: FailureWindow, describe: Describe): readonly string
   };
   const omitted = order.total - order.skipped - steps.length;
   const listed = pending.slice(-pendingMax);
+  const within = window.isBounded === true ? ' within the bounds' : '';
   return [
     `${windowHeading(window)}${after === null ? '' : ` after ${named(after)}`}:`,
     ...states.map((state) => `  ${state}`),
-    `One order of the operations after ${states.length === 1 ? 'it' : 'the first state'}; the other orders fail too:`,
+    `One order of the operations after ${states.length === 1 ? 'it' : 'the first state'}; the other orders${within} fail too:`,
     ...steps.map((step) => `  ${named(step)}${step.changes ? ` => ${step.state}` : ''}`),
     ...(omitted > 0 ? [`  ... and ${omitted} more`] : []),
     ...(failed === undefined ? [] : [`  ${named(failed)} => impossible`]),
-    ...(pendingTotal === 0 ? [] : ['These may have taken effect too, but do not explain it:']),
+    ...(pendingTotal === 0 ? [] : [`These may have taken effect too, but do not explain it${within}:`]),
     ...listed.map((one) => `  ${named(one)}`),
     ...(pendingTotal > listed.length ? [`  ... and ${pendingTotal - listed.length} earlier`] : []),
     ...(lastAllowed === undefined

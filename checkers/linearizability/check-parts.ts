@@ -3,17 +3,18 @@
  * check.
  */
 
-import { NEVER } from '../../src/history/columns.ts';
 import { isModelError, modelOfKey, type CompleteModel } from '../models/model.ts';
 import { confirmOrder, confirmViolation } from './confirm.ts';
-import type { Answer, MethodChoice } from './decision.ts';
+import { generalSearch, type Answer, type MethodChoice } from './decision.ts';
 import { explainedFailure, type ExplainedFailure } from './evidence/failure.ts';
 import { failingPrefix, type FailingPrefix } from './evidence/prefix.ts';
+import { undecidedPart } from './evidence/undecided.ts';
 import { LinearizationCollector, type PartLinearization } from './linearizations.ts';
 import { modelNotes, type ModelNotes } from './model-notes.ts';
 import type { Part, Parts } from './part.ts';
+import { withBounds, withoutBounds } from './timeout-bounds.ts';
 import { decideInTurns, type GivenUp, type TurnsBudget, type Progress } from './turns.ts';
-import type { Failure, Undecided } from './verdict.ts';
+import type { Failure, TimeoutBounds, Undecided } from './verdict.ts';
 
 export interface PartsOptions {
   /** The time limit, including the time for evidence. */
@@ -33,6 +34,11 @@ export interface PartsOptions {
   readonly replayWitnesses: boolean;
   /** Put the orders that were found, with the model's states, into the verdict's `linearizations`. Default: false. */
   readonly linearization?: boolean;
+  /**
+   * What you know about the calls whose outcome is unknown. A history is then valid only if it has an order within these
+   * bounds. Default: no bounds.
+   */
+  readonly timeoutBounds?: TimeoutBounds;
   readonly onProgress?: (progress: Progress) => void;
   /** Called for a part that is invalid as soon as that is known, before its evidence. */
   readonly onInvalid?: (part: Part) => void;
@@ -80,6 +86,8 @@ const evidenceMsMax = 10_000;
 const overtime = 0.05;
 /** The fraction of the remaining time that one failure may spend on finding its shortest failing prefix. */
 const shareOfPrefix = 0.5;
+/** A search that has a bounded answer ends this fraction of the budget early, or so many milliseconds, to explain it. */
+const boundedReserve = { share: 0.25, msMax: 2000 } as const;
 /** An invalid part of at most this many operations is its own counterexample, also without evidence. */
 const smallPartMax = 24;
 
@@ -89,11 +97,13 @@ const smallPartMax = 24;
  */
 export function checkParts(
   model: CompleteModel<unknown>,
-  parts: Parts,
+  given: Parts,
   options: PartsOptions,
   deadline: number = options.now() + options.timeBudgetMs,
   handOver = Infinity,
 ): PartsReport {
+  const { timeoutBounds } = options;
+  const parts = timeoutBounds === undefined ? given : underBounds(given, timeoutBounds);
   try {
     return { ...decideAndExplain(model, parts, options, deadline, handOver), ...modelNotes(model) };
   } catch (thrown) {
@@ -112,6 +122,19 @@ export function checkParts(
   }
 }
 
+function underBounds(parts: Parts, bounds: TimeoutBounds): Parts {
+  return {
+    length: parts.length,
+    at(index) {
+      const part = parts.at(index);
+      return part && withBounds(part, bounds);
+    },
+    *[Symbol.iterator]() {
+      for (const part of parts) yield withBounds(part, bounds);
+    },
+  };
+}
+
 function decideAndExplain(
   model: CompleteModel<unknown>,
   parts: Parts,
@@ -122,6 +145,7 @@ function decideAndExplain(
   const { now, timeBudgetMs, memoryBudgetBytes: bytesMax, cancelled } = options;
   const budget: TurnsBudget = {
     deadline: Math.min(deadline, handOver),
+    boundedDeadline: deadline - Math.min(timeBudgetMs * boundedReserve.share, boundedReserve.msMax),
     bytesMax,
     now,
     ...(cancelled === undefined ? {} : { cancelled }),
@@ -156,7 +180,7 @@ function decideAndExplain(
 
   const methods: Record<string, number> = {};
   const failed: Failed[] = [];
-  const undecided: Undecided[] = [];
+  const givenUp: (readonly [index: number, answer: GivenUp])[] = [];
   const left: number[] = [];
   let valid = 0;
   let skipped = 0;
@@ -170,7 +194,7 @@ function decideAndExplain(
     else if (answer.kind === 'skipped') skipped++;
     else if (answer.kind === 'invalid') failed.push({ index, answer });
     else if (answer.why === 'time' && handOver < deadline) left.push(index);
-    else undecided.push(undecidedPart(parts.at(index) as Part, answer, options));
+    else givenUp.push([index, answer]);
   }
   const evidenceEnd = Math.min(now() + evidenceMsMax, lastDeadline);
   const failures: ReportedFailure[] = [];
@@ -180,6 +204,11 @@ function decideAndExplain(
     if (problem !== undefined) refute(brief.method, brief.key, problem);
     else failures.push({ brief: marked(brief), detailed: detailed && marked(detailed) });
   }
+  // A bounded answer matters only if no part has failed.
+  const boundedEnd = options.evidence && failures.length === 0 ? evidenceEnd : -Infinity;
+  const undecided = givenUp.map(([index, answer]) =>
+    undecidedPart(model, parts.at(index) as Part, answer, options, { deadline: boundedEnd, now }),
+  );
   return {
     parts: parts.length,
     methods,
@@ -223,7 +252,9 @@ function failuresOf(
   const found: Located[] = [];
   const later: ExplainedFailure[] = [];
   for (const [i, { index, answer }] of failed.entries()) {
-    const part = parts.at(index) as Part;
+    const given = parts.at(index) as Part;
+    // The violations that the near-linear methods find need no bounds.
+    const part = answer.method === generalSearch ? given : withoutBounds(given);
     const until = share(failed.length - i, shareOfPrefix);
     const stop = (): boolean => !evidence || now() >= until || cancelled();
     const known = evidence ? answer : { explained: answer.explained, core: null };
@@ -248,26 +279,4 @@ function failuresOf(
     if (orders !== null && !isOver()) orders.addInvalid(prefix, isOver, methods);
   }
   return later.length === 0 ? first : first.concat(later).sort((a, b) => a.brief.completion - b.brief.completion);
-}
-
-function undecidedPart(
-  part: Part,
-  { why, explained }: GivenUp,
-  { timeBudgetMs, memoryBudgetBytes }: PartsOptions,
-): Undecided {
-  const returned = part.returned.filter((at) => at !== NEVER).sort();
-  const cause =
-    part.predecessor === undefined ? '' : ' (calls share ticks of the clock: finer times are faster to check)';
-  const what =
-    why === 'time'
-      ? `the time budget of ${timeBudgetMs / 1000} s`
-      : `the memory budget of ${Math.round(memoryBudgetBytes / 1e6)} MB`;
-  return {
-    key: part.key,
-    reason: `${what} was used up after ${explained} of ${returned.length} completions${cause}`,
-    reached: returned[explained - 1] ?? -1,
-    explained,
-    completions: returned.length,
-    raise: why === 'time' ? '--time-budget' : '--memory-budget',
-  };
 }

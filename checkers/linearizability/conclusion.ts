@@ -8,7 +8,7 @@ import { findingOf } from './finding.ts';
 import { chooseLinearizations } from './linearizations.ts';
 import type { ModelNotes } from './model-notes.ts';
 import type { Split } from './part.ts';
-import type { Failure, LinearizableVerdict, Undecided } from './verdict.ts';
+import { leadingUndecided, type Failure, type LinearizableVerdict, type Undecided } from './verdict.ts';
 
 /** The verdict for a history with an operation that the model does not know. */
 export function objected(
@@ -95,7 +95,7 @@ function answer(
   const [wrong] = refuted;
   if (wrong !== undefined)
     return { valid: 'unknown', reason: `an answer failed its confirmation, which is a bug in Clew: ${wrong}` };
-  const [open] = undecided;
+  const open = leadingUndecided(undecided);
   if (open !== undefined) {
     const where = open.key === null ? '' : ` for key ${open.key}`;
     const others = undecided.length - 1;

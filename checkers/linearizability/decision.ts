@@ -1,6 +1,7 @@
 /** Decides one part: the first near-linear method of the model's family that applies, else the general search. */
 
 import type { CompleteModel, Family } from '../models/model.ts';
+import type { BoundedAnswer } from './general/bounded-search.ts';
 import { search } from './general/search.ts';
 import { subPart, type Part } from './part.ts';
 import type { Method } from './method.ts';
@@ -12,6 +13,7 @@ import { priorityQueueInTime } from './methods/priority-queue.ts';
 import { setByElement, setChain } from './methods/set.ts';
 import { stackFromBottom } from './methods/stack.ts';
 import { callsOf, respectsOrder } from './ties.ts';
+import { brokenBound } from './replay-witness.ts';
 import { clientGroups, guessedTicks, knownPositions } from '../../src/history/ties.ts';
 import { elementsOf, type Sequence } from '../models/sequence.ts';
 import { queueOrderWithTies } from './methods/fifo-queue-ties.ts';
@@ -47,10 +49,14 @@ export interface Decision {
   quick(): Answer | null;
   /** Whether the methods have more to try before the general search. */
   hasAttempts(): boolean;
+  /** Whether the general search has begun. */
+  hasSearched(): boolean;
   /** Runs until there is an answer or `stop` returns true. After `stopped` it may be called again. */
   advance(stop: () => boolean): DecisionAnswer;
   /** How many of the first completions are known to be linearizable. */
   explained(): number;
+  /** Without an answer: the strongest one under bounds on the timed-out calls, if there is one. */
+  bounded(): BoundedAnswer | null;
   /** Bytes in use. */
   bytes(): number;
 }
@@ -65,14 +71,19 @@ export function decision(model: CompleteModel<unknown>, part: Part, choice: Meth
     const step = attempts?.next();
     if (step?.done !== true) return null;
     attempts = null;
-    return step.value;
+    // The methods know no bounds. Their violation stands all the more, but their order may go beyond the bounds.
+    const answer = step.value;
+    const isBeyond = part.bounds !== undefined && answer?.kind === 'valid' && brokenBound(part, answer.witness()) >= 0;
+    return isBeyond ? null : answer;
   };
   const quick = (): Answer | null => (isQuick ? attempt() : null);
   const hasAttempts = (): boolean => attempts !== null;
   return {
     quick,
     hasAttempts,
+    hasSearched: () => begun !== null,
     explained: () => begun?.explained() ?? 0,
+    bounded: () => begun?.bounded() ?? null,
     bytes: () => begun?.bytes() ?? 0,
     advance(stop) {
       const answer = quick();

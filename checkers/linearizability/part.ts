@@ -22,6 +22,7 @@ import { ignoredArgument, misfitOf } from '../models/conversions.ts';
 import { echoWarning } from '../models/results.ts';
 import { ignoreAdvice, isMinorDoubt } from '../models/vocabulary.ts';
 import type { Verdict } from '../verdict.ts';
+import type { TimeoutBounds } from './verdict.ts';
 import { knownOrder, predecessorsAmong } from './ties.ts';
 
 /** All arrays have `count` elements, in the order of the invocations. */
@@ -50,7 +51,18 @@ export interface Part {
    * that has returned and has to come first although the two overlap, or -1. Absent: the positions say everything.
    */
   readonly predecessor?: Int32Array;
+  /** If set, only the orders within these bounds count as linearizations. */
+  readonly bounds?: PartBounds;
   readonly columns: HistoryColumns;
+}
+
+/** Bounds on the timed-out calls, as they apply to one part. Its prefixes and subsets keep them. */
+export interface PartBounds extends TimeoutBounds {
+  /**
+   * By the row of each timed-out call: its expiry, or `NEVER`. If the call takes effect, it comes before all operations
+   * that are invoked after that position.
+   */
+  readonly expiries: ReadonlyMap<number, number>;
 }
 
 /** Parts by index. An array qualifies; `partsIn` instead builds each part on demand. */
@@ -274,6 +286,7 @@ export function prefixOf(part: Part, positions: number): Part {
     outcome: part.outcome.slice(0, count),
     invoked: part.invoked.subarray(0, count),
     returned: part.returned.slice(0, count),
+    ...(part.bounds && { bounds: part.bounds }),
   };
   for (let i = 0; i < count; i++) {
     if ((result.returned[i] as number) >= positions) forgetOutcome(result, i);
@@ -311,6 +324,7 @@ export function subPart(part: Part, chosen: ArrayLike<number>): Part {
     outcome: at(part.outcome, new Uint8Array(count)),
     invoked: at(part.invoked, new Int32Array(count)),
     returned: at(part.returned, new Int32Array(count)),
+    ...(part.bounds && { bounds: part.bounds }),
   };
   if (part.predecessor === undefined) return result;
   return { ...result, ...predecessorsAmong(part.predecessor, chosen, result) };

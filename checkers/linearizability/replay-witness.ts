@@ -11,8 +11,8 @@ const stepsPerPoll = 1024;
 
 /**
  * Returns null if `order` (indices in `part`) is a linearization: it has every completed operation exactly once and
- * every operation of unknown outcome at most once, it respects real time and each client's order, and the model allows
- * each step. Otherwise returns the first problem, in one sentence. Takes one model step per operation, and returns
+ * every operation of unknown outcome at most once, it respects real time, each client's order and the part's bounds,
+ * and the model allows each step. Otherwise returns the first problem, in one sentence. Takes one model step per operation, and returns
  * undefined if `stop` ends that.
  */
 export function replayWitness<State>(
@@ -50,5 +50,19 @@ export function replayWitness<State>(
   for (let index = 0; index < part.count; index++) {
     if (placed[index] === 0 && part.outcome[index] !== outcomes.info) return `${called(index)} is not in it`;
   }
-  return null;
+  const beyond = brokenBound(part, order);
+  return beyond < 0 ? null : `${called(beyond)} takes effect beyond the bounds on timed-out calls`;
+}
+
+/** The first timed-out call in `order` that is one too many for the part's bounds, or comes too late; -1 for none. */
+export function brokenBound({ bounds, row, invoked }: Part, order: ArrayLike<number>): number {
+  if (bounds === undefined) return -1;
+  let effects = 0;
+  let lastInvocation = -1;
+  for (const index of Array.from(order)) {
+    const expiry = bounds.expiries.get(row[index] as number);
+    if (expiry !== undefined && (++effects > (bounds.effects ?? Infinity) || lastInvocation > expiry)) return index;
+    lastInvocation = Math.max(lastInvocation, invoked[index] as number);
+  }
+  return -1;
 }

@@ -7,12 +7,15 @@
 import type { Budget } from '../budget.ts';
 import { modelOfKey, type CompleteModel } from '../models/model.ts';
 import { decision, type Answer, type Decision, type MethodChoice } from './decision.ts';
+import type { BoundedAnswer } from './general/bounded-search.ts';
 import type { Part, Parts } from './part.ts';
 
 /** If all searches together exceed the memory limit, the largest is abandoned first. */
 export interface TurnsBudget extends Budget {
   /** Polled regularly: whether to stop at once. */
   cancelled?(): boolean;
+  /** A part that has a bounded answer is given up at this time already, which leaves time to explain that answer. */
+  readonly boundedDeadline?: number;
 }
 
 export type PartAnswer =
@@ -24,6 +27,9 @@ export type PartAnswer =
       readonly why: 'time' | 'memory';
       /** How many of the first completions are known to be linearizable. */
       readonly explained: number;
+      /** Set if the general search has had a turn, so that `explained` is where it got stuck. */
+      readonly hasSearched?: true;
+      readonly bounded?: BoundedAnswer;
     }
   /** The check was cancelled, or stopped at the failure of another part. */
   | { readonly kind: 'skipped' };
@@ -69,7 +75,7 @@ export function decideInTurns(
   budget: TurnsBudget,
   options: TurnOptions = {},
 ): readonly PartAnswer[] {
-  const { deadline, bytesMax, now, cancelled = () => false } = budget;
+  const { deadline, boundedDeadline = deadline, bytesMax, now, cancelled = () => false } = budget;
   const answers = Array.from<PartAnswer | undefined>({ length: parts.length });
   /** Null before a part's first time slice, so that it holds no memory. */
   const waiting = new Map<number, Searching | null>();
@@ -116,7 +122,7 @@ export function decideInTurns(
     for (const [other, open] of waiting) {
       if (open !== null && open.search.bytes() > largest.search.bytes()) [index, largest] = [other, open];
     }
-    answered(index, largest.part, { kind: 'unknown', why: 'memory', explained: largest.search.explained() });
+    answered(index, largest.part, givenUp('memory', largest.search));
   };
 
   // In the first round, a part that no near-linear method decides waits without having begun its search.
@@ -139,12 +145,14 @@ export function decideInTurns(
       const { part, search } = open;
       count(search, -1);
       const heldByOthers = bytes;
-      const until = Math.min(deadline, now() + turnMs);
+      const until = Math.min(now() < boundedDeadline ? boundedDeadline : deadline, deadline, now() + turnMs);
       const isFull = (): boolean => heldByOthers + search.bytes() > bytesMax;
       const answer = search.advance(() => isFull() || cancelled() || now() >= until);
       count(search, 1);
       if (answer.kind === 'stopped') {
         if (isFull()) shrink(index, open);
+        else if (until >= boundedDeadline && boundedDeadline < deadline && search.bounded() !== null)
+          answered(index, part, givenUp('time', search));
       } else {
         answered(index, part, answer);
         if (isEnough(answer)) return finished(skipped);
@@ -155,11 +163,22 @@ export function decideInTurns(
   if (cancelled()) return finished(skipped);
   return finished((index) => {
     const search = waiting.get(index)?.search;
-    return search === undefined ? notBegun : { kind: 'unknown', why: 'time', explained: search.explained() };
+    return search === undefined ? notBegun : givenUp('time', search);
   });
 }
 
 const notBegun: GivenUp = { kind: 'unknown', why: 'time', explained: 0 };
+
+function givenUp(why: GivenUp['why'], search: Decision): GivenUp {
+  const bounded = search.bounded();
+  return {
+    kind: 'unknown',
+    why,
+    explained: search.explained(),
+    ...(search.hasSearched() && { hasSearched: true }),
+    ...(bounded && { bounded }),
+  };
+}
 
 /** Returns a function that reduces an answer to what must be kept until all parts are decided. */
 function answerKeeper(): (answer: Answer | GivenUp) => PartAnswer {

@@ -47,6 +47,20 @@ export interface LinearizableVerdict extends Verdict {
   readonly linearizations?: readonly Linearization[];
 }
 
+/**
+ * Limits on the calls whose outcome is unknown, such as those that timed out. Each part (key) counts by itself.
+ * @see docs/reference/checkers.md#bounds-on-timed-out-calls
+ */
+export interface TimeoutBounds {
+  /** At most this many of them took effect. Absent: any number. */
+  readonly effects?: number;
+  /**
+   * Of the calls that began after the timeout, only this many, the first ones, can have come before its effect. Without
+   * a recorded timeout, they count from the invocation. Absent: any number.
+   */
+  readonly delay?: number;
+}
+
 /** A part of a history whose check ran out of time or memory. */
 export interface Undecided {
   readonly key: string | null;
@@ -58,7 +72,17 @@ export interface Undecided {
   readonly completions: number;
   /** The option that raises the exhausted budget. */
   readonly raise: '--time-budget' | '--memory-budget';
+  /** The invocation of the operation at which the search got stuck. Absent if the search of this part never began. */
+  readonly operation?: number;
+  /** A bounded answer: the part has no order in which its timed-out calls stay within these bounds. */
+  readonly bounds?: TimeoutBounds;
+  /** With `bounds`: the operation that no such order allows, and the steps before it. It proves no violation. */
+  readonly finding?: Finding;
 }
+
+/** The part that an unknown verdict is explained by: the first with a bounded answer, or else the first. */
+export const leadingUndecided = (undecided: readonly Undecided[]): Undecided | undefined =>
+  undecided.find(({ bounds }) => bounds !== undefined) ?? undecided[0];
 
 /** Why one part is not linearizable. */
 export interface Failure {
@@ -81,6 +105,8 @@ export interface Failure {
   readonly explanation: string;
   /** The same without the states, if it has any. */
   readonly brief?: string;
+  /** Set if the failure rests on the option `timeoutBounds`. Such a failure has no `shrunk`. */
+  readonly bounds?: TimeoutBounds;
   /** The invocation of a failed operation whose value was returned. `shrunk` fails without it, and so omits it. */
   readonly failedWrite?: number;
   /** The states possible just before the operation had to take effect, as the model describes them. At most 10. */

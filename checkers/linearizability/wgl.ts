@@ -6,6 +6,7 @@
 import { outcomes } from '../../src/history/columns.ts';
 import { impossible, type Model } from '../models/model.ts';
 import { operationAt, type Part } from './part.ts';
+import { brokenBound } from './replay-witness.ts';
 
 export interface PlainModel<State> extends Pick<Model<State>, 'init' | 'step'> {
   equal(a: State, b: State): boolean;
@@ -15,6 +16,7 @@ export interface PlainModel<State> extends Pick<Model<State>, 'init' | 'step'> {
 export function wgl<State>(model: PlainModel<State>, part: Part, callsMax: number): boolean | null {
   const { count, invoked, returned, outcome, predecessor } = part;
   const isDone = new Uint8Array(count);
+  const order: number[] = [];
   /** By the set of linearized operations: the states from which the others have no linearization. */
   const deadEnds = new Map<string, State[]>();
   let calls = 0;
@@ -31,12 +33,15 @@ export function wgl<State>(model: PlainModel<State>, part: Part, callsMax: numbe
       if (isDone[place] === 1) continue;
       firstReturn = Math.min(firstReturn, returned[place] as number);
       if (isDone[predecessor?.[place] ?? -1] === 0) continue;
+      if (part.bounds !== undefined && brokenBound(part, [...order, place]) >= 0) continue;
       if (++calls > callsMax) return null;
       const next = model.step(state, operationAt(part, place));
       if (next === impossible) continue;
       isDone[place] = 1;
+      order.push(place);
       const answer = search(next, done | (1n << BigInt(place)), required - Number(outcome[place] !== outcomes.info));
       isDone[place] = 0;
+      order.pop();
       if (answer !== false) return answer;
     }
     deadEnds.set(key, [...known, state]);

@@ -41,6 +41,12 @@ export function findingsIn(verdict: Verdict): readonly Finding[] {
   return found.length > 0 ? found : earlierFindings(verdict).flatMap(validFinding);
 }
 
+/** The bounded answers of an unknown verdict on linearizability. They prove no violation. */
+export const boundedAnswersIn = (verdict: Verdict): readonly Finding[] =>
+  verdict.valid === 'unknown' && isLinearizable(verdict)
+    ? verdict.undecided.flatMap(({ finding }) => validFinding(finding))
+    : [];
+
 /** Validates a finding, and keeps those of its optional fields that are well-formed. */
 function validFinding(found: unknown): readonly Finding[] {
   if (!isObject(found)) return [];

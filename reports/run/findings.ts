@@ -12,7 +12,7 @@ import { besideSequential } from './beside-sequential.ts';
 import { chainView } from './chain.ts';
 import { isMeasured } from './charts.ts';
 import { cycleView } from './cycle.ts';
-import { asQuotedBy, callsOf, evidenceOf, findingsIn } from './evidence.ts';
+import { asQuotedBy, boundedAnswersIn, callsOf, evidenceOf, findingsIn } from './evidence.ts';
 import { evidenceView, left } from './evidence-view.ts';
 import { linksOf, operationsTable, picture, titleOf, type FailureContext } from './failures.ts';
 import { html, type Html } from '../html/html.ts';
@@ -151,7 +151,7 @@ function operationsOf(
   const minimalPart = minimalShown(finding, context);
   const main = minimalPart ?? inContext;
   if (main === null) return null;
-  const blame = finding.kind === notLinearizable ? 'cannot be linearized' : describeWrong(main.failed, finding);
+  const blame = blames.get(finding.kind) ?? describeWrong(main.failed, finding);
   const isWriteCycle = cycleOf(finding)?.every(({ edge }) => edge === 'ww') === true;
   const note =
     finding.unmet !== undefined ? null : isWriteCycle ? 'completes the cycle, and need not be at fault itself' : blame;
@@ -300,6 +300,10 @@ function findingCard(finding: Finding, context: FailureContext, { isDrawn = true
 }
 
 const notLinearizable = 'not linearizable';
+const blames = new Map([
+  [notLinearizable, 'cannot be linearized'],
+  ['not linearizable within bounds', 'cannot be linearized within the bounds'],
+]);
 const picturesMax = 5;
 
 /**
@@ -309,6 +313,8 @@ const picturesMax = 5;
 export function findingCards(line: CheckerLine, context: FailureContext, about?: Call): Html {
   const all = findingsIn(line.verdict);
   const finding = all.find(({ operation: index }) => context.byIndex.get(index) === about) ?? all[0];
+  const bounded = boundedAnswersIn(line.verdict).filter(({ operation: index }) => context.byIndex.has(index));
+  if (bounded.length > 0) return boundedCards(bounded, context);
   if (finding === undefined || !context.byIndex.has(finding.operation)) return evidenceCard(line, context);
   const more = all.filter((other) => other !== finding);
   const [cards, brief] = [more.filter(hasPart), more.filter((other) => !hasPart(other))];
@@ -335,6 +341,22 @@ export function findingCards(line: CheckerLine, context: FailureContext, about?:
     </details>`
   }
   ${unordered.length > 0 && linearizabilityNote(unordered)}`;
+}
+
+function boundedCards([first, ...more]: readonly Finding[], context: FailureContext): Html {
+  return html`${first && findingCard(first, context, {})}
+    ${
+      more.length > 0 &&
+      folded(
+        count(more.length, 'more key'),
+        html`${more.slice(0, picturesMax).map((other) => findingCard(other, context, {}))}`,
+      )
+    }
+    <p class="note">
+      This is no verdict. A call that timed out may take effect at any later time, and the search could not try all such
+      orders. It has tried all those within these bounds. If you know that the bounds hold, the history is not
+      linearizable.
+    </p>`;
 }
 
 const hasPart = ({ smallest }: Finding): boolean => smallest !== undefined;

@@ -81,10 +81,11 @@ export function windowView(window: FailureWindow, context: Context): Html {
       ${states.map((state) => html`<code class="chip">${state}</code> `)}
     </p>
     <p class="states">
-      This is one order of the operations after ${states.length === 1 ? 'it' : 'the first state'}; the other orders fail
-      too. ${omitted > 0 && `Not shown: the last ${count(omitted, 'step')}.`}
+      This is one order of the operations after ${states.length === 1 ? 'it' : 'the first state'}; the other
+      orders${window.isBounded === true && ' within the bounds'} fail too.
+      ${omitted > 0 && `Not shown: the last ${count(omitted, 'step')}.`}
     </p>
-    ${figure(shown, context)}
+    ${figure(shown, context, window.isBounded === true)}
     <ol class="steps narrow" start="${order.skipped + 1}">
       ${order.steps.map((step) => html`<li>${named(step, context)} ${step.changes && html`leaves <code class="chip">${step.state}</code>`}</li>`)}
       ${order.failed && html`<li class="stuck">${named(order.failed, context)} is impossible</li>`}
@@ -109,7 +110,7 @@ function named({ operation, text }: DescribedOperation, { byIndex, lineOf }: Con
   return html`<code>${text}</code>${where}`;
 }
 
-function figure(order: Linearization, { byIndex, hasTimes }: Context): Html | null {
+function figure(order: Linearization, { byIndex, hasTimes }: Context, isBounded = false): Html | null {
   const { key, valid, steps, skipped, failed, pending, pendingTotal } = order;
   const calls = new Map<number | null, Call>();
   const labels = new Map<Call, string>();
@@ -137,7 +138,7 @@ function figure(order: Linearization, { byIndex, hasTimes }: Context): Html | nu
     <figcaption>
       Each bar is an operation, and its numbered point is where it takes effect. A filled point leads down to the state
       after it; a hollow one leaves the state as it is.
-      ${blamed && html`The <span class="key failed">red</span> operation cannot be linearized.`}
+      ${blamed && html`The <span class="key failed">red</span> operation cannot be linearized${isBounded && ' within the bounds'}.`}
       ${points.some(({ call }) => call === blamed) && 'It has a point because other results need its effect.'}
       ${[...steps, ...pending].some(({ isOpen }) => isOpen) && html`<span class="key info">Dashed</span>: it has not returned${!valid && ' yet'}, so it may or may not have taken effect.`}
       ${pendingTotal > pending.length && `Not shown: ${count(pendingTotal - pending.length, 'earlier operation')} without a result.`}

@@ -48,6 +48,12 @@ export function parseCount(text: string): number {
   return value;
 }
 
+export function parseWhole(text: string): number {
+  const value = parseNumber(text);
+  if (!Number.isInteger(value) || value < 0) throw new InvalidArgumentError('expected 0 or a positive integer.');
+  return value;
+}
+
 /** `partition,./mine.ts` as a list; `all` and `none` stand alone. */
 export function parseFaults(text: string): readonly string[] {
   const names = text.split(',').map((name) => name.trim());

@@ -8,7 +8,7 @@ import { recorder as plainRecorder } from '../check/recorder.ts';
 
 export type { CheckOptions } from '../../checkers/linearizability/linearizable.ts';
 export { checkLinearizable } from './linearizable.ts';
-export type { Failure, LinearizableVerdict, Undecided } from '../../checkers/linearizability/verdict.ts';
+export type { Failure, LinearizableVerdict, TimeoutBounds, Undecided } from '../../checkers/linearizability/verdict.ts';
 export { models } from '../../checkers/models/index.ts';
 export { impossible } from '../../checkers/models/model.ts';
 export type { CheckResult, PageOptions } from '../check/check.ts';

@@ -88,7 +88,7 @@ export { dataChecker } from '../workloads/index.ts';
 export type { CheckOptions, LinearizableOptions } from '../../checkers/linearizability/linearizable.ts';
 export { checkLinearizable } from './linearizable.ts';
 export const linearizable = checking('linearizable', plainLinearizable);
-export type { Failure, LinearizableVerdict, Undecided } from '../../checkers/linearizability/verdict.ts';
+export type { Failure, LinearizableVerdict, TimeoutBounds, Undecided } from '../../checkers/linearizability/verdict.ts';
 export type { IsolationLevel, SpectrumModel, SpectrumOptions, SpectrumResult, SpectrumVerdict } from './spectrum.ts';
 export { checkSpectrum, consistency, spectrumModelNamed } from './spectrum.ts';
 export type { Assumptions, CommittedVersion, KeyAssumption } from '../../checkers/transactions/assumptions.ts';

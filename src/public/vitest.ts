@@ -135,7 +135,10 @@ export function toBeLinearizable<State>(
     }
     case 'unknown':
       // An unknown verdict fails both the assertion and its negation.
-      return { pass: this.isNot === true, message: () => undecided(withObjectedLine(verdict, lineOf)) };
+      return {
+        pass: this.isNot === true,
+        message: () => undecided(withObjectedLine(verdict, lineOf), evidenceLines(verdict, columns, asked, lineOf)),
+      };
   }
 }
 
@@ -252,7 +255,7 @@ function modelOf(model: Model<unknown> | ModelName, init: Json | undefined): Mod
   }
 }
 
-function undecided(verdict: LinearizableVerdict): string {
+function undecided(verdict: LinearizableVerdict, evidence: readonly string[]): string {
   const { reason = 'linearizability is not decided' } = verdict;
   const raise = new Set(verdict.undecided.map((part) => part.raise));
   const options = [
@@ -260,7 +263,8 @@ function undecided(verdict: LinearizableVerdict): string {
     ...(raise.has('--memory-budget') ? ['memoryBudgetBytes'] : []),
   ];
   if (options.length === 0) return reason;
-  return `${reason}\n\nTo give it more: toBeLinearizable(model, { ${options.map((option) => `${option}: ...`).join(', ')} })`;
+  const more = `To give it more: toBeLinearizable(model, { ${options.map((option) => `${option}: ...`).join(', ')} })`;
+  return [reason, evidence.join('\n'), more].filter((paragraph) => paragraph !== '').join('\n\n');
 }
 
 function extent({ model, operations, parts, method }: LinearizableVerdict): string {

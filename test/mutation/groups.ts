@@ -79,7 +79,7 @@ export const groups: Readonly<Record<string, Group>> = {
     tests: tests('general/few-configurations', 'general/search', 'general/budget'),
   },
   'own-models': {
-    mutate: [`${sources}/general/{greedy,prompt-effects,state-table,verification}.ts`],
+    mutate: [`${sources}/general/{greedy,bounded-search,state-table,verification}.ts`],
     tests: tests('own-models', 'random-models'),
   },
   refutation: {

@@ -67,7 +67,7 @@ export function failingPrefix(
     else if (isExplained) range.explained = count;
     else range.unexplained = count;
   };
-  const isSmall = part.count <= selectedMax && choice === 'best';
+  const isSmall = part.count <= selectedMax && choice === 'best' && part.bounds === undefined;
   const select = isSmall && isOpen() && !stop() ? prefixSelector(model, part) : null;
   const core = select === null ? known.core : null;
   if (core !== null) {

@@ -11,6 +11,7 @@ import type { FailureWindow } from '../../explanation/linearization.ts';
 import { impossible, NOBODY, type CompleteModel, type ModelOperation } from '../../models/model.ts';
 import { search } from '../general/search.ts';
 import { operationAt, subPart, type Part } from '../part.ts';
+import { boundsOf } from '../timeout-bounds.ts';
 import { copyOfIdentity, isSameState, withOperations } from './derived-model.ts';
 import { describeAt, describeOrder, statesApart, stateText, orderBefore, stateAfter, type Order } from './orders.ts';
 import type { FailingPrefix } from './prefix.ts';
@@ -20,6 +21,8 @@ const statesMax = 4;
 const stepsMax = 60;
 /** How many operations are tried as the anchor. */
 const anchorsMax = 16;
+/** How many of the operations that returned before a bounded answer's operation began are shown. */
+const stepsBeforeFailure = 4;
 /** An order of at most this many steps is shown from the initial state. */
 const wholeMax = 5;
 /** Other states usually come from reordering this many steps before the anchor, which is cheaper than a full search. */
@@ -42,7 +45,8 @@ export function failureWindow(
   const skipped = anchor === null ? 0 : anchor.step + 1;
   const rest = describeOrder(model, order, skipped, stepsMax, prefix);
   if (rest === null) return null;
-  if (anchor === null) return { after: null, states: [rest.start], statesComplete: true, order: rest };
+  const bounded = boundsOf(prefix.part) === undefined ? {} : ({ isBounded: true } as const);
+  if (anchor === null) return { after: null, states: [rest.start], statesComplete: true, order: rest, ...bounded };
   const place = order.places[anchor.step] as number;
   const { states, isComplete } = statesAfter(
     model,
@@ -62,6 +66,33 @@ export function failureWindow(
     statesComplete: isComplete,
     order: rest,
     ...(lastAllowed && { lastAllowed }),
+    ...bounded,
+  };
+}
+
+/**
+ * The window of a bounded answer: the last steps of one order. It looks for no other states, since the bounds of `prefix`
+ * are tighter than those that the answer names.
+ */
+export function lastSteps(
+  model: CompleteModel<unknown>,
+  prefix: FailingPrefix,
+  { deadline, now }: EvidenceBudget,
+): FailureWindow | null {
+  const order = orderBefore(model, prefix, () => now() >= deadline, 'search');
+  if (order === null) return null;
+  const anchor = anchorsOf(order, prefix).slice(0, stepsBeforeFailure).at(-1) ?? -1;
+  const rest = describeOrder(model, order, anchor + 1, stepsMax, prefix);
+  if (rest === null) return null;
+  const allowing = lastAllowing(model, order, anchor, operationAt(prefix.part, prefix.failed));
+  const lastAllowed = allowing < 0 ? undefined : describeOrder(model, order, allowing, 1)?.steps[0];
+  return {
+    after: anchor < 0 ? null : describeAt(model, order.part, order.places[anchor] as number),
+    states: [rest.start],
+    statesComplete: anchor < 0,
+    order: rest,
+    ...(lastAllowed && { lastAllowed }),
+    isBounded: true,
   };
 }
 

@@ -35,7 +35,7 @@ import { candidates as candidatesOf, type Candidates } from './candidates.ts';
 import { Frames } from './frames.ts';
 import type { Effort, Setting } from './setting.ts';
 import { PASS, settling, START, type Settling } from './settling.ts';
-import { isSeen, OBSERVER } from './timeline.ts';
+import { isSeen, OBSERVER, OPTIONAL } from './timeline.ts';
 import { visited } from './visited.ts';
 
 /** What an explorer looks for: a configuration at `position` or later whose state is acceptable. */
@@ -58,11 +58,22 @@ export interface Explorer {
   order(): number[];
   /** The most returns that any configuration has passed. */
   furthest(): number;
+  /** How many of them are completions, and how many operations of unknown outcome took effect on the first way there. */
+  explained(): number;
+  effects(): number;
+  /** Whether `Timeline.effectsMax` has ruled out a move. */
+  hasMetEffectsMax(): boolean;
   visited(): number;
   /** Table look-ups so far: a deterministic measure of time. */
   work(): number;
   bytes(): number;
 }
+
+/** What a move applies: an operation that returned (or nothing), a pending one, or a timed-out call that has bounds. */
+const COMPLETED = 0;
+const PENDING = 1;
+const EXPIRING = 2;
+type Move = typeof COMPLETED | typeof PENDING | typeof EXPIRING;
 
 /** The number of the first candidate that is a pending operation. */
 const pendingFirst = 1 << 30;
@@ -94,9 +105,10 @@ export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited
   let delayedUntil = pendingDelay;
   let entered = 0;
   let furthest = 0;
+  let effectsAtFurthest = 0;
   let begun = { position: 0, done: 0, seen: 0 };
 
-  const push: Push = (from, via, isPending, state, used) => {
+  const push: Push = (from, via, move, state, used) => {
     const position = from < 0 ? begun.position : (frames.positions[from] as number);
     const seen = from < 0 ? begun.seen : (frames.seens[from] as number);
     at.position = position;
@@ -104,8 +116,10 @@ export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited
     at.seen = seen;
     at.settle(via, state, null);
     if (!at.isPromising(state)) return 0;
+    const spent = from < 0 ? 0 : (frames.spents[from] as number) + (move === COMPLETED ? 0 : 1);
     if (at.position > furthest) {
       furthest = at.position;
+      effectsAtFurthest = spent;
       delayedUntil = entered + pendingDelay;
     }
     const first = firstEqual === null ? state : firstEqual(state, at.position, at.done);
@@ -117,10 +131,10 @@ export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited
     frames.dones[frame] = at.done;
     frames.seens[frame] = at.seen;
     frames.useds[frame] = used;
-    frames.spents[frame] = from < 0 ? 0 : (frames.spents[from] as number) + (isPending ? 1 : 0);
+    frames.spents[frame] = spent;
     frames.vias[frame] = via;
     frames.froms[frame] = from;
-    const isOnlyState = isPending && at.position === position && at.seen === seen;
+    const isOnlyState = move === PENDING && at.position === position && at.seen === seen;
     frames.befores[frame] = isOnlyState ? (frames.states[from] as number) : -1;
     // If the previous frame could pass this return, it has done so, and has tried this move afterwards.
     const mayPass =
@@ -131,7 +145,8 @@ export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited
     candidates.forget(frame);
     return at.position >= goal.position && goal.accepts(state) ? 2 : 1;
   };
-  const tryNext = attempts(setting, frames, candidates, effort, isUnlimited, push);
+  const counted = timeline.effectsMax < Infinity && !isUnlimited ? countingEffects(setting, push) : null;
+  const tryNext = attempts(setting, frames, candidates, effort, isUnlimited, counted?.push ?? push);
   const run: Explorer['advance'] = (pause) => {
     for (;;) {
       if (effort.isDue()) {
@@ -150,7 +165,7 @@ export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited
       frames.count = 0;
       frames.depth = 0;
       begun = { position, done, seen };
-      return push(-1, START, false, state, used) === 2 ? 'goal' : 'entered';
+      return push(-1, START, COMPLETED, state, used) === 2 ? 'goal' : 'entered';
     },
     advance(pause) {
       otherCalls = transitions.modelCalls() - ownCalls;
@@ -163,6 +178,9 @@ export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited
     state: () => frames.states[frames.top()] as number,
     order: () => orderOf(frames, at, begun, observers.slotOf.length),
     furthest: () => furthest,
+    explained: () => timeline.completionsBefore(furthest),
+    effects: () => effectsAtFurthest,
+    hasMetEffectsMax: () => counted?.hasMetMax() ?? false,
     visited: known.count,
     work: effort.total,
     bytes: () => known.bytes() + frames.bytes() + candidates.bytes(),
@@ -193,7 +211,24 @@ function orderOf(frames: Frames, at: Settling, begun: Partial<Settling>, count: 
  * Pushes a configuration, unless it is pruned. Returns 0 if it is pruned, 1 if it is pushed, and 2 if it is also the
  * goal.
  */
-type Push = (from: number, via: number, isPending: boolean, state: number, used: number) => number;
+type Push = (from: number, via: number, move: Move, state: number, used: number) => number;
+
+/** Adds `Timeline.effectsMax` to `push`. The count is part of `used`, so a configuration with fewer effects dominates. */
+function countingEffects<State>({ timeline, tries }: Setting<State>, push: Push): { push: Push; hasMetMax(): boolean } {
+  const { depth, count: index } = timeline.pending;
+  let hasMetMax = false;
+  return {
+    push(from, via, move, state, used) {
+      if (move !== EXPIRING) return push(from, via, move, state, used);
+      const effects = tries.at(used, depth, index);
+      if (effects < timeline.effectsMax)
+        return push(from, via, move, state, tries.with(used, depth, index, effects + 1));
+      hasMetMax = true;
+      return 0;
+    },
+    hasMetMax: () => hasMetMax,
+  };
+}
 
 /** Tries the next candidate of the top frame: 2 if that leads to the goal. */
 function attempts<State>(
@@ -208,8 +243,10 @@ function attempts<State>(
   const end = returns.length;
   const { after } = transitions;
 
-  const tryOpen = (frame: number, returning: number, next: number): number =>
-    push(frame, returns[returning] as number, false, next, frames.useds[frame] as number);
+  const tryOpen = (frame: number, returning: number, next: number): number => {
+    const move = roles[returning] === OPTIONAL ? EXPIRING : COMPLETED;
+    return push(frame, returns[returning] as number, move, next, frames.useds[frame] as number);
+  };
   const isBlocked = (frame: number, place: number): boolean =>
     isReady !== null &&
     !isReady(place, frames.positions[frame] as number, frames.dones[frame] as number, frames.seens[frame] as number);
@@ -231,7 +268,7 @@ function attempts<State>(
     if (member >= (pending.start[c + 1] as number) || (pending.openFrom[member] as number) > at) return 0;
     if (isBlocked(frame, pending.members[member] as number)) return 0;
     const itsUsed = isUnlimited ? used : tries.with(used, pending.depth, c, count + 1);
-    return push(frame, pending.members[member] as number, true, next, itsUsed);
+    return push(frame, pending.members[member] as number, PENDING, next, itsUsed);
   };
 
   return () => {
@@ -248,7 +285,7 @@ function attempts<State>(
       return 0;
     }
     const state = frames.states[frame] as number;
-    if (candidate < 0) return push(frame, PASS, false, state, frames.useds[frame] as number);
+    if (candidate < 0) return push(frame, PASS, COMPLETED, state, frames.useds[frame] as number);
     if (candidate === 0) {
       if (at === end || roles[at] === OBSERVER || isBlocked(frame, returns[at] as number)) return 0;
       const next = after(state, cls[at] as number);

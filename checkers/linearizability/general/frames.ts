@@ -14,7 +14,7 @@ export class Frames {
   dones = column();
   seens = column();
   useds = column();
-  /** How many pending operations have taken effect on the way. */
+  /** How many operations of unknown outcome have taken effect on the way. */
   spents = column();
   /** The index of the operation that led here, and the frame in which it was tried; -1 for the first configuration. */
   vias = column();

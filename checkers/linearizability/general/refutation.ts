@@ -15,7 +15,7 @@
 import { addTo } from '../../../src/core/arrays.ts';
 import { explorer, type Explorer, type Goal } from './explorer.ts';
 import type { Setting } from './setting.ts';
-import { OBSERVER, type Timeline } from './timeline.ts';
+import { OBSERVER, OPTIONAL, type Timeline } from './timeline.ts';
 import type { Transitions } from './transitions.ts';
 import type { Tries } from './tries.ts';
 
@@ -65,6 +65,7 @@ export function refutation<State>(setting: Setting<State>, states: Reachable, go
   /** Whether the last return before the goal is of an operation that no state allows. */
   const isPossibleNowhere = (): boolean => {
     const cls = timeline.cls[goal.position - 1];
+    if (timeline.roles[goal.position - 1] === OPTIONAL) return false;
     return cls !== undefined && states.states().every((state) => transitions.after(state, cls) < 0);
   };
 

@@ -5,6 +5,7 @@
 
 import { isBundled, type CompleteModel } from '../../models/model.ts';
 import type { Part } from '../part.ts';
+import type { BoundedAnswer } from './bounded-search.ts';
 import { pursuit } from './pursuit.ts';
 import { defaultLimits } from './setting.ts';
 import { verifiedPursuit } from './verification.ts';
@@ -20,6 +21,8 @@ export interface Search {
   witness(): Int32Array;
   /** How many of the first completions are known to be linearizable. */
   explained(): number;
+  /** After `stopped`: the strongest answer under bounds on the timed-out calls, if there is one. */
+  bounded(): BoundedAnswer | null;
   /** Bytes that its tables take. */
   bytes(): number;
   /** Configurations visited so far. */
@@ -60,6 +63,7 @@ export function search<State>(model: CompleteModel<State>, part: Part, limits = 
       return order;
     },
     explained: way.explained,
+    bounded: way.bounded,
     bytes: way.bytes,
     visited: way.visited,
   };

@@ -6,6 +6,7 @@
  * on its length.
  */
 
+import { countBelow } from '../../../src/core/arrays.ts';
 import { NEVER, outcomes } from '../../../src/history/columns.ts';
 import type { Part } from '../part.ts';
 import type { Classes } from './classes.ts';
@@ -20,7 +21,7 @@ export const OBSERVER = 1;
  * It may then return without being applied, or still be applied to a later state.
  */
 export const EITHER = 2;
-/** One of unknown outcome that expires (`prompt-effects.ts`). It is like `EITHER`, but `seen` from the start. */
+/** One of unknown outcome that expires (`timeout-bounds.ts`). It is like `EITHER`, but `seen` from the start. */
 export const OPTIONAL = 3;
 
 /** Operations of one kind, mutators or observers, in their slots. */
@@ -72,10 +73,20 @@ export interface Timeline {
   readonly mutators: Slots;
   readonly observers: Slots;
   readonly pending: PendingOperations;
+  /** How many `OPTIONAL` operations may take effect. Their count is the last word of a configuration's `used`. */
+  readonly effectsMax: number;
+  /** The first position at which an `OPTIONAL` operation expires; the number of positions if none does. */
+  readonly firstExpiry: number;
+  /** How many of the returns before a position are completions, and not expiries. */
+  completionsBefore(position: number): number;
   bytes(): number;
 }
 
-export function timelineOf(part: Part, classes: Classes, pendingPlaces: Int32Array, tries: Tries): Timeline {
+/** `needed` are the places of the operations of unknown outcome that the search has to try. */
+export function timelineOf(given: Part, classes: Classes, needed: Int32Array, tries: Tries): Timeline {
+  const part = withExpiries(given, needed);
+  const pendingPlaces = needed.filter((place) => part.returned[place] === NEVER);
+  const effectsMax = part.bounds?.effects ?? Infinity;
   const returns = returnsOf(part);
   const positions = returns.length;
   const cls = new Int32Array(positions);
@@ -96,6 +107,7 @@ export function timelineOf(part: Part, classes: Classes, pendingPlaces: Int32Arr
       ? slotsOf(part, returns, openFrom, (p) => roles[p] !== MUTATOR, tries)
       : mutators;
   const pending = pendingOf(classes, pendingPlaces, openFrom, positions);
+  const expiries = part === given ? [] : [...roles.keys()].filter((p) => roles[p] === OPTIONAL);
   return {
     returns,
     cls,
@@ -105,9 +117,25 @@ export function timelineOf(part: Part, classes: Classes, pendingPlaces: Int32Arr
     ...invocationsOf(returns, roles, openFrom),
     mutators,
     observers,
-    pending,
+    pending: effectsMax === Infinity ? pending : { ...pending, depth: depthOf(pending.count + 1) },
+    effectsMax,
+    firstExpiry: expiries[0] ?? positions,
+    completionsBefore: (position) => position - countBelow(expiries, position),
     bytes: () => 44 * part.count + 44 * positions,
   };
+}
+
+/** The part in which each timed-out call that has bounds returns at its expiry, or else after all other events. */
+function withExpiries(part: Part, needed: Int32Array): Part {
+  const { bounds, row, invoked } = part;
+  if (bounds === undefined) return part;
+  const returned = part.returned.slice();
+  const lastEvent = returned.reduce((last, at) => (at === NEVER ? last : Math.max(last, at)), invoked.at(-1) ?? 0);
+  for (const place of needed) {
+    const expiry = bounds.expiries.get(row[place] as number);
+    if (expiry !== undefined) returned[place] = Math.max(invoked[place] as number, Math.min(expiry, lastEvent + 1));
+  }
+  return { ...part, returned };
 }
 
 /** Whether the open operation with this return could be applied, but need not be. */

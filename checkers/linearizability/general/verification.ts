@@ -13,6 +13,7 @@ import type { Strictness } from '../../models/state-comparer.ts';
 import { copyAdvice } from '../../models/step-guard.ts';
 import { confirmOrder } from '../confirm.ts';
 import type { Part } from '../part.ts';
+import { isNear, type BoundedAnswer } from './bounded-search.ts';
 import { GreedySearch } from './greedy.ts';
 import { pursuit, type Pursuit } from './pursuit.ts';
 import type { SearchLimits } from './setting.ts';
@@ -45,7 +46,7 @@ export function verifiedPursuit<State>(
   model: CompleteModel<State>,
   part: Part,
   limits: SearchLimits,
-): Pick<Pursuit<State>, 'advance' | 'order' | 'explained' | 'visited' | 'bytes'> {
+): Pick<Pursuit<State>, 'advance' | 'order' | 'explained' | 'bounded' | 'visited' | 'bytes'> {
   return new Verification(model, part, limits);
 }
 
@@ -73,7 +74,16 @@ class Verification<State> {
     return this.#task.next().value;
   };
   readonly order = (): Int32Array => this.#order;
-  readonly explained = (): number => (this.#attempt?.way ?? this.#greedy)?.explained() ?? 0;
+  readonly explained = (): number => {
+    // The greedy search knows no bounds.
+    const greedily = this.#part.bounds === undefined ? (this.#greedy?.explained() ?? 0) : 0;
+    return Math.max(greedily, this.#attempt?.way.explained() ?? 0);
+  };
+  readonly bounded = (): BoundedAnswer | null => {
+    const way = this.#attempt?.way;
+    const answer = way === undefined || way.isTooCoarse() ? null : way.bounded();
+    return answer !== null && isNear(answer, this.explained()) ? answer : null;
+  };
   readonly visited = (): number => this.#attempt?.way.visited() ?? 0;
   readonly bytes = (): number => this.#attempt?.way.bytes() ?? 0;
 
@@ -116,7 +126,10 @@ class Verification<State> {
     this.#model.guard?.verify();
     if (order === null) return false;
     this.#order = order;
-    if (confirmOrder(this.#model, this.#part, order).kind === 'refuted') return false;
+    if (confirmOrder(this.#model, this.#part, order).kind === 'refuted') {
+      this.#greedy = null;
+      return false;
+    }
     this.#attempt = null;
     return true;
   }

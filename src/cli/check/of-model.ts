@@ -2,7 +2,11 @@
 
 import type * as lines from '../../../checkers/explanation/lines.ts';
 import { linearizableSummary } from '../../../checkers/linearizability/conclusion.ts';
-import type { LinearizableVerdict } from '../../../checkers/linearizability/verdict.ts';
+import {
+  leadingUndecided,
+  type LinearizableVerdict,
+  type TimeoutBounds,
+} from '../../../checkers/linearizability/verdict.ts';
 import { withObjectedLine, withSummary } from '../../../checkers/verdict.ts';
 import { count, number } from '../../../reports/format/values.ts';
 import { prepareChoice, type ModelChoice } from './model-choice.ts';
@@ -39,7 +43,8 @@ export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOpti
       { ...requireCoverage(withObjectedLine(found, labelsOf(read)), read, model), operations: read.columns.count },
       linearizableSummary,
     );
-    const proof = verdict.valid === false && check.evidence !== false ? await proofOf(verdict, read, model) : () => [];
+    const hasEvidence = verdict.valid === false || verdict.undecided.length > 0;
+    const proof = hasEvidence && check.evidence !== false ? await proofOf(verdict, read, model) : () => [];
     return {
       verdict,
       asked: verdict.model,
@@ -62,7 +67,7 @@ export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOpti
 
 let explaining: Promise<typeof lines> | undefined;
 
-/** Returns a function that formats the operations which prove the violation. */
+/** Returns a function that formats the operations which prove the violation, or at which the search got stuck. */
 async function proofOf(
   verdict: LinearizableVerdict,
   read: ColumnsRead,
@@ -78,12 +83,14 @@ async function proofOf(
 function linesOf(verdict: LinearizableVerdict): Omit<AnswerLines, 'proof'> {
   const { valid, reason, parts, witnesses, method, undecided } = verdict;
   const raise = [...new Set(undecided.map((part) => part.raise))];
+  const bounds = valid === 'unknown' ? leadingUndecided(undecided)?.bounds : undefined;
   const total = parts.valid + parts.invalid + parts.unknown + (parts.skipped ?? 0);
   const decided = total === 0 || method === '' ? '' : ` ${valid === 'unknown' ? 'not ' : ''}decided by ${method}`;
   return {
     says: [
       ...[reason, verdict.advice].filter((sentence) => sentence !== undefined),
       ...(valid === 'unknown' && raise.length > 0 ? [`A higher ${raise.join(' or ')} may decide it.`] : []),
+      ...(bounds === undefined ? [] : [`If you know that these bounds hold, state them: ${boundFlags(bounds)}`]),
     ],
     how: `${total > 1 ? ` on ${number(total)} keys` : ''}${decided}`,
     more: [
@@ -94,6 +101,12 @@ function linesOf(verdict: LinearizableVerdict): Omit<AnswerLines, 'proof'> {
     ],
   };
 }
+
+const boundFlags = ({ effects, delay }: TimeoutBounds): string =>
+  [
+    ...(effects === undefined ? [] : [`--max-timeout-effects ${effects}`]),
+    ...(delay === undefined ? [] : [`--max-timeout-delay ${delay}`]),
+  ].join(' ');
 
 function confirmationOf({ valid, confirmed, witnesses, failures }: LinearizableVerdict): readonly string[] {
   if (confirmed === undefined) return [];

@@ -37,6 +37,7 @@ const items = (value: unknown): readonly unknown[] => (Array.isArray(value) ? va
 const isInside = (pattern: unknown): boolean => !/^(?:\/|\.\.\/|$)/.test(String(pattern));
 
 const whole: Limit = ['a whole number from 1', (value) => typeof value !== 'number' || isWhole(value)];
+const count: Limit = ['a whole number from 0', (value) => value === 0 || isWhole(value)];
 const amount: Limit = ['a number that is not negative', (value) => Number.isFinite(value) && Number(value) >= 0];
 
 const closed: Rules = { unknownNames: 'refused', strict: 'all' };
@@ -220,6 +221,8 @@ export const rules: Readonly<Partial<Record<TypeName, Rules>>> = {
       'partition',
     ],
   },
+
+  TimeoutBounds: { ...closed, limits: each(['effects', 'delay'], count) },
 
   FaultKind: { argumentMayLack: ['description', 'colour', 'needs', 'draw'] },
   FaultPlan: own,

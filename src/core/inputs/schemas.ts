@@ -80,7 +80,8 @@ export const objects = lazyTable<Fields>()({
     "onProgress": ["function","undefined"],
     "replayWitnesses": ["boolean","undefined"],
     "stopAtFirstFailure": ["boolean","undefined"],
-    "timeBudgetMs": ["number","undefined"]
+    "timeBudgetMs": ["number","undefined"],
+    "timeoutBounds": ["undefined",{"type":"TimeoutBounds"}]
   }`,
   'Checker': `{
     "check": {"returns":{"type":"Verdict"}},
@@ -427,7 +428,8 @@ export const objects = lazyTable<Fields>()({
     "onInvalid": ["function","undefined"],
     "onProgress": ["function","undefined"],
     "replayWitnesses": ["boolean","undefined"],
-    "stopAtFirstFailure": ["boolean","undefined"]
+    "stopAtFirstFailure": ["boolean","undefined"],
+    "timeoutBounds": ["undefined",{"type":"TimeoutBounds"}]
   }`,
   'LockOptions': `{
     "description": ["string","undefined"],
@@ -493,6 +495,7 @@ export const objects = lazyTable<Fields>()({
     "run": ["boolean","undefined"],
     "stopAtFirstFailure": ["boolean","undefined"],
     "timeBudgetMs": ["number","undefined"],
+    "timeoutBounds": ["undefined",{"type":"TimeoutBounds"}],
     "tolerateCut": ["boolean","undefined"],
     "transactions": ["boolean","undefined"],
     "transform": ["undefined",{"returns":"any"}],
@@ -1135,6 +1138,10 @@ export const objects = lazyTable<Fields>()({
     "without": ["undefined",{"oneOf":["invariants"]}],
     "workload": ["string","undefined"],
     "world": ["undefined",{"oneOf":["drawn","plain"]}]
+  }`,
+  'TimeoutBounds': `{
+    "delay": ["number","undefined"],
+    "effects": ["number","undefined"]
   }`,
   'TypedOperation': `{
     "kind": {"oneOf":["read","update"]},

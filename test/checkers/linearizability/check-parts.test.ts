@@ -64,7 +64,8 @@ test('parts that are undecided at hand-over are left to other threads, or stay u
       {
         key: 'hard',
         raise: '--memory-budget',
-        reason: 'the memory budget of 1 MB was used up after 1 of 42 completions',
+        reason:
+          'the memory budget of 1 MB was used up after 1 of 42 completions, and the search got stuck where process 0 read hard = 1099511627777',
       },
     ],
   });
@@ -75,7 +76,9 @@ test('progress is counted in completions, without operations that never returned
   const [undecided] = checkParts(counters, parts(counters, pending), options({ timeBudgetMs: 300 })).undecided;
   expect(undecided).toEqual({
     key: 'x',
-    reason: 'the time budget of 0.3 s was used up after 1 of 2 completions',
+    reason:
+      'the time budget of 0.3 s was used up after 1 of 2 completions, and the search got stuck where process 0 read x = 1099511627777',
+    operation: 42,
     reached: 1,
     explained: 1,
     completions: 2,

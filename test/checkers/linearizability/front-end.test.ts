@@ -157,7 +157,7 @@ describe('a verdict', () => {
     expect(verdict).toMatchObject({
       valid: 'unknown',
       reason:
-        'linearizability is not decided for key a: the time budget of 0.05 s was used up after 1 of 42 completions; try a larger --time-budget',
+        'linearizability is not decided for key a: the time budget of 0.05 s was used up after 1 of 42 completions, and the search got stuck where process 0 read a = 1099511627777; try a larger --time-budget',
       undecided: [{ explained: 1, completions: 42, reached: 1, raise: '--time-budget' }],
     });
   });

@@ -21,6 +21,7 @@ export const tinyInputs: Readonly<Record<string, TinyInput>> = {
     prints: /^## hashicorp-raft\n[^]*\| \d/m,
   },
   causal: { args: '--rounds 1 --only "10k, 10 sessions, 10 keys, stale"', prints: /stale read \|.*\d MB/ },
+  timeouts: { args: '--only lock --operations 200', prints: /stale: \d+ of 2 .*\n.*late effects: 0 of 2 are invalid/ },
   confirmation: { args: '--histories 5 --only "zones may"', prints: /zones may overlap \| \d+ \| \d+ \| 0 / },
   'data-checkers': { args: 'unique-ids --operations 100', prints: /unique-ids.*\d MB/ },
   families: {

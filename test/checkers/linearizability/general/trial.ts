@@ -26,6 +26,7 @@ export const hasty: SearchLimits = {
   workPerQuestion: 1,
   workPerStep: 1,
   stuckAfter: 1,
+  boundedShare: 1,
   pendingDelay: 1,
   greedyStepsMax: 0,
   windowAtFirst: 1,
