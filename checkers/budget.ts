@@ -11,6 +11,15 @@ export interface Budget extends Deadline {
   readonly bytesMax: number;
 }
 
+/** Polled often: whether to stop. A search passes the bytes that it holds. */
+export type Stop = (bytes?: number) => boolean;
+
+/** Stops at the deadline, and stops a search that exceeds the memory limit. */
+export const stopAt =
+  ({ now, bytesMax = Infinity }: Pick<Budget, 'now'> & Partial<Budget>, deadline: number): Stop =>
+  (bytes = 0) =>
+    bytes > bytesMax || now() >= deadline;
+
 export interface PaceMeter {
   /** The estimated time to decide a history with this many operations, in milliseconds. */
   estimate(operations: number): number;

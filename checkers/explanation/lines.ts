@@ -160,14 +160,14 @@ function stuckLines({ operation = -1, finding }: Undecided, describe: Describe):
 function failureLines(failure: Failure, describe: Describe): readonly string[] {
   const { invocation, prefix, states, statesComplete, paths, around, failedWrite, window } = failure;
   const shrunk = isShort(failure.shrunk) ? failure.shrunk : null;
-  const smallest = prefix.smallest ? 'the smallest prefix that fails' : 'a prefix that fails';
+  const smallest = prefix.smallest ? ': the smallest prefix that fails' : '';
   const rest = shrunk === null ? around : shrunk.positions.filter((at) => describe(at) !== null);
   const heading = shrunk === null ? 'Operations around it:' : shrunkHeading(shrunk);
   const isListed = window === undefined || (shrunk !== null && rest.length <= window.order.steps.length);
   const orders = window === undefined ? paths : [];
   return [
-    `The operation that has no place in any ${failure.bounds === undefined ? 'valid order' : 'order within these bounds'}:`,
-    `  ${describe(invocation)?.what ?? ''} (${describe(invocation)?.during ?? ''} in the history: ${smallest})`,
+    blameHeading(failure),
+    `  ${describe(invocation)?.what ?? ''} (${describe(invocation)?.during ?? ''} in the history${smallest})`,
     ...(window === undefined ? [] : windowLines(window, describe)),
     ...(isListed
       ? [
@@ -188,6 +188,12 @@ function failureLines(failure: Failure, describe: Describe): readonly string[] {
       pathsMax,
     ),
   ];
+}
+
+function blameHeading({ prefix, isStuck, bounds }: Failure): string {
+  if (isStuck === true) return 'The operation at which the search got stuck:';
+  if (!prefix.smallest) return 'The wrong result was not identified. It comes no later than this operation:';
+  return `The operation that has no place in any ${bounds === undefined ? 'valid order' : 'order within these bounds'}:`;
 }
 
 function windowLines(window: FailureWindow, describe: Describe): readonly string[] {

@@ -3,6 +3,7 @@
  * check.
  */
 
+import { stopAt, type Stop } from '../budget.ts';
 import { isModelError, modelOfKey, type CompleteModel } from '../models/model.ts';
 import { confirmOrder, confirmViolation } from './confirm.ts';
 import { generalSearch, type Answer, type MethodChoice } from './decision.ts';
@@ -12,6 +13,7 @@ import { undecidedPart } from './evidence/undecided.ts';
 import { LinearizationCollector, type PartLinearization } from './linearizations.ts';
 import { modelNotes, type ModelNotes } from './model-notes.ts';
 import type { Part, Parts } from './part.ts';
+import { unlessOverBudget, withStepDeadline } from './step-deadline.ts';
 import { withBounds, withoutBounds } from './timeout-bounds.ts';
 import { decideInTurns, type GivenUp, type TurnsBudget, type Progress } from './turns.ts';
 import type { Failure, TimeoutBounds, Undecided } from './verdict.ts';
@@ -41,9 +43,18 @@ export interface PartsOptions {
   readonly timeoutBounds?: TimeoutBounds;
   readonly onProgress?: (progress: Progress) => void;
   /** Called for a part that is invalid as soon as that is known, before its evidence. */
-  readonly onInvalid?: (part: Part) => void;
+  readonly onInvalid?: (part: Part, violation: Violation) => void;
   /** Polled often: whether to stop at once. */
   readonly cancelled?: () => boolean;
+}
+
+/** What is known of an invalid part before its evidence. */
+export interface Violation {
+  readonly key: string | null;
+  /** The method that decided it. */
+  readonly method: string;
+  /** How many of its first completions are known to be linearizable. */
+  readonly explained: number;
 }
 
 export const checkDefaults = {
@@ -80,10 +91,12 @@ export type ReportedFailure = Pick<ExplainedFailure, 'brief' | 'detailed'>;
 
 /** How many failures are explained in detail. */
 export const detailedMax = 10;
-/** The total time limit for evidence. */
-const evidenceMsMax = 10_000;
+/** The total time limit for evidence: so many milliseconds, and this multiple of the time that deciding took. */
+const evidenceLimit = { ms: 10_000, ofDeciding: 8 } as const;
 /** If deciding has used up the time budget, evidence may take this fraction of the budget on top. */
 const overtime = 0.05;
+/** A slow step of a user's model is stopped after this fraction of the budget on top. */
+const stepOvertime = 0.25;
 /** The fraction of the remaining time that one failure may spend on finding its shortest failing prefix. */
 const shareOfPrefix = 0.5;
 /** A search that has a bounded answer ends this fraction of the budget early, or so many milliseconds, to explain it. */
@@ -102,27 +115,59 @@ export function checkParts(
   deadline: number = options.now() + options.timeBudgetMs,
   handOver = Infinity,
 ): PartsReport {
-  const { timeoutBounds } = options;
-  const parts = timeoutBounds === undefined ? given : underBounds(given, timeoutBounds);
+  const parts = underBounds(given, options.timeoutBounds);
+  const limited = withStepDeadline(model, {
+    deadline: deadline + options.timeBudgetMs * stepOvertime,
+    now: options.now,
+  });
   try {
-    return { ...decideAndExplain(model, parts, options, deadline, handOver), ...modelNotes(model) };
+    return { ...decideAndExplain(limited, parts, options, deadline, handOver), ...modelNotes(model) };
   } catch (thrown) {
     if (!isModelError(thrown)) throw thrown;
-    const nothing = {
-      methods: {},
-      valid: 0,
-      skipped: 0,
-      failures: [],
-      undecided: [],
-      confirmed: 0,
-      refuted: [],
-      left: [],
-    };
-    return { ...nothing, parts: parts.length, refusal: thrown.message };
+    return { ...emptyReport, parts: parts.length, refusal: thrown.message };
   }
 }
 
-function underBounds(parts: Parts, bounds: TimeoutBounds): Parts {
+const emptyReport = {
+  methods: {},
+  valid: 0,
+  skipped: 0,
+  failures: [],
+  undecided: [],
+  confirmed: 0,
+  refuted: [],
+  left: [],
+} as const;
+
+/** The report of a `checkParts` that was stopped from outside, after it had found `violations`. It makes no model step. */
+export function overdueReport(
+  model: CompleteModel<unknown>,
+  given: Parts,
+  options: PartsOptions,
+  violations: readonly Violation[],
+): PartsReport {
+  const parts = underBounds(given, options.timeoutBounds);
+  const byKey = new Map(violations.map((violation) => [violation.key, violation]));
+  const methods: Record<string, number> = {};
+  const failed: Failed[] = [];
+  const undecided: Undecided[] = [];
+  const noTime = { deadline: -Infinity, now: options.now };
+  for (let index = 0; index < parts.length; index++) {
+    const part = parts.at(index) as Part;
+    const violation = byKey.get(part.key);
+    if (violation === undefined)
+      undecided.push(undecidedPart(model, part, { kind: 'unknown', why: 'time', explained: 0 }, options, noTime));
+    else {
+      methods[violation.method] = (methods[violation.method] ?? 0) + 1;
+      failed.push({ index, answer: { kind: 'invalid', core: null, ...violation } });
+    }
+  }
+  const failures = failuresOf(model, parts, failed, { ...options, evidence: false }, -Infinity, null);
+  return { ...emptyReport, parts: parts.length, methods, failures, undecided };
+}
+
+function underBounds(parts: Parts, bounds: TimeoutBounds | undefined): Parts {
+  if (bounds === undefined) return parts;
   return {
     length: parts.length,
     at(index) {
@@ -163,18 +208,19 @@ function decideAndExplain(
     if (answer.kind === 'unknown') return;
     if (options.replayWitnesses && (answer.kind === 'valid' || part.count <= smallPartMax)) {
       const ofKey = modelOfKey(model, part.key);
-      const found =
-        answer.kind === 'valid' ? confirmOrder(ofKey, part, answer.witness(), isOver) : confirmViolation(ofKey, part);
-      if (found.kind === 'refuted') {
+      const found = unlessOverBudget(() =>
+        answer.kind === 'valid' ? confirmOrder(ofKey, part, answer.witness(), isOver) : confirmViolation(ofKey, part),
+      );
+      if (found?.kind === 'refuted') {
         refutedKeys.add(part.key);
         refute(answer.method, part.key, found.problem);
         return;
       }
-      if (found.kind === 'confirmed' && answer.kind === 'valid') confirmed++;
-      else if (found.kind === 'confirmed') confirmedKeys.add(part.key);
+      if (found?.kind === 'confirmed' && answer.kind === 'valid') confirmed++;
+      else if (found?.kind === 'confirmed') confirmedKeys.add(part.key);
     }
-    if (answer.kind === 'invalid') options.onInvalid?.(part);
-    else orders?.addValid(part, () => answer.witness());
+    if (answer.kind === 'valid') unlessOverBudget(() => orders?.addValid(part, () => answer.witness()));
+    else options.onInvalid?.(part, { key: part.key, method: answer.method, explained: answer.explained });
   };
   const answers = decideInTurns(model, parts, budget, { ...options, onAnswer });
 
@@ -196,7 +242,10 @@ function decideAndExplain(
     else if (answer.why === 'time' && handOver < deadline) left.push(index);
     else givenUp.push([index, answer]);
   }
-  const evidenceEnd = Math.min(now() + evidenceMsMax, lastDeadline);
+  // Finding the operation that fails repeats the search a few times.
+  const decided = now();
+  const began = deadline - timeBudgetMs;
+  const evidenceEnd = Math.min(decided + evidenceLimit.ms + evidenceLimit.ofDeciding * (decided - began), lastDeadline);
   const failures: ReportedFailure[] = [];
   for (const { brief, detailed, problem } of failuresOf(model, parts, failed, options, evidenceEnd, orders)) {
     const marked = (failure: Failure): Failure =>
@@ -207,7 +256,7 @@ function decideAndExplain(
   // A bounded answer matters only if no part has failed.
   const boundedEnd = options.evidence && failures.length === 0 ? evidenceEnd : -Infinity;
   const undecided = givenUp.map(([index, answer]) =>
-    undecidedPart(model, parts.at(index) as Part, answer, options, { deadline: boundedEnd, now }),
+    undecidedPart(model, parts.at(index) as Part, answer, options, { deadline: boundedEnd, now, bytesMax }),
   );
   return {
     parts: parts.length,
@@ -241,13 +290,23 @@ function failuresOf(
   model: CompleteModel<unknown>,
   parts: Parts,
   failed: readonly Failed[],
-  { now, evidence, methods, replayWitnesses, cancelled = () => false }: PartsOptions,
+  { now, evidence, methods, replayWitnesses, memoryBudgetBytes: bytesMax, cancelled = () => false }: PartsOptions,
   end: number,
   orders: LinearizationCollector | null,
 ): readonly ExplainedFailure[] {
   const share = (left: number, fraction: number): number => now() + ((end - now()) / left) * fraction;
   const explain = ({ prefix, method }: Located, deadline: number): ExplainedFailure =>
-    explainedFailure(modelOfKey(model, prefix.part.key), method, prefix, { deadline, now, methods }, replayWitnesses);
+    explainedFailure(
+      modelOfKey(model, prefix.part.key),
+      method,
+      prefix,
+      { deadline, now, bytesMax, methods },
+      replayWitnesses,
+    );
+  const stopBy = (deadline: number): Stop => {
+    const isOverBudget = stopAt({ now, bytesMax }, deadline);
+    return (bytes) => !evidence || isOverBudget(bytes) || cancelled();
+  };
   const byPosition = (a: Located, b: Located): number => a.prefix.positions - b.prefix.positions;
   const found: Located[] = [];
   const later: ExplainedFailure[] = [];
@@ -255,8 +314,7 @@ function failuresOf(
     const given = parts.at(index) as Part;
     // The violations that the near-linear methods find need no bounds.
     const part = answer.method === generalSearch ? given : withoutBounds(given);
-    const until = share(failed.length - i, shareOfPrefix);
-    const stop = (): boolean => !evidence || now() >= until || cancelled();
+    const stop = stopBy(share(failed.length - i, shareOfPrefix));
     const known = evidence ? answer : { explained: answer.explained, core: null };
     found.push({
       prefix: failingPrefix(modelOfKey(model, part.key), part, known, stop, methods),
@@ -274,9 +332,9 @@ function failuresOf(
     const isDetailed = evidence && i < detailedMax && !cancelled();
     return explain(one, isDetailed ? share(Math.min(found.length, detailedMax) - i, 1) : -Infinity);
   });
-  const isOver = (): boolean => !evidence || now() >= end || cancelled();
+  const isOver = stopBy(end);
   for (const { prefix } of found.slice(0, detailedMax)) {
-    if (orders !== null && !isOver()) orders.addInvalid(prefix, isOver, methods);
+    if (orders !== null && !isOver()) unlessOverBudget(() => orders.addInvalid(prefix, isOver, methods));
   }
   return later.length === 0 ? first : first.concat(later).sort((a, b) => a.brief.completion - b.brief.completion);
 }

@@ -4,6 +4,7 @@
  */
 
 import { complete, isBundled, isModelError, type CompleteModel } from '../models/model.ts';
+import { isTooManyStates } from '../models/nondeterministic.ts';
 import type { Part } from './part.ts';
 import { replayWitness } from './replay-witness.ts';
 import { wgl } from './wgl.ts';
@@ -47,7 +48,7 @@ export function confirmViolation(model: CompleteModel<unknown>, part: Part): Con
     const isLinearizable = wgl({ init: model.init, step: model.step.bind(model), equal }, part, callsMax);
     if (isLinearizable !== true) return { kind: isLinearizable === null ? 'undecided' : 'confirmed' };
   } catch (thrown) {
-    if (isBundled(model) || isModelError(thrown)) throw thrown;
+    if (isBundled(model) || (isModelError(thrown) && !isTooManyStates(thrown))) throw thrown;
     // A user's step need not expect the orders that its own `admits` or `observes` rule out.
     return { kind: 'undecided' };
   }

@@ -1,5 +1,6 @@
 /** Decides one part: the first near-linear method of the model's family that applies, else the general search. */
 
+import type { Stop } from '../budget.ts';
 import type { CompleteModel, Family } from '../models/model.ts';
 import type { BoundedAnswer } from './general/bounded-search.ts';
 import { search } from './general/search.ts';
@@ -52,7 +53,7 @@ export interface Decision {
   /** Whether the general search has begun. */
   hasSearched(): boolean;
   /** Runs until there is an answer or `stop` returns true. After `stopped` it may be called again. */
-  advance(stop: () => boolean): DecisionAnswer;
+  advance(stop: Stop): DecisionAnswer;
   /** How many of the first completions are known to be linearizable. */
   explained(): number;
   /** Without an answer: the strongest one under bounds on the timed-out calls, if there is one. */
@@ -172,7 +173,7 @@ function* attemptsWithTies(model: CompleteModel<unknown>, part: Part): Generator
 export function decidePart(
   model: CompleteModel<unknown>,
   part: Part,
-  stop: () => boolean,
+  stop: Stop,
   choice: MethodChoice = 'best',
 ): Answer | null {
   const answer = decision(model, part, choice).advance(stop);

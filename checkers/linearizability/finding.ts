@@ -14,12 +14,15 @@ export function findingOf({
   around,
   failedWrite,
   window,
+  prefix,
+  isStuck,
 }: Failure): Finding {
   return {
     kind: 'not linearizable',
     reason: explanation,
     ...(brief !== undefined && { brief }),
     operation: invocation,
+    ...(!prefix.smallest && isStuck === undefined && { unmet: 'some order explains all results' }),
     others: [...invocationsOf(shrunk), ...(failedWrite === undefined ? [] : [failedWrite])].filter(
       (index) => index !== invocation,
     ),

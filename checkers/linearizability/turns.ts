@@ -9,6 +9,7 @@ import { modelOfKey, type CompleteModel } from '../models/model.ts';
 import { decision, type Answer, type Decision, type MethodChoice } from './decision.ts';
 import type { BoundedAnswer } from './general/bounded-search.ts';
 import type { Part, Parts } from './part.ts';
+import { unlessOutOfTime } from './step-deadline.ts';
 
 /** If all searches together exceed the memory limit, the largest is abandoned first. */
 export interface TurnsBudget extends Budget {
@@ -58,6 +59,7 @@ export interface TurnOptions {
 }
 
 const firstTurnMs = 20;
+const stopped = { kind: 'stopped' } as const;
 
 /** This many invalid parts keep the core that their method found. The evidence for others starts from scratch. */
 const coresMax = 1000;
@@ -147,7 +149,7 @@ export function decideInTurns(
       const heldByOthers = bytes;
       const until = Math.min(now() < boundedDeadline ? boundedDeadline : deadline, deadline, now() + turnMs);
       const isFull = (): boolean => heldByOthers + search.bytes() > bytesMax;
-      const answer = search.advance(() => isFull() || cancelled() || now() >= until);
+      const answer = unlessOutOfTime(() => search.advance(() => isFull() || cancelled() || now() >= until)) ?? stopped;
       count(search, 1);
       if (answer.kind === 'stopped') {
         if (isFull()) shrink(index, open);

@@ -89,7 +89,10 @@ export interface Failure {
   readonly key: string | null;
   /** The method that decided the part. */
   readonly method: string;
-  /** The completion at which no linearization was left. The shortest failing prefix ends here. */
+  /**
+   * The completion at which no linearization was left. The shortest failing prefix ends here. Without `prefix.smallest`
+   * it is only the end of some failing prefix, or with `isStuck` the first completion that the search did not get past.
+   */
   readonly completion: number;
   /** Its invocation. */
   readonly invocation: number;
@@ -105,6 +108,8 @@ export interface Failure {
   readonly explanation: string;
   /** The same without the states, if it has any. */
   readonly brief?: string;
+  /** The shortest failing prefix was not found, and the operation is the one at which the search got stuck. */
+  readonly isStuck?: true;
   /** Set if the failure rests on the option `timeoutBounds`. Such a failure has no `shrunk`. */
   readonly bounds?: TimeoutBounds;
   /** The invocation of a failed operation whose value was returned. `shrunk` fails without it, and so omits it. */

@@ -108,7 +108,7 @@ export function guardStep<State>(
           isSuspended = false;
         }
       },
-      verify() {
+      verify(beforeStep) {
         const earlier = changedInits.get(Object(model.init) as object);
         if (earlier !== undefined) throw refuse(earlier);
         if (hasChangedInit()) throw refuse(`changed the initial state: ${copyAdvice}`);
@@ -119,6 +119,7 @@ export function guardStep<State>(
         }
         // Changes to private fields, to the operation or to other variables show only in the results.
         for (const { state, operation, isPossible } of samples.splice(0).reverse()) {
+          beforeStep?.();
           if ((step(state, operation) !== impossible) === isPossible) continue;
           throw refuse(
             `gave two different results for ${describeCall(operation)} in the same state: it must change neither its arguments nor other variables`,

@@ -8,7 +8,7 @@ export class Interrupted extends Error {
   override readonly name = 'Interrupted';
 }
 
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+const allSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const errorEvents = ['uncaughtException', 'unhandledRejection'] as const;
 
 /**
@@ -22,11 +22,12 @@ const cleanUpMs = 10_000;
 /**
  * Runs `body` with a signal that aborts at the first SIGINT, SIGTERM or SIGHUP. A second one exits at once with code
  * 255. An aborted body without a result rejects with the signal's reason, an Interrupted. An uncaught error also
- * aborts, so that the cluster is removed, and is rethrown afterwards.
+ * aborts, so that the cluster is removed, and is rethrown afterwards. Signals that are not in `signals` end the process.
  */
 export async function interruptible<T>(
   body: (signal: AbortSignal) => Promise<T>,
   say: (line: string) => void,
+  signals: readonly NodeJS.Signals[] = allSignals,
 ): Promise<T> {
   const controller = new AbortController();
   const uncaught: unknown[] = [];

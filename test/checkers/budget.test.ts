@@ -23,7 +23,7 @@ describe('the time budget', () => {
     expect(verdict).toMatchObject({
       valid: 'unknown',
       reason:
-        'linearizability is not decided for key x: the time budget of 0.5 s was used up after 1 of 42 completions; try a larger --time-budget',
+        'linearizability is not decided for key x: the time budget of 0.5 s was used up after 1 of 42 completions, and the search got stuck where process 0 read x = 1099511627777; try a larger --time-budget',
       undecided: [{ key: 'x', reached: 1, explained: 1, completions: 42, raise: '--time-budget' }],
       parts: { valid: 0, invalid: 0, unknown: 1 },
     });
@@ -59,7 +59,8 @@ describe('the memory budget', () => {
       undecided: [
         {
           key: 'x',
-          reason: 'the memory budget of 20 MB was used up after 1 of 42 completions',
+          reason:
+            'the memory budget of 20 MB was used up after 1 of 42 completions, and the search got stuck where process 0 read x = 1099511627777',
           raise: '--memory-budget',
         },
       ],

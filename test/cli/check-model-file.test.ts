@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, it } from 'vitest';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { clew, main } from './clew.ts';
+import { clew, clewAlone, main } from './clew.ts';
 
 const folder = temporaryFolder('model-file');
 const check = (line: string) => clew(['check', ...line.split(' ')], {}, undefined, folder);
@@ -37,7 +37,11 @@ const files = {
     import { writeSync } from 'node:fs';
     const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
     export const throws = { init: 1, step() { if (isMainThread) block(); throw new Error('in a worker'); } };
-    export const hangs = { init: 1, step() { writeSync(1, 'in step'); block(); } };`,
+    export const hangs = { init: 1, step() { writeSync(1, 'in step'); block(); } };
+    export const silent = { init: 1, reading: 'written', step: block };
+    export const hangsInEvidence = { init: 1, reading: 'written', ${step}, describe: block };`,
+  'hangs.mjs': `import { writeSync } from 'node:fs';
+    export const checker = { name: 'hangs', check() { writeSync(1, 'in check'); for (;;); } };`,
 };
 
 beforeAll(() => {
@@ -87,4 +91,30 @@ it('Ctrl-C ends a step that never returns', { tags: ['posix'] }, async () => {
   const child = execa(process.execPath, args, { cwd: folder, reject: false, timeout: 60_000, killSignal: 'SIGKILL' });
   child.stdout.once('data', () => child.kill('SIGINT'));
   expect(await child).toMatchObject({ exitCode: 255, stderr: '' });
+});
+
+it.each([
+  ['SIGINT', { exitCode: 255 }],
+  ['SIGTERM', { signal: 'SIGTERM' }],
+] as const)('%s ends a checker that keeps the main thread', { tags: ['posix', 'long'] }, async (signal, ending) => {
+  const args = [main, 'check', 'good.jsonl', '--checker', './hangs.mjs'];
+  const child = execa(process.execPath, args, { cwd: folder, reject: false, timeout: 60_000, killSignal: 'SIGKILL' });
+  child.stdout.once('data', () => process.kill(child.pid ?? NaN, signal));
+  expect(await child).toMatchObject({ ...ending, stderr: '' });
+});
+
+it.each([
+  ['good.jsonl --checker ./hangs.mjs --time-budget 0.5', 2],
+  ['good.jsonl --model ./slow.mjs#silent --time-budget 0.5', 2],
+  ['good.jsonl --model ./slow.mjs#silent --time-budget 2', 2],
+])('%s ends although the code never returns', { tags: ['long'] }, async (line, code) => {
+  const said = await clewAlone(['check', ...line.split(' ')], {}, undefined, folder);
+  expect(said.stdout).toContain('the time budget');
+  expect(said.code).toBe(code);
+});
+
+it('a violation stands although its explanation never returns', { tags: ['long'] }, async () => {
+  const { code, stdout } = await check('bad.jsonl --model ./slow.mjs#hangsInEvidence --time-budget 4');
+  expect(stdout).toContain('not linearizable: process 2 take() -> 2');
+  expect(code).toBe(1);
 });

@@ -10,6 +10,7 @@ import { decidePart, type MethodChoice } from '../decision.ts';
 import { registerSelector } from '../methods/register-zones.ts';
 import { asItWas, leftOut, ofUnknownOutcome } from '../methods/register/selection.ts';
 import { operationAt, prefixOf, subPart, type Part } from '../part.ts';
+import { unlessOverBudget } from '../step-deadline.ts';
 import { keepsResults, needsResults, restoreResults, withRecordedResults } from './recorded-results.ts';
 
 export interface FailingPrefix {
@@ -50,7 +51,9 @@ export function failingPrefix(
   choice: MethodChoice = 'best',
 ): FailingPrefix {
   const completions = part.returned.filter((at) => at !== NEVER).sort();
-  const model = modelForPrefixes(given, part, completions, known.explained, stop);
+  const model =
+    unlessOverBudget(() => modelForPrefixes(given, part, completions, known.explained, stop)) ??
+    withRecordedResults(given);
   /** Prefix lengths in completions: the longest known to be linearizable, and the shortest known not to be. */
   const range = { explained: known.explained, unexplained: completions.length, stopped: false };
   const isOpen = (): boolean => !range.stopped && range.unexplained - range.explained > 1;
@@ -58,7 +61,7 @@ export function failingPrefix(
   const decide = (positions: number): boolean | null => {
     const selected = select?.(positions) ?? null;
     if (selected !== null) return selected;
-    const answer = decidePart(model, settledPrefix(model, part, positions), stop, choice);
+    const answer = unlessOverBudget(() => decidePart(model, settledPrefix(model, part, positions), stop, choice));
     return answer === null ? null : answer.kind === 'valid';
   };
   const ask = (count: number): void => {

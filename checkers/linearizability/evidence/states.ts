@@ -6,13 +6,14 @@
 
 import { ABSENT, NEVER, outcomes } from '../../../src/history/columns.ts';
 import type { Json } from '../../../src/history/operation.ts';
-import type { Deadline } from '../../budget.ts';
+import { stopAt } from '../../budget.ts';
 import { impossible, NOBODY, type CompleteModel } from '../../models/model.ts';
 import { decision } from '../decision.ts';
 import type { Dependence } from './dependence.ts';
 import { finals } from '../general/search.ts';
 import { operationAt, subPart, type Part } from '../part.ts';
 import { settledPrefix, type FailingPrefix } from './prefix.ts';
+import type { EvidenceBudget } from './shrink.ts';
 
 export interface PossibleState {
   readonly state: unknown;
@@ -36,10 +37,10 @@ export function possibleStates(
   prefix: FailingPrefix,
   depends: Dependence,
   statesMax: number,
-  { deadline, now }: Deadline,
+  budget: EvidenceBudget,
   searchedMax = 2000,
 ): PossibleStates {
-  const stop = (): boolean => now() >= deadline;
+  const stop = stopAt(budget, budget.deadline);
   const before = settledPrefix(model, prefix.part, prefix.positions - 1);
   const without = withoutOperation(before, prefix.part.row[prefix.failed] as number);
   if (without.count > searchedMax) {

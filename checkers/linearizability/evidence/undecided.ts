@@ -1,12 +1,14 @@
 /** Describes a part without a verdict: where its search got stuck, and the bounded answer if there is one. */
 
 import { NEVER } from '../../../src/history/columns.ts';
+import { stopAt } from '../../budget.ts';
 import type { Finding } from '../../finding.ts';
 import { modelOfKey, type CompleteModel } from '../../models/model.ts';
 import { confirmViolation } from '../confirm.ts';
 import { decidePart } from '../decision.ts';
 import type { BoundedAnswer } from '../general/bounded-search.ts';
 import { operationAt, type Part } from '../part.ts';
+import { unlessOverBudget } from '../step-deadline.ts';
 import { historyPositions } from '../ties.ts';
 import { beyondBounds, withBounds } from '../timeout-bounds.ts';
 import type { GivenUp } from '../turns.ts';
@@ -65,7 +67,7 @@ function boundedFinding(
 ): Required<Pick<Undecided, 'bounds' | 'finding'>> | null {
   const { now, deadline } = budget;
   const until = now() + (deadline - now()) * shareOfPrefix;
-  const stop = (): boolean => now() >= until;
+  const stop = stopAt(budget, until);
   // With a model that looks ahead, the search stops before the wrong result, so only these very bounds can locate it.
   const looksAhead = model.admits !== undefined || model.among !== undefined;
   const bounded = withBounds(part, looksAhead ? bounds : cheapest);
@@ -74,7 +76,7 @@ function boundedFinding(
   const ofPrefix = prefix.model ?? model;
   // A shorter prefix fails by a search of its own, but the whole part is only taken to fail.
   const isWhole = part.returned.every((at) => at === NEVER || at < prefix.positions);
-  if (!stop() && isRefuted(ofPrefix, prefix.part, isWhole, stop)) return null;
+  if (!stop() && unlessOverBudget(() => isRefuted(ofPrefix, prefix.part, isWhole, stop)) === true) return null;
 
   const blamed = prefix.smallest ? prefix.failed : prefix.part.returned.indexOf(prefix.validPositions);
   const unless = `unless ${beyondBounds(bounds)}`;
@@ -82,7 +84,7 @@ function boundedFinding(
     prefix.smallest || !looksAhead
       ? `${called(model, prefix.part, blamed)}, but no order allows that, ${unless}`
       : `the operations have no order, ${unless}; the search got stuck where ${called(model, prefix.part, blamed)}`;
-  const window = prefix.smallest ? lastSteps(ofPrefix, prefix, budget) : null;
+  const window = prefix.smallest ? unlessOverBudget(() => lastSteps(ofPrefix, prefix, budget)) : null;
   const completed = prefix.part.returned[blamed] as number;
   const earlier = [...prefix.part.row.keys()].filter((place) => (prefix.part.invoked[place] as number) < completed);
   const inHistory = historyPositions(prefix.part);

@@ -7,6 +7,7 @@
  * was found so far. If it finds no order, there is no other state.
  */
 
+import { stopAt } from '../../budget.ts';
 import type { FailureWindow } from '../../explanation/linearization.ts';
 import { impossible, NOBODY, type CompleteModel, type ModelOperation } from '../../models/model.ts';
 import { search } from '../general/search.ts';
@@ -35,12 +36,13 @@ const proofMsMax = 750;
 export function failureWindow(
   model: CompleteModel<unknown>,
   prefix: FailingPrefix,
-  { deadline, now, methods }: EvidenceBudget,
+  budget: EvidenceBudget,
 ): FailureWindow | null {
-  const order = orderBefore(model, prefix, () => now() >= deadline, methods);
+  const { deadline, now, methods } = budget;
+  const order = orderBefore(model, prefix, stopAt(budget, deadline), methods);
   if (order === null) return null;
   const began = now();
-  const stopAfter = (ms: number) => (): boolean => now() >= Math.min(deadline, began + ms);
+  const stopAfter = (ms: number) => stopAt(budget, Math.min(deadline, began + ms));
   const anchor = chooseAnchor(model, order, anchorsOf(order, prefix), stopAfter(choiceMsMax));
   const skipped = anchor === null ? 0 : anchor.step + 1;
   const rest = describeOrder(model, order, skipped, stepsMax, prefix);
@@ -77,9 +79,9 @@ export function failureWindow(
 export function lastSteps(
   model: CompleteModel<unknown>,
   prefix: FailingPrefix,
-  { deadline, now }: EvidenceBudget,
+  budget: EvidenceBudget,
 ): FailureWindow | null {
-  const order = orderBefore(model, prefix, () => now() >= deadline, 'search');
+  const order = orderBefore(model, prefix, stopAt(budget, budget.deadline), 'search');
   if (order === null) return null;
   const anchor = anchorsOf(order, prefix).slice(0, stepsBeforeFailure).at(-1) ?? -1;
   const rest = describeOrder(model, order, anchor + 1, stepsMax, prefix);

@@ -3,6 +3,7 @@
  * algorithm.
  */
 
+import type { Stop } from '../../budget.ts';
 import { isBundled, type CompleteModel } from '../../models/model.ts';
 import type { Part } from '../part.ts';
 import type { BoundedAnswer } from './bounded-search.ts';
@@ -16,7 +17,7 @@ export interface Search {
    * Runs until there is an answer or `stop`, which is polled often, returns true. After `stopped` it may be called
    * again.
    */
-  advance(stop: () => boolean): 'valid' | 'invalid' | 'stopped';
+  advance(stop: Stop): 'valid' | 'invalid' | 'stopped';
   /** After `valid`: a linearization of the part (indices in it), as in `MethodAnswer.witness`. */
   witness(): Int32Array;
   /** How many of the first completions are known to be linearizable. */
@@ -38,7 +39,7 @@ export interface Final<State> {
 /** A search for the states in which a part can end. */
 export interface FinalsSearch<State> {
   /** Runs until all states or `statesMax` of them are found, or `stop` returns true. */
-  advance(stop: () => boolean): 'all' | 'enough' | 'stopped';
+  advance(stop: Stop): 'all' | 'enough' | 'stopped';
   found(): readonly Final<State>[];
 }
 
@@ -52,7 +53,7 @@ export function search<State>(model: CompleteModel<State>, part: Part, limits = 
   return {
     advance(stop) {
       if (answer !== 'stopped') return answer;
-      const came = way.advance(stop);
+      const came = way.advance(() => stop(way.bytes()));
       answer = came === 'found' ? 'valid' : came === 'none' ? 'invalid' : 'stopped';
       return answer;
     },
@@ -82,9 +83,10 @@ export function finals<State>(
   let answer: 'all' | 'stopped' = 'stopped';
   return {
     advance(stop) {
+      const stopWithBytes = (): boolean => stop(way.bytes());
       while (found.size < statesMax) {
         if (answer === 'all') return 'all';
-        const came = way.advance(stop);
+        const came = way.advance(stopWithBytes);
         if (way.isTooCoarse()) {
           found.clear();
           way = pursuit({ ...model, distinguishesProcesses: true }, part, wanted, limits);

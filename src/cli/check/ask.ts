@@ -4,12 +4,13 @@ import { hardlyAnything } from './coverage.ts';
 import { judgeIncomplete, judgeWithoutResults } from './incomplete.ts';
 import type { HistorySource } from './histories.ts';
 import { asModelError } from './model-choice.ts';
-import { readWithin, type Budgets } from './read-within.ts';
+import { OverBudget, readWithin, type Budgets } from './read-within.ts';
 import type { ColumnsRead } from '../../history/read-columns.ts';
 import { unpacked } from '../../history/packed-transactions.ts';
 import { UsageError } from '../../core/errors.ts';
 import { InitialStateError } from '../../../checkers/models/model.ts';
-import type { Answered, Asker, Question } from './question.ts';
+import { overdueMs, withTimeout } from './with-timeout.ts';
+import type { Answer, Answered, Asker, Question } from './question.ts';
 
 const unlimited: Budgets = { timeBudgetMs: Infinity, memoryBudgetBytes: Infinity };
 
@@ -46,11 +47,22 @@ export async function ask(source: HistorySource, question: Question, asker: Aske
   return { read: { ...read, doubts, notes: [...alike, ...hints, ...read.notes] }, answer, readMs, checkMs };
 }
 
+/** Stops a checker that keeps this thread far beyond the time budget. Data checkers don't look at the clock. */
+function decideInTime(question: Question, read: ColumnsRead, asker: Asker): Answer | Promise<Answer> {
+  const { budgets: { timeBudgetMs } = unlimited, spentMs = 0 } = asker;
+  if (question.keepsBudget === true) return question.decide(read, asker);
+  const answer = withTimeout(() => question.decide(read, asker), overdueMs(timeBudgetMs) - spentMs);
+  if (answer !== null) return answer;
+  throw new OverBudget(
+    `the time budget of ${timeBudgetMs / 1000} s was used up by the check; --time-budget allows more`,
+  );
+}
+
 /** Turns an initial value that does not fit the model, and an error in a user's model, into a UsageError. */
 async function decide(question: Question, read: ColumnsRead, asker: Asker): Promise<Pick<Answered, 'read' | 'answer'>> {
   try {
     if (question.model === undefined || read.columns.written === undefined)
-      return { read, answer: await question.decide(read, asker) };
+      return { read, answer: await decideInTime(question, read, asker) };
     return await (await import('./own-reading.ts')).decideInReading(question, question.model, read, asker);
   } catch (thrown) {
     throw thrown instanceof InitialStateError

@@ -58,6 +58,7 @@ export function ofConsistency(
     },
     ...omitUndefined({ model }),
     needsBothReadings: true,
+    keepsBudget: true,
     async decide(read, { signal, spentMs = 0 }) {
       const { columns, bytes, source } = read;
       const lineOf = labelsOf(read);

@@ -29,6 +29,7 @@ export interface ModelOptions {
 export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOptions): Question => ({
   read: how,
   model: asked,
+  keepsBudget: true,
   async decide(read, { onProgress, signal, spentMs = 0 }) {
     // Without `--init`, use the initial value that the file declares.
     const model = asked.init === undefined && read.init !== undefined ? { ...asked, init: read.init } : asked;

@@ -32,6 +32,8 @@ export interface Question {
   readonly model?: ModelChoice;
   /** Whether `decide` needs both readings of the history, and itself gives the model the one that it expects. */
   readonly needsBothReadings?: true;
+  /** Whether `decide` itself ends within the time budget, and at Ctrl-C. Otherwise it must be synchronous. */
+  readonly keepsBudget?: true;
   /** Throws a UsageError if the check does not apply to this history. */
   readonly decide: (read: ColumnsRead, asker: Asker) => Answer | Promise<Answer>;
 }

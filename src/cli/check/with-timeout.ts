@@ -1,14 +1,33 @@
-/** Limits how long a user's model keeps the main thread. */
+/** Limits how long a check keeps the main thread, and lets Ctrl-C end it. */
 
+import type { Context } from 'node:vm';
 import { isObject } from '../../core/json.ts';
+import { Interrupted } from '../interrupt.ts';
 
-/** Null if `work` was stopped. A user's `step` may never return, and this thread would then ignore Ctrl-C. */
-export function withTimeout<Result>(work: () => Result, timeout: number): Result | null {
+/** Checkers end by themselves soon after their budget. This is when one that has not is stopped, from its start. */
+export const overdueMs = (timeBudgetMs: number): number => timeBudgetMs + Math.max(0.75 * timeBudgetMs, 1000);
+
+/** The longest time that timers can wait. */
+export const timerMsMax = 2 ** 31 - 1;
+
+let context: Context | undefined;
+
+/**
+ * Null if `work` was stopped after `timeoutMs`. Throws an Interrupted at Ctrl-C: the handlers of signals can't run while
+ * `work` does, and a user's code may never return.
+ */
+export function withTimeout<Result>(work: () => Result, timeoutMs: number): Result | null {
+  const { createContext, runInContext } = process.getBuiltinModule('node:vm');
+  context ??= createContext();
+  context['work'] = work;
+  const timeout = Math.min(Math.max(1, Math.ceil(timeoutMs)), timerMsMax);
   try {
-    const { runInNewContext } = process.getBuiltinModule('node:vm');
-    return runInNewContext('work()', { work }, { timeout, displayErrors: false }) as Result;
+    return runInContext('work()', context, { timeout, breakOnSigint: true, displayErrors: false }) as Result;
   } catch (thrown) {
-    if (isObject(thrown) && thrown['code'] === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
-    throw thrown;
+    const code = isObject(thrown) ? thrown['code'] : undefined;
+    if (code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
+    throw code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED' ? new Interrupted('interrupted by SIGINT') : thrown;
+  } finally {
+    context['work'] = null;
   }
 }

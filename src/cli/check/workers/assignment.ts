@@ -1,6 +1,6 @@
 /** The messages between the main thread of a parallel check and its workers. */
 
-import type { PartsOptions, PartsReport } from '../../../../checkers/linearizability/check-parts.ts';
+import type { PartsOptions, PartsReport, Violation } from '../../../../checkers/linearizability/check-parts.ts';
 import type { PartTable } from '../../../../checkers/linearizability/part.ts';
 import type { Progress } from '../../../../checkers/linearizability/turns.ts';
 import type { HistoryColumns } from '../../../history/columns.ts';
@@ -27,6 +27,7 @@ export const states = { running: 0, enough: 1 } as const;
 
 export type CheckMessage =
   | { readonly kind: 'progress'; readonly progress: Progress }
+  | { readonly kind: 'violation'; readonly violation: Violation }
   | { readonly kind: 'report'; readonly report: PartsReport };
 
 /**

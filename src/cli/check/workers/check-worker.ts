@@ -27,7 +27,8 @@ async function check({ model: choice, columns: given, parts, options, deadline, 
       now,
       // The worker that found the failure continues, in order to explain it.
       cancelled: () => !isMine && Atomics.load(state, 0) === states.enough,
-      onInvalid() {
+      onInvalid(_part, violation) {
+        post({ kind: 'violation', violation });
         if (!options.stopAtFirstFailure) return;
         isMine = Atomics.compareExchange(state, 0, states.running, states.enough) === states.running;
       },

@@ -4,13 +4,20 @@
  */
 
 import type { Worker } from 'node:worker_threads';
-import { checkDefaults, checkParts, type PartsReport } from '../../../../checkers/linearizability/check-parts.ts';
+import {
+  checkDefaults,
+  checkParts,
+  overdueReport,
+  type PartsReport,
+  type Violation,
+} from '../../../../checkers/linearizability/check-parts.ts';
 import { conclusion, objected } from '../../../../checkers/linearizability/conclusion.ts';
-import { splitIntoParts, type PartTable } from '../../../../checkers/linearizability/part.ts';
+import { partsIn, splitIntoParts, type PartTable } from '../../../../checkers/linearizability/part.ts';
 import type { Progress } from '../../../../checkers/linearizability/turns.ts';
 import type { LinearizableVerdict } from '../../../../checkers/linearizability/verdict.ts';
 import { messageOf, RunError, UsageError } from '../../../core/errors.ts';
-import { withTimeout } from '../with-timeout.ts';
+import { overdueMs, timerMsMax, withTimeout } from '../with-timeout.ts';
+import { isObject } from '../../../core/json.ts';
 import { modulePath } from '../../../core/package.ts';
 import type { HistoryColumns } from '../../../history/columns.ts';
 import { asModelError, prepareChoice, type ModelChoice } from '../model-choice.ts';
@@ -34,6 +41,13 @@ export interface ParallelOptions extends Partial<PlainOptions> {
 const defaultHeadStartMs = 150;
 /** If a user's model keeps this thread for so much longer, workers begin the check again. */
 const overrunMs = 1000;
+
+/** What happens to a thread that has not reported long after the deadline, such as one whose model never returns. */
+interface Overdue {
+  inMs(): number;
+  /** Keeps the violations that the thread had found. */
+  report(parts: PartTable, violations: readonly Violation[]): PartsReport;
+}
 
 /**
  * Checks that `columns` are linearizable, as `checkLinearizable` does. Rejects with a TypeError if the initial value does
@@ -62,8 +76,17 @@ export async function checkInParallel(
   const progressOption = onProgress === undefined ? {} : { onProgress };
   const handsOver = signal !== undefined || Math.min(jobs, parts.length) > 1;
   const handOver = handsOver ? now() + headStartMs : Infinity;
-  const checkHere = () => checkParts(model, parts, { ...plain, ...progressOption, now }, deadline, handOver);
-  const first = 'module' in choice && handsOver ? withTimeout(checkHere, headStartMs + overrunMs) : checkHere();
+  const violations: Violation[] = [];
+  const overdue: Overdue = {
+    inMs: () => deadline - plain.timeBudgetMs + overdueMs(plain.timeBudgetMs) - now(),
+    report: (ofParts, later) =>
+      overdueReport(model, partsIn(columns, ofParts), { ...plain, now }, [...violations, ...later]),
+  };
+  const onInvalid = (_part: unknown, violation: Violation): void => void violations.push(violation);
+  const checkHere = () => checkParts(model, parts, { ...plain, ...progressOption, now, onInvalid }, deadline, handOver);
+  const mayBeginAgain = 'module' in choice && handsOver && headStartMs + overrunMs < deadline - now();
+  const first = withTimeout(checkHere, mayBeginAgain ? headStartMs + overrunMs : overdue.inMs());
+  if (first === null && !mayBeginAgain) return conclude([overdue.report(table, [])]);
   const reportsHere = first === null ? [] : [first];
   const rest = first?.left ?? [...table.keys.keys()];
   const isEnough = plain.stopAtFirstFailure && first !== null && first.failures.length > 0;
@@ -81,7 +104,7 @@ export async function checkInParallel(
     state,
   }));
   const done = { decided: parts.length - rest.length, operations: table.rows.length - operationsOf(table, rest) };
-  const reports = await runAll(assignments, summedProgress(parts.length, done, workers, onProgress), signal);
+  const reports = await runAll(assignments, summedProgress(parts.length, done, workers, onProgress), overdue, signal);
   return conclude([...reportsHere, ...reports]);
 }
 
@@ -150,6 +173,7 @@ function summedProgress(
 async function runAll(
   assignments: readonly CheckAssignment[],
   onProgress: (worker: number, progress: Progress) => void,
+  overdue: Overdue,
   signal: AbortSignal | undefined,
 ): Promise<readonly PartsReport[]> {
   // Most checks end before they need a worker, and this module takes long to load.
@@ -160,7 +184,7 @@ async function runAll(
       assignments.map((assignment, i) => {
         const worker = new threads.Worker(workerFile, { workerData: assignment });
         workers.push(worker);
-        return reportOf(worker, assignment.model, (progress) => onProgress(i, progress), signal);
+        return reportOf(worker, assignment, (progress) => onProgress(i, progress), overdue, signal);
       }),
     );
   } finally {
@@ -172,18 +196,25 @@ const workerFile = modulePath(import.meta.url, './check-worker');
 
 function reportOf(
   worker: Worker,
-  choice: ModelChoice,
+  { model: choice, parts }: CheckAssignment,
   onProgress: (progress: Progress) => void,
+  overdue: Overdue,
   signal: AbortSignal | undefined,
 ): Promise<PartsReport> {
   const { promise, resolve, reject } = Promise.withResolvers<PartsReport>();
   const onAbort = (): void => reject(signal?.reason as Error);
   signal?.addEventListener('abort', onAbort, { once: true });
+  const violations: Violation[] = [];
+  const stop = (): void => resolve(overdue.report(parts, violations));
+  const timer = setTimeout(stop, Math.min(Math.max(0, overdue.inMs()), timerMsMax));
   worker.on('message', (message: CheckMessage) => {
     if (message.kind === 'report') resolve(message.report);
+    else if (message.kind === 'violation') violations.push(message.violation);
     else onProgress(message.progress);
   });
   worker.on('error', (thrown: unknown) => {
+    // It ran out of memory while it explained a verdict that stands.
+    if (violations.length > 0 && isObject(thrown) && thrown['code'] === 'ERR_WORKER_OUT_OF_MEMORY') stop();
     const error = asModelError(thrown, choice);
     const why = `a worker that checked the history died: ${messageOf(thrown)}`;
     reject(
@@ -193,5 +224,8 @@ function reportOf(
     );
   });
   worker.on('exit', (code) => reject(new RunError(`a worker that checked the history ended early (${code})`)));
-  return promise.finally(() => signal?.removeEventListener('abort', onAbort));
+  return promise.finally(() => {
+    clearTimeout(timer);
+    signal?.removeEventListener('abort', onAbort);
+  });
 }
