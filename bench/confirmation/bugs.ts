@@ -2,7 +2,7 @@
 
 export interface Bug {
   readonly name: string;
-  readonly data: 'distinct values' | 'repeated values' | 'queue' | 'list' | 'set';
+  readonly data: 'distinct values' | 'repeated values' | 'queue' | 'stack' | 'list' | 'set';
   /** Below checkers/linearizability. */
   readonly file: string;
   readonly right: string;
@@ -40,6 +40,13 @@ export const bugs: readonly Bug[] = [
     '',
   ),
   bug('a queue is too strict', 'queue', 'methods/fifo-queue.ts', 'until <= from', 'until <= from + 3'),
+  bug(
+    'a stack ignores timed-out pops',
+    'stack',
+    'methods/stack.ts',
+    'decideKnown(hastened(contents))',
+    'decideKnown(contents)',
+  ),
   bug(
     'a list ignores real time',
     'list',

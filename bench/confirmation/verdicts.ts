@@ -25,7 +25,7 @@ const { checkLinearizable } = await import('../../checkers/linearizability/linea
 const { models } = await import('../../checkers/models/index.ts');
 const { listEffect, randomHistory, randomListHistory, randomRegisterHistory, registerEffect } =
   await import('../../test/checkers/random-history.ts');
-const { randomQueueHistory } = await import('../../test/checkers/linearizability/containers.ts');
+const { randomQueueHistory, randomStackHistory } = await import('../../test/checkers/linearizability/containers.ts');
 
 function distinctValues(draw: Random, shape: Shape): History {
   let written = 0;
@@ -44,6 +44,7 @@ const { model, historyOf } = {
   'distinct values': { model: models.register, historyOf: distinctValues },
   'repeated values': { model: models.register, historyOf: randomRegisterHistory },
   queue: { model: models['fifo-queue'], historyOf: randomQueueHistory },
+  stack: { model: models.stack, historyOf: randomStackHistory },
   list: { model: models['append-list'], historyOf: randomListHistory },
   set: { model: models.set, historyOf: growingSet },
 }[data];

@@ -127,7 +127,7 @@ export interface Failure {
   readonly shrunk: SubHistory | null;
   /**
    * Set if the plain search has confirmed the violation: on the part's history up to the failure, or only on `shrunk`.
-   * The latter still trusts that the operations that were left out are no excuse.
+   * The latter includes the omitted operations that could be an excuse, and trusts only that no others could.
    */
   readonly confirmedOn?: 'history' | 'shrunk';
   /** A state and the operations after it. Set, if time allows, for a user's model and where `shrunk` is not short. */

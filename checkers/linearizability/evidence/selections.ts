@@ -29,13 +29,23 @@ export function selectionDecider(model: CompleteModel<unknown>, part: Part, meth
       const answer = select(chosen);
       if (answer !== null) return answer;
     }
-    // A comparison that is known to have failed changes nothing.
-    const optional = keepsResults(model) ? others.filter((index) => part.outcome[index] !== outcomes.mismatch) : others;
-    const selected = optional.length === 0 ? subPart(part, kept) : withUnknown(part, kept, optional);
-    if (keepsResults(model)) restoreResults(selected);
-    const answer = decidePart(model, selected, stop, methods);
+    const answer = decidePart(model, selection(model, part, kept, others), stop, methods);
     return answer === null ? null : answer.kind === 'valid';
   };
+}
+
+/** The part with only the operations `kept`, and with `others` as operations of unknown outcome. */
+export function selection(
+  model: CompleteModel<unknown>,
+  part: Part,
+  kept: readonly number[],
+  others: readonly number[],
+): Part {
+  // A comparison that is known to have failed changes nothing.
+  const optional = keepsResults(model) ? others.filter((index) => part.outcome[index] !== outcomes.mismatch) : others;
+  const selected = optional.length === 0 ? subPart(part, kept) : withUnknown(part, kept, optional);
+  if (keepsResults(model)) restoreResults(selected);
+  return selected;
 }
 
 function withUnknown(part: Part, kept: readonly number[], others: readonly number[]): Part {

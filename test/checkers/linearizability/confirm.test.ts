@@ -1,8 +1,12 @@
 /** Small code confirms both verdicts. A model that claims the wrong family stands for a fast method with a bug. */
 
 import { describe, expect, test } from 'vitest';
+import { methods } from '../../../checkers/linearizability/decision.ts';
+import type { Method } from '../../../checkers/linearizability/method.ts';
+import { stack } from '../../../checkers/models/queue-and-stack.ts';
+import { NEVER } from '../../../src/history/columns.ts';
 import { checkLinearizable } from '../../../checkers/linearizability/linearizable.ts';
-import { splitIntoParts, type Part } from '../../../checkers/linearizability/part.ts';
+import { splitIntoParts, subPart, type Part } from '../../../checkers/linearizability/part.ts';
 import { streaming } from '../../../checkers/linearizability/streaming.ts';
 import { wgl } from '../../../checkers/linearizability/wgl.ts';
 import { bundled, complete, impossible, type Model } from '../../../checkers/models/model.ts';
@@ -119,5 +123,58 @@ describe('a wrong answer of a fast method is unknown, and reported as a bug', ()
       return growing.check()?.confirmedOn;
     });
     expect(violations).toEqual(['history', undefined]);
+  });
+});
+
+describe('a counterexample whose excuse was left out', () => {
+  const timeouts = (count: number): Line[] =>
+    Array.from({ length: count }, (_, i): Line[] => [
+      [1 + i, 'invoke', 'pop', null],
+      [1 + i, 'info', 'pop', null],
+    ]).flat();
+  const pushes = (count: number): Line[] => Array.from({ length: count }, (_, i) => call('push', i, i)).flat();
+  /** Too long for the plain search. The last pop is right if the timed-out ones took all values above it. */
+  const popOfBottom = (above: number, timedOut: number): History =>
+    history(
+      ...Array.from({ length: 100 }, (_, i) => [...call('push', `a${i}`, null), ...call('pop', null, `a${i}`)]).flat(),
+      ...pushes(1 + above),
+      ...timeouts(timedOut),
+      ...call('pop', null, 0),
+    );
+
+  /** Runs `check` while the method of stacks has a bug. */
+  function ignoringTimeouts<Result>(check: () => Result): Result {
+    const all = methods.stack as Method[];
+    const right = all[0] as Method;
+    all[0] = {
+      name: right.name,
+      decide(model, part) {
+        const isKept = (place: number): boolean =>
+          part.returned[place] !== NEVER || part.columns.names[part.f[place] as number] === 'push';
+        const answer = right.decide(model, subPart(part, [...part.row.keys()].filter(isKept)));
+        return answer.kind === 'invalid' ? { kind: 'invalid' } : right.decide(model, part);
+      },
+    };
+    try {
+      return check();
+    } finally {
+      all[0] = right;
+    }
+  }
+
+  test.each([1, 30])('is not confirmed by the method that missed the excuse (%i timeouts)', (count) => {
+    const check = () => checkLinearizable(popOfBottom(1, count), stack, { now: () => 0 });
+    expect(check().valid).toBe(true);
+    expect(ignoringTimeouts(check)).toMatchObject({
+      valid: 'unknown',
+      reason: expect.stringContaining('a bug in Clew: stack-from-bottom') as string,
+    });
+  });
+
+  test.each([1, 14])('is confirmed if its %i timeouts are too few', (count) => {
+    expect(checkLinearizable(popOfBottom(count + 1, count), stack, { now: () => 0 })).toMatchObject({
+      valid: false,
+      failures: [{ confirmedOn: 'shrunk' }],
+    });
   });
 });

@@ -68,6 +68,21 @@ export function randomQueueHistory(random: Random, shape: Shape): History {
   return lyingHistory(random, shape, ['dequeue'], call, queueEffect, () => random.pick([null, random.int(next + 1)]));
 }
 
+const stackEffect: Effect = (state, f, input) =>
+  f === 'push'
+    ? { state: [...list(state), input], output: input, failed: false }
+    : { state: list(state).slice(0, -1), output: list(state).at(-1) ?? null, failed: false };
+
+/** Its values are distinct. */
+export function randomStackHistory(random: Random, shape: Shape): History {
+  let next = 0;
+  const call = (): { f: string; input: Json } => {
+    const f = random.pick(['push', 'pop']);
+    return { f, input: f === 'push' ? next++ : null };
+  };
+  return lyingHistory(random, shape, ['pop'], call, stackEffect, () => random.pick([null, random.int(next + 1)]));
+}
+
 const setEffect: Effect = (state, f, input) => {
   const elements = list(state);
   const done = (after: readonly Json[], output: Json) => ({ state: after, output, failed: false });
