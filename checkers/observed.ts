@@ -9,7 +9,9 @@ import { calls } from './models/vocabulary.ts';
 import { notChecked, type Verdict } from './verdict.ts';
 
 /** The bundled models allow these in any state. */
-const blindUpdates = calls({ write: ['put', 'set', 'append', 'add', 'enqueue', 'push', 'increment'] });
+const blindUpdates = calls({
+  write: ['put', 'set', 'append', 'add', 'enqueue', 'push', 'push-front', 'push-back', 'increment'],
+});
 
 function observes({ names, f, values, input, output, lists, packed }: HistoryColumns, row: number): boolean {
   const [name, number] = [names[f[row] as number] as string, output[row] as number];

@@ -13,6 +13,7 @@ import { fifoQueueOvertaking } from './methods/fifo-queue.ts';
 import { priorityQueueInTime } from './methods/priority-queue.ts';
 import { setByElement, setChain } from './methods/set.ts';
 import { stackFromBottom } from './methods/stack.ts';
+import { unorderedQueuePresence } from './methods/unordered-queue.ts';
 import { callsOf, respectsOrder } from './ties.ts';
 import { brokenBound } from './replay-witness.ts';
 import { clientGroups, guessedTicks, knownPositions } from '../../src/history/ties.ts';
@@ -188,6 +189,7 @@ export const methods: Readonly<Record<Family, readonly Method[]>> = {
   'append-list': [appendListPrefixes],
   set: [setChain, setByElement],
   'fifo-queue': [fifoQueueOvertaking],
+  'unordered-queue': [unorderedQueuePresence],
   stack: [stackFromBottom],
   'priority-queue': [priorityQueueInTime],
 };

@@ -80,6 +80,13 @@ export function leastOf(bag: Bag): Element | null {
   return least;
 }
 
+/** The last element, or null. */
+export function greatestOf(bag: Bag): Element | null {
+  let greatest: Element | null = null;
+  for (let rest = bag; rest !== null; rest = rest.right) greatest = rest.element;
+  return greatest;
+}
+
 /** The distinct elements in order, each with its multiplicity. */
 export function* entriesOf(bag: Bag): Generator<{ readonly element: Element; readonly count: number }> {
   const above: Tree[] = [];

@@ -8,7 +8,7 @@ import { changeDoubt, type Calls } from './vocabulary.ts';
 
 /** The vocabulary of a container: the names of its insert and remove calls, with their past participles. */
 export interface ContainerVocabulary<Call extends string = string> {
-  readonly calls: Calls<Call>;
+  readonly calls: Pick<Calls<Call>, 'known'>;
   readonly insert: Call;
   readonly remove: Call;
   readonly inserted: string;

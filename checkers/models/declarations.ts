@@ -27,6 +27,7 @@ import type { ModelOperation } from './model.ts';
 import type { ModelName } from './names.ts';
 import {
   counterCalls,
+  dequeCalls,
   kvCalls,
   lockCalls,
   priorityQueueCalls,
@@ -210,6 +211,14 @@ export const declarations: Readonly<Record<ModelName, Declaration>> = {
   'fifo-queue': queue,
   'unordered-queue': queue,
   stack: declare('a stack', stackCalls, { push: update(element), pop: removal }),
+  deque: declare('a deque', dequeCalls, {
+    'push-front': update(element),
+    'push-back': update(element),
+    'pop-front': removal,
+    'pop-back': removal,
+    'peek-front': removal,
+    'peek-back': removal,
+  }),
   'priority-queue': declare('a priority queue', priorityQueueCalls, {
     insert: update(prioritized),
     'delete-min': removal,

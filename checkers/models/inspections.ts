@@ -3,18 +3,20 @@
  *
  * | operation | completion |
  * |---|---|
- * | `peek` (`top`, `front`, `find-min`) | `ok`: an element that a removal could take, or null if it is empty. Not for sets |
+ * | `peek` (`top`, `front`, `find-min`) | `ok`: an element that a removal could take, or null if it is empty. Not for sets and deques |
  * | `size` (`length`, `len`, `count`) | `ok`: the number of elements |
  * | `is-empty` (`empty`) | `ok`: true or false |
  *
  * The near-linear methods of queues and stacks know them. A set that has one is decided by the general search.
  */
 
-import { formatValue } from '../../src/core/json.ts';
+import { formatValue, type Json } from '../../src/core/json.ts';
 import { sizeOf, type Bag } from './bag.ts';
-import { bundled, impossible, type Model, type ModelOperation } from './model.ts';
+import type { Deque } from './deque.ts';
+import { bundled, impossible, isBundled, type Model, type ModelOperation } from './model.ts';
 import type { States } from './nondeterministic.ts';
 import type { Sequence } from './sequence.ts';
+import { enqueued, sizeOfGroups, type Groups } from './unordered-queue.ts';
 import { inspectionCalls, readDoubt } from './vocabulary.ts';
 
 interface Container<State> {
@@ -22,6 +24,8 @@ interface Container<State> {
   readonly remove: string | null;
   /** The part of `state` that passes `test`, which also gets its size. A nondeterministic model has several states. */
   narrow(state: State, test: (one: State, size: number) => boolean): State | typeof impossible;
+  /** Set if a peek tells more about the state than `narrow` can express: puts back the element that a removal took. */
+  putBack?(state: State, element: Json): State;
 }
 
 const ofSequence = (remove: string): Container<Sequence> => ({
@@ -37,10 +41,23 @@ const ofBags: Container<States<Bag>> = {
   },
 };
 
+const ofGroups: Container<Groups> = {
+  remove: 'dequeue',
+  narrow: (groups, test) => (test(groups, sizeOfGroups(groups)) ? groups : impossible),
+  putBack: enqueued,
+};
+
+/** It has its own peeks, one for each end. */
+const ofDeque: Container<Deque> = {
+  remove: null,
+  narrow: (deque, test) => (test(deque, sizeOf(deque.elements)) ? deque : impossible),
+};
+
 const ofSet: Container<Bag> = { remove: null, narrow: (bag, test) => (test(bag, sizeOf(bag)) ? bag : impossible) };
 
 const containers: Readonly<Record<string, Container<unknown>>> = {
   'fifo-queue': ofSequence('dequeue'),
+  'unordered-queue': ofGroups,
   stack: ofSequence('pop'),
   'priority-queue': ofBags,
   set: ofSet,
@@ -48,8 +65,8 @@ const containers: Readonly<Record<string, Container<unknown>>> = {
 
 /** `model` with these operations, if it is a built-in container. */
 export function withInspections<State>(model: Model<State>): Model<State> {
-  const isBag = model.name === 'unordered-queue' && Array.isArray(model.init);
-  const container = (isBag ? ofBags : containers[model.family ?? '']) as Container<State> | undefined;
+  const isDeque = isBundled(model) && model.name === 'deque';
+  const container = (isDeque ? ofDeque : containers[model.family ?? '']) as Container<State> | undefined;
   return container === undefined ? model : inspected(model, container);
 }
 
@@ -60,6 +77,9 @@ function inspected<State>(model: Model<State>, container: Container<State>): Mod
     return call === 'peek' && remove === null ? undefined : call;
   };
   const isOwn = (operation: ModelOperation): boolean => callOf(operation) === undefined;
+  /** Whether an inspection can change the state, by ruling out some of its possibilities. */
+  const narrows = (operation: ModelOperation): boolean =>
+    container === ofBags || (container.putBack !== undefined && callOf(operation) === 'peek');
   // A size reveals every operation of unknown outcome, so none may be left out.
   const { family, neededAmong: _neededAmong, ...rest } = model;
   const { ofKey } = model;
@@ -71,12 +91,16 @@ function inspected<State>(model: Model<State>, container: Container<State>): Mod
     doubt: (operation) => (isOwn(operation) ? (model.doubt?.(operation) ?? null) : readDoubt(operation)),
     matters: (operation) =>
       isOwn(operation) ? (model.matters?.(operation) ?? operation.outcome !== 'fail') : operation.outcome === 'ok',
-    observes: (operation) => (isOwn(operation) ? model.observes?.(operation) === true : container !== ofBags),
+    observes: (operation) => (isOwn(operation) ? model.observes?.(operation) === true : !narrows(operation)),
     step(state, operation) {
       const call = callOf(operation);
       if (call === undefined) return model.step(state, operation);
       const { output, outcome } = operation;
       if (outcome !== 'ok') return state;
+      if (call === 'peek' && output !== null && container.putBack !== undefined) {
+        const without = model.step(state, { ...operation, f: remove ?? '' });
+        return without === impossible ? impossible : container.putBack(without, output);
+      }
       return container.narrow(state, (one, size) => {
         if (call === 'peek') return model.step(one, { ...operation, f: remove ?? '' }) !== impossible;
         return output === (call === 'size' ? size : size === 0);

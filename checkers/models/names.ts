@@ -12,6 +12,7 @@ export const modelDescriptions = {
   'fifo-queue': 'enqueue, dequeue, first in first out; init: a list, the oldest first',
   'unordered-queue': 'enqueue, dequeue in any order; init: a list',
   stack: 'push, pop, last in first out; init: a list, the top last',
+  deque: 'push-front, push-back, pop-front, pop-back, peek-front, peek-back; init: a list, the front first',
   'priority-queue': 'insert, delete-min, the smallest number or [priority, element] first; init: a list',
   mutex: 'acquire, release by anyone; init: "free" or "held"',
   'reentrant-mutex': 'acquire, release by its owner, once per acquire; init: the maximum hold count',

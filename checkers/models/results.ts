@@ -11,6 +11,7 @@ import { impossible, isBundled, NOBODY, operationReader, originOf, type Model } 
 import type { ModelName } from './names.ts';
 import {
   counterCalls,
+  dequeCalls,
   inspectionCalls,
   isAcknowledgement,
   isMinorDoubt,
@@ -67,6 +68,12 @@ const kindsByModel: Readonly<Record<ModelName, KindOf | undefined>> = {
   'fifo-queue': ofQueue,
   'unordered-queue': ofQueue,
   stack: kindsOf(stackCalls, { push: 'attempt', pop: 'removal' }),
+  deque: kindsOf(dequeCalls, {
+    'push-front': 'attempt',
+    'push-back': 'attempt',
+    'pop-front': 'removal',
+    'pop-back': 'removal',
+  }),
   'priority-queue': kindsOf(priorityQueueCalls, { insert: 'attempt', 'delete-min': 'removal' }),
   mutex: ofLock,
   'reentrant-mutex': ofLock,

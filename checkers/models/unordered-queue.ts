@@ -10,8 +10,8 @@
  * A failed dequeue carries no information. One of unknown outcome may have removed any element that was there.
  */
 
-import { isList, formatValue } from '../../src/core/json.ts';
-import { added, bagHash, countOf, elementOf, entriesOf, equalBags, removed, bagElements, type Bag } from './bag.ts';
+import { isList, formatValue, type Json } from '../../src/core/json.ts';
+import { added, bagHash, countOf, elementOf, equalBags, removed, sizeOf, bagElements, type Bag } from './bag.ts';
 import {
   containerDoubt,
   describeContainerOperation,
@@ -21,9 +21,8 @@ import {
   type ContainerVocabulary,
   explainContainer,
 } from './container.ts';
-import { bundled, byKey, type Model, type ModelOperation } from './model.ts';
+import { bundled, byKey, impossible, type Model, type ModelOperation } from './model.ts';
 import { declarations } from './declarations.ts';
-import { nondeterministic, type NondeterministicModel, type States } from './nondeterministic.ts';
 import { queueCalls } from './vocabulary.ts';
 
 const vocabulary: ContainerVocabulary = {
@@ -34,35 +33,71 @@ const vocabulary: ContainerVocabulary = {
   removed: 'dequeued',
 };
 
-function bagFrom(init: Bag): NondeterministicModel<Bag> {
-  return {
+/**
+ * The elements, in groups from the oldest to the newest. Between two groups, a dequeue of unknown outcome has taken one
+ * element of the groups before it. Listing the bags that this may leave would take exponential space.
+ *
+ * Any element may still be there: the first `n` groups always have more than `n` elements, except for the last group. So by
+ * Hall's theorem, those dequeues can have taken others.
+ */
+export type Groups = readonly Bag[];
+
+export const sizeOfGroups = (groups: Groups): number =>
+  groups.reduce((size, group) => size + sizeOf(group), 1 - groups.length);
+
+export const enqueued = (groups: Groups, value: Json): Groups =>
+  groups.with(-1, added(groups.at(-1) ?? null, elementOf(value)));
+
+/** Drops the first groups if the dequeues of unknown outcome must have taken all their elements. */
+function withoutTaken(groups: Groups): Groups {
+  let taken = 0;
+  for (let n = 1, elements = 0; n < groups.length; n++) {
+    elements += sizeOf(groups[n - 1] ?? null);
+    if (elements === n) taken = n;
+  }
+  return taken === 0 ? groups : groups.slice(taken);
+}
+
+function dequeued(groups: Groups, value: Json): Groups | typeof impossible {
+  const element = elementOf(value);
+  // Of equal elements, the newest is of least use to the dequeues of unknown outcome.
+  const index = groups.findLastIndex((group) => countOf(group, element) > 0);
+  return index < 0 ? impossible : withoutTaken(groups.with(index, removed(groups[index] ?? null, element)));
+}
+
+function describeGroups(groups: Groups): string {
+  const elements = formatValue(groups.flatMap(bagElements));
+  return groups.length === 1 ? elements : `${elements} without ${groups.length - 1} of them`;
+}
+
+function queueFrom(init: Bag): Model<Groups> {
+  return bundled({
     name: 'unordered-queue',
-    init,
+    init: [init],
     objection: declarations['unordered-queue'].objection,
     doubt: (operation) => containerDoubt(vocabulary, operation),
     observes: (operation) => foundEmpty(vocabulary, operation),
-    step(bag, operation) {
+    step(groups, operation) {
       const { input, output, outcome } = operation;
-      if (isInsert(vocabulary, operation)) return [added(bag, elementOf(input))];
-      if (outcome === 'info') {
-        return bag === null ? [bag] : Array.from(entriesOf(bag), ({ element }) => removed(bag, element));
-      }
-      if (output === null) return bag === null ? [bag] : [];
-      const element = elementOf(output);
-      return countOf(bag, element) === 0 ? [] : [removed(bag, element)];
+      if (isInsert(vocabulary, operation)) return enqueued(groups, input);
+      const isEmpty = groups.length === 1 && groups[0] === null;
+      if (outcome === 'info') return isEmpty ? groups : withoutTaken([...groups, null]);
+      if (output === null) return isEmpty ? groups : impossible;
+      return dequeued(groups, output);
     },
     neededAmong: (operations) => neededInBag(operations, init),
     partition: byKey,
+    family: 'unordered-queue',
     from: (json) =>
       isList(json) && !json.includes(null)
-        ? bagFrom(json.reduce<Bag>((bag, value) => added(bag, elementOf(value)), null))
+        ? queueFrom(json.reduce<Bag>((bag, value) => added(bag, elementOf(value)), null))
         : 'a list of elements',
-    equal: equalBags,
-    hash: bagHash,
-    describe: (bag) => formatValue(bagElements(bag)),
+    equal: (a, b) => a.length === b.length && a.every((group, i) => equalBags(group, b[i] ?? null)),
+    hash: (groups) => groups.reduce((hash, group) => (Math.imul(hash, 31) + bagHash(group)) | 0, groups.length),
+    describe: describeGroups,
     describeOperation: (operation) => describeContainerOperation(vocabulary, operation),
     explain: (failed, others) => explainContainer(vocabulary, bagElements(init), failed, others, null),
-  };
+  });
 }
 
 /**
@@ -75,4 +110,4 @@ function neededInBag(operations: readonly ModelOperation[], init: Bag): (pending
   return (pending) => (isFoundEmpty || isInsert(vocabulary, pending)) && isNeeded(pending);
 }
 
-export const unorderedQueue: Model<States<Bag>> = bundled(nondeterministic(bagFrom(null)));
+export const unorderedQueue: Model<Groups> = queueFrom(null);

@@ -130,6 +130,16 @@ export const queueCalls = calls({ enqueue: ['enq', 'offer', 'add', 'push'], dequ
 
 export const stackCalls = calls({ push: ['add'], pop: ['remove', 'take'] });
 
+/** A bare `push` or `pop` is left out: it means the back in JavaScript and Python, but the front in Java. */
+export const dequeCalls = calls({
+  'push-front': ['add-first', 'offer-first', 'push-left', 'append-left', 'lpush', 'unshift'],
+  'push-back': ['add-last', 'offer-last', 'push-right', 'append', 'rpush'],
+  'pop-front': ['poll-first', 'remove-first', 'pop-left', 'lpop', 'shift'],
+  'pop-back': ['poll-last', 'remove-last', 'pop-right', 'rpop'],
+  'peek-front': ['peek-first', 'get-first', 'front'],
+  'peek-back': ['peek-last', 'get-last', 'back'],
+});
+
 export const priorityQueueCalls = calls({
   insert: ['enqueue', 'add', 'offer', 'push'],
   'delete-min': ['dequeue', 'poll', 'extract-min', 'remove-min', 'pop'],

@@ -27,8 +27,8 @@ const register: Case = {
 };
 
 // prettier-ignore
-const container = (insert: string, remove: string): Case => ({
-  calls: [[insert, 3], [insert, 4, false], ['peek', null, 3], ['size', null, 1], ['is-empty', null, false], [remove, null, 3], [remove, null, null]],
+const container = (insert: string, remove: string, peek = 'peek'): Case => ({
+  calls: [[insert, 3], [insert, 4, false], [peek, null, 3], ['size', null, 1], ['is-empty', null, false], [remove, null, 3], [remove, null, null]],
   unnoticed: { [same]: ['is-empty 0', `${remove} false`] },
 });
 
@@ -89,6 +89,7 @@ const cases: Readonly<Record<Subject, Case>> = {
   '--model fifo-queue': container('enqueue', 'dequeue'),
   '--model unordered-queue': container('enqueue', 'dequeue'),
   '--model stack': container('push', 'pop'),
+  '--model deque': container('push-back', 'pop-front', 'peek-back'),
   '--model priority-queue': container('insert', 'delete-min'),
   '--model mutex': lock,
   '--model reentrant-mutex': { ...lock, unnoticed: { ...lock.unnoticed, 'its owner may lock it again': ['release false'] } },
@@ -342,6 +343,7 @@ const unnoticedInvocations: Partial<Record<Subject, Case['unnoticed']>> = {
   '--model fifo-queue': ofContainer('enqueue', 'dequeue'),
   '--model unordered-queue': ofContainer('enqueue', 'dequeue'),
   '--model stack': ofContainer('push', 'pop'),
+  '--model deque': ofContainer('push-back', 'pop-front'),
   '--model priority-queue': ofContainer('insert', 'delete-min'),
   '--model mutex': ofLock,
   '--model reentrant-mutex': ofLock,

@@ -49,6 +49,7 @@ const cases: Readonly<Partial<Record<Asked, Case>>> = {
   '--model fifo-queue': common.queue,
   '--model unordered-queue': common.queue,
   '--model stack': (or) => [[0, 'add', 0], [0, 'add', 4], [1, 'remove', null, or(4, 0)], [1, 'remove', null, or(0, 4)], [1, 'remove', null, null]],
+  '--model deque': (or) => [[0, 'push-back', 3], [0, 'lpush', 4], [1, 'peek-back', null, 3], [1, 'pop-front', null, or(4, 3)]],
   '--model priority-queue': (or) => [[0, 'insert', [4, 'a']], [0, 'insert', [3, 'b']], [1, 'delete-min', null, or([3, 'b'], [4, 'a'])]],
   '--model mutex': (or) => [[0, 'acquire', { lock: 'a' }], [1, 'acquire', { lock: or('b', 'a') }]],
   '--model reentrant-mutex': common.lock,

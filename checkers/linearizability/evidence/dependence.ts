@@ -86,6 +86,7 @@ function readerOf(
       return { kind: 'elements', valuesOf: inSet };
     case 'append-list':
     case 'fifo-queue':
+    case 'unordered-queue':
     case 'stack':
     case 'priority-queue':
       // A size depends on all elements.

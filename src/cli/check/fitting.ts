@@ -3,6 +3,7 @@
 import {
   calls,
   counterCalls,
+  dequeCalls,
   inspectionCalls,
   kvCalls,
   lockCalls,
@@ -57,6 +58,11 @@ const dataTypes: readonly DataType[] = [
     knows: anyOf(queueCalls, inspectionCalls, calls({ drain: [] })),
   },
   { question: '--model stack', typical: ['push', 'pop'], knows: anyOf(stackCalls, inspectionCalls) },
+  {
+    question: '--model deque',
+    typical: ['push-front', 'push-back', 'pop-front', 'pop-back', 'lpush', 'rpush'],
+    knows: anyOf(dequeCalls, inspectionCalls),
+  },
   { question: '--model mutex', typical: ['acquire', 'release', 'lock', 'unlock'], knows: anyOf(lockCalls) },
   { question: '--model append-list', typical: ['append'], knows: only('append', 'read', 'get') },
   {

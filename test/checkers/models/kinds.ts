@@ -29,6 +29,17 @@ export const kinds: readonly Kind[] = [
   kind('fifo-queue', plain.fifoQueue, models['fifo-queue']),
   kind('fifo-queue from [1, 2]', plain.from([1, 2], plain.fifoQueue), withInit(models['fifo-queue'], [1, 2])),
   kind('unordered-queue', plain.unorderedQueue, models['unordered-queue']),
+  kind(
+    'unordered-queue from [1, 1]',
+    plain.from([1, 1], plain.unorderedQueue),
+    withInit(models['unordered-queue'], [1, 1]),
+  ),
+  kind('deque', plain.deque(['push', 'pop']), models.deque),
+  kind(
+    'deque with peeks, from [1, 2]',
+    plain.from([1, 2], plain.deque(['push', 'pop', 'peek'])),
+    withInit(models.deque, [1, 2]),
+  ),
   kind('stack', plain.stack, models.stack),
   kind('priority-queue', plain.priorityQueue, models['priority-queue']),
   kind('mutex', plain.mutex, models.mutex),

@@ -193,6 +193,25 @@ export const priorityQueue = container('insert', 'delete-min', [1, [1, 'a'], [1,
   return [...list(state).keys()].filter((i) => priority(list(state)[i] ?? null) === least);
 });
 
+export function deque(actions: readonly string[]): Plain {
+  const values = [1, 2, 3];
+  return {
+    init: [],
+    call(random) {
+      const f = `${random.pick(actions)}-${random.pick(['front', 'back'])}`;
+      return { f, input: f.startsWith('push') ? random.pick(values) : null };
+    },
+    results(state, { f, input }) {
+      const isFront = f.endsWith('front');
+      if (f.startsWith('push')) return [{ state: isFront ? [input, ...list(state)] : [...list(state), input] }];
+      const place = isFront ? 0 : list(state).length - 1;
+      const output = list(state)[place] ?? null;
+      return [{ state: output === null || f.startsWith('peek') ? state : without(state, place), output }];
+    },
+    lie: (random) => random.pick([null, ...values]),
+  };
+}
+
 /** `owner` is 0 for a lock that does not know it; count is how often it is held. */
 function lock(ownerOf: (process: number) => number, isReentrant: boolean): Plain {
   return {

@@ -90,7 +90,12 @@ const cases: readonly Case[] = [
     [ok('enqueue', 1), ok('dequeue', null, 1), ok('dequeue', null, 1)],
     2,
   ],
-  ['unknown: either is gone', 'unordered-queue', [ok('enqueue', 1), ok('enqueue', 2), info('dequeue')], '[2] or [1]'],
+  [
+    'unknown: either is gone',
+    'unordered-queue',
+    [ok('enqueue', 1), ok('enqueue', 2), info('dequeue')],
+    '[1,2] without 1 of them',
+  ],
   [
     'and then known which',
     'unordered-queue',

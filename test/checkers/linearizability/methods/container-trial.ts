@@ -4,6 +4,8 @@ import type { Method } from '../../../../checkers/linearizability/method.ts';
 import { fifoQueueOvertaking } from '../../../../checkers/linearizability/methods/fifo-queue.ts';
 import { priorityQueueInTime } from '../../../../checkers/linearizability/methods/priority-queue.ts';
 import { stackFromBottom } from '../../../../checkers/linearizability/methods/stack.ts';
+import { unorderedQueuePresence } from '../../../../checkers/linearizability/methods/unordered-queue.ts';
+import { unorderedQueue } from '../../../../checkers/models/unordered-queue.ts';
 import { fifoQueue, stack } from '../../../../checkers/models/queue-and-stack.ts';
 import { type Model, withInit } from '../../../../checkers/models/model.ts';
 import { priorityQueue } from '../../../../checkers/models/priority-queue.ts';
@@ -22,6 +24,7 @@ type Take = (list: List) => readonly { readonly element: Json; readonly rest: Li
 const at = (list: List, i: number) => ({ element: list[i] as Json, rest: list.toSpliced(i, 1) });
 const oldest: Take = (list) => (list.length === 0 ? [] : [at(list, 0)]);
 const newest: Take = (list) => (list.length === 0 ? [] : [at(list, list.length - 1)]);
+const anyOne: Take = (list) => list.map((_, i) => at(list, i));
 const priority = (element: Json): number => (typeof element === 'number' ? element : (element as [number, string])[0]);
 const smallest: Take = (list) => {
   const least = Math.min(...list.map(priority));
@@ -161,6 +164,13 @@ export const queueKnown = trial({ ...queueKind, unknownRemovals: false });
 export const queueLarger = trial({ ...queueKind, size: 'larger' });
 export const queueLong = trial({ ...queueKind, size: 'long' });
 export const queueFromInit = trial({ ...queueKind, init: ['a', 'b'] });
+
+const unorderedKind = { ...queueKind, method: unorderedQueuePresence, model: unorderedQueue, take: anyOne };
+export const unordered = trial(unorderedKind);
+export const unorderedKnown = trial({ ...unorderedKind, unknownRemovals: false });
+export const unorderedLarger = trial({ ...unorderedKind, size: 'larger' });
+export const unorderedLong = trial({ ...unorderedKind, size: 'long' });
+export const unorderedFromInit = trial({ ...unorderedKind, init: ['a', 'b'] });
 
 const stackKind = { method: stackFromBottom, model: stack, insert: 'push', remove: 'pop', take: newest };
 export const stacked = trial(stackKind);

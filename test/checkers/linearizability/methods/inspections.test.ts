@@ -13,7 +13,7 @@ import { columnsOf } from '../../../../src/history/columns-builder.ts';
 import { rounds } from '../../rounds.ts';
 import { searchSeeds } from '../../../seeds.ts';
 
-type Name = 'fifo-queue' | 'stack' | 'priority-queue';
+type Name = 'fifo-queue' | 'unordered-queue' | 'stack' | 'priority-queue';
 type Element = readonly [priority: number, id: number];
 type State = readonly Element[];
 type Result = Element | number | boolean | null;
@@ -36,7 +36,12 @@ function steps(name: Name, state: State, f: string, input: Element | null): read
   return state
     .filter(
       ([priority], i) =>
-        ({ 'fifo-queue': i === 0, stack: i === state.length - 1, 'priority-queue': priority === least })[name],
+        ({
+          'fifo-queue': i === 0,
+          'unordered-queue': true,
+          stack: i === state.length - 1,
+          'priority-queue': priority === least,
+        })[name],
     )
     .map((next) => [next, f === 'peek' ? state : state.filter((element) => element !== next)]);
 }
@@ -109,7 +114,7 @@ function decide(name: Name, calls: readonly Call[], init: State = []): boolean |
 const peeks = ['add', 'pop', 'peek'];
 const sizes = ['add', 'add', 'pop', 'pop', 'peek', 'size', 'is-empty'];
 
-describe.each(['fifo-queue', 'stack', 'priority-queue'] as const)('the method for a %s', (name) => {
+describe.each(['fifo-queue', 'unordered-queue', 'stack', 'priority-queue'] as const)('the method for a %s', (name) => {
   it.each([
     ['peeks', peeks, 0, 1],
     ['peeks and unknown outcomes', peeks, 0.25, 0.97],
@@ -130,7 +135,9 @@ describe.each(['fifo-queue', 'stack', 'priority-queue'] as const)('the method fo
       decidedShare,
     );
   });
+});
 
+describe.each(['fifo-queue', 'stack', 'priority-queue'] as const)('the method for a %s', (name) => {
   it(
     'can be stopped between the cases for sizes, and continues in the next time slice',
     { tags: ['long'] },
