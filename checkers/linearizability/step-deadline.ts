@@ -1,11 +1,11 @@
 /**
- * Holds a user's model to a deadline. The searches look at the clock only after dozens of steps, and a replay or the
+ * Holds a user's model, or a nondeterministic one, to a deadline. The searches look at the clock only after dozens of steps, and a replay or the
  * plain search after thousands, which is too late if one step is slow.
  */
 
 import type { Deadline } from '../budget.ts';
-import { isBundled, type CompleteModel, type Model } from '../models/model.ts';
-import { isTooManyStates } from '../models/nondeterministic.ts';
+import { bundled, isBundled, type CompleteModel, type Model } from '../models/model.ts';
+import { isPowerSet, isTooManyStates } from '../models/nondeterministic.ts';
 
 class OutOfTime extends Error {
   override readonly name = 'OutOfTime';
@@ -17,7 +17,7 @@ const stepsPerPollMax = 256;
 
 /** The model whose `step` throws after the deadline. Call it only within `unlessOverBudget`. */
 export function withStepDeadline(model: CompleteModel<unknown>, { deadline, now }: Deadline): CompleteModel<unknown> {
-  if (isBundled(model) || deadline === Infinity) return model;
+  if ((isBundled(model) && !isPowerSet(model)) || deadline === Infinity) return model;
   let polledAt = -Infinity;
   let stepsPerPoll = 1;
   let stepsLeft = 1;
@@ -33,7 +33,7 @@ export function withStepDeadline(model: CompleteModel<unknown>, { deadline, now 
   };
   const limited = <Given extends Model<unknown>>(given: Given): Given => {
     const { ofKey, guard } = given;
-    return {
+    const result: Given = {
       ...given,
       step(state, operation) {
         beforeStep();
@@ -42,6 +42,7 @@ export function withStepDeadline(model: CompleteModel<unknown>, { deadline, now 
       ...(guard && { guard: { ...guard, verify: () => guard.verify(beforeStep) } }),
       ...(ofKey && { ofKey: (key) => limited(ofKey(key)) }),
     };
+    return isBundled(given) ? (bundled<unknown>(result) as Given) : result;
   };
   return limited(model);
 }

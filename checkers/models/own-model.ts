@@ -2,7 +2,7 @@
 
 import type { Json } from '../../src/history/operation.ts';
 import { impossible, isBundled, originOf, type Model, type ModelOperation, type OwnModel } from './model.ts';
-import { stepUsing } from './nondeterministic.ts';
+import { stepUsing, withoutPowerSet } from './nondeterministic.ts';
 import { StateComparer } from './state-comparer.ts';
 import { guardStep } from './step-guard.ts';
 
@@ -15,11 +15,12 @@ export function prepareModel<State>(given: OwnModel<State>, shared?: StateCompar
   if (isBundled(named) || named.guard?.comparer instanceof StateComparer) return named;
   const model = checkModel(withoutInheritedShortcuts({ ...boundFieldsOf(named), name: given.name ?? 'model' }));
   const comparer = shared ?? new StateComparer(model.unordered === false ? 'structure' : 'properties', model.unordered);
-  const step = stepUsing(model, comparer) ?? model.step.bind(given);
+  const ofPowerSet = stepUsing(model, comparer);
+  const step = ofPowerSet ?? model.step.bind(given);
   const getsFailures = model.matters === undefined && model.family === undefined;
   const { ofKey, observes } = model;
   return {
-    ...model,
+    ...(ofPowerSet === undefined ? withoutPowerSet(model) : model),
     ...guardStep(model, getsFailures ? withFailedComparisons(step) : step, comparer),
     ...(getsFailures && { matters: () => true }),
     ...(getsFailures &&

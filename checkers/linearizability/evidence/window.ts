@@ -10,6 +10,7 @@
 import { stopAt } from '../../budget.ts';
 import type { FailureWindow } from '../../explanation/linearization.ts';
 import { impossible, NOBODY, type CompleteModel, type ModelOperation } from '../../models/model.ts';
+import { withoutPowerSet } from '../../models/nondeterministic.ts';
 import { search } from '../general/search.ts';
 import { operationAt, subPart, type Part } from '../part.ts';
 import { boundsOf } from '../timeout-bounds.ts';
@@ -176,7 +177,7 @@ function searchAvoiding(model: CompleteModel<unknown>, part: Part, place: number
   const anchor = operationAt(part, place);
   const original = (operation: ModelOperation): ModelOperation => (operation.f === anchorName ? anchor : operation);
   const avoiding: CompleteModel<unknown> = {
-    ...withOperations(model, original),
+    ...withoutPowerSet(withOperations(model, original)),
     identity: copyOfIdentity(model),
     step(state, operation) {
       const next = model.step(state, original(operation));

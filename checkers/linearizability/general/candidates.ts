@@ -26,7 +26,7 @@ export function candidates<State>(
 ): Candidates {
   const { cls, returns, isReady, mutators } = timeline;
   const end = cls.length;
-  const { after } = transitions;
+  const { after, allows } = transitions;
   /** The frame whose candidates are listed (-1: none), and how many words of its bit set of open mutators are done. */
   let listed = -1;
   let words = 0;
@@ -68,7 +68,7 @@ export function candidates<State>(
           if (isReady !== null && !isReady(returns[returning] as number, at, done, seen)) continue;
           const next = after(state, its);
           if (next < 0 || (isItSeen && next === state) || (before >= 0 && after(before, its) === next)) continue;
-          const rank = after(next, forced) < 0 ? returning - at + end : returning - at;
+          const rank = allows(next, forced) ? returning - at : returning - at + end;
           const mark = isItSeen ? 2 * its + 1 : 2 * its;
           if (marks.listedIn[mark] === listing) {
             const other = marks.listedAt[mark] as number;

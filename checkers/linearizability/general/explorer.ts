@@ -22,6 +22,8 @@
  *   open at the same time, the two could be swapped.
  * - Among pending operations of one class, the one that was invoked first is linearized first, since it can stand
  *   wherever a later one can. One that leaves the state unchanged is skipped.
+ * - For a nondeterministic model, each configuration has one of the possible states, and not the whole set. An operation
+ *   that may leave this state as it is counts as `seen`, although it would change the set.
  * - A configuration is skipped if a visited one dominates it (`visited.ts`).
  * - A configuration is skipped if the next outstanding observer can never take effect from it (`Model.admits`).
  *
@@ -108,7 +110,7 @@ export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited
   let effectsAtFurthest = 0;
   let begun = { position: 0, done: 0, seen: 0 };
 
-  const push: Push = (from, via, move, state, used) => {
+  const pushOne: Push = (from, via, move, state, used) => {
     const position = from < 0 ? begun.position : (frames.positions[from] as number);
     const seen = from < 0 ? begun.seen : (frames.seens[from] as number);
     at.position = position;
@@ -145,6 +147,7 @@ export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited
     candidates.forget(frame);
     return at.position >= goal.position && goal.accepts(state) ? 2 : 1;
   };
+  const push = transitions.membersOf === null ? pushOne : pushingMembers(setting, frames, pushOne);
   const counted = timeline.effectsMax < Infinity && !isUnlimited ? countingEffects(setting, push) : null;
   const tryNext = attempts(setting, frames, candidates, effort, isUnlimited, counted?.push ?? push);
   const run: Explorer['advance'] = (pause) => {
@@ -213,6 +216,28 @@ function orderOf(frames: Frames, at: Settling, begun: Partial<Settling>, count: 
  */
 type Push = (from: number, via: number, move: Move, state: number, used: number) => number;
 
+/** Pushes a configuration for each single state of a nondeterministic model. */
+function pushingMembers<State>({ timeline, transitions }: Setting<State>, frames: Frames, push: Push): Push {
+  const { observers } = timeline;
+  /** Whether the operation need not be applied at all if it leaves the state as it is. */
+  const isOptional = (from: number, via: number, move: Move): boolean => {
+    const slot = observers.slotOf[via] ?? -1;
+    return move !== COMPLETED || (slot >= 0 && observers.has(frames.seens[from] as number, slot));
+  };
+  return (from, via, move, state, used) => {
+    const members = transitions.membersOf?.(state) ?? null;
+    if (members === null) return push(from, via, move, state, used);
+    const unchanged = from >= 0 && isOptional(from, via, move) ? frames.states[from] : -1;
+    let result = 0;
+    // The frame that is pushed last is explored first.
+    for (let i = members.length - 1; i >= 0 && result !== 2; i--) {
+      const member = members[i] as number;
+      if (member !== unchanged) result = Math.max(result, push(from, via, move, member, used));
+    }
+    return result;
+  };
+}
+
 /** Adds `Timeline.effectsMax` to `push`. The count is part of `used`, so a configuration with fewer effects dominates. */
 function countingEffects<State>({ timeline, tries }: Setting<State>, push: Push): { push: Push; hasMetMax(): boolean } {
   const { depth, count: index } = timeline.pending;
@@ -241,7 +266,7 @@ function attempts<State>(
 ): () => number {
   const { cls, roles, returns, isReady, pending } = timeline;
   const end = returns.length;
-  const { after } = transitions;
+  const { after, allows } = transitions;
 
   const tryOpen = (frame: number, returning: number, next: number): number => {
     const move = roles[returning] === OPTIONAL ? EXPIRING : COMPLETED;
@@ -260,7 +285,7 @@ function attempts<State>(
     const its = pending.cls[c] as number;
     const next = after(state, its);
     if (next < 0 || next === state) return 0;
-    if ((at < end && after(next, cls[at] as number) >= 0) !== wanted) return 0;
+    if ((at < end && allows(next, cls[at] as number)) !== wanted) return 0;
     const before = frames.befores[frame] as number;
     if (before >= 0 && after(before, its) === next) return 0;
     const count = isUnlimited ? 0 : tries.at(used, pending.depth, c);

@@ -204,8 +204,9 @@ export interface Reachable {
 const statesMax = 512;
 const stepsMax = 1 << 16;
 
-export function reachable<State>(timeline: Timeline, { initial, after }: Transitions<State>): Reachable {
-  const states = [initial];
+export function reachable<State>(timeline: Timeline, { initial, after, membersOf }: Transitions<State>): Reachable {
+  const singlesOf = (state: number): readonly number[] => (state < 0 ? [] : (membersOf?.(state) ?? [state]));
+  const states = [...singlesOf(initial)];
   const known = new Set(states);
   let classes: readonly number[] | null = null;
   /** The next step: what a class of mutators does to a state. */
@@ -220,8 +221,8 @@ export function reachable<State>(timeline: Timeline, { initial, after }: Transit
         const from = states[at] as number;
         while (next < classes.length) {
           work++;
-          const state = after(from, classes[next++] as number);
-          if (state >= 0 && !known.has(state)) {
+          for (const state of singlesOf(after(from, classes[next++] as number))) {
+            if (known.has(state)) continue;
             known.add(state);
             if (classes.length * states.push(state) > stepsMax || states.length > statesMax) return 'too many';
           }

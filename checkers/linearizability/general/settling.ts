@@ -29,7 +29,10 @@ export function settling<State>({ timeline, transitions, tries }: Setting<State>
   const { returns, cls, roles, isReady, mutators, observers, observersInvoked, observersBefore, nextObserver } =
     timeline;
   const end = returns.length;
-  const { after, admits } = transitions;
+  const { after, admits, membersOf } = transitions;
+
+  /** Whether one of several possible next states is the same state. */
+  const mayStay = (state: number, next: number): boolean => next >= 0 && membersOf?.(next)?.includes(state) === true;
 
   /** Whether the open operation with this return can take effect in `state` without changing it. */
   const observe = (state: number, returning: number, record: number[] | null): boolean => {
@@ -38,7 +41,7 @@ export function settling<State>({ timeline, transitions, tries }: Setting<State>
     if (role === OPTIONAL) return true;
     if (isReady !== null && !isReady(returns[returning] as number, at.position, at.done, at.seen)) return false;
     const next = after(state, cls[returning] as number);
-    if (role === OBSERVER ? next < 0 : next !== state) return false;
+    if (role === OBSERVER ? next < 0 : next !== state && !mayStay(state, next)) return false;
     record?.push(returns[returning] as number);
     return true;
   };

@@ -23,6 +23,13 @@ export interface Transitions<State> extends Pick<StateTable<State>, 'firstEqual'
   value(state: number): State;
   /** The state after an operation of class `cls`, or -1 where that is impossible. */
   after(state: number, cls: number): number;
+  /**
+   * Set if the search follows the single states of a nondeterministic model. For a set of several states, it returns their
+   * numbers; for a single state, null.
+   */
+  readonly membersOf: ((state: number) => readonly number[] | null) | null;
+  /** Whether an operation of class `cls` is possible in `state`, or in one of its members. */
+  allows(state: number, cls: number): boolean;
   /** `Model.admits`. */
   admits(state: number, cls: number): boolean;
   /** The number of calls to the model. They dominate the time if its functions are slow. */
@@ -35,6 +42,7 @@ export function transitions<State>(
   identity: Identity<State>,
   classes: Classes,
   denseMax: number,
+  followsSingleStates = false,
 ): Transitions<State> {
   const width = Math.max(1, classes.count);
   const table = stateTable(identity);
@@ -73,6 +81,19 @@ export function transitions<State>(
     else sparse.put(state, cls, next);
     return next - 2;
   };
+  const after = (state: number, cls: number): number => {
+    const known = isDense ? (dense[state * width + cls] as number) : sparse.get(state, cls);
+    return known !== 0 ? known - 2 : computeStep(state, cls);
+  };
+  const members = new Map<number, readonly number[]>();
+  const membersOf = (state: number): readonly number[] | null => {
+    const set = values[state] as readonly unknown[];
+    if (set.length === 1) return null;
+    let numbers = members.get(state);
+    if (numbers === undefined) members.set(state, (numbers = set.map((one) => numberOf([one] as State, state))));
+    return numbers;
+  };
+  const allows = (state: number, cls: number): boolean => after(state, cls) >= 0;
   const initial = numberOf(model.init, -1);
 
   return {
@@ -83,14 +104,11 @@ export function transitions<State>(
     looksAhead: model.admits !== undefined,
     states: () => values.length,
     value: (state) => values[state] as State,
-    after(state, cls) {
-      if (isDense) {
-        const known = dense[state * width + cls] as number;
-        return known !== 0 ? known - 2 : computeStep(state, cls);
-      }
-      const known = sparse.get(state, cls);
-      return known !== 0 ? known - 2 : computeStep(state, cls);
-    },
+    after,
+    membersOf: followsSingleStates ? membersOf : null,
+    allows: followsSingleStates
+      ? (state, cls) => membersOf(state)?.some((member) => allows(member, cls)) ?? allows(state, cls)
+      : allows,
     admits(state, cls) {
       if (model.admits === undefined) return true;
       const at = state * width + cls;
@@ -104,6 +122,6 @@ export function transitions<State>(
       return answer;
     },
     modelCalls: () => modelCalls,
-    bytes: () => table.bytes() + dense.byteLength + sparse.bytes() + 48 * admitted.size,
+    bytes: () => table.bytes() + dense.byteLength + sparse.bytes() + 48 * admitted.size + 96 * members.size,
   };
 }

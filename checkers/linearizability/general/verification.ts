@@ -9,9 +9,10 @@
 
 import { NEVER } from '../../../src/history/columns.ts';
 import { isModelError, ModelError, type CompleteModel } from '../../models/model.ts';
+import { isTooManyStates } from '../../models/nondeterministic.ts';
 import type { Strictness } from '../../models/state-comparer.ts';
 import { copyAdvice } from '../../models/step-guard.ts';
-import { confirmOrder } from '../confirm.ts';
+import { confirmOrder, type Confirmation } from '../confirm.ts';
 import type { Part } from '../part.ts';
 import { isNear, type BoundedAnswer } from './bounded-search.ts';
 import { GreedySearch } from './greedy.ts';
@@ -119,6 +120,17 @@ class Verification<State> {
   }
 
   *#tryGreedily(): Task<boolean> {
+    try {
+      return yield* this.#advanceGreedily();
+    } catch (thrown) {
+      // The greedy search keeps whole sets of states, and the full one does not.
+      if (!isTooManyStates(thrown)) throw thrown;
+      this.#greedy = null;
+      return false;
+    }
+  }
+
+  *#advanceGreedily(): Task<boolean> {
     const greedy = this.#greedy;
     if (greedy === null) return false;
     let order = greedy.advance(this.#stop);
@@ -138,7 +150,7 @@ class Verification<State> {
   #replay(attempt: Attempt<State>): Attempt<State> | null {
     const { way, strictness } = attempt;
     this.#order = this.#comparing(strictness, way.order);
-    const replay = confirmOrder(this.#model, this.#part, this.#order);
+    const replay = this.#confirmOrder();
     if (replay.kind !== 'refuted') return null;
     this.#requireIntactStates(attempt);
     const stricter = strictnesses[strictnesses.indexOf(strictness) + 1];
@@ -146,6 +158,16 @@ class Verification<State> {
     throw new ModelError(
       `the model "${this.#model.name}" rejects an order that it had allowed: ${replay.problem}. Its step must be a pure function, and agree with its key, equal and observes`,
     );
+  }
+
+  /** A model that compares its own states needs no replay to test an assumption, so it can do without one. */
+  #confirmOrder(): Confirmation {
+    try {
+      return confirmOrder(this.#model, this.#part, this.#order);
+    } catch (thrown) {
+      if (!isTooManyStates(thrown) || this.#comparer !== undefined) throw thrown;
+      return { kind: 'undecided' };
+    }
   }
 
   /** Null if the violation stands, and else a stricter attempt. */

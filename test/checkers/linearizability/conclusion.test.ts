@@ -25,7 +25,14 @@ const concluded = (...reports: readonly Partial<PartsReport>[]) =>
 /** A failure at `completion`, told in brief and in detail. */
 const failed = (completion: number): ReportedFailure => {
   const told = (explanation: string) =>
-    ({ completion, explanation, states: [], paths: [], shrunk: null }) as unknown as Failure;
+    ({
+      completion,
+      explanation,
+      prefix: { smallest: true },
+      states: [],
+      paths: [],
+      shrunk: null,
+    }) as unknown as Failure;
   return { brief: told(`brief ${completion}`), detailed: told(`detailed ${completion}`) };
 };
 const open = (key: string | null, more: Partial<Undecided> = {}): Undecided => ({

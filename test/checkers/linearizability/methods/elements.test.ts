@@ -35,6 +35,7 @@ test('each family has its methods, under the names that results use', () => {
     'append-list': ['append-list-prefixes'],
     set: ['set-chain', 'set-by-element'],
     'fifo-queue': ['fifo-queue-overtaking'],
+    'unordered-queue': ['unordered-queue-presence'],
     stack: ['stack-from-bottom'],
     'priority-queue': ['priority-queue-in-time'],
   });
