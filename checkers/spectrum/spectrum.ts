@@ -82,6 +82,8 @@ import {
   type Verdict,
 } from '../verdict.ts';
 import { boundedLevels, type BoundedLevel } from './bounded-levels.ts';
+import { mergedResults, type MergedResult } from './merged-levels.ts';
+import { mergingLevels } from '../transactions/merged-lists.ts';
 import { confirmation } from './confirm.ts';
 import { byReduction } from './reductions.ts';
 import { findingsOf } from './findings.ts';
@@ -363,6 +365,7 @@ function placeAll(read: HistoryColumns, options: PlaceOptions): SpectrumVerdict 
     },
   };
   let found: Pick<SpectrumVerdict, 'anomalies' | 'unseen' | 'assumed' | 'objectedAt' | 'advice'> = {};
+  let merged: readonly MergedResult[] = [];
   const open = notUnderstood(columns.unread);
   if (open !== null) {
     // A user's model may get the fields that the other checks don't know.
@@ -377,15 +380,17 @@ function placeAll(read: HistoryColumns, options: PlaceOptions): SpectrumVerdict 
     for (const model of needed) if (board.isOpen(model)) board.set(model, { valid: 'unknown', reason: open });
   } else if (held.length > 0) for (const level of held) board.set(level, { valid: true });
   else if (of === 'operations') found = placeOperations(columns, resolved, board);
-  else if (isOfLists(columns)) found = placeLists(columns, resolved, board);
+  else if (isOfLists(columns)) ({ merged, ...found } = placeLists(columns, resolved, board));
   else found = placeTransactions(columns, resolved, board);
   for (const level of bounded) results.set(level.model, reduced(level) ?? fromBounds(level, results));
+  // All other levels need one sequence of versions, so nothing follows from these results.
+  for (const result of merged) board.setAlone(result);
   const listed = [...entries, ...bounded, ...(of === 'transactions' ? guaranteeEntries : [])];
   if (of === 'transactions') placeStatements(columns, resolved, board);
   const models = listed.flatMap(({ model, title, promise }): readonly SpectrumResult[] => {
     const found = requested.has(model) ? results.get(model) : undefined;
     if (found === undefined) return [];
-    const result = needsTimestamps(model, found) ? { model, valid: 'unknown' as const, reason: noTimes(model) } : found;
+    const result = columns.isUntimed === true ? withoutTimes(found, entries, board) : found;
     return [{ ...result, ...borrowed(result), title, promise }];
   });
   const strongest = strongestOf(entries, models);
@@ -415,14 +420,6 @@ function placeAll(read: HistoryColumns, options: PlaceOptions): SpectrumVerdict 
     });
     return result && { ...result, model };
   }
-  /**
-   * Whether a real-time model fails on a history without timestamps, while no weaker model that ignores real time
-   * fails. Such a failure proves nothing.
-   */
-  function needsTimestamps(model: SpectrumModel, { valid }: Placed): boolean {
-    if (columns.isUntimed !== true || valid !== false || !isOfTime(model)) return false;
-    return ![...implied(entries, model)].some((weaker) => !isOfTime(weaker) && results.get(weaker)?.valid === false);
-  }
   /** If the result follows from a model that was not requested, names that model and reuses its explanations. */
   function borrowed({ valid, follows }: Placed): Pick<SpectrumResult, 'explanations' | 'followsTitle'> {
     if (follows === undefined || requested.has(follows)) return {};
@@ -448,6 +445,20 @@ function placeAll(read: HistoryColumns, options: PlaceOptions): SpectrumVerdict 
 /** Whether a model depends on real time. */
 const isOfTime = (model: SpectrumModel): boolean =>
   /^(?:linearizable|read-after-write|strict-|strong-(?!session|eventual))/.test(model);
+
+/**
+ * The result for a history without timestamps, whose order of sessions is arbitrary. Only the failure of a weaker model
+ * that ignores real time says something about a real-time model.
+ */
+function withoutTimes(result: Placed, entries: readonly SpectrumEntry[], board: Board): Placed {
+  const { model, valid, follows } = result;
+  if (!isOfTime(model)) {
+    // The order that satisfied a real-time model proves this one, but that model is not listed as valid.
+    return valid === true && follows !== undefined && isOfTime(follows) ? { model, valid } : result;
+  }
+  const isRefuted = [...implied(entries, model)].some((weaker) => !isOfTime(weaker) && board.get(weaker) === false);
+  return valid === 'unknown' || isRefuted ? result : { model, valid: 'unknown', reason: noTimes(model) };
+}
 
 function noTimes(model: SpectrumModel): string {
   const instead: Partial<Record<SpectrumModel, SpectrumModel>> = {
@@ -780,9 +791,10 @@ function placeStatements(columns: HistoryColumns, options: Resolved, board: Boar
 /** Transactions on lists: every level is decided. */
 function placeLists(
   columns: HistoryColumns,
-  { init, allowed = [], explains = true, assumptions = {} }: Resolved,
+  { init, allowed = [], explains = true, assumptions = {}, memoryBudgetBytes = defaults.memoryBudgetBytes }: Resolved,
   board: Board,
-): Pick<SpectrumVerdict, 'anomalies' | 'unseen' | 'assumed'> {
+): Pick<SpectrumVerdict, 'anomalies' | 'unseen' | 'assumed'> & { readonly merged: readonly MergedResult[] } {
+  const asksMerging = mergingLevels.some(board.isOpen) && !allowed.includes('incompatible-order');
   const lists = columns.lists ?? listColumnsOf(columns);
   if (lists.strange >= 0 || !isEmptyInit(init)) {
     const reason =
@@ -790,7 +802,7 @@ function placeLists(
         ? `operation ${columns.invoked[lists.strange] ?? '?'} is not a list-append transaction, or completes with other steps than it was invoked with`
         : 'transactions on lists must begin with empty lists: instead of --init, begin the history with a transaction that appends the first elements';
     for (const { model } of transactionLattice) board.set(model, { valid: 'unknown', reason });
-    return {};
+    return { merged: [] };
   }
   const graph = listGraph(columns, lists);
   const { breaches, anomalies } = listLevels(graph, {
@@ -813,16 +825,17 @@ function placeLists(
     board.set('read-uncommitted', { valid: false, reason }, explains ? { explanations: [explanation] } : {});
   }
   const [twice] = graph.ambiguous;
+  const holds: Verdict =
+    twice === undefined
+      ? { valid: true }
+      : { valid: 'unknown', reason: `one element was appended to ${describeKey(lists.keys[twice] ?? null)} twice` };
   for (const { model } of transactionLattice) {
-    if (breaches.get(model) !== null || board.get(model) !== undefined) continue;
-    if (twice === undefined) board.set(model, { valid: true });
-    else
-      board.set(model, {
-        valid: 'unknown',
-        reason: `one element was appended to ${describeKey(lists.keys[twice] ?? null)} twice`,
-      });
+    if (breaches.get(model) === null && board.get(model) === undefined) board.set(model, holds);
   }
-  return { anomalies, unseen: describeUnseen(graph), ...assumed(assumptions, () => namedAppends(graph)) };
+  // An assumption is about the one sequence of a key's versions.
+  const mayMerge = asksMerging && Object.keys(assumptions).length === 0;
+  const merged = mayMerge ? mergedResults(graph, { bytesMax: memoryBudgetBytes, explains, holds }) : [];
+  return { merged, anomalies, unseen: describeUnseen(graph), ...assumed(assumptions, () => namedAppends(graph)) };
 }
 
 /** Describes the appends that no read observed, and that therefore can't violate a level. */

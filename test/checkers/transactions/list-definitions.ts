@@ -54,7 +54,11 @@ export function definedLevels(all: readonly Transaction[]): ReadonlyMap<Isolatio
     const happened = all.filter(
       (one) => one.outcome === 'ok' || ((choice & (1 << unknown.indexOf(one))) !== 0 && one.outcome === 'info'),
     );
-    if (longest === null || !isSeenChosen(all, happened)) continue;
+    if (!isSeenChosen(all, happened)) continue;
+    if (longest === null) {
+      for (const level of ['read-atomic', 'TCC'] as const) if (hasExecution(happened, level)) held.set(level, true);
+      continue;
+    }
     for (const level of ['serializable', 'strong-session-serializable', 'strict-serializable'] as const) {
       if (held.get(level) !== true) held.set(level, isReplayed(happened, orderOf(happened, level), true));
     }
@@ -80,7 +84,7 @@ const readsOf = ({ outcome, micros }: Transaction): readonly (readonly [string, 
   );
 
 /** By key; null where two reads do not agree. */
-function longestReads(all: readonly Transaction[]): Versions | null {
+export function longestReads(all: readonly Transaction[]): Versions | null {
   const longest = new Map<string, readonly number[]>();
   for (const [key, list] of all.flatMap(readsOf)) {
     const known = longest.get(key) ?? [];
@@ -188,6 +192,33 @@ function isReplayed(happened: readonly Transaction[], isBefore: Relation, isSeri
     });
   };
   return next();
+}
+
+/**
+ * Whether the transactions have an order, and each a set of visible earlier ones, whose appends are what it read. The set
+ * has its session, and for causal consistency all that its members see.
+ */
+function hasExecution(happened: readonly Transaction[], level: 'read-atomic' | 'TCC'): boolean {
+  const readsFrom = (one: Transaction, visible: readonly Transaction[]): boolean =>
+    readsOf(one).every(([key, list, at]) => {
+      const before = [...visible, { ...one, micros: one.micros.slice(0, at) }];
+      return String(before.flatMap((writer) => appendsOf(writer, key))) === String(list);
+    });
+  const extend = (sees: ReadonlyMap<Transaction, readonly Transaction[]>): boolean =>
+    sees.size === happened.length ||
+    happened.some((one) => {
+      if (sees.has(one)) return false;
+      const subsets = Array.from({ length: 2 ** sees.size }, (_, bits) =>
+        [...sees.keys()].filter((_other, i) => (bits & (1 << i)) !== 0),
+      );
+      return subsets.some((visible) => {
+        const indirect = level === 'TCC' ? visible.flatMap((other) => sees.get(other) ?? []) : [];
+        const required = [...happened.filter((other) => isSession(other, one)), ...indirect];
+        if (!required.every((other) => visible.includes(other)) || !readsFrom(one, visible)) return false;
+        return extend(new Map([...sees, [one, visible]]));
+      });
+    });
+  return extend(new Map());
 }
 
 /** Levels that are defined by cycles, for one order of the versions. */

@@ -9,16 +9,16 @@ import { columnsOf } from '../../../src/history/columns-builder.ts';
 import { listColumnsOf } from '../../../src/history/list-builder.ts';
 import type { History, Json, Operation } from '../../../src/history/operation.ts';
 import { formatOperation } from '../../../src/history/writer.ts';
-import { definedLevels, type Micro, type Transaction } from './list-definitions.ts';
+import { definedLevels, longestReads, type Micro, type Transaction } from './list-definitions.ts';
 
 /** How often each level held, and did not. */
 export type Tally = ReadonlyMap<IsolationLevel, { valid: number; invalid: number }>;
 
 /** Throws for the first history on which a level is not what the definition says, or the lattice is contradicted. */
-export function judgeLists(count: number, purpose: string): Tally {
+export function judgeLists(count: number, purpose: string, draw = randomLists): Tally {
   const tally = new Map(transactionLattice.map(({ model }) => [model, { valid: 0, invalid: 0 }]));
   for (let seed = 0; seed < count; seed++) {
-    const transactions = randomLists(random(seed, purpose));
+    const transactions = draw(random(seed, purpose));
     const columns = columnsOf(historyOf(transactions));
     // Some have no append, and look like registers.
     const { models } = checkSpectrum(
@@ -33,7 +33,8 @@ export function judgeLists(count: number, purpose: string): Tally {
       const lines = historyOf(transactions).map(formatOperation).join('');
       expect.fail(`history ${seed}: ${level} is ${String(holds)}, found ${String(found.get(level))}\n${lines}`);
     }
-    for (const { model } of transactionLattice) {
+    // Only the causal levels allow reads that are not prefixes of each other.
+    for (const { model } of longestReads(transactions) === null ? [] : transactionLattice) {
       if (found.get(model) !== true) continue;
       // Asked without `expect`, which would take most of the time.
       const missing = Array.from(implied(transactionLattice, model)).find((weaker) => found.get(weaker) !== true);
@@ -95,6 +96,27 @@ export function randomLists(chance: Random): readonly Transaction[] {
     return { ...one, micros, completed: one.outcome === 'ok' ? one.completed : Infinity };
   });
   return drifted.toSorted((a, b) => a.invoked - b.invoked);
+}
+
+/** Six transactions of a store that merges appends. Each sees some of the earlier ones, and mostly those of its session. */
+export function mergingLists(chance: Random): readonly Transaction[] {
+  const made: Transaction[] = [];
+  let element = 0;
+  for (let i = 0; i < 6; i++) {
+    const process = chance.int(4);
+    const visible = made.filter((other) => chance.next() < (other.process === process ? 0.95 : 0.5));
+    const appended = (chance.next() < 0.1 ? visible.toReversed() : visible).flatMap(({ micros }) => micros);
+    const micros = Array.from({ length: 1 + chance.int(2) }, (): Micro => {
+      const key = chance.pick(['x', 'x', 'y']);
+      if (chance.next() < (i < 3 ? 0.2 : 0.8))
+        return ['r', key, appended.flatMap(([f, other, value]) => (f === 'append' && other === key ? value : []))];
+      appended.push(['append', key, ++element]);
+      return ['append', key, element];
+    });
+    const outcome = chance.next() < 0.9 ? 'ok' : 'info';
+    made.push({ process, outcome, invoked: i, completed: outcome === 'ok' ? i + 0.5 : Infinity, micros });
+  }
+  return made;
 }
 
 export function historyOf(transactions: readonly Transaction[]): History {
