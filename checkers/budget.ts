@@ -11,6 +11,8 @@ export interface Budget extends Deadline {
   readonly bytesMax: number;
 }
 
+export const defaultBytesMax = 1_000_000_000;
+
 /** Polled often: whether to stop. A search passes the bytes that it holds. */
 export type Stop = (bytes?: number) => boolean;
 

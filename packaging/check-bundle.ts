@@ -33,9 +33,6 @@ interface Bundle {
   readonly leftOut: readonly string[];
 }
 
-/** It would load 300 modules, which takes a fifth of the time for 100,000 operations. */
-const consistencyWorker = 'src/cli/check/workers/place-worker.js';
-
 const bundles: readonly Bundle[] = [
   {
     entry: 'src/cli/main.js',
@@ -43,7 +40,6 @@ const bundles: readonly Bundle[] = [
     leftOut: [...unbundled, 'src/cli/check/of-consistency.js', 'checkers/spectrum/lattice.js'],
   },
   { entry: 'src/cli/main.js', file: 'src/cli/consistency-bundle.js', leftOut: unbundled },
-  { entry: consistencyWorker, file: consistencyWorker, leftOut: [] },
   { entry: 'src/public/check.js', file: 'src/public/check.js', leftOut: ['src/check/page.js'] },
 ];
 

@@ -7,7 +7,7 @@
  * failed write is reported separately from a read of a value that was never written, as AbortedRead.
  */
 
-import { type Causality, eventOf } from '../dependencies/causality.ts';
+import { type Causality, type CausalOrder, eventOf } from '../dependencies/causality.ts';
 import { cyclicComponents } from '../../src/core/components.ts';
 import { modelVerdict, byCause, shownAt, type Occurrences } from '../dependencies/violations.ts';
 import { nodePath, type NodeStep } from '../dependencies/paths.ts';
@@ -21,7 +21,7 @@ export function checkCC(causal: Causality, found: Conflicts): ModelVerdict {
 }
 
 /** The violations of CC. They also violate every model that implies CC. */
-export function ccCauses(causal: Causality, { staleReads, initialReads }: Conflicts): readonly Occurrences[] {
+export function ccCauses(causal: CausalOrder, { staleReads, initialReads }: Conflicts): readonly Occurrences[] {
   const { relations } = causal;
   return [
     ...unwritten(relations),
@@ -112,7 +112,7 @@ export function arrow(relations: Relations, from: number, to: number): Arrow {
 // CyclicCO: finds operations that precede themselves in po + rf, and the shortest cycle that shows it.
 
 /** One cause for each strongly connected component. */
-export function causalCycles({ relations, topological, cyclic }: Causality): readonly Occurrences[] {
+export function causalCycles({ relations, topological, cyclic }: CausalOrder): readonly Occurrences[] {
   if (!cyclic) return [];
   const { nodes, columns, row } = relations;
   const components = cyclicComponents(nodes, unplaced(topological.rank), successorIn(relations));

@@ -1,7 +1,7 @@
 /** CyclicCF: finds a short cycle in each strongly connected component of CF + CO (conflict order and causal order). */
 
 import { groupsOf } from '../dependencies/groups.ts';
-import type { Causality } from '../dependencies/causality.ts';
+import type { CausalOrder } from '../dependencies/causality.ts';
 import { cyclicComponents } from '../../src/core/components.ts';
 import type { Conflicts } from './conflicts.ts';
 import { poNext, type Relations } from '../dependencies/relations.ts';
@@ -24,7 +24,7 @@ export interface ConflictEdge {
  * `isClosed`: whether every write of the same key that precedes an edge's tail in CO has such an edge too, as in CF.
  */
 export function conflictCycles(
-  causal: Causality,
+  causal: CausalOrder,
   { edges }: Conflicts,
   isClosed = true,
 ): readonly (readonly ConflictEdge[])[] {

@@ -4,23 +4,37 @@
  */
 
 import { NEVER } from '../../src/history/columns.ts';
+import { defaultBytesMax } from '../budget.ts';
 import { causalClocks, type Clocks } from './clocks.ts';
 import { type Relations, poNext } from './relations.ts';
 
-export interface Causality {
+/** What read committed and read atomic need, which don't follow paths. */
+export interface CausalOrder {
   readonly relations: Relations;
   /** If po + rf has cycles, this omits the nodes on or after a cycle. With `cut`, it omits further nodes. */
   readonly topological: TopologicalOrder;
-  /** The clocks of the nodes in `topological`. */
-  readonly clocks: Clocks;
   /** Whether po + rf has a cycle. */
   readonly cyclic: boolean;
+}
+
+export interface Causality extends CausalOrder {
+  /** The clocks of the nodes in `topological`. */
+  readonly clocks: Clocks;
   /** Why the order was truncated, or null. If it was, finding no violation proves nothing. */
   readonly cut: string | null;
 }
 
 /** The memory limit for clocks. With many concurrent sessions they take a few hundred bytes per rf edge. */
 export const clockBytesMax = 4_000_000_000;
+
+/** The memory limit for clocks under a budget. The default budget allows more for them, and a lower one holds as it is. */
+export const clockBytesWithin = (bytesMax: number): number =>
+  bytesMax < defaultBytesMax ? bytesMax : Math.max(bytesMax, clockBytesMax);
+
+export function causalOrder(relations: Relations): CausalOrder {
+  const topological = topologicalOrder(relations);
+  return { relations, topological, cyclic: topological.order.length < relations.nodes };
+}
 
 /** Truncates the order once the clocks exceed `bytesMax`. A violation found in the truncated order is still real. */
 export function causality(relations: Relations, bytesMax = Infinity): Causality {

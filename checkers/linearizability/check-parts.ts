@@ -3,7 +3,7 @@
  * check.
  */
 
-import { stopAt, type Stop } from '../budget.ts';
+import { defaultBytesMax, stopAt, type Stop } from '../budget.ts';
 import { isModelError, modelOfKey, type CompleteModel } from '../models/model.ts';
 import { confirmOrder, confirmViolation } from './confirm.ts';
 import { generalSearch, type Answer, type MethodChoice } from './decision.ts';
@@ -59,7 +59,7 @@ export interface Violation {
 
 export const checkDefaults = {
   timeBudgetMs: 60_000,
-  memoryBudgetBytes: 1_000_000_000,
+  memoryBudgetBytes: defaultBytesMax,
   now: () => performance.now(),
   evidence: true,
   methods: 'best',

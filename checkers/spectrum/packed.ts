@@ -18,7 +18,19 @@ interface Options {
 /** The share of the time for the shortcut. */
 const share = 0.75;
 
-/** Either all requested levels, as `held`, or none, with the unpacked history and the time that is left for it. */
+/** `transactionAnalysis` decides these on packed transactions, and unpacks them only to describe a violation. */
+const polynomialLevels: readonly SpectrumModel[] = [
+  'read-committed',
+  'strong-session-read-committed',
+  'monotonic-atomic-view',
+  'read-atomic',
+  'TCC',
+];
+
+/**
+ * Either all requested levels, as `held`, or none, with the history and the time that is left for it. That history is
+ * unpacked, unless the requested levels don't need that.
+ */
 export function afterPacked(
   columns: HistoryColumns,
   { only = [], init = null, assumptions = {}, now = () => performance.now(), ...budgets }: Options,
@@ -27,8 +39,10 @@ export function afterPacked(
   if (columns.packed === undefined) return { columns, held: [], timeBudgetMs };
   const began = now();
   const levels = only.flatMap((model) => registerLevels.filter((level) => level === modelFor(model, 'transactions')));
-  const applies =
-    levels.length === only.length && only.length > 0 && init === null && Object.keys(assumptions).length === 0;
+  const isPlain = only.length > 0 && init === null && Object.keys(assumptions).length === 0;
+  if (isPlain && only.every((model) => polynomialLevels.includes(modelFor(model, 'transactions'))))
+    return { columns, held: [], timeBudgetMs };
+  const applies = isPlain && levels.length === only.length;
   if (applies && holdsPacked(columns, levels, { now, deadline: began + share * timeBudgetMs, bytesMax }))
     return { columns, held: levels, timeBudgetMs };
   return { columns: unpacked(columns), held: [], timeBudgetMs: Math.max(1, timeBudgetMs - (now() - began)) };

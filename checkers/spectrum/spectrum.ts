@@ -8,9 +8,9 @@ import { isFields, isList } from '../../src/core/json.ts';
 import { count, number } from '../../src/history/format.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { notUnderstood } from '../../src/history/readers/unread.ts';
-import type { Budget } from '../budget.ts';
+import { defaultBytesMax, type Budget } from '../budget.ts';
 import { accessCalls, accessesOf, type Accesses } from '../dependencies/accesses.ts';
-import { causality, clockBytesMax } from '../dependencies/causality.ts';
+import { causality, clockBytesWithin } from '../dependencies/causality.ts';
 import { checkCC } from '../causal/cc.ts';
 import { checkCCv } from '../causal/ccv.ts';
 import { checkCM } from '../causal/cm.ts';
@@ -69,6 +69,7 @@ import { namedAppends, wrongAssumption } from '../transactions/list-assumptions.
 import { decideLevels } from '../transactions/register-levels.ts';
 import { rowHistory } from '../transactions/sources/row-history.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
+import { unpacked } from '../../src/history/packed-transactions.ts';
 import { afterPacked } from './packed.ts';
 import { isMisread, transactionAnalysis } from '../transactions/transactions.ts';
 import { watchLists } from '../transactions/watch-lists.ts';
@@ -497,7 +498,7 @@ interface Board {
   ): void;
 }
 
-const defaults = { timeBudgetMs: 60_000, memoryBudgetBytes: 1_000_000_000 } as const;
+const defaults = { timeBudgetMs: 60_000, memoryBudgetBytes: defaultBytesMax } as const;
 /** The share of the time for a first attempt at linearizability. If that holds, it implies the other models. */
 const firstShare = 0.25;
 /** The same share if only weaker models were requested. */
@@ -663,7 +664,7 @@ function placeCausal(
   // Reads alone would also pass for those of registers, in which nobody has written an empty list.
   if ('kind' in accesses || isOfCollections) {
     if (isOfCollections) {
-      const check = collectionChecks(columns, type, Math.max(budget.bytesMax, clockBytesMax));
+      const check = collectionChecks(columns, type, clockBytesWithin(budget.bytesMax));
       // The models without a check of their own may follow from these.
       const isForOthers = isAnyOpen(['CM', 'PRAM']);
       for (const model of collectionModels) {
@@ -683,7 +684,7 @@ function placeCausal(
       ? setSearch(columns)
       : null;
   }
-  const causal = causality(relate(accesses), Math.max(budget.bytesMax, clockBytesMax));
+  const causal = causality(relate(accesses), clockBytesWithin(budget.bytesMax));
   const found = conflicts(causal);
   const place = (model: SpectrumModel, verdict: ModelVerdict): void => {
     board.set(model, verdict, explained(verdict, causal.relations, options));
@@ -718,7 +719,7 @@ function placeCausal(
   function placeWithoutIdle(busy: Accesses | null): void {
     const relations = busy === null ? null : relate(busy);
     if (busy === null || relations?.ambiguity !== null) return;
-    const again = causality(relations, Math.max(budget.bytesMax, clockBytesMax));
+    const again = causality(relations, clockBytesWithin(budget.bytesMax));
     const others = conflicts(again);
     const weaker = checkCC(again, others);
     const verdict = weaker.valid === false ? weaker : checkSequential(busy, again, others, budget);
@@ -862,10 +863,8 @@ function placeTransactions(columns: HistoryColumns, options: Resolved, board: Bo
   const { init, now = () => performance.now(), explains = true, assumptions = {} } = options;
   const { timeBudgetMs, memoryBudgetBytes } = { ...defaults, ...options };
   const deadline = now() + timeBudgetMs;
-  const { relations, accesses, isWrong, isIncomplete, ambiguity, verdictOf, misreadsOf } = transactionAnalysis(
-    columns,
-    init,
-  );
+  const analysis = transactionAnalysis(columns, init, clockBytesWithin(memoryBudgetBytes));
+  const { relations, accesses, isWrong, isIncomplete, ambiguity, verdictOf, misreadsOf } = analysis;
   const levels = registerLevels.filter((level) => board.isOpen(level));
   // The search for version orders drops ambiguous reads. With them it is worth its time only for the assumptions.
   const isSkipped = isWrong || (ambiguity !== null && Object.keys(assumptions).length === 0);
@@ -893,13 +892,15 @@ function placeTransactions(columns: HistoryColumns, options: Resolved, board: Bo
     const isReadCommitted = model === 'read-committed';
     if (!(isReadCommitted ? belowMonotonicSessions.some(board.isOpen) : board.isOpen(model)) && !isForAll) continue;
     const verdict = isReadCommitted && isWrong ? misreadsOf(each) : verdictOf(each);
-    if (verdict.valid === 'unknown') continue;
+    // The search for sources decides ambiguous reads, but would need even more memory than the clocks.
+    if (verdict.valid === 'unknown' && (ambiguity !== null || relations === null)) continue;
     if (isReadCommitted && !isWrong) {
       // If this stricter model fails, the search for sources decides these levels.
       if (verdict.valid) for (const level of belowMonotonicSessions.filter(board.isOpen)) board.set(level, verdict);
       continue;
     }
-    const evidence = relations === null ? {} : explained(verdict, relations, options, isWrong ? isMisread : undefined);
+    const described = verdict.valid === false ? analysis.describable() : null;
+    const evidence = described === null ? {} : explained(verdict, described, options, isWrong ? isMisread : undefined);
     board.set(model, verdict, evidence);
   }
   const broken = levels.toReversed().flatMap((level) => {
@@ -936,7 +937,7 @@ function placeTransactions(columns: HistoryColumns, options: Resolved, board: Bo
  * deletes and predicates, but not assumptions.
  */
 function placeOthers(
-  columns: HistoryColumns,
+  given: HistoryColumns,
   options: Resolved,
   budget: Budget,
   board: Board,
@@ -946,8 +947,9 @@ function placeOthers(
   const levels = transactionLattice
     .map(({ model }) => model)
     .filter((one) => board.isOpen(one) && !spent.includes(one));
-  const rows = levels.length === 0 ? null : rowHistory(columns, init);
-  if (rows === null) return;
+  if (levels.length === 0) return;
+  const columns = unpacked(given);
+  const rows = rowHistory(columns, init);
   if ('kind' in rows) {
     // The user's model may know the other operations.
     if (board.isOpen('strict-serializable')) {

@@ -1,77 +1,27 @@
 /** Confirms isolation levels on packed transactions (`packed-transactions.ts`), without making JSON values of them. */
 
-import { ABSENT, outcomes, type HistoryColumns, type PackedTransactions } from '../../src/history/columns.ts';
-import { NULL, packedAt } from '../../src/history/packed-transactions.ts';
-import { keyText } from '../../src/history/statements.ts';
-import { placeIn } from '../../src/core/arrays.ts';
-import { valueTable } from '../../src/history/value-table.ts';
+import type { HistoryColumns } from '../../src/history/columns.ts';
 import type { Budget } from '../budget.ts';
-import { initialNumbers } from '../dependencies/accesses.ts';
 import { relate } from '../dependencies/relate.ts';
 import type { RegisterLevel } from './levels.ts';
+import { misreads } from './misreads.ts';
+import { columnsOfPacked } from './packed-columns.ts';
 import { decideLevels } from './register-levels.ts';
 import { transactionAccesses } from './transaction-accesses.ts';
-import type { TransactionColumns } from './transaction-columns.ts';
 
 /**
  * Whether an order of the transactions was found and replayed for each level. False proves nothing: a violation needs
  * an explanation, and repeated values another search, so the caller then checks the unpacked history.
  */
 export function holdsPacked(columns: HistoryColumns, levels: readonly RegisterLevel[], budget: Budget): boolean {
-  const transactions = columns.packed === undefined ? null : columnsOfPacked(columns, columns.packed);
+  const transactions = columnsOfPacked(columns);
   if (transactions === null) return false;
-  const { accesses, misreads } = transactionAccesses(transactions);
+  const reduced = transactionAccesses(transactions);
+  const { accesses } = reduced;
   const relations = relate(accesses);
-  if (relations.ambiguity !== null || misreads.length + relations.thinAir.length + relations.aborted.length > 0)
-    return false;
+  const { causes, ambiguity } = misreads(reduced, relations);
+  if (relations.ambiguity !== null || ambiguity !== null) return false;
+  if (causes.length + relations.thinAir.length + relations.aborted.length > 0) return false;
   const answers = decideLevels({ accesses, relations }, levels, budget);
   return levels.every((level) => answers.get(level)?.valid === true);
-}
-
-/** As `transactionColumns`, from empty registers. Null if a completion does not match its invocation. */
-function columnsOfPacked(columns: HistoryColumns, packed: PackedTransactions): TransactionColumns | null {
-  const { count, input, output, outcome } = columns;
-  const [keys, numbers] = [[] as string[], new Map<string, number>()];
-  const keyOf = Int32Array.from(packed.keys, (key) => placeIn(numbers, keys, keyText(key), keyText(key)));
-  const values = valueTable();
-  const row = new Int32Array(count);
-  const start = new Int32Array(count + 1);
-  const room = packed.key.length;
-  const [isWrite, key, value] = [new Uint8Array(room), new Int32Array(room), new Int32Array(room)];
-  let [transactions, next] = [0, 0];
-  for (let at = 0; at < count; at++) {
-    const isOk = outcome[at] === outcomes.ok;
-    const [asked, done] = [packedAt(input[at] as number), packedAt((isOk ? output : input)[at] as number)];
-    if (asked < 0 || done < 0 || !agree(packed, asked, done)) return null;
-    for (let micro = packed.start[done] as number; micro < (packed.start[done + 1] as number); micro++) {
-      if (!isOk && packed.isWrite[micro] === 0) continue;
-      const held = packed.value[micro] as number;
-      isWrite[next] = packed.isWrite[micro] as number;
-      key[next] = keyOf[packed.key[micro] as number] as number;
-      value[next++] = held === NULL ? ABSENT : values.integer(held);
-    }
-    if (next === start[transactions]) continue;
-    row[transactions] = at;
-    start[++transactions] = next;
-  }
-  return {
-    columns: { ...columns, keys, values: values.all },
-    transactions,
-    row: row.subarray(0, transactions),
-    start: start.subarray(0, transactions + 1),
-    isWrite,
-    key,
-    value,
-    initial: initialNumbers(null, keys, () => ABSENT),
-  };
-}
-
-function agree({ start, isWrite, key, value }: PackedTransactions, asked: number, done: number): boolean {
-  const [first, other] = [start[asked] as number, start[done] as number];
-  const length = (start[asked + 1] as number) - first;
-  if ((start[done + 1] as number) - other !== length) return false;
-  for (let a = first, b = other; a < first + length; a++, b++) {
-    if (isWrite[a] !== isWrite[b] || key[a] !== key[b] || (isWrite[a] === 1 && value[a] !== value[b])) return false;
-  }
-  return true;
 }

@@ -12,14 +12,14 @@
  * node is valid only if the matching `…Of` array names the current node.
  */
 
-import type { Causality } from '../dependencies/causality.ts';
+import type { CausalOrder } from '../dependencies/causality.ts';
 import type { Conflicts } from '../causal/conflicts.ts';
 import { keyWriters } from '../dependencies/key-writers.ts';
 import { INITIAL, isPoBefore, type Relations } from '../dependencies/relations.ts';
 import { triples } from '../dependencies/triples.ts';
 
 /** `staleReads` stays empty, because stale reads show up as cycles. */
-export function readCommittedConflicts({ relations, topological }: Causality): Conflicts {
+export function readCommittedConflicts({ relations, topological }: CausalOrder): Conflicts {
   const { keys, start, key, from, node } = relations;
   const writes = writesOf(relations);
   const found = finder(relations);
@@ -51,7 +51,7 @@ export function readCommittedConflicts({ relations, topological }: Causality): C
 }
 
 /** `staleReads` stays empty, because stale reads show up as cycles. */
-export function readAtomicConflicts({ relations, topological }: Causality): Conflicts {
+export function readAtomicConflicts({ relations, topological }: CausalOrder): Conflicts {
   const { keys, start, key, from, node } = relations;
   const writes = writesOf(relations);
   const { ownBefore } = keyWriters(relations);

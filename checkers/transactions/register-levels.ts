@@ -77,6 +77,7 @@ export function decideLevels(
   requested: readonly RegisterLevel[],
   { now, deadline, ...memory }: Omit<SearchLimits, 'steps'>,
 ): ReadonlyMap<RegisterLevel, LevelAnswer> {
+  if (requested.length === 0) return new Map();
   const { relations, assumptions = {} } = history;
   const versions = versionsOf(relations);
   const assumed = assumedOrders(relations, versions, assumptions);

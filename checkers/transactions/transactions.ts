@@ -8,13 +8,15 @@ import { arrowsMax, shownBy } from '../causal/ccv.ts';
 import { conflictCycles, type ConflictEdge } from '../causal/conflict-cycles.ts';
 import { conflicts, type Conflicts } from '../causal/conflicts.ts';
 import { accessesOf, type Accesses, type NoAccess } from '../dependencies/accesses.ts';
-import { causality, type Causality } from '../dependencies/causality.ts';
+import { causality, causalOrder, type CausalOrder } from '../dependencies/causality.ts';
 import type { Ambiguity, ModelVerdict, Pattern, Violation } from '../dependencies/patterns.ts';
 import { relate } from '../dependencies/relate.ts';
 import { NO_WRITE, type Relations } from '../dependencies/relations.ts';
 import { verdictFor, type Occurrences, shownAt } from '../dependencies/violations.ts';
 import { operationSentence } from '../dependencies/describe.ts';
 import { internalAnomalies, type TransactionModel } from './anomalies.ts';
+import { columnsOfPacked } from './packed-columns.ts';
+import { unpacked, withTransactionValues } from '../../src/history/packed-transactions.ts';
 import { misreads } from './misreads.ts';
 import { readAtomicConflicts, readCommittedConflicts } from './premises.ts';
 import { transactionAccesses, type TransactionAccesses } from './transaction-accesses.ts';
@@ -33,8 +35,10 @@ export interface TransactionModelVerdict extends ModelVerdict {
 
 /** The shared input of all isolation checks on registers, and the verdicts for the three models of this file. */
 export interface TransactionAnalysis {
-  /** Null if the history has operations other than reads and writes. */
+  /** Null if the history has operations other than reads and writes. Its columns are packed if the history is. */
   readonly relations: Relations | null;
+  /** The same with columns that can describe each operation. */
+  describable(): Relations | null;
   readonly accesses: Accesses | null;
   /** Whether a read is wrong by itself, whatever the model. */
   readonly isWrong: boolean;
@@ -57,7 +61,11 @@ export interface TransactionAnalysis {
  * read returned a value that its key held twice, or if some operations are neither reads nor writes. `sources/` decides
  * those histories.
  */
-export function transactionAnalysis(columns: HistoryColumns, init: Init = null): TransactionAnalysis {
+export function transactionAnalysis(
+  columns: HistoryColumns,
+  init: Init = null,
+  clockBytesMax = Infinity,
+): TransactionAnalysis {
   const accesses = accessesIn(columns, init);
   if ('kind' in accesses) {
     const reason = `operation ${columns.invoked[accesses.row] ?? '?'}: ${accesses.objection}`;
@@ -71,6 +79,7 @@ export function transactionAnalysis(columns: HistoryColumns, init: Init = null):
     });
     return {
       relations: null,
+      describable: () => null,
       accesses: null,
       isWrong: false,
       ambiguity: null,
@@ -86,20 +95,33 @@ export function transactionAnalysis(columns: HistoryColumns, init: Init = null):
   const relations = isUnique ? { ...related, ambiguity: null } : related;
   const single = misreads(accesses, relations);
   const ambiguity = relations.ambiguity ?? single.ambiguity;
-  let causal: Causality | null = null;
+  let described: Relations | undefined;
+  const describable = (): Relations =>
+    (described ??= { ...relations, columns: withTransactionValues(relations.columns) });
+  let order: CausalOrder | undefined;
+  const conflictsOf = (model: TransactionModel['model']): Derived => {
+    if (model === 'causal') {
+      const causal = causality(relations, clockBytesMax);
+      return { order: causal, found: conflicts(causal), cut: causal.cut };
+    }
+    order ??= causalOrder(relations);
+    return { order, found: (model === 'read-atomic' ? readAtomicConflicts : readCommittedConflicts)(order), cut: null };
+  };
   const verdictOf = (judged: TransactionModel, isKept: (cause: Occurrences) => boolean): TransactionModelVerdict => {
     const { model, title } = judged;
-    causal ??= causality(relations);
-    const causes = [...single.causes, ...orderCauses(judged, causal).filter(isKept)];
+    const derived = conflictsOf(model);
+    const causes = [...single.causes, ...orderCauses(judged, derived).filter(isKept)];
+    const { columns: shown } = causes.length > 0 || ambiguity !== null ? describable() : relations;
     let anomaly: string | undefined;
-    const verdict = verdictFor({ model, title }, { ...relations, ambiguity }, causes, null, (first, found) => {
-      anomaly = describeTransactionViolation(judged, relations.columns, first, found);
+    const verdict = verdictFor({ model, title }, { columns: shown, ambiguity }, causes, derived.cut, (first, found) => {
+      anomaly = describeTransactionViolation(judged, shown, first, found);
       return `not ${title} (${first.pattern}): ${anomaly}`;
     });
     return { ...verdict, ...omitUndefined({ anomaly }) };
   };
   return {
     relations,
+    describable,
     accesses: accesses.accesses,
     isWrong: single.causes.length + relations.thinAir.length + relations.aborted.length > 0,
     ambiguity,
@@ -117,22 +139,22 @@ function accessesIn(columns: HistoryColumns, init: Init): TransactionAccesses | 
     const accesses = accessesOf(columns, init);
     return 'kind' in accesses ? accesses : { accesses, misreads: [] };
   }
-  const transactions = transactionColumns(columns, init);
+  const transactions = (init === null ? columnsOfPacked(columns) : null) ?? transactionColumns(unpacked(columns), init);
   return 'kind' in transactions ? transactions : transactionAccesses(transactions);
 }
 
-/** The violations of a model: derives its edges, and finds the contradictions among them. */
-function orderCauses({ model, cycle }: TransactionModel, causal: Causality): readonly Occurrences[] {
-  const found = conflictsOf[model](causal);
+/** The edges that a model forces. `cut` is as in `Causality`. */
+interface Derived {
+  readonly order: CausalOrder;
+  readonly found: Conflicts;
+  readonly cut: string | null;
+}
+
+/** The violations of a model: the contradictions among its edges. */
+function orderCauses({ model, cycle }: TransactionModel, { order: causal, found }: Derived): readonly Occurrences[] {
   const cycles = conflictCycles(causal, found, model === 'causal');
   return [...ccCauses(causal, found), ...cycles.map((steps) => cycleOccurrence(causal.relations, steps, cycle))];
 }
-
-const conflictsOf: Readonly<Record<TransactionModel['model'], (causal: Causality) => Conflicts>> = {
-  'read-committed': readCommittedConflicts,
-  'read-atomic': readAtomicConflicts,
-  causal: conflicts,
-};
 
 /** Why a model is violated: the first violation, and how many there are. */
 function describeTransactionViolation(

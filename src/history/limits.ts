@@ -5,7 +5,7 @@ export const historyLimits = {
   recordBytes: 32 * 1024 * 1024,
   /** For one CSV row, whose parser is ten times slower. */
   rowBytes: 4 * 1024 * 1024,
-  /** For a file of sessions, which is parsed in one go. */
+  /** For dbcop's JSON, and for a line of the other formats of sessions. Each is parsed in one go. */
   sessionsBytes: 256 * 1024 * 1024,
   /** Files and folders in a zip archive, which are all listed before a budget can end the read. */
   zipEntries: 100_000,

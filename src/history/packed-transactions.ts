@@ -2,11 +2,12 @@
  * Transactions on registers with integer values, stored in typed arrays. As JSON values, a million of them take longer
  * to intern and to copy to a worker thread than to check.
  *
- * In `input` and `output` of the columns, the number `-2 - t` stands for the packed transaction `t`. Only the check that a
- * level holds reads them; everything else needs `unpacked` columns.
+ * In `input` and `output` of the columns, the number `-2 - t` stands for the packed transaction `t`. If both columns have the
+ * same number, the invocation is that transaction without the results of its reads. Only `packed-columns.ts` reads them;
+ * everything else needs `unpacked` columns.
  */
 
-import { doubled, placeIn } from '../core/arrays.ts';
+import { placeIn } from '../core/arrays.ts';
 import { isList } from '../core/json.ts';
 import { ABSENT, type HistoryColumns, type PackedTransactions } from './columns.ts';
 import { digitsMax, isDigit, spells } from './list-scan.ts';
@@ -19,12 +20,16 @@ export const NULL = -1;
 /** Converts between the number of a value and the index of its packed transaction. -1 is the list builder's. */
 export const packedAt = (number: number): number => -2 - number;
 
+/** Whether a value is null or a small integer. */
+export const isPackable = (value: Json): value is number | null =>
+  value === null || (typeof value === 'number' && value >= 0 && Object.is(value | 0, value));
+
 const [OPEN = 0, CLOSE = 0, COMMA = 0, QUOTE = 0, SPACE = 0, R = 0, W = 0, ZERO = 0] = Buffer.from('[]," rw0');
 const nullName = Buffer.from('null');
 
 export class TransactionPacker {
   #start = new Int32Array(1024);
-  #isWrite = new Int32Array(1024);
+  #isWrite = new Uint8Array(1024);
   #key = new Int32Array(1024);
   #value = new Int32Array(1024);
   readonly #keys: Json[] = [];
@@ -37,21 +42,20 @@ export class TransactionPacker {
   /** The number of the value, or undefined if it can't be packed. */
   take(value: Json): number | undefined {
     if (!isList(value) || value.length === 0) return undefined;
-    this.#micros = this.#start[this.#transactions] as number;
+    this.begin();
     for (const micro of value) {
       if (!isList(micro) || micro.length !== 3) return undefined;
-      const [f, key, held] = micro;
-      const isSmall = held === null || (typeof held === 'number' && held >= 0 && Object.is(held | 0, held));
-      if ((f !== 'r' && f !== 'w') || (typeof key !== 'number' && typeof key !== 'string') || !isSmall)
+      const [f, key, held = null] = micro;
+      if ((f !== 'r' && f !== 'w') || (typeof key !== 'number' && typeof key !== 'string') || !isPackable(held))
         return undefined;
-      this.#push(f === 'w', key, held ?? NULL);
+      this.push(f === 'w', key, held ?? NULL);
     }
-    return this.#finish();
+    return this.finish();
   }
 
   /** Like `take`, for the JSON in `bytes[from, to)`. It gives up on unusual spellings. */
   scan(bytes: Buffer, from: number, to: number): number | undefined {
-    this.#micros = this.#start[this.#transactions] as number;
+    this.begin();
     this.#at = from;
     if (!this.#skip(bytes, OPEN)) return undefined;
     do {
@@ -64,9 +68,37 @@ export class TransactionPacker {
       if (isNull) this.#at += nullName.length;
       const value = isNull ? NULL : this.#integer(bytes);
       if (value === undefined || !this.#skip(bytes, CLOSE)) return undefined;
-      this.#push(f === W, key, value);
+      this.push(f === W, key, value);
     } while (this.#skip(bytes, COMMA));
-    return bytes[this.#at] === CLOSE && this.#at + 1 === to ? this.#finish() : undefined;
+    return bytes[this.#at] === CLOSE && this.#at + 1 === to ? this.finish() : undefined;
+  }
+
+  /** Begins a transaction, and drops the micro-operations of one that was not finished. */
+  begin(): void {
+    this.#micros = this.#start[this.#transactions] as number;
+  }
+
+  /** `value` is a small integer, or `NULL`. */
+  push(isWrite: boolean, key: number | string, value: number): void {
+    if (this.#micros === this.#key.length) this.reserve(0, this.#micros);
+    this.#isWrite[this.#micros] = isWrite ? 1 : 0;
+    this.#key[this.#micros] = placeIn(this.#keyNumbers, this.#keys, key, key);
+    this.#value[this.#micros++] = value;
+  }
+
+  /** Returns the number of the transaction's value. */
+  finish(): number {
+    if (this.#transactions + 1 === this.#start.length) this.reserve(this.#transactions, 0);
+    this.#start[++this.#transactions] = this.#micros;
+    return packedAt(this.#transactions - 1);
+  }
+
+  /** Makes room for this many more transactions and micro-operations. */
+  reserve(transactions: number, micros: number): void {
+    this.#start = grown(this.#start, this.#transactions + transactions + 1, Int32Array);
+    this.#isWrite = grown(this.#isWrite, this.#micros + micros, Uint8Array);
+    this.#key = grown(this.#key, this.#micros + micros, Int32Array);
+    this.#value = grown(this.#value, this.#micros + micros, Int32Array);
   }
 
   /** Undefined if nothing was packed. */
@@ -74,10 +106,10 @@ export class TransactionPacker {
     if (this.#transactions === 0) return undefined;
     const micros = this.#start[this.#transactions] as number;
     return {
-      start: this.#start.slice(0, this.#transactions + 1),
-      isWrite: new Uint8Array(this.#isWrite.subarray(0, micros)),
-      key: this.#key.slice(0, micros),
-      value: this.#value.slice(0, micros),
+      start: this.#start.subarray(0, this.#transactions + 1),
+      isWrite: this.#isWrite.subarray(0, micros),
+      key: this.#key.subarray(0, micros),
+      value: this.#value.subarray(0, micros),
       keys: this.#keys,
     };
   }
@@ -107,37 +139,49 @@ export class TransactionPacker {
     this.#at++;
     return text;
   }
+}
 
-  #push(isWrite: boolean, key: number | string, value: number): void {
-    if (this.#micros === this.#key.length)
-      [this.#isWrite, this.#key, this.#value] = [doubled(this.#isWrite), doubled(this.#key), doubled(this.#value)];
-    this.#isWrite[this.#micros] = isWrite ? 1 : 0;
-    this.#key[this.#micros] = placeIn(this.#keyNumbers, this.#keys, key, key);
-    this.#value[this.#micros++] = value;
-  }
-
-  #finish(): number {
-    if (this.#transactions + 1 === this.#start.length) this.#start = doubled(this.#start);
-    this.#start[++this.#transactions] = this.#micros;
-    return packedAt(this.#transactions - 1);
-  }
+function grown<Column extends Int32Array | Uint8Array>(
+  column: Column,
+  length: number,
+  Kind: new (length: number) => Column,
+): Column {
+  if (length <= column.length) return column;
+  const larger = new Kind(length);
+  larger.set(column);
+  return larger;
 }
 
 /** The columns with JSON values for their packed transactions. `numberOf` interns one in `columns.values`. */
 export function unpackedBy({ packed, ...columns }: HistoryColumns, numberOf: (value: Json) => number): HistoryColumns {
   if (packed === undefined) return columns;
   const { start, isWrite, key, value, keys } = packed;
-  const unpack = (number: number): number => {
+  const unpack = (number: number, hasResults: boolean): number => {
     if (number >= ABSENT) return number;
     const micros: Json[] = [];
     const t = packedAt(number);
     for (let at = start[t] as number; at < (start[t + 1] as number); at++) {
-      const held = value[at] as number;
+      const held = hasResults || isWrite[at] === 1 ? (value[at] as number) : NULL;
       micros.push([isWrite[at] === 1 ? 'w' : 'r', keys[key[at] as number] as Json, held === NULL ? null : held]);
     }
     return numberOf(micros);
   };
-  return { ...columns, input: columns.input.map(unpack), output: columns.output.map(unpack) };
+  const { input, output } = columns;
+  return {
+    ...columns,
+    input: input.map((number, row) => unpack(number, number !== output[row])),
+    output: output.map((number) => unpack(number, true)),
+  };
+}
+
+/**
+ * Adds the JSON values of all transactions after those that `columns` has. Equal ones get different numbers, since interning
+ * takes several times as long. That is enough to describe operations.
+ */
+export function withTransactionValues(columns: HistoryColumns): HistoryColumns {
+  if (columns.packed === undefined) return columns;
+  const values = [...columns.values];
+  return { ...unpackedBy(columns, (value) => values.push(value) - 1), values };
 }
 
 /** Finished columns keep their transactions packed only if they have no other values. */

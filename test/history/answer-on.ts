@@ -8,7 +8,6 @@ import { ask } from '../../src/cli/check/ask.ts';
 import { ofConsistency } from '../../src/cli/check/of-consistency.ts';
 import { ofData } from '../../src/cli/check/of-data.ts';
 import { ofModel } from '../../src/cli/check/of-model.ts';
-import { placeHistory } from '../../src/cli/check/workers/place-history.ts';
 import type { ReadColumnsOptions } from '../../src/history/read-columns.ts';
 import type { DataKindName } from '../../src/workloads/index.ts';
 
@@ -26,7 +25,7 @@ export async function answerOn(
       ? ofModel({ model: { name: name as ModelName }, read, check: { jobs: 1 } })
       : flag === '--checker'
         ? ofData({ checker: name as DataKindName, read, options: {} })
-        : ofConsistency({ only: [name as SpectrumModel], atLeast: name as SpectrumModel, read }, placeHistory);
+        : ofConsistency({ only: [name as SpectrumModel], atLeast: name as SpectrumModel, read });
   const answered = await ask('-', question);
   return { ...answered.answer.verdict, notes: answered.read.notes.join('\n'), doubts: answered.read.doubts };
 }

@@ -207,7 +207,8 @@ describe('a table of statements', () => {
     ['3/2/2026 12:59:59 PM', '3/2/2026 1:00:00 PM', false],
     ['03/12/2026 23:59:59', '03/13/2026 00:00:00', false],
     ['31 Mar 2026 09:00:00', 'Apr 1, 2026 08:00:00', false],
-    ['7', '7', true],
+    // Equal times of two sessions make the reader drop all times.
+    ['7', '7', 'unknown'],
   ])('with a write at %s that a read at %s misses is strictly serializable: %s', (first, second, expected) => {
     expect(holds(staleRead(first, second), 'strict-serializable')).toBe(expected);
   });

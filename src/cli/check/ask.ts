@@ -4,12 +4,12 @@ import { hardlyAnything } from './coverage.ts';
 import { judgeIncomplete, judgeWithoutResults } from './incomplete.ts';
 import type { HistorySource } from './histories.ts';
 import { asModelError } from './model-choice.ts';
-import { OverBudget, readWithin, type Budgets } from './read-within.ts';
+import { readWithin, type Budgets } from './read-within.ts';
 import type { ColumnsRead } from '../../history/read-columns.ts';
 import { unpacked } from '../../history/packed-transactions.ts';
 import { UsageError } from '../../core/errors.ts';
 import { InitialStateError } from '../../../checkers/models/model.ts';
-import { overdueMs, withTimeout } from './with-timeout.ts';
+import { withinBudget } from './with-timeout.ts';
 import type { Answer, Answered, Asker, Question } from './question.ts';
 
 const unlimited: Budgets = { timeBudgetMs: Infinity, memoryBudgetBytes: Infinity };
@@ -34,7 +34,7 @@ export async function ask(source: HistorySource, question: Question, asker: Aske
     raw,
     options.init !== undefined,
   );
-  const read = answer.verdict.valid === true ? raw : { ...raw, columns: unpacked(raw.columns) };
+  const read = answer.verdict.valid !== 'unknown' ? raw : { ...raw, columns: unpacked(raw.columns) };
   const checkMs = performance.now() - began - readMs;
   const doubts = [...ofExcerpt, ...read.doubts, ...(answer.verdict.valid === true ? hardlyAnything(read.columns) : [])];
   // Every checker uses this wording when it meets an operation that it does not know.
@@ -51,11 +51,7 @@ export async function ask(source: HistorySource, question: Question, asker: Aske
 function decideInTime(question: Question, read: ColumnsRead, asker: Asker): Answer | Promise<Answer> {
   const { budgets: { timeBudgetMs } = unlimited, spentMs = 0 } = asker;
   if (question.keepsBudget === true) return question.decide(read, asker);
-  const answer = withTimeout(() => question.decide(read, asker), overdueMs(timeBudgetMs) - spentMs);
-  if (answer !== null) return answer;
-  throw new OverBudget(
-    `the time budget of ${timeBudgetMs / 1000} s was used up by the check; --time-budget allows more`,
-  );
+  return withinBudget(() => question.decide(read, asker), timeBudgetMs - spentMs);
 }
 
 /** Turns an initial value that does not fit the model, and an error in a user's model, into a UsageError. */

@@ -16,7 +16,7 @@ import { describeReason } from '../../../reports/run/spectrum.ts';
 import type { Colours } from '../../../reports/text/terminal.ts';
 import { number, shorten } from '../../../reports/format/values.ts';
 import { prepareChoice } from './model-choice.ts';
-import { placeInterruptibly, type PlaceAssignment, type PlaceOptions } from './workers/place-history.ts';
+import { placeHistory, type PlaceOptions } from './place-history.ts';
 import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { ReadColumnsOptions } from '../../history/read-columns.ts';
@@ -38,14 +38,7 @@ const ofNodes: readonly SpectrumModel[] = ['convergence', 'strong-eventual'];
 const repeatableReads =
   'REPEATABLE READ means snapshot-isolation in PostgreSQL and TiDB, and read-committed in MySQL: see docs/guides/transactions.md for other databases.';
 
-/** `place` runs the checkers; by default a long check moves to a worker thread. */
-export function ofConsistency(
-  { read: how, said = {}, ...options }: ConsistencyOptions,
-  place: (
-    assignment: PlaceAssignment,
-    signal?: AbortSignal,
-  ) => SpectrumVerdict | Promise<SpectrumVerdict> = placeInterruptibly,
-): Question {
+export function ofConsistency({ read: how, said = {}, ...options }: ConsistencyOptions): Question {
   const { only, model, assumptions } = options;
   const asksNodes = only === undefined || only.some((one) => ofNodes.includes(one));
   return {
@@ -59,15 +52,15 @@ export function ofConsistency(
     ...omitUndefined({ model }),
     needsBothReadings: true,
     keepsBudget: true,
-    async decide(read, { signal, spentMs = 0 }) {
-      const { columns, bytes, source } = read;
+    async decide(read, { spentMs = 0 }) {
+      const { columns, source } = read;
       const lineOf = labelsOf(read);
       if (assumptions !== undefined && !columns.names.some(isTransaction))
         throw new UsageError(`${source} has no transactions, which --assume and --order are for`);
       const { init = read.init, timeBudgetMs: total } = options;
       const timeBudgetMs = total === undefined ? undefined : Math.max(1, Math.round(total - spentMs));
       const asked = { ...options, ...omitUndefined({ init, timeBudgetMs }) };
-      const placed = await place({ bytes, columns, options: asked }, signal);
+      const placed = await placeHistory(read, asked);
       const verdict = withSummary(requireCoverage(withObjectedLine(placed, lineOf), read, model), spectrumSummary);
       const dataType = model && (await prepareChoice(model, columns)).model;
       const { objectedAt } = verdict;

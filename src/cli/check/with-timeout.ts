@@ -3,6 +3,7 @@
 import type { Context } from 'node:vm';
 import { isObject } from '../../core/json.ts';
 import { Interrupted } from '../interrupt.ts';
+import { OverBudget } from './read-within.ts';
 
 /** Checkers end by themselves soon after their budget. This is when one that has not is stopped, from its start. */
 export const overdueMs = (timeBudgetMs: number): number => timeBudgetMs + Math.max(0.75 * timeBudgetMs, 1000);
@@ -30,4 +31,11 @@ export function withTimeout<Result>(work: () => Result, timeoutMs: number): Resu
   } finally {
     context['work'] = null;
   }
+}
+
+/** The result of `work`, which has `timeBudgetMs` left. Throws OverBudget if it has to be stopped. */
+export function withinBudget<Result>(work: () => Result, timeBudgetMs: number): Result {
+  const result = withTimeout(work, overdueMs(timeBudgetMs));
+  if (result === null) throw new OverBudget('the time budget was used up by the check; --time-budget allows more');
+  return result;
 }

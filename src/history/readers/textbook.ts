@@ -18,7 +18,7 @@ import type { HistoryBuilder } from './history-builder.ts';
 import { exactInteger } from './json-text.ts';
 import { problemAt, quoted } from './problem.ts';
 import { after, type ScanOptions, type Scanner } from './scanner.ts';
-import { initialValueOf } from './sessions.ts';
+import { initialValueOf } from './session-table.ts';
 import { historyLimits } from '../limits.ts';
 
 const access = String.raw`([rwd])c?_?(\d{1,9})\s*[[(]([^\])\n]+)[\])]`;

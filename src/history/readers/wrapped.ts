@@ -11,7 +11,8 @@ import { operationList, type ListScanner } from './json-objects.ts';
 import { parseFields, parseJson, valueEnd } from './json-text.ts';
 import { foundAt, problemAt, SyntaxProblem } from './problem.ts';
 import { after, type Place, type ScanOptions, type Scanner } from './scanner.ts';
-import { dbcopSessions, takeSessions, wholeSessions, type Sessions } from './sessions.ts';
+import type { SessionTable } from './session-table.ts';
+import { dbcopSessions, wholeSessions } from './sessions.ts';
 import { plainName, FieldReader } from './field-reader.ts';
 import { callNames, processNames } from './canonical-names.ts';
 
@@ -106,7 +107,7 @@ function sessionList(historyBuilder: HistoryBuilder, { source }: ScanOptions, st
             : { expected: 'a list of operations, or of sessions as dbcop has them', found: 'other lists in it' };
         throw problemAt(source, start.line, start.column, problem);
       }
-      takeSessions(historyBuilder, found);
+      found.addTo(historyBuilder);
       end = after(start, text);
       return listTo;
     },
@@ -115,7 +116,7 @@ function sessionList(historyBuilder: HistoryBuilder, { source }: ScanOptions, st
   };
 }
 
-function sessionsIn(text: string, line: number): Sessions | null {
+function sessionsIn(text: string, line: number): SessionTable | null {
   try {
     return dbcopSessions(parseJson(text), line);
   } catch (thrown) {

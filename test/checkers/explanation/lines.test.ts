@@ -76,8 +76,8 @@ test('without a shrunk history, the evidence lists nearby operations, with unkno
     shrunk: null,
   };
   expect(said(rough)).toEqual([
-    'The operation that has no place in any valid order:',
-    '  process 2 read x = 7 (3 to 5 in the history: a prefix that fails)',
+    'The wrong result was not identified. It comes no later than this operation:',
+    '  process 2 read x = 7 (3 to 5 in the history)',
     'Operations around it:',
     '  process 0 wrote x = 1 (0 to 1)',
     '  process 1 wrote x = 2 (2 to 4, outcome unknown)',

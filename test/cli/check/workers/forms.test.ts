@@ -8,7 +8,6 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { dataKinds, type DataKindName } from '../../../../src/workloads/index.ts';
 import { models, type ModelName } from '../../../../checkers/models/index.ts';
-import { placeHistory } from '../../../../src/cli/check/workers/place-history.ts';
 import { writeEvidence, type Written } from '../../../../src/cli/check/evidence-files.ts';
 import { ofConsistency } from '../../../../src/cli/check/of-consistency.ts';
 import { ofData } from '../../../../src/cli/check/of-data.ts';
@@ -51,7 +50,7 @@ const withChecker =
   (checker: DataKindName): Ask =>
   (read) =>
     ofData({ checker, read, options: {} });
-const amongModels: Ask = (read) => ofConsistency({ read, atLeast: null, explains: true, ...budget }, placeHistory);
+const amongModels: Ask = (read) => ofConsistency({ read, atLeast: null, explains: true, ...budget });
 
 /** What is said of `history` in each form, without the name of the file and what it took. A report takes a while: some forms do. */
 async function answers(history: History, question: Ask, withReport = false): Promise<readonly string[]> {
