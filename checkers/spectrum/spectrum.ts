@@ -67,11 +67,12 @@ import { describeAssumptions, namedVersions, type Assumptions } from '../transac
 import { versionsOf } from '../transactions/versions.ts';
 import { namedAppends, wrongAssumption } from '../transactions/list-assumptions.ts';
 import { decideLevels } from '../transactions/register-levels.ts';
+import { excerptAround } from '../transactions/sources/excerpt.ts';
 import { rowHistory } from '../transactions/sources/row-history.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import { unpacked } from '../../src/history/packed-transactions.ts';
 import { afterPacked } from './packed.ts';
-import { isMisread, transactionAnalysis } from '../transactions/transactions.ts';
+import { isMisread, transactionAnalysis, type TransactionAnalysis } from '../transactions/transactions.ts';
 import { watchLists } from '../transactions/watch-lists.ts';
 import {
   judge,
@@ -863,6 +864,7 @@ function placeTransactions(columns: HistoryColumns, options: Resolved, board: Bo
   const { init, now = () => performance.now(), explains = true, assumptions = {} } = options;
   const { timeBudgetMs, memoryBudgetBytes } = { ...defaults, ...options };
   const deadline = now() + timeBudgetMs;
+  const budget = { now, deadline, bytesMax: memoryBudgetBytes };
   const analysis = transactionAnalysis(columns, init, clockBytesWithin(memoryBudgetBytes));
   const { relations, accesses, isWrong, isIncomplete, ambiguity, verdictOf, misreadsOf } = analysis;
   const levels = registerLevels.filter((level) => board.isOpen(level));
@@ -872,9 +874,7 @@ function placeTransactions(columns: HistoryColumns, options: Resolved, board: Bo
   const sentences: Pick<SpectrumVerdict, 'assumed'> =
     history === null ? {} : assumed(assumptions, () => namedVersions(history.relations, versionsOf(history.relations)));
   const decided = (some: readonly RegisterLevel[], given: Assumptions = {}) =>
-    history === null
-      ? null
-      : decideLevels({ ...history, assumptions: given }, some, { now, deadline, bytesMax: memoryBudgetBytes });
+    history === null ? null : decideLevels({ ...history, assumptions: given }, some, budget);
   const answers = decided(levels, assumptions);
   /** Decides the failed levels again without the assumptions. If one still fails, its explanation omits them. */
   const plain =
@@ -895,8 +895,7 @@ function placeTransactions(columns: HistoryColumns, options: Resolved, board: Bo
     // The search for sources decides ambiguous reads, but would need even more memory than the clocks.
     if (verdict.valid === 'unknown' && (ambiguity !== null || relations === null)) continue;
     if (isReadCommitted && !isWrong) {
-      // If this stricter model fails, the search for sources decides these levels.
-      if (verdict.valid) for (const level of belowMonotonicSessions.filter(board.isOpen)) board.set(level, verdict);
+      placeBelow(verdict, analysis, options, budget, board);
       continue;
     }
     const described = verdict.valid === false ? analysis.describable() : null;
@@ -919,7 +918,6 @@ function placeTransactions(columns: HistoryColumns, options: Resolved, board: Bo
     const reason = `${headline}${name}${without.valid === false ? '' : describeOmissions(without.valid)}`;
     board.set(level, { valid: false, reason }, explanation === null ? {} : { explanations: [explanation] });
   }
-  const budget = { now, deadline, bytesMax: memoryBudgetBytes };
   const isFull = levels.some((level) => {
     const answer = answers?.get(level);
     return answer?.valid === 'unknown' && answer.raise === '--memory-budget';
@@ -932,6 +930,36 @@ function placeTransactions(columns: HistoryColumns, options: Resolved, board: Bo
   return sentences;
 }
 
+/** Decides what it can of `belowMonotonicSessions` from the `verdict` on that read committed. No read is wrong by itself. */
+function placeBelow(
+  verdict: ModelVerdict,
+  analysis: TransactionAnalysis,
+  options: Resolved,
+  budget: Budget,
+  board: Board,
+): void {
+  // Without a monotonic view, a topological order of the sessions and wr dependencies serves as the version order.
+  const holding = belowMonotonicSessions.filter(
+    (level) => verdict.valid === true || (level !== 'monotonic-atomic-view' && analysis.isAcyclic()),
+  );
+  for (const level of holding) if (board.isOpen(level)) board.set(level, { valid: true });
+  const open = transactionLattice
+    .map(({ model }) => model)
+    .filter((level) => belowMonotonicSessions.some((one) => one === level) && board.isOpen(level));
+  const relations = open.length > 0 && analysis.ambiguity === null ? analysis.describable() : null;
+  if (relations === null) return;
+  const { explanations = [] } = explained(verdict, relations, { ...options, explains: true });
+  const excerpt = excerptAround(relations, explanations, options.init);
+  if (excerpt === null) return;
+  const found = verdictsBySources(relations.columns, excerpt, open, budget, explainedMsOf(options));
+  for (const { level, explanations: own, ...result } of found) {
+    if (result.valid === false) board.set(level, result, own && { explanations: own });
+  }
+}
+
+const explainedMsOf = ({ explains = true, timeBudgetMs = defaults.timeBudgetMs }: Resolved): number =>
+  explains ? Math.min(explainedMsMax, explainedShare * timeBudgetMs) : 0;
+
 /**
  * Decides the open levels, except those in `spent`, by the search for sources. It handles repeated values, inserts,
  * deletes and predicates, but not assumptions.
@@ -943,7 +971,7 @@ function placeOthers(
   board: Board,
   spent: readonly SpectrumModel[],
 ): void {
-  const { init, explains = true, timeBudgetMs = defaults.timeBudgetMs, assumptions = {} } = options;
+  const { init, assumptions = {} } = options;
   const levels = transactionLattice
     .map(({ model }) => model)
     .filter((one) => board.isOpen(one) && !spent.includes(one));
@@ -967,7 +995,7 @@ function placeOthers(
     for (const level of levels.filter(board.isOpen)) board.set(level, { valid: 'unknown', reason });
     return;
   }
-  const explainedMs = explains ? Math.min(explainedMsMax, explainedShare * timeBudgetMs) : 0;
+  const explainedMs = explainedMsOf(options);
   const isAssuming =
     (assumptions.keys ?? []).some((name) => name !== 'wfr-keys') || (assumptions.order ?? []).length > 0;
   for (const { level, explanations, ...verdict } of verdictsBySources(columns, rows, levels, budget, explainedMs)) {

@@ -46,6 +46,8 @@ export interface TransactionAnalysis {
   readonly ambiguity: Ambiguity | null;
   /** Whether a read was dropped from the accesses because it is ambiguous. */
   readonly isIncomplete: boolean;
+  /** Whether session order and the wr dependencies are known to have no cycle. */
+  isAcyclic(): boolean;
   verdictOf(model: TransactionModel): TransactionModelVerdict;
   /** Like `verdictOf`, with only the reads that are wrong by themselves, which violate every level. */
   misreadsOf(model: TransactionModel): TransactionModelVerdict;
@@ -84,6 +86,7 @@ export function transactionAnalysis(
       isWrong: false,
       ambiguity: null,
       isIncomplete: false,
+      isAcyclic: () => false,
       verdictOf: undecided,
       misreadsOf: undecided,
     };
@@ -126,6 +129,7 @@ export function transactionAnalysis(
     isWrong: single.causes.length + relations.thinAir.length + relations.aborted.length > 0,
     ambiguity,
     isIncomplete: single.ambiguity !== null,
+    isAcyclic: () => ambiguity === null && !(order ??= causalOrder(relations)).cyclic,
     verdictOf: (judged) => verdictOf(judged, () => true),
     misreadsOf: (judged) => verdictOf(judged, (cause) => isMisread(cause.violation())),
   };

@@ -35,7 +35,12 @@ export interface RowHistory {
   readonly isUntimed: boolean;
 }
 
-export function rowHistory(columns: HistoryColumns, init: Init): RowHistory | NoAccess {
+/** `rows` selects the operations, in increasing order. */
+export function rowHistory(
+  columns: HistoryColumns,
+  init: Init,
+  rows: Iterable<number> = columns.f.subarray(0, columns.count).keys(),
+): RowHistory | NoAccess {
   const { names, f, input, output, outcome, values } = columns;
   const transactions: Transaction[] = [];
   const initial = new Map<string, Json>(isPerKey(init) ? init : []);
@@ -45,13 +50,13 @@ export function rowHistory(columns: HistoryColumns, init: Init): RowHistory | No
   const name = (key: string): void => {
     if (!initial.has(key)) initial.set(key, initOfKey(init, key));
   };
-  for (let row = 0; row < columns.count; row++) {
+  for (const row of rows) {
     const isOk = outcome[row] === outcomes.ok;
     if (names[f[row] as number] === 'init') {
-      const rows = rowsIn(values[input[row] as number] ?? values[output[row] as number] ?? {});
-      if (rows === undefined || !isOk || transactions.length > 0)
+      const given = rowsIn(values[input[row] as number] ?? values[output[row] as number] ?? {});
+      if (given === undefined || !isOk || transactions.length > 0)
         return refusal(row, 'an init takes {key: value, …}, and has to succeed before the first transaction');
-      for (const [key, value] of rows) initial.set(key, value);
+      for (const [key, value] of given) initial.set(key, value);
       initRows.push(row);
       continue;
     }
