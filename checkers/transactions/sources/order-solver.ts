@@ -34,9 +34,10 @@ export interface Contradiction {
 }
 
 const KNOWN = -1;
-/** The approximate size of a clause with its share of the variables, and of each further literal. */
+/** The approximate size of a clause, of each of its literals, and of a variable with its cost and its lists of watches. */
 const bytesOfClause = 400;
 const bytesOfLiteral = 100;
+const bytesOfVariable = 400;
 /** A decision takes about as long as this many checks of a clause. */
 const workOfDecision = 50;
 
@@ -73,6 +74,7 @@ export function orderSolver(first: Int32Array, known: Groups): OrderSolver {
     earlier.push(a, b);
     values.push(value);
     costs.push(cost);
+    bytes += bytesOfVariable;
     return 2 * all.add();
   };
   /** How far the events of an order literal are from satisfying it; negative if they do. */

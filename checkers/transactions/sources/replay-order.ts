@@ -13,13 +13,17 @@ import type { SourceChoices } from './source-choices.ts';
 export const mayBeStale = (problem: Problem, { sees }: Rules, read: number): boolean =>
   sees === 'nothing' || (sees === 'items' && problem.isUnmatched(read));
 
-/** Returns a function that replays the current order, and says whether it is valid. */
+/**
+ * Returns a function that replays the current order, and says whether it is valid. After a mistake it ends early if
+ * `isOverBudget`, since each wrong read may add a variable for every write of its value.
+ */
 export function orderReplay(
   problem: Problem,
   rules: Rules,
   { starts, commits, transactionOf }: Events,
   solver: OrderSolver,
   { isOn, unlessOn, sourceOf, unlessSource }: SourceChoices,
+  isOverBudget: () => boolean,
 ): () => boolean {
   const { read, version, readStart, versionStart } = problem;
   const { place, before } = solver;
@@ -61,6 +65,7 @@ export function orderReplay(
     for (const event of solver.order()) {
       const t = transactionOf(event);
       if (t < 0) continue;
+      if (!isValid && isOverBudget()) return false;
       if (event === starts(t)) {
         for (let r = readStart[t] as number; r < (readStart[t + 1] as number); r++)
           if (!checkRead(r, event)) isValid = false;

@@ -73,7 +73,7 @@ export function search(
   };
   const choices = sourceChoices(problem, events, solver, candidates);
   const isValid = needsOnlyOrder(rules)
-    ? orderReplay(problem, rules, events, solver, choices)
+    ? orderReplay(problem, rules, events, solver, choices, () => (isOver ||= solver.bytes() > bytesLeft))
     : visibilityReplay(problem, rules, events, solver, choices, accepts, stop);
   while (!isValid()) {
     const result = stop(read.key.length + version.key.length) ? 'stopped' : solver.solve(stop);
