@@ -7,11 +7,12 @@ import type { Valid } from '../../checkers/verdict.ts';
 import { markdown } from '../lib/format.ts';
 import { bugs } from './bugs.ts';
 
-const { histories, only } = new Command('npm run bench -- confirmation')
+const { histories, firstSeed, only } = new Command('npm run bench -- confirmation')
   .option('--histories <n>', 'for each bug', Number, 200)
+  .option('--first-seed <n>', 'of the histories', Number, 0)
   .option('--only <pattern>', 'only the bugs whose names match', '')
   .parse()
-  .opts<{ histories: number; only: string }>();
+  .opts<{ histories: number; firstSeed: number; only: string }>();
 
 type Verdicts = readonly (readonly [unconfirmed: Valid, confirmed: Valid])[];
 
@@ -19,6 +20,7 @@ async function verdictsOf(bug: number, ...more: string[]): Promise<Verdicts> {
   const { stdout } = await execa(process.execPath, [
     join(import.meta.dirname, 'verdicts.ts'),
     `${bug}`,
+    `${firstSeed}`,
     `${histories}`,
     ...more,
   ]);

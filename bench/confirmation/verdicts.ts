@@ -1,5 +1,5 @@
 /**
- * `verdicts.ts BUG COUNT [planted]` prints the verdicts on random histories of the data that this bug concerns, without
+ * `verdicts.ts BUG FIRST_SEED COUNT [planted]` prints the verdicts on random histories of the data that this bug concerns, without
  * and with confirmation. The bug is planted while its file is loaded.
  */
 
@@ -10,7 +10,7 @@ import type { History } from '../../src/history/operation.ts';
 import type { Shape } from '../../test/checkers/random-history.ts';
 import { bugs, type Bug } from './bugs.ts';
 
-const [index, count, planted] = process.argv.slice(2);
+const [index, firstSeed, count, planted] = process.argv.slice(2);
 const { data, file, right, wrong } = bugs[Number(index)] as Bug;
 registerHooks({
   load(url, context, next) {
@@ -50,7 +50,8 @@ const { model, historyOf } = {
 }[data];
 
 /** Most are short, and each tenth is beyond the reach of the plain search. */
-const verdicts = Array.from({ length: Number(count) }, (_, seed) => {
+const verdicts = Array.from({ length: Number(count) }, (_, i) => {
+  const seed = Number(firstSeed) + i;
   const operations = seed % 10 === 9 ? 1000 : seed % 2 === 0 ? 8 : 60;
   const values = data === 'repeated values' ? 3 : operations;
   const shape = { operations, processes: 4, values, unknown: Math.min(0.15, 3 / operations), lies: 1 / operations };

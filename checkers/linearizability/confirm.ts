@@ -36,8 +36,8 @@ export function confirmOrder<State>(
 const operationsMax = 500;
 const callsMax = 5000;
 
-/** Whether `part` has no linearization. */
-export function confirmViolation(model: CompleteModel<unknown>, part: Part): Confirmation {
+/** Whether `part` has no linearization that begins in the state `init`. */
+export function confirmViolation(model: CompleteModel<unknown>, part: Part, init: unknown = model.init): Confirmation {
   if (part.count > operationsMax) return { kind: 'undecided' };
   // Without its guard, a user's model has a comparison of states that assumes nothing about their properties.
   const { guard: _guard, ...unguarded } = model;
@@ -45,7 +45,7 @@ export function confirmViolation(model: CompleteModel<unknown>, part: Part): Con
   const equal = (a: unknown, b: unknown): boolean =>
     identity.kind === 'key' ? identity.key(a) === identity.key(b) : identity.equal(a, b);
   try {
-    const isLinearizable = wgl({ init: model.init, step: model.step.bind(model), equal }, part, callsMax);
+    const isLinearizable = wgl({ init, step: model.step.bind(model), equal }, part, callsMax);
     if (isLinearizable !== true) return { kind: isLinearizable === null ? 'undecided' : 'confirmed' };
   } catch (thrown) {
     if (isBundled(model) || (isModelError(thrown) && !isTooManyStates(thrown))) throw thrown;

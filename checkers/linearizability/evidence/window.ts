@@ -33,15 +33,14 @@ const nearbySteps = 20;
 const choiceMsMax = 150;
 const proofMsMax = 750;
 
-/** Null if no valid order of the history before the failure was found in time. */
+/** `order` is valid for the history before the failure. Null if the model rejects one of its steps after all. */
 export function failureWindow(
   model: CompleteModel<unknown>,
   prefix: FailingPrefix,
+  order: Order,
   budget: EvidenceBudget,
 ): FailureWindow | null {
-  const { deadline, now, methods } = budget;
-  const order = orderBefore(model, prefix, stopAt(budget, deadline), methods);
-  if (order === null) return null;
+  const { deadline, now } = budget;
   const began = now();
   const stopAfter = (ms: number) => stopAt(budget, Math.min(deadline, began + ms));
   const anchor = chooseAnchor(model, order, anchorsOf(order, prefix), stopAfter(choiceMsMax));

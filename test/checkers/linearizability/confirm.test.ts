@@ -1,7 +1,9 @@
 /** Small code confirms both verdicts. A model that claims the wrong family stands for a fast method with a bug. */
 
 import { describe, expect, test } from 'vitest';
-import { methods } from '../../../checkers/linearizability/decision.ts';
+import { generalSearch, methods } from '../../../checkers/linearizability/decision.ts';
+import { explainedFailure } from '../../../checkers/linearizability/evidence/failure.ts';
+import { failingPrefix } from '../../../checkers/linearizability/evidence/prefix.ts';
 import type { Method } from '../../../checkers/linearizability/method.ts';
 import { stack } from '../../../checkers/models/queue-and-stack.ts';
 import { NEVER } from '../../../src/history/columns.ts';
@@ -17,6 +19,7 @@ import type { History, Json } from '../../../src/history/operation.ts';
 import { checkOperations } from '../../../src/public/check.ts';
 import { history, type Line } from '../build.ts';
 import { randomRegisterHistory } from '../random-history.ts';
+import { partsOf } from './general/trial.ts';
 
 const call = (f: string, input: Json, output: Json): Line[] => [
   [0, 'invoke', f, input],
@@ -176,5 +179,31 @@ describe('a counterexample whose excuse was left out', () => {
       valid: false,
       failures: [{ confirmedOn: 'shrunk' }],
     });
+  });
+});
+
+describe('a violation that is too long for the plain search, and does not shrink', () => {
+  /** What becomes of the claim of the general search that the last read has no order. */
+  function claimedFailure(seen: Json) {
+    const model = complete(register as Model<unknown>);
+    const lines = history(
+      ...Array.from({ length: 600 }, (_, i) => call('write', i, i)).flat(),
+      [1, 'invoke', 'write', 'a'],
+      [2, 'invoke', 'write', 'b'],
+      [1, 'ok', 'write', 'a'],
+      [2, 'ok', 'write', 'b'],
+      ...call('read', null, seen),
+    );
+    const [part = expect.unreachable()] = partsOf(model, columnsOf(lines));
+    const prefix = failingPrefix(model, part, { explained: part.count - 1, core: null }, () => false);
+    return explainedFailure(model, generalSearch, prefix, { now: () => 0, deadline: 1 });
+  }
+
+  test.each(['a', 'b'])('is refuted if an order of the last writes ends with %s', (seen) => {
+    expect(claimedFailure(seen).problem).toContain('the plain search found an order');
+  });
+
+  test('stands if no order does', () => {
+    expect(claimedFailure(599).problem).toBeUndefined();
   });
 });
