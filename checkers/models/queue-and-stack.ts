@@ -1,6 +1,6 @@
 /** The models of FIFO queues and stacks: sequences whose removals take the element at one end. */
 
-import { canonical, isList, formatValue } from '../../src/core/json.ts';
+import { equal, isList, formatValue } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import {
   containerDoubt,
@@ -55,7 +55,7 @@ function lineModel(line: OrderedContainer, init: Sequence): Model<Sequence> {
       if (isInsert(vocabulary, operation)) return appended(state, input);
       if (outcome === 'info') return state.length === 0 ? state : without(state);
       if (state.length === 0) return output === null ? state : impossible;
-      return canonical(next(state)) === canonical(output) ? without(state) : impossible;
+      return equal(next(state), output) ? without(state) : impossible;
     },
     neededAmong: (operations) => neededInContainer(vocabulary, operations, elementsOf(init)),
     partition: byKey,

@@ -75,12 +75,16 @@ function whyStuck(contents: Contents, ranks: Int32Array, { value, empty, peek }:
 
 /** By value: how many have a smaller priority. */
 function ranksOf({ columns }: Part, { value }: Contents, initial: readonly Json[]): Int32Array {
-  const priorities = Float64Array.from(value, (number, v) => {
+  const priorities = new Float64Array(value.length);
+  for (let v = 0; v < value.length; v++) {
+    const number = value[v] as number;
     const element = number === -1 ? initial[v] : columns.values[number];
-    return priorityOf(element ?? null) ?? Infinity;
-  });
+    priorities[v] = priorityOf(element ?? null) ?? Infinity;
+  }
   const sorted = priorities.slice().sort();
-  return Int32Array.from(priorities, (priority) => countBelow(sorted, priority));
+  const ranks = new Int32Array(value.length);
+  for (let v = 0; v < value.length; v++) ranks[v] = countBelow(sorted, priorities[v] as number);
+  return ranks;
 }
 
 /**
