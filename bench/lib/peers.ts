@@ -10,6 +10,8 @@ export interface Contender {
   readonly name: string;
   /** A shell command; `{history}` stands for the file. */
   readonly command: string;
+  /** Finds the verdict in an output that has no field `valid` or `verdict`. */
+  readonly verdictIn?: (stdout: string) => boolean | null;
 }
 
 /** `name=command {history}`. Throws a RangeError for anything else. */
@@ -24,6 +26,8 @@ export function contender(argument: string): Contender {
 export interface Measured {
   readonly outcome: 'finished' | 'out of time' | 'out of memory' | 'failed';
   readonly wallMs: number;
+  /** Of all its threads, in steps of 10 ms. */
+  readonly cpuMs: number;
   /** As the command prints it, in a field `checkMs` of JSON; null where it prints none. */
   readonly checkMs: number | null;
   readonly peakMb: number;
@@ -39,7 +43,8 @@ export interface Limits {
 const pollMs = 5;
 
 /** Runs one command once. Needs /proc (Linux). */
-export async function measure({ command }: Contender, history: string, limits: Limits): Promise<Measured> {
+export async function measure({ command, verdictIn }: Contender, history: string, limits: Limits): Promise<Measured> {
+  const cpuBefore = childrenCpuMs();
   const began = performance.now();
   const child = spawn('/bin/sh', ['-c', `exec ${command.replaceAll('{history}', `'${history}'`)}`], {
     stdio: ['ignore', 'pipe', 'ignore'],
@@ -58,15 +63,24 @@ export async function measure({ command }: Contender, history: string, limits: L
   const code = await ended;
   clearInterval(poll);
   const wallMs = performance.now() - began;
-  const verdict = /"(?:valid|verdict)":\s*("[^"]*"|true|false)/.exec(stdout)?.[1]?.replaceAll('"', '') ?? null;
+  const field = /"(?:valid|verdict)":\s*("[^"]*"|true|false)/.exec(stdout)?.[1]?.replaceAll('"', '');
+  const verdict = field ?? verdictIn?.(stdout)?.toString() ?? null;
   const checkMs = /"checkMs":\s*([\d.]+)/.exec(stdout)?.[1];
   return {
     outcome: stopped ?? (code === null || (code > 2 && verdict === null) ? 'failed' : 'finished'),
     wallMs,
+    cpuMs: childrenCpuMs() - cpuBefore,
     checkMs: checkMs === undefined ? null : Number(checkMs),
     peakMb,
     verdict,
   };
+}
+
+/** The CPU time of the child processes that have ended: `cutime` and `cstime` in proc(5), which count ticks of 10 ms. */
+function childrenCpuMs(): number {
+  const stat = readFileSync('/proc/self/stat', 'utf8');
+  const afterName = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return 10 * (Number(afterName[13]) + Number(afterName[14]));
 }
 
 /** The most memory that a process ever held, from the kernel; 0 once it is gone. */
@@ -106,6 +120,7 @@ function middle(runs: readonly Measured[]): Measured {
   return {
     ...first,
     wallMs: median(({ wallMs }) => wallMs),
+    cpuMs: median(({ cpuMs }) => cpuMs),
     checkMs: first.checkMs === null ? null : median(({ checkMs }) => checkMs ?? 0),
     peakMb: Math.max(...runs.map(({ peakMb }) => peakMb)),
   };

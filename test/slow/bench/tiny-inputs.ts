@@ -14,6 +14,7 @@ const smallBug = 'write-file-atomic-order';
 export const tinyInputs: Readonly<Record<string, TinyInput>> = {
   'blind-reports': { args: '--pages $OUT --key $OUT/key.json --count 1', prints: /^page 01: \d+ px/m },
   'broken-servers': { args: '^register/equal/not-atomic', prints: /^1 of 1 cells are right/m },
+  budgets: { args: '--only reentrant --time-budget 60', prints: /reentrant-mutex \| (?:true|false) .*yes/ },
   'busy-machine': { args: 'raft --loops 1 --time-limit 8 --store $OUT', prints: /^1 (?:valid|unknown)$/m },
   campaign: { args: '--seeds 2 --rounds 1', prints: /2 workers over Redis \| \d/ },
   canaries: {
@@ -21,8 +22,8 @@ export const tinyInputs: Readonly<Record<string, TinyInput>> = {
     prints: /^## hashicorp-raft\n[^]*\| \d/m,
   },
   causal: { args: '--rounds 1 --only "10k, 10 sessions, 10 keys, stale"', prints: /stale read \|.*\d MB/ },
-  timeouts: { args: '--only lock --operations 200', prints: /stale: \d+ of 2 .*\n.*late effects: 0 of 2 are invalid/ },
   confirmation: { args: '--histories 5 --only "zones may"', prints: /zones may overlap \| \d+ \| \d+ \| 0 / },
+  containers: { args: '10000 --rounds 1 --only "stack: one"', prints: /one violation \|.*\d MB/ },
   'data-checkers': { args: 'unique-ids --operations 100', prints: /unique-ids.*\d MB/ },
   families: {
     prepare: ': >bench/families/results.jsonl',
@@ -56,4 +57,10 @@ export const tinyInputs: Readonly<Record<string, TinyInput>> = {
   },
   simulator: { args: '--nodes 3 --seconds 3', prints: /^\| 1000 operations\/s, watched \| 3 s \| [1-9]/m },
   small: { args: 'examples/histories/register.jsonl --rounds 1', prints: /verdicts only \| \d/ },
+  timeouts: { args: '--only lock --operations 200', prints: /stale: \d+ of 2 .*\n.*late effects: 0 of 2 are invalid/ },
+  'weak-isolation': {
+    prepare: "printf 'w(1,1,0,0)\\nr(1,1,1,1)\\n' >$OUT/causal.txt",
+    args: '$OUT --rounds 1 --only "causal: one"',
+    prints: /one violation \|.*\d MB/,
+  },
 };
