@@ -41,6 +41,11 @@ export interface ParallelOptions extends Partial<PlainOptions> {
 const defaultHeadStartMs = 150;
 /** If a user's model keeps this thread for so much longer, workers begin the check again. */
 const overrunMs = 1000;
+/**
+ * A watchdog starts two threads, which takes as long as checking a small history. With at most this many operations, the
+ * steps of a bundled model are short, so its check ends by itself.
+ */
+const unwatchedMax = 500;
 
 /** What happens to a thread that has not reported long after the deadline, such as one whose model never returns. */
 interface Overdue {
@@ -85,7 +90,11 @@ export async function checkInParallel(
   const onInvalid = (_part: unknown, violation: Violation): void => void violations.push(violation);
   const checkHere = () => checkParts(model, parts, { ...plain, ...progressOption, now, onInvalid }, deadline, handOver);
   const mayBeginAgain = 'module' in choice && handsOver && headStartMs + overrunMs < deadline - now();
-  const first = withTimeout(checkHere, mayBeginAgain ? headStartMs + overrunMs : overdue.inMs());
+  const endsSoon = handsOver || plain.timeBudgetMs <= overrunMs;
+  const needsWatchdog = 'module' in choice || !endsSoon || operations > unwatchedMax;
+  const first = needsWatchdog
+    ? withTimeout(checkHere, mayBeginAgain ? headStartMs + overrunMs : overdue.inMs())
+    : checkHere();
   if (first === null && !mayBeginAgain) return conclude([overdue.report(table, [])]);
   const reportsHere = first === null ? [] : [first];
   const rest = first?.left ?? [...table.keys.keys()];
