@@ -4,7 +4,6 @@
  */
 
 import { NEVER } from '../../src/history/columns.ts';
-import { defaultBytesMax } from '../budget.ts';
 import { causalClocks, type Clocks } from './clocks.ts';
 import { type Relations, poNext } from './relations.ts';
 
@@ -26,10 +25,6 @@ export interface Causality extends CausalOrder {
 
 /** The memory limit for clocks. With many concurrent sessions they take a few hundred bytes per rf edge. */
 export const clockBytesMax = 4_000_000_000;
-
-/** The memory limit for clocks under a budget. The default budget allows more for them, and a lower one holds as it is. */
-export const clockBytesWithin = (bytesMax: number): number =>
-  bytesMax < defaultBytesMax ? bytesMax : Math.max(bytesMax, clockBytesMax);
 
 export function causalOrder(relations: Relations): CausalOrder {
   const topological = topologicalOrder(relations);

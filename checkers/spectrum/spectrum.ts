@@ -10,7 +10,7 @@ import type { Json } from '../../src/history/operation.ts';
 import { notUnderstood } from '../../src/history/readers/unread.ts';
 import { defaultBytesMax, type Budget } from '../budget.ts';
 import { accessCalls, accessesOf, type Accesses } from '../dependencies/accesses.ts';
-import { causality, clockBytesWithin } from '../dependencies/causality.ts';
+import { causality, clockBytesMax } from '../dependencies/causality.ts';
 import { checkCC } from '../causal/cc.ts';
 import { checkCCv } from '../causal/ccv.ts';
 import { checkCM } from '../causal/cm.ts';
@@ -852,6 +852,10 @@ function assumed(...taken: Parameters<typeof describeAssumptions>): Pick<Spectru
   const sentences = describeAssumptions(...taken);
   return sentences.length === 0 ? {} : { assumed: sentences };
 }
+
+/** The memory limit for clocks under a budget. The default budget allows more for them, and a lower one holds as it is. */
+const clockBytesWithin = (bytesMax: number): number =>
+  bytesMax < defaultBytesMax ? bytesMax : Math.max(bytesMax, clockBytesMax);
 
 /**
  * The read committed of Biswas and Enea is quick to decide. Unlike that of Adya and Elle, it includes session order and
