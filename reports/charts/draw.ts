@@ -1,6 +1,6 @@
 /** Draws a Vega-Lite specification as static SVG. Vega is slow to load, so import this module only on demand. */
 
-import { parse, View } from 'vega';
+import { parse, View, type Padding } from 'vega';
 import { compile, type Config, type TopLevelSpec } from 'vega-lite';
 import { visible } from '../format/values.ts';
 import { bothWidths, margin, widths, type Width } from '../html/axis.ts';
@@ -24,11 +24,12 @@ const config: Config = {
 export async function drawChart(spec: TopLevelSpec): Promise<Html> {
   const view = new View(parse(compile(spec, { config }).spec), { renderer: 'none' });
   const svgAt = async (width: Width): Promise<Html> => {
-    const svg = await view.width(widths[width] - margin.left - margin.right).toSVG();
+    const { left = 0, right = 0 } = view.padding() as Exclude<Padding, number>;
+    const svg = await view.width(widths[width] - left - right).toSVG();
     const [, box, content = ''] = /^<svg[^>]* viewBox="([^"]*)"[^>]*>([^]*)<\/svg>$/.exec(svg) ?? [];
     // Vega has escaped all text.
     return html`<svg class="plot" viewBox="${box}" role="img" aria-label="${spec.description}">
-      ${trusted(visible(withShortNumbers(content)))}
+      ${trusted(visible(withTooltips(withShortNumbers(content))))}
     </svg>`;
   };
   try {
@@ -44,3 +45,9 @@ const withShortNumbers = (svg: string): string =>
   svg.replaceAll(/<path [^>]*>/g, (tag) =>
     tag.replaceAll(/ (?:d|transform)="[^"]*"/g, (attribute) => attribute.replaceAll(/(\.\d)\d+/g, '$1')),
   );
+
+/** Vega writes the description of a mark as its label. Without a script, only a title shows as a tooltip. */
+const withTooltips = (svg: string): string =>
+  svg
+    .replaceAll(/ (?:role|aria-roledescription)="[^"]*"/g, '')
+    .replaceAll(/<path aria-label="([^"]*)"([^>]*)\/>/g, '<path$2><title>$1</title></path>');

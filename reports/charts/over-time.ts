@@ -12,7 +12,7 @@ export interface TimeFrame {
   readonly marks: readonly number[];
 }
 
-type Layer = Extract<TopLevelSpec, { layer: unknown }>['layer'][number];
+export type Layer = Extract<TopLevelSpec, { layer: unknown }>['layer'][number];
 
 export const inSeconds = (ns: number): number => Math.round(ns / 1e3) / 1e6;
 

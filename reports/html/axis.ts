@@ -37,7 +37,7 @@ export function ticks(endNs: number, most: number): readonly number[] {
   return Array.from({ length: Math.floor(endNs / step) + 1 }, (_, i) => i * step);
 }
 
-export const axisTicks = (axis: TimeAxis): readonly number[] => ticks(axis.endNs, axis.width > 600 ? 12 : 5);
+const axisTicks = (axis: TimeAxis): readonly number[] => ticks(axis.endNs, axis.width > 600 ? 12 : 5);
 
 /** Formats a time as an axis label. */
 export function tickLabel(ns: number): string {
@@ -82,21 +82,17 @@ export function spansOf<Part extends Interval>(parts: readonly Part[], x: TimeAx
   return spans;
 }
 
-export const periodsMax = 500;
+const periodsMax = 500;
 const cellWidth = 3;
 
-/** Of more than `periodsMax` periods, keeps the wide ones, and one narrow period of each kind every few pixels. */
-export function thinned<Period extends Interval>(
-  periods: readonly Period[],
-  x: TimeAxis['x'],
-  kindOf: (period: Period) => string = () => '',
-): readonly Period[] {
+/** Of more than `periodsMax` periods, keeps the wide ones, and one narrow period every few pixels. */
+export function thinned<Period extends Interval>(periods: readonly Period[], x: TimeAxis['x']): readonly Period[] {
   if (periods.length <= periodsMax) return periods;
-  const lastCells = new Map<string, number>();
+  let lastCell: number | undefined;
   return periods.filter((period) => {
     const cell = Math.floor(x(period.fromNs) / cellWidth);
-    const isFirst = lastCells.get(kindOf(period)) !== cell;
-    lastCells.set(kindOf(period), cell);
+    const isFirst = lastCell !== cell;
+    lastCell = cell;
     return isFirst || x(period.toNs) - x(period.fromNs) >= 1;
   });
 }

@@ -65,14 +65,14 @@ const light = `
   --valid: #1d7a43; --invalid: #b3261e; --unknown: #8a5a00; --unfinished: #5d6168;
   --valid-soft: #e8f4ea; --invalid-soft: #fcebe8; --unknown-soft: #fbf1dc; --unfinished-soft: #efede7;
   --ok: #2b6cb0; --fail: #c01a9c; --info: #a35600; --p95: #6aa0d8; --p99: #d08a3c;
-  --leader: #2b6cb0; --leader-text: #ffffff; --candidate: #e0a93b; --follower: #dfe5ec; --down: #3a3b3f; --other: #c9d8c5;
+  --leader: #2b6cb0; --leader-text: #ffffff; --candidate: #e0a93b; --follower: #dfe5ec; --down: #3a3b3f; --other: #c9d8c5; --starting: #a9adb5;
 `;
 const dark = `
   --page: #141518; --card: #1c1e22; --text: #e9e8e4; --muted: #a2a6ae; --rule: #363940; --soft: #25282d;
   --valid: #67c98a; --invalid: #ff8a7e; --unknown: #efb94f; --unfinished: #a2a6ae;
   --valid-soft: #16291d; --invalid-soft: #341a18; --unknown-soft: #2f2511; --unfinished-soft: #25282d;
   --ok: #6cb0f5; --fail: #f77fdc; --info: #f0a040; --p95: #3f7cb8; --p99: #b9772f;
-  --leader: #4a90d9; --leader-text: #0e0f11; --candidate: #b98a28; --follower: #343b45; --down: #08090a; --other: #3d4c3a;
+  --leader: #4a90d9; --leader-text: #0e0f11; --candidate: #b98a28; --follower: #343b45; --down: #08090a; --other: #3d4c3a; --starting: #5f646d;
 `;
 
 /** The colours and fonts of all pages. */
@@ -223,9 +223,6 @@ rect.fault { fill: var(--muted); opacity: .12; }
 .activity text, .sign text { font-size: 11px; fill: var(--text); } .activity.blue text, .activity.green text, .activity.red text { fill: var(--leader-text); }
 .sign text { font-weight: 700; } .sign.red text { fill: var(--invalid); } .sign.amber text { fill: var(--info); } .sign.blue text { fill: var(--leader); } .sign.green text { fill: var(--valid); }
 .role.down rect, .swatch.down { fill: var(--down); } .role.down text { fill: #fff; } .role.other rect, .swatch.other { fill: var(--other); }
-.paused rect, .swatch.paused { fill: var(--info); } .paused text { font-size: 11px; fill: var(--text); stroke: var(--page); stroke-width: 4px; paint-order: stroke; } .crash path { stroke: var(--invalid); stroke-width: 2; } .crash text { fill: var(--invalid); font-weight: 700; }
-.old-version rect { fill: var(--card); stroke: var(--muted); stroke-width: .5; } .new-version rect { fill: var(--muted); } g.old-version text { font-size: 10px; fill: var(--text); } g.new-version text { font-size: 10px; fill: var(--card); }
-.standing.voter rect, .swatch.voter { fill: var(--muted); } .standing.learner rect, .swatch.learner { fill: var(--card); stroke: var(--muted); stroke-width: 1; stroke-dasharray: 3 2; } .standing.outside rect { fill: none; }
 .graph svg { max-width: 1040px; } .graph .lane, .graph .across { stroke: var(--rule); fill: none; } .graph .across { stroke-dasharray: 1 4; } .graph .when { fill: var(--muted); font-size: 11px; }
 .graph .came { fill: none; stroke: var(--muted); stroke-width: 1.3; } .graph .came.red { stroke: var(--invalid); } .graph .came.blue { stroke: var(--leader); } .graph .version text { fill: var(--text); }
 .version.grey circle { fill: var(--other); stroke: var(--muted); } .version.blue circle { fill: var(--leader); } .version.green circle { fill: var(--valid); } .version.amber circle { fill: var(--candidate); stroke: var(--text); stroke-dasharray: 2 2; } .version.red circle { fill: var(--invalid); stroke: var(--text); stroke-width: 1.5; }

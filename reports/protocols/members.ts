@@ -5,9 +5,6 @@
 
 import { isLeading, termProbes } from '../../src/core/roles.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
-import type { TimeAxis } from '../html/axis.ts';
-import { html, type Html } from '../html/html.ts';
-import { moment } from '../format/values.ts';
 
 export type Standing = 'voter' | 'learner' | 'outside';
 
@@ -80,29 +77,3 @@ export function standings(
     return periods.filter(({ fromNs, toNs }) => toNs > fromNs);
   });
 }
-
-const describeStanding: Readonly<Record<Standing, string>> = {
-  voter: 'member',
-  learner: 'non-voting member',
-  outside: 'not a member',
-};
-
-/** Legend entries for the bands in use. Non-members have no band. */
-export function standingKey(all: readonly (readonly StandingPeriod[])[]): readonly (readonly [Standing, string])[] {
-  const used = new Set(all.flat().map(({ standing }) => standing));
-  return (['voter', 'learner'] as const).flatMap((standing) =>
-    used.has(standing) ? [[standing, describeStanding[standing]] as const] : [],
-  );
-}
-
-export const bandHeight = 5;
-
-/** A band for one node, with its upper edge at `y`. */
-export const band = (periods: readonly StandingPeriod[], axis: TimeAxis, y: number): Html =>
-  html`${periods.map(({ standing, fromNs, toNs }) => {
-    const [from, to] = [axis.x(fromNs), axis.x(toNs)];
-    return html`<g class="standing ${standing}"
-      ><title>${describeStanding[standing]}, ${moment(fromNs)} to ${moment(toNs)}</title
-      ><rect x="${from.toFixed(1)}" y="${y}" width="${Math.max(1, to - from).toFixed(1)}" height="${bandHeight}"
-    /></g>`;
-  })}`;

@@ -3,9 +3,6 @@
 import { versionProbe } from '../../src/core/roles.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import { moment, shorten } from '../format/values.ts';
-import { px, type TimeAxis } from '../html/axis.ts';
-import { html, type Html } from '../html/html.ts';
-import { characterWidth } from '../run/fault-lanes.ts';
 
 export interface VersionPeriod {
   readonly version: 'old' | 'new';
@@ -43,37 +40,15 @@ export function nodeVersions(nodes: readonly string[], trace: readonly TraceReco
   return new Map(nodes.map((node) => [node, periodsOf(node)]));
 }
 
-const nameOf = ({ version, reported }: VersionPeriod): string =>
+export const describeVersion = ({ version, reported }: VersionPeriod): string =>
   `${version} version${reported === null ? '' : ` (${reported})`}`;
 
 /** `At the time of the violation (41 s), n1, n2 had the new version (3.4.23); n3 had been rolled back to the old version (3.3.15).` */
 export function describeVersionsAt(versions: NodeVersions, atNs: number): string | null {
   const byState = Map.groupBy(versions, ([, periods]) => {
     const period = periods.findLast(({ fromNs }) => fromNs <= Math.max(0, atNs)) as VersionPeriod;
-    return `had ${period.version === 'old' && period !== periods[0] ? 'been rolled back to ' : ''}the ${nameOf(period)}`;
+    return `had ${period.version === 'old' && period !== periods[0] ? 'been rolled back to ' : ''}the ${describeVersion(period)}`;
   });
   const clauses = [...byState].map(([state, nodes]) => `${nodes.map(([node]) => node).join(', ')} ${state}`);
   return clauses.length === 0 ? null : `At the time of the violation (${moment(atNs, 1e8)}), ${clauses.join('; ')}.`;
 }
-
-export const versionKey = (versions: NodeVersions): readonly (readonly [kind: string, label: string])[] =>
-  versions.size === 0 ? [] : ['old', 'new'].map((version) => [`${version}-version`, `${version} version`]);
-
-export const versionBandHeight = 13;
-
-/** A band for one node, with its upper edge at `y`. */
-export const versionBand = (periods: readonly VersionPeriod[], axis: TimeAxis, y: number): Html =>
-  html`${periods.map((period) => {
-    const { version, reported, fromNs, toNs } = period;
-    const [from, to] = [axis.x(fromNs), axis.x(toNs)];
-    const label = [nameOf(period), reported ?? version].find(({ length }) => length * characterWidth + 8 <= to - from);
-    return html`<g class="${version}-version"
-      ><title>${nameOf(period)}, ${moment(fromNs)} to ${moment(toNs)}</title
-      ><rect
-        x="${px(from)}"
-        y="${y}"
-        width="${px(Math.max(1, to - from))}"
-        height="${versionBandHeight}"
-      />${label !== undefined && html`<text x="${px(from + 5)}" y="${y + 10}">${label}</text>`}</g
-    >`;
-  })}`;

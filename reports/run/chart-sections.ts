@@ -1,13 +1,11 @@
 /** The sections of a run's page that consist of charts. */
 
-import { seriesColour } from '../charts/colours.ts';
 import { type TimeFrame, describeFrame } from '../charts/over-time.ts';
 import type { PageCharts } from '../charts/page-charts.ts';
 import { count, duration, number } from '../format/values.ts';
 import type { Section } from '../html/document.ts';
 import { html, type Html } from '../html/html.ts';
 import {
-  clockChart,
   latencyChart,
   measuredChart,
   outcomeSeries,
@@ -15,7 +13,6 @@ import {
   quantilesChart,
   throughputChart,
 } from './charts.ts';
-import { clockChanges } from './clocks.ts';
 import type { ColouredFault } from './fault-intervals.ts';
 import { kindLanesChart } from './fault-lanes.ts';
 import { measuredIn } from './findings.ts';
@@ -51,7 +48,7 @@ const figure = (title: string, note: string, chart: Html): Html =>
   </figure>`;
 
 function operationFigures(input: ChartInput): readonly (Html | false | null)[] {
-  const { summary, faults, charts } = input;
+  const { subject, summary, faults, charts } = input;
   const { callCount, counts, endNs } = summary;
   const frame = frameOf(input);
   const { sliceNs: length, slices, points } = input.statistics;
@@ -68,7 +65,8 @@ function operationFigures(input: ChartInput): readonly (Html | false | null)[] {
       `From invocation to completion, by invocation time.${reduced}`,
       charts.add('latency', latencyChart(points, frame), outcomeSeries),
     ),
-    kindLanesChart(faults, endNs),
+    // An imported history has no chart of its nodes, which would show the faults.
+    subject.nodes.length === 0 && kindLanesChart(faults, endNs),
     windows.some((window) => window.counts.ok > 0) &&
       figure(
         'Latency quantiles',
@@ -99,7 +97,7 @@ export function performanceSection(input: ChartInput): Section | null {
   if (!isCharted(input) && measured.length === 0) return null;
   const [first, ...others] = [...(isCharted(input) ? operationFigures(input) : []), ...measured];
   const note = describeFrame(frameOf(input));
-  // This section is open on the page of a valid run, just below the lanes of the faults.
+  // This section is open on the page of a valid run, just below the chart of the nodes.
   const isFolded = isValidRun(subject, summary) && isCharted(input);
   const body = html`${note !== '' && html`<p class="note">${note}</p>`}${first}${
     isFolded
@@ -113,7 +111,7 @@ export function performanceSection(input: ChartInput): Section | null {
 }
 
 export function agreementSection(input: ChartInput): Section | null {
-  const { subject, summary, faults, charts } = input;
+  const { subject, summary, charts } = input;
   const last = subject.agreement.at(-1);
   if (last === undefined || !isCharted(input)) return null;
   const all = [...subject.agreement, { ...last, time: Math.max(last.time, summary.endNs) }];
@@ -123,22 +121,5 @@ export function agreementSection(input: ChartInput): Section | null {
     `Counts keys written in the last second, and older keys whose replicas still differ. Nodes that are down are left out. ${describeFrame(frameOf(input))}`,
     charts.add('agreement', measuredChart('Replica agreement', shares, frameOf(input))),
   );
-  return { id: 'agreement', title: 'Replica agreement', body: html`${body}${kindLanesChart(faults, summary.endNs)}` };
-}
-
-export function clockSection(input: ChartInput): Section | null {
-  const { subject, summary, faults, charts } = input;
-  const changes = faults.flatMap(clockChanges).filter(({ offsetMs, rate }) => offsetMs !== 0 || rate !== 1);
-  if (changes.length === 0 || !isCharted(input)) return null;
-  const names = new Set([...subject.nodes, ...changes.map(({ node }) => node)]);
-  const nodes = new Map([...names].map((node, i) => [node, seriesColour(i)]));
-  const strobe = changes.some(({ isStrobe }) => isStrobe)
-    ? ' A clock that flips between two times is drawn at its offset.'
-    : '';
-  const body = figure(
-    'Offset of each node’s wall clock',
-    `As the faults set it. Above zero, the clock is ahead.${strobe}`,
-    charts.add('clocks', clockChart(changes, nodes, { ...frameOf(input), faults: [] }), nodes),
-  );
-  return { id: 'clocks', title: 'Clock offsets', body: html`${body}${kindLanesChart(faults, summary.endNs)}` };
+  return { id: 'agreement', title: 'Replica agreement', body };
 }

@@ -4,10 +4,8 @@ import type { Measured } from '../../checkers/data/data-checker.ts';
 import { chartColours } from '../charts/colours.ts';
 import { inSeconds, overTime, type TimeFrame } from '../charts/over-time.ts';
 import { colourBy, type ChartSpec, type Series } from '../charts/page-charts.ts';
-import { totalOffset, type ClockChange } from './clocks.ts';
 import { callOutcomes } from './operations.ts';
 import { OPEN, type CallTimes, type LatencyPoint, type Slice } from './statistics.ts';
-import { intervalsAt } from './intervals.ts';
 
 /** The most points in a chart. */
 export const pointsMax = 800;
@@ -173,48 +171,3 @@ export const measuredChart = (what: string, all: readonly Measured[], frame: Tim
     mark: { ...line, interpolate: 'step-after', color: chartColours.ok },
     encoding: { y: { field: 'value', type: 'quantitative' } },
   });
-
-/** A drift is a curve on the axis of offsets. These are the shares of its duration at which it gets a point. */
-const driftShares = [0.02, 0.05, 0.1, 0.2, 0.4, 0.7];
-
-function offsetsOf(node: string, changes: readonly ClockChange[], endNs: number): readonly Measured[] {
-  const own = changes.filter((change) => change.node === node);
-  const times = own.flatMap(({ fromNs, toNs, rate }) => [
-    ...[fromNs - 1e3, fromNs, toNs, toNs + 1e3].filter((ns) => ns >= 0 && ns <= endNs),
-    ...(rate === 1 ? [] : driftShares.map((share) => fromNs + share * (toNs - fromNs))),
-  ]);
-  const ownAt = intervalsAt(own);
-  return [0, ...times, endNs].map((time) => ({ time, value: totalOffset(ownAt(time), time) }));
-}
-
-/** The axis is logarithmic in both directions, since offsets range from milliseconds to hours. */
-export function clockChart(changes: readonly ClockChange[], nodes: Series, frame: TimeFrame): ChartSpec {
-  const values = [...nodes.keys()].flatMap((node, i) =>
-    extremes(offsetsOf(node, changes, frame.endNs), pointsMax / 4).map(({ time, value }) => ({
-      seconds: inSeconds(time),
-      offsetMs: Math.round(value),
-      node,
-      // Nodes with the same offset would hide each other.
-      shiftPx: (i - (nodes.size - 1) / 2) * Math.min(2, 10 / nodes.size),
-    })),
-  );
-  const levels = [100, 1000, 10_000, 60_000, 600_000, 3_600_000];
-  return overTime(
-    'Clock offset of each node over time',
-    frame,
-    {
-      data: { values },
-      mark: { ...line, yOffset: { expr: 'datum.shiftPx' } },
-      encoding: {
-        y: {
-          field: 'offsetMs',
-          type: 'quantitative',
-          scale: { type: 'symlog', constant: 20, nice: false, padding: 8 },
-          axis: { values: [...levels.map((ms) => -ms).reverse(), 0, ...levels], labelExpr: durationLabel },
-        },
-        color: colourBy('node', nodes),
-      },
-    },
-    230,
-  );
-}

@@ -50,7 +50,7 @@ const changesAt = (changes: readonly ClockChange[], node: string, ns: number): r
   changes.filter((change) => change.node === node && change.fromNs <= ns && ns <= change.toNs);
 
 /** In ms, for changes that are all in force at `ns`. A strobe counts with its offset. */
-export const totalOffset = (changes: readonly ClockChange[], ns: number): number =>
+const totalOffset = (changes: readonly ClockChange[], ns: number): number =>
   changes.reduce((sum, { offsetMs, rate, fromNs }) => sum + offsetMs + ((rate - 1) * (ns - fromNs)) / 1e6, 0);
 
 /** `1 h ahead`, `250 ms behind`. */

@@ -1,24 +1,19 @@
 /** The sections that describe a run, whatever its verdict. */
 
 import { isTestCommand } from '../../src/core/tests-workload.ts';
-import { bothWidths, periodsMax } from '../html/axis.ts';
 import { consistencyBody } from './findings.ts';
-import { isValidRun } from './banner.ts';
 import { firstViolationNs } from './evidence.ts';
 import type { ColouredFault } from './fault-intervals.ts';
 import type { Section } from '../html/document.ts';
 import { html, type Html } from '../html/html.ts';
-import { standingKey } from '../protocols/members.ts';
 import { keptFilesView } from './kept-files.ts';
 import { spectrumIn } from './spectrum.ts';
 import { describeFaults } from './summary.ts';
-import { checkersTable, faultsTable, legend, latencyTable, settingsTable } from './tables.ts';
-import { hasRoles, roleKey, timeline } from '../protocols/timeline.ts';
+import { checkersTable, faultsTable, latencyTable, settingsTable } from './tables.ts';
 import { number } from '../format/values.ts';
 import { runFiles } from '../../src/store/run.ts';
 import { coverageTable, rolesTable } from './coverage.ts';
 import { swatch } from '../html/swatch.ts';
-import { versionKey } from '../protocols/versions.ts';
 import { type View, contextOf } from './page-view.ts';
 
 export function checkersSection({ subject, summary }: View): Section | null {
@@ -48,37 +43,6 @@ function kindsLegend(faults: readonly ColouredFault[], descriptions: Readonly<Re
   return html`<ul class="legend">
     ${[...kinds].map(([kind, fill]) => html`<li>${swatch(fill)}${kind}${kind in descriptions && `: ${descriptions[kind] ?? ''}`}</li>`)}
   </ul>`;
-}
-
-export function nodesSection({ subject, summary, faults, marks }: View): Section | null {
-  const { stories, standings } = summary;
-  if (stories.length === 0 || !(hasRoles(stories) || faults.length > 0 || isValidRun(subject, summary))) return null;
-  const { term } = subject;
-  const paused = stories.some((story) => story.paused.length > 0) ? [['paused', 'paused'] as const] : [];
-  const periods = stories.flatMap(({ stretches }) => stretches);
-  const roles = roleKey(periods);
-  const hasNamedRoles = periods.some(({ role }) => role !== null);
-  const unnamed =
-    hasNamedRoles && periods.some(({ up, role }) => up && role === null) ? [['other', 'no role known'] as const] : [];
-  const meaning = periods.some((period) => period.term !== null) ? `The number in a bar is the node’s ${term}.` : '';
-  const belongs = standings === null ? '' : 'The band below a node shows when it is a cluster member.';
-  const isCrowded = stories.some(({ stretches }) => stretches.length > periodsMax);
-  const thinning = isCrowded && ' Of periods that are too short to tell apart, only some are drawn.';
-  const isPolled = stories.some(({ polled = [] }) => polled.length > 0);
-  const body = html`${legend([...roles, ...unnamed, ...paused, ...standingKey(standings ?? []), ...versionKey(summary.versions)])}
-    <figure class="chart">
-      ${bothWidths((width) => timeline(stories, faults, marks, summary.endNs, width, term, summary))}
-      <figcaption>
-        ${meaning} ${isPolled && 'Roles are polled, so a bar lasts until a poll has shown a change.'}
-        ${belongs}${thinning} ${faults.length > 0 && html`The <a href="#faults">faults</a> have a lane for each kind.`}
-        ${marks.length > 0 && 'A dashed line is a violation.'}
-      </figcaption>
-    </figure>`;
-  return {
-    id: 'nodes',
-    title: subject.nodes.length === 1 ? 'The node over time' : `The ${number(subject.nodes.length)} nodes over time`,
-    body,
-  };
 }
 
 const faultRowsMax = 1000;

@@ -41,7 +41,7 @@ function drawBar({ left, right, parts }: Span<ColouredFault>, y: number): Html {
 
 const laneGap = 2;
 /** Of a lane's name, on average. */
-export const characterWidth = 6;
+const characterWidth = 6;
 
 /** The lanes from `top` downward, with their names to the left of the axis. */
 export function drawFaultLanes(lanes: FaultLanes, axis: TimeAxis, top: number) {

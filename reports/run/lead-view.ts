@@ -8,7 +8,6 @@ import { colourBy, type ChartSpec, type PageCharts, type Series } from '../chart
 import { html, type Html } from '../html/html.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import type { Anomaly } from './lead.ts';
-import { kindLanesChart } from './fault-lanes.ts';
 import type { ColouredFault } from './fault-intervals.ts';
 
 const lossSeries: Series = new Map([
@@ -61,7 +60,7 @@ export function lossPlot(
       Acknowledged writes, in windows of ${duration(when.windowNs)}. ${describeFrame(frame)}
       ${excused > 0 && `Operations without a response may have taken ${number(excused)} of the red ones.`}
     </p>
-    ${charts.add('lost-writes', lossChart(when, frame), series)} ${kindLanesChart(faults, endNs)}
+    ${charts.add('lost-writes', lossChart(when, frame), series)}
   </figure>`;
 }
 

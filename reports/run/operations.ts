@@ -51,11 +51,15 @@ export function callOutcomeOf(call: Call): CallOutcome {
   return type === 'invoke' ? 'open' : type;
 }
 
+/** The node that the call went to, whatever its outcome. */
+export const calledNode = ({ invocation, completion }: Call): string | null =>
+  completion?.node ?? invocation.node ?? null;
+
 /** The node that responded to the client; null without a response. */
 export function answeringNode({ invocation, completion }: Call): string | null {
   if (isTestCommand(invocation)) return null;
   const hasAnswer = completion?.type === 'ok' || (completion?.type === 'fail' && completion.error === MISMATCH);
-  return hasAnswer ? (completion.node ?? invocation.node ?? null) : null;
+  return hasAnswer ? calledNode({ invocation, completion }) : null;
 }
 
 /** Completes the sentence `The red operation …` for this finding. */

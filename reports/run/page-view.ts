@@ -8,12 +8,14 @@ import { findingsIn, quotedFinding } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
 import { faultLabel, type ColouredFault } from './fault-intervals.ts';
 import type { Rows } from './links.ts';
-import { colour, quietGrey } from '../html/html.ts';
+import { colour } from '../html/html.ts';
+import { faultColour } from '../charts/colours.ts';
 import { clientOf, type Call } from './operations.ts';
 import { picturesOf } from './pictures.ts';
 import type { Action } from '../program/actions.ts';
 import type { ReportSubject } from './subject.ts';
-import { summarise, type Summary, timeOfViolation } from './summary.ts';
+import { summarise, type Summary } from './summary.ts';
+import { violationsIn } from './violation.ts';
 import { answeredBy } from '../protocols/responder.ts';
 import { inLines } from '../format/values.ts';
 import type { Explanation } from '../explanation/explanation.ts';
@@ -54,38 +56,36 @@ export function viewOf(subject: ReportSubject, charts: PageCharts): View {
       ? findingsIn(verdict).map((finding) => ({ ...finding, reason: inLines(finding.reason, subject.lineOf) }))
       : [],
   );
-  const { byIndex } = summary;
-  const ends = findings.flatMap(({ operation: index }) => byIndex.get(index)?.completion ?? []);
-  const wrong = [...new Set(ends)].sort((a, b) => a.index - b.index);
   const first = quotedFinding(summary.checkers.map(({ verdict }) => verdict));
   const quoted = first === null ? null : { ...first, reason: inLines(first.reason, subject.lineOf) };
-  const crashed = summary.stories.flatMap(({ crashes }) => crashes.map(({ atNs }) => atNs));
+  const kinds = [...new Set(summary.faults.map(({ kind }) => kind))];
   const analysis = analyse(subject, summary, quoted);
   return {
     ...analysis,
     subject,
     summary,
-    statistics: subject.long?.statistics ?? statisticsOf(timesOfCalls(summary.calls), summary.endNs),
+    statistics: subject.long?.statistics ?? statisticsOf(timesOfCalls(summary.calls), summary.endNs, subject),
     findings,
     quoted,
     explanation: explanationOf(subject, summary, quoted, analysis),
     faults: summary.faults.map((fault) => ({
       ...fault,
-      colour: colour(colours[fault.kind], quietGrey),
+      colour: colour(colours[fault.kind], faultColour(kinds.indexOf(fault.kind))),
       ...omitUndefined({ scenario: scenarioAt(subject.scenarios, fault.fromNs) }),
     })),
     rows: new Set(),
     charts,
     timelines: picturesOf(subject, summary.endNs, analysis.symptom?.subject ?? {}),
-    marks: marksOf(summary, [...wrong.map(({ time }) => time), ...crashed]),
+    marks: marksOf(summary),
   };
 }
 
-/** The first violation of each checker, and the earliest of the `others`. */
-function marksOf({ checkers, byIndex }: Summary, others: readonly number[]): readonly number[] {
+/** The first violation of each checker, and the earliest of the others. */
+function marksOf({ checkers, byIndex, violations }: Summary): readonly number[] {
   const first = checkers.flatMap(({ answer, verdict }) =>
-    answer === 'invalid' ? (timeOfViolation(verdict, byIndex) ?? []) : [],
+    answer === 'invalid' ? (violationsIn(verdict, byIndex)[0]?.ns ?? []) : [],
   );
+  const others = violations.flatMap(({ ns }) => ns ?? []);
   // Verdicts have their times in ms, so the same moment may differ by rounding.
   const times = [...first, ...others.toSorted((a, b) => a - b)].map((ns) => Math.round(ns / 1e3) * 1e3);
   return [...new Set(times)].slice(0, marksMax).sort((a, b) => a - b);

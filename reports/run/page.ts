@@ -4,7 +4,7 @@ import type { ShownRun } from './shown-run.ts';
 import { pageWithClients } from './client-names.ts';
 import { banner, isValidRun } from './banner.ts';
 import { PageCharts } from '../charts/page-charts.ts';
-import { agreementSection, clockSection, performanceSection } from './chart-sections.ts';
+import { agreementSection, performanceSection } from './chart-sections.ts';
 import { document } from '../html/document.ts';
 import type { Html } from '../html/html.ts';
 import { linearizationSection } from './linearization.ts';
@@ -34,13 +34,13 @@ import {
   faultsByRoleSection,
   coverageSection,
   consistencySection,
-  nodesSection,
   faultsSection,
   operationsSection,
   keptFilesSection,
   settingsSection,
 } from './detail-sections.ts';
 import { nextStepsSection } from './next-steps.ts';
+import { nodesSection } from '../nodes/section.ts';
 import { logsSection } from './logs-section.ts';
 
 /** The page for a run, as far as the run got. `charts` receives the specifications of its charts. */
@@ -63,10 +63,11 @@ function render(subject: ReportSubject, charts: PageCharts): string {
   const view = viewOf(subject, charts);
   const { summary } = view;
   const explained = explanationSection(view);
+  const overview = nodesSection(view);
   // These come first, since other sections link to their rows.
-  const leading = [failureSection(view), explained, nextStepsSection(view)];
+  const leading = [failureSection(view), overview, explained, nextStepsSection(view)];
   const [lines, sent] = courseSections(view);
-  const [own, logged, overview] = [pictureSections(view), logsSection(view), nodesSection(view)];
+  const [own, logged] = [pictureSections(view), logsSection(view)];
   const lost = lostWritesSection(view);
   const ordered = linearizationSection(Object.values(subject.results?.checkers ?? {}), contextOf(view));
   const causes = [
@@ -82,7 +83,6 @@ function render(subject: ReportSubject, charts: PageCharts): string {
     spansSection(view),
     transcriptSection(view),
     agreementSection(view),
-    overview,
     logged,
     checksSection(summary.otherChecks),
     coverageSection(view),
@@ -90,7 +90,6 @@ function render(subject: ReportSubject, charts: PageCharts): string {
     consistencySection(view),
     checkersSection(view),
     faultsSection(view),
-    clockSection(view),
     latency,
     operationsSection(view),
     keptFilesSection(view),

@@ -2,6 +2,7 @@
 
 import type { CompactHistory } from '../../src/history/compact-history.ts';
 import { readCompactRun, type CompactRun, type RunData } from '../../src/store/read.ts';
+import { nodeCallsOf, type CalledRun, type NodeCalls } from '../nodes/calls.ts';
 import { latencyPoints } from './charts.ts';
 import { forReport } from './evidence.ts';
 import { excerptOf, type Excerpt } from './excerpt.ts';
@@ -22,11 +23,18 @@ export interface Statistics {
   readonly sliceNs: number;
   readonly slices: readonly Slice[];
   readonly points: readonly LatencyPoint[];
+  readonly nodeCalls: ReadonlyMap<string, NodeCalls>;
 }
 
-export function statisticsOf(times: CallTimes, endNs: number): Statistics {
+export function statisticsOf(times: CallTimes, endNs: number, run: CalledRun): Statistics {
   const sliceNs = sliceLength(endNs, 80);
-  return { rows: rows(times), sliceNs, slices: slices(times, endNs, sliceNs), points: latencyPoints(times, endNs) };
+  return {
+    rows: rows(times),
+    sliceNs,
+    slices: slices(times, endNs, sliceNs),
+    points: latencyPoints(times, endNs),
+    nodeCalls: nodeCallsOf(times, endNs, run),
+  };
 }
 
 /** What is known of the whole history, beside its excerpt. */
@@ -46,7 +54,8 @@ const defaultLimits = { whole: 50_000, excerpt: 20_000 };
 export function shownRun(run: CompactRun, limits = defaultLimits): ShownRun {
   if (run.history.callCount <= limits.whole) return { ...run, history: run.history.toArray() };
   const { history, window } = excerptOf(run.history, run.results, limits.excerpt);
-  const statistics = statisticsOf(timesOfColumns(run.history.callColumns()), endOf({ history, trace: run.trace }));
+  const times = timesOfColumns(run.history.callColumns());
+  const statistics = statisticsOf(times, endOf({ history, trace: run.trace }), { ...run.test, trace: run.trace });
   const sum = (outcome: CallOutcome): number => statistics.rows.reduce((all, { counts }) => all + counts[outcome], 0);
   const counts = { ok: sum('ok'), fail: sum('fail'), info: sum('info'), open: sum('open') };
   return { ...run, history, long: { window, counts, statistics } };

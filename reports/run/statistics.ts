@@ -1,9 +1,10 @@
 /** Counts, latencies and throughput of all client operations. They are computed from columns, with no object for a call. */
 
 import { groupCalls } from '../../src/core/tests-workload.ts';
-import { NEVER, completionType } from '../../src/history/columns.ts';
+import { NEVER, completionType, outcomes } from '../../src/history/columns.ts';
 import type { CallColumns } from '../../src/history/compact-history.ts';
-import { callOutcomeOf, callOutcomes, type Call, type OutcomeCounts } from './operations.ts';
+import { MISMATCH } from '../../src/history/operation.ts';
+import { calledNode, callOutcomeOf, callOutcomes, type Call, type OutcomeCounts } from './operations.ts';
 
 /** One entry for each call. Times are in ns. */
 export interface CallTimes {
@@ -14,6 +15,9 @@ export interface CallTimes {
   /** The place in `names`, or -1 for a call that has no row in the table. */
   readonly group: Int32Array | Uint16Array;
   readonly names: readonly string[];
+  /** The node that a call went to; null if the history does not say. */
+  readonly nodeOf: (row: number) => string | null;
+  readonly errorOf: (row: number) => string | undefined;
 }
 
 const OK = callOutcomes.indexOf('ok');
@@ -28,14 +32,26 @@ export function timesOfCalls(calls: readonly Call[]): CallTimes {
     completedAt: Float64Array.from(calls, ({ completion }) => completion?.time ?? Number.NaN),
     group: Int32Array.from(calls, (call) => places.get(call) ?? -1),
     names: [...groups.keys()],
+    nodeOf: (row) => calledNode(calls[row] as Call),
+    errorOf: (row) => calls[row]?.completion?.error,
   };
 }
 
-export function timesOfColumns({ outcome, completed, invokedAt, completedAt, f, names }: CallColumns): CallTimes {
+export function timesOfColumns(columns: CallColumns): CallTimes {
+  const { outcome, invoked, completed, invokedAt, completedAt, f, names, errors, run } = columns;
+  const nodeAt = (index = -1): string | undefined => run.nodes[run.node[index] ?? -1];
   const places: number[] = [];
   const placeOf = (code: number, row: number): number =>
     completed[row] === NEVER ? OPEN : (places[code] ??= callOutcomes.findIndex((one) => one === completionType(code)));
-  return { outcome: outcome.map(placeOf), invokedAt, completedAt, group: f, names };
+  return {
+    outcome: outcome.map(placeOf),
+    invokedAt,
+    completedAt,
+    group: f,
+    names,
+    nodeOf: (row) => nodeAt(completed[row]) ?? nodeAt(invoked[row]) ?? null,
+    errorOf: (row) => (outcome[row] === outcomes.mismatch ? MISMATCH : errors.get(row)),
+  };
 }
 
 /** The quantile `q` of a sorted list, by nearest rank; NaN for an empty list. */

@@ -2,7 +2,7 @@
 
 import type { Composed, Verdict } from '../../checkers/verdict.ts';
 import type { History, Json } from '../../src/history/operation.ts';
-import { canonical, fieldsOf, listOf } from '../../src/core/json.ts';
+import { canonical, listOf } from '../../src/core/json.ts';
 import { baseName, describeUnseen } from '../../src/history/nemesis-record.ts';
 import { pairs } from '../../src/history/pairs.ts';
 import { acceptedIn } from '../../src/store/acceptance.ts';
@@ -37,6 +37,7 @@ import { programFailuresOf } from '../../src/store/crashes.ts';
 import { describeUpheld, describeViolated } from './guarantee.ts';
 import { describeVersionsAt, nodeVersions, type NodeVersions } from '../protocols/versions.ts';
 import { describeOutageStart } from './outage-start.ts';
+import { violationsIn, type Violation } from './violation.ts';
 import type { LineLabel } from '../../src/history/line-label.ts';
 
 /**
@@ -57,6 +58,8 @@ export interface Summary {
   readonly answer: VerdictStatus;
   /** What the verdict means, in a few words. */
   readonly headline: string;
+  /** Those of all failing checkers. The first is the subject of the reason, and of every other output. */
+  readonly violations: readonly Violation[];
   /** What to say before the reason: lost writes and anomalies. */
   readonly lead: Lead;
   /** Why, in one sentence. */
@@ -298,16 +301,6 @@ function adviceOf({ verdict }: CheckerLine, checkCommand: Summarised['checkComma
   return `Check the history again with a larger budget: ${checkCommand(verdict.model)} ${open.raise} ${more}`;
 }
 
-/** When the verdict's first violation showed, in ns. Null if it names no time. */
-export function timeOfViolation(verdict: Verdict | undefined, byIndex: ReadonlyMap<number, Call>): number | null {
-  if (verdict === undefined) return null;
-  const call = byIndex.get(findingsIn(verdict)[0]?.operation ?? -1);
-  if (call !== undefined) return (call.completion ?? call.invocation).time;
-  const { broken, crashes } = fieldsOf(verdict as unknown as Json);
-  const { atMs = verdict.atMs } = fieldsOf(listOf(broken ?? crashes)[0]);
-  return typeof atMs === 'number' ? Math.ceil(atMs * 1e6) : null;
-}
-
 /** Null unless a skew may have caused the violation of this checker. */
 function describeSuspectSkew(
   { isShrunk = false, polledRoles }: Summarised,
@@ -322,7 +315,7 @@ function describeSuspectSkew(
   const offset = largestOffset(
     faults,
     failed.name,
-    timeOfViolation(failed.verdict, byIndex) ?? Infinity,
+    violationsIn(failed.verdict, byIndex)[0]?.ns ?? Infinity,
     isWrongResult,
   );
   const hasEvidence = isShrunk || faults.every(({ kind }) => baseName(kind) === 'clock');
@@ -349,10 +342,11 @@ export function summarise(run: Summarised): Summary {
   const faults = faultIntervals(run.history, run.nodes);
   const all = pairs(run.history);
   const byIndex = callsByIndex(all);
+  const violations = checkers.flatMap((line) => (line.answer === 'invalid' ? violationsIn(line.verdict, byIndex) : []));
   const counts = run.long?.counts ?? tally(all);
   const callCount = totalOf(counts);
   const endNs = endOf(run);
-  const stories = nodeStories(run.nodes, run.trace, faults, endNs).map((story) =>
+  const stories = nodeStories(run.nodes, run.trace, endNs).map((story) =>
     run.polledRoles === undefined ? story : withPolls(story, run.polledRoles),
   );
   const fullReason = reasonOf(run, answer, checkers, faults, callCount);
@@ -362,7 +356,7 @@ export function summarise(run: Summarised): Summary {
   // Even after a violation, a client that misreports failures has to be investigated first.
   const doubt = checkers.find(({ name, answer: verdict }) => name === 'refusals' && verdict === 'unknown');
   const versions = nodeVersions(run.nodes, run.trace, endNs);
-  const violationNs = answer === 'invalid' ? timeOfViolation(checkers[0]?.verdict, byIndex) : null;
+  const violationNs = answer === 'invalid' ? (violations[0]?.ns ?? null) : null;
   const remarks = [
     ...acceptedIn(run.results).failures.map(({ failure, reason: why }) =>
       sentence(`the failure "${failure}" is accepted: ${why}`),
@@ -393,6 +387,7 @@ export function summarise(run: Summarised): Summary {
     otherChecks,
     skipped,
     headline: headlineOf(answer, checkers, skipped),
+    violations,
     lead: leadOf(Object.values(run.results?.checkers ?? {})),
     reason,
     crashes: programFailuresOf(run.results),

@@ -1,6 +1,7 @@
 /** What reports know of a run's workload. They load no module of the user's. */
 
 import { listOf } from '../../src/core/json.ts';
+import { MISMATCH } from '../../src/history/operation.ts';
 import type { TestRecord } from '../../src/store/run.ts';
 import { workloads } from '../../src/workloads/index.ts';
 
@@ -19,3 +20,9 @@ export function updatesOf(run: NamedWorkload): readonly unknown[] | undefined {
   const { updates, conditionalUpdates = [] } = bundledWorkloadOf(run) ?? {};
   return updates && [...updates, ...conditionalUpdates];
 }
+
+/** The errors with which a working system responds, such as that of a compare-and-set that finds another value. */
+export const refusalsOf = (run: NamedWorkload): readonly string[] => [
+  MISMATCH,
+  ...(bundledWorkloadOf(run)?.refusals ?? []),
+];

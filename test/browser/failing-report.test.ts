@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import axe from 'axe-core';
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { renderReport } from '../../reports/run/page.ts';
 import { readShownRun } from '../../reports/run/shown-run.ts';
@@ -26,21 +26,26 @@ const bugs = [
 ] as const;
 
 const leadingSections = (page: Page) =>
-  page.evaluate(`[...document.querySelectorAll('main > section')].slice(0, 3).map(({ id }) => id).join(' ')`);
+  page.evaluate(`[...document.querySelectorAll('main > section')].slice(0, 4).map(({ id }) => id).join(' ')`);
 
-it('the first screen of each stored run has a whole picture of its violation', async () => {
+async function bottomOf(locator: Locator): Promise<number> {
+  const { y = Infinity, height = 0 } = (await locator.boundingBox()) ?? {};
+  return y + height;
+}
+
+it('the first screen of each stored run has a whole picture of its violation, and the second its nodes', async () => {
   // One page for all, since opening a page takes longer than the checks do.
   const { page } = await open('', { javaScript: true });
   for (const name of storedRunNames) {
     const file = join(directory(), `${name}.html`);
     await writeFile(file, await renderReport(await readShownRun(unpackRun(name, directory()))));
     await page.goto(pathToFileURL(file).href);
-    expect.soft(await leadingSections(page), name).toBe('failure sequence next');
-    // A list precedes a timeline that is too wide for the page. A node's violation has only the diagram of its steps.
-    const picture = page.locator('main :is(.story, .frame, .cycle, .step-diagram):visible').first();
-    const { y = Infinity, height = 0 } = (await picture.boundingBox()) ?? {};
-    expect.soft(y + height, name).toBeLessThanOrEqual(900);
-    expect.soft(await picture.locator('.failed, .is-violation, .step').count(), name).toBeGreaterThan(0);
+    expect.soft(await leadingSections(page), name).toBe('failure nodes sequence next');
+    // A list precedes a timeline that is too wide for the page. A node's violation has only its cross in the chart.
+    const picture = page.locator('main :is(.story, .frame, .cycle, .plot):visible').first();
+    expect.soft(await bottomOf(picture), name).toBeLessThanOrEqual(900);
+    expect.soft(await picture.locator('.failed, .step, .violations_marks path').count(), name).toBeGreaterThan(0);
+    expect.soft(await bottomOf(page.locator('#nodes')), name).toBeLessThanOrEqual(2 * 900);
     expect.soft(await labelDefects(page), name).toEqual([]);
   }
   await page.context().close();
@@ -67,7 +72,7 @@ it.each(bugs)('the page of %s with %s fits five screens and a phone, and passes 
   const report = await failingPage({ system, mutant, storeDirectory: directory() });
   const { page } = await open(report, { javaScript: true, dark: system === 'causal-store' });
   expect(await page.evaluate('document.documentElement.scrollHeight')).toBeLessThanOrEqual(5 * 800);
-  expect(await leadingSections(page)).toBe('failure sequence next');
+  expect(await leadingSections(page)).toBe('failure nodes sequence next');
   expect(await labelDefects(page)).toEqual([]);
   await page.evaluate(axe.source);
   const violations = `axe.run({ resultTypes: ['violations'] }).then((all) => all.violations.map((one) => [one.id, one.nodes[0].html]))`;

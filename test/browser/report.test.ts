@@ -66,7 +66,7 @@ describe.each([true, false])('a report opened from disk, JavaScript %s', (javaSc
   it('draws its charts for the width of the screen, and never overflows it', async () => {
     for (const width of [1280, 400]) {
       const { page, noise } = await open(report, { javaScript, width });
-      for (const id of ['nodes', 'latency']) await unfold(page, id);
+      await unfold(page, 'latency');
       const charts = page.locator('.chart svg[role=img]');
       const visible = await Promise.all((await charts.all()).map((chart) => chart.isVisible()));
       expect(visible.filter(Boolean)).toHaveLength(4);

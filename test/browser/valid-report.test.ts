@@ -1,6 +1,5 @@
-/** The first screen of a valid run, and the lanes of its faults. */
+/** The first screen of a valid run, and the faults in its chart. */
 
-import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { renderReport } from '../../reports/run/page.ts';
 import type { Operation } from '../../src/history/operation.ts';
@@ -47,12 +46,6 @@ const report = await reportWith({
   checks: [{ kind: 'fault', name: 'power', isRequired: false, status: 'not-checked', reason: 'it needs root' }],
 });
 
-const laneNames = (page: Page): Promise<string[]> =>
-  page
-    .locator('#nodes .fault-lane text:visible')
-    .allTextContents()
-    .then((names) => names.map((name) => name.trim()));
-
 describe.each([1280, 390])('a valid run, %i pixels wide', (width) => {
   it('has its verdict, its nodes and what was not tested on the first screen, then the latency, and folds the rest', async () => {
     const { page, noise } = await open(report, { javaScript: false, width });
@@ -70,20 +63,22 @@ describe.each([1280, 390])('a valid run, %i pixels wide', (width) => {
     await page.context().close();
   });
 
-  it('has a lane for each kind of fault, in which no fault covers another', async () => {
+  it('has each kind of fault at its nodes, where none covers another kind', async () => {
     const { page } = await open(report, { javaScript: true, width });
-    expect(await laneNames(page)).toEqual(kinds);
-    expect(await page.locator('#nodes .fault-lane rect title').first().textContent()).toContain('(deposed leader)');
-    const bars = await page.evaluate<Record<'left' | 'right' | 'top' | 'bottom', number>[]>(
-      `[...document.querySelectorAll('#nodes .fault-lane rect')].map((bar) => bar.getBoundingClientRect().toJSON()).filter(({ width }) => width > 0)`,
+    expect(await page.locator('#nodes .legend li').allInnerTexts()).toEqual(expect.arrayContaining(kinds));
+    const titles = await page.locator('#nodes .periods_marks title').allTextContents();
+    expect(titles).toContain('partition, 2.000 s to 5.000 s (deposed leader)');
+    const all = await page.evaluate<(Record<'left' | 'right' | 'top' | 'bottom', number> & { kind: string })[]>(
+      `[...document.querySelectorAll('#nodes .periods_marks path')].map((bar) => ({ ...bar.getBoundingClientRect().toJSON(), kind: bar.textContent.split(/[ ,]/)[0] })).filter(({ width }) => width > 0)`,
     );
+    const bars = all.filter(({ kind }) => kinds.includes(kind));
     expect(bars.length).toBeGreaterThan(30);
-    // Coordinates are rounded to a tenth.
-    const slack = 0.2;
+    // The shortest fault is drawn this wide.
+    const slack = 1.6;
     const covered = bars.filter((a) =>
       bars.some(
         (b) =>
-          a !== b &&
+          a.kind !== b.kind &&
           a.left + slack < b.right &&
           b.left + slack < a.right &&
           a.top + slack < b.bottom &&
@@ -91,7 +86,7 @@ describe.each([1280, 390])('a valid run, %i pixels wide', (width) => {
       ),
     );
     expect(covered).toEqual([]);
-    expect(Math.min(...bars.map(({ top, bottom }) => bottom - top))).toBeGreaterThan(9);
+    expect(Math.min(...bars.map(({ top, bottom }) => bottom - top))).toBeGreaterThan(4);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
     await page.context().close();
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { drawChart } from '../../reports/charts/draw.ts';
 import { PageCharts } from '../../reports/charts/page-charts.ts';
 import { timeAxis } from '../../reports/html/axis.ts';
-import { clockChart, latencyChart, latencyPoints, measuredChart, pointsMax } from '../../reports/run/charts.ts';
+import { latencyChart, latencyPoints, measuredChart, pointsMax } from '../../reports/run/charts.ts';
 import { clockChanges, describeClock } from '../../reports/run/clocks.ts';
 import type { Call } from '../../reports/run/operations.ts';
 import { copyScript } from '../../reports/html/copy-buttons.ts';
@@ -81,7 +81,7 @@ describe('a chart', () => {
     const nodes = new Map([[name, '#000']]);
     const parts = [
       charts.add('lag', measuredChart(name, [], frame)),
-      charts.add('clocks', clockChart([], nodes, frame), nodes),
+      charts.add('clocks', latencyChart([], frame), nodes),
     ];
     const page = await charts.drawInto(parts.map(({ markup }) => markup).join(''));
     expect(page.replace(copyScript.markup, '')).not.toMatch(/<script|<!--|\u202e/);
@@ -107,10 +107,10 @@ describe('a chart', () => {
     },
   );
 
-  it('is not drawn for a run of a few operations', async () => {
+  it('of latency is not drawn for a run of a few operations', async () => {
     const [run, charts] = [sampleRun(), new PageCharts()];
     await renderReport({ ...run, history: run.history.slice(0, 40) }, charts);
-    expect(charts.specs.size).toBe(0);
+    expect([...charts.specs.keys()]).toEqual(['nodes']);
   });
 });
 
@@ -138,14 +138,6 @@ describe('clock offsets', () => {
     const changes = changesOf(shape, done);
     expect(describeClock(changes, 'n1', 3e9)).toEqual([`n1’s ${text}`]);
     expect([...describeClock(changes, 'n2', 3e9), ...describeClock(changes, 'n1', 6e9)]).toEqual([]);
-  });
-
-  it('add up in the chart', () => {
-    const changes = [...changesOf('jump', { offsetMs: 100 }), ...changesOf('drift', { rate: 2 })];
-    const charts = new PageCharts();
-    charts.add('clocks', clockChart(changes, new Map([['n1', '#000']]), frame));
-    const offsets = new Map(rowsOf(charts, 'clocks').map(({ seconds, offsetMs }) => [seconds, offsetMs]));
-    expect([0, 1, 5, 10].map((seconds) => offsets.get(seconds))).toEqual([0, 100, 4100, 0]);
   });
 });
 

@@ -1,11 +1,10 @@
 /** The lanes of an explanation's diagram, each with its node's faults, downtimes and terms as leader. */
 
-import { fieldsOf, listOf } from '../../../src/core/json.ts';
 import { baseName, idleFate } from '../../../src/history/nemesis-record.ts';
 import type { Interval } from '../../html/axis.ts';
 import { roleClass, type NodeStory } from '../../protocols/timeline.ts';
-import { clockChanges, describeChange } from '../../run/clocks.ts';
-import { faultAction, type ColouredFault } from '../../run/fault-intervals.ts';
+import { describeFaultAt } from '../../nodes/faults.ts';
+import type { ColouredFault } from '../../run/fault-intervals.ts';
 import type { Explanation, ExplanationStep } from '../explanation.ts';
 
 /** What the diagram needs to know of the run. */
@@ -39,7 +38,8 @@ const smallClusterMax = 5;
 const periodsMax = 4;
 /** A node with more faults than this belongs to a run whose shrinking stopped early. */
 const shrunkPeriodsMax = 6;
-const peersMax = 4;
+/** More downtimes between two steps could not be told apart. */
+const downtimesMax = 12;
 /** One step may stand for the faults of several nodes that begin within this time. */
 const togetherNs = 5e6;
 const downColour = 'var(--down)';
@@ -48,33 +48,6 @@ const leaderColour = 'var(--leader)';
 /** When the bar of a step ends; null for a step without one. The strips of a lane show how long faults last. */
 export const barEndOf = ({ kind, ns, untilNs }: ExplanationStep): number | null =>
   untilNs === undefined || kind === 'fault' || kind === 'down' ? null : Math.max(ns, untilNs);
-
-function describeLinks({ done }: ColouredFault, node: string, nodes: readonly string[]): readonly string[] {
-  const { clogged, edges } = fieldsOf(done);
-  const links = listOf(clogged ?? edges).map((edge) => listOf(edge).map(String));
-  const outgoing = new Set(links.flatMap(([from, to = '']) => (from === node ? [to] : [])));
-  const incoming = new Set(links.flatMap(([from = '', to]) => (to === node ? [from] : [])));
-  const clauses = [
-    ['cut off from', [...outgoing].filter((peer) => incoming.has(peer))],
-    ['can’t send to', [...outgoing].filter((peer) => !incoming.has(peer))],
-    ['can’t hear', [...incoming].filter((peer) => !outgoing.has(peer))],
-  ] as const;
-  const describe = (peers: readonly string[]): string => {
-    if (peers.length > 1 && nodes.every((other) => other === node || peers.includes(other))) return 'all others';
-    return peers.length > peersMax ? `${peers.length} nodes` : peers.toSorted().join(' ');
-  };
-  return clauses.filter(([, peers]) => peers.length > 0).map(([verb, peers]) => `${verb} ${describe(peers)}`);
-}
-
-/** What a fault does to one node; empty if nothing. */
-function describeFault(fault: ColouredFault, node: string | null, nodes: readonly string[]): string {
-  if (node === null) return fault.cut === undefined && fault.nodes.length === 0 ? faultAction(fault) : '';
-  if (fault.cut !== undefined) return describeLinks(fault, node, nodes).join(', ');
-  if (!fault.nodes.includes(node)) return '';
-  const change = clockChanges(fault).find((one) => one.node === node);
-  // How a fault moves between nodes, which follows a comma, makes no difference to one node.
-  return change === undefined ? faultAction(fault).replace(/, .*/, '') : `clock ${describeChange(change)}`;
-}
 
 const overlap = (a: Interval, b: Interval): boolean => a.fromNs <= b.toNs && b.fromNs <= a.toNs;
 
@@ -91,20 +64,21 @@ function joined(periods: readonly Period[]): readonly Period[] {
   return all;
 }
 
-function faultPeriods(node: string | null, { faults, nodes, stories }: LaneContext): readonly Period[] {
+function downPeriods(node: string | null, { stories }: LaneContext): readonly Period[] {
   const downtimes = (stories.find((story) => story.node === node)?.stretches ?? []).filter(({ up }) => !up);
+  return joined(downtimes.map(({ fromNs, toNs }) => ({ label: 'down', colour: downColour, fromNs, toNs })));
+}
+
+function faultPeriods(node: string | null, { faults, nodes }: LaneContext, hasDowntimes: boolean): readonly Period[] {
   const own = faults.flatMap((fault) => {
     const { kind, colour, fromNs, toNs, ended, effect } = fault;
     // A node may restart long before its fault ends, so its downtimes are more exact.
-    const isDowntime = downtimes.length > 0 && ['kill', 'power'].includes(baseName(kind));
+    const isDowntime = hasDowntimes && ['kill', 'power'].includes(baseName(kind));
     if (isDowntime || idleFate(fault) !== undefined || effect === 'absent') return [];
-    const label = describeFault(fault, node, nodes);
+    const label = describeFaultAt(fault, node, nodes);
     return label === '' ? [] : [{ label, colour, fromNs, toNs: ended ? toNs : Infinity }];
   });
-  return joined([
-    ...own,
-    ...downtimes.map(({ fromNs, toNs }) => ({ label: 'down', colour: downColour, fromNs, toNs })),
-  ]);
+  return joined(own);
 }
 
 function leaderPeriods(node: string | null, { stories, term }: LaneContext): readonly Period[] {
@@ -142,8 +116,14 @@ export function lanesOf({ steps, links }: Explanation, context: LaneContext): re
         .filter((period) => stepsDuring(period) > 0)
         .sort((a, b) => stepsDuring(b) - stepsDuring(a))
         .slice(0, periodsMax);
-    const faults = faultPeriods(node, context).filter((period) => overlap(period, whole));
-    const drawn = faults.length <= (isShrunk ? shrunkPeriodsMax : 1) ? faults : busiest(faults);
+    const downtimes = downPeriods(node, context);
+    const outages = downtimes.filter((period) => overlap(period, whole));
+    const faults = faultPeriods(node, context, downtimes.length > 0).filter((period) => overlap(period, whole));
+    // A lane without a downtime says that its node was up.
+    const drawn = [
+      ...(faults.length <= (isShrunk ? shrunkPeriodsMax : 1) ? faults : busiest(faults)),
+      ...(outages.length <= downtimesMax ? outages : busiest(outages)),
+    ];
     const isWanted =
       node === null ? drawn.length > 0 : nodes.length <= smallClusterMax || (isShrunk && drawn.length > 0);
     if (own.length === 0 && !isWanted) return [];
@@ -151,6 +131,6 @@ export function lanesOf({ steps, links }: Explanation, context: LaneContext): re
     // A successor may have no step of its own, and yet explains why another node's response is stale.
     const duringAnyStep = terms.filter((term) => steps.some((step) => overlap(term, intervalOf(step))));
     const periods = joined([...drawn, ...[...new Set([...busiest(terms), ...duringAnyStep])].slice(0, periodsMax)]);
-    return [{ node, name: node ?? 'cluster', periods, hasMoreFaults: drawn.length < faults.length }];
+    return [{ node, name: node ?? 'cluster', periods, hasMoreFaults: drawn.length < faults.length + outages.length }];
   });
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { standingKey, standings } from '../../../reports/protocols/members.ts';
+import { standings } from '../../../reports/protocols/members.ts';
 import type { TraceRecord } from '../../../src/store/run.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4'];
@@ -55,10 +55,5 @@ describe('cluster membership', () => {
       ...['0-10 voter', '0-10 voter'],
       ...['0-3 voter, 3-10 outside', '0-3 voter, 3-10 outside'],
     ]);
-  });
-
-  it('has a legend for the bands in use', () => {
-    const all = standings(nodes, [...leads, probe(2, 'n1', 'members', 'n1 n2 n3')], endNs) ?? [];
-    expect(standingKey(all)).toEqual([['voter', 'member']]);
   });
 });

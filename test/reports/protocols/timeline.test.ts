@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { nodeStories, timeline, hasRoles, roleKey, withPolls } from '../../../reports/protocols/timeline.ts';
+import { nodeStories, roleKey, withPolls } from '../../../reports/protocols/timeline.ts';
 import { answeredBy } from '../../../reports/protocols/responder.ts';
-import type { FaultInterval } from '../../../reports/run/fault-intervals.ts';
 import type { Json } from '../../../src/history/operation.ts';
 import type { TraceRecord } from '../../../src/store/run.ts';
 import { RolePolls } from '../../../src/cluster/servers/role-polls.ts';
@@ -22,7 +21,7 @@ const trace = [
 
 describe('the timeline of a node', () => {
   it('has the role and term that it reported, and when it was down', () => {
-    const [story] = nodeStories(['n1'], trace, [], endNs);
+    const [story] = nodeStories(['n1'], trace, endNs);
     expect(story?.stretches.map(({ fromNs, role, term, up }) => [fromNs / 1e9, role, term, up])).toEqual([
       [0, 'follower', 1, true],
       [10, 'leader', 2, true],
@@ -33,28 +32,26 @@ describe('the timeline of a node', () => {
 
   it('starts with the node’s first probe, even if its host reports the start later', () => {
     const early = [said(0, 'probe', 'role', 'follower'), said(0.01, 'start', 'raft')];
-    const [story] = nodeStories(['n1'], early, [], endNs);
+    const [story] = nodeStories(['n1'], early, endNs);
     expect(story?.stretches.at(-1)).toMatchObject({ role: 'follower', up: true });
   });
 
   it('has no gap and reaches from the start to the end', () => {
-    const [story] = nodeStories(['n1'], trace, [], endNs);
+    const [story] = nodeStories(['n1'], trace, endNs);
     const stretches = story?.stretches ?? [];
     expect(stretches[0]?.fromNs).toBe(0);
     expect(stretches.at(-1)?.toNs).toBe(endNs);
     stretches.slice(1).forEach((stretch, i) => expect(stretch.fromNs).toBe(stretches[i]?.toNs));
   });
 
-  it('says when it crashed, and with which error', () => {
-    const [story] = nodeStories(['n1'], [said(5, 'crash', 'invariant violated')], [], endNs);
-    expect(story?.crashes).toEqual([{ atNs: 5e9, message: 'invariant violated' }]);
-    expect(story?.stretches.at(-1)?.up).toBe(false);
+  it('is down after a crash', () => {
+    const [story] = nodeStories(['n1'], [said(5, 'crash', 'invariant violated')], endNs);
+    expect(story?.stretches.at(-1)).toMatchObject({ fromNs: 5e9, up: false });
   });
 
   it('uses only its own records', () => {
-    const stories = nodeStories(['n2'], trace, [], endNs);
-    expect(hasRoles(stories)).toBe(false);
-    expect(hasRoles(nodeStories(['n1'], trace, [], endNs))).toBe(true);
+    const [story] = nodeStories(['n2'], trace, endNs);
+    expect(story?.stretches).toEqual([{ fromNs: 0, toNs: endNs, role: null, term: null, up: true }]);
   });
 });
 
@@ -72,7 +69,7 @@ describe('the responding node', () => {
     probe(20, 'n1', 'term', 16),
     probe(20, 'n1', 'role', 'follower'),
   ];
-  const stories = nodeStories(['n1', 'n2', 'n3'], elections, [], endNs);
+  const stories = nodeStories(['n1', 'n2', 'n3'], elections, endNs);
   const read = (fromS: number, toS: number, node: string, type: 'ok' | 'info' = 'ok') => {
     const operation = { process: 0, f: 'read', value: null, node: 'n3' };
     return {
@@ -133,45 +130,13 @@ describe('the responding node', () => {
 
   it('is not compared with the leader of another role', () => {
     const controller = [probe(1, 'controller1', 'term', 99), probe(1, 'controller1', 'role', 'leader')];
-    const all = [...stories, ...nodeStories(['controller1'], controller, [], endNs)];
+    const all = [...stories, ...nodeStories(['controller1'], controller, endNs)];
     expect(answeredBy(read(5, 6, 'n1'), all)).toBe('n1, leader of term 15');
   });
 
   it('is described with the system’s word for a term', () => {
     const told = 'n1, leader of view 15, while n2 led view 16';
     expect(answeredBy(read(12, 13, 'n1'), stories, 'view')).toBe(told);
-  });
-});
-
-describe('the drawing', () => {
-  const pause: FaultInterval & { colour: string } = {
-    kind: 'pause',
-    shape: 'one',
-    done: null,
-    nodes: ['n1'],
-    groups: [],
-    paused: ['n1'],
-    fromNs: 40e9,
-    toNs: 50e9,
-    ended: true,
-    effect: 'observed',
-    detail: '',
-    colour: '#d99a2b',
-  };
-
-  it('has labels for roles, terms, pauses and downtime', () => {
-    const { markup } = timeline(nodeStories(['n1'], trace, [pause], endNs), [pause], [33e9], endNs, 'wide');
-    for (const word of ['>leader 2<', '>1<', '>down<', '>paused<', '>60 s<', '#d99a2b', 'class="failure"']) {
-      expect(markup).toContain(word);
-    }
-  });
-
-  it('stays small however often a node changes its role', () => {
-    const restless = Array.from({ length: 50_000 }, (_, i) =>
-      said(i / 1_000, 'probe', 'role', i % 2 === 0 ? 'candidate' : 'follower'),
-    );
-    const { markup } = timeline(nodeStories(['n1'], restless, [], endNs), [], [], endNs, 'wide');
-    expect(markup.length).toBeLessThan(500_000);
   });
 });
 

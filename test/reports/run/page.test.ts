@@ -89,7 +89,12 @@ describe('the report of an invalid run', () => {
   });
 
   it('has each chart once for wide and once for narrow screens', () => {
-    for (const label of ['Latency of each operation', 'Latency quantiles', 'Operations per second', 'Role and term']) {
+    for (const label of [
+      'Latency of each operation',
+      'Latency quantiles',
+      'Operations per second',
+      'What happened to each node',
+    ]) {
       expect(page.match(new RegExp(`aria-label="${label}[^"]*"`, 'g'))).toHaveLength(2);
     }
   });

@@ -21,7 +21,12 @@ describe('a long run', () => {
 
   it('keeps few operations, and the statistics of all', () => {
     expect(shown.history.length).toBeLessThan(whole.history.length / 3);
-    expect(shown.long?.statistics).toEqual(statisticsOf(timesOfCalls(pairs(whole.history)), history.at(-1)?.time ?? 0));
+    expect(shown.long?.statistics).toEqual(
+      statisticsOf(timesOfCalls(pairs(whole.history)), history.at(-1)?.time ?? 0, {
+        ...whole.test,
+        trace: whole.trace,
+      }),
+    );
   });
 
   it('has the report of its whole history, but for the sentence that says what is left out', async () => {
@@ -61,15 +66,11 @@ describe('an excerpt', () => {
   });
 });
 
-it('a crowded bar keeps its wide periods and its rare kinds', () => {
+it('a crowded bar keeps its wide periods', () => {
   const periods = Array.from({ length: 9000 }, (_, i) => ({ fromNs: i, toNs: i + (i === 8999 ? 500 : 1) }));
-  const kept = thinned(
-    periods,
-    (ns) => ns / 100,
-    ({ fromNs }) => (fromNs === 77 ? 'down' : 'up'),
-  );
+  const kept = thinned(periods, (ns) => ns / 100);
   expect(kept.length).toBeLessThan(40);
-  expect(kept).toEqual(expect.arrayContaining([periods[77], periods[8999]]));
+  expect(kept).toEqual(expect.arrayContaining([periods[0], periods[8999]]));
 });
 
 it('a very long list is shown by its ends, or by the part that a finding names', () => {

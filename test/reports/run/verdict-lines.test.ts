@@ -124,7 +124,7 @@ describe('lost writes', () => {
     expect(page).toMatch(/<p class="lead">2 of 5 acknowledged writes were lost[^]*<p class="reason/);
     expect(
       sectionsOf(page)
-        .filter((id) => id !== 'sequence' && id !== 'next')
+        .filter((id) => id !== 'nodes' && id !== 'sequence' && id !== 'next')
         .slice(0, 2),
     ).toEqual(['failure', 'lost']);
     const lost = rowsOf(charts, 'lost-writes').filter(({ outcome }) => outcome === 'lost');

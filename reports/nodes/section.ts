@@ -1,0 +1,30 @@
+/** The section with the whole run: a chart of what happened to each node. */
+
+import { number } from '../format/values.ts';
+import type { Section } from '../html/document.ts';
+import { html } from '../html/html.ts';
+import type { View } from '../run/page-view.ts';
+import { nodesChart } from './chart.ts';
+import { nodeRows } from './periods.ts';
+
+export function nodesSection(view: View): Section | null {
+  const { subject, summary, faults, charts } = view;
+  const { stories, violations, endNs } = summary;
+  if (stories.length === 0) return null;
+  const { spec, series, isThinned } = nodesChart(nodeRows(view), violations, endNs);
+  const hasTerms = stories.some(({ stretches }) => stretches.some(({ term }) => term !== null));
+  const notes = [
+    violations.some(({ ns }) => ns !== null) && 'A red cross is a violation, and the dashed line is the one above.',
+    faults.length > 0 && html`Below each node are its <a href="#faults">faults</a>.`,
+    hasTerms && `A number is the node’s ${subject.term}.`,
+    series.has('starting') && 'A node is starting until its first response.',
+    stories.some(({ polled = [] }) => polled.length > 0) && 'A role lasts until a poll has shown a change.',
+    isThinned && 'Of periods that are too short to tell apart, only some are drawn.',
+  ];
+  const body = html`<figure class="chart">
+    ${charts.add('nodes', spec, series)}
+    <figcaption>${notes.map((note) => note !== false && html`${note} `)}</figcaption>
+  </figure>`;
+  const title = stories.length === 1 ? 'The node over time' : `The ${number(stories.length)} nodes over time`;
+  return { id: 'nodes', title, body };
+}
