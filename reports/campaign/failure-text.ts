@@ -4,7 +4,7 @@ import { causeIn } from '../../src/core/subclass.ts';
 import { howToAccept } from '../../src/store/acceptance.ts';
 import type { FailureClass, Smallest } from '../../src/store/campaign.ts';
 import { count } from '../format/values.ts';
-import { describeSkew, isSuspect } from '../run/clocks.ts';
+import { describeSkew } from '../run/clocks.ts';
 
 export const remainderText =
   'these runs were not probed, or their probes showed no cause; they may belong to the other classes';
@@ -31,9 +31,9 @@ export const byHeadline = (classes: readonly FailureClass[]): readonly (readonly
 export const describeVariants = ({ length }: readonly FailureClass[]): string =>
   `${count(length, 'variant')}, which may be one bug or several`;
 
-/** Null if clocks were true, if the shrunk run or the class's cause needs no clock fault, or if nothing points to a small skew. */
+/** Null unless the shrunk run or the class's cause needs a clock fault. */
 export function describeClassSkew({ failure, clockOffset, smallest }: FailureClass): string | null {
   const needsSkew = (smallest?.faultKinds ?? causeIn(failure)?.needs)?.includes('clock');
-  if (clockOffset === undefined || needsSkew === false || !isSuspect(clockOffset, needsSkew === true)) return null;
+  if (clockOffset === undefined || needsSkew !== true) return null;
   return describeSkew(clockOffset, `the run of seed ${clockOffset.seed}`);
 }

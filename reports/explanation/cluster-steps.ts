@@ -1,14 +1,28 @@
 /** Reads the steps of a cluster from its trace and history: leaders, faults, exits and restarts. */
 
 import { describeSite } from '../../src/cluster/sites.ts';
-import { fieldsOf, listOf, textOf } from '../../src/core/json.ts';
+import { fieldsOf } from '../../src/core/json.ts';
 import { isLeading } from '../../src/core/roles.ts';
 import { baseName, idleFate } from '../../src/history/nemesis-record.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import { isDiskLoss, isLastChange, isRecovery } from '../../src/store/trace.ts';
 import { duration, listed, moment, shorten } from '../format/values.ts';
-import { type NodeStory, type RolePeriod, describeRole, groupOf, isHalfReported } from '../protocols/timeline.ts';
-import { faultAction, faultLabel, faultName, type FaultInterval } from '../run/fault-intervals.ts';
+import {
+  type NodeStory,
+  type RolePeriod,
+  describeRole,
+  groupOf,
+  isHalfReported,
+  pollLagNs,
+} from '../protocols/timeline.ts';
+import {
+  faultAction,
+  faultLabel,
+  faultName,
+  isBackground,
+  isKill,
+  type FaultInterval,
+} from '../run/fault-intervals.ts';
 import { shortCrash } from '../run/short-reason.ts';
 import { announcesLeader, quotedLog } from './logs.ts';
 import type { Candidate } from './evidence.ts';
@@ -24,10 +38,8 @@ export interface ClusterStep extends Candidate {
   readonly endNs: number;
   /** Another node, or one that only the logs name, takes the lead. */
   readonly failover?: { readonly from: string | undefined };
-  /** The node gives up the lead. */
-  readonly isDemotion?: boolean;
-  /** The nodes at both ends of the links that a partition cuts. `nodes` has only its targets. */
-  readonly cutNodes?: readonly string[];
+  /** It is a fault under which scenarios are played. */
+  readonly isBackground?: boolean;
   /** The restarts after an exit. They are shown with it, so that no node seems to act while it is down. */
   readonly restarts?: readonly ClusterStep[];
   /** The disk lost data. */
@@ -43,8 +55,6 @@ const at = (nodes: readonly string[], ns: number) =>
 const clauseFor = (nodes: readonly string[], singular: string, plural: string): string =>
   nodes.length === 1 ? singular : `${nodeList(nodes)} ${plural}`;
 
-/** The roles of servers are polled, so a change may be this much older than its record. */
-export const pollLagNs = 2e9;
 /** How long after a restart a node's reads count as its recovery. */
 const recoveryNs = 10e9;
 
@@ -136,7 +146,6 @@ function reportedLeaders(stories: readonly NodeStory[], termName: string): reado
         kind: 'leader',
         ...at([node], next.fromNs),
         label: 'steps down',
-        isDemotion: true,
         text,
       },
     ];
@@ -167,9 +176,6 @@ function loggedFailovers(trace: readonly TraceRecord[]): readonly ClusterStep[] 
     };
   });
 }
-
-/** The trace has the exits and restarts that these faults cause. */
-const isKill = ({ kind }: FaultInterval): boolean => ['kill', 'power'].includes(baseName(kind));
 
 /** Where a hold has stopped a node or one of its threads; null for any other fault. */
 function heldSite({ kind, done }: FaultInterval): { readonly place: string; readonly isThread: boolean } | null {
@@ -223,7 +229,7 @@ export function faultSteps(faults: readonly FaultInterval[]): readonly ClusterSt
         ...(reconfigurations.includes(kind) && { nodes: [] }),
         endNs: ended ? toNs : Infinity,
         ...(ended && { untilNs: toNs }),
-        ...(fault.cut !== undefined && { cutNodes: listOf(fieldsOf(fault.done)['edges']).flatMap(listOf).map(textOf) }),
+        isBackground: isBackground(fault),
         label: faultName(fault),
         text: `${describeFault(fault)}${effect === 'absent' ? ' (no measured effect)' : ''}`,
       };

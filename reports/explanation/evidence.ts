@@ -1,6 +1,7 @@
 /** What the sources of an explanation offer to its selection. */
 
 import type { Message } from '../space-time/messages.ts';
+import type { ClusterStep } from './cluster-steps.ts';
 import type { Explanation, ExplanationStep } from './explanation.ts';
 
 export interface Candidate extends ExplanationStep {
@@ -27,8 +28,8 @@ export interface CandidateLink {
 export interface Evidence extends Pick<Explanation, 'focus'> {
   /** Replaces these fields of the symptom's subject. */
   readonly subject?: Explanation['subject'];
-  /** `optional` has the exits, failovers and faults that matter, so no others are added. */
-  readonly hasClusterSteps?: true;
+  /** The exits, failovers and faults of the period in which it went wrong, if the source knows that period. */
+  readonly events?: readonly ClusterStep[];
   readonly links?: readonly CandidateLink[];
   /** The step at which it went wrong, if the evidence shows that. */
   readonly damage?: Candidate;

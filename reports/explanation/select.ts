@@ -2,10 +2,11 @@
 
 import type { Finding } from '../../checkers/finding.ts';
 import { healingOf } from '../../src/history/nemesis-record.ts';
-import { moment, sentence } from '../format/values.ts';
+import { inFlightNs, outageStartIn } from '../run/outage-start.ts';
+import { count, moment, sentence } from '../format/values.ts';
 import { clockChanges, describeClock } from '../run/clocks.ts';
 import type { Summary } from '../run/summary.ts';
-import { rankByNodes, rankByTime } from './cluster-ranking.ts';
+import { eventGroups, eventsIn, rankByNodes } from './cluster-events.ts';
 import { faultSteps, lateFailovers, leaderSteps, outageSteps, type ClusterStep } from './cluster-steps.ts';
 import type { Candidate, Evidence } from './evidence.ts';
 import type { Explanation, ExplanationLink, ExplanationStep } from './explanation.ts';
@@ -27,6 +28,10 @@ interface Size {
 export const limit: Size = { steps: 13, words: 185 };
 /** The part of it that the evidence may take before exits, failovers and faults get their turn. */
 const evidenceLimit: Size = { steps: 9, words: 135 };
+/** Without a trace, the events of a period come in whole groups, which need more room. */
+const untracedLimit: Size = { steps: 7, words: 110 };
+/** What `eventNotes` may add. */
+const eventNoteWords = 16;
 /** What a minimal run leaves for the nodes' steps, however many operations and faults it has. */
 const minimalRoom: Size = { steps: 6, words: 80 };
 /** A shrunk run with more operations and faults than this is far from minimal. */
@@ -154,18 +159,61 @@ function scheduleOf(
   ];
 }
 
-function choose(evidence: Evidence, cluster: readonly ClusterStep[], schedule: readonly Choice[]): readonly Choice[] {
-  const { optional, isTraced, untilNs, notes } = evidence;
+/** Without a story: from the operations that show the violation, or from the last exit of the node that failed. */
+function eventsBefore(
+  { required, untilNs }: Evidence,
+  cluster: readonly ClusterStep[],
+  { checkers }: Summary,
+): readonly ClusterStep[] {
+  // Later faults only met a cluster that was down already.
+  const outage = outageStartIn(checkers.slice(0, 1).map(({ verdict }) => verdict));
+  if (outage !== undefined) return eventsIn(cluster, outage.fromMs * 1e6, outage.toMs * 1e6 + inFlightNs);
+  const node = required.length === 1 ? required[0]?.node : null;
+  const exit = cluster.findLast(({ kind, nodes }) => kind === 'down' && nodes.includes(node ?? ''));
+  return eventsIn(cluster, Math.min(exit?.ns ?? untilNs, ...required.map(({ ns }) => ns)), untilNs);
+}
+
+/** Adds the groups of events that fit. After faults that don't, it adds no others: those would look like the cause. */
+function withEvents(chosen: readonly Choice[], events: readonly ClusterStep[], size: Size): readonly Choice[] {
+  let [steps, lacksFaults] = [chosen, false];
+  for (const group of eventGroups(events)) {
+    const areFaults = group[0]?.kind !== 'leader';
+    if (areFaults && lacksFaults) continue;
+    const more = group.length > size.steps ? null : filled(steps, group, unlimited);
+    if (more !== null && more.length <= size.steps && wordsOf(more) <= size.words) steps = more;
+    else lacksFaults ||= areFaults;
+  }
+  return steps;
+}
+
+function choose(
+  evidence: Evidence,
+  cluster: readonly ClusterStep[],
+  events: readonly ClusterStep[],
+  schedule: readonly Choice[],
+): readonly Choice[] {
+  const { optional, isTraced, notes } = evidence;
   const required = filled(evidence.required, schedule, unlimited);
-  const size = { ...limit, words: limit.words - wordCount(notes.join(' ')) };
+  const size = { ...limit, words: limit.words - wordCount(notes.join(' ')) - (events.length > 0 ? eventNoteWords : 0) };
   const room = {
     steps: Math.max(size.steps, required.length + minimalRoom.steps),
     words: Math.max(size.words, wordsOf(required) + minimalRoom.words),
   };
-  if (evidence.hasClusterSteps === true) return filled(required, optional, schedule.length > 0 ? room : size);
-  const first = filled(required, optional, schedule.length > 0 ? room : evidenceLimit);
-  const context = isTraced ? rankByNodes(cluster, first) : rankByTime(cluster, evidence.required, untilNs);
-  return filled(lengthened(filled(first, context, size), size), optional, size);
+  const first = filled(required, optional, schedule.length > 0 ? room : isTraced ? evidenceLimit : untracedLimit);
+  const withContext = isTraced ? filled(first, rankByNodes(cluster, first), size) : withEvents(first, events, size);
+  return filled(lengthened(withContext, size), optional, size);
+}
+
+function eventNotes(
+  events: readonly ClusterStep[],
+  chosen: readonly Choice[],
+  isCauseKnown: boolean,
+): readonly string[] {
+  const faults = events.filter(({ kind }) => kind !== 'leader');
+  const omitted = faults.filter((event) => !chosen.some((step) => isSame(step, event))).length;
+  if (omitted > 0)
+    return [`The list leaves out ${count(omitted, 'fault')} of this period, which the chart of the nodes shows.`];
+  return !isCauseKnown && faults.length > 0 ? ['The listed faults need not be the cause.'] : [];
 }
 
 /** Within one instant, a node restarts before it acts, and acts before an invariant is checked. */
@@ -238,12 +286,14 @@ export function explanationOf(
   const cluster = all.filter((step) => step !== crash);
   const schedule = run.isShrunk === true ? scheduleOf(run, summary, symptom, cluster) : [];
   const context = cluster.filter(({ ns }) => ns <= (cause.untilNs ?? Infinity));
-  const chosen = choose(evidence, context, schedule.length <= minimalMax ? schedule : []);
-  const hasRemark = cause.sentences.length > 0 || evidence.notes.includes(noStoryNote);
+  const events = evidence.isTraced ? [] : (evidence.events ?? eventsBefore(evidence, context, summary));
+  const chosen = choose(evidence, context, events, schedule.length <= minimalMax ? schedule : []);
+  const hasRemark = cause.sentences.length > 0 || evidence.notes.includes(noStoryNote) || events.length > 0;
   if (!hasRemark && schedule.length === 0 && chosen.every((step) => symptom.steps.includes(step))) return null;
   const steps = chosen.toSorted((a, b) => a.ns - b.ns || orderOf(a) - orderOf(b));
   const clocks = summary.faults.flatMap(clockChanges);
   const damage = steps.findIndex((step) => step === evidence.damage);
+  const isCauseKnown = damage >= 0 || cause.steps.length > 0 || run.isShrunk === true;
   // Without a finding, `answered` says what clients noticed of a node's violation.
   const answered = cause.isElsewhere && finding !== null ? null : summary.answered;
   const sentences = [...cause.sentences, answered ?? []].flat();
@@ -258,7 +308,7 @@ export function explanationOf(
     ),
     links: [...linksBetween(steps), ...selectedLinks(evidence, steps)],
     ...(evidence.focus !== undefined && { focus: evidence.focus }),
-    notes: evidence.notes,
+    notes: [...evidence.notes, ...eventNotes(events, chosen, isCauseKnown)],
     ...(damage >= 0 && { damage }),
   };
 }

@@ -209,7 +209,7 @@ table.anomalies { width: auto; margin-top: 16px; }
 .axis path { stroke: var(--rule); } .axis text { fill: var(--muted); }
 rect.fault { fill: var(--muted); opacity: .12; }
 .fault-lane path { fill: var(--muted); opacity: .08; } .fault-lane text { fill: var(--text); font-size: 11px; }
-#nodes .chart, #nodes .chart svg { margin-top: 0; }
+#nodes .chart, #nodes .chart svg { margin-top: 0; } #nodes h3 { margin-top: 10px; } #nodes .evidence { gap: 0 18px; font-size: .88rem; line-height: 1.45; }
 .role text { font-size: 11px; fill: var(--text); } .role rect { stroke: var(--page); stroke-width: .5; }
 .role.leader rect, .swatch.leader { fill: var(--leader); } .role.leader text { fill: var(--leader-text); font-weight: 600; }
 .role.candidate rect, .swatch.candidate { fill: var(--candidate); } .role.follower rect, .swatch.follower { fill: var(--follower); }

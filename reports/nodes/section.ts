@@ -1,11 +1,23 @@
-/** The section with the whole run: a chart of what happened to each node. */
+/** The section with the whole run: a chart of what happened to each node, and the facts about that of the violation. */
 
-import { number } from '../format/values.ts';
+import { moment, number } from '../format/values.ts';
 import type { Section } from '../html/document.ts';
-import { html } from '../html/html.ts';
+import { html, type Html } from '../html/html.ts';
 import type { View } from '../run/page-view.ts';
 import { nodesChart } from './chart.ts';
+import { factRows } from './fact-text.ts';
 import { nodeRows } from './periods.ts';
+
+function factsView({ subject, summary: { facts } }: View): Html | null {
+  if (facts === null) return null;
+  const rows = factRows(facts, subject).map(
+    ([name, lines]) =>
+      html`<dt>${name}</dt>
+        <dd>${lines.map((line) => html`<p>${line}</p>`)}</dd>`,
+  );
+  return html`<h3>${facts.node} at ${moment(facts.ns)}</h3>
+    <dl class="evidence">${rows}</dl>`;
+}
 
 export function nodesSection(view: View): Section | null {
   const { subject, summary, faults, charts } = view;
@@ -22,9 +34,10 @@ export function nodesSection(view: View): Section | null {
     isThinned && 'Of periods that are too short to tell apart, only some are drawn.',
   ];
   const body = html`<figure class="chart">
-    ${charts.add('nodes', spec, series)}
-    <figcaption>${notes.map((note) => note !== false && html`${note} `)}</figcaption>
-  </figure>`;
+      ${charts.add('nodes', spec, series)}
+      <figcaption>${notes.map((note) => note !== false && html`${note} `)}</figcaption>
+    </figure>
+    ${factsView(view)}`;
   const title = stories.length === 1 ? 'The node over time' : `The ${number(stories.length)} nodes over time`;
   return { id: 'nodes', title, body };
 }

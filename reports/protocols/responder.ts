@@ -3,7 +3,7 @@
 import { isLeading } from '../../src/core/roles.ts';
 import type { Interval } from '../html/axis.ts';
 import { answeringNode, type Call } from '../run/operations.ts';
-import { describeRole, groupOf, type NodeStory, type RolePeriod } from './timeline.ts';
+import { describeRole, groupOf, pollLagNs, type NodeStory, type RolePeriod } from './timeline.ts';
 
 const covers = (outer: Interval, inner: Interval): boolean => outer.fromNs <= inner.fromNs && inner.toNs <= outer.toNs;
 
@@ -17,15 +17,42 @@ function roleDuring({ stretches, polled }: NodeStory, call: Interval): RolePerio
   return during.findLast(({ role }) => isLeading(role)) ?? during.at(-1);
 }
 
-/** Empty unless the polls around the call differ. */
-function describeChange({ polled = [] }: NodeStory, call: Interval, termName: string): string {
-  const [before, after] = [
-    polled.findLast(({ fromNs }) => fromNs <= call.fromNs),
-    polled.find(({ toNs }) => toNs >= call.toNs),
-  ].map((period) => period && describeRole(period, termName));
-  return before === undefined || after === undefined || before === after
-    ? ''
-    : `, whose role at that time is unknown: polls showed ${before} before, and ${after} afterwards`;
+/** `leader of term 3`, or what the polls around the call showed. Null if nothing is known. */
+export function describeRoleDuring(story: NodeStory, call: Interval, termName: string): string | null {
+  const own = roleDuring(story, call);
+  if (own !== undefined) return describeRole(own, termName);
+  const { polled = [], stretches } = story;
+  // Polls before its last exit, or after its next, are about another process.
+  const startNs = stretches.findLast(({ up, toNs }) => !up && toNs <= call.toNs)?.toNs ?? -Infinity;
+  const exitNs = stretches.find(({ up, fromNs }) => !up && fromNs >= call.fromNs)?.fromNs ?? Infinity;
+  const before = polled.findLast(({ fromNs }) => startNs <= fromNs && fromNs <= call.fromNs);
+  const after = polled.find(({ fromNs, toNs }) => Math.max(fromNs, toNs) >= call.toNs && fromNs <= exitNs);
+  const sides = [
+    ...(before === undefined ? [] : [`${describeRole(before, termName)} at the last poll before`]),
+    ...(after === undefined ? [] : [`${describeRole(after, termName)} at the next poll`]),
+  ];
+  return sides.length === 0 ? null : sides.join(' and ');
+}
+
+export interface OtherLeader extends RolePeriod {
+  readonly node: string;
+  /** Without this, it only led at the last poll before, or at the next. */
+  readonly isCertain: boolean;
+}
+
+/** The peers of the node that claimed to lead at this time, the latest term first. */
+export function otherLeaders(node: string, ns: number, stories: readonly NodeStory[]): readonly OtherLeader[] {
+  const peers = stories.filter((other) => other.node !== node && groupOf(other.node) === groupOf(node));
+  const leaders = peers.flatMap(({ node: peer, stretches, polled }): readonly OtherLeader[] => {
+    const isThen = (period: RolePeriod): boolean => isLeading(period.role) && covers(period, { fromNs: ns, toNs: ns });
+    const certain = (polled ?? stretches).find(isThen);
+    if (certain !== undefined) return [{ ...certain, node: peer, isCertain: true }];
+    const next = polled?.find(({ fromNs, toNs }) => Math.max(fromNs, toNs) >= ns);
+    const isNext = next !== undefined && isLeading(next.role) && next.fromNs <= ns + pollLagNs;
+    const possible = stretches.find(isThen) ?? (isNext ? next : undefined);
+    return possible === undefined ? [] : [{ ...possible, node: peer, isCertain: false }];
+  });
+  return leaders.sort((a, b) => (b.term ?? 0) - (a.term ?? 0));
 }
 
 /**
@@ -36,20 +63,20 @@ export function answeredBy(call: Call, stories: readonly NodeStory[], termName =
   const node = answeringNode(call);
   if (node === null || call.completion === null) return null;
   const story = stories.find((one) => one.node === node);
-  if (story === undefined) return node;
   const during = { fromNs: call.invocation.time, toNs: call.completion.time };
+  const role = story === undefined ? null : describeRoleDuring(story, during, termName);
+  if (story === undefined || role === null) return node;
   const own = roleDuring(story, during);
-  if (own === undefined) return `${node}${describeChange(story, during, termName)}`;
-  const atNs = Math.min(during.toNs, own.toNs);
-  const [leader] = stories
-    .filter((other) => other !== story && groupOf(other.node) === groupOf(node))
-    .flatMap((other) => (other.polled ?? other.stretches).map((period) => ({ ...period, node: other.node })))
-    .filter((period) => isLeading(period.role) && covers(period, { fromNs: atNs, toNs: atNs }))
-    .filter(({ term }) => (term ?? 0) > (own.term ?? 0) || !isLeading(own.role))
-    .sort((a, b) => (b.term ?? 0) - (a.term ?? 0));
-  const meanwhile =
-    leader === undefined
-      ? ''
-      : `, while ${leader.node} led${leader.term === null ? '' : ` ${termName} ${leader.term}`}`;
-  return `${node}, ${describeRole(own, termName)}${meanwhile}`;
+  const others = otherLeaders(node, Math.min(during.toNs, own?.toNs ?? Infinity), stories);
+  const last = own ?? story.polled?.findLast(({ fromNs }) => fromNs <= during.fromNs);
+  // Of those that polls don't prove, only a successor is worth naming. A predecessor of a leader explains nothing.
+  const leader = others.find(({ isCertain, term }) =>
+    isCertain
+      ? !isLeading(own?.role) || (term ?? Infinity) >= (own?.term ?? 0)
+      : (term ?? 0) > (last?.term ?? Infinity),
+  );
+  if (leader === undefined) return `${node}, ${role}`;
+  const which = leader.term === null ? '' : ` ${termName} ${leader.term}`;
+  const isRival = isLeading(own?.role) && leader.term === own?.term;
+  return `${node}, ${role}, while ${leader.node} ${leader.isCertain ? 'led' : 'may have led'}${which}${isRival ? ' too' : ''}`;
 }

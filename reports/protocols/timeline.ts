@@ -53,6 +53,9 @@ export function nodeStories(
   });
 }
 
+/** The roles of servers are polled, so a change may be this much older than its record. */
+export const pollLagNs = 2e9;
+
 /** How long before a change of role the previous poll may have returned: the usual interval, and a poll's timeout. */
 const pollGapNs = 1.2e9;
 

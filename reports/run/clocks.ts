@@ -117,16 +117,6 @@ export function largestOffset(
   return largest;
 }
 
-/** Leases and expiries outlast a smaller offset. */
-const largeOffsetMs = 1000;
-
-/**
- * Whether a skew is worth a remark. Most runs have a small one, so that needs evidence: shrinking has kept it, or no other
- * kind of fault can be the cause.
- */
-export const isSuspect = ({ offsetMs }: ClockOffset, hasEvidence: boolean): boolean =>
-  hasEvidence || Math.abs(offsetMs) >= largeOffsetMs;
-
 export const describeSkew = ({ node, offsetMs, atMs }: ClockOffset, run = 'this run'): string =>
   `Clocks were skewed in ${run}: ${node}’s was ${describeOffset(offsetMs)} at ${duration(atMs * 1e6)}. ` +
   'That need not be the cause. If the system is not meant to survive such skew, state a lower limit as maxClockSkewMs in its definition.';

@@ -108,6 +108,13 @@ export function faultIntervals(history: History, nodes: readonly string[]): read
 export const fateOf = (fault: FaultInterval): FaultFate =>
   idleFate(fault) ?? (fault.hasOnlyRun === true ? 'ran' : fault.effect) ?? (fault.ended ? 'unknown' : 'cut');
 
+/** The trace has the exits and restarts that these faults cause. */
+export const isKill = ({ kind }: FaultInterval): boolean => ['kill', 'power'].includes(baseName(kind));
+
+/** Scenarios are played under such faults, so one of them is active most of the time. */
+export const isBackground = ({ kind, cut }: FaultInterval): boolean =>
+  cut === undefined && ['clock', 'disk', 'packet'].includes(baseName(kind));
+
 // Describes the targets of a fault.
 
 /** The sides of a partition, or the nodes. */

@@ -4,13 +4,11 @@ import type { Verdict } from '../../checkers/verdict.ts';
 import { fieldsOf } from '../../src/core/json.ts';
 import { baseName } from '../../src/history/nemesis-record.ts';
 import { moment } from '../format/values.ts';
-import { faultLabel, type FaultInterval } from './fault-intervals.ts';
+import { faultLabel, isBackground, type FaultInterval } from './fault-intervals.ts';
 
 /** An update that was invoked this long before a fault may still fail because of it. */
-const inFlightNs = 0.5e9;
+export const inFlightNs = 0.5e9;
 const namedMax = 3;
-/** Scenarios are played under these. They are named only if there was no other fault. */
-const conditions = ['clock', 'disk', 'packet'];
 
 const actions: Readonly<Record<string, string>> = {
   power: 'power cut',
@@ -19,7 +17,8 @@ const actions: Readonly<Record<string, string>> = {
   upgrade: 'change of version',
 };
 
-function describeFault(fault: FaultInterval): string {
+/** `the power cut of n1, n2 at 12.3 s`. */
+export function describeFault(fault: FaultInterval): string {
   const { kind, done, nodes, fromNs } = fault;
   const action = 'graceMs' in fieldsOf(done) ? 'shutdown' : actions[baseName(kind)];
   const what =
@@ -40,7 +39,7 @@ export function describeOutageStart(verdicts: readonly Verdict[], faults: readon
   const { fromMs, toMs } = start;
   const begun = faults.filter(({ fromNs }) => fromNs <= toMs * 1e6 + inFlightNs);
   const active = begun.filter(({ toNs }) => toNs >= fromMs * 1e6);
-  const sudden = active.filter(({ kind, cut }) => cut !== undefined || !conditions.includes(baseName(kind)));
+  const sudden = active.filter((fault) => !isBackground(fault));
   const named = (sudden.length > 0 ? sudden : active).slice(-namedMax);
   if (named.length > 0) return `The outage began with ${named.map(describeFault).join(' and ')}.`;
   const last = begun.toSorted((a, b) => a.toNs - b.toNs).at(-1);

@@ -10,16 +10,8 @@ import type { TraceRecord } from '../../src/store/run.ts';
 import { evidenceOf, findingsIn, isLinearizable, quotedFinding } from './evidence.ts';
 import { fateOf, faultIntervals, type FaultInterval } from './fault-intervals.ts';
 import { leadOf, type Lead } from './lead.ts';
-import {
-  callsByIndex,
-  endOf,
-  isLostUpdate,
-  tally,
-  type Call,
-  type OutcomeCounts,
-  answeringNode,
-} from './operations.ts';
-import { describeSkew, isSuspect, largestOffset } from './clocks.ts';
+import { callsByIndex, endOf, isLostUpdate, tally, type Call, type OutcomeCounts } from './operations.ts';
+import { describeSkew, largestOffset } from './clocks.ts';
 import { diskFaultsIn, downForLong, silentForLong, stoodIn } from './remarks.ts';
 import type { ShownRun } from './shown-run.ts';
 import { totalOf } from './statistics.ts';
@@ -37,6 +29,9 @@ import { programFailuresOf } from '../../src/store/crashes.ts';
 import { describeUpheld, describeViolated } from './guarantee.ts';
 import { describeVersionsAt, nodeVersions, type NodeVersions } from '../protocols/versions.ts';
 import { describeOutageStart } from './outage-start.ts';
+import { nodeFacts, type NodeFacts } from '../nodes/facts.ts';
+import { tellingFacts } from '../nodes/fact-text.ts';
+import type { NamedWorkload } from './workload.ts';
 import { violationsIn, type Violation } from './violation.ts';
 import type { LineLabel } from '../../src/history/line-label.ts';
 
@@ -70,9 +65,11 @@ export interface Summary {
   readonly crashes?: readonly ProgramFailure[];
   /**
    * Which node gave the first wrong response, and which was leader then; or, after a node's violation, what clients
-   * observed. Null if neither is known.
+   * observed. For servers, the most telling of the `facts` follow. Null if nothing is known.
    */
   readonly answered: string | null;
+  /** About the node of the first violation; null if it has none. */
+  readonly facts: NodeFacts | null;
   /** What to do if the verdict is missing or doubtful; null if the reason is enough. */
   readonly advice: string | null;
   /** Warnings, such as about nodes that were down for long; one or two sentences each. */
@@ -103,7 +100,7 @@ export interface Summary {
 }
 
 /** The input of `summarise`. */
-export interface Summarised extends Pick<ShownRun, 'long'> {
+export interface Summarised extends Pick<ShownRun, 'long'>, NamedWorkload {
   readonly history: History;
   /** Null when there is no verdict. */
   readonly results:
@@ -243,29 +240,23 @@ function describeAnswered(
   byIndex: ReadonlyMap<number, Call>,
   stories: readonly NodeStory[],
   { term, lineOf }: Pick<Summarised, 'term' | 'lineOf'>,
-): string | null {
+): readonly string[] {
   const [broken, ...more] = checkers.filter(({ answer }) => answer === 'invalid');
   const [first] = broken === undefined ? [] : findingsIn(broken.verdict);
   if (first === undefined) {
     const [seen] = more.flatMap(({ verdict }) => findingsIn(verdict));
-    return seen === undefined ? null : sentence(`clients noticed: ${inLines(seen.reason, lineOf)}`);
+    return seen === undefined ? [] : [sentence(`clients noticed: ${inLines(seen.reason, lineOf)}`)];
   }
-  if (first.unmet !== undefined) return null;
+  if (first.unmet !== undefined) return [];
   const call = byIndex.get(first.operation);
   // The node that answered explains nothing if there is only one, or if the operation was acknowledged correctly and got lost later.
   const isKnown = stories.length < 2 || (call !== undefined && isLostUpdate(call, first.kind));
   const by = call === undefined || isKnown ? null : answeredBy(call, stories, term);
-  // A bare node name is already in the timeline, next to the process.
-  const sentences =
-    call === undefined || by === null || by === answeringNode(call)
-      ? []
-      : [`That ${call.invocation.f} was answered by ${by}.`];
+  const sentences = call === undefined || by === null ? [] : [`That ${call.invocation.f} was answered by ${by}.`];
   const isNamed = first.others.some((index) => byIndex.get(index)?.completion?.type === 'fail');
   const refused =
     call === undefined || isNamed || first.kind !== 'not linearizable' ? null : describeRefused(call, byIndex);
-  return refused === null && sentences.length === 0
-    ? null
-    : [...sentences, ...(refused === null ? [] : [refused])].join(' ');
+  return refused === null ? sentences : [...sentences, refused];
 }
 
 /**
@@ -301,9 +292,9 @@ function adviceOf({ verdict }: CheckerLine, checkCommand: Summarised['checkComma
   return `Check the history again with a larger budget: ${checkCommand(verdict.model)} ${open.raise} ${more}`;
 }
 
-/** Null unless a skew may have caused the violation of this checker. */
+/** Null unless there is evidence that a skew has caused the violation: shrinking has kept it, or there is no other fault. */
 function describeSuspectSkew(
-  { isShrunk = false, polledRoles }: Summarised,
+  { isShrunk = false }: Summarised,
   failed: CheckerLine | undefined,
   faults: readonly FaultInterval[],
   byIndex: ReadonlyMap<number, Call>,
@@ -319,11 +310,7 @@ function describeSuspectSkew(
     isWrongResult,
   );
   const hasEvidence = isShrunk || faults.every(({ kind }) => baseName(kind) === 'clock');
-  // Only servers may have leases and expiries of which their user knows nothing.
-  const isServer = polledRoles !== undefined;
-  return offset !== undefined && (isServer ? isSuspect(offset, hasEvidence) : hasEvidence)
-    ? describeSkew(offset)
-    : null;
+  return offset !== undefined && hasEvidence ? describeSkew(offset) : null;
 }
 
 export const describeMissedBug = (searchCommand: string): string =>
@@ -342,7 +329,9 @@ export function summarise(run: Summarised): Summary {
   const faults = faultIntervals(run.history, run.nodes);
   const all = pairs(run.history);
   const byIndex = callsByIndex(all);
-  const violations = checkers.flatMap((line) => (line.answer === 'invalid' ? violationsIn(line.verdict, byIndex) : []));
+  const violations = checkers.flatMap((line) =>
+    line.answer === 'invalid' ? violationsIn(line.verdict, byIndex, run.nodes) : [],
+  );
   const counts = run.long?.counts ?? tally(all);
   const callCount = totalOf(counts);
   const endNs = endOf(run);
@@ -356,7 +345,14 @@ export function summarise(run: Summarised): Summary {
   // Even after a violation, a client that misreports failures has to be investigated first.
   const doubt = checkers.find(({ name, answer: verdict }) => name === 'refusals' && verdict === 'unknown');
   const versions = nodeVersions(run.nodes, run.trace, endNs);
-  const violationNs = answer === 'invalid' ? (violations[0]?.ns ?? null) : null;
+  const violation = answer === 'invalid' ? violations[0] : undefined;
+  const violationNs = violation?.ns ?? null;
+  const facts = violation === undefined ? null : nodeFacts(violation, { ...run, calls: all, faults, stories, endNs });
+  const answered = [
+    ...(violation === undefined ? [] : describeAnswered(checkers, byIndex, stories, run)),
+    // The steps of a protocol say more.
+    ...(facts === null || run.polledRoles === undefined ? [] : tellingFacts(facts, run, reason)),
+  ];
   const remarks = [
     ...acceptedIn(run.results).failures.map(({ failure, reason: why }) =>
       sentence(`the failure "${failure}" is accepted: ${why}`),
@@ -392,7 +388,8 @@ export function summarise(run: Summarised): Summary {
     reason,
     crashes: programFailuresOf(run.results),
     briefReason: brief === null ? null : inLines(brief, run.lineOf),
-    answered: answer === 'invalid' ? describeAnswered(checkers, byIndex, stories, run) : null,
+    answered: answered.length === 0 ? null : answered.join(' '),
+    facts,
     advice: cause === undefined ? null : adviceOf(cause, run.checkCommand),
     remarks: remarks.filter((remark) => remark !== null),
     checkers,

@@ -4,7 +4,7 @@ import type { Finding } from '../../checkers/finding.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
 import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
 import { isTestCommand } from '../../src/core/tests-workload.ts';
-import { validSubject } from '../../src/history/violation-subject.ts';
+import { subjectOfVerdict } from '../../src/store/violation-subject.ts';
 import { findingsIn } from './evidence.ts';
 import { calledNode, type Call } from './operations.ts';
 
@@ -22,8 +22,12 @@ export interface Violation {
 const inNs = (ms: Json | undefined): number | null => (typeof ms === 'number' ? Math.ceil(ms * 1e6) : null);
 
 /** Those of an invalid verdict, in its order. There is at least one. */
-export function violationsIn(verdict: Verdict, byIndex: ReadonlyMap<number, Call>): readonly Violation[] {
-  const ofVerdict = { call: null, node: validSubject(verdict.subject)?.nodes?.[0] ?? null, ns: inNs(verdict.atMs) };
+export function violationsIn(
+  verdict: Verdict,
+  byIndex: ReadonlyMap<number, Call>,
+  nodes: readonly string[] = [],
+): readonly Violation[] {
+  const ofVerdict = { call: null, node: subjectOfVerdict(verdict, nodes).nodes?.[0] ?? null, ns: inNs(verdict.atMs) };
   const ofClients = findingsIn(verdict).map((finding): Violation => {
     const call = byIndex.get(finding.operation);
     if (call === undefined) return { ...ofVerdict, finding };

@@ -130,7 +130,7 @@ export function renderTerminal(
       ? [`${label}${text}`]
       : [answer === 'invalid' ? `${verdict} before that: ${text}` : 'No violation was found before that.']),
     ...(coverage === null || answer !== 'valid' ? [] : [`covered: ${coverageLine(coverage)}`]),
-    ...(answered === null ? [] : [`note: ${visibleLine(shorten(readable(answered), saysMax))}`]),
+    ...(answered === null ? [] : [`note: ${visibleLine(shorten(readable(answered), 2 * saysMax))}`]),
     ...(interrupted ? [] : remarks.map((remark) => yellow(`note: ${visibleLine(remark)}`))),
     ...(advice === null || interrupted ? [] : [`${bold('What to do:')} ${visibleLine(advice)}`]),
     '',

@@ -72,7 +72,7 @@ export function runBrief(
     verdictLine(run, summary, colours),
     ...leadSentences(summary.lead).map((sentence) => shortenable(bold(sentence))),
     shortenable(answer === 'valid' || answer === 'placed' ? reason : `reason: ${reason}`, 4),
-    ...(cause === null ? [] : [shortenable(`note: ${cause}`, 2)]),
+    ...(cause === null ? [] : [shortenable(`note: ${cause}`, 4)]),
     ...(stack === null ? [] : [shortenable(`stuck: ${stack}`)]),
     ...remarks.map((remark) => shortenable(`${yellow('note:')} ${remark}`)),
     ...(advice === null ? [] : [`${bold('What to do:')} ${advice}`]),

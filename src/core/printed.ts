@@ -77,17 +77,34 @@ const harmlessLine = /^(?:(?![A-Z]{4}).){0,60}\b(?:(?:TRACE|DEBUG|INFO)\b|level=
 /** What `readLine` appends. It is no part of a failure's class, since it often has addresses and paths. */
 export const errorField = / \(its error: .*\)$/;
 
+function levelNameIn(fields: Fields): string {
+  const name = fields['level'] ?? fields['severity'] ?? fields['@level'] ?? fields['s'] ?? null;
+  return typeof name === 'object' ? '' : String(name);
+}
+
 /** The text to quote, and its index in `levels`. A level that the logger has written counts more than the words. */
 function readLine(text: string): { readonly line: string; readonly level: number } {
   const fields = fieldsIn(text);
   const message = messageIn(text, fields);
-  const name = fields['level'] ?? fields['severity'] ?? fields['@level'] ?? fields['s'] ?? null;
-  const [, logged] = loggedLevels.find(([names]) => typeof name !== 'object' && names.test(String(name))) ?? [];
+  const name = levelNameIn(fields);
+  const [, logged] = loggedLevels.find(([names]) => names.test(name)) ?? [];
   const level = logged ?? (harmlessLine.test(message) ? -1 : levelOf(message));
   const error = fields['error'] ?? fields['err'];
   const cause = fieldsOf(error)['message'] ?? error;
   if (typeof cause !== 'string' || message === text || message.includes(cause)) return { line: message, level };
   return { line: `${message} (its error: ${cause.replaceAll(/[\s|]+/g, ' ').slice(0, messageMax)})`, level };
+}
+
+/** The word, or the letter with which etcd, Tarantool, glog and Redis mark a warning or an error. */
+const warningMark = /\b(?:warn|warning|Warning|WARN|WARNING)\b|(?:^| )[WE](?:>| \||\d{4} )|^\d+:[MSCX] .{0,30} # /;
+
+/** The message of a line that warns of something or reports an error; null for any other, and for the simulator's own. */
+export function warningIn(text: string): string | null {
+  const { line, level } = readLine(text);
+  if (refusal.test(line) || simulatorNotice.test(line)) return null;
+  const fields = fieldsIn(text);
+  const isMarked = /^(?:warn|warning|40|W)$/i.test(levelNameIn(fields)) || warningMark.test(line.slice(0, 80));
+  return level >= 0 || isMarked ? line : null;
 }
 
 /** The first frame outside Go's runtime locates the panic. */

@@ -41,7 +41,7 @@ it('a write may get lost by a jump after its acknowledgement', () => {
   expect(largestOffset([jump(100, 11, 12)], 'updates', 10e9)).toEqual({ node: 'n1', offsetMs: 100, atMs: 11_000 });
 });
 
-it('a class names its offset and maxClockSkewMs, unless its shrunk run has no clock fault', () => {
+it('a class names its offset and maxClockSkewMs only if it is known to need a clock fault', () => {
   const clockOffset = { seed: 7, node: 'n1', offsetMs: 7_200_000, atMs: 1000 };
   const found = { failure: 'linearizable', seeds: [7], count: 1, reason: '', smallest: null, clockOffset };
   const smallest = {
@@ -53,28 +53,15 @@ it('a class names its offset and maxClockSkewMs, unless its shrunk run has no cl
     isMinimal: true,
     faultKinds: ['kill'],
   };
-  expect(describeClassSkew(found)).toMatch(/seed 7: n1’s was 2 h ahead.*maxClockSkewMs/);
+  expect(describeClassSkew(found)).toBeNull();
+  expect(describeClassSkew({ ...found, smallest: { ...smallest, faultKinds: ['clock'] } })).toMatch(
+    /seed 7: n1’s was 2 h ahead.*maxClockSkewMs/,
+  );
   expect(describeClassSkew({ ...found, smallest })).toBeNull();
   expect(describeClassSkew({ ...found, failure: 'linearizable › stale read, needs only timing' })).toBeNull();
 });
 
-it('a small skew gets no advice, unless shrinking has kept it', () => {
-  const clockOffset = { seed: 7, node: 'n1', offsetMs: 100, atMs: 1000 };
-  const found = { failure: 'linearizable', seeds: [7], count: 1, reason: '', smallest: null, clockOffset };
-  const smallest = {
-    seed: 7,
-    directory: '',
-    operations: 2,
-    faults: 1,
-    nodes: 3,
-    isMinimal: true,
-    faultKinds: ['clock'],
-  };
-  expect(describeClassSkew(found)).toBeNull();
-  expect(describeClassSkew({ ...found, smallest })).toContain('maxClockSkewMs');
-});
-
-it('a run with a small skew gets advice only if it is shrunk, or has no other kind of fault', async () => {
+it('a run with a skew gets advice only if it is shrunk, or has no other kind of fault', async () => {
   const shrunk = subjectOfRun(await readShownRun(unpackRun('quorum-clock', store)));
   const kill = { id: 9, kind: 'kill', shape: 'one', done: { nodes: ['n1'] } };
   const killed = [

@@ -1,10 +1,10 @@
 /** The lanes of an explanation's diagram, each with its node's faults, downtimes and terms as leader. */
 
-import { baseName, idleFate } from '../../../src/history/nemesis-record.ts';
+import { idleFate } from '../../../src/history/nemesis-record.ts';
 import type { Interval } from '../../html/axis.ts';
 import { roleClass, type NodeStory } from '../../protocols/timeline.ts';
 import { describeFaultAt } from '../../nodes/faults.ts';
-import type { ColouredFault } from '../../run/fault-intervals.ts';
+import { isKill, type ColouredFault } from '../../run/fault-intervals.ts';
 import type { Explanation, ExplanationStep } from '../explanation.ts';
 
 /** What the diagram needs to know of the run. */
@@ -71,9 +71,9 @@ function downPeriods(node: string | null, { stories }: LaneContext): readonly Pe
 
 function faultPeriods(node: string | null, { faults, nodes }: LaneContext, hasDowntimes: boolean): readonly Period[] {
   const own = faults.flatMap((fault) => {
-    const { kind, colour, fromNs, toNs, ended, effect } = fault;
+    const { colour, fromNs, toNs, ended, effect } = fault;
     // A node may restart long before its fault ends, so its downtimes are more exact.
-    const isDowntime = hasDowntimes && ['kill', 'power'].includes(baseName(kind));
+    const isDowntime = hasDowntimes && isKill(fault);
     if (isDowntime || idleFate(fault) !== undefined || effect === 'absent') return [];
     const label = describeFaultAt(fault, node, nodes);
     return label === '' ? [] : [{ label, colour, fromNs, toNs: ended ? toNs : Infinity }];
@@ -91,6 +91,16 @@ function leaderPeriods(node: string | null, { stories, term }: LaneContext): rea
       return { label, colour: leaderColour, fromNs, toNs };
     }),
   );
+}
+
+/** The times before a poll first showed the node as leader, in which it may have led already. */
+function unpolledPeriods(node: string | null, { stories }: LaneContext): readonly Period[] {
+  const polled = stories.find((one) => one.node === node)?.polled ?? [];
+  return polled.flatMap((period, i) => {
+    const before = polled[i - 1];
+    if (before === undefined || roleClass(before) === 'leader' || roleClass(period) !== 'leader') return [];
+    return { label: 'may lead already', colour: 'var(--candidate)', fromNs: before.toNs, toNs: period.fromNs };
+  });
 }
 
 const intervalOf = (step: ExplanationStep): Interval => ({ fromNs: step.ns, toNs: barEndOf(step) ?? step.ns });
@@ -130,7 +140,11 @@ export function lanesOf({ steps, links }: Explanation, context: LaneContext): re
     const terms = leaderPeriods(node, context);
     // A successor may have no step of its own, and yet explains why another node's response is stale.
     const duringAnyStep = terms.filter((term) => steps.some((step) => overlap(term, intervalOf(step))));
-    const periods = joined([...drawn, ...[...new Set([...busiest(terms), ...duringAnyStep])].slice(0, periodsMax)]);
+    const unpolled = unpolledPeriods(node, context).filter((period) =>
+      own.some((step) => step.kind !== 'leader' && overlap(period, intervalOf(step))),
+    );
+    const leading = [...new Set([...busiest(terms), ...duringAnyStep])].slice(0, periodsMax);
+    const periods = joined([...drawn, ...leading, ...unpolled]);
     return [{ node, name: node ?? 'cluster', periods, hasMoreFaults: drawn.length < faults.length + outages.length }];
   });
 }

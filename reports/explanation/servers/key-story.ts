@@ -17,6 +17,7 @@ import { bundledWorkloadOf } from '../../run/workload.ts';
 import type { Call } from '../../run/operations.ts';
 import type { Summary } from '../../run/summary.ts';
 import type { ClusterStep } from '../cluster-steps.ts';
+import { eventsIn } from '../cluster-events.ts';
 import type { Candidate, Evidence } from '../evidence.ts';
 import type { ExplainedRun, Symptom } from '../symptom.ts';
 import { citedStep } from './cited-steps.ts';
@@ -24,8 +25,7 @@ import { counterSteps } from './counter-steps.ts';
 import { lastRight } from './last-right.ts';
 import { logSteps } from './log-steps.ts';
 import { observationsOf, type Observations } from './observations.ts';
-import { exitsOf, relevantEvents } from './relevant-events.ts';
-import { nodeOf, present, shown, startOf, type Period } from './story.ts';
+import { exitsOf, nodeOf, present, shown, startOf, type Period } from './story.ts';
 import { updateSteps } from './update-steps.ts';
 import { valueStory } from './value-story.ts';
 import { ByteTrail } from './byte-trail.ts';
@@ -52,8 +52,7 @@ const requiredMax = 4;
 
 const storyOf = (period: Period, focus: Pick<Candidate, 'node' | 'ns'> | undefined) =>
   ({
-    isTraced: true,
-    hasClusterSteps: true,
+    isTraced: false,
     untilNs: period.badNs,
     ...(typeof focus?.node === 'string' && { focus: { node: focus.node, ns: focus.ns } }),
   }) as const;
@@ -157,16 +156,14 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
     ...(isConflict && { badNs: Math.min(whole.badNs, endOf(update.call) + replicationNs) }),
     ...(damage?.kind === 'step' && bytes.lossNs === undefined && bytes.isLatent !== true && { badNs: damage.ns }),
   };
-  const relevant = relevantEvents(events, period, { ...bytes, damage });
   // What a disk has lost of other data would look like the cause.
-  const faults = relevant.steps.map((step) =>
-    bytes.isWritten === true ? { ...step, text: step.brief ?? step.text } : step,
-  );
+  const told = bytes.isWritten === true ? events.map((step) => ({ ...step, text: step.brief ?? step.text })) : events;
+  const loss = exitsOf(told, nodes.slice(0, 1), period.goodNs, bytes.lossNs ?? -Infinity).at(-1);
   const values = present([update, other ?? observations.concurrent]).map(({ value }) => value);
   const own = [...calls.values()];
   const proof = [...cited].flatMap(([call, step]) => (namesClients && !calls.has(call) ? step : []));
   // A debugger has to attach before an exit, to see the recovery.
-  const exit = damage?.kind === 'step' && bytes.lossNs !== undefined ? faults[0] : undefined;
+  const exit = damage?.kind === 'step' ? loss : undefined;
   const focus =
     damage === undefined
       ? lastRight(anomaly, seen, bytes, period, mayBeForwarded)
@@ -178,15 +175,15 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
     optional: [
       ...(bytes.steps ?? []),
       ...proof,
-      ...faults.slice(0, 2),
       ...(bytes.arrivals ?? []),
       ...own,
       ...(damage === undefined ? survivorSteps(anomaly, accesses, firstExit) : []),
-      ...faults,
       ...logSteps(run.trace, update.key, values, period),
     ],
+    // If the bytes show which exit has taken the value, the other events don't matter.
+    events: loss === undefined ? eventsIn(told, startOf(period.first), bytes.sentNs ?? period.badNs) : [loss],
     links: bytes.links ?? [],
-    notes: [...bytes.notes, ...relevant.notes],
+    notes: bytes.notes,
     ...(damage !== undefined && { damage }),
   };
 }
@@ -198,16 +195,15 @@ function storyOfCalls(
   notes: readonly string[],
   context: Context,
 ): Evidence {
-  const nodes = [...period.nodes, ...context.backends];
-  const relevant = relevantEvents(context.eventsUntil(period.badNs), { ...period, nodes });
   return {
     ...storyOf(
       period,
       steps.find(({ kind }) => kind === 'violation'),
     ),
     required: steps.slice(0, requiredMax),
-    optional: [...relevant.steps.slice(0, 1), ...steps, ...relevant.steps],
-    notes: [...notes, ...relevant.notes],
+    optional: steps,
+    events: eventsIn(context.eventsUntil(period.badNs), startOf(period.first), period.badNs),
+    notes,
   };
 }
 

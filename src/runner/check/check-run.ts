@@ -122,7 +122,10 @@ function failuresOfRun(run: FinishedRun, verdicts: Verdicts): RunFailure[] {
         ? failuresOf(name, verdict)
         : [failureOf(name, verdict)];
     })
-    .map((one) => ({ ...one, reason: withUnsupported(withLastHarm(run, one.reason), run.cluster.native?.()) }));
+    .map((one) => ({
+      ...one,
+      reason: withUnsupported(withLastHarm(run, one.reason), one.check, run.cluster.native?.()),
+    }));
 }
 
 /** Then the first finding of a workload's checker must not hide its others. */

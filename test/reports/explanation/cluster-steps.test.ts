@@ -142,10 +142,22 @@ it('the headline of a crash has its error, and not all its last output', () => {
   expect(shortReason({ reason, briefReason: null })).toBe(`n1 crashed: db ended by itself with code 1: ${error}`);
 });
 
-it('a long run keeps the events after the write and before the read', () => {
-  const trace = Array.from({ length: 30 }, (_, i) => role(10 + i, 'n1', i % 2 === 0 ? 'leader' : 'follower'));
-  const { rows } = runOf([...trace, at(101, 'n1', 'exit')]);
-  expect(rows?.map(({ ns }) => ns / 1e9)).toEqual([2, 10, 11, 12, 13, 14, 15, 35, 36, 37, 38, 39, 99]);
+it('of too many exits, the list has none and no other fault, and says so', () => {
+  const seconds = [10, 20, 30, 40, 50, 60];
+  const explain = (count: number) => {
+    const kills = seconds.slice(0, count);
+    const { subject, summary } = runOf(
+      kills.flatMap((s) => [at(s, 'n1', 'exit'), at(s + 1, 'n1', 'start')]),
+      [...kills.flatMap((s) => fault('kill', s, s + 1, { nodes: ['n1'] })), ...fault('pause', 5, 6, { nodes: ['n2'] })],
+    );
+    const { steps = [], notes } = explanationOf(subject, summary, summary.violations[0]?.finding ?? null) ?? {};
+    return [steps.filter(({ kind }) => kind === 'down' || kind === 'fault').map(({ ns }) => ns / 1e9), notes];
+  };
+  expect(explain(5)).toEqual([[5, 10, 20, 30, 40, 50], ['The listed faults need not be the cause.']]);
+  expect(explain(6)).toEqual([
+    [],
+    ['The list leaves out 7 faults of this period, which the chart of the nodes shows.'],
+  ]);
 });
 
 it('a poll without a response is no change of leader', () => {
@@ -226,7 +238,9 @@ it('a failover that is polled just after the violation is listed, unless a poll 
     'n2: Is now leader of term 2, possibly since before the violation.',
     'A poll last showed it as follower at 99.832 s.',
   ]);
-  expect(polledAt(99_832).summary.answered).toContain('n2, whose role at that time is unknown');
+  expect(polledAt(99_832).summary.answered).toContain(
+    'n2, follower of term 1 at the last poll before and leader of term 2 at the next poll',
+  );
   expect(polledAt(100_010).rows?.at(-1)?.kind).toBe('violation');
 });
 

@@ -151,11 +151,13 @@ const lostElement: Case = {
 };
 
 describe('the story of a key, from the history', () => {
-  it('has the last good and the first bad read, and only the restart between them', () => {
+  it('has the last good and the first bad read, and all restarts since the update', () => {
     const { rows, damage, debug, issue } = explain(lostElement);
     expect(rows).toEqual([
       '200 n1 Acknowledges the add of 2 to k1.',
       '300 n1 Returns k1 with 2.',
+      '350 n2 Goes down.',
+      '370 n2 Restarts.',
       '400 n1 Goes down.',
       '420 n1 Restarts.',
       '500 n1 Returns k1 without 2.',
@@ -518,7 +520,7 @@ it('a loss at all nodes has the demotion of the leader, and is debugged at its l
       [900, 'n3', 'read', []],
     ],
   });
-  expect(rows.slice(2)).toEqual([
+  expect(rows.slice(3)).toEqual([
     '500 n1 Steps down, and is follower.',
     '800 n3 Returns k1 empty, as does n1.',
     '900 n3 Still returns k1 empty.',

@@ -102,15 +102,27 @@ describe('the responding node', () => {
       polls.add('n1', s < 8 ? { role: 'leader', term: 15 } : {}, poll);
       polls.add('n2', s < 10 ? { role: 'follower', term: 15 } : { role: 'leader', term: 16 }, poll);
     }
-    const unknown =
-      'n2, whose role at that time is unknown: polls showed follower of term 15 before, and leader of term 16 afterwards';
+    const unknown = 'n2, follower of term 15 at the last poll before and leader of term 16 at the next poll';
 
     it.each([
       ['has it between polls that agree', read(5.1, 5.2, 'n2'), 'n2, follower of term 15, while n1 led term 15'],
       ['has none between polls that differ', read(9.1, 9.2, 'n2'), unknown],
       ['has none if the last agreeing poll overlaps the call', read(8.96, 8.97, 'n2'), unknown],
-      ['has none without a later response', read(12, 13, 'n1'), 'n1'],
-      ['has none across a restart', read(24.4, 24.5, 'n2'), 'n2'],
+      [
+        'has only its last one without a later response',
+        read(12, 13, 'n1'),
+        'n1, leader of term 15 at the last poll before, while n2 led term 16',
+      ],
+      [
+        'is compared with a successor that the next poll shows',
+        read(9.1, 9.2, 'n1'),
+        'n1, leader of term 15 at the last poll before, while n2 may have led term 16',
+      ],
+      [
+        'is not certain across a restart',
+        read(24.4, 24.5, 'n2'),
+        'n2, leader of term 16 at the last poll before and leader of term 16 at the next poll',
+      ],
       ['is not compared with a leader that stopped responding', read(8.1, 8.2, 'n2'), 'n2, follower of term 15'],
     ])('%s', (_title, call, expected) => {
       expect(
@@ -123,7 +135,7 @@ describe('the responding node', () => {
 
     it('has none shortly before a change, in a run that has not stored its polls', () => {
       const earlier = stories.map((story) => withPolls(story, null));
-      expect(answeredBy(read(9.1, 9.2, 'n2'), earlier)).toBe(unknown);
+      expect(answeredBy(read(9.1, 9.2, 'n2'), earlier)).toBe(`${unknown}, while n1 led term 15`);
       expect(answeredBy(read(5, 6, 'n1'), earlier)).toBe('n1, leader of term 15');
     });
   });

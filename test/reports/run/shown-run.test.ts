@@ -29,11 +29,14 @@ describe('a long run', () => {
     );
   });
 
-  it('has the report of its whole history, but for the sentence that says what is left out', async () => {
+  it('has the report of its whole history, but for the sentence that says what is left out, and the count of recent calls', async () => {
     const page = await renderReport(shown);
     const sentence = /Counts and charts cover all operations.*around the first violation/;
     expect(page).toMatch(sentence);
-    expect(page.replace(sentence, 'All of them')).toBe(await renderReport(whole));
+    const calls = /(?<=0 of its last )\d+/;
+    expect(page.replace(sentence, 'All of them').replace(calls, '')).toBe(
+      (await renderReport(whole)).replace(calls, ''),
+    );
     expect(renderJunit(shown)).toBe(renderJunit(whole));
   });
 

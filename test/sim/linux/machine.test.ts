@@ -84,13 +84,16 @@ describe.runIf(canSimulate)('a simulated Linux program', () => {
     const { how, usage } = await simulated(sh('unshare -u true'));
     const results = new Results({
       linear: { valid: false, reason: 'a stale read' },
+      crashes: { valid: false, reason: 'n1 crashed' },
       stats: { valid: 'unknown' },
     });
     noteUnsupported(results, usage);
     const verdicts = results.verdicts();
     expect(how).toBe('code 1');
     expect(verdicts['stats']?.reason).toContain('unshare');
-    expect(verdicts['linear']?.reason).toMatch(/^a stale read .*the system call unshare \(ENOSYS\)/);
+    expect(verdicts['linear']?.reason).toBe('a stale read');
+    expect(verdicts['system-calls']?.reason).toContain('unshare');
+    expect(verdicts['crashes']?.reason).toMatch(/^n1 crashed .*the system call unshare \(ENOSYS\)/);
   });
 
   it('has its files recorded, so that a replay can say which have changed', async () => {

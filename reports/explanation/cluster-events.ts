@@ -1,56 +1,37 @@
-/** Ranks the exits, failovers and faults of a run by how they bear on the other steps of an explanation. */
+/** Which exits, failovers and faults of a run belong among the other steps of an explanation. */
 
+import { pollLagNs } from '../protocols/timeline.ts';
 import type { ClusterStep } from './cluster-steps.ts';
 import type { Candidate } from './evidence.ts';
 
-const failoversMax = 3;
-const lastFaultsMax = 3;
 const recentNs = 0.5e9;
 
 const isActive = ({ ns, endNs }: ClusterStep, fromNs: number, toNs = fromNs): boolean => ns <= toNs && fromNs <= endNs;
 
-/** The fault that was most likely behind a failover: one in force at the old leader, any in force, or else the last. */
-function faultBefore({ ns, failover }: ClusterStep, all: readonly ClusterStep[]): ClusterStep | undefined {
-  const earlier = all.filter((step) => step.kind !== 'leader' && step.ns <= ns);
-  const active = earlier.filter((step) => isActive(step, ns));
-  return active.findLast(({ nodes }) => nodes.includes(failover?.from ?? '')) ?? active.at(-1) ?? earlier.at(-1);
+/** All downtimes and faults in a period, at any node, and the leaders since the first of them. */
+export function eventsIn(all: readonly ClusterStep[], fromNs: number, toNs: number): readonly ClusterStep[] {
+  const faults = all.filter((step) => step.kind !== 'leader' && isActive(step, fromNs, toNs));
+  // A leader that was cut off and replaced before the period may still serve.
+  const sinceNs = faults.reduce((ns, fault) => (fault.isBackground === true ? ns : Math.min(ns, fault.ns)), fromNs);
+  const leaders = all.filter((step) => step.kind === 'leader' && isActive(step, sinceNs, toNs + pollLagNs));
+  return [
+    ...faults.map((step) => ({ ...step, restarts: step.restarts?.filter(({ ns }) => ns <= toNs) ?? [] })),
+    ...leaders,
+  ];
 }
 
 /**
- * For a run in which any node may have taken part. Failovers and what was in force at the first step come first, then
- * what came just after that step: a write is usually lost soon after its acknowledgement, however late a read shows that.
+ * A list has all events of a group or none, since any choice among them may leave out the cause. The groups are in the
+ * order in which they get room.
  */
-export function rankByTime(
-  all: readonly ClusterStep[],
-  shown: readonly Candidate[],
-  untilNs: number,
-): readonly ClusterStep[] {
-  const fromNs = Math.min(untilNs, ...shown.map(({ ns, untilNs: endNs = ns }) => endNs));
-  const [before, between] = [all.filter(({ ns }) => ns <= fromNs).reverse(), all.filter(({ ns }) => ns > fromNs)];
-  // A run may have a hundred faults, which would fill the list.
-  const oldNs = before.filter(({ kind }) => kind === 'fault')[lastFaultsMax]?.ns ?? -Infinity;
-  const isFailover = ({ failover }: ClusterStep): boolean => failover !== undefined;
-  const failovers = [between.find(isFailover), before.find(isFailover), ...all.filter(isFailover).reverse()];
-  const activeAt = (ns: number, toNs = ns) =>
-    all
-      .filter((step) => isActive(step, ns, toNs))
-      .slice(-3)
-      .reverse();
-  return [
-    ...between.filter(({ hasLoss }) => hasLoss).slice(0, 1),
-    ...[...new Set(failovers.filter((step) => step !== undefined))]
-      .slice(0, failoversMax)
-      .flatMap((step) => [step, faultBefore(step, all) ?? step]),
-    ...activeAt(Math.min(fromNs, ...shown.map(({ ns }) => ns)), fromNs),
-    ...activeAt(untilNs),
-    ...between.slice(0, 6),
-    ...between.toReversed(),
-    // Before an update, only the last outage may matter. Without an update, the last steps are all there is.
-    ...(shown.length > 1
-      ? before.filter(({ kind }) => kind === 'down').slice(0, 1)
-      : before.filter(({ ns }) => ns > oldNs)),
-  ];
-}
+export const eventGroups = (events: readonly ClusterStep[]): readonly (readonly ClusterStep[])[] =>
+  [
+    events.filter(({ kind }) => kind === 'down'),
+    events.filter(({ kind, isBackground }) => kind === 'fault' && isBackground !== true),
+    events.filter(({ failover }) => failover !== undefined),
+    events.filter(({ isBackground }) => isBackground === true),
+    events.filter(({ kind, failover }) => kind === 'leader' && failover === undefined),
+  ].filter((group) => group.length > 0);
 
 /**
  * For steps from a trace. A node may have forgotten something in an outage between two of its steps, or just before one.

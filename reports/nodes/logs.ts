@@ -1,0 +1,59 @@
+/** What nodes printed before a violation. */
+
+import { causeOfLogLine } from '../../src/core/cause.ts';
+import { messageIn, warningIn } from '../../src/core/printed.ts';
+import type { TraceRecord } from '../../src/store/run.ts';
+import type { Interval } from '../html/axis.ts';
+import { logLine, withoutColours } from '../text/node-logs.ts';
+
+/** The last of some lines that differ only in their times, numbers and ids. */
+export interface LoggedLine {
+  readonly node: string;
+  readonly ns: number;
+  readonly text: string;
+  readonly count: number;
+  readonly isWarning: boolean;
+}
+
+/** A node may print millions of lines, and comparing them is slow. */
+const linesMax = 2000;
+const lengthMax = 1000;
+
+/** In the order of their last occurrences. */
+export function loggedLines(trace: readonly TraceRecord[], node: string, period: Interval): readonly LoggedLine[] {
+  const records = trace.filter(
+    (one) => one.kind === 'log' && one.node === node && period.fromNs <= one.time && one.time <= period.toNs,
+  );
+  const lines = new Map<string, LoggedLine>();
+  for (const record of records.slice(-linesMax)) {
+    const whole = withoutColours(logLine(record)).slice(0, lengthMax);
+    const kind = causeOfLogLine(whole, /^/);
+    // A frame of a stack means nothing alone.
+    if (!/[a-z]/i.test(kind) || /^\s/.test(whole)) continue;
+    const warning = warningIn(whole);
+    const count = (lines.get(kind)?.count ?? 0) + 1;
+    lines.delete(kind);
+    lines.set(kind, { node, ns: record.time, text: warning ?? messageIn(whole), count, isWarning: warning !== null });
+  }
+  return [...lines.values()];
+}
+
+const repeatsMin = 5;
+
+/** The line that one of the nodes has repeated most often in the period. Routine lines, which it printed before, don't count. */
+export function repeatedLine(
+  trace: readonly TraceRecord[],
+  nodes: readonly string[],
+  period: Interval,
+): LoggedLine | undefined {
+  const candidates = nodes.flatMap((node) => {
+    const before = loggedLines(trace, node, { fromNs: -Infinity, toNs: period.fromNs });
+    const routine = new Set(
+      before.filter(({ count }) => count >= repeatsMin).map(({ text }) => causeOfLogLine(text, /^/)),
+    );
+    return loggedLines(trace, node, period).filter(
+      ({ count, text }) => count >= repeatsMin && !routine.has(causeOfLogLine(text, /^/)),
+    );
+  });
+  return candidates.sort((a, b) => Number(b.isWarning) - Number(a.isWarning) || b.count - a.count)[0];
+}
