@@ -26,6 +26,8 @@ interface Context extends Analysis {
   readonly records: readonly TraceRecord[];
   readonly finding: Finding | null;
   readonly hasFaults: boolean;
+  /** A later read had the value that the wrong one lacks. */
+  readonly isKept: boolean;
 }
 
 type Rule = (context: Context) => Cause | null;
@@ -120,8 +122,9 @@ const transactionRace: Rule = ({ overlapping, hasFaults, finding, records }) => 
   return { sentences: [`${race.name}: ${race.sentence}`], steps, isElsewhere: true };
 };
 
-const programActions: Rule = ({ focused, records }) => {
-  if (focused === null) return null;
+const programActions: Rule = ({ focused, records, isKept }) => {
+  // What a power cut took from other files would suggest a loss.
+  if (focused === null || (focused.cause === null && isKept)) return null;
   const { cause, circumstances } = focused;
   if (cause === null) return { sentences: circumstances, steps: [], isElsewhere: false };
   const steps = programSteps(cause.actions ?? [cause.by], records);

@@ -274,7 +274,14 @@ export function explanationOf(
   if (symptom === null) return null;
   const found = evidenceOf(run, summary, finding, symptom, analysis);
   const records = run.recording?.records ?? [];
-  const cause = selectCause({ ...analysis, evidence: found, records, finding, hasFaults: summary.faults.length > 0 });
+  const cause = selectCause({
+    ...analysis,
+    evidence: found,
+    records,
+    finding,
+    hasFaults: summary.faults.length > 0,
+    isKept: summary.otherReads?.isKept === true,
+  });
   const evidence = withCause(found, cause);
   const all = clusterStepsOf(run, summary, symptom, evidence);
   // The crash that is the violation has its step already, which gets the node's last output.

@@ -111,6 +111,7 @@ h1 .headline { font-size: 1.3rem; font-weight: 500; letter-spacing: -.01em; colo
 .reason, .answered { font-size: 1.16rem; line-height: 1.5; max-width: 50rem; overflow-wrap: anywhere; }
 .valid .reason { max-width: none; }
 .lead { margin-bottom: 4px; font-size: 1.3rem; font-weight: 700; line-height: 1.4; overflow-wrap: anywhere; }
+.other-reads { margin-top: 4px; overflow-wrap: anywhere; }
 .advice { margin-top: 10px; max-width: 50rem; overflow-wrap: anywhere; }
 .remarks { margin-top: 14px; padding: 8px 14px; max-width: 50rem; border-left: 4px solid var(--unknown); background: var(--unknown-soft); overflow-wrap: anywhere; }
 .remarks p + p { margin-top: 6px; }

@@ -78,6 +78,7 @@ export function banner(
         ${withLinks(readable(shortReason(summary)))}
       </p>
       ${cause !== null && html`<p class="answered">${withLinks(readable(cause))}</p>`}
+      ${summary.otherReads !== null && html`<p class="other-reads">${summary.otherReads.text}</p>`}
       ${summary.advice !== null && html`<p class="advice"><strong>What to do:</strong> ${summary.advice}</p>`}
       ${remarks.length > 0 && html`<div class="remarks">${remarks.map((remark) => html`<p>${remark}</p>`)}</div>`}
       ${isBrief && untestedView(summary)}

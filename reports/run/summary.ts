@@ -28,6 +28,7 @@ import type { ProgramFailure } from '../../src/core/crash-output.ts';
 import { programFailuresOf } from '../../src/store/crashes.ts';
 import { describeUpheld, describeViolated } from './guarantee.ts';
 import { describeVersionsAt, nodeVersions, type NodeVersions } from '../protocols/versions.ts';
+import { otherReadsOf, type OtherReads } from './other-reads.ts';
 import { describeOutageStart } from './outage-start.ts';
 import { nodeFacts, type NodeFacts } from '../nodes/facts.ts';
 import { tellingFacts } from '../nodes/fact-text.ts';
@@ -68,6 +69,8 @@ export interface Summary {
    * observed. For servers, the most telling of the `facts` follow. Null if nothing is known.
    */
   readonly answered: string | null;
+  /** Whether the value that the first violation lacks was lost; null if it is about no such value. */
+  readonly otherReads: OtherReads | null;
   /** About the node of the first violation; null if it has none. */
   readonly facts: NodeFacts | null;
   /** What to do if the verdict is missing or doubtful; null if the reason is enough. */
@@ -389,6 +392,7 @@ export function summarise(run: Summarised): Summary {
     crashes: programFailuresOf(run.results),
     briefReason: brief === null ? null : inLines(brief, run.lineOf),
     answered: answered.length === 0 ? null : answered.join(' '),
+    otherReads: violation === undefined ? null : otherReadsOf(violation, all, byIndex, run),
     facts,
     advice: cause === undefined ? null : adviceOf(cause, run.checkCommand),
     remarks: remarks.filter((remark) => remark !== null),

@@ -26,6 +26,7 @@ export function issueText(subject: ReportSubject, summary: Summary, explanation:
   return [
     `**${readableMarkdown(subject.title)}**: ${[...leadSentences(summary.lead, subject.hasTimes), summary.reason].map(readableMarkdown).join(' ')}`,
     ...(explanation?.cause === undefined ? [] : ['', readableMarkdown(explanation.cause)]),
+    ...(summary.otherReads === null ? [] : ['', readableMarkdown(summary.otherReads.text)]),
     ...section(
       'The settings:',
       subject.facts.flatMap(([name, text]) => (name === settingsFact ? text : [])),

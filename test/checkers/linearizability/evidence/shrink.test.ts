@@ -58,11 +58,10 @@ interface Case {
 
 const cases: readonly Case[] = [
   {
-    name: 'a stale read: what it read and what had replaced that, which is the last write where nothing else is known',
+    name: 'a stale read: what it read, and the last write',
     model: register as Model<never>,
     lines: [...many(100, (i) => did(0, 'write', i)), ...did(1, 'read', null, 17)],
-    best: ['wrote x = 17', 'wrote x = 18', 'read x = 17'],
-    search: ['wrote x = 17', 'wrote x = 99', 'read x = 17'],
+    best: ['wrote x = 17', 'wrote x = 99', 'read x = 17'],
     asked: [10, 11],
   },
   {
