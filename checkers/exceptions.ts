@@ -10,12 +10,13 @@ import { readsCompact, type Checker, type DescribedChecker, type Verdict } from 
 import { callsOf, type CompactHistory } from '../src/history/compact-history.ts';
 import { completionType, outcomes } from '../src/history/columns.ts';
 import { idOf, nameOf, type Id } from './data/data-checker.ts';
+import { errorKind, inOneLine } from '../src/core/error-kind.ts';
 import { omitUndefined } from '../src/core/omit-undefined.ts';
 
 export interface ErrorGroup {
   readonly f: string;
   readonly type: 'fail' | 'info';
-  /** The text of the first. The others may differ in durations and ids. */
+  /** The text of the first. The others may differ in durations, ids and keys. */
   readonly error: string;
   readonly count: number;
   /** Index of the first completion of this kind. */
@@ -46,13 +47,10 @@ export function exceptions(): DescribedChecker<ExceptionsVerdict> {
 }
 
 /** Drops the final period of an error message, because it is placed at the end of a sentence. */
-const quoted = (error: string): string => error.replace(/\.$/, '');
-
-/** Durations and the ids of transactions or requests differ from one error to the next. A status code does not. */
-const measurement = /\b\d[\d.,]* ?(?:[nµum]?s|(?:milli)?seconds?)\b|(?<=\b(?:transaction|request|session|token) )\d+/g;
+const quoted = (error: string): string => inOneLine(error).replace(/\.$/, '');
 
 function check(history: CompactHistory): ExceptionsVerdict {
-  const { names, f: named, outcome, completed, errors } = history.callColumns();
+  const { names, f: named, key, keys, outcome, completed, errors } = history.callColumns();
   const groups = new Map<string, ErrorGroup & { count: number }>();
   /** By name of operation. Most errors repeat the last one, and need no look-up. */
   const latest: { readonly error: string; readonly group: ErrorGroup & { count: number } }[] = [];
@@ -67,7 +65,7 @@ function check(history: CompactHistory): ExceptionsVerdict {
     let last = latest[number];
     if (last?.error !== error || last.group.type !== type) {
       const f = names[number] as string;
-      const name = JSON.stringify([f, type, error.replaceAll(measurement, '')]);
+      const name = JSON.stringify([f, type, errorKind(error, keys[key[row] as number])]);
       const group = groups.get(name) ?? { f, type, error, count: 0, example: index };
       groups.set(name, group);
       latest[number] = last = { error, group };

@@ -160,8 +160,10 @@ export function explainValue(
   const settled = settledBy(view, writers, seen, others);
   const replacement = replacedAfter(view, settled, seen, failed, others);
   if (replacement === null) return null;
-  const { clause, witness } = replacement;
-  return { clause: `${value} had been ${clause}`, witnesses: [...writers.slice(-3), witness] };
+  return {
+    clause: describeReplacement(view, replacement, failed, 'the newer value '),
+    witnesses: [...writers.slice(-3), replacement],
+  };
 }
 
 const is = (value: Json | undefined, other: Json): boolean => value !== undefined && equal(value, other);
@@ -171,7 +173,7 @@ function goneInitially(view: ValueView, failed: TimedOperation, others: readonly
   const replacement = replacedAfter(view, -1, view.init, failed, others);
   return replacement === null
     ? null
-    : { clause: `it had been ${replacement.clause}`, witnesses: [replacement.witness] };
+    : { clause: describeReplacement(view, replacement, failed), witnesses: [replacement] };
 }
 
 /**
@@ -200,22 +202,31 @@ function settledBy(
 
 /** Finds the last operation between `settled` and the invocation of `failed` that shows another value than `value`. */
 function replacedAfter(
-  { show, isRead }: ValueView,
+  { show }: ValueView,
   settled: number,
   value: Json,
   failed: TimedOperation,
   others: readonly TimedOperation[],
-): { clause: string; witness: TimedOperation } | null {
-  for (const other of others.toReversed()) {
-    if (other.invoked <= settled || other.completed >= failed.invoked) continue;
+): TimedOperation | null {
+  const showsOther = (other: TimedOperation): boolean => {
+    if (other.invoked <= settled || other.completed >= failed.invoked) return false;
     const { after } = show(other);
-    if (after === undefined || equal(after, value)) continue;
-    const what = `${formatValue(after)} (process ${other.process}`;
-    const when = `before that ${failed.f} began`;
-    const clause = isRead(other) ? `replaced by ${what} had read it) ${when}` : `overwritten by ${what}) ${when}`;
-    return { clause, witness: other };
-  }
-  return null;
+    return after !== undefined && !equal(after, value);
+  };
+  return others.findLast(showsOther) ?? null;
+}
+
+/** `process 2 had written the newer value 13 before that read began`. */
+function describeReplacement(
+  { show, isRead }: ValueView,
+  other: TimedOperation,
+  failed: TimedOperation,
+  newer = '',
+): string {
+  const { after = null } = show(other);
+  const [verb, ofAbsence] = isRead(other) ? ['read', 'found it absent'] : ['written', 'deleted it'];
+  const what = after === null ? ofAbsence : `${verb} ${newer}${formatValue(after)}`;
+  return `process ${other.process} had ${what} before that ${failed.f} began`;
 }
 
 // Compare-and-set, whose value is `[from, to]`, as all models understand it.

@@ -8,6 +8,7 @@ import { shorten } from '../format/values.ts';
 import { html, type Html } from '../html/html.ts';
 import { logLine, withoutColours } from '../text/node-logs.ts';
 import { framesView } from './view.ts';
+import { nativeFrameIn } from '../../src/core/native-crash.ts';
 import { beginsFatalReport, beginsGoroutine, frameTextIn, isThreadDeath } from '../../src/core/exception-syntax.ts';
 
 /** Lines with a longer pause between them are about different events. */
@@ -21,6 +22,8 @@ function startOfReport(lines: readonly { readonly text: string; readonly ns: num
   const isRecent = ({ ns }: { readonly ns: number }): boolean => crashNs - ns <= recentNs;
   const fatal = lines.findIndex((line) => isRecent(line) && beginsFatalReport(line.text));
   if (fatal >= 0) return fatal;
+  const native = lines.findIndex((line) => isRecent(line) && nativeFrameIn(line.text) !== null);
+  if (native >= 0) return native;
   // A JVM and Node.js begin a report with its message.
   const logged = lines.findIndex((line, i) => isRecent(line) && frameTextIn(lines[i + 1]?.text ?? '') !== undefined);
   return logged >= 0 ? logged : lines.findLastIndex(({ text }) => isThreadDeath(text));

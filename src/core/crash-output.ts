@@ -2,6 +2,7 @@
 
 import { beginsFatalReport, namedError, withoutCausedBy } from './exception-syntax.ts';
 import { describeException, exceptionsIn } from './logged-exceptions.ts';
+import { nativeFailure, noErrorPrinted } from './native-crash.ts';
 import { omitUndefined } from './omit-undefined.ts';
 import { errorField, jvmException, levelOf, levels, staleMs, type Printed, type RecentOutput } from './printed.ts';
 
@@ -13,6 +14,8 @@ export interface CrashOutput {
   readonly uncaught?: string;
   /** A panic of Rust or an exception of Python, with its place. No single line has both. */
   readonly exception?: string;
+  /** The signal and the first functions of a program in C or C++; see `nativeFailure`. */
+  readonly native?: string;
   /** An error that was logged shortly before; see `firstLoggedError`. */
   readonly loggedError?: string;
   /** The program ran on for long after `last`. */
@@ -39,6 +42,12 @@ export function outputAtExit(printed: Printed, recent: RecentOutput | null, nowM
   return isRecent ? crashOutput(recent.printed) : { last: printed.last, isStale: true };
 }
 
+/** Adds what a fault or an abort shows, unless a runtime has reported its own error. `how` is as in `isAbnormalExit`. */
+export function withNativeFailure(output: CrashOutput, how: string, { tail = '' }: Printed): CrashOutput {
+  if ((output.uncaught ?? output.exception ?? output.isStale) !== undefined) return output;
+  return { ...output, ...omitUndefined({ native: nativeFailure(how, tail) }) };
+}
+
 /** A server may raise one of these signals to shut down normally. */
 const stopSignals = ['SIGTERM', 'SIGINT'];
 
@@ -58,10 +67,11 @@ function fatalException({ tail = '', last }: Printed): string | undefined {
 }
 
 /** Quotes the output, as the end of a sentence about the program. */
-export function describeOutput({ last, firstError, uncaught, exception, isStale }: CrashOutput): string {
+export function describeOutput({ last, firstError, uncaught, exception, native, isStale }: CrashOutput): string {
+  if (native !== undefined && native !== noErrorPrinted) return native;
   if (uncaught !== undefined) return `its uncaught error: ${uncaught}`;
   if (last.length === 0) return 'it has printed nothing';
-  if (isStale === true) return `its earlier output: ${last.join(' | ')}`;
+  if (isStale === true || native === noErrorPrinted) return `its earlier output: ${last.join(' | ')}`;
   const first = exception ?? firstError;
   return `${first === undefined ? '' : `its first error: ${first}; `}its last words: ${last.join(' | ')}`;
 }
@@ -79,9 +89,8 @@ export const placeAtEnd =
  * false if no line looks like an error; `line` is then just the last one. Null if the program printed nothing.
  */
 export function decisiveLine(output: CrashOutput, { withErrorField = false } = {}) {
-  const known = output.uncaught ?? output.exception;
-  if (known !== undefined) return { line: known, isError: true };
-  if (output.isStale === true) return { line: 'no error was printed', isError: false };
+  const known = output.uncaught ?? output.exception ?? output.native ?? (output.isStale && noErrorPrinted);
+  if (known !== undefined) return { line: known, isError: known !== noErrorPrinted };
   if (output.last.length === 0) return null;
   const kept = (line: string): string => (withErrorField ? line : line.replace(errorField, ''));
   const first = output.firstError && kept(output.firstError);

@@ -48,6 +48,8 @@ export function firstLoggedError(errors: readonly LoggedError[], atMs: number): 
 /** The subclass of a crash. Undefined if its class has the logged error already. */
 export function subclassOfOutput(output: CrashOutput): string | undefined {
   const text = output.loggedError;
+  // A fault strikes whatever was logged before it.
+  if (output.native !== undefined) return undefined;
   if (text === undefined || decisiveLine(output)?.line.includes(text) === true) return undefined;
   // The message of an exception often has paths and ids, and its place tells it from others.
   return causeOfLogLine(jvmException.test(text) ? text.replace(/: .*(?= at \S+\()/, '') : text, /^/) || undefined;

@@ -9,14 +9,20 @@ export function programFailureIn(crash: Fields): ProgramFailure | undefined {
   const { problem, output } = fieldsOf(crash['program']);
   if (typeof problem !== 'string') return undefined;
   const fields = fieldsOf(output);
-  const [firstError, uncaught, exception, loggedError] = ['firstError', 'uncaught', 'exception', 'loggedError']
+  const [firstError, uncaught, exception, native, loggedError] = [
+    'firstError',
+    'uncaught',
+    'exception',
+    'native',
+    'loggedError',
+  ]
     .map((name) => fields[name])
     .map((value) => (typeof value === 'string' ? value : undefined));
   return {
     problem,
     output: {
       last: listOf(fields['last']).filter((line) => typeof line === 'string'),
-      ...omitUndefined({ firstError, uncaught, exception, loggedError }),
+      ...omitUndefined({ firstError, uncaught, exception, native, loggedError }),
       ...(fields['isStale'] === true && { isStale: true }),
     },
   };

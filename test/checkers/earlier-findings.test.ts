@@ -85,6 +85,7 @@ interface Earlier {
 const earlier = readFileSync(join(import.meta.dirname, 'earlier-verdicts.jsonl'), 'utf8')
   // Today's wording of the same sentence.
   .replaceAll('; possible was ', '; possible state: ')
+  .replaceAll('1 had been overwritten by 2 (process 1)', 'process 1 had written the newer value 2')
   .trimEnd()
   .split('\n')
   .map((line) => JSON.parse(line) as Earlier);

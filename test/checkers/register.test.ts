@@ -134,7 +134,7 @@ describe('invalid', () => {
     [
       'a read of null after a write is a violation, not a wildcard',
       history([0, 'invoke', 'write', 1], [0, 'ok', 'write', 1], [1, 'invoke', 'read'], [1, 'ok', 'read', null]),
-      'process 1 read x = absent, but it had been overwritten by 1 (process 0) before that read began; possible state: 1',
+      'process 1 read x = absent, but process 0 had written 1 before that read began; possible state: 1',
     ],
     [
       'a value from nowhere',
@@ -172,7 +172,7 @@ describe('invalid', () => {
         [3, 'invoke', 'read'],
         [3, 'ok', 'read', 4],
       ),
-      'process 3 read x = 4, but 4 had been overwritten by 7 (process 1) before that read began; possible states: 7 or 9',
+      'process 3 read x = 4, but process 1 had written the newer value 7 before that read began; possible states: 7 or 9',
     ],
     [
       'a write that timed out happens once: after 7 had replaced it, it can not come back',
@@ -186,7 +186,7 @@ describe('invalid', () => {
         [1, 'invoke', 'read'],
         [1, 'ok', 'read', 4],
       ),
-      'process 1 read x = 4, but 4 had been overwritten by 7 (process 1) before that read began; possible state: 7',
+      'process 1 read x = 4, but process 1 had written the newer value 7 before that read began; possible state: 7',
     ],
     [
       'new, then old: the write took effect for process 1, so process 2 must see it, too',
@@ -198,7 +198,7 @@ describe('invalid', () => {
         [2, 'ok', 'read', null],
         [0, 'ok', 'write', 1],
       ),
-      'process 2 read x = absent, but it had been replaced by 1 (process 1 had read it) before that read began; possible state: 1',
+      'process 2 read x = absent, but process 1 had read 1 before that read began; possible state: 1',
     ],
     [
       'a swap that failed although the value was what it expected',
@@ -232,7 +232,7 @@ describe('invalid', () => {
         [3, 'invoke', 'read'],
         [3, 'ok', 'read', 1],
       ),
-      'process 3 read x = 1, but 1 had been replaced by 2 (process 2 had read it) before that read began; possible state: 2',
+      'process 3 read x = 1, but process 2 had read the newer value 2 before that read began; possible state: 2',
     ],
   ])('%s', (_why, lines, explanation) => {
     const verdict = check(lines);
@@ -255,7 +255,7 @@ describe('the verdict', () => {
 
   test('gives the history indices of the failure', () => {
     const explanation =
-      'process 3 read b = absent, but it had been overwritten by 4 (process 1) before that read began; possible states: 4 or 9';
+      'process 3 read b = absent, but process 1 had written 4 before that read began; possible states: 4 or 9';
     const [why = ''] = explanation.split('; possible');
     const verdict = linearizable(register, { budgetMs: 100_000, methods: 'search' }).check(stale);
     const { failures, findings, ...about } = verdict;

@@ -107,7 +107,7 @@ describe('clew check', () => {
     const { code, stdout } = await check(file('bad.jsonl'), '--report', file('r.html'), '--failing', file('min.jsonl'));
     expect(code).toBe(1);
     expect(stdout).toMatch(/^✗ INVALID/);
-    expect(stdout).toContain('process 1 read 1, but 1 had been overwritten by 2 (process 0) before that read began');
+    expect(stdout).toContain('process 1 read 1, but process 0 had written the newer value 2 before that read began');
     expect(stdout).toContain('possible state: 2');
     expect(await readFile(file('r.html'), 'utf8')).toContain('cannot be linearized');
     // The first read of 1 is not needed for the contradiction.

@@ -53,7 +53,7 @@ test.each([
   expect(shown.code).toBe(0);
   expect(shown.stdout).toMatch(/write 4 .*\n.*read +(?:= )?4/);
   const { code, stdout } = await clew(['check', history, '--read', join(folder, module), '--model', 'register']);
-  expect(stdout).toContain('4 had been overwritten by 5');
+  expect(stdout).toContain('had written the newer value 5');
   expect(code).toBe(1);
 });
 

@@ -73,7 +73,7 @@ it.each<readonly [string, boolean, readonly Call[]]>([
 
 it('an explanation blames the read whose order is known', () => {
   const { reason, failures } = verdictOn(...touching, [0, 'read', null, 5, 6]);
-  expect(reason).toMatch(/process 0 read absent, but it had been overwritten by 1/);
+  expect(reason).toMatch(/process 0 read absent, but process \d had written 1/);
   expect(failures[0]?.shrunk?.operations.map(({ process }) => process)).toEqual([0, 0, 0, 0]);
 });
 

@@ -47,7 +47,7 @@ describe('a cache', () => {
     expect(callsOf(counterexample?.scenario)).toEqual(['get', 'get', 'update']);
     expect(counterexample?.scenario).toHaveLength(2);
     expect(switchesOf(counterexample?.events)).toBeLessThanOrEqual(3);
-    expect(counterexample?.reason).toMatch(/read [xy] = 0, but it had been overwritten by 1/);
+    expect(counterexample?.reason).toMatch(/read [xy] = 0, but process \d+ had written 1/);
   });
 
   test('that checks, loads and sets is correct if responses are not delayed', async () => {

@@ -18,7 +18,7 @@ import { settled } from '../settled.ts';
 import type { Listener, Machines, Platform } from './platform.ts';
 import type { NodeStatus, Site, Software } from './software.ts';
 import { withLoggedErrors, type LoggedError, firstLoggedError, subclassOfOutput } from '../../core/first-error.ts';
-import { quoted, describeOutput, outputAtExit } from '../../core/crash-output.ts';
+import { quoted, describeOutput, outputAtExit, withNativeFailure } from '../../core/crash-output.ts';
 import { monitorStarvation } from '../starvation/monitor.ts';
 
 interface NodeState<Own extends Machines> extends NodeStatus {
@@ -58,10 +58,18 @@ function noteOutput<Own extends Machines>(state: NodeState<Own>, text: string, a
 }
 
 /** The detail and the subclass of a crash. An uncaught error names its own cause. */
-function explainCrash<Own extends Machines>({ printed, recent, errors }: NodeState<Own>, crash: string, nowMs: number) {
+function explainCrash<Own extends Machines>(
+  { printed, recent, errors }: NodeState<Own>,
+  crash: string,
+  how: string,
+  nowMs: number,
+) {
   const endMs = recent?.isUncaught === true ? recent.atMs : nowMs;
   const loggedError = printed.uncaught === undefined ? firstLoggedError(errors, endMs) : undefined;
-  const output = { ...outputAtExit(printed, recent, nowMs), ...omitUndefined({ loggedError }) };
+  const output = {
+    ...withNativeFailure(outputAtExit(printed, recent, nowMs), how, printed),
+    ...omitUndefined({ loggedError }),
+  };
   const subclass = subclassOfOutput(output);
   return { at: nowMs, name: crash, detail: describeOutput(output), output, ...omitUndefined({ subclass }) };
 }
@@ -130,7 +138,7 @@ export function machineCluster<Own extends Machines>(
         const isCrash = crash !== null && !state.isKilled && !isOver && !isExcused(platform, software, node);
         state.isRestarting = isCrash && software.restarts?.(node, how) === true;
         if (isCrash && !state.isRestarting)
-          events.emit({ node, ...facts, kind: 'crash', ...hide(explainCrash(state, crash, clock.now())) });
+          events.emit({ node, ...facts, kind: 'crash', ...hide(explainCrash(state, crash, how, clock.now())) });
         if (state.machine.runs()) return;
         state.status = 'down';
         state.onEnd(how);

@@ -42,7 +42,7 @@ describe('a streaming check', () => {
       completion: 6,
       invocation: 5,
       explanation:
-        'process 1 read x = 1, but 1 had been overwritten by 2 (process 0) before that read began; possible state: 2',
+        'process 1 read x = 1, but process 0 had written the newer value 2 before that read began; possible state: 2',
     });
     expect(found[6]?.method).toBe('register-zones');
     expect(found[7]).toBe(found[6]);

@@ -21,7 +21,7 @@ function violationOf(...lines: Line[]): string | null {
 describe('the watcher of a long run', () => {
   test.each(['k99', 'k90'])('finds a stale read of the recent key %s', (key) => {
     expect(violationOf(...hundredKeys, ...call(key, 'read', 1))).toContain(
-      `read ${key} = 1, but 1 had been overwritten`,
+      `read ${key} = 1, but process 0 had written the newer value 2`,
     );
   });
 

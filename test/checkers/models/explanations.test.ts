@@ -71,13 +71,13 @@ describe('the wording of explanations', () => {
     [
       'register',
       run(['write', 1], ['read', null, 7]),
-      'process 1 read 7, but it had been overwritten by 1 (process 0) before that read began',
+      'process 1 read 7, but process 0 had written 1 before that read began',
       7,
     ],
     [
       'kv',
       run(['put', 1], ['delete'], ['get', null, 1]),
-      'process 2 read 1, but 1 had been overwritten by absent (process 1) before that get began',
+      'process 2 read 1, but process 1 had deleted it before that get began',
     ],
     [
       'kv',

@@ -19,7 +19,7 @@ import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { triedSites } from '../../../src/search/fuzz/plan/tried-sites.ts';
 import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
-import { qualifiedName } from '../../../src/sim/linux/sites/elf-symbols.ts';
+import { qualifiedName } from '../../../src/core/demangle.ts';
 import { sumOfObservations } from '../../../src/store/observations.ts';
 import { formatPlan, trialsOf, type RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';

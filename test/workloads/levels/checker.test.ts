@@ -16,7 +16,7 @@ test('a stale read is wrong at a quorum, and allowed at ONE', () => {
   const writes = [write(0, 'quorum', 1), write(0, 'all', 2)];
   expect(judged(...writes, read(1, 'one', 1)).valid).toBe(true);
   const stale = judged(...writes, read(1, 'quorum', 1));
-  expect(stale.reason).toMatch(/process 1 read x = 1, but 1 had been overwritten by 2/);
+  expect(stale.reason).toMatch(/process 1 read x = 1, but process \d had written the newer value 2/);
   expect(stale.findings).toMatchObject([{ operation: 4 }]);
   expect(judged(...writes, read(1, 'adaptive', 1, 'one')).valid).toBe(true);
   expect(judged(...writes, read(1, 'adaptive', 1, 'quorum')).valid).toBe(false);

@@ -15,5 +15,7 @@ const judged = (...lines: readonly Line[][]) => syncedReads(1000).check(history(
 test('a stale read is allowed, unless a sync came before it', () => {
   const writes = [write(0, 1), write(0, 2)];
   expect(judged(...writes, read(1, 'local', 1), read(1, 'sync', 2)).valid).toBe(true);
-  expect(judged(...writes, read(1, 'sync', 1)).reason).toMatch(/read x = 1, but 1 had been overwritten by 2/);
+  expect(judged(...writes, read(1, 'sync', 1)).reason).toMatch(
+    /read x = 1, but process \d had written the newer value 2/,
+  );
 });

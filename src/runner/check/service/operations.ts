@@ -1,5 +1,6 @@
 /** Checks that a cluster without faults serves each operation, each key that was written, and the clients of each node. */
 
+import { inOneLine } from '../../../core/error-kind.ts';
 import type { Finding } from '../../../../checkers/finding.ts';
 import { notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import { overrunMs } from '../../../../nemesis/scenarios/waits.ts';
@@ -283,7 +284,7 @@ export class OperationsWatch {
       only === undefined ? undefined : attempts.findLast(({ call }) => call.node === row.last?.call.node);
     const { error = 'no reason' } = (atServer ?? attempts.at(-1))?.completion ?? {};
     const at = atServer === undefined || row.scope.node !== undefined ? '' : ` at ${atServer.call.node ?? ''}`;
-    return `${subjectOf(row)}${only === undefined ? '' : ` for the key ${only}`}${when}: ${count(attempts.length, 'call')} in a row failed in ${duration(lengthMs * 1e6)} ${span}, the last${at} with: ${error}`;
+    return `${subjectOf(row)}${only === undefined ? '' : ` for the key ${only}`}${when}: ${count(attempts.length, 'call')} in a row failed in ${duration(lengthMs * 1e6)} ${span}, the last${at} with: ${inOneLine(error)}`;
   }
 }
 

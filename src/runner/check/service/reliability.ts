@@ -1,5 +1,6 @@
 /** Finds the nodes that go on failing a large share of their calls after the faults. Each success ends an outage, so no limit sees those. */
 
+import { inOneLine } from '../../../core/error-kind.ts';
 import type { Verdict } from '../../../../checkers/verdict.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import type { Attempt, Row } from './table.ts';
@@ -56,7 +57,7 @@ export class ReliabilityWatch {
   /** A node that has failed all calls of the sample is in an outage. */
   onSample({ node, operation, calls, errors }: Sample): void {
     if (errors.length === calls || !this.#isUnusual(node, errors.length / calls)) return;
-    this.#warning ??= `${node} keeps failing calls without a fault: ${errors.length} of ${calls} calls of "${operation}" in new sessions, the last with: ${errors.at(-1) ?? ''}.`;
+    this.#warning ??= `${node} keeps failing calls without a fault: ${errors.length} of ${calls} calls of "${operation}" in new sessions, the last with: ${inOneLine(errors.at(-1) ?? '')}.`;
   }
 
   /** Null if there is nothing to warn of. */

@@ -60,9 +60,9 @@ describe('the description of a failure', () => {
     const lines = [...did('write', 1), ...did('write', 2), ...did('cas', [2, 3]), ...did('read', 3), ...did('read', 1)];
     const budget = { deadline: 10_000, now: () => 0 };
     const { brief, detailed } = explainedFailure(registers, 'some-method', failing(registers, ...lines), budget);
-    expect(brief.explanation).toContain('1 had been replaced by 3');
+    expect(brief.explanation).toContain('had read the newer value 3');
     expect(detailed?.shrunk?.operations.map(({ value }) => value)).not.toContain(3);
-    expect(detailed?.explanation).toContain('1 had been overwritten by 2 (process 0)');
+    expect(detailed?.explanation).toContain('process 0 had written the newer value 2');
     expect(detailed?.explanation).toContain('; possible state: 3');
   });
 
