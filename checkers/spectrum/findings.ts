@@ -34,3 +34,10 @@ export function findingsOf(models: readonly Compared[]): readonly Finding[] {
   }
   return [...ranked.values()];
 }
+
+/** Puts first the findings about the operation that the reason of `violated` names, since reports lead with the first. */
+export function leadingWithReason(findings: readonly Finding[], violated: Compared): readonly Finding[] {
+  const [own] = findingsOf([violated]);
+  const isOther = ({ operation }: Finding): number => Number(operation !== own?.operation);
+  return findings.toSorted((a, b) => isOther(a) - isOther(b));
+}

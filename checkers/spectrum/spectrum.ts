@@ -88,7 +88,7 @@ import { mergedResults, type MergedResult } from './merged-levels.ts';
 import { mergingLevels } from '../transactions/merged-lists.ts';
 import { confirmation } from './confirm.ts';
 import { byReduction } from './reductions.ts';
-import { findingsOf } from './findings.ts';
+import { findingsOf, leadingWithReason } from './findings.ts';
 import { checkReadAfterWrite, type ReadAfterWriteVerdict } from './read-after-write.ts';
 import { describeOverBudget, verdictsBySources } from './place-by-sources.ts';
 import {
@@ -142,7 +142,7 @@ export interface SpectrumVerdict extends Verdict {
   readonly promised: SpectrumModel | null;
   /** If the system guarantees several models: all of them. `promised` is then the first with the worst result. */
   readonly allPromised?: readonly SpectrumModel[];
-  /** The simplest evidence against each violated model, the easiest to understand first. */
+  /** The simplest evidence against each violated model, the easiest to understand first. Those about the operation in `reason` precede the others. */
   readonly findings: readonly Finding[];
   /** For transactions: the anomalies found, under their names from the literature. */
   readonly anomalies?: readonly AnomalyFound[];
@@ -1044,7 +1044,9 @@ export function promising(verdict: SpectrumVerdict, promised: SpectrumModel | nu
     return { ...verdict, valid: 'unknown', reason, promised: model };
   }
   const { valid, reason } = found;
-  const findings = valid === false ? findingsOf(againstPromise(verdict, found)) : verdict.findings;
+  const violated = models.find((one) => one.model === found.follows) ?? found;
+  const findings =
+    valid === false ? leadingWithReason(findingsOf(againstPromise(verdict, found)), violated) : verdict.findings;
   const anomalies = verdict.anomalies?.map((one) =>
     valid === false && isIsolationLevel(model) && allows(model, one.name) ? { ...one, isAllowed: true as const } : one,
   );

@@ -25,7 +25,7 @@ export interface CandidateLink {
   readonly label: string;
 }
 
-export interface Evidence extends Pick<Explanation, 'focus'> {
+export interface Evidence extends Pick<Explanation, 'focus' | 'isKeyStory'> {
   /** Replaces these fields of the symptom's subject. */
   readonly subject?: Explanation['subject'];
   /** The exits, failovers and faults of the period in which it went wrong, if the source knows that period. */

@@ -38,6 +38,8 @@ export interface Explanation {
   readonly notes: readonly string[];
   /** The index of the step at which it went wrong; absent unless the evidence shows that. */
   readonly damage?: number;
-  /** Where to look inside a server: at the damage, or else where the value was last known to be right. */
+  /** Its steps are the story of a key, which has the operations that matter. */
+  readonly isKeyStory?: true;
+  /** Where a debugger sees the `damage` happen. */
   readonly focus?: { readonly node: string; readonly ns: number };
 }

@@ -1,6 +1,7 @@
 /** Selects the steps that explain a run's first violation. Sources rank their candidates, and only this file limits them. */
 
 import type { Finding } from '../../checkers/finding.ts';
+import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import { healingOf } from '../../src/history/nemesis-record.ts';
 import { inFlightNs, outageStartIn } from '../run/outage-start.ts';
 import { count, moment, sentence } from '../format/values.ts';
@@ -265,7 +266,7 @@ function finished(step: Candidate, all: readonly Candidate[], moreDetails: reado
 export function explanationOf(
   run: ExplainedRun,
   summary: Summary,
-  finding: Finding | null,
+  finding = summary.violation?.finding ?? null,
   known?: Analysis,
 ): Explanation | null {
   if (summary.answer !== 'invalid' || run.nodes.length === 0) return null;
@@ -314,7 +315,7 @@ export function explanationOf(
       ]),
     ),
     links: [...linksBetween(steps), ...selectedLinks(evidence, steps)],
-    ...(evidence.focus !== undefined && { focus: evidence.focus }),
+    ...omitUndefined({ focus: evidence.focus, isKeyStory: evidence.isKeyStory }),
     notes: [...evidence.notes, ...eventNotes(events, chosen, isCauseKnown)],
     ...(damage >= 0 && { damage }),
   };

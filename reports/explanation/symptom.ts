@@ -4,18 +4,17 @@ import type { Finding } from '../../checkers/finding.ts';
 import { textOf } from '../../src/core/json.ts';
 import { validSubject, type ViolationSubject } from '../../src/history/violation-subject.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
-import { wentWrong } from '../../src/store/trace.ts';
 import {
   subjectOfFinding,
   subjectOfVerdict,
   subjectOfViolation,
   vocabularyOf,
 } from '../../src/store/violation-subject.ts';
-import { foundAtNs } from '../run/evidence.ts';
 import { isLostUpdate, type Call } from '../run/operations.ts';
 import { outageStartIn } from '../run/outage-start.ts';
 import type { ReportSubject } from '../run/subject.ts';
 import type { Summary } from '../run/summary.ts';
+import { recordOfViolation } from '../run/violation.ts';
 import type { Candidate } from './evidence.ts';
 import { callsBehind, endOf, operationStep, updateTestOf } from './operation-steps.ts';
 
@@ -62,7 +61,7 @@ export function symptomOf(run: ExplainedRun, summary: Summary, finding: Finding 
     return { subject, calls, steps, untilNs, outageNs: outageStart(summary)[0]?.ns };
   }
   const violation = { kind: 'violation', label: 'violation', details: [] } as const;
-  const record = trace.find(wentWrong);
+  const record = recordOfViolation(summary.violation, trace);
   if (record !== undefined) {
     const { kind, node, name, time: ns, detail } = record;
     // An invariant may inspect another node than the one whose step it follows.
@@ -79,14 +78,17 @@ export function symptomOf(run: ExplainedRun, summary: Summary, finding: Finding 
   }
   const { name = '', verdict = { valid: false } } = summary.checkers[0] ?? {};
   // A stall may be over long before the run is.
-  const ns = foundAtNs(summary.checkers.map((line) => line.verdict)) ?? summary.endNs;
+  const ns = summary.violation?.ns ?? summary.endNs;
   return {
     subject:
       finding === null
         ? subjectOfVerdict(verdict, nodes, vocabulary)
         : subjectOfFinding(finding, summary.byIndex, vocabulary),
     calls: [],
-    steps: [{ ...violation, ns, node: null, text: `the check “${name}” fails` }, ...outageStart(summary)],
+    steps: [
+      { ...violation, ns, node: summary.violation?.node ?? null, text: `the check “${name}” fails` },
+      ...outageStart(summary),
+    ],
     untilNs: ns,
   };
 }

@@ -131,7 +131,7 @@ export function tellingFacts(facts: NodeFacts, names: Names, reason: string): re
   const error = errors.find(({ ns, text }) => facts.ns - ns <= currentNs && !reason.includes(text));
   const { exits = [], lastWords = [], repeated } = silence ?? {};
   const words = (lastWords.findLast(({ isWarning }) => isWarning) ?? lastWords.at(-1))?.text;
-  const hasWords = exits.length > 0 && !lastWords.some(({ text }) => reason.includes(text));
+  const hasWords = exits.length > 0 && !facts.hasFailedItself;
   return [
     silence !== undefined && exits.length > 1 && `${node} kept exiting: ${describeExits(silence)}.`,
     hasWords && words !== undefined && `The last words of ${node}: ${quote(words)}.`,

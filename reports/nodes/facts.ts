@@ -30,6 +30,8 @@ export interface NodeFacts {
   /** The errors of those, by kind. The one that occurred last comes first. */
   readonly errors: readonly CallError[];
   readonly warnings: readonly LoggedLine[];
+  /** The violation is its crash or its invariant, whose reason has the node's own words. */
+  readonly hasFailedItself: boolean;
   /** Absent if the violation is a response of the node. */
   readonly silence?: Silence;
 }
@@ -153,6 +155,7 @@ export function nodeFacts(violation: Violation, run: FactSources): NodeFacts | n
     callCount: recent.length,
     errors: errorsOf(recent, node, run),
     warnings: loggedLines(run.trace, node, { fromNs, toNs: ns }).filter(({ isWarning }) => isWarning),
+    hasFailedItself: violation.isOfNode === true,
     ...(!isResponse && { silence: silenceOf(node, ns, own, run) }),
   };
 }

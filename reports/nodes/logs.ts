@@ -1,6 +1,7 @@
 /** What nodes printed before a violation. */
 
 import { causeOfLogLine } from '../../src/core/cause.ts';
+import { nativeFrameIn } from '../../src/core/native-crash.ts';
 import { messageIn, warningIn } from '../../src/core/printed.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import type { Interval } from '../html/axis.ts';
@@ -29,7 +30,7 @@ export function loggedLines(trace: readonly TraceRecord[], node: string, period:
     const whole = withoutColours(logLine(record)).slice(0, lengthMax);
     const kind = causeOfLogLine(whole, /^/);
     // A frame of a stack means nothing alone.
-    if (!/[a-z]/i.test(kind) || /^\s/.test(whole)) continue;
+    if (!/[a-z]/i.test(kind) || /^\s/.test(whole) || nativeFrameIn(whole) !== null) continue;
     const warning = warningIn(whole);
     const count = (lines.get(kind)?.count ?? 0) + 1;
     lines.delete(kind);

@@ -229,7 +229,7 @@ export function firstWrongNs({ history, results }: JudgedHistory): number | null
 }
 
 /** When the leading verdict says that its violation showed. Null if it doesn't, or if the trace has a node's own failure. */
-export function foundAtNs(verdicts: readonly Verdict[]): number | null {
+function foundAtNs(verdicts: readonly Verdict[]): number | null {
   const failed = verdicts.filter(({ valid }) => valid === false);
   const atMs = failed.some((verdict) => 'broken' in verdict || 'crashes' in verdict) ? null : failed[0]?.atMs;
   return typeof atMs === 'number' ? Math.round(atMs * 1e6) : null;

@@ -10,10 +10,11 @@ const commandRow = (title: string, command: string | null): Html | false =>
 
 export function nextStepsSection({ subject, summary, explanation }: View): Section | null {
   const issue = issueText(subject, summary, explanation);
-  const debug = subject.debugCommand(summary, explanation);
+  const debug = subject.debugCommand(summary);
+  const atDamage = explanation?.focus === undefined ? null : subject.debugCommand(summary, explanation.focus);
   if (issue === null && debug === null) return null;
   const body = html`${commandRow('Find what caused it', subject.explainCommand)}
-  ${commandRow('Look inside the node', debug)}
+  ${commandRow('Look inside the node', debug)} ${atDamage !== debug && commandRow('Look where it goes wrong', atDamage)}
   ${
     issue !== null &&
     html`<details class="issue">

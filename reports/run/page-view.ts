@@ -4,7 +4,7 @@ import type { Finding } from '../../checkers/finding.ts';
 import { statisticsOf, type Statistics } from './shown-run.ts';
 import { timesOfCalls } from './statistics.ts';
 import type { PageCharts } from '../charts/page-charts.ts';
-import { findingsIn, quotedFinding } from './evidence.ts';
+import { findingsIn } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
 import { faultLabel, type ColouredFault } from './fault-intervals.ts';
 import type { Rows } from './links.ts';
@@ -56,7 +56,7 @@ export function viewOf(subject: ReportSubject, charts: PageCharts): View {
       ? findingsIn(verdict).map((finding) => ({ ...finding, reason: inLines(finding.reason, subject.lineOf) }))
       : [],
   );
-  const first = quotedFinding(summary.checkers.map(({ verdict }) => verdict));
+  const first = summary.violation?.finding ?? null;
   const quoted = first === null ? null : { ...first, reason: inLines(first.reason, subject.lineOf) };
   const kinds = [...new Set(summary.faults.map(({ kind }) => kind))];
   const analysis = analyse(subject, summary, quoted);

@@ -6,14 +6,12 @@ import { banner, isValidRun } from './banner.ts';
 import { PageCharts } from '../charts/page-charts.ts';
 import { agreementSection, performanceSection } from './chart-sections.ts';
 import { document } from '../html/document.ts';
-import type { Html } from '../html/html.ts';
 import { linearizationSection } from './linearization.ts';
 import { shareableHistory, shareableRun } from './shareable.ts';
 import { subjectOfHistory, subjectOfRun, type CheckedHistory, type ReportSubject } from './subject.ts';
-import { sessionNaming } from '../protocols/removals.ts';
 import { checksSection } from './checks.ts';
 import { openSections } from './folding.ts';
-import { viewOf, contextOf, type View } from './page-view.ts';
+import { viewOf, contextOf } from './page-view.ts';
 import {
   failureSection,
   lostWritesSection,
@@ -52,11 +50,6 @@ export function renderReport(run: ShownRun, charts = new PageCharts()): Promise<
 export function renderHistoryReport(checked: CheckedHistory): Promise<string> {
   const charts = new PageCharts();
   return charts.drawInto(pageWithClients(render(subjectOfHistory(shareableHistory(checked)), charts), checked.clients));
-}
-
-function headerOf({ subject, summary, rows, explanation }: View): Html {
-  const reason = sessionNaming(subject.recording?.records ?? [], summary.calls)(summary.reason);
-  return banner(subject, { ...summary, reason }, rows, explanation);
 }
 
 function render(subject: ReportSubject, charts: PageCharts): string {
@@ -111,7 +104,7 @@ function render(subject: ReportSubject, charts: PageCharts): string {
       : all;
   return document({
     title: `${summary.answer}: ${subject.title}`,
-    header: headerOf(view),
+    header: banner(subject, summary, view.rows, view.explanation),
     sections: all.filter((section) => open.includes(section)),
     folded: all.filter((section) => !open.includes(section)),
     footer: subject.footer,

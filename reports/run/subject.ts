@@ -18,7 +18,7 @@ import {
   type World,
   type ScenarioPeriod,
 } from '../../src/store/run.ts';
-import { debugCommand, runArguments } from './debug-command.ts';
+import { debugCommand, runArguments, type DebugTarget } from './debug-command.ts';
 import { withDivergedRead } from './diverged-read.ts';
 import type { ShownRun } from './shown-run.ts';
 import type { Summary, Summarised } from './summary.ts';
@@ -29,7 +29,6 @@ import { html, type Html } from '../html/html.ts';
 import { endOf } from './operations.ts';
 import { count, duration, number, shorten, value } from '../format/values.ts';
 import { isObject } from '../../src/core/json.ts';
-import type { Explanation } from '../explanation/explanation.ts';
 import type { LineLabel } from '../../src/history/line-label.ts';
 
 export const settingsFact = 'Settings';
@@ -100,7 +99,7 @@ export interface ReportSubject extends Pick<Summarised, 'polledRoles' | 'long'> 
   /** The `clew explain` command line; null if the run can't be explained, or already was. */
   readonly explainCommand: string | null;
   /** The `clew debug` command line; null unless a simulated run of programs has a node and a moment to look at. */
-  readonly debugCommand: (summary: Summary, explanation: Explanation | null) => string | null;
+  readonly debugCommand: (summary: Summary, target?: DebugTarget) => string | null;
   /** A command line that checks the same history against that model, to be followed by further options. */
   readonly checkCommand: (model: string) => string;
   /** A command line that searches for a run that triggers the planted bug; null without a mutant. */
@@ -182,7 +181,7 @@ export function subjectOfRun(run: ShownRun & { readonly place?: string }): Repor
     ],
     command: test.command,
     explainCommand: explainCommand(run, place),
-    debugCommand: (summary, steps) => debugCommand(run, summary, steps, place),
+    debugCommand: (summary, target) => debugCommand(run, summary, place, target),
     checkCommand: (model) => `${clewCommand()} check ${place}/history.jsonl --model ${model}`,
     searchCommand:
       test.mutant === null ? null : `${clewCommand()} fuzz ${quote(test.system)} --mutant ${quote(test.mutant)}`,

@@ -7,7 +7,7 @@ import { baseName, describeUnseen } from '../../src/history/nemesis-record.ts';
 import { pairs } from '../../src/history/pairs.ts';
 import { acceptedIn } from '../../src/store/acceptance.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
-import { evidenceOf, findingsIn, isLinearizable, quotedFinding } from './evidence.ts';
+import { evidenceOf, findingsIn, isLinearizable } from './evidence.ts';
 import { fateOf, faultIntervals, type FaultInterval } from './fault-intervals.ts';
 import { leadOf, type Lead } from './lead.ts';
 import { callsByIndex, endOf, isLostUpdate, tally, type Call, type OutcomeCounts } from './operations.ts';
@@ -18,6 +18,7 @@ import { totalOf } from './statistics.ts';
 import { spectrumIn } from './spectrum.ts';
 import { standings } from '../protocols/members.ts';
 import { nodeStories, type NodeStory, withPolls } from '../protocols/timeline.ts';
+import { sessionNaming } from '../protocols/removals.ts';
 import { answeredBy } from '../protocols/responder.ts';
 import { count, listed, inLines, labelledField, listLengthMax, number, operation, sentence } from '../format/values.ts';
 import type { Coverage, RoleFaults } from '../../src/store/coverage.ts';
@@ -54,7 +55,9 @@ export interface Summary {
   readonly answer: VerdictStatus;
   /** What the verdict means, in a few words. */
   readonly headline: string;
-  /** Those of all failing checkers. The first is the subject of the reason, and of every other output. */
+  /** The subject of the reason, and of every other output. Null unless the run is invalid. */
+  readonly violation: Violation | null;
+  /** Those of all failing checkers, that one first. */
   readonly violations: readonly Violation[];
   /** What to say before the reason: lost writes and anomalies. */
   readonly lead: Lead;
@@ -117,6 +120,8 @@ export interface Summarised extends Pick<ShownRun, 'long'>, NamedWorkload {
   /** Whether shrinking has removed the faults that the failure does not need. */
   readonly isShrunk?: boolean;
   readonly trace: readonly TraceRecord[];
+  /** Its messages tell which client a session belongs to. */
+  readonly recording?: { readonly records: readonly TraceRecord[] } | null;
   /** Absent unless the nodes are servers. Null if their run has not stored its polls. */
   readonly polledRoles?: readonly PolledRole[] | null;
   /** What the system calls a term: `view`, `ballot`. */
@@ -239,26 +244,23 @@ function reasonOf(
  * also got a wrong result, describes that result instead.
  */
 function describeAnswered(
-  checkers: readonly CheckerLine[],
+  { finding: first, call }: Violation,
+  violations: readonly Violation[],
   byIndex: ReadonlyMap<number, Call>,
   stories: readonly NodeStory[],
   { term, lineOf }: Pick<Summarised, 'term' | 'lineOf'>,
 ): readonly string[] {
-  const [broken, ...more] = checkers.filter(({ answer }) => answer === 'invalid');
-  const [first] = broken === undefined ? [] : findingsIn(broken.verdict);
-  if (first === undefined) {
-    const [seen] = more.flatMap(({ verdict }) => findingsIn(verdict));
-    return seen === undefined ? [] : [sentence(`clients noticed: ${inLines(seen.reason, lineOf)}`)];
+  if (first === null) {
+    const seen = violations.find(({ finding }) => finding !== null)?.finding ?? null;
+    return seen === null ? [] : [sentence(`clients noticed: ${inLines(seen.reason, lineOf)}`)];
   }
-  if (first.unmet !== undefined) return [];
-  const call = byIndex.get(first.operation);
+  if (first.unmet !== undefined || call === null) return [];
   // The node that answered explains nothing if there is only one, or if the operation was acknowledged correctly and got lost later.
-  const isKnown = stories.length < 2 || (call !== undefined && isLostUpdate(call, first.kind));
-  const by = call === undefined || isKnown ? null : answeredBy(call, stories, term);
-  const sentences = call === undefined || by === null ? [] : [`That ${call.invocation.f} was answered by ${by}.`];
+  const isKnown = stories.length < 2 || isLostUpdate(call, first.kind);
+  const by = isKnown ? null : answeredBy(call, stories, term);
+  const sentences = by === null ? [] : [`That ${call.invocation.f} was answered by ${by}.`];
   const isNamed = first.others.some((index) => byIndex.get(index)?.completion?.type === 'fail');
-  const refused =
-    call === undefined || isNamed || first.kind !== 'not linearizable' ? null : describeRefused(call, byIndex);
+  const refused = isNamed || first.kind !== 'not linearizable' ? null : describeRefused(call, byIndex);
   return refused === null ? sentences : [...sentences, refused];
 }
 
@@ -297,44 +299,38 @@ function adviceOf({ verdict }: CheckerLine, checkCommand: Summarised['checkComma
 
 /** Null unless there is evidence that a skew has caused the violation: shrinking has kept it, or there is no other fault. */
 function describeSuspectSkew(
-  { isShrunk = false }: Summarised,
-  failed: CheckerLine | undefined,
+  { finding, call, ns }: Violation,
+  check: string,
   faults: readonly FaultInterval[],
-  byIndex: ReadonlyMap<number, Call>,
+  isShrunk = false,
 ): string | null {
-  if (failed === undefined) return null;
-  const [finding] = findingsIn(failed.verdict);
-  const wrong = byIndex.get(finding?.operation ?? -1);
-  const isWrongResult = finding !== undefined && wrong?.completion?.type === 'ok' && !isLostUpdate(wrong, finding.kind);
-  const offset = largestOffset(
-    faults,
-    failed.name,
-    violationsIn(failed.verdict, byIndex)[0]?.ns ?? Infinity,
-    isWrongResult,
-  );
-  const hasEvidence = isShrunk || faults.every(({ kind }) => baseName(kind) === 'clock');
-  return offset !== undefined && hasEvidence ? describeSkew(offset) : null;
+  if (!isShrunk && faults.some(({ kind }) => baseName(kind) !== 'clock')) return null;
+  const isWrongResult = finding !== null && call?.completion?.type === 'ok' && !isLostUpdate(call, finding.kind);
+  const offset = largestOffset(faults, check, ns ?? Infinity, isWrongResult);
+  return offset === undefined ? null : describeSkew(offset);
 }
 
 export const describeMissedBug = (searchCommand: string): string =>
   `The planted bug did not show. What to do: look for a run that shows it: ${searchCommand}`;
 
 export function summarise(run: Summarised): Summary {
+  const all = pairs(run.history);
+  const withClients = sessionNaming(run.recording?.records ?? [], all);
   const checkers = Object.entries(run.results?.checkers ?? {})
     .map(([name, verdict]): CheckerLine => ({
       name,
       answer: answerOf(verdict),
-      says: inLines(saysOf(verdict), run.lineOf),
+      says: withClients(inLines(saysOf(verdict), run.lineOf)),
       verdict,
     }))
     .sort((a, b) => order.indexOf(a.answer) - order.indexOf(b.answer));
   const answer = answerOfAll(run.results);
   const faults = faultIntervals(run.history, run.nodes);
-  const all = pairs(run.history);
   const byIndex = callsByIndex(all);
   const violations = checkers.flatMap((line) =>
     line.answer === 'invalid' ? violationsIn(line.verdict, byIndex, run.nodes) : [],
   );
+  const violation = answer === 'invalid' ? violations[0] : undefined;
   const counts = run.long?.counts ?? tally(all);
   const callCount = totalOf(counts);
   const endNs = endOf(run);
@@ -342,17 +338,16 @@ export function summarise(run: Summarised): Summary {
     run.polledRoles === undefined ? story : withPolls(story, run.polledRoles),
   );
   const fullReason = reasonOf(run, answer, checkers, faults, callCount);
-  const reason = inLines(fullReason, run.lineOf);
-  const finding = quotedFinding(checkers.map(({ verdict }) => verdict));
+  const reason = withClients(inLines(fullReason, run.lineOf));
+  const finding = violation?.finding ?? null;
   const brief = finding && fullReason.replace(finding.reason, () => finding.brief ?? finding.reason);
   // Even after a violation, a client that misreports failures has to be investigated first.
   const doubt = checkers.find(({ name, answer: verdict }) => name === 'refusals' && verdict === 'unknown');
   const versions = nodeVersions(run.nodes, run.trace, endNs);
-  const violation = answer === 'invalid' ? violations[0] : undefined;
   const violationNs = violation?.ns ?? null;
   const facts = violation === undefined ? null : nodeFacts(violation, { ...run, calls: all, faults, stories, endNs });
   const answered = [
-    ...(violation === undefined ? [] : describeAnswered(checkers, byIndex, stories, run)),
+    ...(violation === undefined ? [] : describeAnswered(violation, violations, byIndex, stories, run)),
     // The steps of a protocol say more.
     ...(facts === null || run.polledRoles === undefined ? [] : tellingFacts(facts, run, reason)),
   ];
@@ -368,7 +363,7 @@ export function summarise(run: Summarised): Summary {
       faults,
     ),
     violationNs === null ? null : describeVersionsAt(versions, violationNs),
-    answer === 'invalid' ? describeSuspectSkew(run, checkers[0], faults, byIndex) : null,
+    violation === undefined ? null : describeSuspectSkew(violation, checkers[0]?.name ?? '', faults, run.isShrunk),
     silentForLong(run.results, endNs),
     downForLong(stories, faults, run.history, endNs),
     stoodIn(run.trace),
@@ -386,11 +381,12 @@ export function summarise(run: Summarised): Summary {
     otherChecks,
     skipped,
     headline: headlineOf(answer, checkers, skipped),
+    violation: violation ?? null,
     violations,
     lead: leadOf(Object.values(run.results?.checkers ?? {})),
     reason,
     crashes: programFailuresOf(run.results),
-    briefReason: brief === null ? null : inLines(brief, run.lineOf),
+    briefReason: brief === null ? null : withClients(inLines(brief, run.lineOf)),
     answered: answered.length === 0 ? null : answered.join(' '),
     otherReads: violation === undefined ? null : otherReadsOf(violation, all, byIndex, run),
     facts,

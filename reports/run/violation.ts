@@ -4,6 +4,8 @@ import type { Finding } from '../../checkers/finding.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
 import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
 import { isTestCommand } from '../../src/core/tests-workload.ts';
+import type { TraceRecord } from '../../src/store/run.ts';
+import { wentWrong } from '../../src/store/trace.ts';
 import { subjectOfVerdict } from '../../src/store/violation-subject.ts';
 import { findingsIn } from './evidence.ts';
 import { calledNode, type Call } from './operations.ts';
@@ -15,6 +17,8 @@ export interface Violation {
   readonly call: Call | null;
   /** The node that served that operation, that failed by itself, or that the verdict names first. */
   readonly node: string | null;
+  /** It is a crash or a broken invariant. */
+  readonly isOfNode?: true;
   /** When it showed; null if the verdict names no time. */
   readonly ns: number | null;
 }
@@ -38,7 +42,20 @@ export function violationsIn(
   const { broken, crashes } = fieldsOf(verdict as unknown as Json);
   const ofNodes = listOf(broken ?? crashes).map((one): Violation => {
     const { node, atMs } = fieldsOf(one);
-    return { finding: null, call: null, node: typeof node === 'string' ? node : null, ns: inNs(atMs) };
+    return { finding: null, call: null, isOfNode: true, node: typeof node === 'string' ? node : null, ns: inNs(atMs) };
   });
   return ofNodes.length > 0 ? ofNodes : [{ ...ofVerdict, finding: null }];
+}
+
+/** Verdicts round their times. */
+const roundingNs = 1e6;
+
+/**
+ * The crash or the broken invariant in the trace, which may also have earlier ones, such as a crash that is accepted.
+ * A node that never becomes ready has no such record.
+ */
+export function recordOfViolation(violation: Violation | null, trace: readonly TraceRecord[]): TraceRecord | undefined {
+  if (violation?.isOfNode !== true) return undefined;
+  const fromNs = (violation.ns ?? 0) - roundingNs;
+  return trace.find((record) => wentWrong(record) && record.node === violation.node && record.time >= fromNs);
 }

@@ -61,15 +61,20 @@ export function wentWrong({ answer, checkers }: Summary, context: FailureContext
   const open = lines.filter((line) => line.answer !== 'invalid');
   const wrong = lines.filter((line) => line.answer === 'invalid' && !isNodeViolation(line) && hasMore(line, context));
   if (wrong.length === 0 && open.length === 0 && !lines.some(isNodeViolation)) return null;
-  const atNodes = nodeViolationCard(lines, context);
-  const isFolded = atNodes !== null && wrong.length > 0 && lines.slice(0, 1).some(isNodeViolation);
-  const seen = isFolded
-    ? html`<details>
-        <summary>What clients noticed</summary>
-        ${seenByClients(wrong, context)}
-      </details>`
-    : seenByClients(wrong, context);
-  return html`${atNodes} ${seen}
+  const [atNodes, seen] = [nodeViolationCard(lines, context), seenByClients(wrong, context)];
+  // Only the card of the violation that the banner names is open.
+  const [first] = lines;
+  const foldedUnless = (isFirst: boolean, title: string, cards: Html | null): Html | null =>
+    isFirst || cards === null
+      ? cards
+      : html`<details>
+          <summary>${title}</summary>
+          ${cards}
+        </details>`;
+  const isOfNode = first !== undefined && isNodeViolation(first);
+  const ofNodes = foldedUnless(isOfNode, 'Crashes and broken invariants', atNodes);
+  const ofClients = foldedUnless(first === wrong[0], 'What clients noticed', seen);
+  return html`${isOfNode ? [ofNodes, ofClients] : [ofClients, ofNodes]}
   ${
     open.length > 0 &&
     html`<details>

@@ -1,7 +1,7 @@
 /** Renders a violation as Markdown for a bug report, which a maintainer can read without Clew. */
 
 import type { Finding } from '../../checkers/finding.ts';
-import { callsOf, findingsIn } from '../run/evidence.ts';
+import { callsOf } from '../run/evidence.ts';
 import { readableMarkdown } from './github.ts';
 import { leadSentences } from '../run/lead.ts';
 import { clientOf, describeWrong, type Call } from '../run/operations.ts';
@@ -32,8 +32,7 @@ export function issueText(subject: ReportSubject, summary: Summary, explanation:
       subject.facts.flatMap(([name, text]) => (name === settingsFact ? text : [])),
     ),
     ...section('The servers:', serverLines(subject)),
-    // The story of a key has its operations.
-    ...(explanation?.focus === undefined
+    ...(explanation?.isKeyStory !== true
       ? section('The operations involved, in invocation order:', operationLines(subject, summary))
       : []),
     ...(explanation === null
@@ -69,14 +68,14 @@ const code = (lines: readonly string[]): readonly string[] =>
 /** The minimal failing history, or else the operations that the first finding names. */
 function shownBy(
   { history }: ReportSubject,
-  { checkers, byIndex }: Summary,
+  { violation, byIndex }: Summary,
 ): {
   readonly calls: readonly Call[];
   readonly wrong: Call | undefined;
   readonly finding: Pick<Finding, 'kind' | 'isTimeout'>;
 } {
-  const [finding] = checkers.flatMap(({ answer, verdict }) => (answer === 'invalid' ? findingsIn(verdict) : []));
-  if (finding === undefined) return { calls: [], wrong: undefined, finding: { kind: '' } };
+  const finding = violation?.finding ?? null;
+  if (finding === null) return { calls: [], wrong: undefined, finding: { kind: '' } };
   const { smallest: part = null } = finding;
   if (part !== null) {
     const few = callsOf(part, history);

@@ -18,8 +18,6 @@ import { leadLines } from './lead.ts';
 import { coverageLine } from '../run/coverage.ts';
 import { describeSkipped, describeSkippedCount } from '../format/checks.ts';
 import { shortCrash } from '../run/short-reason.ts';
-import { explanationOf } from '../explanation/select.ts';
-import { quotedFinding } from '../run/evidence.ts';
 import { readable } from '../format/readable.ts';
 
 /** Each function colours a text, or returns it unchanged if colours are off. */
@@ -89,10 +87,7 @@ export function renderTerminal(
 ): string {
   const { bold, dim, yellow } = colours;
   const paint = paintsOf(colours);
-  const reported = subjectOfRun(run);
-  const summary = summarise(reported);
-  const finding = quotedFinding(summary.checkers.map((line) => line.verdict));
-  const explanation = reported.servers?.test.cluster === 'sim' ? explanationOf(reported, summary, finding) : null;
+  const summary = summarise(subjectOfRun(run));
   const {
     answer,
     lead,
@@ -110,7 +105,7 @@ export function renderTerminal(
   } = summary;
   const traitors = describeTraitors(faults);
   const why = interrupted ? null : explainCommand(run, quote(dirname(historyFile)));
-  const debug = interrupted ? null : debugCommand(run, summary, explanation, quote(dirname(historyFile)));
+  const debug = interrupted ? null : debugCommand(run, summary, quote(dirname(historyFile)));
   const checkers = interrupted ? all.filter((one) => one.answer === 'invalid') : all;
   const names = checkers.map(({ name }) => visibleLine(shorten(name, nameMax)));
   const nameWidth = Math.max(0, ...names.map((name) => name.length));

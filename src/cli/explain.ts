@@ -143,27 +143,21 @@ async function keep(
 
 /** "What led to it" of the stored run, and its cause. */
 async function stepLines(directory: string, { full = false }: Flags): Promise<readonly string[]> {
-  const [
-    { readRun },
-    { forReport, quotedFinding },
-    { subjectOfRun },
-    { summarise },
-    { explanationOf },
-    { explanationLines },
-  ] = await Promise.all([
-    import('../store/read.ts'),
-    import('../../reports/run/evidence.ts'),
-    import('../../reports/run/subject.ts'),
-    import('../../reports/run/summary.ts'),
-    import('../../reports/explanation/select.ts'),
-    import('../../reports/explanation/text.ts'),
-  ]);
+  const [{ readRun }, { forReport }, { subjectOfRun }, { summarise }, { explanationOf }, { explanationLines }] =
+    await Promise.all([
+      import('../store/read.ts'),
+      import('../../reports/run/evidence.ts'),
+      import('../../reports/run/subject.ts'),
+      import('../../reports/run/summary.ts'),
+      import('../../reports/explanation/select.ts'),
+      import('../../reports/explanation/text.ts'),
+    ]);
   // If the run could not be stored, the command says so afterwards.
   const run = await readRun(directory, forReport).catch(() => null);
   if (run === null) return [];
   const subject = subjectOfRun(run);
   const summary = summarise(subject);
-  const explanation = explanationOf(subject, summary, quotedFinding(summary.checkers.map(({ verdict }) => verdict)));
+  const explanation = explanationOf(subject, summary);
   if (explanation === null) return [];
   const notes = [...explanation.notes, explanation.cause ?? []].flat();
   return explanationLines({ ...explanation, notes }, { withDetails: full });

@@ -12,7 +12,6 @@ import { describeMissedBug, markOf, summarise, type CheckerLine, type Summary } 
 import { likeliestStack } from '../../reports/stacks/text.ts';
 import { verdictLine } from '../../reports/text/terminal.ts';
 import { explanationOf } from '../../reports/explanation/select.ts';
-import { quotedFinding } from '../../reports/run/evidence.ts';
 import { labelledRow, moreLine, skippedLines } from './brief-lines.ts';
 import type { Colours } from './colours.ts';
 import { oneRow, shortenable, type ScreenLine } from './screen.ts';
@@ -30,7 +29,7 @@ const missedBug = 'The planted bug did not show. The next command looks for a ru
 export function violationSentences(run: ShownRun) {
   const subject = subjectOfRun(run);
   const summary = summarise(subject);
-  const explanation = explanationOf(subject, summary, quotedFinding(summary.checkers.map(({ verdict }) => verdict)));
+  const explanation = explanationOf(subject, summary);
   const cause = explanation === null ? summary.answered : (explanation.cause ?? null);
   return { reason: readable(shortReason(summary)), cause: cause && readable(cause), advice: summary.advice };
 }

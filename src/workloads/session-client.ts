@@ -13,7 +13,7 @@ import { omitUndefined } from '../core/omit-undefined.ts';
 import { connectionsOf } from './connections.ts';
 import type { Client } from './workload.ts';
 
-type Failure = Extract<Response, { type: 'fail' | 'info' }>;
+type Failure = Extract<Response, { type: 'fail' | 'info' }> & Answerer;
 type Success = Extract<Response, { type: 'ok' }> & Answerer;
 
 /** Performs an operation at one node with the session's token, which is null at first. A success has the next token. */
@@ -74,7 +74,7 @@ export function sessionClient(
       const operation = { f: readsOwnCopy ? 'final' : f, ...omitUndefined({ key }), value: value as Json };
       const perform = readsOwnCopy ? withoutToken : call;
       const deadline = clock.now() + operationMs;
-      let error = 'no node answered';
+      let failure: Failure = { type: 'fail', error: 'no node answered' };
       for (const node of route(first)) {
         const timeoutMs = Math.min(attemptMs, deadline - clock.now());
         if (timeoutMs < 1) break;
@@ -83,10 +83,10 @@ export function sessionClient(
           ({ token } = outcome);
           return { type: 'ok', value: f === 'read' ? (outcome.value ?? null) : value, node: outcome.node ?? node };
         }
-        ({ error } = outcome);
-        if (outcome.type === 'info' && f !== 'read') return { type: 'info', value, error, node };
+        if (outcome.type === 'info' && f !== 'read') return { type: 'info', value, error: outcome.error, node };
+        failure = outcome;
       }
-      return { type: 'fail', value, error };
+      return { type: 'fail', value, error: failure.error, ...omitUndefined({ node: failure.node }) };
     },
     close: connections.close,
   };

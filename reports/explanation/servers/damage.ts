@@ -35,8 +35,6 @@ export interface Diagnosis extends Pick<Wording, 'ofUpdate' | 'ofResult'> {
   readonly links?: readonly CandidateLink[];
   /** When a node sent the message that repeated or skipped the value. */
   readonly sentNs?: number | undefined;
-  /** Where the value was before it was skipped. */
-  readonly held?: TimedSighting | undefined;
   /** One of `steps`, or a call of the story. */
   readonly damage?: Candidate | Call | undefined;
   /** When a restart or a power cut took the value, which makes other faults irrelevant. */
@@ -103,7 +101,7 @@ function overtaken({ trail, control, next, source, anomaly: { update }, observat
       const [receipt] = later.at(source);
       if (receipt?.action !== 'receive' || receipt.peer !== sent.node) continue;
       const clause = `${describeSighting(sent, shown(later.value))}, but is not seen to send it ${shown(trail.value)}, which came first`;
-      return { steps: [sightingStep(sent, later.value, clause)], sentNs: sent.ns, held };
+      return { steps: [sightingStep(sent, later.value, clause)], sentNs: sent.ns };
     }
   return {};
 }

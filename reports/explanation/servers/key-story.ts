@@ -1,6 +1,7 @@
 /** The evidence of a server's wrong result: the story of its key, from the history and from the bytes of its value. */
 
 import type { Finding } from '../../../checkers/finding.ts';
+import { omitUndefined } from '../../../src/core/omit-undefined.ts';
 import {
   accessesIn,
   anomalyOf,
@@ -22,7 +23,6 @@ import type { Candidate, Evidence } from '../evidence.ts';
 import type { ExplainedRun, Symptom } from '../symptom.ts';
 import { citedStep } from './cited-steps.ts';
 import { counterSteps } from './counter-steps.ts';
-import { lastRight } from './last-right.ts';
 import { logSteps } from './log-steps.ts';
 import { observationsOf, type Observations } from './observations.ts';
 import { exitsOf, nodeOf, present, shown, startOf, type Period } from './story.ts';
@@ -50,12 +50,7 @@ const replicationNs = 1e9;
 const citedMax = 8;
 const requiredMax = 4;
 
-const storyOf = (period: Period, focus: Pick<Candidate, 'node' | 'ns'> | undefined) =>
-  ({
-    isTraced: false,
-    untilNs: period.badNs,
-    ...(typeof focus?.node === 'string' && { focus: { node: focus.node, ns: focus.ns } }),
-  }) as const;
+const storyOf = ({ badNs }: Period) => ({ isTraced: false, isKeyStory: true, untilNs: badNs }) as const;
 
 function periodOf(
   { update, other, kind, node }: KeyAnomaly,
@@ -164,12 +159,9 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
   const proof = [...cited].flatMap(([call, step]) => (namesClients && !calls.has(call) ? step : []));
   // A debugger has to attach before an exit, to see the recovery.
   const exit = damage?.kind === 'step' ? loss : undefined;
-  const focus =
-    damage === undefined
-      ? lastRight(anomaly, seen, bytes, period, mayBeForwarded)
-      : { node: damage.node, ns: exit === undefined ? damage.ns : exit.ns - 1 };
+  const focus = damage && { node: damage.node ?? '', ns: exit === undefined ? damage.ns : exit.ns - 1 };
   return {
-    ...storyOf(whole, focus),
+    ...storyOf(whole),
     subject: { keys: [update.key], values },
     required: [...new Set(present([...own.slice(0, requiredMax), damage]))],
     optional: [
@@ -184,7 +176,7 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
     events: loss === undefined ? eventsIn(told, startOf(period.first), bytes.sentNs ?? period.badNs) : [loss],
     links: bytes.links ?? [],
     notes: bytes.notes,
-    ...(damage !== undefined && { damage }),
+    ...omitUndefined({ damage, focus }),
   };
 }
 
@@ -196,10 +188,7 @@ function storyOfCalls(
   context: Context,
 ): Evidence {
   return {
-    ...storyOf(
-      period,
-      steps.find(({ kind }) => kind === 'violation'),
-    ),
+    ...storyOf(period),
     required: steps.slice(0, requiredMax),
     optional: steps,
     events: eventsIn(context.eventsUntil(period.badNs), startOf(period.first), period.badNs),

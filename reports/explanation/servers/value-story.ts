@@ -13,7 +13,6 @@ import { nodeOf, present, shown, startOf } from './story.ts';
 export interface ValueStory extends Diagnosis {
   /** How the value reached the nodes. They tell less than `steps`. */
   readonly arrivals?: readonly Candidate[];
-  readonly trail?: ByteTrail;
   /** The value was seen in a file, so its loss from that file would show too. */
   readonly isWritten?: boolean;
   readonly notes: readonly string[];
@@ -102,7 +101,6 @@ export function valueStory(path: ValuePath | undefined, history: History): Value
     ...diagnosis,
     steps,
     nodes,
-    trail,
     isWritten: trail.writers.length > 0,
     arrivals: followed.flatMap((one) => one.steps),
     links: [...followed, diagnosis].flatMap(({ links = [] }) => links),

@@ -65,7 +65,7 @@ export function ofConsistency({ read: how, said = {}, ...options }: ConsistencyO
       const dataType = model && (await prepareChoice(model, columns)).model;
       const { objectedAt } = verdict;
       const unclear = objectedAt === undefined ? undefined : `Some models can't check line ${lineOf(objectedAt)}.`;
-      const { promised, reason, strongest, of: kind, assumed = [] } = verdict;
+      const { promised, strongest, of: kind, assumed = [] } = verdict;
       return {
         verdict,
         asked: null,
@@ -78,7 +78,7 @@ export function ofConsistency({ read: how, said = {}, ...options }: ConsistencyO
         decidedBy: strongest.map((one) => titleOf(one, kind)).join(', '),
         lines: (colours) => ({
           says: [
-            ...[reason ?? unclear, verdict.advice].filter((sentence) => sentence !== undefined),
+            ...[plainReason(verdict) ?? unclear, verdict.advice].filter((sentence) => sentence !== undefined),
             ...spectrumLines(verdict, colours, lineOf, dataType),
             '',
             ...anomalyLines(verdict),
@@ -104,6 +104,13 @@ function autocommitFor(level: SpectrumModel | null): Pick<ReadColumnsOptions, 'a
   const isOfOperations = (one: SpectrumModel): boolean => lattice.some(({ model }) => model === one);
   if (level === null || isOfOperations(level)) return {};
   return { autocommit: isOfOperations(modelFor(level, 'operations')) ? 'instants' : 'all' };
+}
+
+/** For single operations, the reason names its pattern from the literature, which the finding says in plain words. */
+function plainReason({ valid, of, reason, findings: [first] }: SpectrumVerdict): string | undefined {
+  return valid === false && of === 'operations' && first?.known !== undefined
+    ? `not ${first.breaks}: ${first.reason}`
+    : reason;
 }
 
 /** The violation that the report leads with, in its plain sentence, and a line for each verdict in place of the table. */

@@ -58,16 +58,17 @@ export function connectClient(
       try {
         const answer = (await driver.call(call, timeoutMs)) as Invoked;
         ({ statements } = answer);
+        const answerer = answer.host === null ? node : (nodeAt(answer.host) ?? node);
+        if (answer.refused !== undefined) return { type: 'fail', error: answer.refused, node: answerer };
         if (answer.aborted !== undefined) {
-          const error = `${node}: ${answer.aborted}`;
+          const error = `${answerer}: ${answer.aborted}`;
           answers.thrownErrors.add(error);
           drop();
-          return { type: 'fail', error };
+          return { type: 'fail', error, node: answerer };
         }
         answers.record(f, key, answer, value);
         const wrong = answer.mistake ?? answer.bug;
         if (wrong !== undefined) throw new Error(wrong);
-        const answerer = answer.host === null ? node : (nodeAt(answer.host) ?? node);
         if (answer.refusal !== undefined) return { type: 'fail', error: answer.refusal, node: answerer };
         return { type: 'ok', value: answer.value, node: answerer, ...(answer.lacksResult && { lacksResult: true }) };
       } catch (thrown) {

@@ -7,6 +7,7 @@ import { settingsOfWorkload, type ClientParts, type WorkloadClient } from '../..
 import { warnOnce } from '../../core/inputs/warnings.ts';
 import { ownValuesOf } from '../../../systems/own-parts.ts';
 import type { Json } from '../../../systems/protocol.ts';
+import { isObject } from '../../core/json.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { asksItself, ClientMistake, isBug, isMistake, reasonOf } from './answers.ts';
 import { FeedStreams } from './feed-streams.ts';
@@ -36,6 +37,8 @@ export type Invoked = {
   readonly mistake?: string;
   /** The message of a programming error that the method threw. */
   readonly bug?: string;
+  /** The message of a `Refused`, if the client can say which server has refused. Otherwise the call throws it. */
+  readonly refused?: string;
   /** The message of an `Aborted`. */
   readonly aborted?: string;
   readonly statements?: readonly SqlStatement[];
@@ -160,26 +163,33 @@ export class OpenClients {
     const given = takesRecord
       ? [{ key, input: value }]
       : argumentsOf(method, key, value, this.#system.dataTypes !== undefined);
+    // `final` reads at the client's own node. A client in another language responds to `host` as to any method.
+    const askHost = async (): Promise<string | null> => {
+      const host = isOwnCopy && own !== undefined ? null : await this.#hookOf(client, owner, 'host')?.();
+      return typeof host === 'string' ? host : null;
+    };
+    // The failure of a call says more than one of `host`.
+    const hostOfFailure = () => askHost().catch(() => null);
     let answer: unknown;
     try {
       answer = await call(...given);
     } catch (thrown) {
       const reason = reasonOf(thrown);
       if (thrown instanceof Error && 'replacesClient' in thrown)
-        return { ...nothing, aborted: reason, statements: this.statementsOf(name) ?? [] };
+        return { value: null, host: await hostOfFailure(), aborted: reason, statements: this.statementsOf(name) ?? [] };
       if (isMistake(thrown)) return { ...nothing, mistake: reason };
       if (isBug(thrown) || asksItself(reason)) return { ...nothing, bug: reason };
-      throw thrown;
+      const host = isObject(thrown) && thrown['isRefused'] === true ? await hostOfFailure() : null;
+      if (host === null) throw thrown;
+      return { value: null, host, refused: reason, ...omitUndefined({ statements: this.statementsOf(name) }) };
     }
     const mistake = mistakeIn(method, answer);
     if (mistake !== null) return { ...nothing, mistake: `"${f}" returned ${mistake}` };
     const doubt = doubtAbout(method, answer);
     if (doubt !== null) warnOnce(`the client's "${f}" returned ${doubt}`, `client ${f}`);
-    // `final` reads at the client's own node. A client in another language responds to `host` as to any method.
-    const host = isOwnCopy && own !== undefined ? null : await this.#hookOf(client, owner, 'host')?.();
     return {
       value: (answer ?? null) as Json,
-      host: typeof host === 'string' ? host : null,
+      host: await askHost(),
       ...(lacksResult(method, answer) && { lacksResult: true }),
       ...(method.result === 'state' && { read: answer === undefined ? 'nothing' : 'value' }),
       ...omitUndefined({

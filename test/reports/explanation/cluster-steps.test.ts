@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { forReport } from '../../../reports/run/evidence.ts';
 import { shortReason } from '../../../reports/run/short-reason.ts';
 import { summarise, type Summarised } from '../../../reports/run/summary.ts';
+import { violationsIn } from '../../../reports/run/violation.ts';
 import { explanationOf } from '../../../reports/explanation/select.ts';
 import type { ExplainedRun } from '../../../reports/explanation/symptom.ts';
 import type { Json, Operation } from '../../../src/history/operation.ts';
@@ -299,8 +300,8 @@ it.each(['n1', 'n2'])('an attempt that %s redirected is not described as the one
 
 it('the events of a stall end when it was found, and not with the run', () => {
   const { subject, summary } = runOf([role(1, 'n1', 'leader'), role(50, 'n2', 'leader')]);
-  const checkers = summary.checkers.map((line) => ({ ...line, verdict: { ...line.verdict, atMs: 11_000 } }));
-  expect(explanationOf(subject, { ...summary, checkers }, null)?.steps.map(({ ns }) => ns / 1e9)).toEqual([1, 11]);
+  const [violation = null] = violationsIn({ valid: false, atMs: 11_000 }, summary.byIndex);
+  expect(explanationOf(subject, { ...summary, violation })?.steps.map(({ ns }) => ns / 1e9)).toEqual([1, 11]);
   const results = { valid: false, checkers: { stall: { valid: false, atMs: 11_000 } } };
   expect(forReport.wrongAt({ history: [], results })).toBe(11e9);
 });

@@ -127,7 +127,8 @@ function explain({
     ],
     notes: explanation?.notes,
     cause: explanation?.cause,
-    debug: subject.debugCommand(summary, explanation),
+    debug: subject.debugCommand(summary),
+    atDamage: explanation?.focus && subject.debugCommand(summary, explanation.focus),
     issue: issueText(subject, summary, explanation),
   };
 }
@@ -152,7 +153,7 @@ const lostElement: Case = {
 
 describe('the story of a key, from the history', () => {
   it('has the last good and the first bad read, and all restarts since the update', () => {
-    const { rows, damage, debug, issue } = explain(lostElement);
+    const { rows, damage, debug, atDamage, issue } = explain(lostElement);
     expect(rows).toEqual([
       '200 n1 Acknowledges the add of 2 to k1.',
       '300 n1 Returns k1 with 2.',
@@ -164,7 +165,8 @@ describe('the story of a key, from the history', () => {
       '900 n1 Still returns k1 without 2.',
     ]);
     expect(damage).toBeUndefined();
-    expect(debug).toMatch(/--node n1 --at 0\.3s$/);
+    expect(debug).toMatch(/--node n1 --at 0\.9s$/);
+    expect(atDamage).toBeUndefined();
     expect(issue).toMatch(/Version of n1: not known.*0\.200–0\.210 s +n1 +Acknowledges the add/s);
   });
 
@@ -322,10 +324,10 @@ describe('the story of a key, with the bytes of its value', () => {
   const received: Seen = [201, 'n1', 'receive', 2, 'clients'];
 
   it('blames the power cut that took an unsynced write, and debugs the node before it', () => {
-    const { rows, damage, debug } = explain({ ...lostElement, seen: [...written, [400, 'n1', 'lost', 2, 'wal']] });
+    const { rows, damage, atDamage } = explain({ ...lostElement, seen: [...written, [400, 'n1', 'lost', 2, 'wal']] });
     expect(rows[0]).toContain('before it is synced');
     expect(damage).toMatch(/^400 n1 Loses 2 from wal/);
-    expect(debug).toMatch(/--node n1 --at 0\.399s$/);
+    expect(atDamage).toMatch(/--node n1 --at 0\.399s$/);
   });
 
   it('blames the recovery that read the value', () => {
@@ -437,14 +439,14 @@ describe('a replica that ends without an element', () => {
     expect(rows).toContain('499 n2 Receives 1 from n1; 2 is not seen with it.');
   });
 
-  it.each<[string, readonly Seen[], string]>([
-    ['hides all values', [loss, [500, 'n2', 'replace', 1, 'wal']], '0.205s'],
-    ['leaves it in memory', [...snapshot, [600, 'n2', 'send', 2, 'clients']], '0.6s'],
-  ])('has no mark on a snapshot that %s', (_, seen, at) => {
+  it.each<[string, readonly Seen[]]>([
+    ['hides all values', [loss, [500, 'n2', 'replace', 1, 'wal']]],
+    ['leaves it in memory', [...snapshot, [600, 'n2', 'send', 2, 'clients']]],
+  ])('has no mark on a snapshot that %s', (_, seen) => {
     const { rows, damage, debug } = explain({ ...diverged, seen: [...both, ...seen] });
     expect(rows.join()).toContain('500 n2 Replaces wal');
     expect(damage).toBeUndefined();
-    expect(debug).toContain(`--node n2 --at ${at}`);
+    expect(debug).toContain('--node n2 --at 0.9s');
   });
 
   it('was sent a later one by the node behind a proxy, before any fault', () => {
@@ -458,7 +460,7 @@ describe('a replica that ends without an element', () => {
     expect(rows).toContain('303 n1 Sends 3 to n2, but is not seen to send it 2, which came first.');
     expect(rows.join()).not.toContain('network');
     expect(damage).toBeUndefined();
-    expect(debug).toContain('--node n1 --at 0.203s');
+    expect(debug).toContain('--node n2 --at 0.9s');
   });
 });
 
@@ -506,7 +508,7 @@ it('a stale read during a write has the late acknowledgement, and the partition 
   expect(notes?.join()).toContain('need not be the cause');
 });
 
-it('a loss at all nodes has the demotion of the leader, and is debugged at its last good read', () => {
+it('a loss at all nodes has the demotion of the leader, and is debugged at the node of the wrong read', () => {
   const role = (ms: number, detail: string) => ({ time: ms * 1e6, node: 'n1', kind: 'probe', name: 'role', detail });
   const { rows, debug } = explain({
     workload: 'set',
@@ -525,7 +527,7 @@ it('a loss at all nodes has the demotion of the leader, and is debugged at its l
     '800 n3 Returns k1 empty, as does n1.',
     '900 n3 Still returns k1 empty.',
   ]);
-  expect(debug).toContain('--node n1 --at 0.3s');
+  expect(debug).toContain('--node n3 --at 0.9s');
 });
 
 it('says that the kept files have another value, but not the lost one', () => {

@@ -38,6 +38,8 @@ function explain(
   { reason = 'it is wrong', history = [] as History, nodes = ['n1', 'n2', 'n3'], isShrunk = false } = {},
 ) {
   const course = [...records, { ...at(900, 'n2', 'violation', 'rule', reason), ...(subject && { subject }) }];
+  const broken = [{ node: 'n2', atMs: 900, name: 'rule', message: reason }];
+  const invariants = { valid: false, reason, broken };
   const run = subjectOfRun({
     ...sample,
     test: { ...sample.test, nodes, holdings: { place: 'slot', legend: '' } },
@@ -48,7 +50,7 @@ function explain(
       version: 1,
       valid: false,
       reason,
-      checkers: { invariants: { valid: false, reason } },
+      checkers: { invariants },
       tookMs: {},
       hash: null,
     },

@@ -4,19 +4,20 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
 import { describe, expect, it } from 'vitest';
-import { PageCharts } from '../../../reports/charts/page-charts.ts';
 import { readable } from '../../../reports/format/readable.ts';
 import { moment } from '../../../reports/format/values.ts';
-import { answeringNode } from '../../../reports/run/operations.ts';
-import { viewOf } from '../../../reports/run/page-view.ts';
 import { renderReport } from '../../../reports/run/page.ts';
-import { readShownRun } from '../../../reports/run/shown-run.ts';
-import { subjectOfRun } from '../../../reports/run/subject.ts';
+import { readShownRun, type ShownRun } from '../../../reports/run/shown-run.ts';
+import { renderTerminal } from '../../../reports/text/terminal.ts';
 import { runBrief } from '../../../src/cli/run-brief.ts';
 import { screenText } from '../../../src/cli/screen.ts';
-import { wentWrong } from '../../../src/store/trace.ts';
+import { fieldsOf, listOf, type Json } from '../../../src/core/json.ts';
+import { rounds } from '../../checkers/rounds.ts';
 import { clew } from '../../cli/clew.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
+import { chartOf, rowsOfLayer } from '../nodes/chart-layers.ts';
+import { randomRun } from '../random-run.ts';
+import { restart, serverRun, viewOfRun } from '../server-run.ts';
 import { storedRunNames, unpackRun } from '../stored-runs.ts';
 
 const folder = temporaryFolder('one-violation');
@@ -35,54 +36,84 @@ const partsOf = (page: string) => ({
   headline: textIn(page, /<p class="reason[^>]*>(.*?)<\/p>/s),
   card: textIn(page, /<article class="failure-card">\s*<h3>(.*?)<\/h3>/s),
   diagram: textIn(page, /<g class="step is-violation[^>]*>\s*<title>(.*?)<\/title>/s),
+  facts: textIn(page, /<h3>([^<]*)<\/h3>\s*<dl class="evidence">\s*<dt>Last start/s),
   issue: textIn(page, /<details class="issue">.*?<pre[^>]*>(.*?)<\/pre>/s),
 });
 
-/** A known difference: where an invariant names a client's session, only the page names its process instead. */
-const reasonsInTerminal: Readonly<Record<string, string>> = {
-  'semaphore-turn':
-    'in-turn: at n4, session …8611 got permits of k1, and session …8610, which had asked before, still waits',
+const debugIn = (text: string, title = '') => {
+  const [, node, seconds] = new RegExp(`${title}.*?debug \\S+ --node (\\S+) --at ([\\d.]+)s`, 's').exec(text) ?? [];
+  return node === undefined ? null : { node, ns: Number(seconds) * 1e9 };
 };
 
-describe.each(storedRunNames)('%s', (name) => {
-  it('has one violation in all six places', async () => {
-    const run = await readShownRun(unpackRun(name, folder));
-    const { quoted, summary, explanation, subject } = viewOf(subjectOfRun(run), new PageCharts());
-    const page = await renderReport(run);
-    const { headline, card, diagram, issue } = partsOf(page);
-    const places = { directory: 'run', report: null, store: null };
-    const reason = reasonsInTerminal[name] ?? headline;
-    expect(screenText(runBrief(run, places, createColors(false)), 2000)).toContain(`reason: ${reason}\n`);
-    const [step, ...others] = explanation?.steps.filter(({ kind }) => kind === 'violation') ?? [];
-    expect([step?.text, others]).toEqual([diagram, []]);
-    expect(issue).toContain(`✗ ${diagram}`);
+/** Times in commands and charts are rounded to milliseconds. */
+const near = (ns = Number.NaN): unknown => expect.closeTo(ns, -6.5);
 
-    const wrong = summary.byIndex.get(quoted?.operation ?? -1);
-    if (quoted === null || wrong === undefined) {
-      const violation = run.trace.find(wentWrong);
-      expect(step).toMatchObject({ ns: violation?.time, node: violation?.node });
-      const word = violation?.kind === 'crash' ? 'crash' : (violation?.name ?? 'no record');
-      for (const text of [headline, card, diagram]) expect(text.toLowerCase()).toContain(word);
-      return;
-    }
-    const { invocation, completion } = wrong;
-    // A headline may shorten a list.
-    expect(headline).toContain(
-      readable(quoted.brief ?? quoted.reason)
-        .split('[')[0]
-        ?.slice(0, 30),
-    );
-    expect(card).toContain(`by process ${invocation.process} (completed at ${moment(completion?.time ?? NaN)})`);
-    expect(step).toMatchObject({ untilNs: completion?.time, node: answeringNode(wrong) ?? invocation.node });
+async function expectOneViolation(run: ShownRun): Promise<void> {
+  const view = viewOfRun(run);
+  const { quoted, summary, explanation, subject } = view;
+  const page = await renderReport(run);
+  const { headline, card, diagram, issue, facts } = partsOf(page);
+  const colours = createColors(false);
+  const places = { directory: 'run', report: null, store: null };
+  expect(screenText(runBrief(run, places, colours), 2000)).toContain(`reason: ${headline}\n`);
+  const [step, ...others] = explanation?.steps.filter(({ kind }) => kind === 'violation') ?? [];
+  expect([step?.text, others]).toEqual([diagram, []]);
+  expect(issue).toContain(`✗ ${diagram}`);
 
-    const [, node, seconds] = /debug \S+ --node (\S+) --at ([\d.]+)s/.exec(page) ?? [];
-    expect(node !== undefined).toBe(subject.servers !== undefined);
-    if (node === undefined) return;
-    // Where the evidence marks the step that damaged this operation's value, a debugger stops there.
-    const stop = explanation?.steps[explanation.damage ?? -1] ?? step;
-    expect(node).toBe(stop?.node);
-    expect(Math.abs(Number(seconds) * 1e9 - (stop?.ns ?? NaN))).toBeLessThan(2e6);
+  const debug = debugIn(page, 'Look inside the node');
+  expect(debug !== null).toBe(subject.servers !== undefined);
+  expect(debugIn(renderTerminal(run, { colours, report: null, history: 'run/history.jsonl' }))).toEqual(debug);
+  const damage = debug === null ? undefined : explanation?.steps[explanation.damage ?? -1];
+  const atDamage = debugIn(page, 'Look where it goes wrong');
+  if (damage === undefined) expect(atDamage).toBeNull();
+  else expect(atDamage ?? debug).toEqual({ node: damage.node, ns: near(damage.ns) });
+
+  const [markedNs] = rowsOfLayer(chartOf(view), 'first').map(({ seconds }) => seconds * 1e9);
+  const wrong = summary.byIndex.get(quoted?.operation ?? -1);
+  if (quoted === null || wrong === undefined) {
+    const { broken, crashes } = fieldsOf(summary.checkers[0]?.verdict as unknown as Json);
+    const {
+      node,
+      atMs,
+      name = 'crash',
+    } = listOf(broken ?? crashes)[0] as { node: string; atMs: number; name?: string };
+    expect([step?.node, step?.ns, markedNs]).toEqual([node, near(atMs * 1e6), near(atMs * 1e6)]);
+    for (const text of [headline, card, diagram]) expect(text.toLowerCase()).toContain(name);
+    for (const text of [card, facts]) expect(text).toContain(node);
+    if (debug !== null) expect(debug).toEqual({ node, ns: near((atMs - 10) * 1e6) });
+    return;
+  }
+  const { invocation, completion } = wrong;
+  const node = completion?.node ?? invocation.node;
+  // A headline may shorten a list.
+  const [sentence = ''] = readable(quoted.brief ?? quoted.reason).split('[');
+  expect(headline).toContain(sentence.slice(0, 30));
+  expect(card).toContain(`by process ${invocation.process} (completed at ${moment(completion?.time ?? NaN)})`);
+  expect(step).toMatchObject({ untilNs: completion?.time, node });
+  expect([facts, markedNs]).toEqual([`${node} at ${moment(completion?.time ?? NaN)}`, near(completion?.time)]);
+  if (debug !== null) expect(debug).toEqual({ node, ns: near(invocation.time) });
+}
+
+describe('all outputs are about one violation', () => {
+  it.each(storedRunNames)('in %s', async (name) => expectOneViolation(await readShownRun(unpackRun(name, folder))));
+
+  it.each(Array.from({ length: rounds(80) }, (_, i) => i + 1))('in the random run %i', async (seed) => {
+    const run = randomRun(seed);
+    expect(viewOfRun(run).summary.violations.length).toBeGreaterThan(1);
+    await expectOneViolation(run);
   });
+});
+
+it('a node that never becomes ready is debugged while it hangs, and not before its start', () => {
+  const crashes = [{ node: 'n2', atMs: 300, message: 'it never became ready after a restart' }];
+  const verdict = { valid: false, reason: 'n2 crashed', crashes };
+  const run = serverRun({
+    calls: [[4990, 'n1', 'write', 1]],
+    trace: restart('n2', 200, 300),
+    checkers: { crashes: verdict },
+  });
+  const { subject, summary } = viewOfRun(run);
+  expect(subject.debugCommand(summary)).toMatch(/--node n2 --at 4\.99s$/);
 });
 
 it('a page shows the chosen settings at its top, and says its reason once', async () => {
@@ -93,7 +124,7 @@ it('a page shows the chosen settings at its top, and says its reason once', asyn
 });
 
 it(
-  'of two causal violations, the headline has the one of the card, in its plain sentence',
+  'of two causal violations, the terminal and the headline have the one of the card, in its plain sentence',
   { tags: ['long'] },
   async () => {
     const calls = [
@@ -109,9 +140,19 @@ it(
     );
     const [file, report] = [join(folder, 'two.jsonl'), join(folder, 'two.html')];
     writeFileSync(file, lines.join('\n'));
-    await clew(['check', file, '--consistency', 'spectrum', '--at-least', 'causal', '--report', report]);
+    const { stdout } = await clew([
+      'check',
+      file,
+      '--consistency',
+      'spectrum',
+      '--at-least',
+      'causal',
+      '--report',
+      report,
+    ]);
     const { headline, card, issue } = partsOf(readFileSync(report, 'utf8'));
     const [process] = /^process \d(?= read k = 1)/.exec(headline) ?? [];
+    expect(stdout).toContain(`\nnot causal consistency (CC): ${headline}\n`);
     expect(card).toContain(`read 1 by ${process}`);
     expect(issue).toContain(`${process} read 1 <- `);
   },

@@ -83,7 +83,7 @@ export function expectRow({ hooks }: ClientPath, history: History, events: reado
   };
   expect(found).toEqual(hooks);
   expect(served.length).toBeGreaterThan(12);
-  expect(completions.filter(({ error }) => error?.includes('busy')).map(({ type }) => type)).toEqual(['fail']);
+  expect(completions.filter(({ error }) => error?.includes('busy'))).toMatchObject([{ type: 'fail', node: 'n1' }]);
   expect(completions.filter(({ type }) => type === 'info').map(({ f }) => f)).toContainEqual(
     expect.stringMatching(/write|put/),
   );
