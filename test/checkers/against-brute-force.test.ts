@@ -75,7 +75,7 @@ describe.each([
 });
 
 test('the explanation of a register failure is true in every order', { tags: ['long'] }, () => {
-  const said = { nobody: 0, overwritten: 0, replaced: 0, other: 0 };
+  const said = { nobody: 0, written: 0, read: 0, other: 0 };
   forEachHistory(kinds.register, 6000, 'explanation', (history, { failures: [failure] }) => {
     if (failure === undefined) return;
     const failed = history[failure.invocation];
@@ -83,20 +83,18 @@ test('the explanation of a register failure is true in every order', { tags: ['l
     expect(failure.explanation).toMatch(new RegExp(`^process ${failed?.process} (read|changed|failed to change) x`));
     const seen = failed?.f === 'cas' ? (failed.value as Json[])[0] : completion?.value;
     const before = [...orders(registerStep, history, failure.completion)];
-    const gone = /but (.*) had been (overwritten|replaced) by (.*) \(process (\d+)( had read it)?\) before/.exec(
-      failure.explanation,
-    );
+    const gone = /but process (\d+) had (written|read) (?:the newer value )?(.*) before/.exec(failure.explanation);
     if (failure.explanation.includes('but nobody had written')) {
       said.nobody++;
       for (const { states } of before) expect(states).not.toContainEqual(seen);
     } else if (gone !== null) {
-      const [, , how, by, process] = gone;
-      said[how as 'overwritten' | 'replaced']++;
+      const [, process, how, by] = gone;
+      said[how as 'written' | 'read']++;
       for (const { calls, states } of before) {
         // Somewhere the process did or saw it, completed before the failed operation began, and the value never came back.
         const places = calls.flatMap(({ invocation, completion }, i) => {
           const shows = shown(states[i] ?? null) === by && String(invocation.process) === process;
-          const wrote = (invocation.f !== 'read') === (how === 'overwritten') && completion?.type === 'ok';
+          const wrote = (invocation.f !== 'read') === (how === 'written') && completion?.type === 'ok';
           return shows && wrote && completion.index < failure.invocation ? [i] : [];
         });
         expect(places.some((place) => !states.slice(place).some((state) => state === seen))).toBe(true);

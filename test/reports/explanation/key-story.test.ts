@@ -285,6 +285,19 @@ describe('the story of a key, from the history', () => {
     expect(rows[0]).toBe('100 n1 Commits a transaction that reads x without 2, appends 1 to y.');
   });
 
+  it('has the restart between the transactions of a cycle', () => {
+    const transaction = (read: string, written: string, element: number): Json => [
+      ['r', read, []],
+      ['append', written, element],
+    ];
+    const calls: Call[] = [
+      [100, 'n1', 'txn', transaction('x', 'y', 1), 500],
+      [400, 'n2', 'txn', transaction('y', 'x', 2)],
+    ];
+    const { rows } = explain({ workload: 'txn-list-append', calls, cited: [1, 0], trace: restart(200, 'n3') });
+    expect(rows).toContain('200 n3 Goes down.');
+  });
+
   it('has the writes on which replicas disagree', () => {
     const calls: Call[] = [
       [100, 'n1', 'write', 1],

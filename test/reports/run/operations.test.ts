@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quantile, rows, sliceLength, slices, timesOfCalls } from '../../../reports/run/statistics.ts';
-import { tally, type Call } from '../../../reports/run/operations.ts';
+import { isDuring, tally, type Call } from '../../../reports/run/operations.ts';
 import type { OperationType } from '../../../src/history/operation.ts';
 
 let index = 0;
@@ -10,6 +10,12 @@ function call(f: string, type: OperationType | 'open', startMs: number, tookMs: 
   if (type === 'open') return { invocation, completion: null };
   return { invocation, completion: { ...invocation, index: index++, type, time: (startMs + tookMs) * 1e6 } };
 }
+
+it('a call is open from its invocation to its completion, or for ever without one', () => {
+  const openAt = (one: Call): readonly number[] => [9, 10, 15, 16].filter((ms) => isDuring(one, ms * 1e6));
+  expect(openAt(call('read', 'ok', 10, 5))).toEqual([10, 15]);
+  expect(openAt(call('read', 'open', 10, 0))).toEqual([10, 15, 16]);
+});
 
 describe('quantile', () => {
   it('is the nearest rank', () => {

@@ -15,6 +15,7 @@ import type { RunData } from '../../../src/store/read.ts';
 import type { TestRecord } from '../../../src/store/run.ts';
 import { did, history, type Line } from '../../checkers/build.ts';
 import { sampleRun } from '../sample-run.ts';
+import { serverRun, viewOfRun, type TestFault } from '../server-run.ts';
 
 const wordsOf = (markup: string): string =>
   markup
@@ -187,4 +188,16 @@ describe('operations in sentences', () => {
     expect(truncateText('set session:set12345 −116 +120', 24)).toBe('set sessi…2345 −116 +120');
     expect(truncateText('the leader has been deposed by now', 20)).toBe('the leader has been…');
   });
+});
+
+it.each([
+  ['pause', true],
+  ['kill', false],
+])('a valid run says whether each kind of fault took effect, if a %s had none', (kind, isEach) => {
+  const faults: readonly TestFault[] = [
+    ['pause', 100, 200, { nodes: ['n1'] }],
+    [kind, 300, 400, { nodes: ['n1'] }, { effect: 'absent' }],
+  ];
+  const { reason } = viewOfRun(serverRun({ calls: [[500, 'n1', 'write', 1]], faults })).summary;
+  expect(reason.includes('under 2 faults. Each kind of fault took effect'), reason).toBe(isEach);
 });

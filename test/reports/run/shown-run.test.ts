@@ -12,6 +12,7 @@ import { CompactHistory } from '../../../src/history/compact-history.ts';
 import type { Json } from '../../../src/history/operation.ts';
 import { pairs } from '../../../src/history/pairs.ts';
 import { sampleRun } from '../sample-run.ts';
+import { restart, serverRun } from '../server-run.ts';
 
 describe('a long run', () => {
   const whole = sampleRun({ stale: true, ratePerS: 20 });
@@ -46,6 +47,29 @@ describe('a long run', () => {
     expect(page).toContain('class="ok wrong"');
   });
 });
+
+it(
+  'a run of a million operations, with errors and restarts throughout, has a small page',
+  { tags: ['long'] },
+  async () => {
+    const [callCount, wrong] = [1_000_000, 700_001];
+    const nodeOf = (i: number): string => `n${1 + (i % 3)}`;
+    const history = new CompactHistory();
+    for (let i = 0; i < callCount; i++) {
+      const call = { process: i % 3, node: nodeOf(i), f: 'read', key: `k${i % 5}`, value: null };
+      const outcome =
+        i % 7 === 0 ? ({ type: 'fail', error: `request ${i} was refused` } as const) : ({ type: 'ok' } as const);
+      history.add({ ...call, index: 2 * i, type: 'invoke', time: i * 1e6 });
+      history.add({ ...call, ...outcome, index: 2 * i + 1, time: i * 1e6 + 5e5 });
+    }
+    const trace = Array.from({ length: 3000 }, (_, i) => restart(nodeOf(i), 333 * i + 1, 333 * i + 100)).flat();
+    const finding = { kind: 'stale', reason: 'it is stale', operation: 2 * wrong, others: [] };
+    const stale = { valid: false, reason: finding.reason, findings: [finding] };
+    const page = await renderReport(shownRun({ ...serverRun({ calls: [], trace, checkers: { stale } }), history }));
+    expect(page).toContain(`<h3>${nodeOf(wrong)} at 700.00`);
+    expect(page.length).toBeLessThan(1e6);
+  },
+);
 
 describe('an excerpt', () => {
   /** Calls of one client, each on its own key. */
