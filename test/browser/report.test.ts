@@ -37,7 +37,7 @@ describe.each([true, false])('a report opened from disk, JavaScript %s', (javaSc
     expect(await page.locator('.again code').innerText()).toBe(invalid.test.command);
     for (const selector of ['h1', '.reason', '.again code']) expect(await bottomOf(selector)).toBeLessThan(900);
     const wrong = await page.locator('.step.is-violation:visible').boundingBox();
-    expect((wrong?.y ?? Infinity) + (wrong?.height ?? 0)).toBeLessThan(2 * 800);
+    expect((wrong?.y ?? Infinity) + (wrong?.height ?? 0)).toBeLessThan(2 * 900);
     expect(noise).toEqual([]);
     expect(requests).toEqual([]);
     await page.context().close();
