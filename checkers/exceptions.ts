@@ -10,7 +10,7 @@ import { readsCompact, type Checker, type DescribedChecker, type Verdict } from 
 import { callsOf, type CompactHistory } from '../src/history/compact-history.ts';
 import { completionType, outcomes } from '../src/history/columns.ts';
 import { idOf, nameOf, type Id } from './data/data-checker.ts';
-import { errorKind, inOneLine } from '../src/core/error-kind.ts';
+import { errorKind, inOneLine } from '../src/history/error-kind.ts';
 import { omitUndefined } from '../src/core/omit-undefined.ts';
 
 export interface ErrorGroup {

@@ -1,8 +1,7 @@
 /** Which exits, failovers and faults of a run belong among the other steps of an explanation. */
 
 import { pollLagNs } from '../protocols/timeline.ts';
-import type { ClusterStep } from './cluster-steps.ts';
-import type { Candidate } from './evidence.ts';
+import type { Candidate, ClusterStep } from './evidence.ts';
 
 const recentNs = 0.5e9;
 

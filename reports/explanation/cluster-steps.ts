@@ -25,28 +25,11 @@ import {
 } from '../run/fault-intervals.ts';
 import { shortCrash } from '../run/short-reason.ts';
 import { announcesLeader, quotedLog } from './logs.ts';
-import type { Candidate } from './evidence.ts';
+import type { ClusterStep } from './evidence.ts';
 import { firstWords, nodeList } from './wording.ts';
 import { naming } from '../space-time/named.ts';
 import type { ProgramFailure } from '../../src/core/crash-output.ts';
 import { countLeading, intervalsAt } from '../run/intervals.ts';
-
-export interface ClusterStep extends Candidate {
-  /** The nodes that it affects. Empty for a fault that bears on all, such as a change of members. */
-  readonly nodes: readonly string[];
-  /** The end of the state that it begins: a leadership, a fault or a downtime. */
-  readonly endNs: number;
-  /** Another node, or one that only the logs name, takes the lead. */
-  readonly failover?: { readonly from: string | undefined };
-  /** It is a fault under which scenarios are played. */
-  readonly isBackground?: boolean;
-  /** The restarts after an exit. They are shown with it, so that no node seems to act while it is down. */
-  readonly restarts?: readonly ClusterStep[];
-  /** The disk lost data. */
-  readonly hasLoss?: boolean;
-  /** The text without that loss. */
-  readonly brief?: string;
-}
 
 const at = (nodes: readonly string[], ns: number) =>
   ({ nodes, node: nodes.length === 1 ? (nodes[0] ?? null) : null, ns, endNs: ns, details: [] }) as const;

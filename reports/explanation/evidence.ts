@@ -1,7 +1,6 @@
 /** What the sources of an explanation offer to its selection. */
 
 import type { Message } from '../space-time/messages.ts';
-import type { ClusterStep } from './cluster-steps.ts';
 import type { Explanation, ExplanationStep } from './explanation.ts';
 
 export interface Candidate extends ExplanationStep {
@@ -16,6 +15,23 @@ export interface Candidate extends ExplanationStep {
   /** A message that one selected step sends and another receives becomes a link. */
   readonly sent?: readonly Message[];
   readonly received?: readonly Message[];
+}
+
+export interface ClusterStep extends Candidate {
+  /** The nodes that it affects. Empty for a fault that bears on all, such as a change of members. */
+  readonly nodes: readonly string[];
+  /** The end of the state that it begins: a leadership, a fault or a downtime. */
+  readonly endNs: number;
+  /** Another node, or one that only the logs name, takes the lead. */
+  readonly failover?: { readonly from: string | undefined };
+  /** It is a fault under which scenarios are played. */
+  readonly isBackground?: boolean;
+  /** The restarts after an exit. They are shown with it, so that no node seems to act while it is down. */
+  readonly restarts?: readonly ClusterStep[];
+  /** The disk lost data. */
+  readonly hasLoss?: boolean;
+  /** The text without that loss. */
+  readonly brief?: string;
 }
 
 /** A message that is known from its bytes. It is drawn if its steps are selected. */

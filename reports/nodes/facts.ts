@@ -1,6 +1,6 @@
 /** The same facts about the node of every violation, whether or not they seem to matter. */
 
-import { errorKind, inOneLine } from '../../src/core/error-kind.ts';
+import { errorKind, inOneLine } from '../../src/history/error-kind.ts';
 import { idleFate } from '../../src/history/nemesis-record.ts';
 import { INTERRUPTED } from '../../src/history/operation.ts';
 import type { TraceRecord } from '../../src/store/run.ts';

@@ -5,13 +5,12 @@
 
 import { isAcknowledged, occurrences, precedes, type KeyAnomaly } from '../../../src/store/damaged-values.ts';
 import type { Call } from '../../run/operations.ts';
-import type { Candidate, CandidateLink } from '../evidence.ts';
+import type { Candidate, CandidateLink, ClusterStep } from '../evidence.ts';
 import { describeSighting, fileOf, sightingStep, togetherNs } from './byte-steps.ts';
 import { carries, isBetweenNodes, type ByteTrail, type TimedSighting } from './byte-trail.ts';
 import type { Observations } from './observations.ts';
 import { exitsOf, failoversIn, nodeOf, present, shown, startOf, type Period } from './story.ts';
 import type { Wording } from './update-steps.ts';
-import type { ClusterStep } from '../cluster-steps.ts';
 import { duration } from '../../format/values.ts';
 import { endOf } from '../operation-steps.ts';
 

@@ -17,9 +17,8 @@ import {
 import { bundledWorkloadOf } from '../../run/workload.ts';
 import type { Call } from '../../run/operations.ts';
 import type { Summary } from '../../run/summary.ts';
-import type { ClusterStep } from '../cluster-steps.ts';
 import { eventsIn } from '../cluster-events.ts';
-import type { Candidate, Evidence } from '../evidence.ts';
+import type { Candidate, ClusterStep, Evidence } from '../evidence.ts';
 import type { ExplainedRun, Symptom } from '../symptom.ts';
 import { citedStep } from './cited-steps.ts';
 import { counterSteps } from './counter-steps.ts';
@@ -152,8 +151,9 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
     ...(damage?.kind === 'step' && bytes.lossNs === undefined && bytes.isLatent !== true && { badNs: damage.ns }),
   };
   // What a disk has lost of other data would look like the cause.
-  const told = bytes.isWritten === true ? events.map((step) => ({ ...step, text: step.brief ?? step.text })) : events;
-  const loss = exitsOf(told, nodes.slice(0, 1), period.goodNs, bytes.lossNs ?? -Infinity).at(-1);
+  const shownEvents =
+    bytes.isWritten === true ? events.map((step) => ({ ...step, text: step.brief ?? step.text })) : events;
+  const loss = exitsOf(shownEvents, nodes.slice(0, 1), period.goodNs, bytes.lossNs ?? -Infinity).at(-1);
   const values = present([update, other ?? observations.concurrent]).map(({ value }) => value);
   const own = [...calls.values()];
   const proof = [...cited].flatMap(([call, step]) => (namesClients && !calls.has(call) ? step : []));
@@ -173,7 +173,7 @@ function storyOfUpdate(anomaly: KeyAnomaly, context: Context): Evidence {
       ...logSteps(run.trace, update.key, values, period),
     ],
     // If the bytes show which exit has taken the value, the other events don't matter.
-    events: loss === undefined ? eventsIn(told, startOf(period.first), bytes.sentNs ?? period.badNs) : [loss],
+    events: loss === undefined ? eventsIn(shownEvents, startOf(period.first), bytes.sentNs ?? period.badNs) : [loss],
     links: bytes.links ?? [],
     notes: bytes.notes,
     ...omitUndefined({ damage, focus }),

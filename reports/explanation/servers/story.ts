@@ -4,7 +4,7 @@ import type { Json } from '../../../src/core/json.ts';
 import { shorten, value } from '../../format/values.ts';
 import { pollLagNs } from '../../protocols/timeline.ts';
 import { calledNode, type Call } from '../../run/operations.ts';
-import type { ClusterStep } from '../cluster-steps.ts';
+import type { ClusterStep } from '../evidence.ts';
 
 /** When and where a value can have gone wrong. */
 export interface Period {

@@ -60,11 +60,13 @@ it('a bug in the client explains an outage, and no wrong data', async () => {
   expect((await runScript({ ...losesAndDiverges, cluster })).failures).toHaveLength(3);
 });
 
-it('a system call that was not simulated is named in each failure', async () => {
+it('a system call that was not simulated is named in the reason of a crash, and of no other failure', async () => {
   const cluster = () => ({ native: () => ({ unsupported: new Set(['io_uring_setup']) }) });
   const { reasons, verdicts } = await runScript({ ...losesAndDiverges, cluster });
-  expect(reasons.map((reason) => reason.includes('io_uring_setup'))).toEqual([true, true, true]);
+  expect(reasons.map((reason) => reason.includes('io_uring_setup'))).toEqual([false, false, false]);
   expect(verdicts['system-calls']?.valid).toBe(true);
+  const crashed = await runScript({ events: [{ s: 2, node: 'n1', kind: 'crash', name: 'boom' }], cluster });
+  expect(crashed.reasons).toEqual([expect.stringMatching(/boom.*io_uring_setup/)]);
 });
 
 it('a fault is checked only if it took effect', async () => {

@@ -1,6 +1,6 @@
 /** Checks that a cluster without faults serves each operation, each key that was written, and the clients of each node. */
 
-import { inOneLine } from '../../../core/error-kind.ts';
+import { inOneLine } from '../../../history/error-kind.ts';
 import type { Finding } from '../../../../checkers/finding.ts';
 import { notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import { overrunMs } from '../../../../nemesis/scenarios/waits.ts';

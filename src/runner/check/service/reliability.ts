@@ -1,6 +1,6 @@
 /** Finds the nodes that go on failing a large share of their calls after the faults. Each success ends an outage, so no limit sees those. */
 
-import { inOneLine } from '../../../core/error-kind.ts';
+import { inOneLine } from '../../../history/error-kind.ts';
 import type { Verdict } from '../../../../checkers/verdict.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import type { Attempt, Row } from './table.ts';
