@@ -64,7 +64,8 @@ describe.runIf(canCompile)('a server in C', () => {
     expect(thread.programsCpuMs).toBeGreaterThan(programsCpuMs);
     const again = await simulate(plan, subject, { trace: 'full', onEvent: ({ name }) => files.push(name) });
     expect(first.failures).toMatchObject([{ check: 'unique-ids', kind: 'duplicate' }]);
-    expect(first.failures[0]?.reason).toContain('the program got an error: the system call 999 (ENOSYS)');
+    // The server has also made a system call that is not simulated, which has nothing to do with its race.
+    expect(first.failures[0]?.reason).not.toContain('ENOSYS');
     expect(again.hash).toBe(first.hash);
     expect(files).toContain('syncs log');
     expect(files).toContainEqual(expect.stringMatching(/^writes log \(\d+ bytes? at offset \d+\)$/));
