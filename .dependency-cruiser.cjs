@@ -513,9 +513,10 @@ module.exports = {
     },
     {
       name: 'nothing-imports-public',
-      comment: 'What the package exports is for its users. The products are defined as a user would.',
+      comment:
+        'What the package exports is for its users. The products and broken servers are defined as a user would.',
       severity: 'error',
-      from: { pathNot: ['^(test|examples)/', '^bench/published/products/', '^src/public/'] },
+      from: { pathNot: ['^(test|examples)/', '^bench/(published/products|broken-servers/programs)/', '^src/public/'] },
       to: { path: '^src/public/' },
     },
   ],

@@ -13,7 +13,7 @@ const smallBug = 'write-file-atomic-order';
 
 export const tinyInputs: Readonly<Record<string, TinyInput>> = {
   'blind-reports': { args: '--pages $OUT --key $OUT/key.json --count 1', prints: /^page 01: \d+ px/m },
-  'broken-servers': { args: '^register/equal/not-atomic', prints: /^1 of 1 cells are right/m },
+  'broken-servers': { args: '"^register/equal/not-atomic|^trackers/renames/none"', prints: /^2 of 2 cells are right/m },
   budgets: { args: '--only reentrant --time-budget 60', prints: /reentrant-mutex \| (?:true|false) .*yes/ },
   'busy-machine': { args: 'raft --loops 1 --time-limit 8 --store $OUT', prints: /^1 (?:valid|unknown)$/m },
   campaign: { args: '--seeds 2 --rounds 1', prints: /2 workers over Redis \| \d/ },

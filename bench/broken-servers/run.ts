@@ -1,19 +1,21 @@
 /**
- * Prints what default tests in the simulator make of the correct and broken servers of test/verdicts/cells.ts.
+ * Prints what default tests in the simulator make of the correct and broken servers of test/verdicts/cells.ts, and of
+ * the programs with bugs from public trackers (README.md).
  *
  *   npm run bench -- broken-servers [PATTERN] [--rotate] [--seed 1] [--check-budget SECONDS]
  *
- * The pattern selects cells by their names, such as `kafka/standbys/duplicate`. `--rotate` takes one shape for each
- * workload and bug. `--check-budget` shortens the checks of broken cells, which mostly minimize a violation.
+ * The pattern selects cells by their names, such as `kafka/standbys/duplicate` or `trackers/ids/bug`. `--rotate` takes one
+ * shape for each workload and bug. `--check-budget` shortens the checks of broken cells, which mostly minimize a violation.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { messageOf } from '../src/core/errors.ts';
-import { fieldCells, nameOf, outageCells, workloadCells } from '../test/verdicts/cells.ts';
-import { runCell } from '../test/verdicts/run-cell.ts';
+import { messageOf } from '../../src/core/errors.ts';
+import { fieldCells, nameOf, outageCells, workloadCells } from '../../test/verdicts/cells.ts';
+import { runCell } from '../../test/verdicts/run-cell.ts';
+import { runTrackerCell, trackerCells } from './trackers.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -21,22 +23,27 @@ const { values, positionals } = parseArgs({
 });
 const hooks = values['check-budget'] === undefined ? {} : { checkBudgetMs: 1000 * Number(values['check-budget']) };
 const pattern = new RegExp(positionals[0] ?? '');
-const cells = [...workloadCells(values.rotate === true ? 0 : undefined), ...outageCells, ...fieldCells].filter((cell) =>
-  pattern.test(nameOf(cell)),
-);
 const folder = mkdtempSync(join(tmpdir(), 'clew-cells-'));
+const optionsFor = (hasBug: boolean) => ({ seed: Number(values.seed), ...(hasBug && { hooks }) });
+const tableCells = [...workloadCells(values.rotate === true ? 0 : undefined), ...outageCells, ...fieldCells];
+const cells = [
+  ...tableCells.map((cell) => ({
+    name: nameOf(cell),
+    run: () => runCell(folder, cell, optionsFor(cell.bug !== 'none')),
+  })),
+  ...trackerCells.map((cell) => ({ name: cell.name, run: () => runTrackerCell(cell, optionsFor(cell.hasBug)) })),
+].filter(({ name }) => pattern.test(name));
 let right = 0;
-for (const cell of cells) {
-  const options = { seed: Number(values.seed), ...(cell.bug !== 'none' && { hooks }) };
+for (const { name, run } of cells) {
   const before = process.cpuUsage();
-  const { isRight, runs } = await runCell(folder, cell, options).catch((thrown: unknown) => ({
+  const { isRight, runs } = await run().catch((thrown: unknown) => ({
     isRight: false,
     runs: [{ verdict: 'error', reason: messageOf(thrown), notChecked: [] }],
   }));
   const { user, system } = process.cpuUsage(before);
   const columns = [
     isRight ? 'right' : 'WRONG',
-    nameOf(cell),
+    name,
     runs.map(({ verdict }) => verdict).join(),
     `${((user + system) / 1e6).toFixed(1)} CPU s`,
     runs.find(({ reason }) => reason !== '')?.reason ??
