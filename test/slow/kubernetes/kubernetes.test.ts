@@ -68,7 +68,7 @@ describe('a StatefulSet of etcd', () => {
     expect(faults().slice(0, 2)).toMatchObject([
       { kind: 'delete-pod', effect: 'observed' },
       {
-        kind: 'partition',
+        kind: 'partition:one',
         effect: 'observed',
         detail: expect.stringContaining('4 of 4 cut links seen silent') as string,
       },
