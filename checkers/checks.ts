@@ -1,24 +1,15 @@
 /** The account of a run: each claim, assertion, test command and requested fault has passed, failed, or was not checked. */
 
 /**
- * A `claim` is one of the definition's claims, or another of its fields. `checker` is any other verdict. The kinds from
- * `workload` on are things that the user has supplied, and that a run may leave unused.
+ * A `claim` is one of the definition's claims, or another of its fields. `checker` is any other verdict. A run also has
+ * the kinds `operation`, `method`, `callback`, `setting` and `disk`, which this type omits so that older code still compiles.
  */
-export type CheckKind =
-  | 'checker'
-  | 'claim'
-  | 'assertion'
-  | 'command'
-  | 'fault'
-  | 'workload'
-  | 'operation'
-  | 'method'
-  | 'callback'
-  | 'setting'
-  | 'disk';
+export type CheckKind = 'checker' | 'claim' | 'assertion' | 'command' | 'fault' | 'workload';
 
-/** A check of these kinds says only whether a run has used something. */
-export const useKinds: readonly CheckKind[] = ['workload', 'operation', 'method', 'callback', 'setting', 'disk'];
+const kindsOfUse = ['workload', 'operation', 'method', 'callback', 'setting', 'disk'] as const;
+
+/** A check of these kinds says only whether a run has used something that the user has supplied. */
+export const useKinds = kindsOfUse as readonly string[] as readonly CheckKind[];
 
 export const checkKinds: readonly CheckKind[] = ['checker', 'claim', 'assertion', 'command', 'fault', ...useKinds];
 
@@ -42,8 +33,8 @@ export type SkippedCheck = CheckSubject & { readonly reason: string };
 export const checkId = ({ kind, name }: Pick<CheckSubject, 'kind' | 'name'>): string => `${kind} ${name}`;
 
 /** `whyUnused` is null if the run has used it. */
-export function useCheck(kind: CheckKind, name: string, whyUnused: string | null): Check {
-  const subject = { kind, name, isRequired: false };
+export function useCheck(kind: CheckKind | (typeof kindsOfUse)[number], name: string, whyUnused: string | null): Check {
+  const subject = { kind: kind as CheckKind, name, isRequired: false };
   return whyUnused === null
     ? { ...subject, status: 'passed' }
     : { ...subject, status: 'not-checked', reason: whyUnused };

@@ -1,9 +1,11 @@
 /** Clients that live in another program, as the client process of a run calls them. */
 
+import assert from 'node:assert';
 import { resolve } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { answering } from '../../src/cluster/servers/calls.ts';
+import { answering, type Call } from '../../src/cluster/servers/calls.ts';
 import { clientProgram } from '../../src/cluster/servers/client-program.ts';
+import { nothingUsed, takeRemarks } from '../../src/cluster/servers/remarks.ts';
 import { defineSystem } from '../../systems/define.ts';
 import type { Json } from '../../systems/protocol.ts';
 
@@ -12,11 +14,12 @@ const program = resolve(import.meta.dirname, 'client-program.mjs');
 function driverOf(command: readonly string[]) {
   const system = defineSystem({ name: 'other', workloads: ['register'], client: clientProgram({ command }) });
   const places = [{ name: 'n1', host: '10.0.0.1', directory: '/' }];
-  const answer = answering(
+  const withRemarks = answering(
     system,
     { places, settings: {} },
     { run: () => Promise.resolve(''), operate: () => Promise.resolve() },
   );
+  const answer = async (call: Call) => takeRemarks(system.name, nothingUsed(), await withRemarks(call), assert.fail);
   return {
     answer,
     open: (client: string) => answer({ what: 'open', client, node: 'n1' }),

@@ -44,7 +44,7 @@ export async function runDefinition(system: string, { hooks, ...options }: RunOp
     verdict: failure === undefined ? (doubt === undefined ? 'valid' : 'unknown') : 'invalid',
     reason: failure?.reason ?? doubt ?? '',
     // The client has the methods of all workloads, and each definition lists only one of those.
-    notChecked: neverChecked(checks.filter(({ kind }) => kind !== 'method')).map(checkId),
+    notChecked: neverChecked(checks.filter(({ kind }) => (kind as string) !== 'method')).map(checkId),
     outcome,
   };
 }

@@ -31,7 +31,7 @@ it('a default test outlasts the lease, and gives each role each fault', async ()
   for (const { role, faults } of roles)
     for (const kind of ['partition', 'kill', 'pause', 'power']) expect(faults[kind], role + kind).toBeGreaterThan(0);
   // The role with a leader has two rows for each kind, and this slow system has time for only one.
-  const emptyRows = neverChecked(checks).map(({ name }) => name);
+  const emptyRows = neverChecked(checks.filter(({ kind }) => kind === 'fault')).map(({ name }) => name);
   for (const kind of ['partition', 'kill', 'pause', 'power'])
     expect(emptyRows.filter((name) => name.startsWith(`${kind}:`) && name.endsWith(':server')).length).toBeLessThan(2);
   expect(emptyRows.filter((name) => !/:(?:server|all)$/.test(name))).toEqual([]);

@@ -63,7 +63,7 @@ export const objects = lazyTable<Fields>()({
   }`,
   'Check': `{
     "isRequired": "boolean",
-    "kind": {"oneOf":["assertion","callback","checker","claim","command","disk","fault","method","operation","setting","workload"]},
+    "kind": {"oneOf":["assertion","checker","claim","command","fault","workload"]},
     "name": "string",
     "reason": ["string","undefined"],
     "status": {"oneOf":["failed","not-checked","passed"]}

@@ -32,11 +32,7 @@ describe('a StatefulSet of etcd', () => {
     const measured = new Set(faults().flatMap(({ kind, effect }) => (effect === 'observed' ? kind : [])));
     expect([...measured].sort()).toEqual(['api-server', 'clock', 'delete-pod', 'kill', 'packet', 'partition', 'pause']);
     const logs = ['n1', 'n2', 'n3'].map((node) => read(`${node}.log.txt`)).join('');
-    for (const line of [
-      'became leader',
-      'kubernetes: the new pod is etcd-',
-      'kubernetes: Killing: Stopping container etcd',
-    ])
+    for (const line of ['became leader', 'kubernetes: the new pod is etcd-', 'kubernetes: Scheduled: '])
       expect(logs).toContain(line);
   });
 
@@ -113,12 +109,30 @@ describe('a StatefulSet of etcd', () => {
     const { exitCode, all } = await test('--faults=none', '--time-limit=5');
     expect(exitCode, all).toBe(0);
     expect(new Set(history().flatMap(({ type, node }) => (type === 'ok' ? node : []))).size).toBe(3);
-    // etcd dates its responses by its own clock.
-    const skew =
-      "fetch('http://localhost:2379/version').then((r) => console.log(Date.parse(r.headers.get('date')) - Date.now()))";
-    const probe = ['debug', 'etcd-0', '-qi', '--profile=general', `--image=${agentImage}`, '--', 'sh'];
-    expect(Math.abs(Number.parseFloat(await kubectl(probe, `node -e "${skew}"; exit\n`)))).toBeLessThan(2000);
+    for (const pod of ['etcd-0', 'etcd-1', 'etcd-2']) expect(Math.abs(await skewMsOf(pod))).toBeLessThan(2000);
   });
+
+  /** etcd dates its responses by its own clock. */
+  async function skewMsOf(pod: string): Promise<number> {
+    const program = `fetch('http://127.0.0.1:2379/version').then(({ headers }) => console.log(Date.parse(headers.get('date')) - Date.now()))`;
+    await kubectl([
+      'debug',
+      pod,
+      '--container=skew',
+      '--profile=general',
+      `--image=${agentImage}`,
+      '--',
+      'node',
+      '-e',
+      program,
+    ]);
+    await kubectl([
+      'wait',
+      `pod/${pod}`,
+      '--for=jsonpath={.status.ephemeralContainerStatuses[?(@.name=="skew")].state.terminated}',
+    ]);
+    return Number.parseFloat(await kubectl(['logs', pod, '--container=skew']));
+  }
 });
 
 describe('a Deployment with an operator', () => {
@@ -168,7 +182,7 @@ describe('a namespace of the level baseline', () => {
     expect(exitCode, all).toBe(0);
     expect(new Set(faults().map(({ kind }) => kind))).toEqual(new Set(['delete-pod']));
     expect(all).toMatch(
-      /not checked: faults partition, packet, api-server: the namespace clew-baseline admits no container with NET_ADMIN/,
+      /not checked: faults partition, api-server: the namespace clew-baseline admits no container with NET_ADMIN/,
     );
   });
 });

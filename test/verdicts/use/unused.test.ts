@@ -54,6 +54,11 @@ describe('methods and operations', () => {
     expect(await linesOf(`client: ${client}`)).toEqual([]);
   });
 
+  it('a read that never finds a value is listed', async () => {
+    const generator = `generator: ({ call }) => mix([() => call.read({ key: 'y' }), () => call.write({ key: 'x', input: 1 })])`;
+    expect(await linesOf(`workloads: [cell({ ${generator} })]`)).toContain('operation read: no call returned a value');
+  });
+
   it('an operation that the generator leaves out is listed', async () => {
     const workload = `cell({
       operations: { read: read(), write: update(), erase: update() },

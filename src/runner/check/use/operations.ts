@@ -1,6 +1,7 @@
 /** Lists the operations of the user's workload or service that a run did not get to, and those that the client lacks. */
 
 import { useCheck, type Check } from '../../../../checkers/checks.ts';
+import type { Operation } from '../../../history/operation.ts';
 import { isUsersWorkload } from '../../../workloads/declared.ts';
 import { ownWorkload } from '../../../workloads/service/workload.ts';
 import { isModulePath } from '../../resolve/module-path.ts';
@@ -18,6 +19,25 @@ export const declaredOperations = (run: FinishedRun): readonly string[] => [
   ...operationsOfService(run),
 ];
 
+/** With fewer, it may be chance that none has found anything. */
+const emptyReadsMin = 20;
+
+/** The user's reads that found nothing in any call, as when no key is used twice. No stale or lost value could show in them. */
+function readsOfNothing({ subject: { workload }, history }: FinishedRun): readonly string[] {
+  const own = workload.ownClient?.operations ?? [];
+  const reads = own.filter((f) => workload.declaredOperations?.[f]?.kind === 'read');
+  // A workload that only reads has nothing to find.
+  const counts = new Map(reads.length === own.length ? [] : reads.map((f) => [f, 0]));
+  for (let index = 0; index < history.length && counts.size > 0; index++) {
+    const { type, f, value } = history.at(index) as Operation;
+    const count = counts.get(f);
+    if (type !== 'ok' || count === undefined) continue;
+    if (value === null) counts.set(f, count + 1);
+    else counts.delete(f);
+  }
+  return [...counts].flatMap(([f, count]) => (count >= emptyReadsMin ? f : []));
+}
+
 export function operationChecks(run: FinishedRun): readonly Check[] {
   const { plan, subject, history, load } = run;
   if (!isModulePath(plan.system) && !isUsersWorkload(subject.workload)) return [];
@@ -25,7 +45,9 @@ export function operationChecks(run: FinishedRun): readonly Check[] {
   if (operations.size === 0) return [];
   // The checker `stats` reports an operation whose calls all fail.
   const called = history.callColumns().names;
+  const empty = readsOfNothing(run);
   const whyUnused = (f: string): string | null => {
+    if (empty.includes(f)) return 'no call returned a value';
     if (called.includes(f)) return null;
     return load.withoutMethod.has(f) ? 'the client has no such method' : 'never called';
   };
