@@ -33,7 +33,8 @@ export function copyManual(folder: string, source: string | undefined): void {
     const copy = join(folder, onSite(page));
     mkdirSync(dirname(copy), { recursive: true });
     // A search should lead to the present behaviour.
-    const frontMatter = page === 'CHANGELOG.md' ? '---\nsearch: false\n---\n\n' : '';
+    const isAboutThePast = page === 'CHANGELOG.md' || page === 'docs/guides/upgrading-clew.md';
+    const frontMatter = isAboutThePast ? '---\nsearch: false\n---\n\n' : '';
     writeFileSync(copy, frontMatter + convert(page, source));
   }
   cpSync(join(root, images), join(folder, images), { recursive: true });
