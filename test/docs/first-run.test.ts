@@ -30,3 +30,11 @@ it.each([
   expect(stdout).toMatch(pattern);
   expect(code).toBe(expectedCode);
 });
+
+it("the README's first bug prints what the README shows", async () => {
+  const readme = readFileSync(join(packageRoot, 'README.md'), 'utf8');
+  const [, line = '', shown = ''] = /^npm run test:jepsen -- (.*)\n```\n\n```\n(✗[^`]*)/m.exec(readme) ?? [];
+  const { code, stdout } = await clew(['test', ...line.split(' '), '--store', store]);
+  expect(code).toBe(exitCodes.invalid);
+  for (const part of shown.split(/…|\n/)) expect(stdout).toContain(part.trim());
+});
