@@ -52,17 +52,25 @@ const detailsPage = 'bench/figures/RESULTS.md';
 
 export const readMeasurements = (root: string): readonly Measurement[] => jsonLines(join(root, resultsFile));
 
-function describeOrigin({ name, release, commit, date, processor, cores, node, idlePercent }: Measurement): string {
-  return (
-    `Measured by \`npm run bench -- figures ${name}\` on ${date}, with Clew ${release} (${commit}) and Node ${node}, on ${cores} cores (${processor}). ` +
-    `The machine was ${idlePercent[0]} % idle before, and ${idlePercent[1]} % after.`
-  );
+const describeSetup = ({ release, commit, date, processor, cores, node }: Measurement): string =>
+  `on ${date}, with Clew ${release} (${commit}) and Node ${node}, on ${cores} cores (${processor})`;
+
+/** One paragraph for all measurements that were made with the same release, day and machine. */
+function describeOrigins(measurements: readonly Measurement[]): string {
+  const paragraphs = Array.from(Map.groupBy(measurements, describeSetup), ([setup, group]) => {
+    const names = group.map(({ name }) => `\`${name}\``).join(', ');
+    const leastIdle = Math.min(...group.flatMap(({ idlePercent }) => idlePercent));
+    return (
+      `\`npm run bench -- figures NAME\` measured ${names} ${setup}. ` +
+      `The machine was at least ${leastIdle} % idle before and after each measurement.`
+    );
+  });
+  return paragraphs.join('\n\n') || 'No figure of this page has been measured.';
 }
 
-function section(measurement: Measurement): string {
-  const { name, result, details, method } = measurement;
+function section({ name, result, details, method }: Measurement): string {
   const link = details === undefined ? '' : ` [A table](../../${detailsPage}#${name}) has each result.`;
-  return [result + link, method, describeOrigin(measurement)].join('\n\n');
+  return [result + link, method].join('\n\n');
 }
 
 /** The text of each page with these measurements, by its path in the checkout. */
@@ -80,10 +88,14 @@ export function pagesWith(measurements: readonly Measurement[]): ReadonlyMap<str
       name,
       measurement === undefined ? `${missing}\n\n${method}` : section(measurement),
     );
-    if (measurement?.details !== undefined)
-      details.push(`## ${name}`, measurement.details, describeOrigin(measurement));
+    if (measurement?.details !== undefined) details.push(`## ${name}`, measurement.details);
   }
-  replace(detailsPage, 'details', details.join('\n\n') || '**Not measured.**');
+  for (const page of new Set(Object.values(questions).map((question) => question.page))) {
+    const onPage = measurements.filter(({ name }) => questions[name]?.page === page);
+    replace(`docs/evidence/${page}`, 'machine', describeOrigins(onPage));
+  }
+  const detailed = measurements.filter((measurement) => measurement.details !== undefined);
+  replace(detailsPage, 'details', [describeOrigins(detailed), ...details].join('\n\n'));
   return pages;
 }
 

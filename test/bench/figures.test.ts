@@ -33,7 +33,8 @@ it('a figure comes with its method and origin, and a question without one says s
   publish(folder, [measurement]);
   expect(readMeasurements(folder)).toEqual([measurement]);
   const page = readFileSync(join(folder, 'docs/evidence/track-record.md'), 'utf8');
-  expect(page).toMatch(/Found 1 of 2\..*#libraries.*\n\nThe rule\.\n\n.*9\.0\.0 \(abc\).*Z80.*99 % idle.*40 %/);
+  expect(page).toMatch(/Found 1 of 2\..*#libraries.*\n\nThe rule\./);
+  expect(page).toMatch(/<!-- machine -->\n\n.*`libraries`.*9\.0\.0 \(abc\).*Z80.*at least 40 % idle/);
   expect(page).toContain('<!-- replicated -->\n\n**Not measured.**');
   expect(readFileSync(join(folder, 'bench/figures/RESULTS.md'), 'utf8')).toContain('## libraries\n\nThe table.');
 });
