@@ -33,6 +33,7 @@ const lines = new Set(globSync(['README.md', 'CHANGELOG.md', 'docs/*/*.md'], { c
 /** Of these lines, only the options are parsed. */
 const notStarted: readonly (readonly [RegExp, reason: string])[] = [
   [/^work |--queue|--hosts/, 'it connects to other machines'],
+  [/--cluster kubernetes/, 'it needs a cluster of Kubernetes, which test/slow/kubernetes starts'],
   [/^doctor --/, 'it removes clusters of this machine'],
   [/--keep\b(?!-)|--watch/, 'it starts another process of Clew, which stays'],
   [/^ui(?! --export)|--proxy/, 'it listens on a fixed port'],
