@@ -114,13 +114,14 @@ function eventSentences(facts: NodeFacts, names: Names): readonly string[] {
   const { node, ns, restart } = facts;
   const faults = facts.faults.filter((one) => !isBackground(one) && !isKill(one) && one.toNs > (restart?.ns ?? 0));
   const [only] = faults;
+  const isLast = !facts.faults.some((one) => isBackground(one) && one.fromNs > (faults.at(-1)?.toNs ?? ns));
   const which =
     only !== undefined && faults.length === 1
-      ? `fault at ${node}: ${describeOwnFault(only, facts, names)}`
-      : `faults at ${node}: ${[...new Set(faults.map((one) => describeFaultAt(one, node, names.nodes)))].join('; ')}`;
+      ? `${isLast ? 'The last' : 'An earlier'} fault at ${node}: ${describeOwnFault(only, facts, names)}`
+      : `${isLast ? 'The last' : 'Earlier'} faults at ${node}: ${[...new Set(faults.map((one) => describeFaultAt(one, node, names.nodes)))].join('; ')}`;
   const isRestartTold = restart !== undefined && (only === undefined || ns - restart.ns < recentNs);
   return [
-    ...(only === undefined ? [] : [`The last ${which}.`]),
+    ...(only === undefined ? [] : [`${which}.`]),
     ...(isRestartTold ? [`${node} had restarted ${describeRestart(restart, facts)}.`] : []),
   ];
 }

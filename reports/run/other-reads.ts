@@ -80,7 +80,9 @@ function describeUnseen({ update, lacking, having, overwrite }: KeyReads, replic
   const missing = `missing in ${count(since.length, 'read')} at ${listed(nodesOf(since))}`;
   const until =
     overwrite === undefined ? 'afterwards' : `before the next write at ${moment(overwrite.call.invocation.time)}`;
-  if (replicas?.every((node) => nodesOf(since).includes(node)) !== true)
+  if (replicas === null)
+    return `${shown(update)} was ${missing} of this excerpt of the run, which does not show whether it is lost.${seen}`;
+  if (!replicas.every((node) => nodesOf(since).includes(node)))
     return `${shown(update)} was ${missing}. No other node was read ${until}, so it is not known whether they had it.${seen}`;
   const gone = overwrite === undefined ? 'everywhere and for good' : 'everywhere';
   return `${shown(update)} was gone ${gone}: it was ${missing}, and no read had it ${until}.${seen}`;

@@ -1,6 +1,5 @@
 /** Clients that live in another program, as the client process of a run calls them. */
 
-import assert from 'node:assert';
 import { resolve } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { answering, type Call } from '../../src/cluster/servers/calls.ts';
@@ -19,7 +18,8 @@ function driverOf(command: readonly string[]) {
     { places, settings: {} },
     { run: () => Promise.resolve(''), operate: () => Promise.resolve() },
   );
-  const answer = async (call: Call) => takeRemarks(system.name, nothingUsed(), await withRemarks(call), assert.fail);
+  const warn = (warning: string) => expect.unreachable(warning);
+  const answer = async (call: Call) => takeRemarks(system.name, nothingUsed(), await withRemarks(call), warn);
   return {
     answer,
     open: (client: string) => answer({ what: 'open', client, node: 'n1' }),

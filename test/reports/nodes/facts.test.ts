@@ -69,7 +69,7 @@ describe('the node that answered', () => {
       'clock 1 h ahead, for 2 s by then',
       'cut off from all others, for 3 s until 5 s before',
     ]);
-    expect(note).toBe(`${answered} The last fault at n2: cut off from all others, for 3 s until 5 s before.`);
+    expect(note).toBe(`${answered} An earlier fault at n2: cut off from all others, for 3 s until 5 s before.`);
     expect(remarks).toEqual([]);
   });
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { otherReadsOf } from '../../../reports/run/other-reads.ts';
 import { renderReport } from '../../../reports/run/page.ts';
 import { serverRun, viewOfRun, type TestCall } from '../server-run.ts';
 
@@ -83,6 +84,15 @@ describe('the other reads of a register', () => {
     const verdict = { valid: false, findings };
     const run = serverRun({ calls: [...staleRead, [1100, 'n3', 'read', 3]], checkers: { linearizable: verdict } });
     expect(viewOfRun(run).summary.otherReads?.text).toMatch(/^3 was not lost/);
+  });
+
+  it('prove neither a loss nor that nobody has read, if they are an excerpt of a long run', () => {
+    const run = runWith([1100, 'n1', 'read', null], [1200, 'n2', 'read', null]);
+    const { violations, calls, byIndex } = viewOfRun(run).summary;
+    const longRun = { workload: 'register', nodes: ['n1', 'n2', 'n3'], long: {} };
+    expect(otherReadsOf(violations[0]!, calls, byIndex, longRun)?.text).toBe(
+      '3 was missing in 3 reads at n1, n2 and n3 of this excerpt of the run, which does not show whether it is lost.',
+    );
   });
 
   it('are on the page and in the text for an issue', async () => {
