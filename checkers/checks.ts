@@ -2,11 +2,11 @@
 
 /**
  * A `claim` is one of the definition's claims, or another of its fields. `checker` is any other verdict. A run also has
- * the kinds `operation`, `method`, `callback`, `setting` and `disk`, which this type omits so that older code still compiles.
+ * the kinds `operation`, `method`, `callback`, `setting`, `disk` and `node`, which this type omits so that older code still compiles.
  */
 export type CheckKind = 'checker' | 'claim' | 'assertion' | 'command' | 'fault' | 'workload';
 
-const kindsOfUse = ['workload', 'operation', 'method', 'callback', 'setting', 'disk'] as const;
+const kindsOfUse = ['workload', 'operation', 'method', 'callback', 'setting', 'disk', 'node'] as const;
 
 /** A check of these kinds says only whether a run has used something that the user has supplied. */
 export const useKinds = kindsOfUse as readonly string[] as readonly CheckKind[];

@@ -15,6 +15,7 @@ import type { ReferenceInstance } from './races/instance.ts';
 import type { ReplicationWatch } from './replication/watch.ts';
 import type { RunSetup } from './run-setup.ts';
 import type { ServiceWatch } from './service/watch.ts';
+import type { DowntimeReads } from './use/nodes.ts';
 
 /** A run and its records. The checks that report a violation early get it while those still grow. */
 export interface FinishedRun extends RunSetup {
@@ -66,6 +67,8 @@ export interface Observers {
   readonly replication: ReplicationWatch;
   /** How things stood when each fault began. */
   readonly faultStarts: FaultStarts;
+  /** Whether reads at a node succeeded while it was down. */
+  readonly downtimeReads: DowntimeReads;
   /** Which calls were served, and which outages a fault excuses. */
   readonly service: ServiceWatch;
   /** The violations that incremental checkers have found. Null if the history is checked only at the end. */

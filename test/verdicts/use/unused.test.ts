@@ -170,3 +170,32 @@ it("doctor calls a workload's teardown while the nodes still run", async () => {
   expect(stdout).toMatch(/^. errors /m);
   expect(stdout).not.toContain('teardown');
 });
+
+describe('nodes', () => {
+  const kills = { faults: ['kill:n2'], faultIntervalS: 1, timeLimitS: 5 };
+  const toFirst = `sizes: [3], client: ({ nodes }) => ({ ...registerClient(nodes[0]), ...hooks(nodes) })`;
+  const testWith = (hooks: string) => testStore(folder, toFirst.replace('hooks', `(${hooks})`), kills);
+  const ofNodes = (lines: readonly string[]) => lines.filter((line) => line.startsWith('node'));
+
+  it('a node whose reads succeed while it is down is listed, and is not said to agree', async () => {
+    const { lines, exitCode, runs } = await testWith('() => ({})');
+    expect([exitCode, ofNodes(lines)]).toEqual([
+      0,
+      [expect.stringMatching(/^node n2: reads succeeded while the node/)],
+    ]);
+    const results = readFileSync(join(runs[0]!.directory, 'results.json'), 'utf8');
+    expect(results).toContain('The clients of n1, n2, n3 read the same values');
+  });
+
+  it.each([
+    ['names the node that has responded', `(nodes) => ({ host: () => nodes[0].host })`],
+    ['has another method for the final reads', `(nodes) => ({ final: registerClient(nodes[0]).read })`],
+  ])('a client that %s gets no such line', async (_what, hooks) => {
+    expect(ofNodes((await testWith(hooks)).lines)).toEqual([]);
+  });
+
+  it('a node whose reads fail while it is down has been used', async () => {
+    const { checks } = await testStore(folder, `sizes: [3], consistency: 'eventual', settlesWithinS: 1`, kills);
+    expect(checks.filter(({ kind }) => (kind as string) === 'node')).toMatchObject([{ name: 'n2', status: 'passed' }]);
+  });
+});

@@ -8,6 +8,7 @@ import { consistencyChecks } from './consistency.ts';
 import { diskChecks } from './disks.ts';
 import { generatorChecks } from './generator.ts';
 import { methodChecks } from './methods.ts';
+import { nodeChecks } from './nodes.ts';
 import { operationChecks } from './operations.ts';
 
 export function useChecks(run: FinishedRun): readonly Check[] {
@@ -17,6 +18,7 @@ export function useChecks(run: FinishedRun): readonly Check[] {
   const checks = [
     ...operationChecks(run),
     ...(use === undefined ? [] : [...methodChecks(run, use), ...callbackChecks(run, use), ...diskChecks(run, use)]),
+    ...nodeChecks(run.plan.nodes, run.watchers.downtimeReads),
     ...generatorChecks(run),
     ...settingChecks(run),
     ...consistencyChecks(run),

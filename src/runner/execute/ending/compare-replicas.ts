@@ -65,7 +65,9 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
   if (agreeing.length > 0)
     return {
       valid: true,
-      summary: `${agreeing.join(', ')} caught up and agreed after healing.`,
+      summary: agreeing.some((node) => run.watchers.downtimeReads.isServedElsewhere(node) === true)
+        ? `The clients of ${agreeing.join(', ')} read the same values after healing.`
+        : `${agreeing.join(', ')} caught up and agreed after healing.`,
       ...aboutOmitted(run, omitted),
     };
   if (system.replicaDigest !== undefined)

@@ -6,6 +6,7 @@ import { failureWatch } from '../../check/node-failures.ts';
 import { pairsWatch } from '../../check/replication/pairs.ts';
 import { replicationWatch } from '../../check/replication/watch.ts';
 import { serviceWatch } from '../../check/service/watch.ts';
+import { downtimeReadsWatch } from '../../check/use/nodes.ts';
 import type { Watcher } from '../../check/watcher.ts';
 import type { Run, Watchers } from '../run.ts';
 import {
@@ -42,6 +43,7 @@ export function namedWatchers(run: Omit<Run, 'watchers'>): Watchers {
     replication,
     faultStarts: faultStartsWatch(run, replication),
     pairs: run.hooks.countsPairs === true ? pairsWatch(run, replication.tiers) : null,
+    downtimeReads: downtimeReadsWatch(run),
     keys: keyWatch(),
     activeFaults,
     progressLine: progressLine(run, activeFaults),
