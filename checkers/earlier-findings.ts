@@ -19,7 +19,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export function earlierFindings(verdict: Verdict): readonly Finding[] {
   const { failures, models, explanations, findings } = verdict as unknown as Fields;
   const failed = listIn(failures).filter(isFailure);
-  if (failed.length > 0) return failed.map(findingOfFailure);
+  if (failed.length > 0) return failed.map(withPrefix).map(findingOfFailure);
   if (Array.isArray(models)) {
     const compared = models.filter(isObject).map(({ model, title, explanations: some }) => {
       return { model: String(model), title: String(title), explanations: explained(some) };
@@ -43,6 +43,10 @@ const isFailure = (value: unknown): value is Failure =>
   Array.isArray(value['states']) &&
   Array.isArray(value['paths']) &&
   isPartOrNone(value['shrunk']);
+
+/** A failure that does not describe its prefix is taken to blame the right operation. */
+const withPrefix = (failure: Failure): Failure =>
+  isObject(failure.prefix) ? failure : { ...failure, prefix: { smallest: true } as Failure['prefix'] };
 
 /** An explanation from the checkers of causal and weaker models, or of isolation. */
 const isExplanation = (value: unknown): value is ViolationExplanation =>

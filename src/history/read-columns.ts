@@ -69,6 +69,8 @@ export interface ColumnsRead {
   readonly unexplained?: readonly string[];
   /** @internal One of those responses shows that writes are missing. They may also explain a violation. */
   readonly lacksWrites?: boolean;
+  /** @internal A read had a value in a field that `ignore` names. */
+  readonly hasIgnoredPartOfRead?: boolean;
   /** The initial value, if the history states one. */
   readonly init?: Json;
   /** Set if `init` is only inferred from the reads: the one of `notes` that says so. */
@@ -278,6 +280,7 @@ export function concludeRead(scanned: Scanned): ColumnsRead {
     doubts: taken.doubts(source),
     unexplained: taken.etcd.unexplained(taken.ignores),
     lacksWrites: taken.etcd.lacksWrites(taken.ignores),
+    hasIgnoredPartOfRead: taken.hasIgnoredPartOfRead(),
     startIndex: order.startIndex,
     namesClients: !order.lacksClients && !taken.processes.areMadeUp,
     lineOf: (position) => placeOf(position).line,

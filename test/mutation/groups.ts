@@ -54,8 +54,8 @@ export const groups: Readonly<Record<string, Group>> = {
     tests: tests('methods/applicability', 'methods/containers', 'methods/container-pieces', 'methods/fifo-queue'),
   },
   queues: {
-    mutate: methods('fifo-queue*', 'priority-queue*'),
-    tests: tests('methods/applicability', 'methods/fifo-queue', 'methods/priority-queue'),
+    mutate: methods('fifo-queue*', 'priority-queue*', 'unordered-queue'),
+    tests: tests('methods/applicability', 'methods/fifo-queue', 'methods/priority-queue', 'methods/unordered-queue'),
   },
   stack: {
     mutate: methods('stack*'),

@@ -130,7 +130,7 @@ describe('a schedule file', () => {
     [
       'another cluster',
       set('cluster', 'cloud'),
-      '"cluster" should be "sim" or "netns" or "docker" or "local" or "ssh" or "existing", found "cloud"',
+      '"cluster" should be "sim" or "netns" or "docker" or "local" or "ssh" or "existing" or "kubernetes", found "cloud"',
     ],
     [
       'no word on progress',

@@ -43,7 +43,8 @@ export function judgeIncomplete(answer: Answer, read: ColumnsRead, hasInit: bool
 
 /** Without the field that had their results, all reads would seem to have found nothing. */
 export function judgeWithoutResults(answer: Answer, read: ColumnsRead, ignored: readonly string[] = []): Answer {
-  if (answer.verdict.valid !== false || ignored.length === 0 || !hasOnlyEmptyReads(read.columns)) return answer;
+  if (answer.verdict.valid !== false || read.hasIgnoredPartOfRead !== true || !hasOnlyEmptyReads(read.columns))
+    return answer;
   const reason = `no read has a result, which may be because of --ignore ${ignored.join(',')}`;
   const advice = 'If that field has the results, make it their "value" with --transform.';
   return undecided({ valid: 'unknown', reason, advice, findings: [] }, read, answer);

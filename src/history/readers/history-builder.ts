@@ -97,6 +97,8 @@ export interface HistoryBuilder {
   succeeded(f: string, success: Success | undefined, successAsWritten?: Success): void;
   /** Whether the user has declared fields and operations of this name irrelevant. */
   readonly ignores: (name: string) => boolean;
+  /** Whether a read had a value in such a field. */
+  hasIgnoredPartOfRead(): boolean;
   /** Declares that positions carry no timing: only the order within each client is known. */
   hasNoTimes(): void;
   /** The finished columns. Nothing can be added afterwards. */
@@ -192,6 +194,7 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
     etcd: new EtcdGaps(),
     init: undefined,
     ignores,
+    hasIgnoredPartOfRead: () => account.hasIgnoredPartOfRead,
     assumptions,
     hasNoTimes: () => void (isUntimed = true),
     value: (rawValue, type) => {
@@ -245,6 +248,7 @@ function eventRecorder(
       if (ignore !== undefined && account.leavesOut(process, isInvocation, rawF, names)) {
         if (rawValue === TAKEN) lists?.leave();
         account.transaction = undefined;
+        account.assignFields(false);
         written?.assign(-1);
         builder.skip();
         order.add(time, index, named);
@@ -262,6 +266,7 @@ function eventRecorder(
       else lastRow = builder.complete(process, type === OK ? 'ok' : type === FAIL ? 'fail' : 'info', value, at, error);
       if (f !== rawF && rawF >= 0) written?.note({ f: names.text(rawF) });
       written?.assign(lastRow);
+      if (ignore !== undefined) account.assignFields(names.isRead(f));
       if (account.lastsNs !== undefined) builder.lasts(lastRow, account.takeLasting());
       statements?.add(builder.invokedOf(lastRow), account);
       if (lists !== null) handOver(lists, lastRow, type, rawValue);

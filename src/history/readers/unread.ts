@@ -91,6 +91,10 @@ export class Account {
   /** The transaction that the next operation belongs to, if a field names one. */
   transaction: string | undefined;
 
+  /** A read had a value in a field that the user ignores, which may have been its result. */
+  hasIgnoredPartOfRead = false;
+  #hasIgnoredValue = false;
+
   readonly #ignored: ReadonlySet<string>;
   readonly #unread = new Map<string, Noted>();
 
@@ -135,7 +139,10 @@ export class Account {
     if (namesTransaction(name) && !this.ignores(name)) this.transaction = canonical(value);
     const known = this.#unread.get(name);
     if (known === undefined) {
-      if (this.ignores(name)) return;
+      if (this.ignores(name)) {
+        this.#hasIgnoredValue = true;
+        return;
+      }
       const counts = typeof value === 'number';
       this.#unread.set(name, { name, value, place: place(), times: 1, matters, counts, isLasting });
       return;
@@ -145,6 +152,12 @@ export class Account {
     known.times++;
     // Report the first occurrence that matters.
     if (matters && !known.matters) Object.assign(known, { matters, place: place() });
+  }
+
+  /** The fields since the last call belonged to this operation. */
+  assignFields(isRead: boolean): void {
+    this.hasIgnoredPartOfRead ||= isRead && this.#hasIgnoredValue;
+    this.#hasIgnoredValue = false;
   }
 
   takeLasting(): number {
