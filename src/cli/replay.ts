@@ -11,7 +11,7 @@ import { parseCount, parseList, parseNumber, parseSeconds, parseSetting, withOpe
 import { runAndReport, shortPath } from './run-output.ts';
 import { isBrief, verboseOption, wrapped, type Verbosity } from './screen.ts';
 import { joinLines, stdout } from './terminal.ts';
-import type { NamedPods } from '../cluster/kubernetes/selection.ts';
+import type { NamedPods } from '../cluster/kubernetes/named-pods.ts';
 import { podOptionNames, podOptionsIn } from '../runner/resolve/kubernetes.ts';
 import { testOptions } from '../runner/resolve/test-options.ts';
 

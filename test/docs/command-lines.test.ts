@@ -14,7 +14,7 @@ import { loadCommand } from '../../src/cli/commands.ts';
 
 import { exitCodes } from '../../src/core/errors.ts';
 import { packageRoot } from '../../src/core/package.ts';
-import { clew, clewInterrupted, endIdleHosts } from '../cli/clew.ts';
+import { clew, clewAlone, clewInterrupted, endIdleHosts } from '../cli/clew.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 /** The commands run outside the checkout, as in a user's project. */
@@ -113,7 +113,10 @@ beforeAll(async () => {
   const failing = '--cluster sim --seed 1 --runs 20 --time-limit 15 --rate 20 --fail-fast'.split(' ');
   await prepare('test', protocol, '--mutant', 'answers-early', '--store', 'own', ...failing);
   await prepare('test', 'lamport-mutex', '--mutant', 'asks-nobody', '--store', 'bundled', ...failing);
-  await clew(['pack', 'own/latest', '--system', protocol, '--output', 'failure.clewpack'], env, undefined, project);
+  // A pack has each module that its process has loaded, and a shared process has loaded those of other tests.
+  const packing = ['pack', 'own/latest', '--system', protocol, '--output', 'failure.clewpack'];
+  const packed = await clewAlone(packing, env, undefined, project);
+  expect(packed.code, packed.stderr).toBe(0);
   const campaign = (system: string, shard: string): Promise<string> =>
     prepare('fuzz', system, ...`--seeds 1..2 --shard ${shard} --faults none --nodes 3 --jobs 1`.split(' '));
   standIns.push(

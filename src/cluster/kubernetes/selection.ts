@@ -5,21 +5,11 @@ import { findTool } from '../tools.ts';
 import { addContainers, agentContainer, agentPrivileges, type Privilege } from './agent-containers.ts';
 import type { PodAccess } from './followed-pod.ts';
 import { currentContext, Kubectl } from './kubectl.ts';
+import type { NamedPods } from './named-pods.ts';
 import { isUsable } from './pod-set.ts';
 import { runningId, serverContainer, statusOf, whyUnsafe, type Pod } from './pod-status.ts';
 import { missingRules, roleFor, type Rule } from './rights.ts';
 import { listPods } from './watch.ts';
-
-/** What the user has said on the command line or in the project's configuration. It is never read from a stored run. */
-export interface NamedPods {
-  readonly context?: string;
-  readonly namespace: string;
-  readonly selector: string;
-  readonly container?: string;
-  readonly agentImage: string;
-  readonly operatorSelector?: string;
-  readonly operatorNamespace?: string;
-}
 
 /** The pods of one selector. */
 export interface PodGroup extends PodAccess {

@@ -28,7 +28,7 @@ import { compareReplay } from './replay-outcome.ts';
 import { trustedExtensions, type NamedExtensions } from '../resolve/modules.ts';
 import { refuseChosenCommands } from '../build/native-programs.ts';
 import { namedPods, resolvePods } from '../resolve/kubernetes.ts';
-import type { NamedPods } from '../../cluster/kubernetes/selection.ts';
+import type { NamedPods } from '../../cluster/kubernetes/named-pods.ts';
 import { namedHosts } from '../resolve/remote-clusters.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import { runAll, type RunResult } from '../run-test.ts';

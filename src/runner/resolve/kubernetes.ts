@@ -3,7 +3,8 @@
 import { apiServer, deletePod, operator } from '../../../nemesis/faults/pods.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import { kubernetesCluster, type ClusterKind } from '../../cluster/cluster.ts';
-import type { NamedPods, PodSelection } from '../../cluster/kubernetes/selection.ts';
+import type { NamedPods } from '../../cluster/kubernetes/named-pods.ts';
+import type { PodSelection } from '../../cluster/kubernetes/selection.ts';
 import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { baseName } from '../../history/nemesis-record.ts';

@@ -60,7 +60,7 @@ export interface ResolvedOptions extends SeriesOptions {
   readonly cluster: WantedCluster;
   /** The hosts of a cluster on other machines. */
   readonly hosts: NamedHosts | undefined;
-  /** The pods of the cluster `kubernetes`. */
+  /** @internal The pods of the cluster `kubernetes`. */
   readonly pods: PodSelection | undefined;
   /** The known failures of this system. */
   readonly accept: readonly Acceptance[];

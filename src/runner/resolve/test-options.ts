@@ -8,7 +8,7 @@ import type { Json, Mutant, SystemFace } from '../../../systems/protocol.ts';
 import { askedCount } from '../../../systems/roles.ts';
 import { defaultSize } from '../../../systems/server.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
-import type { NamedPods } from '../../cluster/kubernetes/selection.ts';
+import type { NamedPods } from '../../cluster/kubernetes/named-pods.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { worldKinds, type WorldKind } from '../../sim/engine/draw-knobs.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';

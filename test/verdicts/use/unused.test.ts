@@ -56,7 +56,10 @@ describe('methods and operations', () => {
 
   it('a read that never finds a value is listed', async () => {
     const generator = `generator: ({ call }) => mix([() => call.read({ key: 'y' }), () => call.write({ key: 'x', input: 1 })])`;
-    expect(await linesOf(`workloads: [cell({ ${generator} })]`)).toContain('operation read: no call returned a value');
+    const model = `model: { init: null, step: stepWith(impossible), partition: ({ key }) => key }`;
+    expect(await linesOf(`workloads: [cell({ ${generator}, ${model} })]`)).toContain(
+      'operation read: no call returned a value',
+    );
   });
 
   it('an operation that the generator leaves out is listed', async () => {

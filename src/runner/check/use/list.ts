@@ -11,9 +11,11 @@ import { methodChecks } from './methods.ts';
 import { nodeChecks } from './nodes.ts';
 import { operationChecks } from './operations.ts';
 
+const isSkipped = ({ status }: Check): boolean => status === 'not-checked';
+
 export function useChecks(run: FinishedRun): readonly Check[] {
-  // Shrinking has removed from a list whatever its failure does not need.
-  if (run.kind.name === 'listed') return [];
+  // Shrinking has removed from a list whatever its failure does not need. Its settings may be new, from `replay --set`.
+  if (run.kind.name === 'listed') return run.end.isComplete ? settingChecks(run).filter(isSkipped) : [];
   const use = run.cluster.definitionUse?.();
   const checks = [
     ...operationChecks(run),

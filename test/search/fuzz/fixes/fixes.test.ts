@@ -163,8 +163,8 @@ describe('replay --set', () => {
   });
 
   it('reports a setting that the definition has not read', async () => {
-    const { stdout, stderr } = await again('--set', 'colour=red');
-    expect(`${stdout}${stderr}`).toContain('has not read the setting "colour"');
+    const { stdout } = await again('--set', 'colour=red');
+    expect(stdout).toContain('not checked: setting colour: never read by the definition');
     expect(stdout).toContain('colour=red made no difference');
     expect(JSON.parse((await again('--set', 'colour=red', '--json')).stdout)).toMatchObject({
       changedSettings: { colour: 'red' },
