@@ -117,6 +117,8 @@ export default defineConfig<OxlintConfig>({
     // The packages that these import are not installed here, so they have no types.
     'bench/known-bugs/{node,go}/**/*.ts',
     '/site/',
+    // Its test compiles it in a project of its own.
+    'test/docs/code-examples.globals.d.ts',
   ],
   rules: {
     ...typescriptRules,
