@@ -26,6 +26,7 @@ import { untilJudged } from './recovery.ts';
 export const stepPauseMs = 1;
 /** The pause between two steps of a rolling restart, which is repeated while a replica lags. */
 const catchUpMs = 1000;
+/** A restart could erase the evidence of that failure. */
 const alreadyFailed = 'an earlier check did not pass';
 
 /** Resolves to whether it has restarted the nodes. The end of the run then compares the replicas for the second time. */

@@ -47,6 +47,7 @@ interface Options {
 
 const startsUs = { node: 30_000, command: 1000 };
 
+/** The output of the real `node --v8-options`, which the command-line tool of knex runs at its start. */
 let v8Options: string | null = null;
 
 function find({ file, args = [], cwd, envPairs = [], uid, gid }: Options): (Found & { invocation: Invocation }) | null {
