@@ -7,7 +7,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect, vi } from 'vitest';
 import { roleFor } from '../../../src/cluster/kubernetes/rights.ts';
 import { packageRoot } from '../../../src/core/package.ts';
 import type { Operation } from '../../../src/history/operation.ts';
@@ -35,7 +35,7 @@ export function testCluster() {
     const scripts = join(import.meta.dirname, 'cluster');
     await execa(join(scripts, 'images.sh'), [join(folder, 'images')]);
     own = execa(join(scripts, 'run.sh'), [folder], { reject: false, stderr: 'inherit' });
-    await expect.poll(() => existsSync(join(folder, 'ready')), { timeout: 300_000 }).toBe(true);
+    await vi.waitUntil(() => existsSync(join(folder, 'ready')), { timeout: 300_000, interval: 500 });
     const { stdout: first } = await execa('pgrep', ['-P', readFileSync(join(folder, 'pid'), 'utf8').trim()]);
     enter = ['nsenter', `--net=/proc/${first}/root/run/netns/outside`];
   }, 600_000);
