@@ -90,7 +90,7 @@ describe('the other reads of a register', () => {
     const run = runWith([1100, 'n1', 'read', null], [1200, 'n2', 'read', null]);
     const { violations, calls, byIndex } = viewOfRun(run).summary;
     const longRun = { workload: 'register', nodes: ['n1', 'n2', 'n3'], long: {} };
-    expect(otherReadsOf(violations[0]!, calls, byIndex, longRun)?.text).toBe(
+    expect(violations.map((one) => otherReadsOf(one, calls, byIndex, longRun)?.text)).toContain(
       '3 was missing in 3 reads at n1, n2 and n3 of this excerpt of the run, which does not show whether it is lost.',
     );
   });

@@ -186,7 +186,7 @@ describe('nodes', () => {
       0,
       [expect.stringMatching(/^node n2: reads succeeded while the node/)],
     ]);
-    const results = readFileSync(join(runs[0]!.directory, 'results.json'), 'utf8');
+    const results = readFileSync(join(runs[0]?.directory ?? '', 'results.json'), 'utf8');
     expect(results).toContain('The clients of n1, n2, n3 read the same values');
   });
 
