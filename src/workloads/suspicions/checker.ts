@@ -22,6 +22,8 @@ export interface SuspicionsVerdict extends Omit<DataVerdict, 'counts'> {
 const detectedNs = 1.2e9;
 /** The time that a node needs to recover from a fault of its own. */
 const startedNs = 1.5e9;
+/** The copy of a dead node's heartbeat may arrive 2 s after a packet fault, and is then believed for one timeout. */
+const lateCopyNs = 2.9e9;
 /** After this long without faults, there must be no false suspicions. */
 const settledNs = 1.4e9;
 
@@ -86,6 +88,10 @@ const nameOf = (node: Json): string => (typeof node === 'string' ? node : 'a nod
 /** Kill shapes in which nodes restart during the fault. */
 const comesBack: readonly Json[] = ['bounce', 'storm', 'unseat', 'last-words', 'forgotten-messages'];
 
+/** From this time on, the fault no longer excuses a missing suspicion. */
+const excusesUntilNs = ({ kind, overNs }: RecordedFault): number =>
+  overNs + (baseName(kind) === 'packet' ? lateCopyNs : startedNs + detectedNs);
+
 /** Finds nodes that were not suspected, although they stayed down while no other fault was active. */
 function overlooked(
   reads: readonly Read[],
@@ -94,17 +100,12 @@ function overlooked(
 ): readonly Finding[] {
   const kills = faults.filter(({ kind, shape }) => baseName(kind) === 'kill' && !comesBack.includes(shape));
   return kills.flatMap((kill): readonly Finding[] => {
-    const isCalm = (fromNs: number, toNs: number): boolean =>
-      faults.every((other) => other === kill || other.begunNs > toNs || other.overNs < fromNs);
+    const isCalm = (atNs: number): boolean =>
+      faults.every((other) => other === kill || other.begunNs > atNs || excusesUntilNs(other) < atNs);
     for (const { operation, node, suspected } of reads) {
       const { time, index } = operation.invocation;
       const since = time - detectedNs;
-      if (
-        since < kill.begunNs ||
-        (operation.completion?.time ?? Infinity) > kill.toNs ||
-        !isCalm(since - startedNs, time)
-      )
-        continue;
+      if (since < kill.begunNs || (operation.completion?.time ?? Infinity) > kill.toNs || !isCalm(time)) continue;
       const dead = nodesHit(kill).find(
         (other) => other !== node && !suspected.includes(other) && !answered(other, since, time),
       );

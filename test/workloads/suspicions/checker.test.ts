@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { lateCopiesUs } from '../../../src/cluster/network-model/network.ts';
 import { suspicions } from '../../../src/workloads/suspicions/checker.ts';
 import { suspicionsPicture } from '../../../src/workloads/suspicions/picture.ts';
 import { history, type Line } from '../../checkers/build.ts';
@@ -22,6 +23,18 @@ const judged = (...lines: readonly Line[][]) => suspicions().check(told(...lines
 test('a node that stays down must be suspected', () => {
   expect(judged(kill(1, 5), asked(1.5, []), asked(4, ['n2']), asked(8, [])).valid).toBe(true);
   expect(judged(kill(1, 5), asked(4, [])).reason).toBe('n1 does not suspect n2, which has been down for 3 s');
+});
+
+test('a dead node may be trusted for as long as the copy of its heartbeat can be late', () => {
+  const before = (kind: string): Line[] => [
+    ['nemesis', 'info', `start-${kind}`, { id: 1, shape: 'duplicate-all', done: { nodes: ['n1', 'n2'] } }, at(0)],
+    ['nemesis', 'info', `stop-${kind}`, { id: 1 }, at(0.99)],
+  ];
+  // The latest copy, and then the detector's longest timeout and one more heartbeat interval.
+  const trustedUntilS = 1 + Math.max(...lateCopiesUs) / 1e6 + 0.85;
+  expect(judged(before('packet'), kill(1, 5), asked(trustedUntilS, [])).valid).toBe(true);
+  expect(judged(before('packet'), kill(1, 5), asked(3.95, [])).valid).toBe(false);
+  expect(judged(before('partition'), kill(1, 5), asked(trustedUntilS, [])).valid).toBe(false);
 });
 
 test('no live node may be suspected in the end', () => {
