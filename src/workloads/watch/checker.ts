@@ -2,7 +2,7 @@
  * The checker for change feeds (checkers/feed), on the operations of a configuration store; `workload.ts` lists them.
  * Such a store has three more rules:
  * - revisions are consecutive, so each needs a request, also one whose change no client saw;
- * - a `replace` fails only if its key has changed;
+ * - a `replace` fails if and only if its key has changed;
  * - each watcher resumes where it stopped.
  */
 
@@ -142,6 +142,19 @@ function* needlessRefusals(log: Log): Iterable<Finding> {
   }
 }
 
+/** A `replace` that has succeeded shows that the revision which it expected was a write of its key. */
+function* wrongSuccesses(log: Log): Iterable<Finding> {
+  const byRevision = new Map(log.entries.map((entry) => [Number(entry.position[0]), entry]));
+  for (const { by } of log.feed.responses) {
+    const { f, key = '' } = by.invocation;
+    const { isDone, expected } = resultOf(by);
+    const change = f === 'replace' && isDone === true ? byRevision.get(Number(expected)) : undefined;
+    if (change === undefined || (change.key === key && change.value !== null)) continue;
+    const clause = `replaced ${key} and expected a write of it, but ${describeChange(log.feed, change)}`;
+    yield blame('contradiction', by, clause, change.by);
+  }
+}
+
 /**
  * Finds a revision whose change no client saw, and for which no update of unknown outcome is left. Deletions that were
  * seen take the latest candidates, which are the least useful to the others.
@@ -203,6 +216,7 @@ export const watchKind: DataKind<'revisions' | 'watchers' | 'watched'> = {
       findings: [
         ...findings.flatMap(withReleasedKind),
         ...needlessRefusals(log),
+        ...wrongSuccesses(log),
         ...unexplainedRevisions(log),
         ...jumps(feed),
       ],

@@ -78,20 +78,13 @@ function resumesAt(calls: Calls, watch: Call): number {
 const unseenChanges = [...keys, 'other'].map((key) => [key, 'unseen'] as const);
 
 interface Leniency {
-  /** A `replace` may succeed if it expects the revision of the key's deletion, or any since the key's last change. */
-  readonly acceptsLaterRevisions?: boolean;
   /** An update without a response may also write a value that no client sees, to any key. */
   readonly hasUnseenChanges?: boolean;
 }
 
-const isConfigStore = (
-  calls: Calls,
-  { acceptsLaterRevisions = false, hasUnseenChanges = false }: Leniency = {},
-): boolean =>
+const isConfigStore = (calls: Calls, { hasUnseenChanges = false }: Leniency = {}): boolean =>
   hasOrder<Log>(withoutFailed(calls), [], (log, call) => {
-    const output = fieldsOf(call.output);
-    const acceptsLater = acceptsLaterRevisions && output['isDone'] === true;
-    const [after, response] = configStep(log, call, { ...output, acceptsLater });
+    const [after, response] = configStep(log, call, fieldsOf(call.output));
     if (hasUnseenChanges && call.type === 'info' && !['get', 'watch'].includes(call.f))
       return [after, ...unseenChanges.map((change): Log => [...log, [log.length + 1, ...change]])];
     return (call.type === 'info' ? after !== log : equal(response, call.output)) ? [after] : [];
@@ -133,12 +126,10 @@ agreesWithOracle('watch', {
   holds: (calls) => resumes(calls) && isConfigStore(calls),
   // A history may meet several limits, so each includes those before it.
   limits: {
-    'a replace that expects the revision of the key’s deletion, or a later one of another key': (calls) =>
-      resumes(calls) && isConfigStore(calls, { acceptsLaterRevisions: true }),
     'an unseen revision that no update without a response fits': (calls) =>
-      resumes(calls) && isConfigStore(calls, { acceptsLaterRevisions: true, hasUnseenChanges: true }),
+      resumes(calls) && isConfigStore(calls, { hasUnseenChanges: true }),
     'a delete of an absent key that makes a revision': (calls) =>
-      resumes(calls) && isConfigStore(calls.map(asPutOfNull), { acceptsLaterRevisions: true, hasUnseenChanges: true }),
+      resumes(calls) && isConfigStore(calls.map(asPutOfNull), { hasUnseenChanges: true }),
   },
 });
 
