@@ -19,6 +19,7 @@ import {
   isPossible,
   isScenarioName,
   checkingProgress,
+  needsElections,
   scenarios,
   withoutClockCondition,
   type Scenario,
@@ -137,6 +138,9 @@ export class ScenarioDriver {
     await load.untilServed(view.nodes);
     // Clients that are slow to connect look idle.
     if (plan.ending.mayOverrun === true) await stage.wait.until(() => view.updates > 0);
+    // A call may succeed before any status has shown the leader, and scenarios that need one would be left out.
+    if (!hasSites(stage) && [...plan.first, ...plan.random].some(needsElections))
+      await stage.wait.until(() => this.#stages.some((one) => one.view.hasLeaders), durationsMs.firstStatus);
     if (hasSites(stage) && stage.disk === undefined) await surveyFunctions(stage);
     this.#options.onPossible([
       ...this.#possible([...plan.first, ...plan.random, ...plan.extraSteps]),

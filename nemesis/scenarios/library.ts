@@ -194,6 +194,11 @@ export type ScenarioName = keyof typeof scenarios;
 
 export const isScenarioName = (name: string): name is ScenarioName => Object.hasOwn(scenarios, name);
 
+export function needsElections(name: string): boolean {
+  const scenario: Scenario | null = isScenarioName(name) ? scenarios[name] : null;
+  return scenario?.needs.includes('elections') === true;
+}
+
 export const isPossible = (stage: Stage, { needs, minNodes }: Scenario): boolean =>
   stage.view.nodes.length >= minNodes && needs.every((need) => capabilities[need](stage));
 

@@ -255,6 +255,8 @@ export const durationsMs = {
   gap: 80,
   /** How long a scenario waits for its site. */
   wait: { idleFunction: 1000, rareCall: 5500, command: 500, recovery: 1500, catchUp: 5000 },
+  /** How long a run waits for a status that shows a leader. The system may have none. */
+  firstStatus: 1000,
   /** From the stop of a node to its fault. In a shrunk plan, the node may get to the site this much later. */
   slack: 50,
   /** Long enough for a periodic flush, and too short for an election. */

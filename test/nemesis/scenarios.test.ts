@@ -69,9 +69,7 @@ it.each([...directed, ...steady])(
     const avoid = Object.keys(scenarios).filter((name) => !names.includes(name));
     const drawn = await planOf('failoversAtSites', ids);
     const plan = { ...drawn, concurrency: 12, opening: names, avoid, course: { ...drawn.course, ...course } };
-    // Scenarios about elections are left out until a status has shown a leader.
-    const delayed = withScenarioChanges(plan as RunPlan, { load, firstFaultMs: 1000 });
-    const { failures, unknown, played, injected } = await run(delayed);
+    const { failures, unknown, played, injected } = await run(withScenarioChanges(plan as RunPlan, { load }));
     expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
     expect(played.slice(0, names.length).map(({ name }) => name)).toEqual(names);
     expect(played.filter(({ name }) => avoid.includes(name))).toEqual([]);
@@ -88,6 +86,13 @@ it.each([...directed, ...steady])(
     }
   },
 );
+
+it('scenarios about elections wait for the first status, which may come after the first response', async () => {
+  const course = { trials: { count: 1, violations: 1, moves: [], faults: allowed } };
+  const plan = { ...(await planOf('failoversAtSites', ids, course)), opening: ['interruptedElection'] };
+  for (let seed = 1; seed <= 10; seed++)
+    expect((await run({ ...plan, seed })).played[0]?.name, `seed ${seed}`).toBe('interruptedElection');
+});
 
 it('a plain run has only basic scenarios, and needs version 6', async () => {
   // Restarts would end the run early.
