@@ -42,6 +42,30 @@ compared.each([2, 3] as const)(
   },
 );
 
+/** The last command of each runs while another client watches `k`. */
+const whileWatched = [
+  'set k a; setbit k 1 1',
+  'set k a; setbit k 1 0',
+  'set k a; setbit k 100 0',
+  'setbit k 1 0',
+  'set k a; rename k k',
+  'xgroup create k g 0 mkstream',
+  ...[
+    'xgroup create k other 0',
+    'xgroup setid k g 0',
+    'xgroup createconsumer k g d',
+    'xgroup delconsumer k g c',
+    'xgroup destroy k g',
+    'xreadgroup group g c streams k >',
+    'xack k g 1-1',
+    'xclaim k g d 0 1-1',
+    'xautoclaim k g d 0 0',
+  ].map((last) => `xadd k 1-1 a b; xgroup create k g 0; xreadgroup group g c streams k >; xadd k 2-1 a b; ${last}`),
+].map((text): [string, string] => {
+  const commands = text.split('; ').map((command) => `b ${command}`);
+  return [text, [...commands.toSpliced(-1, 0, 'a watch k'), 'a multi; a ping; a exec'].join('; ')];
+});
+
 /** Commands of clients a, b and c. `a!` does not wait for the reply; `a?` awaits it. `_` is a space. */
 const scenes: Readonly<Record<string, string>> = {
   'a script without an end':
@@ -51,6 +75,7 @@ const scenes: Readonly<Record<string, string>> = {
   'waiting in a transaction': 'a multi; a blpop none 0; a xread block 0 streams none $; a exec',
   'a watched key that another changes': 'a set k 1; a watch k; b append k 2; a multi; a ping; a exec; a get k',
   'a watched key that comes and goes': 'a watch w; b set w 1; b del w; a multi; a ping; a exec',
+  ...Object.fromEntries(whileWatched),
   'two that wait for one list': 'a! blpop l 0; b! blpop l 0; c rpush l 1 2; a?; b?',
   'one whose answer is what another waits for': 'a! brpoplpush l m 0; b! blpop m 0; c rpush l 1; a?; b?; c llen m',
   'waiting in vain':

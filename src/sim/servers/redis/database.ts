@@ -28,16 +28,18 @@ const sizeOf = ({ kind, value }: Entry): number => {
 };
 
 type OnKey = (key: string, database: Database) => void;
+/** `isWatched`: the change aborts a transaction that watches the key. */
+type OnChange = (key: string, database: Database, isWatched?: boolean) => void;
 
 export class Database {
   readonly number: number;
   #entries = new Map<string, Entry>();
   readonly #nowMs: () => number;
-  readonly #onChange: OnKey;
+  readonly #onChange: OnChange;
   readonly #onExpiry: OnKey;
 
   /** `onChange` is called when a command changes a key, and `onExpiry` when a key expires. */
-  constructor(number: number, nowMs: () => number, onChange: OnKey, onExpiry: OnKey) {
+  constructor(number: number, nowMs: () => number, onChange: OnChange, onExpiry: OnKey) {
     this.number = number;
     this.#nowMs = nowMs;
     this.#onChange = onChange;
@@ -76,6 +78,10 @@ export class Database {
     const entry = this.#entries.get(key);
     if (entry !== undefined && sizeOf(entry) === 0) this.#entries.delete(key);
     this.#onChange(key, this);
+  }
+  /** Reports a change to the consumer groups of a stream. As in Redis, `WATCH` does not notice it. */
+  groupsChanged(key: string): void {
+    this.#onChange(key, this, false);
   }
   delete(key: string): boolean {
     if (this.find(key) === undefined) return false;

@@ -65,10 +65,10 @@ export class Engine {
     const miss = (dbKey: string): void => {
       for (const client of this.clients.values()) client.hasMissed ||= client.watched.has(dbKey);
     };
-    const onChange = (key: string, { number }: Database): void => {
+    const onChange = (key: string, { number }: Database, isWatched = true): void => {
       this.#changes++;
       this.#touched.add(`${number} ${key}`);
-      miss(`${number} ${key}`);
+      if (isWatched) miss(`${number} ${key}`);
     };
     const onExpiry = (key: string, { number }: Database): void => {
       this.#expired.push({ database: number, argv: ['DEL', key] });

@@ -80,7 +80,7 @@ const readGroup: Run = ([, name = '', consumer = '', ...args], call) => {
         logPending(now, [key, name], group, pending);
       }
       if (isAcknowledged) now.log('xgroup', 'SETID', key, name, textOf(group.lastId));
-      now.db.changed(key);
+      now.db.groupsChanged(key);
       return [[key, entries.map(entryReply)]];
     }),
   );
@@ -99,18 +99,19 @@ function changeGroup([what = '', key = '', name = '', arg = '', ...options]: rea
     if (stream?.groups.has(name) === true) throw new Failure('BUSYGROUP Consumer Group name already exists');
     const lastId = startOf(stream);
     db.getOr(key, 'stream', newStream).groups.set(name, { lastId, consumers: new Map(), pending: new Map() });
-    db.changed(key);
+    if (stream === undefined) db.changed(key);
+    else db.groupsChanged(key);
     return ok;
   }
   const group = stream?.groups.get(name);
   if (command === 'DESTROY') {
     if (group === undefined) return 0;
     stream?.groups.delete(name);
-    db.changed(key);
+    db.groupsChanged(key);
     return 1;
   }
   if (group === undefined) throw new Failure(`NOGROUP No such consumer group '${name}' for key name '${key}'`);
-  db.changed(key);
+  db.groupsChanged(key);
   switch (command) {
     case 'SETID':
       group.lastId = startOf(stream);
@@ -135,7 +136,7 @@ function acknowledge([key = '', name = '', ...ids]: readonly string[], { db }: C
   const known = ids.map((id) => textOf(idOf(id, 0)));
   const group = db.get(key, 'stream')?.groups.get(name);
   const gone = known.filter((id) => group?.pending.delete(id)).length;
-  if (gone > 0) db.changed(key);
+  if (gone > 0) db.groupsChanged(key);
   return gone;
 }
 
@@ -172,7 +173,7 @@ function claim(
 ): StreamEntry | null {
   const { stream, group } = groupAt(key, name, call, 'XCLAIM');
   const entry = entryAt(stream, id);
-  call.db.changed(key);
+  call.db.groupsChanged(key);
   if (entry === undefined) {
     group.pending.delete(textOf(id));
     call.log('xack', key, name, textOf(id));

@@ -57,7 +57,8 @@ function rename(from: string, to: string, { db }: Call, mayReplace: boolean): bo
   const entry = db.find(from);
   if (entry === undefined) throw new Failure('ERR no such key');
   if (!mayReplace && db.find(to) !== undefined) return false;
-  if (from !== to) db.delete(from);
+  if (from === to) return true;
+  db.delete(from);
   db.set(to, entry.kind, entry.value, entry.untilMs);
   return true;
 }

@@ -64,11 +64,13 @@ const byteOf = (text: string, position: number): number => (position < text.leng
 function setBit([key = '', position, bit]: readonly string[], { db }: Call): number {
   const offset = count(position, 'bit offset is not an integer or out of range');
   if (bit !== '0' && bit !== '1') throw new Failure('ERR bit is not an integer or out of range');
-  const text = (db.get(key, 'string') ?? '').padEnd((offset >> 3) + 1, '\0');
+  const before = db.get(key, 'string') ?? '';
+  const text = before.padEnd((offset >> 3) + 1, '\0');
   const old = byteOf(text, offset >> 3);
   const mask = 128 >> (offset & 7);
   const byte = String.fromCharCode(bit === '1' ? old | mask : old & ~mask);
-  change(db, key, text.slice(0, offset >> 3) + byte + text.slice((offset >> 3) + 1));
+  const after = text.slice(0, offset >> 3) + byte + text.slice((offset >> 3) + 1);
+  if (after !== before) change(db, key, after);
   return (old & mask) === 0 ? 0 : 1;
 }
 
