@@ -86,6 +86,12 @@ describe('a server whose restart takes 90 s', () => {
     expect([verdict, reason]).toEqual(['valid', '']);
   });
 
+  it('has it at the end of a test', async () => {
+    const options = { faults: ['kill:one'], timeLimitS: 20, rate: 1, settings };
+    const { verdict, reason } = await runDefinition(changed(`${plain}, startsWithinS: 100`), options);
+    expect([verdict, reason]).toEqual(['valid', '']);
+  });
+
   it('has it in doctor', async () => {
     const system = changed(`${plain}, startsWithinS: 120`);
     const { stdout } = await clew(['doctor', system, '--cluster', 'sim', '--seed', '1', '--set', 'trait=slow']);
@@ -94,11 +100,11 @@ describe('a server whose restart takes 90 s', () => {
 });
 
 describe('a test in which a restarted server never listens', () => {
-  async function run(trait: string, more: Partial<TestOptions> = {}) {
+  async function run(trait: string, more: Partial<TestOptions> = {}, fields = '') {
     const events: RunEvent[] = [];
     const hooks = { observer: { onEvent: (event: RunEvent) => void events.push(event) } };
     const options = { timeLimitS: 30, rate: 2, settings: { trait }, hooks, ...more };
-    const result = await runDefinition(changed(`${plain}, survives: ['kill'], claims: undefined`), options);
+    const result = await runDefinition(changed(`${plain}, survives: ['kill'], claims: undefined, ${fields}`), options);
     const ticks = events.filter((event) => event.kind === 'tick');
     return { ...result, awaited: ticks.map(({ waitingFor }) => waitingFor), lastS: ticks.at(-1)?.timeS ?? 0 };
   }
@@ -111,6 +117,12 @@ describe('a test in which a restarted server never listens', () => {
     );
     expect(awaited).not.toContain('the last faults');
     expect(lastS).toBeGreaterThan(180);
+  });
+
+  it.each(['kill:one', 'kill:all'])('ends soon after "startsWithinS" under %s', async (fault) => {
+    const { verdict, reason, lastS } = await run('hangs', { faults: [fault] }, 'startsWithinS: 15');
+    expect([verdict, reason]).toEqual(['invalid', expect.stringContaining('never became ready after a restart')]);
+    expect(lastS).toBeLessThan(60);
   });
 
   it('does not wait long once it is invalid', async () => {

@@ -5,7 +5,7 @@ import { stretched } from '../../../cluster/timeouts.ts';
 import { lostNodes } from '../../../history/nemesis-record.ts';
 import type { WorkloadOptions } from '../../../workloads/workload.ts';
 import { mayBeUnavailable } from '../../check/bad-disk.ts';
-import { isReady } from './restarted-nodes.ts';
+import { checkFailedRestarts, isReady } from './restarted-nodes.ts';
 import type { Run } from '../run.ts';
 import { choosesCalls, serversOf, type Caller } from './caller.ts';
 import { replicaReads } from './replica-reads.ts';
@@ -68,6 +68,18 @@ export async function untilRecovered(run: Run, caller: Caller): Promise<void> {
     await caller.load(() => isRecoveryOver(run) || run.time.nowMs() >= dueMs);
   }
   if (!run.watchers.service.table.all.hasServedSince(healedAtMs(run) ?? 0)) await untilStarted(run, caller);
+}
+
+/**
+ * A node that misses the definition's `startsWithinS` has failed, so the time for its unserved calls need not follow.
+ * Clients go on while it starts.
+ */
+export async function checkPromisedStarts(run: Run, caller: Caller): Promise<void> {
+  const { restarts, table } = run.watchers.service;
+  if (run.subject.system.startsWithinS === undefined || !run.rules.checks.includes('stops-waiting')) return;
+  if ([...restarts.silentSinceMs].every(([node, atMs]) => table.nodes.get(node)?.hasServedSince(atMs))) return;
+  let isChecked = false;
+  await Promise.all([checkFailedRestarts(run).then(() => (isChecked = true)), caller.load(() => isChecked)]);
 }
 
 /** Only `ready` shows that a server without a status is still starting. Its time to recover begins afterwards. */

@@ -6,6 +6,7 @@ import { recoveryMs } from '../../resolve/recovery-time.ts';
 import type { Run } from '../run.ts';
 import {
   callsAfterHealing,
+  checkPromisedStarts,
   healedAtMs,
   isRecoveryOver,
   isServiceDecided,
@@ -66,6 +67,7 @@ function askingEnd(run: Run, caller: SteadyCaller, period: Period): () => boolea
     caller.alone(async () => {
       if (hasEnoughCalls !== undefined) {
         await caller.load(hasEnoughCalls);
+        await checkPromisedStarts(run, caller);
         await untilRecovered(run, caller);
       }
       caller.slowDown();
