@@ -7,6 +7,7 @@ import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import type { Command, Option } from 'commander';
 import { messageOf, unknownName, UsageError } from '../core/errors.ts';
 import { doubtAboutSeconds } from '../core/inputs/seconds.ts';
+import { nonDataIn } from '../core/inputs/values.ts';
 import { warnOnce } from '../core/inputs/warnings.ts';
 import { isObject } from '../core/json.ts';
 import { findConfigFile } from '../runner/resolve/config-file.ts';
@@ -104,6 +105,7 @@ function parse(option: Option | null, value: unknown, directory: string, where: 
     if (typeof value === 'boolean') return value;
     throw expected('true or false');
   }
+  if (option?.attributeName() === 'set' && typeof value === 'object') return parseSettings(option, value, where);
   const doubt =
     typeof value === 'number' && option?.flags.includes('<time>') === true ? doubtAboutSeconds(value) : null;
   if (doubt !== null) warnOnce(`${where} ${doubt}`);
@@ -124,6 +126,21 @@ function parse(option: Option | null, value: unknown, directory: string, where: 
   return parsed;
 }
 
+/** Takes an object of settings, or a list of `name=value`. Each goes to the option's parser, like a repeated `--set`. */
+function parseSettings(option: Option, value: object | null, where: string): unknown {
+  const problem = nonDataIn(value);
+  if (problem !== null) throw new UsageError(`${where} has ${problem}`);
+  // JSON keeps the text "1" apart from the number.
+  const args: readonly unknown[] = isObject(value)
+    ? Object.entries(value).flatMap(([name, one]) => (one === undefined ? [] : `${name}=${JSON.stringify(one)}`))
+    : [value].flat();
+  return args.reduce((before, arg) => {
+    if (typeof arg !== 'string' || !/^[^=]+=/.test(arg))
+      throw new UsageError(`${where}: expected an object such as { fsync: "off" }, not ${shown(value)}`);
+    return option.parseArg?.(arg, before);
+  }, undefined);
+}
+
 const takesValue = (option: Option): boolean => option.required || option.optional;
 
 const shown = (value: unknown): string => (typeof value === 'function' ? 'a function' : JSON.stringify(value));
@@ -133,6 +150,12 @@ export function seenFromHere(path: string): string {
   const short = relative(process.cwd(), path);
   return short.startsWith('..') || isAbsolute(short) ? short : `./${short}`;
 }
+
+/** `test-all` has a list of values for each name. */
+const settingsIn = (command: Command, settings: Fields): readonly (readonly [string, unknown])[] =>
+  Object.entries(settings).flatMap(([name, value]) =>
+    (command.name() === 'test-all' ? (value as readonly unknown[]) : [value]).map((one) => [name, one] as const),
+  );
 
 /** Rebuilds the arguments for the options that one of `sources` has set, except those in `leftOut`. */
 export function optionArgs(
@@ -147,7 +170,7 @@ export function optionArgs(
     const isWanted = isSet && !['config', 'verbose', ...leftOut].includes(name);
     if (!isWanted || takesValue(option) === (typeof value === 'boolean')) return [];
     if (typeof value === 'boolean') return value === option.negate ? [] : [option.long ?? ''];
-    const values = isObject(value) ? Object.entries(value).map(settingArg) : [String(value)];
+    const values = isObject(value) ? settingsIn(command, value).map(settingArg) : [String(value)];
     return values.flatMap((word) => [option.long ?? '', word]);
   });
 }

@@ -5,6 +5,15 @@ export function quote(word: string): string {
   return /^[\w./,:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** What `--set` takes for a setting. */
+/** What `--set` takes for a setting. A text that it would read as JSON, such as "1", keeps its quotes. */
 export const settingArg = ([name, value]: readonly [name: string, value: unknown]): string =>
-  `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`;
+  `${name}=${typeof value === 'string' && !isJson(value) ? value : JSON.stringify(value)}`;
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,6 +1,6 @@
 // @module-tag long
 
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, expectTypeOf, it } from 'vitest';
@@ -53,6 +53,26 @@ describe('clew.config.ts', () => {
     );
   });
 
+  it.each([
+    ['test', `{ detector: 'phi', heartbeatMs: 20, mostMs: undefined }`],
+    ['test', `['detector=phi', 'heartbeatMs=20']`],
+    ['test-all', `{ detector: 'phi', heartbeatMs: 20 }`],
+  ])('gives %s the settings %s', async (command, settings) => {
+    write(`{ system: 'failure-detector', cluster: 'sim', timeLimit: 1, faults: 'none', set: ${settings} }`);
+    const { code, stderr } = await run([command, '--store', 'runs']);
+    expect(code, stderr).toBe(0);
+    expect(stderr.split('\n')[0]).toContain('--set detector=phi --set heartbeatMs=20');
+    const [schedule = ''] = globSync(join(project, 'runs/**/schedule.json'));
+    expect(JSON.parse(readFileSync(schedule, 'utf8'))).toHaveProperty('settings', { detector: 'phi', heartbeatMs: 20 });
+  });
+
+  it('keeps a text apart from the number that it spells', async () => {
+    write(`{ system: 'failure-detector', cluster: 'sim', timeLimit: 1, set: { heartbeatMs: '20' } }`);
+    const { code, stderr } = await run(['test']);
+    expect(stderr).toContain(`--set 'heartbeatMs="20"'`);
+    expect(code).toBe(254);
+  });
+
   it('also applies to fuzz, which ignores options that do not fit its mode', async () => {
     write(`{ system: 'raft', nodes: 3, fuzz: { seeds: '5..6', shrink: false, campaigns: 2, jobs: 1 } }`);
     const { code, stdout, stderr } = await run(['fuzz']);
@@ -79,6 +99,8 @@ describe('clew.config.ts', () => {
     [`{ nodes: [3] }`, 'nodes: expected one value, not [3]'],
     [`{ timeLimit: true }`, 'timeLimit: expected text or a number, not true'],
     [`{ failFast: 'yes' }`, 'failFast: expected true or false, not "yes"'],
+    [`{ set: ['fsync'] }`, 'set: expected an object such as { fsync: "off" }, not ["fsync"]'],
+    [`{ set: { fsync: () => 1 } }`, 'set has a function'],
     [`5`, 'expected "export default defineConfig({ … })"'],
   ];
   it.each(wrong)('that holds %s is refused in one line', async (config, says) => {
