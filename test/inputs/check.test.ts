@@ -132,6 +132,11 @@ it('a value that JSON would empty is no data, at any depth', () => {
     expect(nonDataIn({ kept: kept as unknown })).toBeNull();
 });
 
+it('a deep value is not just called a cycle', () => {
+  const deep = Array.from({ length: 100_000 }).reduce<unknown>((inner) => [inner], 1);
+  expect(nonDataIn(deep)).toBe('a cycle, or more than 200 levels');
+});
+
 it("a client's result that the history would not show is reported", () => {
   expect(mistakeIn(clientMethod('write'), new Error('full'))).toContain('throw it');
   expect(doubtAbout(clientMethod('cas'), { swapped: false })).toContain('counts as true');

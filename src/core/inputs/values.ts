@@ -25,7 +25,7 @@ const wrappers: ReadonlyMap<string, string> = new Map([
   ),
 ]);
 
-/** Deeper values are taken for cycles. */
+/** The limit also ends the search in a cycle. */
 const depthMax = 200;
 
 /** The first part of the value that would lose its meaning as JSON, with advice; null if there is none. */
@@ -36,7 +36,7 @@ export function nonDataIn(value: unknown, allowsBigInt = false, depth = 0): stri
   if (typeof value !== 'object' || value === null) return null;
   // Vega-Lite gives every Set a `toJSON`, for its own use.
   if ('toJSON' in value && tagOf(value) !== 'Set') return null;
-  if (depth > depthMax) return 'an object that contains itself';
+  if (depth > depthMax) return `a cycle, or more than ${depthMax} levels`;
   const parts: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);
   if (parts !== value && !isPlain(value)) {
     const wrapper = wrappers.get(tagOf(value));

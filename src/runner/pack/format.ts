@@ -17,6 +17,7 @@ import { decompressed, readTar } from '../../cluster/images/streams.ts';
 import type { PackedFiles } from '../../cluster/real-files/packed.ts';
 import * as checks from '../../core/checks.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
+import { isDeeperThan } from '../../core/json.ts';
 import { storeError } from '../../store/layout.ts';
 import { runFiles } from '../../store/run.ts';
 
@@ -43,6 +44,8 @@ export interface PackIndex {
 export const packedRunFiles: readonly string[] = [runFiles.schedule, runFiles.test, runFiles.results, runFiles.history];
 
 const indexName = 'pack.json';
+/** Far more than an index has, and few enough to show a wrong value. */
+const indexDepthMax = 100;
 export const packLimits = { indexBytes: 100e6, fileBytes: 2 ** 31 - 1, totalBytes: 8 * 2 ** 30 } as const;
 
 /** Gives the chunks to `visit`, which may stop early, and reads the rest itself. */
@@ -153,6 +156,7 @@ const indexCheck = object({
 /** Throws a UsageError, or an Error that says what is wrong. */
 function indexFrom(bytes: Buffer, file: string): PackIndex {
   const value: unknown = JSON.parse(bytes.toString());
+  if (isDeeperThan(value, indexDepthMax)) throw new Error(`its ${indexName} has more than ${indexDepthMax} levels`);
   checks.demand(indexCheck, value, { path: file, name: 'its index', before: '', what: 'pack' });
   const index = value as PackIndex;
   const { entries } = index.files;
@@ -193,7 +197,9 @@ export async function readPack(file: string, visitor: PackVisitor, signal?: Abor
       signal?.throwIfAborted();
       if (type !== 'file') throw new Error(`${name} is not a regular file`);
       if (state.index === null) {
-        if (name !== indexName || size > packLimits.indexBytes) throw new Error(`it does not begin with ${indexName}`);
+        if (name !== indexName) throw new Error(`it does not begin with ${indexName}`);
+        if (size > packLimits.indexBytes)
+          throw new Error(`its ${name} has more than ${packLimits.indexBytes / 1e6} MB`);
         state.index = indexFrom(await buffer(chunks), file);
         state.missing = new Map(membersOf(state.index));
         return visitor.onIndex?.(state.index);

@@ -113,6 +113,8 @@ describe('a pack', () => {
     ['files/p/a.mjs is damaged', { members: { 'files/p/a.mjs': 'edoc' } }],
     ['it ends before files/p/a.mjs', { members: { 'files/p/a.mjs': null } }],
     ['does not begin with pack.json', { members: { 'pack.json': null } }],
+    ['its pack.json has more than 100 MB', { members: { 'pack.json': ' '.repeat(100e6 + 1) } }],
+    ['its pack.json has more than 100 levels', { members: { 'pack.json': `${'['.repeat(1e5)}${']'.repeat(1e5)}` } }],
     ['2 GiB or more', { entries: { '/big': { ...fileWith('x'), size: 2 ** 32 } } }],
     ['it lacks /other.mjs', { index: { modules: { './a.mjs': '/other.mjs' } } }],
     ['it lacks the module /other.mjs', { plan: { workload: '/other.mjs' } }],
