@@ -11,6 +11,7 @@ import {
   always,
   canSimulateProjects,
   get,
+  idle,
   projectPairs,
   shell,
   templateProject,
@@ -68,6 +69,20 @@ describe.runIf(canSimulateProjects)('a simulated compose project', () => {
       expect(code).toBe(1);
     },
   );
+
+  it("spares a service with Antithesis's label, and says if it gets fewer faults than that allows", async () => {
+    const excluding = (words: string) => ({ ...idle, labels: { 'com.antithesis.exclude_from_faults': words } });
+    const services = { tracer: excluding('network,kill,pause,stop'), cache: excluding('network') };
+    const { run, read } = write(templateProject({ singleton_driver_get: `${get}; true` }, services));
+    const { code, text } = await run(`${test} --faults kill --time-limit 10 --seed 1`);
+    expect(code, text).toBe(0);
+    expect(text).toContain('exclude_from_faults of cache excludes only some faults, but it gets none');
+    const faults = read('store/latest/history.jsonl')
+      .match(/^.*"start-kill".*$/gm)
+      ?.join();
+    expect(faults).toContain('web');
+    expect(faults).not.toMatch(/tracer|cache/);
+  });
 
   const leavesWork = `${get}; mkdir /once && exit; touch /open; sleep 4; rm -f /open`;
 

@@ -17,7 +17,7 @@ export interface ProjectSource {
   readonly project: Project;
 }
 
-/** Announces the slow steps before the first run. */
+/** Prints a line before the first run, such as a slow step. */
 export function announce(line: string): void {
   if (isMainThread) process.stderr.write(`compose: ${line}\n`);
 }
