@@ -2,6 +2,7 @@
 
 import { podOptionNames } from '../runner/resolve/kubernetes.ts';
 import { Command } from 'commander';
+import type { Leftovers } from '../cluster/docker/clean.ts';
 import { messageOf, UsageError } from '../core/errors.ts';
 import { clewCommand } from '../core/shell.ts';
 import { coloursOf, type Colours } from './colours.ts';
@@ -22,12 +23,17 @@ export function describeFindings(findings: readonly MachineFinding[], colours: C
     .join('\n');
 }
 
-/** What killed runs left on this machine. */
-export function describeLeftovers(left: readonly string[]): string {
-  if (left.length === 0) return 'nothing was left behind by runs that were killed';
+/** What earlier runs have left on this machine. */
+export function describeLeftovers({ left, cached }: Leftovers): string {
+  const listed = (title: string, all: readonly string[]): readonly string[] => [
+    `${title} ("${clewCommand()} doctor --clean" removes it):`,
+    ...all.map((what) => `  ${what}`),
+  ];
   return joinLines([
-    `left behind by earlier runs ("${clewCommand()} doctor --clean" removes it):`,
-    ...left.map((what) => `  ${what}`),
+    ...(left.length === 0
+      ? ['nothing was left behind by runs that were killed']
+      : listed('left behind by earlier runs', left)),
+    ...(cached.length === 0 ? [] : listed('cached for later runs', cached)),
   ]);
 }
 

@@ -38,7 +38,10 @@ it.each([
   ],
   ['console.error("cannot be run as root"); process.exit(1)', /^clew: n\d exited; .* add "unprivileged: true"/],
   ['require("net").connect(6379, "localhost")', /^clew: n\d .* no server at localhost:6379: .* needs: \{ localhost/],
-  ['require("http").createServer().listen(3000)', /^clew: n\d was not ready .* nothing listens on its port 8080/],
+  [
+    'require("http").createServer().listen(3000)',
+    /^clew: n\d was not ready .* nothing listens on its port 8080 .*: if it is still starting, raise startsWithinS/,
+  ],
 ])('a test of %s', async (source, line) => {
   const ran = await clew(['test', './mine.clew.ts', '--cluster', 'sim'], {}, undefined, project(source));
   expect(linesOf(ran)).toEqual([expect.stringMatching(line)]);

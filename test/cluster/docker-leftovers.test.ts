@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 
+import { describeLeftovers } from '../../src/cli/doctor.ts';
 import { leftInEngine, removeLeftovers } from '../../src/cluster/docker/clean.ts';
 import type { Engine } from '../../src/cluster/docker/engine.ts';
 import { ownerLabel, runLabel } from '../../src/cluster/docker/owner.ts';
@@ -42,11 +43,13 @@ function engine() {
 describe('what killed runs left in the engine', () => {
   test('is listed without being removed', async () => {
     const fake = engine();
-    expect(await leftInEngine(fake.engine, machine)).toEqual([
-      'container clew-r-n1',
-      'network clew-r',
-      'volume clew-r-n1',
-      'image clew-node:2',
+    expect(describeLeftovers(await leftInEngine(fake.engine, machine)).split('\n')).toEqual([
+      expect.stringMatching(/^left behind by earlier runs /),
+      '  container clew-r-n1',
+      '  network clew-r',
+      '  volume clew-r-n1',
+      expect.stringMatching(/^cached for later runs /),
+      '  image clew-node:2',
     ]);
     expect(fake.removed).toEqual([]);
   });

@@ -39,10 +39,18 @@ export async function cleanDocker({ images = false } = {}): Promise<string[]> {
   return [...leftovers, ...tables, ...(images ? await remove(await unusedImages(engine)) : [])];
 }
 
-/** Lists the Docker objects that `cleanDocker({ images: true })` would remove, one line each. */
-export async function leftInEngine(engine: Engine, machine: Machine): Promise<string[]> {
-  const found = await Promise.all([orphaned(engine, machine), unusedImages(engine)]);
-  return found.flat().map(({ description }) => description);
+/** What earlier runs have left, one line each. */
+export interface Leftovers {
+  /** Of runs that were killed. */
+  readonly left: readonly string[];
+  /** Images that later runs use again. */
+  readonly cached: readonly string[];
+}
+
+/** Lists the Docker objects that `cleanDocker({ images: true })` would remove. */
+export async function leftInEngine(engine: Engine, machine: Machine): Promise<Leftovers> {
+  const [left, cached] = await Promise.all([orphaned(engine, machine), unusedImages(engine)]);
+  return { left: left.map(({ description }) => description), cached: cached.map(({ description }) => description) };
 }
 
 /** The nftables tables on this machine that `cleanDocker` would remove. */

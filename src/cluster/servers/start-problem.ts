@@ -97,7 +97,7 @@ export function endedAtStart(name: string, printed: Printed): string {
 function whyNotReady(problem: string): string {
   const port = /ECONNREFUSED \S+:(\d+)/.exec(problem)?.[1];
   if (port === undefined) return problem;
-  return `nothing listens on its port ${port} (${problem}): correct the port in the definition, let the server listen on 0.0.0.0, or raise startsWithinS if it is only slow`;
+  return `nothing listens on its port ${port} (${problem}): if it is still starting, raise startsWithinS. Otherwise correct the port in the definition, or let the server listen on 0.0.0.0`;
 }
 
 export function notReady(name: string, printed: Printed, problem: string, withinMs: number): string {

@@ -10,7 +10,8 @@ import type { Fix } from './steps.ts';
 export interface FieldLocation {
   /** From 1. For a missing field, a line of the object that it belongs in. */
   readonly line: number;
-  readonly action: 'change' | 'add';
+  /** `set`: the source does not show the field, but a spread may bring it. */
+  readonly action: 'change' | 'add' | 'set';
 }
 
 interface Property {
@@ -19,6 +20,9 @@ interface Property {
   readonly line: number;
   readonly isInDefinition: boolean;
 }
+
+/** Stands for the name of a spread among the properties of an object. */
+const spreadName = '...';
 
 /** Null if the file can't be parsed, or does not show the definition. */
 export function locateField(file: string, { field, group }: Fix): FieldLocation | null {
@@ -33,6 +37,12 @@ export function locateField(file: string, { field, group }: Fix): FieldLocation 
     find(own, [...ofGroup, field, ...(field === 'run' ? ['compose'] : [])]) ??
     (method === undefined ? undefined : find(all, [method]));
   if (found !== undefined) return { line: found.line, action: 'change' };
+  const spread = find(own, [
+    ...(method === undefined ? [] : [`${parent}.${spreadName}`]),
+    ...(group === undefined ? [] : [`roles.${group}.${spreadName}`]),
+    spreadName,
+  ]);
+  if (spread !== undefined) return { line: spread.line, action: 'set' };
   const place = find(own, [parent, `roles.${group ?? ''}`]) ?? own.toSorted((a, b) => a.line - b.line)[0];
   return place === undefined ? null : { line: place.line, action: 'add' };
 }
@@ -52,9 +62,10 @@ function propertiesIn(file: string): readonly Property[] {
   const program = parse(script.text, { ecmaVersion: 'latest', sourceType: 'module', locations: true });
   const properties: Property[] = [];
   fullAncestor(program, (node, _state, ancestors) => {
-    if (nameOf(node) === undefined || !node.loc) return;
+    const isSpread = node.type === 'SpreadElement' && ancestors.at(-2)?.type === 'ObjectExpression';
+    if ((nameOf(node) === undefined && !isSpread) || !node.loc) return;
     const [line] = script.before(node.loc.start.line, node.loc.start.column + 1);
-    const path = ancestors.flatMap((one) => nameOf(one) ?? []).join('.');
+    const path = [...ancestors.flatMap((one) => nameOf(one) ?? []), ...(isSpread ? [spreadName] : [])].join('.');
     properties.push({ path, line, isInDefinition: ancestors.some(isDefinition) });
   });
   return properties;

@@ -3,6 +3,7 @@
 import { release, type } from 'node:os';
 import { isAbsolute } from 'node:path';
 import { execa } from 'execa';
+import type { Leftovers } from '../../cluster/docker/clean.ts';
 import { isTimeout } from '../../cluster/settled.ts';
 import { findTool, probeEnvironment } from '../../cluster/tools.ts';
 import { messageOf } from '../../core/errors.ts';
@@ -145,7 +146,7 @@ async function chromium(run: RunProgram, isLinux: boolean): Promise<MachineFindi
 }
 
 /** Lists what `clew doctor --clean` would remove. Without a Docker engine there are no containers to list. */
-export async function leftBehind(): Promise<readonly string[]> {
+export async function leftBehind(): Promise<Leftovers> {
   const [{ leftInEngine, leftTables }, { withinSeconds, openEngine }, { thisMachine }, { leftovers }] =
     await Promise.all([
       import('../../cluster/docker/clean.ts'),
@@ -154,13 +155,13 @@ export async function leftBehind(): Promise<readonly string[]> {
       import('../../cluster/workspace.ts'),
     ]);
   const machine = thisMachine();
-  const inEngine = async (): Promise<readonly string[]> =>
+  const inEngine = async (): Promise<Leftovers> =>
     withinSeconds(leftInEngine(await openEngine({ isBrief: true }), machine));
-  const objects = await inEngine().catch((thrown: unknown) => {
+  const { left, cached } = await inEngine().catch((thrown: unknown) => {
     const why = messageOf(thrown);
-    return isTimeout(thrown) ? [`perhaps containers and networks: ${why}`] : [];
+    return { left: isTimeout(thrown) ? [`perhaps containers and networks: ${why}`] : [], cached: [] };
   });
-  return [...leftovers(), ...objects, ...(await leftTables(machine))];
+  return { left: [...leftovers(), ...left, ...(await leftTables(machine))], cached };
 }
 
 /** Tools print markers below the command that failed; the first line has the message. */

@@ -283,6 +283,20 @@ it('a fix names the line of its field in the definition, or of the object that l
   ]).toEqual(['2 change', '5 change', '6 change', '6 add', '4 add']);
 });
 
+it('a field that a spread may bring is not called missing', () => {
+  const file = join(folder, 'spread.ts');
+  const actionWith = (fields: string, group?: string) => {
+    writeFileSync(file, `export const system = { name: 'a', ${fields} };`);
+    return locateField(file, { field: 'ready', group, advice: '' })?.action;
+  };
+  expect([
+    actionWith('...base'),
+    actionWith('roles: { store: { ...base } }', 'store'),
+    actionWith('...base, ready() {}'),
+    actionWith('sizes: [...sizes], settings: { ...settings }'),
+  ]).toEqual(['set', 'set', 'change', 'add']);
+});
+
 it(
   'a probe of the machine reports the output of a program, its errors, or that it is missing',
   { tags: ['posix'] },
