@@ -17,6 +17,12 @@ export const describeRuns = (runs: number, [example = 0, next = Infinity]: reado
 export const describeSize = ({ operations, faults, nodes, faultKinds = [] }: Smallest): string =>
   `${count(operations, 'operation')} and ${count(faults, 'fault')} on ${count(nodes, 'node')}${faultKinds.length === 0 ? '' : ` (${faultKinds.join(', ')})`}`;
 
+/** Says why a class that "needs only timing" still has faults. Null for any other class. */
+export const describeTiming = ({ failure, smallest }: Pick<FailureClass, 'failure' | 'smallest'>): string | null =>
+  smallest !== null && smallest.faults > 0 && causeIn(failure)?.needs.length === 0
+    ? 'partitions, packet faults and pauses count as timing'
+    : null;
+
 /** The narrowest entry of `accept` that the evidence supports. Null if it would also accept the other causes of the campaign. */
 export const suggestedEntry = ({ failure, smallest, isRemainder }: FailureClass): string | null =>
   isRemainder === true ? null : howToAccept(smallest?.narrowClass ?? failure);

@@ -209,7 +209,7 @@ function failureCard(found: FailureClass, record: CampaignRecord, reportAt: (dir
         : html`<p class="states">
               Report:
               <a href="${reportAt(smallest.directory)}"
-                >${smallest.isMinimal ? 'Minimal' : 'Smallest'} schedule: ${describeSize(smallest)}</a
+                >${smallest.isMinimal ? 'Minimal' : 'Shrunk'} schedule: ${describeSize(smallest)}</a
               >${!smallest.isMinimal && ' (shrinking stopped early)'}, shrunk from seed ${String(smallest.seed)}
             </p>
             ${smallest.stallsAt !== undefined && html`<p class="note">${sentence(stallText(smallest.stallsAt, smallest.isMinimal))}</p>`}

@@ -2,7 +2,13 @@
 
 import { dirname } from 'node:path';
 import { describeLength } from '../../reports/campaign/length.ts';
-import { byHeadline, describeClassSkew, describeRuns, describeSize } from '../../reports/campaign/failure-text.ts';
+import {
+  byHeadline,
+  describeClassSkew,
+  describeRuns,
+  describeSize,
+  describeTiming,
+} from '../../reports/campaign/failure-text.ts';
 import { describeWarnings } from '../../reports/campaign/observations.ts';
 import { commandToRepeat, describeUndecided } from '../../reports/campaign/summary.ts';
 import { readable } from '../../reports/format/readable.ts';
@@ -58,6 +64,7 @@ async function failureLines(
     ['clocks', describeClassSkew(found)],
     ['disk', (smallest ?? found).syncScope === undefined ? null : strictFileSystem],
     [smallest?.isMinimal === true ? 'minimal' : 'shrunk', smallest && describeSize(smallest)],
+    ['timing', describeTiming(found)],
     ['stall', smallest?.stallsAt === undefined ? null : stallText(smallest.stallsAt, smallest.isMinimal)],
     ['hold', smallest?.holds?.at(-1) ?? null],
     ['note', problem ?? null],

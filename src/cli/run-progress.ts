@@ -56,8 +56,15 @@ export function tickLine(tick: Tick, phase: Phase, colours: Colours): string {
     `${thousands(tick.info)} unknown`,
     ...leader,
     faults,
-    ...(phase === 'heal' ? ['healed'] : []),
+    ...(phase === 'heal' ? [tick.faults.length > 0 ? 'healing' : 'healed'] : []),
   ].join('  ');
+}
+
+/** The rate of a plain line has to fit the counts of the line above it, and a tick has only that of the last second. */
+function rateSince(earlier: Tick, tick: Tick): number {
+  if (earlier.done !== tick.done || earlier.timeS >= tick.timeS) return tick.rate;
+  const completed = ({ ok, fail, info }: Tick): number => ok + fail + info;
+  return (completed(tick) - completed(earlier)) / (tick.timeS - earlier.timeS);
 }
 
 const colourOrCharacter = new RegExp(`${ownColour.source}|[^]`, 'gu');
@@ -81,6 +88,7 @@ export function runProgress({ write, live, columns, colours, now, isBrief = fals
   let runs = 1;
   let shown = '';
   let drawnAt = -Infinity;
+  let drawn: Tick | undefined;
 
   const draw = (line: string): void => {
     shown = fit(line, Math.max(20, columns() - 1));
@@ -107,11 +115,11 @@ export function runProgress({ write, live, columns, colours, now, isBrief = fals
   const onTick = (tick: Tick): void => {
     const at = now();
     if (at - drawnAt < (live ? redrawMs : plainMs)) return;
-    // The first plain line comes after five seconds, not at once.
-    const first = drawnAt === -Infinity;
-    drawnAt = at;
     if (live) draw(tickLine(tick, phase, colours));
-    else if (!first) say(tickLine(tick, phase, colours));
+    // The first plain line comes after five seconds, not at once.
+    else if (drawn !== undefined) say(tickLine({ ...tick, rate: rateSince(drawn, tick) }, phase, colours));
+    drawnAt = at;
+    drawn = tick;
   };
 
   const onDone = (event: Extract<RunEvent, { kind: 'done' }>): void => {

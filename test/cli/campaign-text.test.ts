@@ -1,5 +1,6 @@
 import { createColors } from 'picocolors';
 import { expect, it } from 'vitest';
+import { campaignBrief } from '../../src/cli/campaign-brief.ts';
 import { campaignText } from '../../src/cli/campaign-text.ts';
 import { tally } from '../../src/search/fuzz/check/tally.ts';
 import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
@@ -19,4 +20,22 @@ it('the summary names the probes that no run reached, and those that under a qua
     '  coverage: few runs reached backtracked (1), truncated (4)',
     '  coverage: no run reached abdicated',
   ]);
+});
+
+it.each([
+  ['linearizable › stale read, needs only timing', true],
+  ['linearizable › stale read, needs power', false],
+])('a terminal and a pipe use the same words for the shrunk run of "%s"', async (failure, isTiming) => {
+  const { asked } = await resolveFuzz({ system: 'raft' });
+  const empty = tally([]).record(asked, { smallest: new Map(), problems: new Map() }, '');
+  const smallest = { seed: 3, directory: 'd', operations: 2, faults: 1, nodes: 3, isMinimal: false };
+  const failures = [{ failure, seeds: [3], count: 1, reason: 'read 1', smallest }];
+  const timing = { startedAt: '', seconds: 1, jobs: 1, busySeconds: 1 };
+  const campaign = { record: { ...empty, runs: 1, failures }, timing, isComplete: true };
+  const place = { directory: 'campaign', report: 'report.html', isInterrupted: false };
+  const brief = JSON.stringify(await campaignBrief(campaign, place, createColors(false)));
+  for (const text of [brief, campaignText(campaign, place, createColors(false))]) {
+    expect(text).toMatch(/ {2}shrunk +2 operations and 1 fault/);
+    expect(text.includes('count as timing')).toBe(isTiming);
+  }
 });

@@ -46,6 +46,7 @@ describe('the progress line', () => {
     expect(tickLine(tick(1, { leader: null, done: 4, total: 20 }), 'heal', plain)).toBe(
       'run 5/20     1.0 s  101 ops/s  1,204 ok  3 failed  12 unknown  no leader  no faults  healed',
     );
+    expect(tickLine(tick(1, { faults: ['kill'] }), 'heal', plain)).toMatch(/faults kill {2}healing$/);
     // Of a system in which nobody leads.
     const { leader: _leader, ...leaderless } = tick(1);
     expect(tickLine(leaderless, 'run', plain)).not.toContain('leader');
@@ -104,6 +105,14 @@ describe('the progress line', () => {
       expect.stringMatching(/^ +10\.0 s /),
     ]);
     expect(text()).not.toContain('\u001b');
+  });
+
+  it('has the rate since the line above it, where it can not be redrawn', () => {
+    const { shown, at, text } = watched(false);
+    shown.onEvent(tick(0, { ok: 0, rate: 0 }));
+    at(5000);
+    shown.onEvent(tick(10, { ok: 400, rate: 0 }));
+    expect(text()).toContain(' 40 ops/s  400 ok');
   });
 
   it('reports each of many runs in one line, with its reason if any', () => {

@@ -153,6 +153,6 @@ function verdictWithoutStall(outage: string | undefined, times: number, lasting:
   if (times === 0) return notChecked(`no fault took only a minority of the nodes out for long enough${extent}`);
   return {
     valid: true,
-    summary: `Updates were served without a minority of the nodes ${count(times, 'time')}${extent}.`,
+    summary: `Updates were served while a minority of the nodes was out, ${count(times, 'time')}${extent}.`,
   };
 }

@@ -104,7 +104,7 @@ describe('the verdict on a majority', () => {
     };
     expect(verdictAfter(twice)).toEqual({
       valid: true,
-      summary: 'Updates were served without a minority of the nodes 2 times.',
+      summary: 'Updates were served while a minority of the nodes was out, 2 times.',
     });
     expect(verdictAfter(() => undefined)?.reason).toBe(
       'no fault took only a minority of the nodes out for long enough',
