@@ -3,6 +3,7 @@
 # Needs root, Go and micromamba. Afterwards, add $1/bin to PATH, and set KAFKA_HOME to $1/kafka and CASSANDRA_HOME to $1/cassandra.
 set -eu
 script=$(realpath "$0")
+cassandra=$(dirname "$script")/../../examples/cassandra/pom.xml
 mkdir -p "$1/bin" "$1/kafka" "$1/cassandra"
 cd "$1"
 
@@ -11,7 +12,8 @@ cd "$1"
   haproxy maven python3-venv openjdk-17-jre-headless
 
 # The folder is complete if this version of the script has finished in it.
-if cmp -s "$script" installed-by.sh; then exit; fi
+if cmp -s "$script" installed-by.sh && cmp -s "$cassandra" cassandra/pom.xml; then exit; fi
+rm -f installed-by.sh
 
 micromamba create -y -p "$PWD/mongodb" -c conda-forge mongodb=8.3.7
 micromamba create -y -p "$PWD/valkey" -c conda-forge valkey-server=9.1.0
@@ -36,17 +38,7 @@ cat > kafka/pom.xml << 'END'
 END
 mvn -q -B -f kafka/pom.xml dependency:copy-dependencies -DoutputDirectory=libs
 
-# The parent has the versions of Cassandra's libraries.
-cat > cassandra/pom.xml << 'END'
-<project>
-  <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>org.apache.cassandra</groupId><artifactId>cassandra-parent</artifactId><version>5.0.9</version></parent>
-  <groupId>clew</groupId><artifactId>cassandra</artifactId><version>1</version>
-  <dependencies>
-    <dependency><groupId>org.apache.cassandra</groupId><artifactId>cassandra-all</artifactId><version>5.0.9</version></dependency>
-  </dependencies>
-</project>
-END
+cp "$cassandra" cassandra/pom.xml
 mvn -q -B -f cassandra/pom.xml dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory=lib
 
 cp "$script" installed-by.sh

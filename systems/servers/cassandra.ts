@@ -38,7 +38,8 @@ const openedPackages = [
 
 /** The folder of the jars, and the agent among them with which Cassandra measures its objects. */
 function installation(): { readonly jars: string; readonly agent: string } {
-  const advice = "set it to the folder that has Cassandra's jars in lib";
+  const advice =
+    "set it to the folder that has Cassandra's jars in lib; examples/cassandra/pom.xml in Clew's package says how to fetch them";
   const home = process.env['CASSANDRA_HOME'];
   if (home === undefined) throw new UsageError(`cassandra needs the variable CASSANDRA_HOME: ${advice}`);
   const jars = resolve(home, 'lib');

@@ -54,8 +54,11 @@ it('Cassandra refuses an unknown level, and gets all other settings as its optio
 it.each([
   ['needs the variable CASSANDRA_HOME', undefined],
   ['has no lib/jamm', import.meta.dirname],
-])('Cassandra without its jars says "%s"', (message, home) => {
+])('Cassandra without its jars says "%s"', async (message, home) => {
   vi.stubEnv('CASSANDRA_HOME', home);
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(() => cassandra.run?.(cassandraNode({}))).toThrow(message);
+  const recipe = 'examples/cassandra/pom.xml';
+  expect(() => cassandra.run?.(cassandraNode({}))).toThrow(recipe);
+  expect(await readFile(recipe, 'utf8')).toContain('<artifactId>cassandra-all</artifactId>');
 });
