@@ -26,12 +26,21 @@ jobs:
         run: node .ci/night.ts "$NIGHT" >> "$GITHUB_OUTPUT"
   release-suite:
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 280
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/release-suite
         with:
           seed: ${{ env.NIGHT }}
+  # A user's own "npm audit" can't see the libraries in the package.
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - run: npm run build
+      - run: node .ci/audit.mjs
   jepsen:
     name: each fault on ${{ matrix.system.name }}
     needs: plan

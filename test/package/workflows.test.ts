@@ -167,6 +167,10 @@ it('a night takes at most 10 runner hours', () => {
   expect(nightly.reduce((sum, job) => sum + minutesOf(job), 0)).toBeLessThanOrEqual(600);
 });
 
+it('each night audits the libraries of a fresh build', () => {
+  expect(read('.github/workflows/nightly.yml')).toMatch(/run: npm run build\n +- run: node \.ci\/audit\.mjs\n/);
+});
+
 it('every fixed example gets its night', () => {
   expect(examples.length).toBeGreaterThan(5);
   expect(new Set(examples.map((_, i) => planNight(100 + i).example))).toEqual(new Set(examples));
