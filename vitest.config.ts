@@ -114,7 +114,10 @@ export default defineConfig({
       // The first test builds Go's standard library, which the others then find.
       project('go', ['test/go/**/*.test.ts'], 600_000, oneByOne),
       project('netns', ['test/netns/**/*.test.ts'], 300_000, oneByOne),
-      project('docker', ['test/docker/**/*.test.ts'], 300_000, oneByOne),
+      project('docker', ['test/docker/**/*.test.ts'], 300_000, {
+        ...oneByOne,
+        globalSetup: ['test/docker/requirements.ts'],
+      }),
       project('machines', ['test/machines/*.test.ts'], 1_800_000, {
         ...oneByOne,
         globalSetup: ['test/machines/requirements.ts'],
