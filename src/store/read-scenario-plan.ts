@@ -16,6 +16,7 @@ export const scenarioPlanCheck = (moment: Check): Check =>
     firstConditions: texts,
     firstAreHardest: flag,
     fillsTable: optional(flag),
+    awaitsLeader: optional(flag),
     random: texts,
     last: optional(texts),
     hasVersionPhases: optional(flag),

@@ -27,7 +27,11 @@ function translate({ seed, badDisk }: RunPlan, course: DrawnCourse, outlastTimeo
     showsFailovers: course.timeLimitS !== undefined && !outlastTimeouts,
     mayOverrun: false,
   };
-  return { ...resolveScenarios({ off: [] }, mix, target), ...(sites && { triedSites: sites.tried }) };
+  return {
+    ...resolveScenarios({ off: [] }, mix, target),
+    awaitsLeader: false,
+    ...(sites && { triedSites: sites.tried }),
+  };
 }
 
 function impliedMix(course: DrawnCourse, hasBadDisk: boolean): ScenarioMix | null {

@@ -67,6 +67,7 @@ export function resolveScenarios(
     firstConditions: has('conditions') ? mix.firstConditions : [],
     firstAreHardest: mix.firstAreHardest,
     ...(mix.fillsTable === true && has('table') && { fillsTable: true }),
+    awaitsLeader: true,
     random: [...mix.random, ...lag],
     ...(last.length > 0 && { last }),
     ...(hasVersionPhases && { hasVersionPhases }),
