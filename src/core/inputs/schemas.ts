@@ -535,7 +535,7 @@ export const objects = lazyTable<Fields>()({
     "doubt": ["undefined",{"returns":["null","string"]}],
     "equal": ["undefined",{"returns":"boolean"}],
     "explain": ["undefined",{"returns":["null",{"type":"Explanation"}]}],
-    "family": ["undefined",{"oneOf":["append-list","fifo-queue","kv","priority-queue","register","set","stack","unordered-queue"]}],
+    "family": ["undefined",{"oneOf":["append-list","fifo-queue","kv","priority-queue","register","set","stack"]}],
     "from": ["function","undefined"],
     "guard": ["object","undefined"],
     "hash": ["undefined",{"returns":"number"}],

@@ -69,8 +69,8 @@ describe('a StatefulSet of etcd', () => {
         detail: expect.stringContaining('4 of 4 cut links seen silent') as string,
       },
     ]);
-    const cut = history().find(({ f, type }) => f === 'start-partition' && type === 'info');
-    const end = history().find(({ f }) => f === 'stop-partition');
+    const cut = history().find(({ f, type }) => f === 'start-partition:one' && type === 'info');
+    const end = history().find(({ f }) => f === 'stop-partition:one');
     const [node] = (cut?.value as { done: { nodes: string[] } }).done.nodes;
     const invoked = new Map<unknown, number>();
     const served = history()
