@@ -6,8 +6,12 @@ import type { FailureClass, Smallest } from '../../src/store/campaign.ts';
 import { count } from '../format/values.ts';
 import { describeSkew } from '../run/clocks.ts';
 
-export const remainderText =
-  'these runs were not probed, or their probes showed no cause; they may belong to the other classes';
+/** Says why a class of wrong data has no cause in its name. Null if there is nothing to say. */
+export function describeMissingCause({ isRemainder, isUnprobed }: FailureClass): string | null {
+  if (isRemainder === true)
+    return 'these runs were not probed, or their probes showed no cause; they may belong to the other classes';
+  return isUnprobed === true ? 'with --no-shrink, Clew has not looked for the faults that this failure needs' : null;
+}
 
 /** The example of a class need not be its lowest seed. */
 export const describeRuns = (runs: number, [example = 0, next = Infinity]: readonly number[]): string =>

@@ -37,7 +37,7 @@ import { unreachedSection } from './unreached.ts';
 import {
   describeClassSkew,
   describeSize,
-  remainderText,
+  describeMissingCause,
   suggestedEntry,
   byHeadline,
   describeVariants,
@@ -197,6 +197,7 @@ function undecided(record: CampaignRecord, reportAt: (directory: string) => stri
 function failureCard(found: FailureClass, record: CampaignRecord, reportAt: (directory: string) => string): Html {
   const { failure, count: times, seeds, reason, smallest, problem, syncScope, follows, firstRun } = found;
   const entry = suggestedEntry(found);
+  const cause = describeMissingCause(found);
   const skew = describeClassSkew(found);
   const more = times > seedsShown ? ', …' : '';
   const again = commandToRepeat(seeds[0] ?? record.asked.firstSeed, record, 'CAMPAIGN-DIRECTORY');
@@ -220,7 +221,8 @@ function failureCard(found: FailureClass, record: CampaignRecord, reportAt: (dir
     ${(smallest ?? { syncScope }).syncScope !== undefined && html`<p class="note">${sentence(strictFileSystem)}</p>`}
     ${skew !== null && html`<p class="note">${skew}</p>`}
     <p class="again">Seeds ${seeds.slice(0, seedsShown).join(', ')}${more}<code>${again}</code></p>
-    ${entry === null ? html`<p class="note">${sentence(remainderText)}</p>` : html`<p class="again">To accept it as a known failure<code>${entry}</code></p>`}
+    ${cause !== null && html`<p class="note">${sentence(cause)}</p>`}
+    ${entry !== null && html`<p class="again">To accept it as a known failure<code>${entry}</code></p>`}
   </article>`;
 }
 

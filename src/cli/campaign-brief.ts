@@ -5,6 +5,7 @@ import { describeLength } from '../../reports/campaign/length.ts';
 import {
   byHeadline,
   describeClassSkew,
+  describeMissingCause,
   describeRuns,
   describeSize,
   describeTiming,
@@ -61,6 +62,7 @@ async function failureLines(
       : { reason: readable(reasonToShow(found)), cause: null, advice: null };
   const rows = [
     ['note', cause],
+    ['cause', found.isUnprobed === true ? describeMissingCause(found) : null],
     ['clocks', describeClassSkew(found)],
     ['disk', (smallest ?? found).syncScope === undefined ? null : strictFileSystem],
     [smallest?.isMinimal === true ? 'minimal' : 'shrunk', smallest && describeSize(smallest)],

@@ -124,7 +124,7 @@ export function fuzzCommand(): Command {
     )
     .option('--fail-fast', 'stop searching at the first failure')
     .option('--no-regressions', 'do not first run the regression files that "keep" has written')
-    .option('--no-shrink', 'do not shrink failures')
+    .option('--no-shrink', 'do not shrink failures, or probe them for their causes')
     .option(
       '--shrink-budget <time>',
       'CPU time to shrink each class of failure (default: 60s; 5m for replicated servers)',
@@ -313,7 +313,12 @@ async function search(
   const { whyAllBroke } = await import('./campaign-text.ts');
   const connection =
     flags.queue === undefined ? null : await (await import('../search/farm/queue.ts')).connect(flags.queue, shown.say);
-  const options = { ...(await begin(resolved, earlier, flags.resume ?? null)), triedSites: night?.triedSites ?? [] };
+  const options = {
+    ...(await begin(resolved, earlier, flags.resume ?? null)),
+    triedSites: night?.triedSites ?? [],
+    // A night tells a new bug from a known one by its cause.
+    probesCauses: resolved.probesCauses || night !== null,
+  };
   await night?.begin(options.directory);
   const interrupted = new AbortController();
   const { result, stray } = await resultOf(async (signal) => {

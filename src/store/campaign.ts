@@ -186,6 +186,8 @@ export interface FailureClass extends FailureNames {
   readonly isWrongData?: true;
   /** Present if other classes have this name with a cause. The runs that are left here may have any. */
   readonly isRemainder?: true;
+  /** Present if probes might find its cause, and `--no-shrink` has left them out. */
+  readonly isUnprobed?: true;
   /** The directory of the first seed's run, relative to the campaign's. Absent if that run was not stored. */
   readonly firstRun?: string;
   readonly smallest: Smallest | null;

@@ -149,7 +149,16 @@ describe('an interrupt', { timeout: 180_000 }, () => {
       const directory = mkdtempSync(join(store, 'campaign-'));
       const interrupt = new AbortController();
       const { record } = await runCampaign(
-        { asked, directory, earlier: null, jobs: 1, budgetMs: null, failFast: true, shrinkMs: 60_000 },
+        {
+          asked,
+          directory,
+          earlier: null,
+          jobs: 1,
+          budgetMs: null,
+          failFast: true,
+          shrinkMs: 60_000,
+          probesCauses: true,
+        },
         ({ kind }) => kind === 'shrinking' && interrupt.abort(),
         interrupt.signal,
       );

@@ -34,6 +34,8 @@ export interface CampaignOptions {
   readonly requiredChecks?: readonly string[];
   /** The time for shrinking each failure class; null: do not shrink. */
   readonly shrinkMs: number | null;
+  /** Probe runs with wrong data for their causes. Otherwise only those are probed on whose cause `accept` depends. */
+  readonly probesCauses: boolean;
   /** Collects failed writes of the campaign's files. The campaign ends with the first of them, and reports what it has found. */
   readonly lost?: Losses;
 }

@@ -21,12 +21,12 @@ const traitsOf = ({ traits }: SeedResult) => listOf(traits).filter((one) => type
 
 /** Moves the probed runs to the classes of their causes, in the tally and in the stored results. */
 export async function probeRuns({ options, tally, workers, onProgress, signal }: CampaignState): Promise<void> {
-  const { directory, failFast, shrinkMs } = options;
+  const { directory, failFast, shrinkMs, probesCauses } = options;
   if (tally.toShrink(false).length === 0) return;
   const aborted = new Promise<null>((resolve) => signal.addEventListener('abort', () => resolve(null), { once: true }));
   const { required, candidates, probed } = await readRuns(options);
   // With `--fail-fast`, the user waits for one report.
-  let leftMs = failFast ? 0 : Math.max(budgetMinMs, shrinkMs ?? 0);
+  let leftMs = failFast || !probesCauses ? 0 : Math.max(budgetMinMs, shrinkMs ?? 0);
   const probesSoFar = (): number => probed.reduce((all, { probes = 0 }) => all + probes, 0);
   const hasBudget = (): boolean => leftMs > 0 && probesSoFar() < probesMax(tally.runs());
   const probedBefore = probed.length;

@@ -149,6 +149,7 @@ export async function resolveFuzz(options: FuzzOptions) {
     accept: options.accept ?? [],
     requiredChecks: checkRequired(options.requireChecks),
     shrinkMs: options.shrink === false ? null : (options.shrinkBudgetS ?? shrinkBudgetS) * 1000,
+    probesCauses: options.shrink !== false,
     storeDirectory: resolve(options.storeDirectory ?? defaults.storeDirectory),
     /** What the user should know before it starts. */
     warning: warnings.length === 0 ? null : warnings.join('\n'),

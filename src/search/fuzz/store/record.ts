@@ -1,7 +1,7 @@
 /** Writes the summary of a campaign, `campaign.json`, and its `timing.json`. */
 
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import { campaignFile, type CampaignRecord, type CampaignTiming } from '../../../store/campaign.ts';
+import { campaignFile, type CampaignRecord, type CampaignTiming, type FailureClass } from '../../../store/campaign.ts';
 import { writeJson } from '../../../store/write.ts';
 import type { CampaignState } from '../campaign-state.ts';
 import type { Proposals } from '../plan/proposals.ts';
@@ -17,7 +17,16 @@ export function recordOf({
   proposals,
 }: CampaignState): CampaignRecord {
   const record = { ...tally.record(options.asked, shrunk, code), ...(functions.length > 0 && { functions }) };
-  return withProposedSeeds(suspects.addTo(record), proposals);
+  const failures = options.probesCauses ? record.failures : record.failures.map((one) => notingProbes(one, tally));
+  return withProposedSeeds(suspects.addTo({ ...record, failures }), proposals);
+}
+
+/** Adds `isUnprobed` to a class. */
+function notingProbes(found: FailureClass, tally: CampaignState['tally']): FailureClass {
+  const isUnprobed =
+    found.isWrongData === true &&
+    tally.failed(found.failure).some(({ traits, probes }) => traits !== undefined && probes === undefined);
+  return isUnprobed ? { ...found, isUnprobed } : found;
 }
 
 /** Adds `proposed` to a record. */

@@ -30,7 +30,7 @@ async function campaign(options: FuzzOptions, runs: number, { directory = newFol
   const resolved = await resolveFuzz({ jobs: 1, seeds: `${firstSeed}..${firstSeed + runs - 1}`, ...options });
   const stop = new AbortController();
   const { record } = await runCampaign(
-    { ...resolved, directory, earlier: null },
+    { ...resolved, directory, earlier: null, probesCauses: true },
     ({ kind }) => isInterrupted && kind === 'failure' && stop.abort(),
     stop.signal,
   );
