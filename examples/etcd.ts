@@ -31,6 +31,10 @@ export const system = defineSystem({
     },
     write: (key, value) => call(node, 'kv/put', { key: encode(key), value: encode(value) }),
   }),
+  async replicaDigest(node) {
+    const allKeys = { key: btoa('\0'), range_end: btoa('\0'), serializable: true };
+    return (await call<Range>(node, 'kv/range', allKeys)).kvs ?? [];
+  },
   async status(node) {
     const { leader, raftTerm, header } = await call<Status>(node, 'maintenance/status', {});
     const role = leader === header.member_id ? 'leader' : 'follower';

@@ -24,6 +24,19 @@ export function describeSites({ sites }: CampaignObservations): readonly string[
 export const describeLongestOutage = ({ longestOutageMs: ms }: CampaignObservations): readonly string[] =>
   ms === undefined ? [] : [`no node was out for longer than ${duration(ms * 1e6)}, so longer timeouts were not tested`];
 
+/** With fewer reads, or a smaller share of all calls, a digest would save too little to be worth a line. */
+const costlyReads = { count: 200, share: 0.1 };
+
+type Calls = Pick<CampaignRecord, 'replicaReads' | 'operations'>;
+
+/** What the lack of a `replicaDigest` has cost. */
+export function describeReplicaReads({ replicaReads = 0, operations }: Calls): readonly string[] {
+  const share = replicaReads / (replicaReads + operations);
+  if (replicaReads < costlyReads.count || share < costlyReads.share) return [];
+  const cost = `${count(replicaReads, 'read')}, ${Math.round(100 * share)}% of all calls`;
+  return [`comparing the replicas took ${cost}: add "replicaDigest" to the definition to save them`];
+}
+
 export function describeAvoided({ avoided = {} }: CampaignObservations): readonly string[] {
   const names = Object.entries(avoided)
     .sort(([, a], [, b]) => b - a)
@@ -88,13 +101,18 @@ export function pairsSection({ pairs, situations }: Pick<CampaignRecord, 'pairs'
   return { id: 'situations', title: 'What the runs with reactive faults covered', body: coverageTable(situations) };
 }
 
-export function observationSections(record: CampaignObservations): readonly Section[] {
+export function observationSections(record: CampaignObservations & Calls): readonly Section[] {
   const { checks, plays } = record;
   return [
     ...(checks === undefined ? [] : [checksSection(checks)]),
     ...describeLongestOutage(record).map((text) => ({
       id: 'outage',
       title: 'Longest outage',
+      body: html`<p>${sentence(text)}</p>`,
+    })),
+    ...describeReplicaReads(record).map((text) => ({
+      id: 'cost',
+      title: 'Cost',
       body: html`<p>${sentence(text)}</p>`,
     })),
     ...describeAvoided(record).map((text) => ({

@@ -10,7 +10,7 @@ import {
   describeSize,
   describeTiming,
 } from '../../reports/campaign/failure-text.ts';
-import { describeWarnings } from '../../reports/campaign/observations.ts';
+import { describeReplicaReads, describeWarnings } from '../../reports/campaign/observations.ts';
 import { commandToRepeat, describeUndecided } from '../../reports/campaign/summary.ts';
 import { readable } from '../../reports/format/readable.ts';
 import { number } from '../../reports/format/values.ts';
@@ -134,7 +134,11 @@ export async function campaignBrief(
     ...skippedLines(checkedInNoRun(record.checks), colours),
     // A failure says more than what the search has missed.
     ...(first === undefined
-      ? [...coverageLines(record), ...(length === null ? [] : [shortenable(`  length: ${length}`, 2)])]
+      ? [
+          ...coverageLines(record),
+          ...(length === null ? [] : [shortenable(`  length: ${length}`, 2)]),
+          ...describeReplicaReads(record).map((line) => shortenable(`  cost: ${line}`, 2)),
+        ]
       : []),
     ...(stored === null || groups.length > 1
       ? [labelledRow(first === undefined ? 'report' : 'all', where.report, colours)]

@@ -22,6 +22,8 @@ export interface RunObservations {
   readonly plays?: Readonly<Record<string, number>>;
   /** The longest time for which a fault took a node out. Present for servers without a status. */
   readonly longestOutageMs?: number;
+  /** The reads of single keys with which replicas were compared. Present for servers without a `replicaDigest`. */
+  readonly replicaReads?: number;
   /** What the run's plan left out, to get past a known failure. */
   readonly avoided?: readonly string[];
   /** By checker. Absent if there are none. */
@@ -35,7 +37,7 @@ export interface CampaignWarning {
   readonly count: number;
 }
 
-export interface CampaignObservations extends Pick<RunObservations, 'longestOutageMs' | 'plays'> {
+export interface CampaignObservations extends Pick<RunObservations, 'longestOutageMs' | 'replicaReads' | 'plays'> {
   /** Sorted by kind and name. Absent if no run has listed its checks. */
   readonly checks?: readonly CheckTotal[];
   /** The numbers of different sites; absent if no run had trials at sites. */
@@ -54,6 +56,7 @@ const sortedByName = (counts: ReadonlyMap<string, number>) =>
 export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) {
   const checks = sumOfChecks(expectedChecks);
   let longestOutageMs = 0;
+  let replicaReads = 0;
   const names = Object.keys(situations) as Situation[];
   const times = new Map<Situation, number>();
   const avoided = new Map<string, number>();
@@ -67,6 +70,7 @@ export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) 
   return {
     add(run: RunObservations & { readonly seed: number }): void {
       longestOutageMs = Math.max(longestOutageMs, run.longestOutageMs ?? 0);
+      replicaReads += run.replicaReads ?? 0;
       checks.add(run.seed, run.checks);
       for (const name of run.avoided ?? []) avoided.set(name, (avoided.get(name) ?? 0) + 1);
       for (const [name, count] of Object.entries(run.plays ?? {}))
@@ -91,6 +95,7 @@ export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) 
         ...(avoided.size > 0 && { avoided: sortedByName(avoided) }),
         ...(plays.size > 0 && { plays: sortedByName(plays) }),
         ...(longestOutageMs > 0 && { longestOutageMs }),
+        ...(replicaReads > 0 && { replicaReads }),
         ...(sums.length === 0 ? {} : { situations: Object.fromEntries(sums) as Coverage }),
         ...(sites.calls.size + sites.functions.size === 0
           ? {}

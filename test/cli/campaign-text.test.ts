@@ -2,6 +2,7 @@ import { createColors } from 'picocolors';
 import { expect, it } from 'vitest';
 import { campaignBrief } from '../../src/cli/campaign-brief.ts';
 import { campaignText } from '../../src/cli/campaign-text.ts';
+import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import { tally } from '../../src/search/fuzz/check/tally.ts';
 import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
 
@@ -38,4 +39,29 @@ it.each([
     expect(text).toMatch(/ {2}shrunk +2 operations and 1 fault/);
     expect(text.includes('count as timing')).toBe(isTiming);
   }
+});
+
+it.each([
+  [
+    [150, 250],
+    1000,
+    [
+      '  cost: comparing the replicas took 400 reads, 17% of all calls: add "replicaDigest" to the definition to save them',
+    ],
+  ],
+  [[150, 250], 2000, []],
+  [[50, 50], 100, []],
+  [[undefined, undefined], 0, []],
+])('after %j reads of replicas, in runs with %i calls each, the summary says %j', async (reads, operations, lines) => {
+  const { asked } = await resolveFuzz({ system: 'raft' });
+  const runs = tally([]);
+  const run = { failures: [], unknown: null, hash: '', events: 0, operations, virtualMs: 0, coverage: {} };
+  for (const [seed, replicaReads] of reads.entries()) runs.add({ ...run, seed, ...omitUndefined({ replicaReads }) });
+  const record = runs.record(asked, { smallest: new Map(), problems: new Map() }, '');
+  const text = campaignText(
+    { record, timing: { startedAt: '', seconds: 1, jobs: 1, busySeconds: 1 }, isComplete: true },
+    { directory: 'campaign', report: 'report.html', isInterrupted: false },
+    createColors(false),
+  );
+  expect(text.split('\n').filter((line) => line.includes('cost:'))).toEqual(lines);
 });

@@ -85,6 +85,8 @@ export interface RunEnd {
   finalPhaseMs: number | null;
   /** The result of comparing the replicas. */
   replicas: Verdict;
+  /** The reads of single keys that the comparisons have made, for lack of a `replicaDigest`. */
+  replicaReads: number;
   /** When that comparison began, if the final restart has followed it. */
   comparedAtMs: number | null;
   /** The nodes that the final restart has hit, and why it has not hit others. */

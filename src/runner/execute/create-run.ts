@@ -70,6 +70,7 @@ const beforeEnd = (): RunEnd => ({
   finalPhaseIndex: null,
   finalPhaseMs: null,
   replicas: notChecked('the run ended before the replicas were compared'),
+  replicaReads: 0,
   comparedAtMs: null,
   restart: { nodes: [], obstacle: 'the run ended before it' },
   awaited: null,

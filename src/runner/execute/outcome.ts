@@ -46,6 +46,8 @@ export interface Outcome extends CheckedRun {
   readonly injected: () => readonly FaultRecord[];
   /** The longest time for which a fault took a node out. Null where a status shows the failovers. */
   readonly longestOutageMs: number | null;
+  /** How many reads of single keys it took to compare the replicas. */
+  readonly replicaReads: number;
   /** When each trial began; empty unless the run consists of trials. */
   readonly trialStartsMs: number[];
   /** The scenarios that the plan and the system allow. */
@@ -98,6 +100,7 @@ export function outcomeOf(run: Run, ranMs: number, checked: CheckedRun): Outcome
     end: { historyLength: history.length, isComplete: end.isComplete, stoppedNodes: end.stopped },
     injected: () => faults.listed().faults,
     longestOutageMs: run.can.outlastTimeouts ? longestRemovalMs(faults.listed().faults) : null,
+    replicaReads: end.replicaReads,
     trialStartsMs: played.trialStartsMs,
     playable: played.possible,
     played: played.steps,

@@ -88,7 +88,7 @@ function hasPlainRead(workload: Workload): boolean {
 
 /** These reads stay out of the history: a follower's own copy may be stale without breaking linearizability. */
 function reads(
-  { cluster, plan, history, watchers, abort, subject: { system, workload } }: Run,
+  { cluster, plan, history, watchers, abort, end, subject: { system, workload } }: Run,
   keysMax: number,
 ): ReplicaSource {
   const used = new Set(history.callColumns().names);
@@ -112,6 +112,7 @@ function reads(
       const deadline = cluster.clock.now() + (mustAnswer ? timeoutsOf(system).failoverMs : 0);
       for (;;) {
         try {
+          end.replicaReads++;
           const response = await connection.request({ f: 'final', key }, cluster.clients?.answersWithinMs ?? 0);
           // Its status has to show its data.
           if (response.type !== 'ok' && mustAnswer && mayBeStandby) return null;

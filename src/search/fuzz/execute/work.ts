@@ -172,6 +172,7 @@ function observationsOf({
   verdicts,
   checks,
   longestOutageMs,
+  replicaReads,
   played,
   playable,
 }: Outcome): RunObservations {
@@ -183,6 +184,7 @@ function observationsOf({
   return {
     checks: runChecksOf(checks),
     ...(longestOutageMs === null ? {} : { longestOutageMs }),
+    ...(replicaReads > 0 && { replicaReads }),
     ...(plays.size > 0 && { plays: Object.fromEntries(plays) }),
     ...(sites === null ? {} : { sites }),
     ...(situations === null ? {} : { situations }),

@@ -131,6 +131,14 @@ describe('the comparison of the replicas', () => {
     expect(valid).toBe(true);
   });
 
+  it('counts the reads of keys that a digest would save', async () => {
+    const reads = (script: Script) =>
+      afterCalls(script, async (run) => [(await checkReplicas(run)).valid, run.end.replicaReads]);
+    // Three nodes have one key.
+    expect(await reads({})).toEqual([true, 3]);
+    expect(await reads({ digest: () => 1 })).toEqual([true, 0]);
+  });
+
   it('between scenarios looks only at statuses, and only if agreement is claimed', async () => {
     const agree = (script: Script) => afterCalls(script, (run) => statusAgreement(run)());
     const lagging: Script = { status: ({ node }) => ({ applied: node === 'n3' ? 1 : 2 }) };
