@@ -1,54 +1,18 @@
 // etcd 3.7.5. Mended in: none.
 // Needs root, and Go unless the variable ETCD names the program. With `--control` no sync fails.
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { etcdProgram, kill, newUrl, startMember } from '../etcd.mjs';
 import { newFailingDisk, newFolder } from '../programs.mjs';
-import { freePort, host, until, verdict } from '../servers.mjs';
+import { until, verdict } from '../servers.mjs';
 
-function build() {
-  const cwd = newFolder();
-  const server = 'go.etcd.io/etcd/server/v3';
-  for (const words of [
-    ['mod', 'init', 'finding'],
-    ['get', `${server}@v3.7.5`],
-    ['build', '-o', 'etcd', server],
-  ])
-    execFileSync('go', words, { cwd, stdio: ['ignore', 2, 2] });
-  return `${cwd}/etcd`;
-}
-
-const program = process.env.ETCD ?? build();
+const program = etcdProgram('3.7.5');
 const disk = newFailingDisk();
-const newUrl = async () => `http://${host}:${await freePort()}`;
 const members = [];
 for (const folder of [disk.folder, newFolder(), newFolder()])
   members.push({ name: `m${members.length}`, folder, client: await newUrl(), peer: await newUrl() });
 const [a, b, c] = members;
 
-function start(member) {
-  const flags = {
-    name: member.name,
-    'data-dir': `${member.folder}/data`,
-    'listen-client-urls': member.client,
-    'advertise-client-urls': member.client,
-    'listen-peer-urls': member.peer,
-    'initial-advertise-peer-urls': member.peer,
-    'initial-cluster': members.map(({ name, peer }) => `${name}=${peer}`).join(),
-  };
-  member.child = spawn(
-    program,
-    Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`),
-    { stdio: 'ignore' },
-  );
-  member.exited = once(member.child, 'exit');
-}
-
-function kill({ child, exited }) {
-  child.kill('SIGKILL');
-  return exited;
-}
-
+const start = (member) => startMember(program, member, members);
 const request = ({ client }, path, body) =>
   until(async () => {
     const options = { method: 'POST', body: JSON.stringify(body), signal: AbortSignal.timeout(2000) };
