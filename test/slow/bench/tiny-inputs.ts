@@ -51,6 +51,10 @@ export const tinyInputs: Readonly<Record<string, TinyInput>> = {
   'own-models': { args: '--only "stack, 1,000"', prints: /operations, stale \| 1 \| 1 \| 1 \| 0 / },
   published: { args: 'mysql-lost-update --attempts 1 --safe-runs 0 --results $OUT', prints: /MariaDB \d.*\d of 1/ },
   registers: { args: '--transactions 100', prints: /write skew \| 100 \| \d/ },
+  'run-cost': {
+    args: '". raft" ". raft --nodes 3" --seeds 2 --first-seeds 1,101',
+    prints: /^\| all \| B \| 4 \| 0 \|[^]*^B makes [\d.]+ times .* from [\d.]+ to [\d.]+/m,
+  },
   shares: {
     args: '--mutants "--systems primary-backup --runs 2 --first-seeds 1"',
     prints: /^\| failovers \| [1-9].* % \| [1-9][^]*^\| scenario \| plays/m,
