@@ -6,7 +6,7 @@ import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import type { NodeId } from '../../systems/protocol.ts';
 import type { Answered, ClientControl, AnyHold, Holding, NemesisTarget, Release } from '../fault.ts';
 import { unsupported } from './layer.ts';
-import { leadersIn } from '../selection/leaders.ts';
+import { leadersIn, type Claim } from '../selection/leaders.ts';
 import { untilObserved } from '../effects/measure.ts';
 import { memoryBudget, type MemoryBudget } from '../selection/memory.ts';
 import { mergedProcesses, type MergedProcesses } from './merged-processes.ts';
@@ -19,6 +19,12 @@ import { badDiskTroubles } from './bad-disk.ts';
 const noClients: ClientControl = { clients: 0, killClient: () => Promise.resolve(null) };
 
 const hasEdge = (edges: readonly Edge[], [a, b]: Edge): boolean => edges.some(([from, to]) => from === a && to === b);
+
+function claimsOf(control: FaultControl, nodes: readonly NodeId[]): Promise<readonly Claim[]> {
+  if (control.probesOf === undefined || nodes.length === 0)
+    return Promise.all(nodes.map(async (node) => ({ node, probes: (await control.observe(node))?.probes })));
+  return control.probesOf(nodes).then((probes) => nodes.map((node, i) => ({ node, probes: probes[i] })));
+}
 
 /** Expects that all nodes run and nothing is broken at the start, and that all faults go through it, not through `control`. */
 export function nemesisTarget(
@@ -73,12 +79,8 @@ export function nemesisTarget(
     skewChanges: nodes.skewChanges,
     timerRate: (node) => product(merged.present('clock.timerRate', node).map(({ timerRate }) => timerRate)),
     async leaders(choice) {
-      const asked = await Promise.all(
-        control.nodes
-          .filter((node) => nodes.state(node).status === 'running')
-          .map(async (node) => ({ node, probes: (await control.observe(node))?.probes })),
-      );
-      return leadersIn(asked, choice);
+      const running = control.nodes.filter((node) => nodes.state(node).status === 'running');
+      return leadersIn(await claimsOf(control, running), choice);
     },
     async clear(timeoutMs) {
       const { gather } = control;

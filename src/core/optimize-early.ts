@@ -3,13 +3,14 @@
 import { setFlagsFromString } from 'node:v8';
 
 /** The defaults of V8. */
-const thresholds = ['--invocation-count-for-maglev=400', '--invocation-count-for-turbofan=3000'];
+const defaultCalls = { maglev: 400, turbofan: 3000 };
 
 let isDone = false;
 
-/** It applies to all threads, until the process ends. */
-export function optimizeEarly(): void {
+/** It applies to all threads, until the process ends. The slowest compiler takes a function after `turbofanCalls` calls. */
+export function optimizeEarly(turbofanCalls = defaultCalls.turbofan): void {
   if (isDone) return;
   isDone = true;
-  for (const flag of thresholds) setFlagsFromString(flag);
+  setFlagsFromString(`--invocation-count-for-maglev=${defaultCalls.maglev}`);
+  setFlagsFromString(`--invocation-count-for-turbofan=${turbofanCalls}`);
 }

@@ -52,6 +52,11 @@ export interface RunRules {
    * `accepted` has the classes of `accept`, whose checks do none of this. In a run of a protocol, such a checker lists all its classes.
    */
   readonly endsEarly?: { readonly accepted: readonly string[] };
+  /**
+   * For a protocol in a campaign. The load slows down while the liveness phase only waits for the roles to stay as they are,
+   * and the nemesis asks all nodes for their roles in one event.
+   */
+  readonly skipsIdleWork?: true;
   /** The history is checked while it grows, and not only at the end. */
   readonly checksIncrementally: boolean;
   /** The nemesis measures the effect of each fault. */
@@ -72,6 +77,7 @@ export const rulesCheck: Check = object({
   onServerViolation: reaction,
   onCrash: oneOf(['stop', 'restart', 'leave-down']),
   endsEarly: optional(object({ accepted: texts })),
+  skipsIdleWork: optional(oneOf([true])),
   checksIncrementally: flag,
   measuresFaults: flag,
   requiresCoverage: flag,

@@ -11,6 +11,7 @@
 import type { Json, NodeId, Request, Response } from '../../systems/protocol.ts';
 import { NoAnswer, type Cluster } from '../cluster/cluster.ts';
 import type { FaultControl } from '../cluster/faults.ts';
+import { withoutStack } from '../core/errors.ts';
 import { connectionsOf } from './connections.ts';
 import type { Completion } from './workload.ts';
 import { stretched } from '../cluster/timeouts.ts';
@@ -75,7 +76,7 @@ function makeLines(cluster: Pick<Cluster, 'clock' | 'connect'>) {
     const cancel = clock.after(stretched(clock, timeoutMs), () => resolve(false));
     const settled = (): void => resolve(true);
     answer.then(settled, settled);
-    if (!(await isInTime)) throw new NoAnswer(`no answer within ${Math.round(timeoutMs)} ms`, true);
+    if (!(await isInTime)) throw withoutStack(() => new NoAnswer(`no answer within ${Math.round(timeoutMs)} ms`, true));
     cancel();
     opening.delete(node);
     return answer;

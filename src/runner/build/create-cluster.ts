@@ -146,7 +146,8 @@ export async function exactCluster(
     plan.course?.kind === 'steps'
       ? (await import('../../sim/engine/scheduled.ts')).scheduledCluster
       : (await import('../../sim/engine/cluster.ts')).simulatedCluster;
-  return simulated({ ...options, deployment: { system, module, mutant, settings } });
+  const pollsTogether = plan.rules?.skipsIdleWork === true;
+  return simulated({ ...options, pollsTogether, deployment: { system, module, mutant, settings } });
 }
 
 /** Which faults the plan's cluster supports on this machine, if `faults` are requested. Nothing is started. */

@@ -54,6 +54,7 @@ export const campaignRules = (plan: RunPlan): RunRules => ({
   }),
   ...reactions.search,
   endsEarly: { accepted: [] },
+  skipsIdleWork: true,
   ...unmonitored,
 });
 

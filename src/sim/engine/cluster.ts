@@ -55,6 +55,8 @@ export interface SimulatedClusterOptions extends ClusterOptions {
   readonly simulator?: SimulatorKnobs;
   /** Called for every counted event, so that two runs can be compared step by step. */
   readonly onStep?: OnStep;
+  /** Offers `probesOf`. The run then has fewer events, and so another hash. */
+  readonly pollsTogether?: boolean;
   /** The initial contents of the nodes' disks, in the protocol's own format. Empty by default. */
   readonly disks?: Readonly<Record<NodeId, DiskImage>>;
 }
@@ -128,6 +130,7 @@ export function simulatedCluster(options: SimulatedClusterOptions): SimulatedClu
     nodeOf,
     process,
     early: world.early,
+    pollsTogether: options.pollsTogether === true,
   });
   const targets: EventTargets = { at, traffic, receipts, hash, isStopped: () => stopped };
   const connect = clientConnector(time, rng, knobs);

@@ -53,6 +53,7 @@ export interface FaultControlOptions {
   readonly nodeOf: (id: NodeId) => SimulatedNode;
   readonly process: ProcessOptions;
   readonly early: ReadonlySet<string>;
+  readonly pollsTogether: boolean;
 }
 
 export function faultControl(options: FaultControlOptions): FaultControl {
@@ -145,6 +146,12 @@ export function faultControl(options: FaultControlOptions): FaultControl {
       await time.sleep(observeUs);
       return observationOf(id);
     },
+    ...(options.pollsTogether && {
+      async probesOf(ids) {
+        await time.sleep(observeUs);
+        return ids.map(nodeOf).map((node) => (node.running() && !node.paused() ? node.probes() : undefined));
+      },
+    }),
     async dropped(cause, edges) {
       if (cause === undefined) await time.sleep(0);
       return net.troubled(cause, edges);

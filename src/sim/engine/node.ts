@@ -44,6 +44,8 @@ export interface SimulatedNode {
   perform(event: ForNode): boolean;
   /** The node's own measurements, which the nemesis reads. */
   observation(): Omit<Observation, 'heardMs' | 'rttMs'>;
+  /** Only the probes of that observation. */
+  probes(): Observation['probes'];
   /** The state that the protocol exposes to invariants; null while the node is down. */
   inspect(): object | null;
   /** A live view of the durable disk contents. */
@@ -157,6 +159,7 @@ export function simulatedNode(world: NodeWorld, id: NodeId, position: number, fo
       probes: { ...process?.probes },
       ...observationOf(machine),
     }),
+    probes: () => ({ ...process?.probes }),
     durable: storage.durable,
   };
 }

@@ -21,6 +21,8 @@ export interface ProgressFailure extends Verdict {
 
 /** This many successes count as progress. */
 const successesNeeded = 5;
+/** For this long after the healing or a change of roles, old leaders step down and replicas catch up. */
+const unsettledMs = 500;
 /** With fewer updates of a kind, conflicts with others may explain all failures. */
 const updatesNeeded = 5;
 /** A single call may meet a connection that a pool has kept since the faults. */
@@ -50,6 +52,8 @@ export function progressWatch(table: ServiceTable, planned: ProgressPhase, optio
   const nodes = () => (isEveryNode ? planned.quorum.map((node) => table.nodes.get(node)) : []);
   const areUpdatesServed = (): boolean =>
     kinds().every((row) => row.hasServedSince(phase.fromMs) || (row.attempts.at(-1)?.atMs ?? -1) < phase.fromMs);
+  const isServed = (): boolean =>
+    successes >= successesNeeded && areUpdatesServed() && nodes().every((row) => row?.hasServedSince(phase.fromMs));
   const hasServed = (): boolean => wasEnough || (result?.hasServed ?? (successes > 0 && areUpdatesServed()));
   const conclude = () =>
     (result ??= {
@@ -78,10 +82,11 @@ export function progressWatch(table: ServiceTable, planned: ProgressPhase, optio
     /** Whether the phase can end at `atMs`: there has been enough progress, or its time is up. */
     isOver(atMs: number): boolean {
       if (atMs >= progressEndMs(phase)) return true;
-      const isServed =
-        successes >= successesNeeded && areUpdatesServed() && nodes().every((row) => row?.hasServedSince(phase.fromMs));
-      return (wasEnough ||= isServed && statuses.areStable(phase.fromMs, atMs));
+      return (wasEnough ||= isServed() && statuses.areStable(phase.fromMs, atMs));
     },
+    /** Whether the phase only waits for the roles to stay as they are. */
+    awaitsOnlyRoles: (atMs: number): boolean =>
+      !wasEnough && isServed() && statuses.areStable(phase.fromMs, atMs, unsettledMs),
     /** Whether the clients have had the successes that the phase demands, however few. */
     hasServed,
     /** The deadline of the phase, unless it has not begun or clients have been served. */

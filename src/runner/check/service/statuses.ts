@@ -76,8 +76,8 @@ export function trackStatuses(quorum: readonly NodeId[], isServers: boolean) {
     },
     /** Empty if there is a leader, or never was one. */
     describeLastLeader: (): readonly string[] => (leading.size > 0 || lastLeader === undefined ? [] : [lastLeader]),
-    areStable: (fromMs: number, nowMs: number): boolean =>
-      changes.length === 0 || nowMs - Math.max(fromMs, changes.at(-1)?.atMs ?? 0) >= steadyMs,
+    areStable: (fromMs: number, nowMs: number, forMs = steadyMs): boolean =>
+      changes.length === 0 || nowMs - Math.max(fromMs, changes.at(-1)?.atMs ?? 0) >= forMs,
     /** Null if the roles were stable for a while in this time, which `span` describes. */
     describeElections(fromMs: number, toMs: number, span: string): string | null {
       const late = changes.filter(({ atMs }) => atMs >= fromMs);

@@ -32,6 +32,8 @@ export class SteadyCaller implements Caller {
   #pauses = 0;
   #loading: { readonly key: string | undefined } | null = null;
   #slowSince: { readonly atMs: number; readonly calls: number } | null = null;
+  #isSpaced = false;
+  #lastCallNs = 0;
   #isExhausted = false;
   #isRepeating = false;
 
@@ -92,6 +94,11 @@ export class SteadyCaller implements Caller {
     this.#slowSince ??= { atMs: time.nowMs(), calls: history.callCount - this.#started };
   }
 
+  /** Keeps the calls of the load as far apart as after `slowDown`, or ends that. It needs no polls between the calls. */
+  spaceCalls(isSpaced: boolean): void {
+    this.#isSpaced = isSpaced && choosesCalls(this.#run);
+  }
+
   #isLoadDue(): boolean {
     if (this.#pauses > 0 && this.#loading === null) return false;
     if (this.#slowSince === null) return true;
@@ -125,7 +132,8 @@ export class SteadyCaller implements Caller {
         const requested = this.#waiting.length === 0 ? null : this.#requested(context);
         if (requested !== null) return requested;
         if (!this.#isLoadDue()) return { kind: 'pending', rest: self };
-        const step = paced.next(context);
+        const due = paced.next(context);
+        const step = this.#isSpaced ? delayed(due, this.#lastCallNs + 1e6 / slowLoad.callsPerMs) : due;
         if (step.kind === 'done') {
           this.#isExhausted = true;
           this.#cancelAll();
@@ -139,6 +147,7 @@ export class SteadyCaller implements Caller {
         return continued(redirected, (rest) => this.#beside(rest));
       },
       update: (context, event) => {
+        if (event.type === 'invoke') this.#lastCallNs = event.time;
         if (offered !== undefined) {
           this.#started++;
           this.#waiting = this.#waiting.filter((one) => one !== offered);
@@ -192,12 +201,17 @@ function continued(step: Step, wrap: (rest: Generator) => Generator): Step {
     : withRest(step, wrap(step.rest ?? nothing));
 }
 
+const delayed = (step: Step, timeNs: number): Step =>
+  step.kind === 'operation'
+    ? { ...step, operation: { ...step.operation, time: Math.max(timeNs, step.operation.time) } }
+    : step;
+
 /** Delays the first operation. */
 const notBefore = (timeNs: number, load: Generator): Generator => ({
   next(context) {
     const step = load.next(context);
     if (step.kind !== 'operation') return continued(step, (rest) => notBefore(timeNs, rest));
-    return { ...step, operation: { ...step.operation, time: Math.max(timeNs, step.operation.time) } };
+    return delayed(step, timeNs);
   },
   update: (context, event) => notBefore(timeNs, load.update(context, event)),
 });

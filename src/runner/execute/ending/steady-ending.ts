@@ -38,12 +38,16 @@ export function steadyEnding(run: Run, course: DrawnCourse, caller: SteadyCaller
   const isOver = asksAtEnd(run) ? askingEnd(run, caller, period) : passiveEnd(run, period);
   // A call that hangs now and then shows only among many.
   const maySlowDown = asksAtEnd(run) && run.subject.system.everyCallReturns !== true;
+  const { progress } = run.watchers.service;
+  const slowsForRoles = run.rules.skipsIdleWork === true && !run.can.runPrograms && progress !== null;
   return {
     healAtMs: period.healAtMs,
     gate(): 'open' | 'shut' | 'over' {
       if (isOver()) return 'over';
       // After a failover's time, Clew only waits for failing calls to succeed, which needs no full load.
       if (maySlowDown && time.nowMs() > (healedAtMs(run) ?? Infinity) + timeouts.failoverMs) caller.slowDown();
+      // An election brings the full load back, since that may be what keeps a cluster from settling.
+      if (slowsForRoles) caller.spaceCalls(progress.awaitsOnlyRoles(time.nowMs()));
       const mustWait = kind.name === 'test' && cutoff.throttles(time.nowMs(), history.callCount);
       return mustWait ? 'shut' : 'open';
     },

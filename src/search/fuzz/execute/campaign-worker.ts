@@ -5,7 +5,7 @@ import type { Activity } from '../../../runner/check/finished-run.ts';
 import { thread } from '../../../sim/thread.ts';
 import { messageOf } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import { placeOf, type CampaignAsked } from '../../../store/campaign.ts';
+import { placeOf, seedCount, type CampaignAsked } from '../../../store/campaign.ts';
 import { placeInOpening } from '../../../store/opening.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { ProposedPlans } from '../../../store/proposed-plan.ts';
@@ -69,6 +69,8 @@ thread.isForRuns = true;
 const progressIntervalMs = 100;
 /** The interval between heartbeats during runs. */
 const aliveMs = 10_000;
+/** Optimizing early costs a protocol more than it saves in its first hundred runs. */
+const longCampaignSeeds = 200;
 /** The real clock, also while a run has replaced the global one. */
 const realNow = performance.now.bind(performance);
 
@@ -122,7 +124,11 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
   const results: SeedResult[] = [];
   const logs: Record<number, string> = {};
   const { seeds, sliceMs, accept } = assignment;
-  const options = { hasFeedback: asked.feedback !== undefined, measuresFunctions: asked.functionCoverage !== false };
+  const options = {
+    hasFeedback: asked.feedback !== undefined,
+    measuresFunctions: asked.functionCoverage !== false,
+    isOfLongCampaign: seedCount(asked) >= longCampaignSeeds,
+  };
   for (const seed of seeds) {
     const isFirst = placeOf(asked, seed) === 0;
     const onActivity = (activity: Activity): void => post({ kind: 'activity', seed, ...activity });

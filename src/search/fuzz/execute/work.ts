@@ -2,6 +2,7 @@
 
 import type { Definition } from '../../../../systems/definition.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
+import { optimizeEarly } from '../../../core/optimize-early.ts';
 import type { Activity } from '../../../runner/check/finished-run.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
@@ -42,6 +43,8 @@ interface SeedOptions extends Pick<RunHooks, 'onActivity' | 'stopsAtFirstRace'> 
   /** The beginning of a run with native programs is repeated, because they may not be deterministic. */
   readonly checksExactness?: boolean;
   readonly measuresFunctions?: boolean;
+  /** So many runs will follow that it pays to optimize the code of a protocol early. */
+  readonly isOfLongCampaign?: boolean;
   /** Gets the result before that repetition, which takes as long as the start of the programs, and before probes. */
   readonly onProvisional?: (result: SeedResult) => void;
   /** Absent: wrong data gets no cause. */
@@ -49,6 +52,9 @@ interface SeedOptions extends Pick<RunHooks, 'onActivity' | 'stopsAtFirstRace'> 
   /** Gets the log of the run, if it fails. */
   readonly onLog?: (text: string) => void;
 }
+
+/** With V8's own threshold, that compiler takes a sixth of a campaign's CPU time. */
+const turbofanCalls = 20_000;
 
 /** The real clock, also while a run has replaced the global one. */
 const realNow = performance.now.bind(performance);
@@ -89,6 +95,7 @@ export async function runSeed(
     openingPlace = Infinity,
     checksExactness = false,
     measuresFunctions = false,
+    isOfLongCampaign = false,
     onActivity,
     onProvisional,
     accept,
@@ -98,6 +105,7 @@ export async function runSeed(
 ): Promise<SeedResult> {
   const plan = draw(seed);
   const subject = await subjectOf(plan);
+  if (isOfLongCampaign && subject.system.systemKind === 'protocol') optimizeEarly(turbofanCalls);
   const reached = hasFeedback ? milestones(plan) : undefined;
   const prefix = checksExactness ? prefixCheck(plan, subject) : null;
   const nodes = machinesOf(plan).filter((node) => subject.system.needs?.[node] === undefined);

@@ -179,3 +179,18 @@ describe('if one of two nodes is stuck', () => {
     expect(failureOf(true, 15_000)).toBeNull();
   });
 });
+
+it('the phase waits only for the roles once clients are served, except for half a second after each change', () => {
+  const watch = begin();
+  const lead = (node: string, atMs: number): void =>
+    watch.onNodeEvent({ node, at: atMs, kind: 'probe', name: 'role', detail: 'leader' }, atMs);
+  lead('n1', 0);
+  expect(watch.awaitsOnlyRoles(1600)).toBe(false);
+  for (let call = 0; call < 5; call++)
+    for (const type of ['invoke', 'ok'] as const)
+      watch.onOperation({ index: 0, process: 0, type, f: 'read', value: null, time: 1100e6 });
+  expect([1400, 1600].map(watch.awaitsOnlyRoles)).toEqual([false, true]);
+  lead('n2', 2000);
+  expect([2400, 2600].map(watch.awaitsOnlyRoles)).toEqual([false, true]);
+  expect([watch.isOver(4900), watch.isOver(5000), watch.awaitsOnlyRoles(5000)]).toEqual([false, true, false]);
+});
