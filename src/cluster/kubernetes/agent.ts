@@ -51,16 +51,23 @@ function processOrders() {
   let container = ownNamespace;
   const processes = (): readonly number[] => processesOf(container);
   const clock = processClock(processes);
+  /** The processes that a pause has stopped. A probe that the kubelet starts later is not part of the server. */
+  let paused: readonly number[] | null = null;
   return {
     /** The agent ends with this container, also where the kernel does not see to that. */
     adopt(id: string): void {
       container = id;
       setInterval(() => processes().length === 0 && process.exit(), lookEveryMs);
     },
-    signalServer: (signal: NodeJS.Signals): void => signalAll(processes(), signal),
+    signalServer(signal: NodeJS.Signals): void {
+      const pids = processes();
+      signalAll(pids, signal);
+      paused = signal === 'SIGSTOP' ? pids : null;
+    },
     /** As the kubelet does, it tells only the main process. */
     terminateServer: (): void => signalAll(processes().slice(0, 1), 'SIGTERM'),
-    isServerAwake: (): boolean => processes().some((pid) => /^State:\s+[^Tt]/m.test(fileOf(String(pid), 'status'))),
+    isServerAwake: (): boolean =>
+      (paused ?? processes()).some((pid) => /^State:\s+[^TtZ]/m.test(fileOf(String(pid), 'status'))),
     skewServer(skew: Skew): void {
       if (process.arch !== 'x64') throw new Error('clocks can be set on x86-64 only: leave out the fault "clock"');
       clock.set(skew, Date.now());

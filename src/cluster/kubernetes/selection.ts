@@ -54,7 +54,10 @@ async function podsOf(kubectl: Kubectl, selector: string, container: string | un
   const pods = (await listPods(kubectl, selector))
     .filter(isUsable)
     .toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name, 'en', { numeric: true }));
-  if (pods.length === 0) throw new UsageError(`no pod in the namespace ${kubectl.namespace} matches ${selector}`);
+  if (pods.length === 0)
+    throw new UsageError(
+      `no pod in the namespace ${kubectl.namespace} matches ${selector}, or there is no such namespace`,
+    );
   for (const pod of pods) {
     const problem = whyUntestable(pod, serverContainer(pod, container));
     if (problem !== null) throw new UsageError(`the pod ${pod.metadata.name} can't be tested: ${problem}`);

@@ -31,9 +31,10 @@ export function podTunnels(slots: readonly Slot[]) {
 
   /** Any agent can look the name up, and its connection then passes the cluster's own proxy. */
   async function toService(to: TcpAddress): Promise<Duplex> {
-    const agents = slots.flatMap(({ pod, isBlocked }) =>
-      isBlocked || pod?.isLeaving !== false ? [] : (pod.network ?? []),
-    );
+    const pods = slots.flatMap(({ pod, isBlocked }) => (isBlocked || pod?.network == null ? [] : pod));
+    // A pod that is being deleted may take the connection with it, but it serves until then.
+    const staying = pods.filter(({ isLeaving }) => !isLeaving);
+    const agents = (staying.length > 0 ? staying : pods).flatMap(({ network }) => network ?? []);
     for (let tries = 1; ; tries++) {
       const agent = agents[++turn % agents.length];
       if (agent === undefined) throw new Error('all pods are down');
