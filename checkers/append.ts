@@ -15,7 +15,7 @@ import { findingOf, type AppendFact } from './append-fact.ts';
 import { inOrder, verdictOn, type DataVerdict } from './data/data-checker.ts';
 import { lossEvidence } from './data/loss.ts';
 import { notChecked, readsAny, type Checker } from './verdict.ts';
-import { callsOf, type AnyHistory } from '../src/history/compact-history.ts';
+import type { AnyHistory } from '../src/history/compact-history.ts';
 import { callsByKey } from '../src/history/calls-by-key.ts';
 
 export interface AppendVerdict extends Omit<DataVerdict, 'counts'> {
@@ -47,7 +47,7 @@ function check(history: AnyHistory): AppendVerdict {
   });
   const counts = { duplicate: 0, lost: 0, unexpected: 0, diverged: 0, malformed: 0 };
   for (const { kind } of findings) counts[kind]++;
-  const loss = findings.length === 0 ? {} : lossEvidence(lostAppends(callsOf(history)), history);
+  const loss = findings.length === 0 ? {} : lossEvidence(lostAppends(history), history);
   const hasRead = history.some(({ f, type }) => f === 'read' && type === 'ok');
   const otherwise = hasRead ? { valid: true } : notChecked('no list was read');
   return verdictOn(inOrder(findings, history), otherwise, { acknowledged, counts, ...loss });

@@ -17,6 +17,8 @@
 
 import { addTo } from '../../src/core/arrays.ts';
 import { isList, listOf, formatValue } from '../../src/core/json.ts';
+import { callsOf, type AnyHistory } from '../../src/history/compact-history.ts';
+import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 import type { Json } from '../../src/history/operation.ts';
 import type { Pair } from '../../src/history/pairs.ts';
 import { count } from '../../src/history/format.ts';
@@ -125,16 +127,19 @@ function missingFrom(key: KeyHistory, answers: readonly Update[]): readonly Upda
 
 /**
  * Finds the acknowledged elements of lists that are in no read after the last append to their key. An element that
- * only an earlier read lacks is stale, and does not count.
+ * only an earlier read lacks is stale, and does not count. Reads after the healing outrank those before it, which may
+ * come from a leader whose updates were then rolled back.
  */
-export function lostAppends(operations: Iterable<Pair>): readonly Writes[] {
-  const lists = [...byKey(operations, true).values()].filter(({ appends }) => appends.length > 0);
+export function lostAppends(history: AnyHistory): readonly Writes[] {
+  const healedAt = nemesisRecord(history).healings[0]?.invocation.index ?? Infinity;
+  const lists = [...byKey(callsOf(history), true).values()].filter(({ appends }) => appends.length > 0);
   return lists.map((key) => {
     const over = key.appends
       .filter(({ by }) => !hasFailed(by))
       .reduce((last, { by }) => Math.max(last, (by.completion ?? by.invocation).index), -1);
     const late = key.reads.filter((read) => beganAt(read) > over);
-    const lastByNode = new Map(late.map((read) => [homeOf(read.by), read]));
+    const healed = late.filter((read) => beganAt(read) > healedAt);
+    const lastByNode = new Map((healed.length > 0 ? healed : late).map((read) => [homeOf(read.by), read]));
     const missing = missingFrom(key, [...lastByNode.values()]).map(pairOf);
     return { acknowledged: key.appends.map(pairOf).filter(isOk), missing, reads: late.map(pairOf) };
   });

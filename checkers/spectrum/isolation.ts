@@ -11,7 +11,7 @@ import { readsAny, type Checker, type Verdict } from '../verdict.ts';
 import { modelFor, describeStrongest, titleOf, type SpectrumModel } from './lattice.ts';
 import { checkSpectrum, promising } from './spectrum.ts';
 import { requireObservation } from '../observed.ts';
-import { callsOf, sharedColumnsWithLists } from '../../src/history/compact-history.ts';
+import { sharedColumnsWithLists } from '../../src/history/compact-history.ts';
 
 export interface IsolationVerdict extends Verdict {
   readonly transactions: number;
@@ -55,7 +55,7 @@ export function isolation(
         strongest,
         anomalies,
         ...(unseen === undefined ? {} : { unseen }),
-        ...(valid === false ? lossEvidence(lostAppends(callsOf(history)), history) : {}),
+        ...(valid === false ? lossEvidence(lostAppends(history), history) : {}),
         findings: valid === false ? (cause?.explanations ?? []).map(findingOf) : [],
       };
       return requireObservation(result, columns);

@@ -195,3 +195,13 @@ it.each([
   expect({ valid, loss }).toEqual({ valid: false, loss: undefined });
   expect(checker.check(historyOf([...stale, ['read', null, []]])).loss).toMatchObject({ lost: 1 });
 });
+
+it('an element is lost although a leader had read it before the healing', () => {
+  const history = historyOf([['append', 1], ['read', null, [1]], ['heal', null], ['read', null, []]]) // prettier-ignore
+    .map((line): Operation => {
+      const { index, f, type, time } = line;
+      if (f === 'heal') return { index, process: 'nemesis', f, type: type === 'ok' ? 'info' : type, value: null, time };
+      return { ...line, node: line.process === 3 ? 'n2' : 'n1' };
+    });
+  expect(append().check(history).loss).toMatchObject({ lost: 1, acknowledged: 1 });
+});
