@@ -38,7 +38,7 @@ export async function interruptible<T>(
     const now = performance.now();
     if (firstAt === 0) {
       firstAt = now;
-      say(`interrupted by ${name}: cleaning up and keeping the data; interrupt again to exit immediately`);
+      say(`interrupted by ${name}: cleaning up and keeping the results so far; interrupt again to exit immediately`);
       controller.abort(new Interrupted(`interrupted by ${name}`));
     } else if (now - firstAt >= sameMs) {
       say(`${name} again: exiting immediately; "${clewCommand()} doctor --clean" removes what is left`);
