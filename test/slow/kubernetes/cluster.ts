@@ -35,7 +35,10 @@ export function testCluster() {
     const scripts = join(import.meta.dirname, 'cluster');
     await execa(join(scripts, 'images.sh'), [join(folder, 'images')]);
     own = execa(join(scripts, 'run.sh'), [folder], { reject: false, stderr: 'inherit' });
-    await vi.waitUntil(() => existsSync(join(folder, 'ready')), { timeout: 300_000, interval: 500 });
+    let hasEnded = false;
+    void own.then(() => (hasEnded = true));
+    await vi.waitUntil(() => hasEnded || existsSync(join(folder, 'ready')), { timeout: 300_000, interval: 500 });
+    expect(hasEnded, 'the cluster did not start').toBe(false);
     const { stdout: first } = await execa('pgrep', ['-P', readFileSync(join(folder, 'pid'), 'utf8').trim()]);
     enter = ['nsenter', `--net=/proc/${first}/root/run/netns/outside`];
   }, 600_000);

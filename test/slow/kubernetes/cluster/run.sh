@@ -7,6 +7,9 @@
 # processes, cgroups and containerd, can write only below STATE, and has a network without a way out.
 set -euo pipefail
 state=$(realpath "$1")
+for program in containerd etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl; do
+  command -v "$program" >/dev/null || { echo "run.sh: $program is not on the PATH" >&2 && exit 1; }
+done
 # Without the memory controller, pods stay under the caller's limit.
 controllers=(cpu cpuacct cpuset devices freezer pids blkio)
 group=clew-kubernetes-$$
