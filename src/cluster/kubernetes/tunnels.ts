@@ -31,7 +31,9 @@ export function podTunnels(slots: readonly Slot[]) {
 
   /** Any agent can look the name up, and its connection then passes the cluster's own proxy. */
   async function toService(to: TcpAddress): Promise<Duplex> {
-    const pods = slots.flatMap(({ pod, isBlocked }) => (isBlocked || pod === null || pod.network === null ? [] : pod));
+    const pods = slots
+      .flatMap(({ pod, isBlocked }) => (isBlocked ? [] : (pod ?? [])))
+      .filter(({ network }) => network !== null);
     // A pod that is being deleted may take the connection with it, but it serves until then.
     const staying = pods.filter(({ isLeaving }) => !isLeaving);
     const agents = (staying.length > 0 ? staying : pods).flatMap(({ network }) => network ?? []);
