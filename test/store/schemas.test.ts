@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { describe, expect, expectTypeOf, it } from 'vitest';
+import { checkKinds } from '../../checkers/checks.ts';
 import type { ResultJson } from '../../src/cli/run-output.ts';
 import type { Operation, OperationType } from '../../src/history/operation.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
@@ -67,6 +68,10 @@ describe('the schemas describe', () => {
     expect(problems(isOutput, parsed(test.stdout))).toEqual([]);
     const replay = await clew(['replay', join(store, 'latest'), '--store', store, '--json']);
     expect(problems(isOutput, parsed(replay.stdout))).toEqual([]);
+  });
+
+  it('each kind of check', () => {
+    expect(resultsSchema.properties.checks.items.properties.kind.enum).toEqual(checkKinds);
   });
 
   it('every field of the types, and no other', () => {
