@@ -2,7 +2,7 @@
 
 import { beginsFatalReport, namedError, withoutCausedBy } from './exception-syntax.ts';
 import { describeException, exceptionsIn } from './logged-exceptions.ts';
-import { nativeFailure, noErrorPrinted } from './native-crash.ts';
+import { describeGoSignal, nativeFailure, noErrorPrinted } from './native-crash.ts';
 import { omitUndefined } from './omit-undefined.ts';
 import { errorField, jvmException, levelOf, levels, staleMs, type Printed, type RecentOutput } from './printed.ts';
 
@@ -42,10 +42,13 @@ export function outputAtExit(printed: Printed, recent: RecentOutput | null, nowM
   return isRecent ? crashOutput(recent.printed) : { last: printed.last, isStale: true };
 }
 
+const nativeFailureIn = (how: string, { goSignal, tail = '' }: Printed): string | undefined =>
+  goSignal === undefined ? nativeFailure(how, tail) : describeGoSignal(goSignal);
+
 /** Adds what a fault or an abort shows, unless a runtime has reported its own error. `how` is as in `isAbnormalExit`. */
-export function withNativeFailure(output: CrashOutput, how: string, { tail = '' }: Printed): CrashOutput {
+export function withNativeFailure(output: CrashOutput, how: string, printed: Printed): CrashOutput {
   if ((output.uncaught ?? output.exception ?? output.isStale) !== undefined) return output;
-  return { ...output, ...omitUndefined({ native: nativeFailure(how, tail) }) };
+  return { ...output, ...omitUndefined({ native: nativeFailureIn(how, printed) }) };
 }
 
 /** A server may raise one of these signals to shut down normally. */
@@ -55,6 +58,8 @@ const stopSignals = ['SIGTERM', 'SIGINT'];
 export function isAbnormalExit(how: string, printed: Printed): boolean {
   if (how === 'code 0' || stopSignals.includes(how)) return false;
   if (!how.startsWith('code ') || (printed.uncaught ?? fatalException(printed)) !== undefined) return true;
+  // A signal's handler may end the program with an ordinary exit code.
+  if (nativeFailureIn(how, printed) !== undefined) return true;
   return printed.last.some(beginsFatalReport) || exceptionsIn(printed.tail ?? '').some(({ isUncaught }) => isUncaught);
 }
 

@@ -1,6 +1,10 @@
-/** Names the crash of a program in C or C++. Its last lines are those of its crash handler, or an unrelated warning. */
+/**
+ * Names the crash of code in C or C++, also within a Go program. Its last lines are those of a crash handler, or an
+ * unrelated warning.
+ */
 
 import { qualifiedName } from './demangle.ts';
+import { goFrameIn, isInGoDump } from './exception-syntax.ts';
 
 /** A frame's function is empty if the program could not name it. */
 const framePatterns = [
@@ -93,3 +97,29 @@ export function nativeFailure(how: string, tail: string): string | undefined {
   // Nothing announces a fault, so an earlier warning has nothing to do with it.
   return signalWords.has(how) && last !== '' && !/\bfatal\b|\bpanic\b/i.test(last) ? noErrorPrinted : undefined;
 }
+
+/** Go's report of a signal that is no panic. It lists all goroutines, so its start is often before the kept output. */
+export interface GoSignalReport {
+  readonly signal: string;
+  /** The first function outside Go's runtime. */
+  readonly inFunction: string | null;
+  readonly previousLine: string;
+}
+
+/** The lines before the goroutines, the registers after them, and the last line of `go run`. */
+const goSignalDetail = /^(?:PC=0x|signal arrived |instruction bytes: |\w+ +0x[\da-f]+$|-----$|exit status \d+$)/;
+
+/** Follows such a report line by line. Any other line ends it, since the program that crashed was then a child. */
+export function withGoSignalLine(report: GoSignalReport | undefined, line: string): GoSignalReport | undefined {
+  const [, signal = ''] = /^(SIG[A-Z]+): [a-z]/.exec(line) ?? [];
+  if (signalWords.has(signal)) return { signal, inFunction: null, previousLine: line };
+  if (report === undefined) return undefined;
+  const frame = goFrameIn(line, report.previousLine);
+  if (frame === null && !isInGoDump(line) && !line.startsWith('\t') && !goSignalDetail.test(line)) return undefined;
+  const isOwn = frame?.isRuntime === false && !frame.name.startsWith('created by ');
+  const inFunction = report.inFunction ?? (isOwn ? frame.name.replaceAll(/[(*)]/g, '') : null);
+  return { ...report, inFunction, previousLine: line };
+}
+
+export const describeGoSignal = ({ signal, inFunction }: GoSignalReport): string =>
+  `${signal} in ${inFunction ?? 'an unnamed function'}`;

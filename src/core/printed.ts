@@ -2,6 +2,7 @@
 
 import { attempt } from './errors.ts';
 import { fieldsOf, type Fields } from './json.ts';
+import { withGoSignalLine, type GoSignalReport } from './native-crash.ts';
 import { omitUndefined } from './omit-undefined.ts';
 import {
   beginsGoroutine,
@@ -31,6 +32,8 @@ export interface Printed {
   readonly isPlaced: boolean;
   /** While Go prints the stacks of a panic: the previous line, which names a function. */
   readonly goStack?: string;
+  /** Present while the output ends with such a report. */
+  readonly goSignal?: GoSignalReport | undefined;
   /** The lines that follow are the fields of an error, up to its closing brace. */
   readonly isInFields?: boolean;
   /** The error that ended the program: as the simulator knows it, or from the report of Node.js or Go at the end of the output. */
@@ -146,7 +149,8 @@ const tailLength = 32_000;
 export function withLine(printed: Printed, text: string): Printed {
   if (printed.isFinal === true) return printed;
   const tail = `${printed.tail ?? ''}${text}\n`;
-  return { ...summarize(printed, text), tail: tail.length > 2 * tailLength ? tail.slice(-tailLength) : tail };
+  const goSignal = withGoSignalLine(printed.goSignal, text);
+  return { ...summarize(printed, text), goSignal, tail: tail.length > 2 * tailLength ? tail.slice(-tailLength) : tail };
 }
 
 function summarize(printed: Printed, text: string): Printed {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { crashOutput, describeFailure, withNativeFailure } from '../../src/core/crash-output.ts';
+import { crashOutput, describeFailure, isAbnormalExit, withNativeFailure } from '../../src/core/crash-output.ts';
 import { subclassOfOutput } from '../../src/core/first-error.ts';
 import { nothingPrinted, withLine } from '../../src/core/printed.ts';
 import { failuresOf, namedFailure } from '../../src/runner/check/failures.ts';
@@ -30,7 +30,37 @@ const libunwind = [
   '#5  0x60f6ec in fiber_loop+36c',
 ];
 
+const idleGoroutine = [
+  '',
+  'goroutine 2 gp=0xc000002380 m=nil [select]:',
+  'main.(*Store).compact(0x0?)',
+  '\t/app/store.go:62 +0xce fp=0xc00004efa8 sp=0xc00004ef88 pc=0x47b1ee',
+  'created by main.open in goroutine 1',
+  '\t/app/store.go:17 +0x3d',
+];
+const goSignal = (goroutines = 1) => [
+  'SIGSEGV: segmentation violation',
+  'PC=0x4a01e0 m=0 sigcode=1 addr=0x0',
+  'signal arrived during cgo execution',
+  '',
+  'goroutine 1 gp=0xc0000021c0 m=0 mp=0x589120 [syscall]:',
+  'runtime.cgocall(0x4a01e0, 0xc00005def0)',
+  '\t/go/src/runtime/cgocall.go:167 +0x4b fp=0xc00005dec8 sp=0xc00005de90 pc=0x4795cb',
+  'main._Cfunc_flush()',
+  '\t_cgo_gotypes.go:56 +0x3a fp=0xc00005def0 sp=0xc00005dec8 pc=0x4a00ba',
+  ...Array.from({ length: goroutines }, () => idleGoroutine).flat(),
+  '',
+  'rip    0x4a01e0',
+  'rflags 0x10202',
+  'cs     0x33',
+  'fs     0x0',
+  'gs     0x0',
+];
+
 it.each<[string, string, readonly string[], string]>([
+  ["Go's report of a signal", 'code 2', goSignal(), 'code #: SIGSEGV in main._Cfunc_flush'],
+  ['such a report with a thousand goroutines', 'code 2', goSignal(1000), 'code #: SIGSEGV in main._Cfunc_flush'],
+  ["such a report of a child's signal", 'code 1', [...goSignal(), 'FATAL: no helper'], 'code #: FATAL: no helper'],
   ['the frames of libunwind', 'SIGABRT', libunwind, 'SIGABRT: SIGSEGV in txn_ack, called by relay_status'],
   [
     'the frames of backtrace_symbols, and advice after them',
@@ -90,6 +120,7 @@ it.each([
   ['SIGABRT', libunwind, undefined, 'SIGABRT: this may fail as well'],
   ['SIGABRT', libunwind, 'no peer', 'SIGABRT: this may fail as well › no peer'],
   ['SIGSEGV', [warning], undefined, `SIGSEGV: ${warning}`],
+  ['code 2', goSignal(), undefined, 'code 2: gs     #x#'],
 ])('an entry of accept still matches the class of release 0.10.0: %s, case %#', (how, lines, loggedError, earlier) => {
   const entry = { failure: `crashes: db ended by itself with ${earlier}`, reason: 'known' };
   expect(acceptanceOf([entry], failureOf(how, lines, loggedError) ?? '')).toBe(entry);
@@ -98,4 +129,12 @@ it.each([
 it('the report has the printed frames', () => {
   const trace = libunwind.map((name) => ({ time: 0, node: 'n1', kind: 'log', name }));
   expect(printedStack(trace, 'n1', 0)).toEqual(libunwind.slice(5));
+});
+
+it.each([
+  ['a handler in C', libunwind, true],
+  ["Go's handler", goSignal(), true],
+  ['no handler', [warning], false],
+])('an exit with a code is abnormal only if a signal has caused it: %s', (_, lines, isAbnormal) => {
+  expect(isAbnormalExit('code 2', lines.reduce(withLine, nothingPrinted))).toBe(isAbnormal);
 });
