@@ -9,6 +9,7 @@ import { formatOperation } from '../../src/history/writer.ts';
 import type { History, Json, Operation } from '../../src/history/operation.ts';
 import type { TestRecord } from '../../src/store/run.ts';
 import { figure2, r, sessions, w } from '../checkers/causal/cc-build.ts';
+import { searchSeeds } from '../seeds.ts';
 import { clew } from './clew.ts';
 
 let directory: string;
@@ -238,9 +239,15 @@ describe('clew test --consistency', () => {
     'reports which models the run satisfies, and requires none unless one is named',
     { tags: ['long', 'symlinks', 'exhaustive'] },
     async () => {
-      // With timed faults, this run does not change with the scenarios.
-      const timed = ['--seed', '4', '--fault-interval', '1'];
-      const { code, stdout } = await run(...timed, '--consistency', 'spectrum');
+      // In about half of the runs with partitions, the two sides see writes in different orders.
+      const { timed, code, stdout } = await searchSeeds(
+        { first: 3, count: 12 },
+        async (seed) => {
+          const timed = ['--seed', String(seed), '--faults', 'partition', '--fault-interval', '1'];
+          return { timed, ...(await run(...timed, '--consistency', 'spectrum')) };
+        },
+        (found) => !/The strongest model that holds: (?:linearizable|sequential)/.test(found.stdout),
+      );
       expect(stdout).toContain(
         'The strongest model that holds: causal convergence (CCv) and causal memory (CM) and eventual (convergence).',
       );
