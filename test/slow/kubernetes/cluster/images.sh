@@ -7,7 +7,8 @@ cd "$1"
 rm -rf root
 
 add_libraries() { # <file…>
-  { ldd "$@" 2>/dev/null || true; } | grep -o '[[:space:]]/[^ ]*' | sort -u | while read -r library; do
+  # A static program has none.
+  { ldd "$@" 2>/dev/null | grep -o '[[:space:]]/[^ ]*' || true; } | sort -u | while read -r library; do
     install -D "$library" "root$library"
   done
 }
