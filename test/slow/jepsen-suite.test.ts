@@ -10,6 +10,7 @@ import { prepareTest } from '../../src/runner/run-test.ts';
 import { classOf } from '../../src/runner/check/failures.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { shrinkListed } from '../../src/search/fuzz/shrink/shrink-listed.ts';
+import { hasFailed, searchSeeds } from '../seeds.ts';
 import { decided, untilFound } from '../servers/decided.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
@@ -46,8 +47,14 @@ describe.for(['netns', 'docker', 'sim'] as const)('on %s', (cluster) => {
 });
 
 it.for(tests)('a shrunk failure of $workload passes on the correct server', { timeout }, async (test) => {
-  const { plan, subject } = (await prepareTest({ ...test, cluster: 'sim', ...weak })).next(0);
-  const failing = await simulate(plan, subject);
+  const { failing, subject } = await searchSeeds(
+    { count: 10 },
+    async (seed) => {
+      const { plan, subject } = (await prepareTest({ ...test, cluster: 'sim', ...weak, seed })).next(0);
+      return { failing: await simulate(plan, subject), subject };
+    },
+    (found) => hasFailed(found.failing),
+  );
   const [failure = ''] = failing.failures.map(classOf);
   const shrunk = await shrinkListed(failing, subject, failure, { budgetMs: 45_000, onProgress: () => undefined });
   const correct = { ...shrunk.plan, settings: {} };

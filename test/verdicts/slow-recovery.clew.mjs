@@ -3,17 +3,17 @@ import { system as ids } from './ids.clew.mjs';
 
 let firstCallMs;
 
-/** An outage begins after the essential scenarios, and outlasts the 50 s of a default test. */
+/** An outage begins during the first scenario, which only kills, and outlasts the 50 s of a default test. */
 function isDown() {
   firstCallMs ??= performance.now();
   const seconds = (performance.now() - firstCallMs) / 1000;
-  return seconds > 33 && seconds < 52;
+  return seconds > 1 && seconds < 52;
 }
 
 export const system = defineSystem({
   ...ids,
   claims: [],
-  recoversWithinS: 20,
+  recoversWithinS: 60,
   survives: ['kill', 'packet'],
   excludedFaults: ['refused'],
   client: (node) => ({
