@@ -32,7 +32,8 @@ function expectSame(given: string): boolean {
   expect(historyOf(unpacked(packed))).toEqual(historyOf(plain));
   for (const level of levels) {
     const [found, expected] = [packed, plain].map((columns) => {
-      const { models, findings } = checkSpectrum(columns, { only: [level] });
+      // The clock stands still, since a busy machine would cut the shrinking of one of the two short.
+      const { models, findings } = checkSpectrum(columns, { only: [level], now: () => 0 });
       return {
         models: models.map(({ model, valid, reason }) => ({ model, valid, reason })),
         findings: findings.map((finding) => findingLines(finding, String)),
