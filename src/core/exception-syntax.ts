@@ -89,7 +89,9 @@ export function goFrameIn(line: string, previous: string) {
   const [, file] = /^\t(\S+:\d+)(?: |$)/.exec(line) ?? [];
   if (file === undefined) return null;
   const name = previous.replace(/\([^()]*\)$/, '');
-  return { name, file, isRuntime: /^(?:panic$|(?:runtime|internal|sync)[./])/.test(name) };
+  // `main.(*Store).put` becomes `main.Store.put`.
+  const plainName = name.replaceAll(/[(*)]/g, '');
+  return { name, plainName, file, isRuntime: /^(?:panic$|(?:runtime|internal|sync)[./])/.test(name) };
 }
 
 /** A frame of a JVM, Node.js or Go. */

@@ -117,7 +117,7 @@ export function withGoSignalLine(report: GoSignalReport | undefined, line: strin
   const frame = goFrameIn(line, report.previousLine);
   if (frame === null && !isInGoDump(line) && !line.startsWith('\t') && !goSignalDetail.test(line)) return undefined;
   const isOwn = frame?.isRuntime === false && !frame.name.startsWith('created by ');
-  const inFunction = report.inFunction ?? (isOwn ? frame.name.replaceAll(/[(*)]/g, '') : null);
+  const inFunction = report.inFunction ?? (isOwn ? frame.plainName : null);
   return { ...report, inFunction, previousLine: line };
 }
 

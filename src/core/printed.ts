@@ -32,7 +32,7 @@ export interface Printed {
   readonly isPlaced: boolean;
   /** While Go prints the stacks of a panic: the previous line, which names a function. */
   readonly goStack?: string;
-  /** Present while the output ends with such a report. */
+  /** Present while the output ends with Go's report of a signal. */
   readonly goSignal?: GoSignalReport | undefined;
   /** The lines that follow are the fields of an error, up to its closing brace. */
   readonly isInFields?: boolean;
@@ -119,7 +119,7 @@ function withGoStack(printed: Printed, line: string): Printed {
   if (frame === null || isPlaced || frame.isRuntime) return { ...printed, goStack: line };
   const found = last.findLastIndex(isGoPanic);
   if (found < 0) return { ...printed, isPlaced: true };
-  const placed = `${last[found] ?? ''} at ${frame.name.replaceAll(/[(*)]/g, '')} (${frame.file})`;
+  const placed = `${last[found] ?? ''} at ${frame.plainName} (${frame.file})`;
   return {
     ...printed,
     last: [...last.slice(0, found), placed],
