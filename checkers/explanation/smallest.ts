@@ -7,6 +7,7 @@
 
 import { columnsOf } from '../../src/history/columns-builder.ts';
 import { NEVER, type HistoryColumns, outcomes } from '../../src/history/columns.ts';
+import { causalOrder } from '../dependencies/causality.ts';
 import type { Violation } from '../dependencies/patterns.ts';
 import type { Relations } from '../dependencies/relations.ts';
 import { paceMeter, type Deadline } from '../budget.ts';
@@ -59,7 +60,7 @@ export function smallestHistory(
       // One hard search must not take the time of all others.
       const until = now() + searchShare * (deadline - now());
       const decided = decideModel(question, part, init, { deadline: until, now });
-      if (decided?.verdict.valid === 'unknown' && decided.verdict.ambiguity === undefined) return 'unknown';
+      if (decided !== null && isCutShort(question, decided)) return 'unknown';
       if (decided?.verdict.valid !== false) return null;
       const violations = decided.verdict.violations.filter(isWanted);
       if (violations.length === 0 && decided.verdict.violations.length > 0) return null;
@@ -98,6 +99,12 @@ export function smallestHistory(
   }
   return null;
 }
+
+/** Whether a larger budget might give a verdict. It would not for ambiguous writes, or for a graded guarantee on a causal cycle. */
+const isCutShort = ({ mode }: Question, { verdict, relations }: Decided): boolean =>
+  verdict.valid === 'unknown' &&
+  verdict.ambiguity === undefined &&
+  !(mode === 'graded' && causalOrder(relations).cyclic);
 
 /** The rows that the argument names, and those on the causal paths between them. */
 function argumentOf(
