@@ -31,5 +31,6 @@ export function planOf(bugs: string, calls: string, faults: readonly FaultRecord
   };
 }
 
-export const runOf = async (plan: RunPlan) => simulate(plan, await subjectOf(plan));
+/** Checkers have no time limit, or a busy machine would turn a failure that takes seconds to find into `unknown`. */
+export const runOf = async (plan: RunPlan) => simulate(plan, await subjectOf(plan), { checkBudgetMs: Infinity });
 export const classesOf = async (plan: RunPlan) => (await runOf(plan)).failures.map(classOf);
