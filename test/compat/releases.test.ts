@@ -41,6 +41,7 @@ describe('programs', () => {
     'weak',
     'own-models',
     'records',
+    'bounds',
   ];
   it.concurrent.each(scripts)('%s.ts runs', (name) => expectSuccess(run(project, process.execPath, [`${name}.ts`])));
 

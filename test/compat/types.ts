@@ -24,16 +24,25 @@ function copyAsStructural(from: string, to: string): void {
 
 const moduleOf = (entry: string): string => (entry === '.' ? 'index' : basename(entry));
 
+/** The compiler can't compare two copies of the conditional types of these functions until it gets type arguments. */
+const typeArguments = [
+  { name: 'defineSystem', since: 'types-0.3.0', text: "<{ book(seat: string): string; left(): number }, 'show'>" },
+  {
+    name: 'defineWorkload',
+    since: 'types-0.11.0',
+    text: "<{ put: New_workload.TypedOperation<number, string> }, { size: number }, number, 'register', true>",
+  },
+  { name: 'filter', since: 'types-0.11.0', text: '<{ put: unknown }>' },
+];
+
 /** A line that compiles if a row of types.tsv is compatible with the release at this index. */
 function comparison([entry = '', name = '', kind, arity]: readonly string[], release: number): string {
   const before = `Old${release}_${moduleOf(entry)}.${name}`;
   const now = `New_${moduleOf(entry)}.${name}`;
   const assignable = (from: string, to: string): string => `{ const _ = (value: ${from}): ${to} => value; }`;
   if (kind === 'value') {
-    // Generic since 0.3.0. The compiler can't compare two copies of its conditional types until it gets a class.
-    const model =
-      name === 'defineSystem' && release >= 2 ? "<{ book(seat: string): string; left(): number }, 'show'>" : '';
-    return assignable(`typeof ${now}${model}`, `typeof ${before}${model}`);
+    const given = typeArguments.find((one) => one.name === name && release >= releases.indexOf(one.since))?.text ?? '';
+    return assignable(`typeof ${now}${given}`, `typeof ${before}${given}`);
   }
   const any = Number(arity) > 0 ? `<${Array(Number(arity)).fill('any').join()}>` : '';
   if (kind === 'name') return `{ type _ = ${now}${any}; }`;
