@@ -50,15 +50,11 @@ describe.skipIf(missingProgram(etcd) !== null).concurrent('etcd', () => {
   });
 
   it('has serializable reads that are only sequentially consistent', { tags: ['exhaustive'] }, async () => {
-    const asked = { faults: ['partition'], timeLimitS: 15, rate: 300, settings: { reads: 'serializable' } };
-    const summaries: string[] = [];
-    // In some runs nobody happens to read an old value.
-    for (let seed = 1; seed <= 3 && !summaries.some((each) => each.includes('not linearizable')); seed++) {
-      const { results } = await run('etcd', { ...asked, seed });
-      expect(results?.reason).toBeUndefined();
-      summaries.push(results?.checkers['consistency']?.summary ?? '');
-    }
-    expect(summaries.at(-1)).toMatch(/^Sequential, as promised; not linearizable: /);
+    // The clients of a member that is cut off mostly read, so they don't hang in a write while the others elect a leader and go on.
+    const stale = { faults: ['partition'], faultIntervalS: 5, timeLimitS: 20, mix: { reads: 0.95 } };
+    const { results } = await run('etcd', { ...stale, settings: { reads: 'serializable' } });
+    expect(results?.reason).toBeUndefined();
+    expect(results?.checkers['consistency']?.summary).toMatch(/^Sequential, as promised; not linearizable: /);
   });
 });
 
