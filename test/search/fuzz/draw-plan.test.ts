@@ -7,8 +7,10 @@ import type { RunPlan } from '../../../src/store/plan.ts';
 import { defaultWorkloads } from '../../../src/workloads/index.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { drawFor, runSeed } from '../../../src/search/fuzz/execute/work.ts';
+import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
+import { profileOf } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { readLevels } from '../../../src/workloads/read-levels/workload.ts';
-import { mixedPlanOf, planOf, systemNamed } from './plans.ts';
+import { mixedPlanOf, planOf, swarmOptions, systemNamed } from './plans.ts';
 
 const seeds = Array.from({ length: 300 }, (_, index) => index + 1);
 const plansOf = (system: string, length = seeds.length, draw = planOf): readonly RunPlan[] =>
@@ -58,13 +60,18 @@ describe('plans drawn for many seeds', () => {
     for (const share of shares) expect(share > 0.05 && share < 0.3).toBe(true);
   });
 
-  it('sometimes have only targeted kills, if the system survives their effects', () => {
-    const aimed = (system: string, count?: number) =>
-      plansOf(system, count).filter(
+  // profiles.test.ts checks that the profile gets its share of the seeds.
+  it('have only targeted kills in the profile singleFault, if the system survives their effects', () => {
+    const aimed = (system: string) =>
+      plansOf(system).filter(
         ({ course }) => course.kind === 'drawn' && course.schedule.some(({ plan }) => plan.shape === 'last-words'),
       );
-    const ofRaft = aimed('raft', 1800);
-    expect(ofRaft.length).toBeGreaterThan(150);
+    const ofProfile = seeds.filter(
+      (seed) => profileOf(drawSetup(swarmOptions('raft', null), seed)).name === 'singleFault',
+    );
+    const ofRaft = aimed('raft');
+    expect(ofRaft).not.toEqual([]);
+    expect(ofRaft.map(({ seed }) => seed)).toEqual(ofProfile);
     for (const { course } of ofRaft) expect(course).toMatchObject({ schedule: [{ kind: 'kill' }] });
     expect(aimed('canary')).toEqual([]);
   });

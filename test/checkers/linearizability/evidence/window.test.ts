@@ -66,6 +66,16 @@ function bruteForce(
   return found;
 }
 
+/** A window has four of the possible states at most, and says whether those are all. */
+function expectStates({ states, statesComplete }: FailureWindow, expected: ReadonlySet<string>, seed: number): void {
+  const wrong = states.filter((state) => !expected.has(state));
+  expect({ wrong, count: new Set(states).size, statesComplete }, `seed ${seed}`).toEqual({
+    wrong: [],
+    count: Math.min(4, expected.size),
+    statesComplete: expected.size <= 4,
+  });
+}
+
 const sequential = (calls: readonly (readonly [f: string, input: Json, output: Json])[]): History =>
   calls.flatMap(([f, input, output], i) => [
     { index: 2 * i, time: 2 * i, process: 0, type: 'invoke', f, value: input },
@@ -83,16 +93,9 @@ describe("the window of a failure under a user's model", () => {
       const history = stackHistory(seed, { count: 15, staleAfter: 7, readsLate: true, ...options });
       const [failure] = checkLinearizable(history, boxedStack, untimed).failures;
       if (failure === undefined) continue;
-      const { after, states, statesComplete, order } = failure.window as FailureWindow;
-      const expected = bruteForce(callsBefore(history, failure.completion), after?.operation ?? null);
-      expect(
-        states.filter((state) => !expected.has(state)),
-        `seed ${seed}`,
-      ).toEqual([]);
-      expect([new Set(states).size, statesComplete], `seed ${seed}`).toEqual([
-        Math.min(4, expected.size),
-        expected.size <= 4,
-      ]);
+      const window = failure.window as FailureWindow;
+      const { after, states, order } = window;
+      expectStates(window, bruteForce(callsBefore(history, failure.completion), after?.operation ?? null), seed);
       expect(order).toMatchObject({ start: states[0], failed: { operation: failure.invocation } });
       expect(bruteForce(callsBefore(failure.shrunk?.operations ?? [], Infinity), null).size, `seed ${seed}`).toBe(0);
       if (after !== null) seen[states.length === 1 ? 'known' : 'several']++;
@@ -121,12 +124,12 @@ describe("the window of a failure under a user's model", () => {
       const [failure] = checkLinearizable(history, model, { ...untimed, linearization: true }).failures;
       if (failure === undefined) continue;
       failures++;
-      const { after, states } = failure.window as FailureWindow;
+      const window = failure.window as FailureWindow;
       const results = new Map(
         pairs(history).map(({ invocation, completion }) => [invocation.index, completion?.value]),
       );
-      const expected = bruteForce(callsBefore(history, failure.completion), after?.operation ?? null, results);
-      expect(new Set(states), `seed ${seed}`).toEqual(expected);
+      const expected = bruteForce(callsBefore(history, failure.completion), window.after?.operation ?? null, results);
+      expectStates(window, expected, seed);
       if (failure.shrunk !== null)
         expect(bruteForce(callsBefore(failure.shrunk.operations, Infinity), null).size).toBe(0);
     }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { pursuit } from '../../../../checkers/linearizability/general/pursuit.ts';
 import { finals, search } from '../../../../checkers/linearizability/general/search.ts';
 import { complete, impossible, type Model } from '../../../../checkers/models/model.ts';
 import { register } from '../../../../checkers/models/register.ts';
@@ -10,7 +11,6 @@ import { randomRegisterHistory } from '../../random-history.ts';
 import { rounds } from '../../rounds.ts';
 import { kinds } from './kinds.ts';
 import { expectExplained, hasty, never, partsOf, trials, tunings } from './trial.ts';
-import { searchSeeds } from '../../../seeds.ts';
 
 test.each(Object.entries(kinds))(
   'random histories of a %s match brute force, in verdict and final states',
@@ -92,7 +92,8 @@ describe('histories too long for brute force', () => {
   });
 });
 
-test('the model is called once for each state and operation', async () => {
+// For a user's model, `search` adds a greedy attempt and a verification, which call the model on their own.
+test('the full search calls the model once for each state and operation', () => {
   const countCalls = (seed: number, limits: (typeof tunings)[number]): number => {
     const asked = new Map<string, number>();
     const model = complete({
@@ -105,17 +106,18 @@ test('the model is called once for each state and operation', async () => {
     });
     const shape = { operations: 100, processes: 8, values: 4, unknown: 0.05, lies: 0.02 };
     const part = onlyPart(model, randomRegisterHistory(random(seed, 'asked'), shape));
-    search(model, part, limits).advance(never);
-    expect([...asked.values()].filter((times) => times > 1)).toEqual([]);
+    pursuit(model, part, { any: true, accepts: () => true }, limits).advance(never);
+    expect(
+      [...asked.values()].filter((times) => times > 1),
+      `seed ${seed}`,
+    ).toEqual([]);
     return asked.size;
   };
-  // An early wrong response ends a search after a few calls.
-  for (const limits of tunings)
-    await searchSeeds(
-      { first: 3, count: 20 },
-      (seed) => countCalls(seed, limits),
-      (calls) => calls > 30,
-    );
+  for (const limits of tunings) {
+    const calls = Array.from({ length: 20 }, (_, seed) => countCalls(seed, limits));
+    // An early wrong response ends a search after a few calls.
+    expect(Math.max(...calls)).toBeGreaterThan(30);
+  }
 });
 
 test('an invalid part reports how many completions were linearized', () => {
