@@ -10,11 +10,13 @@ import { neverChecked } from '../../checkers/checks.ts';
 import { currentPlanVersion } from '../../src/store/plan-version.ts';
 import type { ResultsRecord } from '../../src/store/run.ts';
 import { clew } from '../cli/clew.ts';
+import { searchSeeds } from '../seeds.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const folder = temporaryFolder('tiers');
 const system = './test/verdicts/tiers.clew.mjs';
-const test = `test ${system} --cluster sim --seed 1 --rate 3`;
+const testOf = (seed: number): string => `test ${system} --cluster sim --seed ${seed} --rate 3`;
+const test = testOf(1);
 
 async function run(line: string) {
   const store = mkdtempSync(join(folder, 'store-'));
@@ -52,7 +54,11 @@ it(
   { tags: ['exhaustive'] },
   async () => {
     // At this rate, few reads meet the deposed leader.
-    const { code, stdout } = await run(`${test} --set bug=reads-after-lease --fail-fast --runs 3`);
+    const { code, stdout } = await searchSeeds(
+      { first: 3, count: 8 },
+      (seed) => run(`${testOf(seed)} --set bug=reads-after-lease --fail-fast`),
+      (result) => result.code !== 0,
+    );
     expect(stdout).toContain('✗ linearizable');
     expect(code).toBe(1);
   },

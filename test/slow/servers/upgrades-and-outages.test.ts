@@ -15,7 +15,7 @@ const patiently = { timeout: 1_200_000 };
 async function run(options: TestOptions) {
   const all = { cluster: 'netns', seed: 1, rate: 30, storeDirectory, ...options } as const;
   const { runs } = await runTest(all, silentObserver, new AbortController().signal);
-  const { results } = await readRun(runs[0]?.directory ?? '');
+  const { results } = await readRun(runs.at(-1)?.directory ?? '');
   const passed = results?.checks?.flatMap(({ name, status }) => (status === 'passed' ? name : []));
   return { valid: results?.valid, reason: results?.reason, passed };
 }
@@ -49,6 +49,8 @@ it('Galera keeps its commits in crashes of all nodes', patiently, async () => {
 
 it('Galera without syncs loses commits in a power cut of all nodes', patiently, async () => {
   const settings = { 'wsrep-sync-wait': 1, 'innodb-flush-log-at-trx-commit': 0 };
-  const { valid, reason } = await run({ ...galera, faults: ['power'], settings });
+  // Each node still syncs its log once a second, and a cut loses nothing if one of them has just done so.
+  const cuts = { faults: ['power:all'], runs: 5 };
+  const { valid, reason } = await run({ ...galera, ...cuts, settings });
   expect([valid, reason]).toEqual([false, expect.stringMatching(/lacks|lost/)]);
 });
