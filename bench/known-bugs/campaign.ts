@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { FaultRecord } from '../../nemesis/target/troubles.ts';
 import type { SeedResult } from '../../src/store/seed-results.ts';
+import { processTree } from '../lib/process-tree.ts';
 import { isTheBug, type Case, type Failure } from './cases.ts';
-import { processTree } from './process-tree.ts';
 
 /** What a campaign has reported. */
 export interface Findings {

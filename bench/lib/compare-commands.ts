@@ -41,8 +41,8 @@ export function compareCommands(title: string, commands: ReadonlyMap<string, str
   };
 }
 
-/** Of a command and all that it starts, as its shell tells. */
-export function timesOf(command: string, { cwd, mustPass }: Pick<Comparison, 'cwd' | 'mustPass'>): Times {
+/** Of a command and the processes that it waits for, as its shell tells. */
+function timesOf(command: string, { cwd, mustPass }: Pick<Comparison, 'cwd' | 'mustPass'>): Times {
   const script = `TIMEFORMAT='times %U %S %R'; time ${command} > /dev/null 2>&1`;
   const { stderr, status } = spawnSync('bash', ['-c', script], { cwd, encoding: 'utf8' });
   if (mustPass && status !== 0) throw new Error(`${command} did not find the history valid`);

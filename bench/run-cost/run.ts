@@ -14,8 +14,8 @@ import { dirname, join } from 'node:path';
 import { Command } from 'commander';
 import { quote } from '../../src/core/shell.ts';
 import { readCampaign } from '../../src/store/campaign.ts';
-import { timesOf } from '../lib/compare-commands.ts';
 import { figure, line, markdown } from '../lib/format.ts';
+import { cpuSecondsOf } from '../lib/process-tree.ts';
 import { describeSide, parseSides, positiveInteger, seedList, type Side } from '../lib/sides.ts';
 import { sum } from '../lib/statistics.ts';
 
@@ -37,14 +37,14 @@ interface Cost {
 async function campaign({ checkout, flags: words }: Side, options: readonly string[]): Promise<Cost> {
   const store = mkdtempSync(join(tmpdir(), 'clew-bench-run-cost-'));
   try {
-    const clew = [process.execPath, 'src/cli/clew.mjs', 'fuzz', ...words, ...options];
-    const shell = [...clew, '--jobs', '1', '--no-shrink', '--store', store].map(quote).join(' ');
-    const { cpuMs } = timesOf(shell, { cwd: checkout, mustPass: false });
+    const args = ['src/cli/clew.mjs', 'fuzz', ...words, ...options, '--jobs', '1', '--no-shrink', '--store', store];
+    const cpuSeconds = await cpuSecondsOf(process.execPath, args, checkout);
+    const shell = [process.execPath, ...args].map(quote).join(' ');
     const [file] = globSync('*/campaign-*/campaign.json', { cwd: store });
     const record = file === undefined ? null : (await readCampaign(join(store, dirname(file)))).record;
     if (record === null || record.runs === 0 || (record.broke ?? 0) > 0)
       throw new Error(`no campaign, or a broken run; to see why, run this in ${checkout}: ${shell}`);
-    return { runs: record.runs, failed: record.failed, operations: record.operations, cpuSeconds: cpuMs / 1000 };
+    return { runs: record.runs, failed: record.failed, operations: record.operations, cpuSeconds };
   } finally {
     rmSync(store, { recursive: true, force: true });
   }

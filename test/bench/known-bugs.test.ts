@@ -20,7 +20,7 @@ import {
   type Case,
 } from '../../bench/known-bugs/cases.ts';
 import { searchByFaults } from '../../bench/known-bugs/minimal-faults.ts';
-import { parseStat } from '../../bench/known-bugs/process-tree.ts';
+import { parseStat } from '../../bench/lib/process-tree.ts';
 import { answers, stored, verdictOf, type Result } from '../../bench/known-bugs/results.ts';
 import { resultTable, sectionOf, withTable } from '../../bench/known-bugs/tables.ts';
 import { earlierTotals, judgeSection } from '../../bench/known-bugs/totals.ts';

@@ -1,9 +1,13 @@
 /** A process and its descendants, as Linux shows them. A campaign's time includes that of the PostgreSQL that it runs. */
 
 import { readdirSync, readFileSync } from 'node:fs';
+import { execa } from 'execa';
+import { sum } from './statistics.ts';
 
 /** The unit of times in /proc, on every architecture that Node.js runs on. */
 const ticksPerSecond = 100;
+/** A sample of a campaign reads some fifty processes, so more frequent ones would be a load of their own. */
+const sampleMs = 200;
 
 export interface ProcessTimes {
   readonly pid: number;
@@ -31,6 +35,22 @@ export function processTree(pid: number): readonly ProcessTimes[] {
   } catch {
     return [];
   }
+}
+
+/**
+ * Runs a command to its end, and returns its CPU time with that of its descendants, up to the last sample. A shell's
+ * `time` would leave out simulated Linux programs: their real parent ends after Clew, so nothing waits for it.
+ */
+export async function cpuSecondsOf(file: string, args: readonly string[], cwd: string): Promise<number> {
+  const child = execa(file, args, { cwd, stdio: 'ignore', reject: false });
+  let cpuSeconds = 0;
+  const timer = setInterval(() => {
+    const tree = child.pid === undefined ? [] : processTree(child.pid);
+    cpuSeconds = Math.max(cpuSeconds, sum(tree.map((each) => each.cpuSeconds)));
+  }, sampleMs);
+  await child;
+  clearInterval(timer);
+  return cpuSeconds;
 }
 
 function childrenOf(thread: string): readonly number[] {
