@@ -1,13 +1,14 @@
 // @module-tag posix
 
 import { chmodSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { loginFor } from '../../src/cluster/docker/user-config.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const folder = temporaryFolder('logins');
-const environment = { DOCKER_CONFIG: folder, PATH: [folder, process.env['PATH']].join(delimiter) };
+// If the user's PATH has a folder that they can't read, a missing helper fails with EACCES.
+const environment = { DOCKER_CONFIG: folder, PATH: folder };
 
 /** A helper that knows two registries, and says of others what they all say. */
 const helper = `#!/bin/sh

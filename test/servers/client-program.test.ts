@@ -71,7 +71,7 @@ it.each([
 
 it.each([
   [[process.execPath, program, 'banner'], /wrote "Driver 1.0 loaded", expected an object in JSON/],
-  [['no-such-program'], /"no-such-program" did not start \(spawn no-such-program ENOENT\)/],
+  [['/no-such-program'], /"\/no-such-program" did not start \(spawn \/no-such-program ENOENT\)/],
 ])('%s is reported before the run begins', async (command, message) => {
   const inspected = await driverOf(command).answer({ what: 'methods', node: 'n1' });
   expect(inspected).toEqual({ bug: expect.stringMatching(message) as string });
