@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { FaultRecord } from '../../nemesis/target/troubles.ts';
 import type { SeedResult } from '../../src/store/seed-results.ts';
-import { processTree } from '../lib/process-tree.ts';
+import { processTree, treeCpuSeconds } from '../lib/process-tree.ts';
 import { isTheBug, type Case, type Failure } from './cases.ts';
 
 /** What a campaign has reported. */
@@ -195,7 +195,6 @@ export async function watchCampaign(
   });
   const hasEnded = (withinMs: number): Promise<boolean> =>
     Promise.race([child.then(() => true), sleep(withinMs, false, { ref: false })]);
-  const tree = () => (child.pid === undefined ? [] : processTree(child.pid));
   const read = (): readonly SeedResult[] => {
     // `latest` is a link to the same campaign.
     const [file] = globSync('**/campaign-*/results.jsonl', { cwd: store });
@@ -207,13 +206,12 @@ export async function watchCampaign(
   while (!isOver && !signal.aborted) {
     isOver = await hasEnded(pollMs);
     const runs = read();
-    const now = tree().reduce((sum, each) => sum + each.cpuSeconds, 0);
-    cpuSeconds = Math.max(cpuSeconds, Math.round(now * 10) / 10);
+    cpuSeconds = Math.max(cpuSeconds, Math.round(treeCpuSeconds(child.pid) * 10) / 10);
     if (!shouldContinue(runs, cpuSeconds)) break;
   }
   // Runs that end after this point are beyond the budget, and do not count.
   child.kill('SIGINT');
-  if (!(await hasEnded(graceMs))) for (const { pid } of tree()) kill(pid);
+  if (!(await hasEnded(graceMs))) for (const { pid } of processTree(child.pid)) kill(pid);
   const { stdout, stderr } = await child;
   signal.throwIfAborted();
   return isOver ? (stderr || stdout).trim().slice(-1000) : null;

@@ -25,8 +25,9 @@ export function parseStat(stat: string): ProcessTimes {
   return { pid: Number.parseInt(stat, 10), cpuSeconds: ticks / ticksPerSecond };
 }
 
-/** Empty if the process has ended. */
-export function processTree(pid: number): readonly ProcessTimes[] {
+/** Empty if the process has ended, or never started and so has no pid. */
+export function processTree(pid: number | undefined): readonly ProcessTimes[] {
+  if (pid === undefined) return [];
   try {
     // The parent is read first: a child that ends meanwhile is then left out once, but never counted twice.
     const own = parseStat(readFileSync(`/proc/${pid}/stat`, 'utf8'));
@@ -37,6 +38,11 @@ export function processTree(pid: number): readonly ProcessTimes[] {
   }
 }
 
+/** The CPU time that a process and its descendants have used so far. */
+export function treeCpuSeconds(pid: number | undefined): number {
+  return sum(processTree(pid).map((each) => each.cpuSeconds));
+}
+
 /**
  * Runs a command to its end, and returns its CPU time with that of its descendants, up to the last sample. A shell's
  * `time` would leave out simulated Linux programs: their real parent ends after Clew, so nothing waits for it.
@@ -45,8 +51,7 @@ export async function cpuSecondsOf(file: string, args: readonly string[], cwd: s
   const child = execa(file, args, { cwd, stdio: 'ignore', reject: false });
   let cpuSeconds = 0;
   const timer = setInterval(() => {
-    const tree = child.pid === undefined ? [] : processTree(child.pid);
-    cpuSeconds = Math.max(cpuSeconds, sum(tree.map((each) => each.cpuSeconds)));
+    cpuSeconds = Math.max(cpuSeconds, treeCpuSeconds(child.pid));
   }, sampleMs);
   await child;
   clearInterval(timer);

@@ -20,7 +20,6 @@ import {
   type Case,
 } from '../../bench/known-bugs/cases.ts';
 import { searchByFaults } from '../../bench/known-bugs/minimal-faults.ts';
-import { parseStat } from '../../bench/lib/process-tree.ts';
 import { answers, stored, verdictOf, type Result } from '../../bench/known-bugs/results.ts';
 import { resultTable, sectionOf, withTable } from '../../bench/known-bugs/tables.ts';
 import { earlierTotals, judgeSection } from '../../bench/known-bugs/totals.ts';
@@ -172,11 +171,6 @@ describe('a campaign on a known bug', () => {
 
   it('is read without the line that is being written', () => {
     expect(jsonLines(join(folderWith({ lines: '{"seed":1}\n{"se' }), 'lines'))).toEqual([{ seed: 1 }]);
-  });
-
-  it('is charged for its threads and for the children that it has waited for', () => {
-    const stat = '41 (a) b) S 7 41 41 0 -1 0 1 2 3 4 100 20 300 40 20 0 11';
-    expect(parseStat(stat)).toEqual({ pid: 41, cpuSeconds: 4.6 });
   });
 
   /** Runs `program` in the place of Clew. */

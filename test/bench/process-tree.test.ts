@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { cpuSecondsOf } from '../../bench/lib/process-tree.ts';
+import { cpuSecondsOf, parseStat } from '../../bench/lib/process-tree.ts';
+
+test('a process is charged for its threads and for the children that it has waited for', () => {
+  const stat = '41 (a) b) S 7 41 41 0 -1 0 1 2 3 4 100 20 300 40 20 0 11';
+  expect(parseStat(stat)).toEqual({ pid: 41, cpuSeconds: 4.6 });
+});
 
 test('the CPU time of a command includes a child that it never waits for', async () => {
   // The child computes for a fixed CPU time, whatever the load, and ends only after its parent.
