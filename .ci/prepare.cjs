@@ -30,7 +30,6 @@ function restoreNodeLink() {
   execSync(`npm rebuild --ignore-scripts --global=false ${installed.join(' ')}`, { stdio: 'inherit' });
 }
 
-restoreNodeLink();
 
 const calledIn = process.env['INIT_CWD'] ?? process.cwd();
 if (relative(process.cwd(), calledIn).startsWith('..')) {

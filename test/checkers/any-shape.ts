@@ -3,7 +3,7 @@
  * verdict or object to the operation, and must never throw.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { proofLines } from '../../checkers/data/data-checker.ts';
 import { pictureOf } from '../../checkers/data/data-checker.ts';

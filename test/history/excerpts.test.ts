@@ -1,6 +1,6 @@
 /** Histories that begin in the middle of a run, or have only completions. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../../src/core/json.ts';
 import { readColumnsSync } from '../../src/history/read-columns.ts';

@@ -1,6 +1,6 @@
 /** The fast paths for records and tables read what the general ones read. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { historyWithNodes } from '../../src/history/history-of.ts';
 import { readColumnsSync } from '../../src/history/read-columns.ts';

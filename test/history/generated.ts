@@ -1,6 +1,6 @@
 /** Generates random histories with values of every kind, and prints them in each format with odd spacing. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { History, Json, Operation } from '../../src/history/operation.ts';
 
 /** Values that every form can hold: EDN has no keys of objects but text, and no numbers but integers as they are. */

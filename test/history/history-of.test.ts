@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { columnsOf } from '../../src/history/columns-builder.ts';
 import { historyOf, wholeHistoryOf } from '../../src/history/history-of.ts';

@@ -1,6 +1,6 @@
 /** Random histories of one register with up to four clients. Times often coincide, and some reads are stale. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { read, write, type TimedCall } from './layouts.ts';
 
 const plans = fc.array(

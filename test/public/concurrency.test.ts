@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { impossible, type Model, withInit } from '../../checkers/models/model.ts';
 import { register } from '../../checkers/models/register.ts';

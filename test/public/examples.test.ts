@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { cacheTest, countingCache, guardedCache, naiveCache } from '../../examples/cache.ts';
 import { counterTest, lockedCounter, naiveCounter } from '../../examples/counter.ts';

@@ -1,6 +1,6 @@
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assertConcurrent, promised, type Schedule } from '../../src/public/concurrency.ts';
 import { newId, resultOf } from '../../src/public/system.ts';

@@ -1,6 +1,6 @@
 /** What must and must not compile: `tsc -p .` is the test, with every expected error marked as such. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, expectTypeOf, test } from 'vitest';
 import { register } from '../../checkers/models/register.ts';
 import { checkConcurrent, type ConcurrencyResult, type Schedule, type Wrapped } from '../../src/public/concurrency.ts';

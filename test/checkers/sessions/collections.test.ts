@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { collectionChecks } from '../../../checkers/sessions/collections/check.ts';
 import type { CollectionType } from '../../../checkers/sessions/collections/history.ts';

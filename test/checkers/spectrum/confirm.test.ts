@@ -1,6 +1,6 @@
 /** Refused compare-and-sets and overlapping calls of one client hide no violation of the weak models. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { answerOn } from '../../history/answer-on.ts';
 import { jsonLines } from '../../history/write-calls.ts';

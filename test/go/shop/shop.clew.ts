@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineSystem, postgres, redis } from 'clew/system';
 
 export const system = defineSystem({

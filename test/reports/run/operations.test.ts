@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quantile, rows, sliceLength, slices, timesOfCalls } from '../../../reports/run/statistics.ts';
 import { isDuring, tally, type Call } from '../../../reports/run/operations.ts';

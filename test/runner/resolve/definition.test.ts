@@ -1,6 +1,6 @@
 /** Mistakes in a user's definition are reported with what to write instead. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { clientMethod, mistakeIn } from '../../../src/cluster/servers/methods.ts';
 import { defineSystem } from '../../../systems/define.ts';

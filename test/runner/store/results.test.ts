@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compose, notChecked, type Checker, type Verdict } from '../../../checkers/verdict.ts';
 import { capabilitiesOn } from '../../../src/runner/build/create-cluster.ts';

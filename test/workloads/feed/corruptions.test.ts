@@ -1,6 +1,6 @@
 /** Random histories of a correct store must pass, and each kind of corruption of one must be found. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/core/json.ts';
 import { random, type Random } from '../../../src/core/random.ts';

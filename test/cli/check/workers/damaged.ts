@@ -1,6 +1,6 @@
 /** Truncated, reordered and corrupted histories in every format must give a verdict or a one-line error. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { printError } from '../../../../src/cli/error-line.ts';
 import { UsageError } from '../../../../src/core/errors.ts';

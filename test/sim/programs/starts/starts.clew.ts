@@ -1,6 +1,6 @@
 /** A service in a package of its own. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineSystem } from '../../../../src/public/system.ts';
 import type { Program } from '../../../../systems/server.ts';
 

@@ -1,6 +1,6 @@
 /** A scripted service with accounts, and the source of trials for it. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Cluster } from '../../../../../src/cluster/cluster.ts';
 import type { CallWatch } from '../../../../../src/cluster/faults.ts';
 import type { Json } from '../../../../../src/core/json.ts';

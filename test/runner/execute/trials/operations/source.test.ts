@@ -1,6 +1,6 @@
 /** The calls that trials make on a service with operations of its own. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { argumentDrawer } from '../../../../../src/runner/execute/trials/operations/arguments.ts';
 import type { What } from '../../../../../src/workloads/mix.ts';
