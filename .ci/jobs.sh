@@ -5,10 +5,10 @@
 raft='npm run test:jepsen -- raft --time-limit 30 --fault-interval 3 --cluster'
 declare -A gate_jobs=(
   [check]='npm run check'
-  [quick]='.ci/new-user 20 npm ci && npm test'
+  [quick]='.ci/new-user npm ci && npm test'
   # The only quick tests that an ordinary user has to skip.
   [quick-root]='npm run test -- test/sim/linux/differential'
-  [readme]='.ci/new-user 20 npm ci && npm run test:jepsen -- raft'
+  [readme]='.ci/new-user npm ci && npm run test:jepsen -- raft'
   [long]='npm run test:long -- --tags-filter=!exhaustive'
   [netns]='npm run test:netns -- --tags-filter=!exhaustive'
   [docker]='npm run test:docker'

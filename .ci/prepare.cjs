@@ -1,7 +1,7 @@
 // Builds the package where npm installs it from a git URL: a repository has no `dist`. Here npm works in a clone of its own, and
 // was called elsewhere. In a checkout the sources run as they are, and `npm ci` has nothing to wait for.
 const { execSync } = require('node:child_process');
-const { existsSync, writeFileSync } = require('node:fs');
+const { writeFileSync } = require('node:fs');
 const { relative } = require('node:path');
 
 /**
@@ -16,20 +16,6 @@ function say(line) {
     // No terminal: nobody waits.
   }
 }
-
-/**
- * The Node packages of all platforms claim `.bin/node`. npm 10 removes that link along with the packages of other
- * platforms (npm/cli#4362), and the checkout's scripts would then run on the user's older Node.
- */
-function restoreNodeLink() {
-  if (existsSync('node_modules/.bin/node')) return;
-  const { optionalDependencies } = require('../packaging/node/package.json');
-  const installed = Object.keys(optionalDependencies).filter((name) => existsSync(`node_modules/${name}`));
-  if (installed.length === 0) return;
-  // A global install passes its setting on to scripts.
-  execSync(`npm rebuild --ignore-scripts --global=false ${installed.join(' ')}`, { stdio: 'inherit' });
-}
-
 
 const calledIn = process.env['INIT_CWD'] ?? process.cwd();
 if (relative(process.cwd(), calledIn).startsWith('..')) {

@@ -13,7 +13,6 @@ install_missing() {
   local packages=()
   mapfile -t packages < <(
     missing git git
-    missing npm npm
     missing docker.io dockerd
     missing iptables iptables
     missing nftables nft
@@ -82,7 +81,6 @@ stop_dockerd() {
 
 set_up() { # <jobs that need none of Debian's packages, whose installation leaves a core idle…>
   export PATH=$PATH:/usr/sbin:/sbin
-  command -v npm >/dev/null || install_missing
   (
     install_missing
     install_postgresql

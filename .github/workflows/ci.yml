@@ -11,7 +11,7 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: true
 env:
-  # .npmrc hides warnings, for users of Node 20.
+  # .npmrc hides warnings.
   npm_config_loglevel: warn
 jobs:
   ci:
@@ -43,7 +43,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - name: Let any user make namespaces
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
@@ -61,7 +61,7 @@ jobs:
       - uses: actions/checkout@v7
       - run: apt-get update && apt-get install -y gcc gcc-aarch64-linux-gnu
       - run: .ci/rebuild-binaries
-  # The two commands of the README and a campaign, on the oldest Node that it names.
+  # The two commands of the README and a campaign.
   readme:
     name: ${{ matrix.os }}, ${{ matrix.command }}
     strategy:
@@ -79,7 +79,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: ${{ matrix.command }}

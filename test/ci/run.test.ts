@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../../src/core/package.ts';
+import { olderNode, olderNodeSentence } from '../older-node.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const folder = temporaryFolder('ci-run');
@@ -29,7 +30,8 @@ const all = ['slow-a', 'slow-b', 'slow-c', 'slow-go'];
 async function newRepository() {
   const home = mkdtempSync(join(folder, 'home-'));
   const cwd = join(home, 'a checkout');
-  for (const file of ['.gitignore', '.ci/run', '.ci/jobs.sh', '.ci/results.sh', '.ci/setup.sh'])
+  const scripts = ['run', 'jobs.sh', 'results.sh', 'setup.sh', 'check-node.mjs'].map((name) => `.ci/${name}`);
+  for (const file of ['.gitignore', 'src/core/require-node.mjs', ...scripts])
     cpSync(join(packageRoot, file), join(cwd, file));
   appendFileSync(join(cwd, '.ci/jobs.sh'), smallJobs);
   const sh = (script: string) => execa('sh', ['-ec', script], { cwd });
@@ -39,9 +41,9 @@ async function newRepository() {
     execa('bash', ['.ci/run', ...words], { cwd, env: { CLEW_SAMPLE: '', ...env }, reject: false, detached: true });
   async function run(words: readonly string[], env = {}) {
     writeFileSync(join(home, 'started'), '');
-    const { exitCode, stdout } = await start(words, env);
+    const { exitCode, stdout, stderr } = await start(words, env);
     const started = readFileSync(join(home, 'started'), 'utf8').match(/.+/g)?.toSorted() ?? [];
-    return { exitCode, stdout, started, last: stdout.split('\n').at(-1) };
+    return { exitCode, stdout, stderr, started, last: stdout.split('\n').at(-1) };
   }
   return { home, sh, start, run, release: (env = {}) => run(['release'], env) };
 }
@@ -53,6 +55,12 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
     expect(await run([])).toMatchObject({ exitCode: 0, started, last: `${started.length} passed, 0 failed` });
     const last = `${started.length - 2} passed, 2 failed`;
     expect(await run([], { JOB_netns: 'false', JOB_go: 'false' })).toMatchObject({ exitCode: 1, started, last });
+  });
+
+  it('starts no job on an older Node, and says why', async () => {
+    const { run } = await newRepository();
+    const refused = { exitCode: 2, started: [], stdout: '', stderr: olderNodeSentence };
+    expect(await run([], olderNode)).toMatchObject(refused);
   });
 
   it('repeats only the failed jobs of the release suite, with the same seed', async () => {
