@@ -6,14 +6,14 @@
 
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { open, realpath, stat } from 'node:fs/promises';
+import { open, stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 
-import { execa } from 'execa';
 import { pack, type Pack } from 'tar-stream';
 
 import { messageOf, RunError } from '../../core/errors.ts';
+import { librariesInRoot } from '../shared-libraries.ts';
 import { engineMessageOf, type Engine, engineDoes, unlessStatus } from './engine.ts';
 import { imageLabel } from './owner.ts';
 import { loginFor } from './user-config.ts';
@@ -25,7 +25,7 @@ export interface NodeImage {
 }
 
 /** The image to pull where this machine's binaries can't run in containers. */
-export const registryImage: NodeImage = { image: 'node:24-slim', node: '/usr/local/bin/node' };
+export const registryImage: NodeImage = { image: 'node:26-slim', node: '/usr/local/bin/node' };
 
 /** The image that nodes run in. It is created if it does not exist. */
 export async function nodeImage(engine: Engine): Promise<NodeImage> {
@@ -38,15 +38,15 @@ export async function nodeImage(engine: Engine): Promise<NodeImage> {
 
 /**
  * An image with these programs (path in the image -> local file) and their libraries. It is created if it does not
- * exist.
+ * exist. If two programs have different libraries of one name, both get that of the first.
  */
 export async function imageOf(
   engine: Engine,
   purpose: 'node' | 'sidecar',
   programs: ReadonlyMap<string, string>,
 ): Promise<string> {
-  const files = new Map(await librariesOf([...programs.values()]));
-  for (const [path, file] of programs) files.set(path, await realpath(file));
+  const libraries = await Promise.all(programs.values().map(librariesInRoot));
+  const files = new Map([...libraries.toReversed().flatMap((some) => [...some]), ...programs]);
   const image = `clew-${purpose}:${await fingerprint(files)}`;
   if (await exists(engine, image)) return image;
   const archive = pack();
@@ -161,29 +161,4 @@ async function fingerprint(files: ReadonlyMap<string, string>): Promise<string> 
     }
   }
   return hash.digest('hex').slice(0, 12);
-}
-
-/**
- * The shared libraries and the dynamic loader that `ldd` finds, as a map from the path that the program opens to the
- * real file. Empty for a static program.
- */
-async function librariesOf(programs: readonly string[]): Promise<Map<string, string>> {
-  const paths = new Set((await Promise.all(programs.map(ldd))).flatMap(parseLdd));
-  return new Map(await Promise.all([...paths].map(async (path) => [path, await realpath(path)] as const)));
-}
-
-/** The absolute paths in what `ldd` prints: `name => path (address)`, or `path (address)` for the loader. */
-export function parseLdd(text: string): string[] {
-  return text.split('\n').flatMap((line) => {
-    const [left = '', right = ''] = line.replace(/\(0x[0-9a-f]+\)\s*$/, '').split('=>');
-    return [left.trim(), right.trim()].filter((path) => path.startsWith('/'));
-  });
-}
-
-const isStatic = /not a dynamic executable|statically linked|Not a valid dynamic program/;
-
-async function ldd(program: string): Promise<string> {
-  const ran = await execa('ldd', [program], { env: { LC_ALL: 'C' }, reject: false });
-  if (!ran.failed || isStatic.test(ran.stdout + ran.stderr)) return ran.stdout;
-  throw new Error(`ldd ${program}: ${ran.stderr.trim() || ran.originalMessage}`);
 }

@@ -74,7 +74,7 @@ export async function probeInContainer(run: EngineRun): Promise<ReturnType<typeo
     return packetFeatures(nodeFeatures({ stdout }));
   } catch (thrown) {
     const step =
-      'use an engine that can fetch node:24-slim and allows --cap-add=NET_ADMIN, or run Clew as root on its machine';
+      'use an engine that can fetch node:26-slim and allows --cap-add=NET_ADMIN, or run Clew as root on its machine';
     return packetFeatures(noFeatures(`the container that delays packets does not run (${messageOf(thrown)}): ${step}`));
   }
 }

@@ -8,14 +8,14 @@ import { constants, existsSync, globSync, mkdirSync, readdirSync, renameSync, rm
 import { open } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname, join, resolve as resolvePath } from 'node:path';
 import { callsByLine } from '../calls-by-line.ts';
 import { realClock } from '../clock.ts';
 import type { Skew } from '../faults.ts';
 import { ordersOn, type AgentListener } from '../netns/agent.ts';
 import type { NodeProcesses } from '../node-processes.ts';
 import { entriesOf, type LocalEntry } from '../storage/node-files.ts';
-import { guardFiles } from './guard.ts';
+import { guardFiles, sentNodeScript } from './guard.ts';
 
 /** Without a heartbeat for this long, the control node counts as dead. Its checkers may block it for a minute. */
 export const silenceMs = 90_000;
@@ -41,6 +41,7 @@ function replaceFile(name: string, text: string): void {
 }
 
 function hostOrders(processes: Map<string, NodeProcesses>, control: () => HostListener, onBeat: () => void) {
+  const node = existsSync(sentNodeScript) ? resolvePath(sentNodeScript) : process.execPath;
   const pids = new Map<string, number>();
   const noteGroups = (): void => replaceFile(guardFiles.groups, [...pids.values()].join(' '));
   const listener = (): AgentListener => ({
@@ -66,7 +67,7 @@ function hostOrders(processes: Map<string, NodeProcesses>, control: () => HostLi
     beat: onBeat,
     about: () => ({
       directory: process.cwd(),
-      node: process.execPath,
+      node,
       addresses: Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)),
     }),
     now: () => realClock.now(),
@@ -88,7 +89,7 @@ function hostOrders(processes: Map<string, NodeProcesses>, control: () => HostLi
       [
         process.env['PATH'] ?? '',
         ...patterns.flatMap((pattern) => globSync(pattern).sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))),
-        dirname(process.execPath),
+        dirname(node),
       ].join(delimiter),
     exists: (path: string): boolean => existsSync(path),
     write(folder: string, files: Readonly<Record<string, string>>): void {
@@ -130,8 +131,16 @@ function hostOrders(processes: Map<string, NodeProcesses>, control: () => HostLi
   };
 }
 
+/** The servers under test have to run with the host's own libraries. The script of Node.js has put Clew's first. */
+function hideSentLibraries(): void {
+  const [, ...own] = (process.env['LD_LIBRARY_PATH'] ?? '').split(delimiter);
+  if (own.length === 0) delete process.env['LD_LIBRARY_PATH'];
+  else process.env['LD_LIBRARY_PATH'] = own.join(delimiter);
+}
+
 /** `moreOrders` are those of another kind of cluster. */
 export function runHostAgent(moreOrders: object = {}): void {
+  if (existsSync(sentNodeScript)) hideSentLibraries();
   const processes = new Map<string, NodeProcesses>();
   const end = (): never => {
     for (const group of processes.values()) group.killNow();

@@ -30,14 +30,38 @@ export const reaperFunction = `as_reaper() {
   else python3 -c 'import ctypes, os, sys; sys.exit(1) if ctypes.CDLL(None).prctl(36, 1, 0, 0, 0) else os.execvp(sys.argv[1], sys.argv[1:])' "$@"; fi
 }`;
 
+/** The folder that receives Node.js and its libraries, if the host has no Node.js. */
+export const sentFolder = 'sent';
+
+/** The script that starts the Node.js that was sent, in the run's directory. */
+export const sentNodeScript = 'node';
+
 /**
- * `sizes` has the size of each file to receive, by name; one is `agent.cjs`. `node` is the path of Node.js, or null if
- * it is among the files. The shell reads the script from the same input as the files, so it is one compound command,
+ * Defines the shell function `install_node`, which writes that script. The script's folder `lib` gets only the libraries
+ * that the loader names as missing or too old, because this machine's may need a newer C library than the host has.
+ */
+const installFunction = `install_node() {
+  cat > ${sentNodeScript} <<'END'
+#!/bin/sh
+export LD_LIBRARY_PATH="\${0%/*}/lib\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+exec "\${0%/*}/${sentFolder}/node" "$@"
+END
+  mkdir lib && chmod +x ${sentNodeScript} ${sentFolder}/node || return 1
+  for round in ${sentFolder}/lib*; do
+    said=$(./${sentNodeScript} --version 2>&1) && break
+    for file in ${sentFolder}/lib*; do case $said in *"\${file##*/}: "*) mv "$file" lib;; esac; done
+  done
+}`;
+
+/**
+ * `sizes` has the size of each file to receive, by path; one is `agent.cjs`. `node` is the path of Node.js, or null if
+ * it is sent too. The shell reads the script from the same input as the files, so it is one compound command,
  * and each file is sent only when the script asks for it. Its first line is empty, for a shell that waits for Clew.
  */
 export function guardScript(sizes: ReadonlyMap<string, number>, node: string | null): string {
   const receive = [...sizes].map(
-    ([name, size]) => `echo '${nextLine}' && head -c ${size} > ${name} && [ $(wc -c < ${name}) -eq ${size} ] &&`,
+    ([path, size]) =>
+      `echo '${nextLine}' && head -c ${size} > ${quote(path)} && [ $(wc -c < ${quote(path)}) -eq ${size} ] &&`,
   );
   return `
 {
@@ -47,8 +71,9 @@ run=$(mktemp -d "\${TMPDIR:-/var/tmp}/clew-run-XXXXXX") && cd "$run" || exit 1
 : > ${guardFiles.groups}; : > ${guardFiles.undo}
 ${reaperFunction}
 if as_reaper true </dev/null 2>/dev/null; then reaper=as_reaper; else reaper=; fi
+${node === null ? `${installFunction}\nmkdir ${sentFolder} &&` : ''}
 ${receive.join('\n')}
-${node === null ? 'chmod +x node && ' : ''}echo && echo '${nextLine}' && $reaper sh -c '"$0" agent.cjs; exit $?' ${node === null ? '"$run/node"' : quote(node)}
+${node === null ? 'install_node && ' : ''}echo && echo '${nextLine}' && $reaper sh -c '"$0" agent.cjs; exit $?' ${node === null ? `"$run/${sentNodeScript}"` : quote(node)}
 code=$?
 exec </dev/null >/dev/null 2>&1
 for group in $(cat ${guardFiles.groups}); do kill -9 "-$group"; done

@@ -2,6 +2,7 @@
 
 import { isIPv4 } from 'node:net';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
+import { leastNode } from '../../core/package.ts';
 import { queueScript } from '../delay-queue.ts';
 import { findTool, runCommand } from '../tools.ts';
 import { reaperFunction } from './guard.ts';
@@ -21,9 +22,6 @@ export interface HostFacts extends Readonly<Record<'filter' | 'duplicate' | 'del
   /** The path of a Node.js that is new enough; null: Clew sends its own. */
   readonly node: string | null;
 }
-
-/** The version that nodes and the agent are bundled for. */
-const nodeLeast = 24;
 
 /** Prints a line `clew NAME VALUE` for each fact. `nft -c` only checks, and `unshare -n` makes a network of its own. */
 const script = `{
@@ -64,10 +62,10 @@ async function factsOf(host: SshHost): Promise<HostFacts> {
   if (!isIPv4(address))
     throw new UsageError(`${name} was not reached over IPv4: name its address, as in ${name}=10.0.0.5`);
   const [, major = '0', path = ''] = /^(\d+) (.*)$/.exec(facts.get('node') ?? '') ?? [];
-  const node = Number(major) >= nodeLeast ? path : null;
+  const node = Number(major) >= leastNode ? path : null;
   if (node === null && (process.platform !== 'linux' || system !== `Linux ${machines[process.arch] ?? ''}`))
     throw new UsageError(
-      `${name} needs Node.js ${nodeLeast} or newer in its PATH: this machine's does not run on ${system}`,
+      `${name} needs Node.js ${leastNode} or newer in its PATH: this machine's does not run on ${system}`,
     );
   const root = facts.get('root');
   const able = (fact: string, needs: string): true | string => {

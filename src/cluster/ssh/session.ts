@@ -3,16 +3,17 @@
 import { spawn } from 'node:child_process';
 import { createReadStream, statSync } from 'node:fs';
 import { messageOf, RunError } from '../../core/errors.ts';
-import { modulePath } from '../../core/package.ts';
+import { leastNode, modulePath } from '../../core/package.ts';
 import { quote } from '../../core/shell-words.ts';
 import { callsByLine } from '../calls-by-line.ts';
 import type { ProgramListener } from '../machines/platform.ts';
 import { lineReader } from '../node-log.ts';
 import { bundleCall, type Bundle } from '../protocol-host/bundle.ts';
 import { within } from '../settled.ts';
+import { isPartOfLibc, sharedLibrariesOf } from '../shared-libraries.ts';
 import { silenceMs, type Endpoint, type HostListener, type HostOrders } from './agent.ts';
 import { AgentTunnels } from './agent-tunnels.ts';
-import { guardScript, nextLine } from './guard.ts';
+import { guardScript, nextLine, sentFolder } from './guard.ts';
 
 const beatEveryMs = 2_000;
 /** Enough to send Node.js over a slow link. */
@@ -37,11 +38,17 @@ export type Session = Awaited<ReturnType<typeof startSession>>;
 
 let bundling: Promise<Bundle> | null = null;
 
+/** This process's Node.js and the libraries that a host may lack, each with its path in the run's directory. */
+async function filesOfNode(): Promise<(readonly [string, string])[]> {
+  const libraries = [...(await sharedLibrariesOf(process.execPath))].filter(([name]) => !isPartOfLibc(name));
+  return [['node', process.execPath] as const, ...libraries].map(([name, file]) => [`${sentFolder}/${name}`, file]);
+}
+
 /** Starts the shell and sends it the agent. Resolves when the agent is about to run. */
 async function launch({ name, shell: [program, ...args], node, agent: given }: SessionOptions) {
   const agent =
     given ?? (await (bundling ??= bundleCall('host-agent', modulePath(import.meta.url, './agent'), 'runHostAgent()')));
-  const files = new Map([['agent.cjs', agent.path], ...(node === null ? [['node', process.execPath] as const] : [])]);
+  const files = new Map([['agent.cjs', agent.path], ...(node === null ? await filesOfNode() : [])]);
   // Detached, or a Ctrl-C in the terminal would end it before the faults are healed.
   const child = spawn(program, args, { stdio: 'pipe', detached: true });
   let errors = '';
@@ -67,7 +74,9 @@ async function launch({ name, shell: [program, ...args], node, agent: given }: S
   const failed = (why: string): RunError => {
     child.kill('SIGKILL');
     const advice =
-      node === null ? '; it was sent the Node.js of this machine, so try with Node.js 24 installed there' : '';
+      node === null
+        ? `; it was sent the Node.js of this machine, so try with Node.js ${leastNode} installed there`
+        : '';
     return new RunError(`can't start Clew's agent on ${name}: ${why}${advice}`);
   };
   const problem = await within(startsWithinMs, Promise.race([sent.promise, gone]), 'timed out').catch(messageOf);
