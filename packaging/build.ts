@@ -42,7 +42,8 @@ function built(specifier: string, path: string): string {
 
 /** Types become blanks, as when Node runs a checkout: the lines of a user's stack trace are those of the source. */
 async function buildModules(): Promise<void> {
-  for await (const found of glob('{src,systems,nemesis,checkers,reports}/**/*.ts', { cwd: packageRoot })) {
+  const patterns = ['{src,systems,nemesis,checkers,reports}/**/*.ts', 'src/core/require-node.mjs'];
+  for await (const found of glob(patterns, { cwd: packageRoot })) {
     const path = found.replaceAll(sep, '/');
     let text = stripTypeScriptTypes(await readFile(join(packageRoot, path), 'utf8'));
     for (const { start, end } of specifiersOf(text).toReversed()) {

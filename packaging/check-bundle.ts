@@ -117,7 +117,7 @@ async function writeBundle(dist: string, bundle: Bundle): Promise<void> {
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: bundle.entry === commonJs.entry ? 'node20' : 'node24',
+    target: 'node26',
     ...(bundle === commonJs && {
       format: 'cjs',
       define: { 'import.meta.url': 'bundleUrl' },

@@ -59,7 +59,7 @@ export async function bundleLibraries(dist: string): Promise<void> {
     splitting: true,
     format: 'esm',
     platform: 'node',
-    target: 'node24',
+    target: 'node26',
     // Optional: Vega would measure text with the first, and debug would colour its output with the second.
     external: ['canvas', 'supports-color'],
     banner: {

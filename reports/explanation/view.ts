@@ -7,7 +7,6 @@ import type { LaneContext } from './diagram/lanes.ts';
 import { diagramView } from './diagram/svg.ts';
 import type { Explanation } from './explanation.ts';
 import { damageLabel, resolutionOf, timeOf } from './text.ts';
-import { escapeRegExp } from '../../src/core/escape-regexp.ts';
 
 export interface ExplanationContext extends LaneContext {
   /** What the system calls a slot, such as `entry`. */
@@ -48,7 +47,7 @@ function highlighted(text: string, phrases: readonly string[], keys: readonly st
   const words = phrases
     .filter((word) => word !== '' && text.includes(word))
     .sort((a, b) => b.length - a.length)
-    .map(escapeRegExp);
+    .map(RegExp.escape);
   if (words.length === 0) return text;
   const pattern = new RegExp(
     `(?<![\\w-]|\\d[.,]|(?:[Pp]rocess|term|ballot|view|epoch|entry|slot|time|version|\\bn\\d+:|the(?= \\d)) )(${words.join('|')})(?![\\w-]|[.,]\\d| (?:[mµ]?s|bytes|more|other|unsynced|of \\d+)\\b)`,

@@ -8,7 +8,6 @@ import { fileURLToPath } from 'node:url';
 import { quote } from '../../src/core/shell.ts';
 import type { ShownRun } from './shown-run.ts';
 import type { CheckedHistory } from './subject.ts';
-import { escapeRegExp } from '../../src/core/escape-regexp.ts';
 
 const clewDirectory = fileURLToPath(new URL('../..', import.meta.url)).replace(/[\\/]$/, '');
 
@@ -29,7 +28,7 @@ function relativePaths(directory: string): (text: string) => string {
   ]
     .filter(({ path }) => dirname(path) !== path)
     .map(({ path, ...names }) => {
-      const pattern = new RegExp(`(?<![\\w.-])(?:file://)?${escapeRegExp(path)}(?:([/\\\\])|(?![\\w.-]))`, 'g');
+      const pattern = new RegExp(`(?<![\\w.-])(?:file://)?${RegExp.escape(path)}(?:([/\\\\])|(?![\\w.-]))`, 'g');
       return { ...names, pattern };
     });
   return (text) => {

@@ -1,13 +1,12 @@
-/** Renders the page of `clew/check`, also where the reports can't be loaded: on Node before 24, and in Jest's sandbox. */
+/** Renders the page of `clew/check`, also where the reports can't be loaded: in Jest's sandbox. */
 
 import { Worker } from 'node:worker_threads';
 import { modulePath } from '../core/package.ts';
 import type { PageRequest } from './page.ts';
 
 export async function renderPage(request: PageRequest): Promise<string> {
-  const isCurrent = Number.parseInt(process.versions.node) >= 24;
   // Jest refuses `import()`. Any other error recurs in the thread.
-  const loaded = isCurrent ? await import('./page.ts').catch(() => null) : null;
+  const loaded = await import('./page.ts').catch(() => null);
   if (loaded !== null) return loaded.requestedPage(request);
   const thread = new Worker(modulePath(import.meta.url, './page-thread'), { workerData: request, execArgv: [] });
   return new Promise((resolve, reject) => thread.once('message', resolve).once('error', reject));

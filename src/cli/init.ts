@@ -5,11 +5,11 @@
 
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
-import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { Command } from 'commander';
 import { execa } from 'execa';
 import { messageOf, RunError, UsageError } from '../core/errors.ts';
-import { isCheckout, leastNode, packageRoot, packageVersion } from '../core/package.ts';
+import { isCheckout, packageRoot, packageVersion } from '../core/package.ts';
 import { clewCommand, quote } from '../core/shell.ts';
 import { seenFromHere } from './config-defaults.ts';
 import { writeDefinition } from '../init/existing/definition.ts';
@@ -71,7 +71,6 @@ export function initCommand(): Command {
       }
       await makeEmpty(directory);
       const lines = await writeProject(directory, flags.service === true, await dependency(directory));
-      if ((await usersNode()) < leastNode) await addNode(directory);
       stdout.write(`${lines.join('\n')}\n`);
     });
 }
@@ -193,30 +192,6 @@ async function dependency(directory: string): Promise<string> {
     throw new RunError(`cannot pack Clew for the project: ${messageOf(thrown)}`, { cause: thrown });
   }
   return `file:clew-${version}.tgz`;
-}
-
-/** Makes Node a dependency of a new project, whose tests import Clew and whose service is in TypeScript. */
-async function addNode(directory: string): Promise<void> {
-  const read = async (path: string) =>
-    JSON.parse(await readFile(path, 'utf8')) as { readonly optionalDependencies?: object };
-  const { optionalDependencies } = await read(join(packageRoot, 'packaging/node/package.json'));
-  const manifest = join(directory, 'package.json');
-  await writeFile(manifest, `${JSON.stringify({ ...(await read(manifest)), optionalDependencies }, null, 2)}\n`);
-  stderr.write(
-    `your Node is older than ${leastNode}, so the new project's package.json installs one for its scripts\n`,
-  );
-}
-
-/** The major version of the Node that the user's shell starts, which need not be the one that runs Clew; 0 if there is none. */
-async function usersNode(): Promise<number> {
-  const folders = (process.env['PATH'] ?? '')
-    .split(delimiter)
-    .filter((one) => !one.endsWith(join('node_modules', '.bin')));
-  const { stdout: version } = await execa('node', ['--version'], {
-    env: { PATH: folders.join(delimiter) },
-    reject: false,
-  });
-  return Number(/^v(\d+)/.exec(version)?.[1] ?? 0);
 }
 
 /** Whether npm installed this Clew from a registry, rather than from git, a file or a URL. */

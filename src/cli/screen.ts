@@ -3,7 +3,6 @@
  * pipe or a CI log is never wrapped or shortened, since programs read its lines.
  */
 
-import { escapeRegExp } from '../core/escape-regexp.ts';
 import { clewCommand } from '../core/shell.ts';
 import { forTerminal, isLive, joinLines, ownColour } from './terminal.ts';
 
@@ -24,7 +23,7 @@ const widthOf = (text: string): number => Array.from(forTerminal(text.replaceAll
 /** A line's words, each with the spaces before it. A command is one word, so that it can be copied. */
 function wordsOf(line: string): readonly string[] {
   // In a sentence, a command ends at a punctuation mark.
-  const command = `\\(?(?:${escapeRegExp(clewCommand())}|npx clew|npm run)(?:(?<![,;:.)]) (?:'[^']*'|\\S)+)*`;
+  const command = `\\(?(?:${RegExp.escape(clewCommand())}|npx clew|npm run)(?:(?<![,;:.)]) (?:'[^']*'|\\S)+)*`;
   return line.match(new RegExp(` *(?:${command}|[^ ]+)`, 'g')) ?? [];
 }
 

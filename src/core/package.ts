@@ -8,9 +8,6 @@ const { readFileSync } = process.getBuiltinModule('node:fs');
 /** Whether Clew runs from its sources, as in a checkout. The installed package has only the build. */
 export const isCheckout = import.meta.url.endsWith('.ts');
 
-/** The oldest Node that Clew runs on; the launcher, which can import nothing, has the number too. */
-export const leastNode = 24;
-
 /** The folder of package.json, with a slash at its end. */
 export const packageRoot = fileURLToPath(new URL(isCheckout ? '../..' : '../../..', import.meta.url));
 

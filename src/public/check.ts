@@ -3,6 +3,7 @@
  * and those of `clew` are interchangeable.
  */
 
+import '../core/require-node.mjs';
 import { checking } from '../core/inputs/check.ts';
 import { recorder as plainRecorder } from '../check/recorder.ts';
 

@@ -1,5 +1,7 @@
 /** `clew/clients`: typed clients of the bundled services, for workloads, scenarios and other programs. */
 
+import '../core/require-node.mjs';
+
 export { Refused } from '../../systems/server.ts';
 export { Face, InDoubt, type Answer, type ServiceClient } from '../workloads/service-client.ts';
 export * from '../workloads/bank/client.ts';

@@ -15,6 +15,7 @@
  * });
  */
 
+import '../core/require-node.mjs';
 import '../check/model-shape.ts';
 import { findInterleaving } from '../search/concurrency/find-interleaving.ts';
 import { concurrencySettings, type ConcurrencyOptions } from '../search/concurrency/concurrency-options.ts';

@@ -3,6 +3,7 @@
  * its path: `npx clew test raft --faults kill,./mine.ts`.
  */
 
+import '../core/require-node.mjs';
 import { checking } from '../core/inputs/check.ts';
 import { commandFault as plainCommandFault } from '../../nemesis/faults/command.ts';
 import { faultScript as plainFaultScript } from '../../nemesis/scripts/script.ts';

@@ -2,6 +2,7 @@
  * Clew as a library: what a test, a system of your own or a checker in your own test suite needs. Nothing else is public.
  */
 
+import '../core/require-node.mjs';
 import { checking } from '../core/inputs/check.ts';
 import { readHistoryFile as plainReadHistoryFile } from '../history/reader.ts';
 import { columnsOf as plainColumnsOf } from '../history/columns-builder.ts';

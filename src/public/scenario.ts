@@ -14,6 +14,7 @@
  * });
  */
 
+import '../core/require-node.mjs';
 import { play, type Played } from '../search/scenario/play.ts';
 import type {
   AnyScenarioOptions,

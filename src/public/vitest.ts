@@ -12,6 +12,7 @@
  * expect('history.edn').toPass('total-queue');
  */
 
+import '../core/require-node.mjs';
 import '../check/model-shape.ts';
 import { expect } from 'vitest';
 import { proofLines, notKnown, type DataVerdict } from '../../checkers/data/data-checker.ts';

@@ -1,5 +1,6 @@
 /** `clew/workload`: everything for a workload of your own, with the generators that suites use. It loads hardly anything else of Clew. */
 
+import '../core/require-node.mjs';
 import { checking } from '../core/inputs/check.ts';
 import { read as plainRead, update as plainUpdate } from '../workloads/definition.ts';
 import {

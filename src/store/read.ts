@@ -197,11 +197,8 @@ const tailLines = 40;
 async function readTail(path: string): Promise<readonly string[]> {
   const { size } = await stat(path);
   const start = Math.max(0, size - tailBytes);
-  // The page of `clew/check` loads this file on Node 20, which lacks `await using`.
-  const file = await open(path, 'r');
-  const { buffer, bytesRead } = await file
-    .read(Buffer.alloc(tailBytes), 0, tailBytes, start)
-    .finally(() => file.close());
+  await using file = await open(path, 'r');
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(tailBytes), 0, tailBytes, start);
   const lines = buffer.toString('utf8', 0, bytesRead).split('\n');
   // The first line is cut off unless the file begins with it.
   return lines

@@ -10,7 +10,6 @@ import { termProbes } from '../core/roles.ts';
 import { validSubject, type ViolationSubject } from '../history/violation-subject.ts';
 import type { Pair } from '../history/pairs.ts';
 import type { TraceRecord } from './run.ts';
-import { escapeRegExp } from '../core/escape-regexp.ts';
 
 /** The names in a run, by which the reader recognizes more in a sentence. Stated fields need none of them. */
 export interface Vocabulary {
@@ -104,7 +103,7 @@ const otherNouns = ['transaction', 'saga', 'token', 'height', 'step', 'version',
 /** `slot 1`, `Slot #1`, `slot=1`, `slot no. 1` and `saga s10`, but not `prepared 6.1`. */
 const numbered = (nouns: ReadonlySet<string>): RegExp =>
   new RegExp(
-    String.raw`\b(${[...nouns].map(escapeRegExp).join('|')})(?: (?:no\.|number) ?| ?[#=:] ?| )#?([a-z]?\d+)\b(?!\.\d)`,
+    String.raw`\b(${[...nouns].map(RegExp.escape).join('|')})(?: (?:no\.|number) ?| ?[#=:] ?| )#?([a-z]?\d+)\b(?!\.\d)`,
     'gi',
   );
 const afterSlotVerb = /(?<=\b(?:at|up to|committed|delivered|applied) #?)\d+\b(?!\.\d)/g;
@@ -174,6 +173,6 @@ const knownTopicsIn = (text: string, { topics = [] }: Vocabulary): readonly stri
 /** The names that occur as whole words, in the order of the text. */
 function namesIn(text: string, names: readonly string[]): readonly string[] {
   const placeOf = (name: string): number =>
-    text.search(new RegExp(String.raw`(?<![\w.-])${escapeRegExp(name)}(?![\w-]|\.\w)`));
+    text.search(new RegExp(String.raw`(?<![\w.-])${RegExp.escape(name)}(?![\w-]|\.\w)`));
   return names.filter((name) => text.includes(name) && placeOf(name) >= 0).sort((a, b) => placeOf(a) - placeOf(b));
 }

@@ -1,7 +1,6 @@
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { execa } from 'execa';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { listNames, rowsOf } from '../../src/cli/catalogue.ts';
 import { parseFaults, parseNumber, parseSeconds } from '../../src/cli/option-values.ts';
@@ -43,29 +42,6 @@ describe('clew --help', () => {
     expect(code).toBe(254);
     expect(stdout).toBe('');
     expect(stderr).toContain('Usage: clew');
-  });
-});
-
-describe('on an old Node', () => {
-  const launcher = resolve(import.meta.dirname, '../../src/cli/clew.mjs');
-  /** What the launcher at `path` does on a Node that gives itself out for an old one. */
-  const onOldNode = (path: string) => {
-    const disguise = "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.1.0' } })";
-    const words = ['--import', `data:text/javascript,${encodeURIComponent(disguise)}`, path, 'tset'];
-    return execa(process.execPath, words, { reject: false });
-  };
-
-  it('the bundled Node takes over, and its exit code is passed on', async () => {
-    const { stderr, exitCode } = await onOldNode(launcher);
-    expect(stderr).toContain('did you mean "test"?');
-    expect(exitCode).toBe(254);
-  });
-
-  it('one line says what to do if no Node is bundled', async () => {
-    await cp(launcher, join(folder, 'clew.mjs'));
-    const { stderr, exitCode } = await onOldNode(join(folder, 'clew.mjs'));
-    expect(stderr).toMatch(/^clew: needs Node 24 or newer, and this is v.*; install it from .*$/);
-    expect(exitCode).toBe(255);
   });
 });
 

@@ -25,6 +25,7 @@ beforeAll(async () => {
   for (const file of [
     'package.json',
     'src/cli/clew.mjs',
+    'src/core/require-node.mjs',
     'dist/src/cli/check-bundle.js',
     'dist/src/cli/consistency-bundle.js',
   ])

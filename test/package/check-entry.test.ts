@@ -43,13 +43,12 @@ it('the page is loaded on demand', async () => {
   expect(page).toContain('1 calls so far');
 });
 
-it('the check and its page work in CommonJS, where import() is refused as in Jest, and without what Node 20 lacks', async () => {
+it('the check and its page work in CommonJS, where import() is refused as in Jest', async () => {
   const page = await run(`import { createRequire } from 'node:module';
     import { readFileSync } from 'node:fs';
     import { compileFunction } from 'node:vm';
     const require = createRequire(import.meta.url);
     const [file, module] = [require.resolve('clew/check'), {}];
-    delete Map.groupBy;
     compileFunction(readFileSync(file, 'utf8'), ['module', 'require', '__filename'])(module, require, file);
     const { checkOperations, impossible } = module.exports;
     const model = { init: 0, step: () => impossible, describe: (count) => count + ' calls so far' };

@@ -6,7 +6,7 @@ export function outside(
   directory: string,
   ...first: readonly string[]
 ): (program: string, ...words: readonly string[]) => Promise<string> {
-  // Without what npm and Vitest have set for this checkout, its own Node in PATH included.
+  // Without what npm and Vitest have set for this checkout.
   const PATH = (process.env['PATH'] ?? '').split(':').filter((one) => !one.includes('node_modules'));
   // Without these, npm may not reach its registry.
   const network = Object.entries(process.env).filter(([name]) =>

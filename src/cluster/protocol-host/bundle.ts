@@ -75,7 +75,7 @@ async function compile(name: string, entry: string, options: BuildOptions): Prom
       stdin: { contents: entry, resolveDir: dirname(here), sourcefile: `${name}-entry.js`, loader: 'js' },
       bundle: true,
       platform: 'node',
-      target: 'node24',
+      target: 'node26',
       format: 'cjs',
       logLevel: 'silent',
       plugins: [boundaryOnly],

@@ -2,7 +2,7 @@
 
 import { isIPv4 } from 'node:net';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
-import { leastNode } from '../../core/package.ts';
+import { leastNode } from '../../core/require-node.mjs';
 import { queueScript } from '../delay-queue.ts';
 import { findTool, runCommand } from '../tools.ts';
 import { reaperFunction } from './guard.ts';

@@ -3,7 +3,8 @@
 import { spawn } from 'node:child_process';
 import { createReadStream, statSync } from 'node:fs';
 import { messageOf, RunError } from '../../core/errors.ts';
-import { leastNode, modulePath } from '../../core/package.ts';
+import { modulePath } from '../../core/package.ts';
+import { leastNode } from '../../core/require-node.mjs';
 import { quote } from '../../core/shell-words.ts';
 import { callsByLine } from '../calls-by-line.ts';
 import type { ProgramListener } from '../machines/platform.ts';

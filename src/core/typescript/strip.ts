@@ -132,7 +132,7 @@ function byEsbuild(path: string, source: string, options: CompilerOptions, asScr
     sourcefile: path,
     loader: path.endsWith('x') ? 'tsx' : 'ts',
     sourcemap: 'external',
-    target: 'node24',
+    target: 'node26',
     // For Node.js, esbuild lists the exports so that an `import` of the file finds them.
     ...(asScript ? { format: 'cjs', platform: 'node' } : {}),
     tsconfigRaw: { compilerOptions: { ...options, ...(jsx === undefined ? {} : { jsx }) } },

@@ -8,7 +8,6 @@ import { isTimeout } from '../../cluster/settled.ts';
 import { findTool, probeEnvironment } from '../../cluster/tools.ts';
 import { messageOf } from '../../core/errors.ts';
 import { whyNoLinux } from '../../core/linux-support.ts';
-import { leastNode } from '../../core/package.ts';
 
 /** The result of probing one tool or feature. */
 export interface MachineFinding {
@@ -242,10 +241,10 @@ export async function inspect(
   return [
     {
       name: 'node',
-      there: Number(process.versions.node.split('.')[0]) >= leastNode,
+      there: true,
       detail: `${process.version} at ${process.execPath}`,
-      neededFor: 'everything; 24 or newer, and the simulator is tested with 24 and 26',
-      get: 'npm ci in a checkout brings its own',
+      neededFor: 'everything',
+      get: 'https://nodejs.org',
     },
     {
       name: 'kernel',

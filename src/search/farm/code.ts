@@ -27,7 +27,7 @@ async function pack(path: string): Promise<string> {
     bundle: true,
     external: ['clew', 'clew/*'],
     platform: 'node',
-    target: 'node24',
+    target: 'node26',
     format: 'esm',
     // Packages that were written for `require` need one. Nodes get the module in a script, which has no `import.meta`.
     banner: {

@@ -7,7 +7,6 @@
 import { isList, type Json } from '../../core/json.ts';
 import { hashString } from '../../core/random.ts';
 import { formOf, isPart } from './values.ts';
-import { escapeRegExp } from '../../core/escape-regexp.ts';
 
 /** Private-use code points, which user data does not contain. */
 const opening = '\u{e0c1}';
@@ -144,7 +143,7 @@ function fitsFields(
 function stands(own: string, seen: Id, ids: Map<string, Id>): boolean {
   const found = own.match(marks) ?? [];
   if (found[0] === own) return isFor(own, seen, ids);
-  const pattern = own.split(marks).map(escapeRegExp).join('(.+?)');
+  const pattern = own.split(marks).map(RegExp.escape).join('(.+?)');
   const match = new RegExp(`^${pattern}$`, 's').exec(String(seen));
   return match !== null && found.every((mark, i) => isFor(mark, match[i + 1] ?? '', ids));
 }
