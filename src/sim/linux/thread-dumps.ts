@@ -3,6 +3,7 @@
 import { basename } from 'node:path';
 import { attempt } from '../../core/errors.ts';
 import { withoutStacks, type ProcessStacks } from '../../core/stacks.ts';
+import { Cursor } from '../os/code-tables.ts';
 import { goStacks } from '../os/go/goroutines.ts';
 import type { GoMemory } from '../os/go/tables.ts';
 import { unguarded } from '../os/isolation/fence.ts';
@@ -13,21 +14,31 @@ import { savedRegisters } from './sites/stack.ts';
 import { isJvm, jvmStacks } from './stacks/jvm.ts';
 import { nativeThread, pythonThread } from './stacks/native.ts';
 
-function goMemory({ memory, process }: Thread): GoMemory {
-  return {
-    read: (address, length) => attempt(() => memory.read(address, length), noBytes),
-    data: memory.mappings.filter(
-      ({ name, protection }) => name === process.program.path && has(protection, PROT.WRITE),
-    ),
-    isWebAssembly: false,
-  };
+/** The header that `go version` reads. Since Go 1.18 it has a flag, and the version's length and text follow it. */
+const BUILD_INFO = { magic: Buffer.from('\xff Go buildinf:', 'latin1'), flags: 15, isInline: 2, bytes: 32 } as const;
+
+/** Null for a program in another language. */
+function goMemory({ memory, process }: Thread): GoMemory | null {
+  const read = (address: number, length: number): Buffer => attempt(() => memory.read(address, length), noBytes);
+  const data = memory.mappings.filter(
+    ({ name, protection }) => name === process.program.path && has(protection, PROT.WRITE),
+  );
+  for (const { start, end } of data) {
+    const bytes = read(start, end - start);
+    const at = bytes.indexOf(BUILD_INFO.magic);
+    if (at < 0) continue;
+    const isInline = has(bytes[at + BUILD_INFO.flags] ?? 0, BUILD_INFO.isInline);
+    const version = isInline ? new Cursor(bytes, at + BUILD_INFO.bytes).text() : 'before go1.18';
+    return { version, read, data, isWebAssembly: false };
+  }
+  return null;
 }
 
 /** For the process of the thread `first`. */
 function readStacks(first: Thread, program: string): ProcessStacks {
   const { threads } = first.process;
-  const ofGo = goStacks(program, goMemory(first), threads.map(savedRegisters));
-  if (ofGo !== null) return ofGo;
+  const ofGo = attempt(() => goMemory(first), null);
+  if (ofGo !== null) return goStacks(program, ofGo, threads.map(savedRegisters));
   const ofPython = attempt(() => threads.map(pythonThread), []).filter(({ frames }) => frames.length > 0);
   if (ofPython.length > 0) return { program, unit: 'thread', threads: ofPython };
   if (runsInterpreter(first)) return withoutStacks(program, "Clew can't read the stacks of this interpreter");

@@ -31,6 +31,12 @@ export class Cursor {
     const length = this.unsigned();
     this.at += length;
   }
+  /** Reads a length, and that many bytes of UTF-8. */
+  text(): string {
+    const length = this.unsigned();
+    this.at += length;
+    return this.#bytes.toString('utf8', this.at - length, this.at);
+  }
 }
 
 export interface CodeRange {

@@ -4,7 +4,8 @@
  */
 
 import { basename } from 'node:path';
-import { withoutStacks, type ProcessStacks } from '../../core/stacks.ts';
+import type { ProcessStacks } from '../../core/stacks.ts';
+import { Cursor } from '../os/code-tables.ts';
 import { goStacks } from '../os/go/goroutines.ts';
 import { later } from '../os/fs/disk-time.ts';
 import type { SyncScope } from '../os/fs/durability.ts';
@@ -128,14 +129,19 @@ function fileCalls(kernel: Kernel): Calls {
 /** The linker puts the variables first, and no program has more than this of them and of its tables. */
 const staticBytesMax = 2 ** 28;
 
-export function goroutinesIn({ memory, argv }: Kernel): readonly ProcessStacks[] {
+/** From a module's section `producers`, in which the version follows the name of the language. */
+function goVersionIn(producers: Buffer): string {
+  const language = '\x08language\x01\x02Go';
+  const at = producers.indexOf(language);
+  return at < 0 ? 'unnamed' : new Cursor(producers, at + language.length).text();
+}
+
+export function goroutinesIn({ memory, argv }: Kernel, producers: Buffer): readonly ProcessStacks[] {
   const program = basename(argv[0] ?? 'go');
   const read = (address: number, length: number): Buffer =>
     memory.bytes(address, address > 0 && length > 0 && address + length <= memory.size ? length : 0);
   const data = [{ start: 8, end: Math.min(memory.size, staticBytesMax) }];
-  return [
-    goStacks(program, { read, data, isWebAssembly: true }, []) ?? withoutStacks(program, "Clew can't find Go's tables"),
-  ];
+  return [goStacks(program, { version: goVersionIn(producers), read, data, isWebAssembly: true }, [])];
 }
 
 export function goCalls(kernel: Kernel): Calls {

@@ -36,12 +36,13 @@ interface Wasm {
   readonly Module: (new (bytes: Buffer) => object) & {
     imports(module: object): readonly Imported[];
     exports(module: object): readonly { readonly name: string }[];
+    customSections(module: object, name: string): readonly ArrayBuffer[];
   };
   readonly Instance: new (
     module: object,
     imports: object,
   ) => { readonly exports: { memory: Growing; _start: () => void } };
-  readonly Suspending?: new (call: Call) => object;
+  readonly Suspending: new (call: Call) => object;
   promising(start: () => void): () => Promise<void>;
 }
 const wasm = (globalThis as unknown as { readonly WebAssembly: Wasm }).WebAssembly;
@@ -55,10 +56,6 @@ export interface WasiProgram {
 const compiled = new Map<string, { readonly changedMs: number; readonly program: WasiProgram }>();
 
 function compile(path: string): WasiProgram {
-  if (wasm.Suspending === undefined)
-    throw new UsageError(
-      `Node ${process.version} can't simulate ${path}, because it lacks JSPI: use Node 24.21 or newer`,
-    );
   let module: object;
   try {
     module = new wasm.Module(readFileSync(path));
@@ -131,8 +128,7 @@ function importsFor(kernel: Kernel, { imports }: WasiProgram, sources: Sources):
         return errnoOfResult(resultOf(thrown));
       }
     };
-    (all[module] ??= {})[name] =
-      suspending.has(name) && wasm.Suspending !== undefined ? new wasm.Suspending(guarded) : guarded;
+    (all[module] ??= {})[name] = suspending.has(name) ? new wasm.Suspending(guarded) : guarded;
   }
   return all;
 }
@@ -188,7 +184,9 @@ export function runWasi(process: Process, start: WasiStart): (text: string) => v
   const { exports } = new wasm.Instance(program.module, importsFor(kernel, program, sources));
   if (isGo(program.imports)) exports.memory.grow(goHeapPages(exports.memory));
   memory.of = exports.memory;
-  if (isGo(program.imports)) process.stacks = () => Promise.resolve(goroutinesIn(kernel));
+  const producers = (): Buffer =>
+    Buffer.from(wasm.Module.customSections(program.module, 'producers')[0] ?? new ArrayBuffer());
+  if (isGo(program.imports)) process.stacks = () => Promise.resolve(goroutinesIn(kernel, producers()));
   wasm
     .promising(exports._start)()
     .then(() => end(new Exit(0)), end)

@@ -8,13 +8,20 @@ import { getLong } from '../abi.ts';
 import { functionSymbols, type ProgramFunction } from './elf-symbols.ts';
 import { Cursor, rangeAt, stringAt, type Sections } from './sections.ts';
 
-/** The offset of `text` in `moduledata`. */
-const moduleText = 176;
+/** Offsets in `moduledata`. */
+const MODULE = { minPc: 160, text: 176 } as const;
+
+/** 0 if a version of Go has moved the field: `minPc` is the address of the first function. */
+function moduleText(module: Buffer, table: Buffer): number {
+  const text = getLong(module, MODULE.text);
+  const first = table.readUInt32LE(getLong(table, HEADER.functions));
+  return getLong(module, MODULE.minPc) === text + first ? text : 0;
+}
 
 /** Where Go's code begins; 0 if unknown. With cgo that is not the start of `.text`, and from Go 1.26 on the header lacks it. */
 function textStart(table: Buffer, sections: Sections): number {
   const module = sections.get('.go.module')?.read();
-  const recorded = getLong(table, HEADER.text) || (module === undefined ? 0 : getLong(module, moduleText));
+  const recorded = getLong(table, HEADER.text) || (module === undefined ? 0 : moduleText(module, table));
   return recorded || (functionSymbols(sections).find(({ name }) => name === 'runtime.text')?.start ?? 0);
 }
 

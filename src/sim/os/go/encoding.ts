@@ -7,9 +7,9 @@ export const HEADER = { count: 8, text: 24, names: 32, units: 40, files: 48, val
 export const FUNC = { name: 4, frameBytes: 16, files: 20, lines: 24, tableCount: 28, unit: 32 } as const;
 
 const standardFolders = new Set(
-  `archive bufio bytes cmp compress container context crypto database debug embed encoding errors expvar flag fmt go hash
-  html image index internal io iter log maps math mime net os path plugin reflect regexp runtime slices sort strconv
-  strings sync syscall testing text time type unicode unique vendor weak`.split(/\s+/),
+  `archive arena bufio bytes cmp compress container context crypto database debug embed encoding errors expvar flag fmt go hash
+  html image index internal io iter log maps math mime net os path plugin reflect regexp runtime simd slices sort strconv
+  strings structs sync syscall testing text time type unicode unique unsafe uuid vendor weak`.split(/\s+/),
 );
 
 export function isOwn(name: string): boolean {

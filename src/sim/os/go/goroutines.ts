@@ -6,7 +6,7 @@
 import { remembered } from '../../../core/memoize.ts';
 import { withoutStacks, type ProcessStacks, type StackFrame, type ThreadStack } from '../../../core/stacks.ts';
 import { getLong, type CodeRange } from '../code-tables.ts';
-import { goTables, type GoMemory, type GoPlace } from './tables.ts';
+import { goTables, layoutOf, type GoMemory, type GoPlace, type GoTables } from './tables.ts';
 
 type Registers = Readonly<Record<'rip' | 'rsp', number>>;
 
@@ -89,9 +89,7 @@ function unwind(stack: Buffer, firstPc: number, placeAt: (pc: number) => GoPlace
 }
 
 /** Throws if the memory has another layout. */
-function goroutines(memory: GoMemory, running: readonly Registers[]): readonly ThreadStack[] | null {
-  const tables = goTables(memory);
-  if (tables === null) return null;
+function goroutines(memory: GoMemory, tables: GoTables, running: readonly Registers[]): readonly ThreadStack[] {
   const places = new Map<number, GoPlace | null>();
   const placeAt = (pc: number): GoPlace | null => remembered(places, pc, () => tables.placeAt(pc));
   const all = allGoroutines(memory, tables.bss).map((address) => memory.read(address, goroutineBytes));
@@ -112,12 +110,14 @@ function goroutines(memory: GoMemory, running: readonly Registers[]): readonly T
   });
 }
 
-/** `running` has the registers of the program's threads. Null unless it is a program of Go 1.18 or newer. */
-export function goStacks(program: string, memory: GoMemory, running: readonly Registers[]): ProcessStacks | null {
+/** `running` has the registers of the program's threads. */
+export function goStacks(program: string, memory: GoMemory, running: readonly Registers[]): ProcessStacks {
+  const layout = layoutOf(memory.version);
+  if (layout === undefined)
+    return withoutStacks(program, `Clew can't read the goroutines of this version of Go (${memory.version})`);
   try {
-    const threads = goroutines(memory, running);
-    return threads && { program, unit: 'goroutine', threads };
+    return { program, unit: 'goroutine', threads: goroutines(memory, goTables(memory, layout), running) };
   } catch {
-    return withoutStacks(program, "it is still starting, or Clew can't read the goroutines of this version of Go");
+    return withoutStacks(program, "it is still starting, or its runtime differs from that of Go's release");
   }
 }

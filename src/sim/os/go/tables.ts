@@ -1,5 +1,5 @@
 /**
- * The tables with which the runtime of Go 1.18 or newer unwinds its stacks, read from a program's memory. Stripped
+ * The tables with which the runtime of Go unwinds its stacks, read from a program's memory. Stripped
  * programs and WebAssembly have them too. The layouts are those of `moduledata`, `_func` and `inlinedCall` in `runtime`.
  */
 
@@ -8,6 +8,8 @@ import { FUNC, HEADER, isOwn, magics, shortName, shortPath, valueRanges } from '
 import { Cursor, getLong, rangeAt, stringAt, type CodeRange } from '../code-tables.ts';
 
 export interface GoMemory {
+  /** The toolchain that has built the program, such as `go1.27.5`. */
+  readonly version: string;
   /** Returns no bytes for a bad address. */
   read(address: number, length: number): Buffer;
   /** Where the program's initialized variables are. */
@@ -16,17 +18,25 @@ export interface GoMemory {
 }
 
 const MODULE = { header: 0, names: 8, functions: 104, minPc: 160, text: 176, bss: 224, bssEnd: 232 } as const;
-const moduleBytes = 328;
 const inlineIndexTable = 2;
 const inlineTreeData = 3;
 const inlineDepthMax = 32;
-const layouts = {
-  before120: { funcBytes: 40, funcData: 304, call: { bytes: 20, name: 12, parent: 16 } },
-  since120: { funcBytes: 44, funcData: 320, call: { bytes: 16, name: 4, parent: 8 } },
-} as const;
+/** With the minor versions of Go that have each. Any release may move a field, and nothing in the tables says so. */
+const layouts = [
+  { from: 18, to: 19, funcBytes: 40, funcData: 304, call: { bytes: 20, name: 12, parent: 16 } },
+  { from: 20, to: 26, funcBytes: 44, funcData: 320, call: { bytes: 16, name: 4, parent: 8 } },
+  { from: 27, to: 27, funcBytes: 44, funcData: 344, call: { bytes: 16, name: 4, parent: 8 } },
+] as const;
+type Layout = (typeof layouts)[number];
+
+/** Undefined for other versions, and for a build between two releases, such as `go1.27-devel_5f1c2a`. */
+export function layoutOf(version: string): Layout | undefined {
+  const minor = Number(/^go1\.(\d+)(?:\.\d|rc\d| |$)/.exec(version)?.[1]);
+  return layouts.find(({ from, to }) => minor >= from && minor <= to);
+}
 
 /** Finds `moduledata` by its first two fields, which point to the header of the tables and just behind it. */
-function findModule(memory: GoMemory): Buffer | null {
+function findModule(memory: GoMemory, moduleBytes: number): Buffer {
   for (const { start, end } of memory.data) {
     const data = memory.read(start, end - start);
     for (let at = 0; at + moduleBytes <= data.length; at += 8) {
@@ -38,7 +48,7 @@ function findModule(memory: GoMemory): Buffer | null {
         return data.subarray(at, at + moduleBytes);
     }
   }
-  return null;
+  throw new Error('the tables were not found');
 }
 
 export interface GoPlace {
@@ -55,16 +65,14 @@ export interface GoTables {
   placeAt(pc: number): GoPlace | null;
 }
 
-/** Null for any other program. */
-export function goTables(memory: GoMemory): GoTables | null {
-  const module = findModule(memory);
-  if (module === null) return null;
+/** It and `placeAt` throw if the memory has another layout. */
+export function goTables(memory: GoMemory, layout: Layout): GoTables {
+  const module = findModule(memory, layout.funcData + 8);
   const field = (name: keyof typeof MODULE): number => getLong(module, MODULE[name]);
   const tableEnd = field('functions') + getLong(module, MODULE.functions + 8);
   const table = memory.read(field('header'), tableEnd - field('header'));
   const header = (name: keyof typeof HEADER): number => getLong(table, HEADER[name]);
   const word = (at: number): number => table.readUInt32LE(at);
-  const layout = word(0) === magics[0] ? layouts.before120 : layouts.since120;
   // In WebAssembly an address is a function's index times 65,536, plus a block. Newer tables hold only the index.
   const scale = memory.isWebAssembly && word(header('functions')) < field('minPc') ? 2 ** 16 : 1;
   const functions = Array.from({ length: header('count') }, (_, i) => {
@@ -94,9 +102,10 @@ export function goTables(memory: GoMemory): GoTables | null {
       const tree =
         getLong(module, layout.funcData) + word(record + layout.funcBytes + 4 * (tableCount + inlineTreeData));
       const call = memory.read(tree + index * layout.call.bytes, layout.call.bytes);
-      // A later version of Go may keep the tree elsewhere. The outer function then gets the inner line.
       const isName = call.length > 0 && table[header('names') + call.readInt32LE(layout.call.name) - 1] === 0;
-      return isName && rangeAt(functions, start + call.readInt32LE(layout.call.parent))?.start === start ? call : null;
+      if (isName && rangeAt(functions, start + call.readInt32LE(layout.call.parent))?.start === start) return call;
+      // Without the inlined call, the outer function would get the inner line.
+      throw new Error('the inlined calls were not found');
     };
     const frames: StackFrame[] = [];
     let address = pc;
