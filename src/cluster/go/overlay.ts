@@ -69,23 +69,28 @@ const stallEdits: Edits = {
 
 const read = (path: string): string => readFileSync(path, 'utf8');
 
-/** The name and text with which Go builds a file of another operating system. Stack traces keep its own name. */
-function unconstrained({ ImportPath, Dir = '', Module }: GoPackage, name: string): readonly [string, string] {
-  const text = read(join(Dir, name)).replaceAll(/^\/\/(?:go:build| *\+build) .*/gm, '');
-  const folder =
-    Module?.Version === undefined ? ImportPath : ImportPath.replace(Module.Path, `${Module.Path}@${Module.Version}`);
+/**
+ * The name and text with which Go builds a file of another operating system. Stack traces keep its own name: `-trimpath`
+ * shortens the absolute path, whereas Go 1.27 resolves a relative one in the folder of the overlay's files.
+ */
+function unconstrained(folder: string, name: string): readonly [string, string] {
+  const text = read(join(folder, name)).replaceAll(/^\/\/(?:go:build| *\+build) .*/gm, '');
   // A name that ends in _linux.go is a build constraint, too.
-  return [name.replace(/^[^.]*/, '$&_clew'), `//line ${folder}/${name}:1\n${text}`];
+  return [name.replace(/^[^.]*/, '$&_clew'), `//line ${join(folder, name)}:1\n${text}`];
 }
 
-/** The new text of each changed file, by name; null for a dropped file. Line numbers are preserved. */
-function changesOf(one: GoPackage, stalls: boolean) {
-  const { ImportPath: path, Dir: folder = '', GoFiles = [], IgnoredGoFiles = [], unixFiles } = one;
-  const changes = new Map<string, string | null>();
-  const own = existsSync(join(added, path))
+const addedTo = (path: string, stalls: boolean): readonly string[] =>
+  existsSync(join(added, path))
     ? readdirSync(join(added, path)).filter((name) => name.endsWith('.go') && (stalls || name !== stallsFile))
     : [];
-  if (own.length === 0 && !(path in ofUnix) && unixFiles === undefined) return changes;
+
+const isPatched = ({ ImportPath: path, unixFiles }: GoPackage, stalls: boolean): boolean =>
+  addedTo(path, stalls).length > 0 || path in ofUnix || unixFiles !== undefined;
+
+/** The new text of each changed file, by name; null for a dropped file. Line numbers are preserved. */
+function changesOf(one: GoPackage, folder: string, stalls: boolean) {
+  const { ImportPath: path, GoFiles = [], IgnoredGoFiles = [], unixFiles } = one;
+  const changes = new Map<string, string | null>();
   const texts = new Map(GoFiles.map((name) => [name, read(join(folder, name))]));
   const change = (name: string, text: string): void => {
     if (texts.get(name) !== text) changes.set(name, text);
@@ -97,7 +102,7 @@ function changesOf(one: GoPackage, stalls: boolean) {
     texts.delete(name);
     changes.set(name, null);
   }
-  for (const name of unixFiles ?? []) if (!GoFiles.includes(name)) change(...unconstrained(one, name));
+  for (const name of unixFiles ?? []) if (!GoFiles.includes(name)) change(...unconstrained(folder, name));
   for (const name of IgnoredGoFiles.filter((one) => ofUnix[path]?.test(one)))
     change(name, read(join(folder, name)).replace(/^\/\/go:build .*/m, '//go:build wasip1'));
   for (const [name, before, after] of [...(edits[path] ?? []), ...((stalls ? stallEdits[path] : []) ?? [])]) {
@@ -106,7 +111,7 @@ function changesOf(one: GoPackage, stalls: boolean) {
       throw new UsageError(`this version of Go can't be simulated: ${path}/${name} has changed`);
     change(name, text.replace(before, after));
   }
-  for (const file of own) {
+  for (const file of addedTo(path, stalls)) {
     const text = read(join(added, path, file));
     for (const [, receiver, name = ''] of text.matchAll(/^func (?:\(\w+ \*(\w+)\) )?(\w+)\(/gm)) {
       const start = receiver === undefined ? '' : `\\(\\w+ \\*${receiver}\\) `;
@@ -159,8 +164,7 @@ export function writeOverlay(
   const files: Record<string, string> = {};
   const moved = new Set<string>();
   for (const one of packages) {
-    const changes = changesOf(one, stalls);
-    if (changes.size === 0) continue;
+    if (!isPatched(one, stalls)) continue;
     let { Dir: folder = '' } = one;
     if (one.Module?.Dir !== undefined && isBelow(folder, GOMODCACHE)) {
       const { Path, Version = '', Dir, GoMod = '' } = one.Module;
@@ -170,7 +174,8 @@ export function writeOverlay(
       // Old modules have no go.mod of their own.
       files[join(link, 'go.mod')] = GoMod;
     }
-    for (const [name, text] of changes) files[join(folder, name)] = text === null ? '' : keep(name, text);
+    for (const [name, text] of changesOf(one, folder, stalls))
+      files[join(folder, name)] = text === null ? '' : keep(name, text);
   }
   const project = GOWORK === '' || GOWORK === 'off' ? GOMOD : GOWORK;
   if (moved.size > 0) files[project] = keep(basename(project), `${read(project)}\n${[...moved].join('')}`);
