@@ -19,6 +19,7 @@ import { SIG_IGN } from './signals.ts';
 import { withGoVariables } from './go-environment.ts';
 import { Stub } from './stub.ts';
 import { plantForCoverage } from './sites/breakpoints.ts';
+import { refuseSanitizer } from './sites/code-file.ts';
 
 const interpretersMax = 4;
 const [argumentBytesMax, stringBytesMax] = [2 ** 21, 2 ** 17];
@@ -70,6 +71,7 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
   if ([...given, ...env].reduce((sum, { length }) => sum + length + 9, 0) > argumentBytesMax) fail('E2BIG');
   const [program, argv] = resolveProgram(thread, path, given.length > 0 ? given : [noBytes]);
   const interpreter = program.interpreter === null ? null : parseElf(openExecutable(thread, program.interpreter));
+  refuseSanitizer(kernel, program.executable.mapped());
 
   const random = kernel.randomBytes(16, process);
   const credentials = credentialsAfterExec(thread, program.executable);

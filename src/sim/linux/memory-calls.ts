@@ -8,6 +8,7 @@ import { MemoryFile } from './fs/memory-file.ts';
 import type { Kernel, Syscall, Syscalls, Thread } from './kernel.ts';
 import { interposeUnlock } from './mutex-polling.ts';
 import { accessFailure } from './real-process.ts';
+import { refuseSanitizer } from './sites/code-file.ts';
 
 // prettier-ignore
 const MAP = {
@@ -46,10 +47,7 @@ const mmap: Syscall = ({ kernel, memory, files }, hint, size, rights, flags, fd,
   const [length, isShared, protection] = [pageUp(size), has(flags, MAP.SHARED), rights & anyAccess];
   const end = hint + length;
   if (has(flags, MAP.FIXED | MAP.FIXED_NOREPLACE) && end > highestAddress && end <= 2 ** 47)
-    kernel.refuse(
-      `a mapping above 0x${highestAddress.toString(16)}, as AddressSanitizer and ThreadSanitizer need`,
-      'ENOMEM',
-    );
+    kernel.refuse(`a mapping above 0x${highestAddress.toString(16)}`, 'ENOMEM');
   const start = place(memory, hint, length, flags);
   const range = { start, end: start + length, protection, isShared };
   if (has(flags, MAP.ANONYMOUS) || files.get(fd).name === '/dev/zero') {
@@ -64,9 +62,11 @@ const mmap: Syscall = ({ kernel, memory, files }, hint, size, rights, flags, fd,
   // The disk is no persistent memory. A database that gets such a mapping never syncs its log.
   if (isShared && has(flags, MAP.SYNC)) return E.ENOTSUP;
   const file = isShared ? contents.mappable(entry, isWritable) : contents.privatelyMappable(entry);
-  memory.map({ ...range, file, open, offset, name });
   // Only glibc's loader passes this flag. A program that just reads the library must see it unchanged.
-  if (has(flags, MAP.DENYWRITE) && offset === 0) interposeUnlock(memory, start);
+  const isLoading = has(flags, MAP.DENYWRITE) && offset === 0;
+  if (isLoading) refuseSanitizer(kernel, file);
+  memory.map({ ...range, file, open, offset, name });
+  if (isLoading) interposeUnlock(memory, start);
   return start;
 };
 

@@ -21,6 +21,12 @@ const running = (run: NonNullable<ServerSystem['run']>) =>
   defineSystem({ name: 'native', workloads: ['register'], port: 1, install: 'make', run, client: () => ({}) });
 const sh = (script: string): readonly string[] => ['/bin/sh', '-c', script];
 
+function runBuiltWith(flags: string) {
+  const source = join(folder, `${flags.replaceAll(/\W/g, '')}.c`);
+  writeFileSync(source, 'int main(int count, char **words) { return count + 1 - 2 / count; }');
+  return simulated([compile(source, folder, ...flags.split(' '))]);
+}
+
 describe.runIf(canSimulate)('a simulated Linux program', () => {
   it('sees its real folder, but writes only to the simulated disk', async () => {
     writeFileSync(join(folder, 'old'), 'real\n');
@@ -73,11 +79,20 @@ describe.runIf(canSimulate)('a simulated Linux program', () => {
     expect(afterClose).toBe(first);
   });
 
-  it.runIf(canCompile).each(['address', 'thread'])('is refused by name with -fsanitize=%s', async (sanitizer) => {
-    const source = join(folder, `${sanitizer}.c`);
-    writeFileSync(source, 'int main(void) {}');
-    const { usage } = await simulated([compile(source, folder, `-fsanitize=${sanitizer}`)]);
-    expect([...usage.unsupported].join()).toContain('Sanitizer');
+  it.runIf(canCompile).each([
+    ['-fsanitize=address', 'AddressSanitizer'],
+    ['-fsanitize=thread', 'ThreadSanitizer'],
+    ['-fsanitize=leak', 'LeakSanitizer'],
+    ['-fsanitize=address -static-libasan -s', 'AddressSanitizer'],
+    ['-fsanitize=thread -static-libtsan -s', 'ThreadSanitizer'],
+  ])('is refused by name with %s', async (flags, name) => {
+    const { how, usage } = await runBuiltWith(flags);
+    expect([how, ...usage.unsupported]).toEqual(['code 127', `the runtime of ${name} (ENOTSUP)`]);
+  });
+
+  it.runIf(canCompile)('runs with -fsanitize=undefined', async () => {
+    const { how, usage } = await runBuiltWith('-fsanitize=undefined');
+    expect([how, ...usage.unsupported]).toEqual(['code 0']);
   });
 
   it('gets ENOSYS for an unknown system call, which the verdict names', async () => {

@@ -3,14 +3,15 @@
 import { hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { attempt } from '../../../core/errors.ts';
-import { memoized } from '../../../core/memoize.ts';
+import { memoized, remembered } from '../../../core/memoize.ts';
 import { has, PROT } from '../abi.ts';
 import type { MappedFile, Mapping } from '../address-space.ts';
-import type { Thread } from '../kernel.ts';
+import type { Kernel, Thread } from '../kernel.ts';
 import { CallFrames, type FrameRule } from './call-frames.ts';
 import { elfFunctions, type ProgramFunction } from './elf-symbols.ts';
 import { goFunctions } from './go-symbols.ts';
 import { hasInterpreterMain, hasInterpreterName } from './interpreters.ts';
+import { sanitizerIn } from './sanitizers.ts';
 import { rangeAt, readSections, type Section, type Sections } from './sections.ts';
 
 function lazy<Value>(make: () => Value): () => Value {
@@ -53,6 +54,7 @@ function codeFile(path: string, sections: Sections, text: Section) {
     code,
     functions,
     hasInterpreterMain: lazy(() => attempt(() => hasInterpreterMain(sections), false)),
+    sanitizer: lazy(() => attempt(() => sanitizerIn(sections), undefined)),
     /** By the name of their site. Static and generic functions may share one. */
     entries: lazy(() => Map.groupBy(functions(), entryName)),
     functionAt: memoized((address: number) => rangeAt(functions(), address)),
@@ -85,15 +87,21 @@ export function openCodeFile(path: string): CodeFile | null {
   return file;
 }
 
+/** Null unless it is an installed file with code. */
+const codeFileOf = (mapped: MappedFile): CodeFile | null =>
+  mapped.isWritable ? null : remembered(byMappedFile, mapped, () => attempt(() => openCodeFile(mapped.realPath), null));
+
+/** Ends the system call that loads a program or library, if that file has the runtime of a sanitizer. */
+export function refuseSanitizer(kernel: Kernel, mapped: MappedFile): void {
+  const name = codeFileOf(mapped)?.sanitizer();
+  if (name !== undefined) kernel.refuse(`the runtime of ${name}`, 'ENOTSUP');
+}
+
 /** Null unless the mapping has the code of an installed file. */
 export function codeIn(mapping: Mapping | undefined): LoadedCode | null {
-  if (mapping?.file?.isWritable !== false || !has(mapping.protection, PROT.EXEC)) return null;
-  const { file: mapped, start, offset } = mapping;
-  let file = byMappedFile.get(mapped);
-  if (file === undefined) {
-    file = attempt(() => openCodeFile(mapped.realPath), null);
-    byMappedFile.set(mapped, file);
-  }
+  if (!mapping?.file || !has(mapping.protection, PROT.EXEC)) return null;
+  const { start, offset } = mapping;
+  const file = codeFileOf(mapping.file);
   return file && { file, bias: start - offset + file.text.offset - file.text.address };
 }
 
