@@ -5,10 +5,10 @@ import * as fc from 'fast-check';
 type Details<Values> = Pick<fc.RunDetails<Values>, 'numRuns' | 'seed' | 'counterexamplePath'>;
 
 export async function checkProperty<Values>(
-  property: fc.IAsyncProperty<Values>,
+  property: fc.Property<Values>,
   parameters: fc.Parameters<Values>,
 ): Promise<Details<Values>> {
-  const { check } = fc as Partial<typeof fc>;
+  const { check } = fc as { readonly check?: typeof checkProperty };
   if (check !== undefined) return check(property, parameters);
   const { promise, resolve } = Promise.withResolvers<Details<Values>>();
   // The default plugin would throw where the property fails.

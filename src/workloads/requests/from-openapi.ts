@@ -1,11 +1,10 @@
 /** Makes an operation of each endpoint of an OpenAPI document. Ids and tokens refer to the results of other operations. */
 
-import { createRequire } from 'node:module';
-import type * as FastCheck from 'fast-check';
 import { callingModule } from '../../../systems/define.ts';
 import type { AnyOperation, Http } from '../../../systems/operations/promises.ts';
 import { UsageError } from '../../core/errors.ts';
 import { fieldsOf, isFields, isList, jsonText, type Fields, type Json } from '../../core/json.ts';
+import { fastCheck } from '../sample-arbitrary.ts';
 import { accessToken, linkedValue, linker, type Link } from './links.ts';
 import { flattened, isFile, readOpenApi, type Endpoint } from './openapi.ts';
 import {
@@ -101,7 +100,7 @@ const sendToRoute: typeof send = async (http, method, path, body, options) => {
 
 function operationsOf(all: readonly Endpoint[], options: OpenApiOptions): RequestOperations {
   const { headers: common = {}, values = {} } = options;
-  const { constantFrom } = createRequire(import.meta.url)('fast-check') as typeof FastCheck;
+  const { constantFrom } = fastCheck();
   const links = linker(all);
   const fixed = Object.fromEntries(Object.entries(common).map(([name, value]) => [name.toLowerCase(), value]));
   /** By endpoint, what others need of its response. */

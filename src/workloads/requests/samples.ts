@@ -1,9 +1,8 @@
 /** Makes up values that satisfy the schemas of an OpenAPI document. */
 
-import { createRequire } from 'node:module';
-import type * as FastCheck from 'fast-check';
 import { attempt } from '../../core/errors.ts';
 import { fieldsOf, isList, listOf, textOf, type Fields, type Json } from '../../core/json.ts';
+import { fastCheck, sampleArbitrary } from '../sample-arbitrary.ts';
 import { flattened } from './openapi.ts';
 import { isIdName } from './request.ts';
 
@@ -51,10 +50,9 @@ function madeUpText(name: string, schema: Fields, variant: number): string {
     const fits = (text: string): boolean => text !== '' && pattern.test(text);
     const simple = [plausible, resized(String(variant + 1))].find(fits);
     if (simple !== undefined) return simple;
-    const { sample, stringMatching } = createRequire(import.meta.url)('fast-check') as typeof FastCheck;
     // A user has one password.
     const seed = /password/i.test(name) ? 0 : variant;
-    return sample(stringMatching(pattern), { seed, numRuns: 20 }).map(resized).find(fits);
+    return sampleArbitrary(fastCheck().stringMatching(pattern), seed, 20).map(resized).find(fits);
   };
   return attempt(matching, undefined) ?? plausible;
 }

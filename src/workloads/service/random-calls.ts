@@ -1,20 +1,10 @@
 /** Generates random calls of a service's own operations from the fast-check arbitraries in its definition. */
 
-import { createRequire } from 'node:module';
-import type * as FastCheck from 'fast-check';
 import type { AnyOperation, AnyPromises } from '../../../systems/operations/promises.ts';
 import { isObject, type Json } from '../../core/json.ts';
 import { requirePeers } from '../../core/peer-packages.ts';
 import { family, key, uniform } from '../../core/random.ts';
-
-/** Cached: with module hooks, Node searches the disk on every `require`, which is too slow for each call. */
-let loaded: typeof FastCheck | undefined;
-
-/** Loads fast-check lazily. Only definitions with arbitraries need it, and those have it installed. */
-function fastCheck(): typeof FastCheck {
-  requirePeers('drawing arguments');
-  return (loaded ??= createRequire(import.meta.url)('fast-check') as typeof FastCheck);
-}
+import { fastCheck, sampleArbitrary } from '../sample-arbitrary.ts';
 
 /** The service and the model get plain JSON. */
 const plain = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? null)) as Json;
@@ -22,11 +12,8 @@ const plain = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? null)
 /** The generated arguments of the `ordinal`-th call. Some may refer to earlier results. */
 export function drawArguments({ arguments: drawn = [] }: AnyOperation, seed: number, ordinal: number): readonly Json[] {
   if (drawn.length === 0) return [];
-  const fc = fastCheck();
-  let values: readonly unknown[] = [];
-  // Not by `sample`, which is asynchronous from version 5 on.
-  const taking = fc.property(fc.tuple(...drawn), (one) => void (values = one));
-  fc.assert(taking, { seed: key(seed, 'arguments', ordinal) | 0, numRuns: 1 });
+  requirePeers('drawing arguments');
+  const [values = []] = sampleArbitrary(fastCheck().tuple(...drawn), key(seed, 'arguments', ordinal) | 0, 1);
   return values.map(plain);
 }
 
