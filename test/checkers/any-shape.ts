@@ -211,7 +211,7 @@ export const histories = (fs: readonly string[]): fc.Arbitrary<History> =>
 
 /** Gives each of the `judges` so many histories. */
 export function judgeAnyShape(numRuns: number, seed = 7): void {
-  test.each(judges)('$name handles values of any shape', ({ fs, run }) => {
-    fc.assert(fc.property(histories(fs), run), { seed, numRuns });
+  test.each(judges)('$name handles values of any shape', async ({ fs, run }) => {
+    await fc.assert(fc.property(histories(fs), run), { seed, numRuns });
   });
 }

@@ -21,9 +21,9 @@ function linesOf(chunks: readonly Buffer[]): string[] {
 }
 
 describe('the multiplexed output of a container', () => {
-  test('is parsed the same however it is split into chunks', () => {
+  test('is parsed the same however it is split into chunks', async () => {
     const frames = fc.array(fc.tuple(fc.constantFrom(1, 2), fc.string({ unit: 'grapheme', maxLength: 30 })));
-    fc.assert(
+    await fc.assert(
       fc.property(frames, fc.array(fc.nat(), { maxLength: 12 }), (sent, cuts) => {
         const packed = Buffer.concat(sent.map(([stream, text]) => frame(stream, text)));
         const ends = [...cuts.map((cut) => cut % (packed.length + 1)), 0, packed.length].toSorted((a, b) => a - b);

@@ -19,12 +19,12 @@ describe.each([{ backwards: false }, { backwards: true }])('removals with %j', (
     return { left, tries };
   }
 
-  it('leave exactly the needed items, wherever they are', () => {
+  it('leave exactly the needed items, wherever they are', async () => {
     const property = fc.property(fc.nat(60), fc.array(fc.nat(59), { maxLength: 5 }), (count, wanted) => {
       const needed = numbers(count).filter((item) => wanted.includes(item));
       expect(sweep(count, needed).left).toEqual(needed);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 
   it('propose every single item if none is accepted', () => {

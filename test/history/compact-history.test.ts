@@ -26,10 +26,10 @@ const history: History = (
   ] as const
 ).map((operation, index) => ({ ...operation, index, time: 10 * index }));
 
-test('a stored value comes back exactly, with its fields in their order', () => {
+test('a stored value comes back exactly, with its fields in their order', async () => {
   const special = [-0, 2 ** 31 - 2, 2 ** 31 - 1, 2 ** 49 - 1, 2 ** 53, '\ud800', JSON.parse('{"__proto__":1}') as Json];
   const words = Array.from({ length: 5000 }, (_, i) => `é${i}`);
-  const random = fc.sample(fc.jsonValue(), { seed: 1, numRuns: 300 }) as Json[];
+  const random = (await fc.sample(fc.jsonValue(), { seed: 1, numRuns: 300 })) as Json[];
   const values = [...special, special, ...random, words, ['x'.repeat(3 << 20), 1], ...random];
   const store = new ValueStore();
   const copies = values.map((value) => store.add(value)).map((handle) => store.get(handle));

@@ -83,11 +83,11 @@ describe('EDN forms convert to JSON', () => {
     expect(parse(text)).toEqual(expected);
   });
 
-  test('equal sets are equal', () => {
+  test('equal sets are equal', async () => {
     const shuffled = fc
       .uniqueArray(fc.integer(), { maxLength: 8 })
       .chain((all) => fc.tuple(fc.constant(all), fc.shuffledSubarray(all, { minLength: all.length })));
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ([one, other]) => {
         expect(parse(`#{${one.join(' ')}}`)).toEqual(parse(`#{${other.join(' ')}}`));
       }),

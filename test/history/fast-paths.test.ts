@@ -40,9 +40,9 @@ function translationOf(text: string, written: boolean): unknown {
   }
 }
 
-test('a flat record means the same on both paths', () => {
+test('a flat record means the same on both paths', async () => {
   let flat = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(records, (record) => {
       const text = JSON.stringify(record);
       if (flatRecord(parseFields(text)) === null) return;
@@ -54,11 +54,11 @@ test('a flat record means the same on both paths', () => {
   expect(flat).toBeGreaterThan(300);
 });
 
-test('regular rows are split as the library splits them', () => {
+test('regular rows are split as the library splits them', async () => {
   const pieces = fc.constantFrom('a', '1', ' ', '\u00a0', ',', ',', '\t', '\n', '"', '"b"', '"c,""d"', '""');
   const filled = (rows: ReturnType<typeof anyRows>) => rows.filter(({ cells }) => cells.some((cell) => cell !== ''));
   let regular = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pieces), fc.constantFrom(',', '\t'), (parts, delimiter) => {
       const rows = regularRows(parts.join(''), delimiter);
       if (rows === null) return;

@@ -53,8 +53,8 @@ describe('a history round-trips', () => {
     );
   });
 
-  test('as operations, with the nemesis', () => {
-    fc.assert(
+  test('as operations, with the nemesis', async () => {
+    await fc.assert(
       fc.property(histories, styles, (history, style) => {
         expect(readHistory(jsonText(history, style), 'h')).toEqual(history);
       }),
@@ -62,8 +62,8 @@ describe('a history round-trips', () => {
     );
   });
 
-  test('through columns and back, when the nemesis did nothing', () => {
-    fc.assert(
+  test('through columns and back, when the nemesis did nothing', async () => {
+    await fc.assert(
       fc.property(histories.filter(clients), (history) => {
         const ofClients = history
           .filter(({ process }) => process !== 'nemesis')

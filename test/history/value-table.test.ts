@@ -7,10 +7,10 @@ import { valueTable } from '../../src/history/value-table.ts';
 import { values } from './generated.ts';
 
 describe('interned value numbers', () => {
-  test('are equal exactly for equal values, and assigned in order of first appearance', () => {
+  test('are equal exactly for equal values, and assigned in order of first appearance', async () => {
     const integers = fc.oneof(fc.nat(50), fc.nat(100_000), fc.integer(), fc.maxSafeInteger());
     const pairs = fc.tuple(integers, fc.oneof(fc.nat(2), integers));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(integers, integers, pairs, values), { maxLength: 300 }), (all) => {
         const table = valueTable();
         const known: Json[] = [null];
@@ -64,8 +64,8 @@ describe('interned value numbers', () => {
 });
 
 describe('interned text numbers', () => {
-  test('are found for exactly the texts that were added, even if hashes collide', () => {
-    fc.assert(
+  test('are found for exactly the texts that were added, even if hashes collide', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.string(), { maxLength: 400 }), fc.constantFrom(1, 3, 2 ** 32), (texts, hashes) => {
         const table = textTable();
         const known = new Map<string, number>();

@@ -37,8 +37,8 @@ const countsOf = (names: readonly string[]) => {
 };
 
 describe('any schedule', () => {
-  test('includes every kind, starts late enough, ends before the limit, and gives each fault time', () => {
-    fc.assert(
+  test('includes every kind, starts late enough, ends before the limit, and gives each fault time', async () => {
+    await fc.assert(
       fc.property(anyOptions, (options) => {
         const faults = schedule(options);
         expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(options.faults.map(({ name }) => name)));
@@ -54,8 +54,8 @@ describe('any schedule', () => {
     );
   });
 
-  test('starts with reliably measurable shapes on request, and leaves the other faults unchanged', () => {
-    fc.assert(
+  test('starts with reliably measurable shapes on request, and leaves the other faults unchanged', async () => {
+    await fc.assert(
       fc.property(anyOptions, (options) => {
         const faults = schedule({ ...options, surelyMeasured: true });
         const before = schedule(options);
@@ -70,8 +70,8 @@ describe('any schedule', () => {
     );
   });
 
-  test('does not overlap the first fault of each kind', () => {
-    fc.assert(
+  test('does not overlap the first fault of each kind', async () => {
+    await fc.assert(
       fc.property(anyOptions, (options) => {
         const faults = schedule(options);
         for (const [i, { atMs, forMs }] of faults.slice(0, options.faults.length).entries()) {
@@ -82,8 +82,8 @@ describe('any schedule', () => {
     );
   });
 
-  test('is deterministic for the same options, and serialisable', () => {
-    fc.assert(
+  test('is deterministic for the same options, and serialisable', async () => {
+    await fc.assert(
       fc.property(anyOptions, (options) => {
         const faults = schedule(options);
         expect(schedule(options)).toEqual(faults);
@@ -93,8 +93,8 @@ describe('any schedule', () => {
     );
   });
 
-  test('repeats no kind before all have occurred, and likewise for leader-targeted and other shapes', () => {
-    fc.assert(
+  test('repeats no kind before all have occurred, and likewise for leader-targeted and other shapes', async () => {
+    await fc.assert(
       fc.property(anyOptions, (options) => {
         const faults = schedule(options);
         const counts = countsOf(faults.map(({ kind }) => kind));
@@ -123,10 +123,10 @@ describe('any schedule', () => {
     }
   });
 
-  test('damages no durable data before damageFromMs, and leaves all other faults unchanged', () => {
+  test('damages no durable data before damageFromMs, and leaves all other faults unchanged', async () => {
     const damages = ({ kind, plan }: ScheduledFault) =>
       kinds.some(({ name, damaging = [] }) => name === kind && damaging.includes(plan.shape));
-    fc.assert(
+    await fc.assert(
       fc.property(anyOptions, (options) => {
         const damageFromMs = options.timeLimitMs / 2;
         const before = schedule(options);
@@ -140,8 +140,8 @@ describe('any schedule', () => {
     );
   });
 
-  test('damages durable data on at most damageMax nodes over the whole run', () => {
-    fc.assert(
+  test('damages durable data on at most damageMax nodes over the whole run', async () => {
+    await fc.assert(
       fc.property(anyOptions, (options) => {
         const damageMax = options.damageMax ?? 0;
         expect(damagedBy(schedule(options), options.faults).length).toBeLessThanOrEqual(damageMax);
@@ -165,12 +165,12 @@ describe('any schedule', () => {
     }
   });
 
-  test('keeps the plans and the order of the other kinds when one is left out', () => {
+  test('keeps the plans and the order of the other kinds when one is left out', async () => {
     const plansOf = (faults: readonly FaultKind[], seed: number, kind: string) =>
       schedule({ ...usual, seed, faults, timeLimitMs: 120_000 })
         .filter((fault) => fault.kind === kind)
         .map(({ plan }) => plan);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.constantFrom(...kinds), (seed, left) => {
         const rest = kinds.filter((kind) => kind !== left);
         for (const { name } of rest) {

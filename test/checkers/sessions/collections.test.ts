@@ -112,7 +112,7 @@ describe.each(['set', 'list'] as const)('the models of a %s', (type) => {
   it(
     'agree with brute force, and each step of an explanation begins where the last one ended',
     { tags: ['long'] },
-    () => {
+    async () => {
       const seen = new Set<string>();
       const property = fc.property(histories, (calls) => {
         const check = collectionChecks(columnsFor(type, calls), type, Infinity);
@@ -123,7 +123,7 @@ describe.each(['set', 'list'] as const)('the models of a %s', (type) => {
           expect(steps.slice(1).every(({ arrow }, i) => arrow.from === steps[i]?.arrow.to)).toBe(true);
         }
       });
-      fc.assert(property, { seed: 1, numRuns: Math.max(1500, rounds(10_000)) });
+      await fc.assert(property, { seed: 1, numRuns: Math.max(1500, rounds(10_000)) });
       // Each pattern has occurred. Only lists have CyclicCF.
       expect(seen.size).toBe(type === 'set' ? 8 : 9);
     },

@@ -52,7 +52,10 @@ it.each([false, true])(
   { tags: ['long'] },
   async (mayOverlap) => {
     const draw = fc.tuple(fc.nat(1), fc.constantFrom('write', 'read', 'cas'), fc.nat(5), fc.boolean());
-    const histories = fc.sample(fc.array(draw, { minLength: 4, maxLength: 7 }), { seed: 1, numRuns: rounds(600) });
+    const histories = await fc.sample(fc.array(draw, { minLength: 4, maxLength: 7 }), {
+      seed: 1,
+      numRuns: rounds(600),
+    });
     let undecided = 0;
     for (const drawn of histories) {
       const values = [null, ...drawn.flatMap(([, op], i) => (op === 'write' ? [10 + i] : []))];

@@ -24,8 +24,8 @@ describe('html', () => {
     expect(html`${parsed.value}`.markup).toBe('{&quot;markup&quot;:&quot;&lt;script&gt;&quot;}');
   });
 
-  it('leaves no character that could end an element or an attribute, whatever the text', () => {
-    fc.assert(
+  it('leaves no character that could end an element or an attribute, whatever the text', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         return !/[<>"']|&(?!(amp|lt|gt|quot|#39);)/.test(escape(text));
       }),

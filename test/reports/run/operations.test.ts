@@ -24,8 +24,8 @@ describe('quantile', () => {
     expect(quantile([], 0.5)).toBeNaN();
   });
 
-  it('has at least its share at or below it, and is the least such element', () => {
-    fc.assert(
+  it('has at least its share at or below it, and is the least such element', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(50), { minLength: 1 }), fc.double({ min: 0.01, max: 1, noNaN: true }), (some, q) => {
         const sorted = some.toSorted((a, b) => a - b);
         const x = quantile(sorted, q);

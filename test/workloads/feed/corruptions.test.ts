@@ -110,7 +110,7 @@ function kindsIn(
 
 const executions = fc.tuple(fc.nat(), fc.integer({ min: 20, max: 30 }), fc.boolean());
 
-it('a correct store passes, however little its streams show, and under any weaker guarantee', () => {
+it('a correct store passes, however little its streams show, and under any weaker guarantee', async () => {
   const options = fc.dictionary(
     fc.constantFrom('coalesces', 'atLeastOnce', 'staleReads', 'trimsSilently'),
     fc.boolean(),
@@ -121,7 +121,7 @@ it('a correct store passes, however little its streams show, and under any weake
     execution.streams[0].messages.splice(length);
     expect(kindsIn(execution, prng, weaker)).toEqual([]);
   });
-  fc.assert(passes, { numRuns: 200 });
+  await fc.assert(passes, { numRuns: 200 });
 });
 
 /** An acknowledged update in the middle of the history, which sets `key` and changes another one. */
@@ -228,7 +228,7 @@ const corruptions: readonly (readonly [what: string, kind: string, corrupt: (tar
   ],
 ];
 
-it.each(corruptions)('%s is found as %s', (_what, kind, corrupt) => {
+it.each(corruptions)('%s is found as %s', async (_what, kind, corrupt) => {
   const isFound = fc.property(executions, ([seed, steps, hasTuples]) => {
     const prng = random(seed);
     const execution = execute(prng, steps, hasTuples);
@@ -250,5 +250,5 @@ it.each(corruptions)('%s is found as %s', (_what, kind, corrupt) => {
     corrupt({ execution, update, stream, at, step, changes, deliver, key: changes[0]?.[1] ?? '' });
     expect(kindsIn(execution, prng)).toContain(kind);
   });
-  fc.assert(isFound, { numRuns: 15 });
+  await fc.assert(isFound, { numRuns: 15 });
 });

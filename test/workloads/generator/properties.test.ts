@@ -77,8 +77,8 @@ const historyOf = (
 
 const invocations = (history: readonly Operation[]) => history.filter(({ type }) => type === 'invoke');
 
-test('nothing is invoked on a busy process, times never go back, everything completes once', () => {
-  fc.assert(
+test('nothing is invoked on a busy process, times never go back, everything completes once', async () => {
+  await fc.assert(
     fc.property(tree, outcomes, settings, (generator, answers, options) => {
       const busy = new Set<Process>();
       let time = 0;
@@ -96,8 +96,8 @@ test('nothing is invoked on a busy process, times never go back, everything comp
   );
 });
 
-test('no process is used again after an info', () => {
-  fc.assert(
+test('no process is used again after an info', async () => {
+  await fc.assert(
     fc.property(tree, outcomes, settings, (generator, answers, options) => {
       const ended = new Set<Process>();
       for (const { process, type } of historyOf(generator, answers, options)) {
@@ -109,8 +109,8 @@ test('no process is used again after an info', () => {
   );
 });
 
-test('the same seed gives the same history', () => {
-  fc.assert(
+test('the same seed gives the same history', async () => {
+  await fc.assert(
     fc.property(tree, outcomes, settings, (generator, answers, options) => {
       expect(historyOf(generator, answers, options)).toEqual(historyOf(generator, answers, options));
     }),
@@ -118,7 +118,7 @@ test('the same seed gives the same history', () => {
   );
 });
 
-test('calling next twice gives the same step', () => {
+test('calling next twice gives the same step', async () => {
   const asTwice = (inner: Generator): Generator => ({
     next(context: Context) {
       const first = inner.next(context);
@@ -131,7 +131,7 @@ test('calling next twice gives the same step', () => {
     },
     update: (context, event) => asTwice(inner.update(context, event)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(tree, outcomes, settings, (generator, answers, options) => {
       historyOf(asTwice(lift(generator)), answers, options);
     }),
@@ -139,8 +139,8 @@ test('calling next twice gives the same step', () => {
   );
 });
 
-test('limit and timeLimit hold', () => {
-  fc.assert(
+test('limit and timeLimit hold', async () => {
+  await fc.assert(
     fc.property(tree, outcomes, settings, fc.nat({ max: 10 }), (generator, answers, options, bound) => {
       expect(invocations(historyOf(limit(bound, generator), answers, options)).length).toBeLessThanOrEqual(bound);
 

@@ -1,5 +1,5 @@
 import { defineSystem, postgres } from 'clew/system';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 class Product {
   inStock = 0;

@@ -1,5 +1,5 @@
 import { defineSystem } from 'clew/system';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 class Article {
   labels = new Set();

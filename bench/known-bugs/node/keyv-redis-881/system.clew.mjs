@@ -1,5 +1,5 @@
 import { defineSystem, redis } from 'clew/system';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 class Preferences {
   chosen = null;

@@ -1,5 +1,5 @@
 import { defineSystem, newId, resultOf } from 'clew/system';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 class Sessions {
   users = new Map();

@@ -1,5 +1,5 @@
 import { defineSystem, redis } from 'clew/system';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { io } from 'socket.io-client';
 
 /** Enters a channel and posts a text. Resolves to whether the author has seen the text in the channel. */

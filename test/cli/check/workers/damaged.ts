@@ -154,7 +154,7 @@ function read(bytes: Buffer, options: Parameters<typeof readColumnsSync>[1]): Co
 
 /** Damages each format so often. */
 export function readDamaged(numRuns: number, seed = 5): void {
-  test.each(formats)('%s: a damaged history gives a verdict or a one-line error', (format) => {
+  test.each(formats)('%s: a damaged history gives a verdict or a one-line error', async (format) => {
     const damaged = fc
       .tuple(fc.constantFrom(...samples[format]), fc.array(damages, { minLength: 1, maxLength: 4 }))
       .map(([sample, all]) => all.reduce<Buffer>((bytes, damage) => damage(bytes), Buffer.from(sample)));
@@ -165,7 +165,7 @@ export function readDamaged(numRuns: number, seed = 5): void {
       nil: fc.constantFrom('absent' as const, 'wildcard' as const),
     });
     let histories = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, options, fc.constantFrom(...judges), (bytes, how, judge) => {
         const found = read(bytes, { ...how, run: true });
         if (found === null) return;

@@ -82,7 +82,7 @@ async function answers(history: History, question: Ask, withReport = false): Pro
 }
 
 /** The operations that the judge of this name knows, in histories that it has something to say about. */
-const sampleFor = (name: string): readonly History[] => {
+const sampleFor = (name: string): Promise<readonly History[]> => {
   const fs = judges.find((one) => one.name === name)?.fs ?? [];
   return fc.sample(
     histories(fs).filter((history) => history.length > 4),
@@ -96,11 +96,11 @@ const expectOne = (all: readonly string[]): void => {
 };
 
 it.each(Object.keys(models) as ModelName[])('--model %s', async (name) => {
-  for (const history of sampleFor(`--model ${name}`)) expectOne(await answers(history, withModel(name)));
+  for (const history of await sampleFor(`--model ${name}`)) expectOne(await answers(history, withModel(name)));
 });
 
 it.each(Object.keys(dataKinds) as DataKindName[])('--checker %s', async (name) => {
-  for (const history of sampleFor(`--checker ${name}`)) expectOne(await answers(history, withChecker(name)));
+  for (const history of await sampleFor(`--checker ${name}`)) expectOne(await answers(history, withChecker(name)));
 });
 
 const round = [read('a', 'x', 1), read('b', 'x', 2)];
