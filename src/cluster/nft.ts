@@ -4,8 +4,9 @@
  */
 
 import { spawn } from 'node:child_process';
-import { Duplex } from 'node:stream';
+import type { Duplex } from 'node:stream';
 
+import { duplexOf } from '../core/duplex-of.ts';
 import { RunError } from '../core/errors.ts';
 import { oneLine, toolEnvironment } from './tools.ts';
 import { onTimeout } from './timeouts.ts';
@@ -91,5 +92,5 @@ export function hostNft(table: string): Nft {
     detached: true,
     stdio: ['pipe', 'pipe', 'ignore'],
   });
-  return converse('nft', Duplex.from({ writable: stdin, readable: stdout }));
+  return converse('nft', duplexOf(stdout, stdin));
 }

@@ -52,7 +52,7 @@ export async function runCommand({ argv, input }: Command): Promise<string> {
     return (await running).stdout;
   } catch (thrown) {
     const { code, signal, stderr = '' } = thrown as ExecFileException;
-    throw endOf(argv.join(' '), code, signal, stderr);
+    throw endOf(argv.join(' '), code, signal, String(stderr));
   }
 }
 

@@ -1,5 +1,6 @@
-import { Duplex, PassThrough } from 'node:stream';
+import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
+import { duplexOf } from '../../src/core/duplex-of.ts';
 import { makeRouter } from '../../src/cluster/local/router.ts';
 
 test('pings show a delay, and a machine that is not awake falls silent', async () => {
@@ -14,8 +15,8 @@ test('pings show a delay, and a machine that is not awake falls silent', async (
 test('a letter whose bytes come in two parts arrives whole', async () => {
   const carrier = makeRouter(['a', 'b'], 1, [0]);
   const [said, heard] = [new PassThrough(), new PassThrough()];
-  carrier.plug('a', Duplex.from({ readable: said, writable: new PassThrough() }));
-  carrier.plug('b', Duplex.from({ readable: new PassThrough(), writable: heard }));
+  carrier.plug('a', duplexOf(said, new PassThrough()));
+  carrier.plug('b', duplexOf(new PassThrough(), heard));
   for (const byte of Buffer.from('b "é"\n')) {
     said.write(Buffer.of(byte));
     await new Promise(setImmediate);

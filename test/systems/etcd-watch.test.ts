@@ -29,7 +29,9 @@ it.each([
     (stream: ServerHttp2Stream) => stream.respond({ 'grpc-message': 'denied' }, { endStream: true }),
   ],
 ])('a watch that %s throws the reason', async (_how, respond) => {
-  const server = createServer().on('stream', (stream) => respond(stream.on('error', () => undefined)));
+  const server = createServer().on('stream', (stream: ServerHttp2Stream) =>
+    respond(stream.on('error', () => undefined)),
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const client = await watchClient({ host: '127.0.0.1' }, (server.address() as AddressInfo).port);
   onTestFinished(() => {

@@ -1,9 +1,10 @@
 /** Helper containers that end with this process: their program reads its stdin from this process, and exits at EOF. */
 
-import { Duplex, Transform } from 'node:stream';
+import { type Duplex, Transform } from 'node:stream';
 
 import type Docker from 'dockerode';
 
+import { duplexOf } from '../../core/duplex-of.ts';
 import { confined } from './container.ts';
 import { engineDoes } from './engine.ts';
 import { unpack } from './output.ts';
@@ -45,7 +46,7 @@ export async function startHelper(
     stream.destroy();
     throw error;
   }
-  return Duplex.from({ writable: stream, readable: stream.pipe(texts) });
+  return duplexOf(stream.pipe(texts), stream);
 }
 
 /** Like dockerode's `attach`, but without a request body, which Podman would pass on to the program. */

@@ -5,10 +5,11 @@
 
 import { performServerHandshake } from 'node:http2';
 import { connect } from 'node:net';
-import { Duplex, pipeline } from 'node:stream';
+import { pipeline } from 'node:stream';
+import { duplexOf } from '../../core/duplex-of.ts';
 
 export function runRelay(): void {
-  const session = performServerHandshake(Duplex.from({ readable: process.stdin, writable: process.stdout }));
+  const session = performServerHandshake(duplexOf(process.stdin, process.stdout));
   for (const end of ['close', 'error']) session.on(end, () => process.exit());
   session.on('stream', (stream, { ':authority': to = '' }) => {
     const { hostname: host, port } = new URL(`tcp://${to}`);

@@ -37,7 +37,9 @@ export async function go({ path, folder, env, signal }: Tool, ...args: readonly 
     const { stderr = '', message, signal: endedBy } = thrown as ExecFileException;
     // Not a compile error: a Ctrl-C may reach `go` before it reaches this process.
     if (typeof endedBy === 'string') throw new RunError(`the build was interrupted by ${endedBy}`);
-    const lines = stderr.split('\n').filter((line) => !/^go: (?:downloading|finding)|^$/.test(line));
+    const lines = String(stderr)
+      .split('\n')
+      .filter((line) => !/^go: (?:downloading|finding)|^$/.test(line));
     throw new GoError(lines.join('\n') || message);
   }
 }

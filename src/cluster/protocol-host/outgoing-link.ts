@@ -170,7 +170,7 @@ function makeOutbox(connection: () => Socket | null, beforeSend: () => void) {
 
 function readFrames(socket: Socket, onFrame: (frame: Frame) => void): void {
   const read = frameReader(onFrame);
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     try {
       read(chunk);
     } catch {

@@ -73,7 +73,7 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
       else if (frame.kind === 'message') inbox.receive(from, ...(frame.message as [id: string, message: Json]));
     };
     const read = frameReader(onFrame);
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       try {
         read(chunk);
       } catch (error) {

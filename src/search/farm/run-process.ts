@@ -31,7 +31,7 @@ for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => undef
 
 process.once('message', (options: TestOptions) => {
   void run(options).then((end) => {
-    if (process.connected) process.send?.(end, () => process.disconnect());
+    if (process.connected) process.send?.(end, () => process.disconnect?.());
   });
 });
 

@@ -109,7 +109,7 @@ createServer((socket) => {
   let rest = Buffer.alloc(0);
   socket.setNoDelay(true);
   socket.on('error', () => undefined);
-  socket.on('data', (data) => {
+  socket.on('data', (data: Buffer) => {
     rest = Buffer.concat([rest, data]);
     while (rest.length >= 4 && rest.length >= rest.readInt32LE(0)) {
       const message = rest.subarray(0, rest.readInt32LE(0));
