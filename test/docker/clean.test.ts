@@ -37,7 +37,10 @@ async function controlNode(runId: string, environment: Readonly<Record<string, s
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   children.push(child);
-  await once(child.stdout, 'data');
+  await new Promise((resolve, reject) => {
+    child.stdout.once('data', resolve);
+    child.once('exit', (code) => reject(new Error(`the control node exited with code ${code} before its cluster ran`)));
+  });
   return child;
 }
 
