@@ -16,7 +16,7 @@ export function remembered<Key, Value>(
 /** Memoizes a function of one object. */
 export function onceEach<Key extends object, Value>(make: (key: Key) => Value): (key: Key) => Value {
   const table = new WeakMap<Key, Value>();
-  return (key) => remembered(table, key, () => make(key));
+  return (key) => table.getOrInsertComputed(key, make);
 }
 
 /** Memoizes a function of a string or number. It forgets all results when it has `sizeMax` of them. */

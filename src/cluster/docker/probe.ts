@@ -15,7 +15,6 @@ import type { Duplex } from 'node:stream';
 import type Docker from 'dockerode';
 
 import { attempt, messageOf, RunError } from '../../core/errors.ts';
-import { remembered } from '../../core/memoize.ts';
 import { broadcastOf, gatewayOf, lastOf } from '../addresses.ts';
 import { formatOwner, thisMachine } from '../owner.ts';
 import { within } from '../settled.ts';
@@ -67,7 +66,7 @@ export async function probeEngine({ triesPackets = true } = {}): Promise<ProbedE
   const engine = await probeBasics();
   const { enteredBy, cut } = engine.features;
   if (!triesPackets || enteredBy === 'host' || cut !== true) return engine;
-  return remembered(withPackets, engine, async () => {
+  return withPackets.getOrInsertComputed(engine, async () => {
     const { runId, run } = newProbe(engine);
     const found = await probeInContainer(run).finally(() => removeRun(engine, runId));
     return { ...engine, features: { ...engine.features, ...found } };
@@ -77,7 +76,7 @@ export async function probeEngine({ triesPackets = true } = {}): Promise<ProbedE
 function probeBasics(): Promise<ProbedEngine> {
   const settings = ['CLEW_DOCKER_APART', 'CLEW_DOCKER_SIDECAR', 'CLEW_SIDECAR_IMAGE'].map((name) => process.env[name]);
   const key = JSON.stringify([engineAddress(process.env), tmpdir(), settings]);
-  return remembered(probes, key, async () => {
+  return probes.getOrInsertComputed(key, async () => {
     const stopMonitor = monitorStarvation();
     try {
       const engine = await openEngine();

@@ -3,7 +3,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { manifestIn, workspacesOf } from '../../core/workspaces.ts';
-import { remembered } from '../../core/memoize.ts';
 
 /** The nearest folder above the file that has a package.json; the file's own folder if there is none. */
 export function packageOf(file: string): string {
@@ -40,7 +39,7 @@ const trees = new Map<string, string>();
  * The root of the real files that a program at `file` can read: the repository, else the monorepo, else the package.
  */
 export const treeOf = (file: string): string =>
-  remembered(trees, dirname(file), () => {
+  trees.getOrInsertComputed(dirname(file), () => {
     let found = packageOf(file);
     for (let at = found; ; at = dirname(at)) {
       const isRepository = existsSync(join(at, '.git'));

@@ -3,7 +3,6 @@
 import { hash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { attempt } from '../../core/errors.ts';
-import { remembered } from '../../core/memoize.ts';
 
 export const digestOf = (content: string | Buffer): string => hash('sha256', content).slice(0, 16);
 
@@ -15,5 +14,5 @@ export const digestOfFile = (path: string): string =>
   attempt(() => {
     const stats = statSync(path);
     if (!stats.isFile() || /^\/(?:proc|sys)\//.test(path)) return 'missing';
-    return remembered(digests, `${path} ${stats.size} ${stats.mtimeMs}`, () => digestOf(readFileSync(path)));
+    return digests.getOrInsertComputed(`${path} ${stats.size} ${stats.mtimeMs}`, () => digestOf(readFileSync(path)));
   }, 'missing');

@@ -7,7 +7,6 @@ import { lstatSync, readdirSync, readlinkSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { attempt } from '../../core/errors.ts';
 import { isWithin } from '../../core/paths.ts';
-import { remembered } from '../../core/memoize.ts';
 
 export interface RealEntry {
   readonly kind: 'file' | 'directory' | 'link';
@@ -103,5 +102,5 @@ export function portableSource(project: string, absoluteLinks: boolean): FileSou
     const target = resolve(dirname(path), real.target);
     return isWithin(target, project) ? plain : { ...plain, target };
   }
-  return { ...machineSource, entry, names: (folder) => remembered(listings, folder, () => namesIn(folder)) };
+  return { ...machineSource, entry, names: (folder) => listings.getOrInsertComputed(folder, () => namesIn(folder)) };
 }

@@ -1,7 +1,5 @@
 /** Counts the calls of a definition's callbacks in this thread, so that a run can tell which of them it has not used. */
 
-import { remembered } from '../memoize.ts';
-
 /** By the path of the callback, such as `roles.broker.ready`. */
 export type CallbackCalls = Map<string, { count: number }>;
 
@@ -10,7 +8,7 @@ const callsKey = Symbol('calls of callbacks');
 
 /** For `InputOptions.watchCallback`. */
 export const countingIn = (calls: CallbackCalls) => (path: string) => {
-  const counter = remembered(calls, path, () => ({ count: 0 }));
+  const counter = calls.getOrInsertComputed(path, () => ({ count: 0 }));
   return (): void => {
     counter.count++;
   };

@@ -7,7 +7,7 @@
  */
 
 import { nearestName } from '../errors.ts';
-import { onceEach, remembered } from '../memoize.ts';
+import { onceEach } from '../memoize.ts';
 import { describeSchema, describeValue } from './describe.ts';
 import { checkNames } from './names.ts';
 import { call, Place, type InputOptions, type Severity } from './place.ts';
@@ -255,11 +255,10 @@ const anyResult: Callback = { returns: 'any', awaited: true };
 const wrappers = new WeakMap<InputOptions, WeakMap<AnyFunction, Map<Callback, AnyFunction>>>();
 
 function wrap(callback: Callback, original: AnyFunction, place: Place): AnyFunction {
-  const ofInput = remembered(wrappers, place.options, () => new WeakMap());
-  return remembered(
-    remembered(ofInput, original, () => new Map()),
-    callback,
-    () => {
+  const ofInput = wrappers.getOrInsertComputed(place.options, () => new WeakMap());
+  return ofInput
+    .getOrInsertComputed(original, () => new Map())
+    .getOrInsertComputed(callback, () => {
       const { settingsAt, returns } = callback;
       const { watchSettings, watchCallback } = place.options;
       const onCall = watchCallback?.(place.path);
@@ -275,8 +274,7 @@ function wrap(callback: Callback, original: AnyFunction, place: Place): AnyFunct
           value === null ? takesNull : typeof value === 'string' ? takesText : typeof value === 'boolean' && takesFlag;
         return isFine === true ? value : resultOf(callback, value, result);
       });
-    },
-  );
+    });
 }
 
 function resultOf({ returns, awaited }: Callback, value: unknown, place: Place): unknown {

@@ -1,12 +1,11 @@
 /** Notices a setting that a definition never reads. Settings have no declared type, so only their use shows a wrong name. */
 
-import { remembered } from '../memoize.ts';
 import { isNearMiss } from '../errors.ts';
 
 /** By system: the names that its code has looked up, with or without success, in any run of this thread. */
 const lookups = new Map<string, Set<string>>();
 
-export const settingReadsOf = (system: string): Set<string> => remembered(lookups, system, () => new Set());
+export const settingReadsOf = (system: string): Set<string> => lookups.getOrInsertComputed(system, () => new Set());
 
 const originals = new WeakMap<object, object>();
 

@@ -18,7 +18,7 @@ import { onPods } from './kubernetes.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { unknownName, UsageError, nearestName } from '../../core/errors.ts';
 import { unknownSynonym } from '../../core/synonyms.ts';
-import { onceEach, remembered } from '../../core/memoize.ts';
+import { onceEach } from '../../core/memoize.ts';
 import { isObject } from '../../core/json.ts';
 import { modulePath } from '../../core/package.ts';
 import type { CampaignAsked } from '../../store/campaign.ts';
@@ -46,7 +46,7 @@ async function checkedExport<Value>(
   const { module, value } = await exportOf(path, name);
   // A definition of a workload may depend on the system.
   if (!isObject(value) || isWorkloadDefinition(value)) return { module, value: check(module, value) };
-  return { module, value: remembered(checkedExports, value, () => check(module, value)) as Value };
+  return { module, value: checkedExports.getOrInsertComputed(value, () => check(module, value)) as Value };
 }
 
 /** A system, and the path of the module that exports it. */
@@ -77,7 +77,7 @@ async function findSystem(argument: string): Promise<LoadedSystem<Definition>> {
     // It loads the servers for `needs`, which a bundled system can do without.
     const { checkDefinition } = await import('./definition.ts');
     const { module, value: system } = await checkedExport(argument, 'system', checkDefinition);
-    const parts = await remembered(loadedParts, system, () => loadOwnParts(normalize(system), module));
+    const parts = await loadedParts.getOrInsertComputed(system, () => loadOwnParts(normalize(system), module));
     const complete = async (loaded: Definition) => ({
       module,
       system: await withRequestedWorkloads(withOwnParts(loaded, parts)),

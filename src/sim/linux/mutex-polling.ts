@@ -6,7 +6,6 @@
 
 import { statSync } from 'node:fs';
 import { attempt } from '../../core/errors.ts';
-import { remembered } from '../../core/memoize.ts';
 import { getLong, longs } from './abi.ts';
 import type { AddressSpace } from './address-space.ts';
 import { readSections, stringAt } from './sites/sections.ts';
@@ -43,7 +42,8 @@ export function interposeUnlock(memory: AddressSpace, base: number): void {
   const mapping = memory.mappingAt(base);
   if (memory.countsUnlocks || mapping?.file?.isWritable !== false || !cLibrary.test(mapping.name)) return;
   const { realPath } = mapping.file;
-  const find = () => remembered(symbols, `${realPath} ${statSync(realPath).ctimeMs}`, () => findUnlock(realPath));
+  const find = () =>
+    symbols.getOrInsertComputed(`${realPath} ${statSync(realPath).ctimeMs}`, () => findUnlock(realPath));
   const symbol = attempt(find, null);
   if (symbol === null || base + symbol.valueAddress + 8 > mapping.end) return;
   const { wrapper, target } = Stub.root().unlock;

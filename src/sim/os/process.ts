@@ -13,7 +13,6 @@ import { inspect } from 'node:util';
 import type { Origin } from '../../cluster/cluster.ts';
 import type { Causes } from './causes.ts';
 import { originOf } from './stacks.ts';
-import { remembered } from '../../core/memoize.ts';
 import { OwnChanges } from './isolation/shared.ts';
 import { hasStack, UnsimulatedThings, defaultRefusal, type Unsimulated } from './unsimulated.ts';
 import type { Host, Owner, Task, World } from './world.ts';
@@ -215,7 +214,7 @@ export class Process implements Owner {
 
   /** Returns a per-process singleton, such as its copy of a Node module. `make` creates it on first use. */
   own<Value>(name: string, make: () => Value): Value {
-    return remembered(this.#own, name, make) as Value;
+    return this.#own.getOrInsertComputed(name, make) as Value;
   }
 
   /**

@@ -10,7 +10,6 @@ import type {
   SiteListener,
   SiteWatch,
 } from '../../cluster/sites.ts';
-import { remembered } from '../../core/memoize.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 
 type Hold = SiteHold | OpenSiteHold;
@@ -106,7 +105,7 @@ export class SiteHolds implements SiteWatch {
     for (const { onSite } of this.#listeners) onSite?.(node, site);
     for (const [hold, state] of this.#active) {
       if (state.held !== null || (hold.site === null ? site.kind === 'function' : hold.site !== site.name)) continue;
-      const arrivals = remembered(state.arrivals, node, () => new Map());
+      const arrivals = state.arrivals.getOrInsertComputed(node, () => new Map());
       const skip = arrivals.get(site.name) ?? 0;
       arrivals.set(site.name, skip + 1);
       if (!(isOpen(hold) ? hold.matches(node, site, skip) : hold.node === node && skip >= (hold.skip ?? 0))) continue;

@@ -9,7 +9,6 @@ import { neededBy, sampleParts } from '../../../systems/server.ts';
 import type { Listener, ServerMachine, ServerMachines } from '../../cluster/machines/platform.ts';
 import { serverCluster } from '../../cluster/servers/cluster.ts';
 import { RunError } from '../../core/errors.ts';
-import { remembered } from '../../core/memoize.ts';
 import { recordUsage, usageIn, type Usage } from '../linux/usage.ts';
 import type { FileChanges } from '../lockstep/file-changes.ts';
 import type { Disk } from '../os/fs/disk.ts';
@@ -70,7 +69,7 @@ function watchDisk(disk: Disk, nodeDirectory: string): () => boolean {
   disk.watch((change) => {
     if (owning() === null) return;
     if (change.kind === 'content') written.add(change.entry);
-    else remembered(names, pathOf(change), () => change);
+    else names.getOrInsertComputed(pathOf(change), () => change);
   });
   return () => {
     for (const [path, { directory, name, entry: before }] of names) {
@@ -112,7 +111,7 @@ function recordingMachines(simulation: Simulation, machines: ServerMachines, onM
     ...machine,
     async execute(program) {
       const { name, directory } = machine;
-      remembered(diskChanges, name, () => watchDisk(hostOf(name).disk, directory));
+      diskChanges.getOrInsertComputed(name, () => watchDisk(hostOf(name).disk, directory));
       // Names would not do: a connection to `localhost` may lead to a needed server.
       wires.pass = (from, to, ...packet) => {
         if (from === hostOf(name) && to !== from) contacted.add(to.position);
@@ -120,7 +119,7 @@ function recordingMachines(simulation: Simulation, machines: ServerMachines, onM
       };
       const text = await machine.execute(program);
       wires.pass = pass;
-      remembered(output, name, () => []).push(text);
+      output.getOrInsertComputed(name, () => []).push(text);
       return text;
     },
     async run() {
@@ -146,7 +145,7 @@ async function migrate({ deployment, nodes, realFiles }: ServicePlatformOptions)
 
 async function migrationFor(options: ServicePlatformOptions): Promise<Migration | null> {
   const { system, settings } = options.deployment;
-  const known = remembered(migrations, system, () => new Map());
+  const known = migrations.getOrInsertComputed(system, () => new Map());
   const key = JSON.stringify([options.nodes, settings, options.realFiles?.id]);
   let migration = known.get(key);
   if (migration === undefined || (migration !== null && migration.versions !== versionsOf(migration.files)))

@@ -1,6 +1,5 @@
 /** Finds the values of a recorded request that come from an earlier response: ids, tokens, cookies and CSRF tokens. */
 
-import { remembered } from '../../core/memoize.ts';
 import { cookiePair, decoded, hiddenFields, type Exchange } from './har.ts';
 import { fieldName, isIdName, leavesOf, stemOf, type FullResponse, type Leaf } from './request.ts';
 
@@ -105,13 +104,12 @@ export class Sources {
   add(exchange: Exchange, request: number): void {
     for (const source of sourcesOf(exchange, request)) {
       const { path, value, owner, isCreated } = source;
-      const kinds = remembered(
-        this.#byValue,
+      const kinds = this.#byValue.getOrInsertComputed(
         String(value),
         () => new Map<string, { first: Source; latest: Source }>(),
       );
       const kind = [path[0], path.length === 1, fieldName(path), owner, isCreated].join();
-      const known = remembered(kinds, kind, () => ({ first: source, latest: source }));
+      const known = kinds.getOrInsertComputed(kind, () => ({ first: source, latest: source }));
       if (request > known.latest.request) known.latest = source;
     }
   }

@@ -3,7 +3,7 @@
 import { basename } from 'node:path';
 import { frameSeparator, withoutNumbers, type CallFailure, type Site } from '../../../cluster/sites.ts';
 import { attempt } from '../../../core/errors.ts';
-import { memoized, remembered } from '../../../core/memoize.ts';
+import { memoized } from '../../../core/memoize.ts';
 import { E, has, O } from '../abi.ts';
 import { DiskFile } from '../fs/disk-file.ts';
 import type { Blocking, Syscall, Thread, Wait } from '../kernel.ts';
@@ -103,8 +103,8 @@ const stacksOf = new WeakMap<Site, Stacks>();
 const isInterpreter = new WeakMap<Thread['process']['program'], boolean>();
 
 function withStack(bare: Site, frames: readonly Frame[]): Site {
-  let stacks = remembered(stacksOf, bare, noStacks);
-  for (const frame of frames) stacks = remembered(stacks.callers, frame.function, noStacks);
+  let stacks = stacksOf.getOrInsertComputed(bare, noStacks);
+  for (const frame of frames) stacks = stacks.callers.getOrInsertComputed(frame.function, noStacks);
   return (stacks.site ??= {
     ...bare,
     name: `${bare.name} in ${frames.map((frame) => frame.function.name).join(frameSeparator)}`,
@@ -119,7 +119,7 @@ function reach(thread: Thread, registers: Registers, bare: Site | null): Arrival
   // Schedules of 0.5.0 may name the stack of an interpreter.
   const usesStack =
     frames.length > 0 &&
-    (!remembered(isInterpreter, thread.process.program, () => runsInterpreter(thread)) ||
+    (!isInterpreter.getOrInsertComputed(thread.process.program, () => runsInterpreter(thread)) ||
       owner.world.holds.sites.awaitedAt(host.name).includes(byStack.name));
   const site = usesStack ? byStack : { ...bare, name: `${bare.name} in thread ${withoutNumbers(thread.name)}` };
   let failure: CallFailure | undefined;

@@ -9,7 +9,6 @@ import { pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import { withoutTypes } from '../../../core/typescript/strip.ts';
 import { unguarded } from '../../os/isolation/fence.ts';
-import { remembered } from '../../../core/memoize.ts';
 import type { Edited } from './edits.ts';
 import { esModule, withoutImports, type EsModule } from './es-module.ts';
 
@@ -56,7 +55,7 @@ export const constantsNow = (): readonly unknown[] =>
 const texts = new Map<string, string>();
 /** The contents of a program's file, read once per thread. */
 export const textOf = (path: string): string =>
-  remembered(texts, path, () => unguarded(() => readFileSync(path, 'utf8')));
+  texts.getOrInsertComputed(path, () => unguarded(() => readFileSync(path, 'utf8')));
 
 const values = new Map<string, { readonly text: string; readonly make: () => unknown }>();
 
@@ -171,7 +170,7 @@ const types = new Map<string, CodeFile['kind'] | undefined>();
 
 /** The module type that the nearest package.json declares; undefined if it declares none. */
 const typeOf = (folder: string): CodeFile['kind'] | undefined =>
-  remembered(types, folder, () => {
+  types.getOrInsertComputed(folder, () => {
     try {
       const { type } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { readonly type?: unknown };
       return type === 'module' ? 'module' : type === 'commonjs' ? 'script' : undefined;

@@ -11,7 +11,6 @@ import { UnloadableAddons } from '../addons/unloadable.ts';
 import { unguarded } from '../../os/isolation/fence.ts';
 import { treeOf } from '../../../cluster/nodejs/packages.ts';
 import { aside, type Process } from '../../os/process.ts';
-import { remembered } from '../../../core/memoize.ts';
 import { nodeError } from '../../os/system-error.ts';
 import type { Request } from './es-module.ts';
 import { codeOf as compiledCode, textOf, type CodeFile, type ModuleFile, type Scope } from './files.ts';
@@ -322,7 +321,13 @@ export class Loader {
       define(names, 'default', value);
       return null;
     };
-    return remembered(this.#imported, url, () => ({ ...linked, path: pathAt(url), names, requests: [], begin }));
+    return this.#imported.getOrInsertComputed(url, () => ({
+      ...linked,
+      path: pathAt(url),
+      names,
+      requests: [],
+      begin,
+    }));
   }
 
   /** Resolves a module's transitive imports, before anything is evaluated. */

@@ -8,7 +8,6 @@ import { mappedFile, typedFile } from '../../../core/typescript/tsconfig.ts';
 import { manifestIn } from '../../../core/workspaces.ts';
 import { unguarded } from '../../os/isolation/fence.ts';
 import { packageOf } from '../../../cluster/nodejs/packages.ts';
-import { remembered } from '../../../core/memoize.ts';
 import { nodeError } from '../../os/system-error.ts';
 
 interface Resolver {
@@ -38,8 +37,8 @@ const known = { import: new Map<string, Map<string, string>>(), require: new Map
 export function fileOf(name: string, from: string, verb: Verb): string {
   const find = (): string =>
     verb === 'import' && /^(?:\.\.?\/|\/|file:)/.test(name) ? exactFile(name, from) : searched(name, from, verb);
-  const names = remembered(known[verb], from, () => new Map<string, string>());
-  return remembered(names, name, () => unguarded(find));
+  const names = known[verb].getOrInsertComputed(from, () => new Map<string, string>());
+  return names.getOrInsertComputed(name, () => unguarded(find));
 }
 
 function searched(name: string, from: string, verb: Verb): string {

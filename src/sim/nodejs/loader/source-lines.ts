@@ -9,7 +9,7 @@ import { attempt } from '../../../core/errors.ts';
 import { packageRoot } from '../../../core/package.ts';
 import { unguarded } from '../../os/isolation/fence.ts';
 import { installedAs } from '../../../cluster/nodejs/packages.ts';
-import { onceEach, remembered } from '../../../core/memoize.ts';
+import { onceEach } from '../../../core/memoize.ts';
 import { codeNamed, type CodeFile } from './files.ts';
 import { programFrames, type HeldStack } from '../../os/stacks.ts';
 
@@ -80,7 +80,7 @@ export function sourceLines(directory: string): (stack: HeldStack) => readonly S
     if (code === undefined || code.path.includes(packages)) return null;
     const [line, column] = [frame.getLineNumber(), frame.getColumnNumber()];
     if (line === null || column === null) return null;
-    return remembered(known, `${name}:${line}:${column}`, () => {
+    return known.getOrInsertComputed(`${name}:${line}:${column}`, () => {
       if (!isTheirs(code.path)) return null;
       const { path, line: written, text } = writtenAt(code, ...code.before(line, column));
       return { at: `${relative(directory, path)}:${written}`, code: text.trim().slice(0, codeMax) };

@@ -4,7 +4,6 @@
  */
 
 import { caller } from '../../os/process.ts';
-import { remembered } from '../../../core/memoize.ts';
 
 type Method = (this: never, ...given: unknown[]) => unknown;
 
@@ -59,4 +58,4 @@ type BlobPart = ConstructorParameters<typeof RealFile>[0][number];
 type FilePropertyBag = ConstructorParameters<typeof RealFile>[2];
 
 /** Also covers files that Node's internals have created. */
-export const lastModified = (file: File): number => remembered(changedMs, file, () => Date.now());
+export const lastModified = (file: File): number => changedMs.getOrInsertComputed(file, () => Date.now());

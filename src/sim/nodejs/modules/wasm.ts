@@ -5,7 +5,6 @@
 
 import { crc32 } from 'node:zlib';
 import { bytesIn } from '../../os/bytes.ts';
-import { remembered } from '../../../core/memoize.ts';
 
 type Bytes = ArrayBuffer | ArrayBufferView;
 type Compiled = object;
@@ -21,7 +20,7 @@ const compiled = new Map<string, Compiled>();
 
 function moduleOf(source: Bytes): Compiled {
   const bytes = bytesIn(source);
-  return remembered(compiled, `${bytes.length} ${crc32(bytes)}`, () => new real.Module(bytes));
+  return compiled.getOrInsertComputed(`${bytes.length} ${crc32(bytes)}`, () => new real.Module(bytes));
 }
 
 const simulated = {

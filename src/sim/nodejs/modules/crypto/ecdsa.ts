@@ -1,7 +1,7 @@
 /** ECDSA signatures with nonces from the seeded PRNG. OpenSSL does the curve arithmetic. */
 
 import realCrypto, { type ECDH, type KeyObject } from 'node:crypto';
-import { onceEach, remembered } from '../../../../core/memoize.ts';
+import { onceEach } from '../../../../core/memoize.ts';
 import { compute, bitsOf, drawBelow, inverse, refused, toBytes, toInteger } from './prng.ts';
 import { integer, partAt, sequence } from './der.ts';
 
@@ -17,7 +17,7 @@ const curves = new Map<string, Curve>();
 
 /** Reads the curve's order from a key with explicit parameters. */
 export const curveOf = (name: string): Curve =>
-  remembered(curves, name, () => {
+  curves.getOrInsertComputed(name, () => {
     const options = { namedCurve: name, paramEncoding: 'explicit' } as const;
     const { publicKey } = compute(() => realCrypto.generateKeyPairSync('ec', options));
     const order = toInteger(partAt(publicKey.export({ type: 'spki', format: 'der' }), 0, 0, 1, 4).body);
