@@ -1,6 +1,5 @@
 /** `clew ui`: shows the runs of a store in the browser. */
 
-import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { count } from '../../reports/format/values.ts';
@@ -33,7 +32,9 @@ export function uiCommand(): Command {
       const { size } = await readIndex(directory);
       const { address, end } = await serveStore(directory, port);
       stdout.write(`${address}  ${count(size, 'run')} in ${shortPath(directory)}; Ctrl-C ends it\n`);
-      await Promise.race(['SIGINT', 'SIGTERM', 'SIGHUP'].map((name) => once(process, name)));
+      await new Promise((resolve) => {
+        for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(name, resolve);
+      });
       end();
     });
 }

@@ -1,6 +1,6 @@
 /** Finds and runs the system tools that build networks and inject faults, such as `ip`, `nft` and `tc`. */
 
-import { execFile, spawn, type ExecFileException } from 'node:child_process';
+import { execFile, spawn, type ExecException } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -51,7 +51,7 @@ export async function runCommand({ argv, input }: Command): Promise<string> {
   try {
     return (await running).stdout;
   } catch (thrown) {
-    const { code, signal, stderr = '' } = thrown as ExecFileException;
+    const { code, signal, stderr = '' } = thrown as ExecException;
     throw endOf(argv.join(' '), code, signal, String(stderr));
   }
 }

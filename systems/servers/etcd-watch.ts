@@ -4,6 +4,7 @@
  */
 
 import { connect } from 'node:http2';
+import type { Socket } from 'node:net';
 import type { Root } from 'protobufjs';
 import { requirePeers } from '../../src/core/peer-packages.ts';
 import type { FeedClient } from '../feed.ts';
@@ -45,7 +46,7 @@ const headerBytes = 5;
 function openStream(address: string, types: Root) {
   const session = connect(`http://${address}`).on('error', () => undefined);
   // A machine that loses power closes no connection.
-  session.on('connect', (_session, socket) => socket.setKeepAlive(true, 1000));
+  session.on('connect', (_session, socket: Socket) => socket.setKeepAlive(true, 1000));
   const headers = {
     ':method': 'POST',
     ':path': '/etcdserverpb.Watch/Watch',

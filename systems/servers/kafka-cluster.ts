@@ -3,6 +3,8 @@
  * its producers and consumers retry.
  */
 
+// oxlint-disable typescript/no-deprecated -- users may have version 2.15 of the library, which lacks the entry `apis`
+
 import type { Connection } from '@platformatic/kafka';
 import { requirePeers } from '../../src/core/peer-packages.ts';
 import type { Json } from '../protocol.ts';

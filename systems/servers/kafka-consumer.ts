@@ -1,5 +1,7 @@
 /** Polls Kafka, either assigned partitions or as a member of a consumer group. The group has the protocol of Kafka 4 (KIP-848). */
 
+// oxlint-disable typescript/no-deprecated -- users may have version 2.15 of the library, which lacks the entry `apis`
+
 import { randomUUID } from 'node:crypto';
 import type { fetchV12, offsetFetchV8 } from '@platformatic/kafka';
 import { errorNames, group, partitionOf, topic, type Router } from './kafka-cluster.ts';

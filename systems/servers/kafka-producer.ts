@@ -3,6 +3,8 @@
  * protocol, in which all transactions of a producer have the same epoch.
  */
 
+// oxlint-disable typescript/no-deprecated -- users may have version 2.15 of the library, which lacks the entry `apis`
+
 import type { CreateRecordsBatchOptions, NumericMap } from '@platformatic/kafka';
 import { messageOf } from '../../src/core/errors.ts';
 import { Refused } from '../refused.ts';

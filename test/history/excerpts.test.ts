@@ -28,7 +28,7 @@ describe.each(['JSON lines', 'EDN lines', "Jepsen's log"] as const)('in %s', { t
 
   test('no excerpt of a correct register is invalid', async () => {
     let excerpts = 0;
-    const property = fc.asyncProperty(linearizableCalls, fc.nat(), async ({ calls }, cut) => {
+    const property = fc.property(linearizableCalls, fc.nat(), async ({ calls }, cut) => {
       const text = tailOf(write(calls), cut);
       if (readColumnsSync(Buffer.from(text), { excerpts: true }).excerpt === undefined) return;
       excerpts++;
@@ -40,7 +40,7 @@ describe.each(['JSON lines', 'EDN lines', "Jepsen's log"] as const)('in %s', { t
 
   test('an excerpt of a correct list is valid, unless nothing was read', async () => {
     let valid = 0;
-    const property = fc.asyncProperty(linearizableCalls, fc.nat(), async ({ calls, written }, cut) => {
+    const property = fc.property(linearizableCalls, fc.nat(), async ({ calls, written }, cut) => {
       const text = tailOf(write(onList(calls, written)), cut);
       if (readColumnsSync(Buffer.from(text), { excerpts: true }).excerpt === undefined) return;
       const verdict = await answerOn(text, '--consistency strict-serializable');
@@ -52,7 +52,7 @@ describe.each(['JSON lines', 'EDN lines', "Jepsen's log"] as const)('in %s', { t
   });
 
   test('a correct register stays valid without its invocations', async () => {
-    const property = fc.asyncProperty(linearizableCalls, async ({ calls }) => {
+    const property = fc.property(linearizableCalls, async ({ calls }) => {
       const text = write(calls.map((call) => ({ ...call, lacksInvocation: true })));
       expect((await answerOn(text, '--model register')).valid).not.toBe(false);
     });

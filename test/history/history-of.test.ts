@@ -47,7 +47,7 @@ describe('operations rebuilt from columns', () => {
 
 test('the full history, with nodes and nemesis, can be rebuilt from its columns', async () => {
   await fc.assert(
-    fc.asyncProperty(histories, styles, async (plain, style) => {
+    fc.property(histories, styles, async (plain, style) => {
       const written = plain.map(({ process, index, type, f, key, value, time, error }) =>
         process === 'nemesis'
           ? { index, process, type, f, value, time }

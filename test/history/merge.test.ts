@@ -38,7 +38,7 @@ const wholeOf = (text: string): ColumnsRead => readColumnsSync(Buffer.from(text)
 describe('a history that is split into one file for each client keeps its verdicts', { tags: ['long'] }, () => {
   test.each([...timedNames, 'a layout for each client' as const])('in %s', async (name) => {
     const seen = new Set<unknown>();
-    const property = fc.asyncProperty(randomCalls, fc.nat(), fc.boolean(), async ({ calls }, shift, isReversed) => {
+    const property = fc.property(randomCalls, fc.nat(), fc.boolean(), async ({ calls }, shift, isReversed) => {
       const layoutOf = (i: number) =>
         layouts[name === 'a layout for each client' ? (timedNames[(i + shift) % timedNames.length] as never) : name];
       const texts = perClient(calls).map((own, i) => layoutOf(i).write(own));

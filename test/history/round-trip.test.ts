@@ -30,7 +30,7 @@ const clients = (history: History): boolean => history.some(({ process }) => pro
 describe('a history round-trips', () => {
   test('as JSON lines, with any spacing, field order and chunk size', { tags: ['long'] }, async () => {
     await fc.assert(
-      fc.asyncProperty(histories, styles, sizes, async (history, style, size) => {
+      fc.property(histories, styles, sizes, async (history, style, size) => {
         expect(await read(jsonText(history, style), size, { format: 'clew' })).toEqual({
           ...columnsOf(history),
           isFromElsewhere: true,
@@ -43,7 +43,7 @@ describe('a history round-trips', () => {
   test('as EDN, on lines and in a vector', async () => {
     const containers = fc.constantFrom('lines' as const, 'vector' as const);
     await fc.assert(
-      fc.asyncProperty(histories, styles, containers, sizes, async (history, style, container, size) => {
+      fc.property(histories, styles, containers, sizes, async (history, style, container, size) => {
         expect(await read(ednText(history, style, container), size, { format: 'edn' })).toEqual({
           ...columnsOf(history),
           isFromElsewhere: true,

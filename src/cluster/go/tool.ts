@@ -1,6 +1,6 @@
 /** Runs this machine's `go` command. */
 
-import { execFile, type ExecFileException } from 'node:child_process';
+import { execFile, type ExecException } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -34,7 +34,7 @@ export async function go({ path, folder, env, signal }: Tool, ...args: readonly 
     return (await execute(path, args, options)).stdout;
   } catch (thrown) {
     signal.throwIfAborted();
-    const { stderr = '', message, signal: endedBy } = thrown as ExecFileException;
+    const { stderr = '', message, signal: endedBy } = thrown as ExecException;
     // Not a compile error: a Ctrl-C may reach `go` before it reaches this process.
     if (typeof endedBy === 'string') throw new RunError(`the build was interrupted by ${endedBy}`);
     const lines = String(stderr)

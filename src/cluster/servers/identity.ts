@@ -42,7 +42,7 @@ export async function makeIdentity(names: readonly string[]): Promise<Identity> 
   await certificate.subjectPublicKeyInfo.importKey(publicKey);
   await certificate.sign(privateKey, 'SHA-256');
   return {
-    key: String(KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' })),
+    key: KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' }),
     certificate: new X509Certificate(Buffer.from(certificate.toSchema().toBER())).toString(),
   };
 }

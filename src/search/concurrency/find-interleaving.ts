@@ -46,6 +46,7 @@ export async function findInterleaving<Subject, State>(
   const budget: RunBudget = { left: limits.shrinkRunsMax };
   const runs = runner(settings, judgeOf(settings, model), loop);
 
+  // oxlint-disable-next-line typescript/no-deprecated -- in fast-check 4, `property` does not await
   const property = fc.asyncProperty(scenarios(settings), fc.scheduler(), async (scenario, scheduler) => {
     const { best, crash } = runs.state;
     if (crash !== null || scenario.length === 0) return true;

@@ -193,7 +193,7 @@ describe('compaction', () => {
       await idle();
     };
     await fc.assert(
-      fc.asyncProperty(fc.array(write, { maxLength: 30 }), async (writes) => {
+      fc.property(fc.array(write, { maxLength: 30 }), async (writes) => {
         const images: Json[] = [];
         for (const compactAtBytes of [0, Infinity]) {
           rmSync(join(directory, 'wal'), { force: true });

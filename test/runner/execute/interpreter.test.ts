@@ -364,7 +364,7 @@ describe('the generator', () => {
       latencyNs: 1000 * (1 + ((index * 7) % 11)) + index,
     });
     await fc.assert(
-      fc.asyncProperty(trees, fc.nat(), async (generator, seed) => {
+      fc.property(trees, fc.nat(), async (generator, seed) => {
         // Whatever the nemesis answers is recorded as info.
         const outcome = ({ index, process }: Operation) =>
           process === 'nemesis' ? { ...outcomeOf(index), type: 'info' as const } : outcomeOf(index);

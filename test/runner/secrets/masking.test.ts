@@ -71,7 +71,7 @@ it('a token is masked in Markdown, in Base64, and across the chunks of a stream'
 });
 
 it('a private key is masked in the lines of a log', async () => {
-  const lines = String(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' })).split('\n');
+  const lines = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).split('\n');
   const log = lines.map((name) => JSON.stringify({ name })).join('\n');
   expect((await maskerOf(log)).mask(log)).toBe(log.replace(lines[1] ?? '', '*'.repeat(64)));
 });

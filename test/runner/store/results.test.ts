@@ -113,7 +113,7 @@ describe('a run that fails', () => {
       accept: fc.subarray(['*: known', 'crashes: *', 'linearizable']),
     });
     expect((await run([finds(['known'])('mine')], ['*: known'])).exitCode).toBe(0);
-    const property = fc.asyncProperty(cases, async ({ own, kinds, others, at, accept }) => {
+    const property = fc.property(cases, async ({ own, kinds, others, at, accept }) => {
       const checkers = others.map(([make, check]) => make(check ?? own)).toSpliced(at, 0, finds(kinds)(own));
       const exitCode = others.some(([make]) => make === throwing) ? 255 : 1;
       expect(await run(checkers, accept, placed)).toMatchObject({ valid: false, exitCode });

@@ -25,7 +25,7 @@ if (process.argv[2] !== undefined) {
   const node = await startLibrary(context);
   process.on('message', (request: Request) => void respond(node as NodeMethods, request));
   process.send?.('ready');
-  await once(process, 'disconnect');
+  await new Promise((resolve) => process.once('disconnect', resolve));
   process.exit();
 }
 
