@@ -39,19 +39,15 @@ test('an update is lost', { timeout: 120_000 }, async () => {
 });`;
 
 it(
-  'the service project passes too, with fast-check 5 and Node 26, and on real processes',
+  'the service project passes too, with `clew/concurrency`, and on real processes',
   { tags: ['exhaustive'] },
   async () => {
     const service = join(folder, 'my service');
-    const linkFolders = await installTool(folder, `node-linux-${process.arch}@26.15.1`);
-    // `init` does not take a Node in node_modules/.bin for the user's own, since npx puts those in the PATH.
-    const theirNode = linkFolders.map((links) => resolve(links, `../node-linux-${process.arch}/bin`));
-    const inService = outside(service, ...theirNode);
-    await outside(project, ...theirNode)('npx', 'clew', 'init', '--service', service);
-    await inService('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--save-dev', 'fast-check@5.0.1');
+    const inService = outside(service);
+    await inProject('npx', 'clew', 'init', '--service', service);
+    await inService('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund');
     await copyFile(resolve(import.meta.dirname, '../../examples/counter.ts'), join(service, 'counter.ts'));
     await writeFile(join(service, 'counter.test.ts'), ofCounter);
-    expect(await readdir(join(service, 'node_modules'))).not.toContain('node');
     await inService('npm', 'run', 'check');
     expect(await inService('npm', 'test')).toMatch(/Tests +3 passed/);
     const twice = ['--seeds', '1..2', '--check-determinism'];

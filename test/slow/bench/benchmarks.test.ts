@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { assert, beforeAll, expect, it } from 'vitest';
 import { benchmarks } from '../../../bench/lib/benchmarks.ts';
 import { packageRoot } from '../../../src/core/package.ts';
-import { commitCheckout } from '../../package/on-node-20.ts';
+import { commitCheckout } from '../../package/installs.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { tinyInputs } from './tiny-inputs.ts';
 

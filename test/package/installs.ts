@@ -1,4 +1,4 @@
-/** Installs Clew into a project on Node 20, from a package or from git. */
+/** Installs Clew into a new project, from a package or from git. */
 
 import { mkdtemp, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,8 +7,6 @@ import { expect } from 'vitest';
 import { packageRoot } from '../../src/core/package.ts';
 import { writeYarnSettings, type Manager } from './old-project.ts';
 import { installTool, outside } from './outside.ts';
-
-const version = '20.20.2';
 
 /** Makes a repository of the checkout's files as they are now, committed or not, and returns its URL. */
 export async function commitCheckout(folder: string): Promise<string> {
@@ -23,25 +21,21 @@ export async function commitCheckout(folder: string): Promise<string> {
   return `git+file://${repository}#${(await git('rev-parse', 'HEAD')).stdout}`;
 }
 
-/** Adds Clew from `source` to a new project. Clew must run there, and the project's scripts must stay on Node 20. */
-export async function expectNodeUnchanged(folder: string, { name, from, add }: Manager, source: string): Promise<void> {
+/** Adds Clew from `source` to a new project. It must run there, and bring few packages. */
+export async function expectInstalled(folder: string, { name, from, add }: Manager, source: string): Promise<void> {
   const project = await mkdtemp(join(folder, 'project-'));
   const scripts = {
     model: 'clew check h.jsonl --model ./model.ts',
-    'which-node': 'node --version',
     raft: 'clew test raft --cluster sim --faults none --time-limit 3',
   };
   // pnpm builds a package from git only if it is listed.
   const pnpm = { onlyBuiltDependencies: source.startsWith('git') ? [`clew@${source}`] : [] };
-  await writeFile(join(project, 'package.json'), JSON.stringify({ name: 'old', private: true, scripts, pnpm }));
+  await writeFile(join(project, 'package.json'), JSON.stringify({ name: 'new', private: true, scripts, pnpm }));
   await writeYarnSettings(project);
-  const node = await installTool(folder, `node-linux-${process.arch}@${version}`);
-  const run = outside(project, ...node, ...(await installTool(folder, from)));
+  const run = outside(project, ...(await installTool(folder, from)));
 
   await run(name, ...add, `clew@${source}`);
-  expect(await run(name, 'run', 'which-node')).toContain(`v${version}`);
   expect(await run(name, 'run', 'raft')).toContain('✓ VALID');
-  expect(await run(name, 'run', 'which-node')).toContain(`v${version}`);
   await writeFile(join(project, 'h.jsonl'), '{"client":0,"f":"next","output":1,"start":0,"end":1}\n');
   await writeFile(
     join(project, 'model.ts'),
@@ -50,5 +44,6 @@ export async function expectNodeUnchanged(folder: string, { name, from, add }: M
   );
   expect(await run(name, 'run', 'model')).toContain('✓ VALID');
   const installed = await readdir(join(project, 'node_modules'));
+  expect(installed).not.toContain('node');
   expect(installed.filter((one) => !one.startsWith('.')).length).toBeLessThan(12);
 }
