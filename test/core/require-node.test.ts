@@ -5,6 +5,9 @@ import { expect, it } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import { packageRoot } from '../../src/core/package.ts';
 import { olderNode, olderNodeSentence } from '../older-node.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+
+const cache = temporaryFolder('npx');
 
 const onOlderNode = (program: string, ...words: readonly string[]) =>
   execa(program, words, { cwd: packageRoot, env: olderNode, reject: false });
@@ -24,6 +27,11 @@ it('package.json requires the Node that the sentence names', () => {
 
 it('a command prints one sentence on an older Node, with the exit code of no verdict', async () => {
   const result = await onOlderNode(process.execPath, 'src/cli/clew.mjs', 'test', 'raft');
+  expect(result).toMatchObject({ stdout: '', stderr: olderNodeSentence, exitCode: 255 });
+});
+
+it('npx in a checkout prints it too, though it runs the script prepare first', async () => {
+  const result = await onOlderNode('npx', '--offline', '--cache', cache, 'clew', 'test', 'raft');
   expect(result).toMatchObject({ stdout: '', stderr: olderNodeSentence, exitCode: 255 });
 });
 
