@@ -93,6 +93,14 @@ it('a JVM’s dump names the holder of a monitor, which a thread in Object.wait 
   ]);
 });
 
+it('a JVM’s dump in another format gives no threads', () => {
+  const dump = `#3 "main" BLOCKED
+    at db.Log.read(Log.java:9)
+"writer" #14 prio=5 runnable
+\tin db.Log.sync, line 20`;
+  expect(parseJvmDump(dump)).toEqual([]);
+});
+
 describe('the printed stack of a crash', () => {
   /** The crash is at 10 s. A number sets the time of the following lines. */
   const stackOf = (...output: readonly (string | number)[]): readonly string[] => {

@@ -2,6 +2,8 @@
 
 // @module-tag long
 
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { likeliestStack } from '../../../reports/stacks/text.ts';
@@ -12,6 +14,8 @@ import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { readRun } from '../../../src/store/read.ts';
+import { longs } from '../../../src/sim/linux/abi.ts';
+import { readSections } from '../../../src/sim/linux/sites/sections.ts';
 import type { Process } from '../../../src/sim/os/process.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, compile } from './compile.ts';
@@ -37,6 +41,24 @@ async function looked(command: readonly string[], looks = [1e6, 2e6]) {
   });
   return { hash, stacks: (await dumps.at(-1)) ?? [] };
 }
+
+/** The interpreter has specialized the call of the constructor by the time it blocks. */
+const deadlockInPython = `import _thread, time
+class Log:
+    def __init__(self, lock, is_last):
+        with lock:
+            if is_last: lock.acquire()
+def append(lock):
+    for i in range(100): Log(lock, i == 99)
+_thread.start_new_thread(append, (_thread.allocate_lock(),))
+while True: time.sleep(0.3)`;
+const systemPython = '/usr/bin/python3';
+/** The executables of the supported versions on the PATH, and not the scripts of a version manager. */
+const installedPythons = [11, 12, 13, 14, 15].flatMap((minor) => {
+  const { status, stdout } = spawnSync(`python3.${minor}`, ['-c', 'import sys; print(sys.executable)']);
+  return status === 0 ? [String(stdout).trim()] : [];
+});
+const pythons = [...new Set([systemPython, ...installedPythons].filter(existsSync).map((path) => realpathSync(path)))];
 
 describe.runIf(canCompile)('a simulated Linux program', () => {
   it('that deadlocks on every node shows the blocked threads, and keeps its hash and verdict', async () => {
@@ -113,19 +135,32 @@ describe.runIf(canCompile)('a simulated Linux program', () => {
     expect(stacks).toMatchObject([{ program: 'perl', problem: expect.stringContaining('interpreter') as string }]);
   });
 
-  it('in Python shows the line that waits for a lock, and runs on unchanged', async () => {
-    const source = `import _thread, time
-def append(lock):
-    with lock:
-        lock.acquire()
-_thread.start_new_thread(append, (_thread.allocate_lock(),))
-while True: time.sleep(0.3)`;
-    const command = ['/usr/bin/python3', '-S', '-c', source];
+  it.each(pythons)('in Python shows the line that waits for a lock, and runs on unchanged: %s', async (python) => {
+    const command = [python, '-S', '-c', deadlockInPython];
     const { hash, stacks } = await looked(command);
     expect(stacks[0]?.threads).toEqual([
-      { state: expect.stringMatching(/^in /) as string, frames: [{ function: '<module>', at: '<string>:6' }] },
-      { state: 'waits for a lock', isBlocked: true, frames: [{ function: 'append', at: '<string>:4' }] },
+      { state: expect.stringMatching(/^in /) as string, frames: [{ function: '<module>', at: '<string>:9' }] },
+      {
+        state: 'waits for a lock',
+        isBlocked: true,
+        frames: [
+          { function: 'Log.__init__', at: '<string>:5' },
+          { function: 'append', at: '<string>:7' },
+        ],
+      },
     ]);
     expect(hash).toBe((await looked(command, [])).hash);
+  });
+
+  it('in an unknown version of Python has no stacks', async () => {
+    const hexversion = execFileSync(systemPython, ['-c', 'import sys; print(sys.hexversion)'], { encoding: 'utf8' });
+    const bytes = readFileSync(systemPython);
+    // `Py_Version`, whose third byte is the minor version.
+    const at = bytes.indexOf(longs(Number(hexversion)), readSections(systemPython).get('.rodata')?.offset);
+    bytes.writeUInt8(99, at + 2);
+    const later = join(folder, 'python3');
+    writeFileSync(later, bytes, { mode: 0o755 });
+    const { stacks } = await looked([later, '-S', '-c', deadlockInPython]);
+    expect(stacks).toMatchObject([{ threads: [], problem: expect.stringContaining('interpreter') as string }]);
   });
 });

@@ -1,8 +1,7 @@
-/** Reads the stack of a thread from the memory of CPython 3.11 to 3.14. Nothing runs in the program, so its run stays the same. */
+/** Reads the stack of a thread from the memory of CPython 3.11 to 3.15. Nothing runs in the program, so its run stays the same. */
 
 import { basename } from 'node:path';
 import { attempt } from '../../../core/errors.ts';
-import { remembered } from '../../../core/memoize.ts';
 import { getLong } from '../abi.ts';
 import type { AddressSpace, Mapping } from '../address-space.ts';
 import type { Thread } from '../kernel.ts';
@@ -32,7 +31,7 @@ interface Layout {
 }
 
 const since312 = { code: 0, previous: 8, firstLine: 68, text: [40, 56] } as const;
-/** By minor version. */
+/** By minor version. Any other version gets no stacks. */
 const layouts: Readonly<Record<number, Layout>> = {
   11: {
     threads: 16,
@@ -47,6 +46,7 @@ const layouts: Readonly<Record<number, Layout>> = {
   12: { ...since312, threads: 72, tid: 144, frame: [56, 0], instructions: 192 },
   13: { ...since312, threads: null, tid: 160, frame: [72], instructions: 200 },
   14: { ...since312, threads: null, tid: 160, frame: [72], instructions: 208 },
+  15: { ...since312, threads: null, tid: 184, frame: [72], instructions: 208 },
 };
 /** The offsets that all these versions share. */
 const AT = {
@@ -61,6 +61,9 @@ const AT = {
   data: 32,
 };
 const DEBUG_OFFSETS = { isFreeThreaded: 16, interpreters: 40, threads: 72 };
+
+/** CPython hides the frames with these file names: a call from C in 3.12, and the end of a hot constructor since 3.13. */
+const shimPaths = ['<shim>', '__init__'];
 
 /** Against cycles, in case another thread was stopped in the middle of a change. */
 const linksMax = 1000;
@@ -88,7 +91,9 @@ function readSymbols(path: string): ReadonlyMap<string, number> {
 
 function addressIn({ file, offset, start }: Mapping, symbol: string): number | undefined {
   if (file === null || offset !== 0 || !/^(?:lib)?python/.test(basename(file.realPath))) return undefined;
-  const symbols = remembered(symbolTables, file.realPath, () => attempt(() => readSymbols(file.realPath), new Map()));
+  const symbols = symbolTables.getOrInsertComputed(file.realPath, () =>
+    attempt(() => readSymbols(file.realPath), new Map()),
+  );
   const distance = symbols.get(symbol);
   return distance === undefined ? undefined : start + distance;
 }
@@ -156,6 +161,7 @@ export function pythonStack(thread: Thread): readonly PythonFrame[] {
       return memory.readInt(code + layout.firstLine) + lineOffset(bytes, instruction);
     };
     const text = (offset: number): string => textAt(memory, memory.readLong(code + offset), layout);
-    return [{ path: text(AT.path), name: () => text(AT.qualifiedName), line }];
+    const path = text(AT.path);
+    return shimPaths.includes(path) ? [] : [{ path, name: () => text(AT.qualifiedName), line }];
   });
 }
