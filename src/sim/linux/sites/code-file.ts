@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { attempt } from '../../../core/errors.ts';
-import { memoized, remembered } from '../../../core/memoize.ts';
+import { memoized } from '../../../core/memoize.ts';
 import { has, PROT } from '../abi.ts';
 import type { MappedFile, Mapping } from '../address-space.ts';
 import type { Kernel, Thread } from '../kernel.ts';
@@ -89,7 +89,9 @@ export function openCodeFile(path: string): CodeFile | null {
 
 /** Null unless it is an installed file with code. */
 const codeFileOf = (mapped: MappedFile): CodeFile | null =>
-  mapped.isWritable ? null : remembered(byMappedFile, mapped, () => attempt(() => openCodeFile(mapped.realPath), null));
+  mapped.isWritable
+    ? null
+    : byMappedFile.getOrInsertComputed(mapped, () => attempt(() => openCodeFile(mapped.realPath), null));
 
 /** Ends the system call that loads a program or library, if that file has the runtime of a sanitizer. */
 export function refuseSanitizer(kernel: Kernel, mapped: MappedFile): void {

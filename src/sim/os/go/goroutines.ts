@@ -3,7 +3,6 @@
  * whatever it does with that signal or with its output. The layout is that of `g` in Go's package `runtime`.
  */
 
-import { remembered } from '../../../core/memoize.ts';
 import { withoutStacks, type ProcessStacks, type StackFrame, type ThreadStack } from '../../../core/stacks.ts';
 import { getLong, type CodeRange } from '../code-tables.ts';
 import { goTables, layoutOf, type GoMemory, type GoPlace, type GoTables } from './tables.ts';
@@ -91,7 +90,7 @@ function unwind(stack: Buffer, firstPc: number, placeAt: (pc: number) => GoPlace
 /** Throws if the memory has another layout. */
 function goroutines(memory: GoMemory, tables: GoTables, running: readonly Registers[]): readonly ThreadStack[] {
   const places = new Map<number, GoPlace | null>();
-  const placeAt = (pc: number): GoPlace | null => remembered(places, pc, () => tables.placeAt(pc));
+  const placeAt = (pc: number): GoPlace | null => places.getOrInsertComputed(pc, () => tables.placeAt(pc));
   const all = allGoroutines(memory, tables.bss).map((address) => memory.read(address, goroutineBytes));
   const [main] = all;
   const idOffset = idOffsets.find((offset) => main !== undefined && getLong(main, offset) === 1);
