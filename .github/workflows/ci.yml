@@ -45,6 +45,13 @@ jobs:
         with:
           node-version: 26
           cache: npm
+      - uses: actions/setup-go@v6
+        with:
+          go-version: 1.27.5
+          cache: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.15'
       - name: Let any user make namespaces
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Have netem, so that the tests of netns measure its delays
@@ -55,11 +62,10 @@ jobs:
       - run: .ci/run ${{ matrix.job }}
   binaries:
     runs-on: ubuntu-24.04
-    container: debian:12
     timeout-minutes: 10
     steps:
       - uses: actions/checkout@v7
-      - run: apt-get update && apt-get install -y gcc gcc-aarch64-linux-gnu
+      - uses: ./.github/actions/micromamba
       - run: .ci/rebuild-binaries
   # The two commands of the README and a campaign.
   readme:

@@ -55,10 +55,7 @@ jobs:
           go-version: ${{ env.GO_VERSION }}
           cache: false
       # The runner's image has Java and Maven.
-      - name: Install micromamba
-        run: |
-          curl --fail --location https://conda.anaconda.org/conda-forge/linux-64/micromamba-2.9.0-0.tar.bz2 |
-            sudo tar -xj -C /usr/local bin/micromamba
+      - uses: ./.github/actions/micromamba
       - run: npm run --silent bench -- known-bugs replicated --profiles --results known-bugs >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v7
         if: always()

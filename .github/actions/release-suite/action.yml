@@ -11,7 +11,7 @@ runs:
     - uses: ./.github/actions/setup
     - uses: actions/setup-go@v6
       with:
-        go-version: 1.26.8
+        go-version: 1.27.5
         cache: false
     - uses: ./.github/actions/servers
     # Some tests run as other users, who have to reach the checkout. The runner's image has Rust.

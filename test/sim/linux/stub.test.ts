@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { attempt } from '../../../src/core/errors.ts';
 import { probeStub } from '../../../src/core/linux-support.ts';
+import { Stub } from '../../../src/sim/linux/stub.ts';
 import { stubFile, whyNoLinux } from '../../../src/sim/linux/support.ts';
 import { signatures } from '../../../src/sim/linux/syscall-names.ts';
 import { implemented } from '../../../src/sim/linux/syscalls.ts';
@@ -20,6 +21,11 @@ it.each([
   const source = readFileSync(join(dirname(stubFile()), file), 'utf8').replaceAll('\r\n', '\n');
   const built = readFileSync(join(dirname(stubFile()), binary), 'latin1');
   expect(built).toContain(`source ${createHash('sha256').update(source).digest('hex')}`);
+});
+
+it.runIf(canSimulate)('the functions that run as part of a program stay where stored runs have stopped in them', () => {
+  const { vdso, unlock } = Stub.root();
+  expect([...vdso, unlock.wrapper]).toEqual([0x6f0000001870, 0x6f0000001a30, 0x6f00000019c0, 0x6f0000001020]);
 });
 
 it('every handler has the name of a system call', () => {

@@ -229,7 +229,10 @@ static void serve(int reason, const siginfo_t *info, ucontext_t *context) {
   if (steps_left > 0 || is_single_step) registers[REG_EFL] |= TRAP_FLAG;
 }
 
-/* The functions of the vDSO. They run as part of the program, so their own system calls go to Clew. */
+/*
+ * The functions of the vDSO. They run as part of the program, so their own system calls go to Clew, and their instructions
+ * count towards a preemption. Stored runs replay only while they compile to the same instructions.
+ */
 
 static long simulated(long number, long first, void *second) {
   __asm__ volatile("syscall" : "+a"(number) : "D"(first), "S"(second) : "rcx", "r11", "memory");
@@ -262,9 +265,9 @@ static long vdso_time(long *time) {
 
 /* Stands in for `pthread_mutex_unlock`: see mutex-polling.ts. It yields after the mutex is free, so others can take it. */
 void counted_unlock(void), last_unlock(void);
-__asm__(".text\ncounted_unlock: decq unlocks_left(%rip)\n js last_unlock\n jmp *unlock_target(%rip)\n"
+__asm__(".pushsection .text.counted_unlock\ncounted_unlock: decq unlocks_left(%rip)\n js last_unlock\n jmp *unlock_target(%rip)\n"
         "last_unlock: push %rdi\n call *unlock_target(%rip)\n mov %rax, (%rsp)\n"
-        " mov $24, %eax\n syscall\n pop %rax\n ret\n");
+        " mov $24, %eax\n syscall\n pop %rax\n ret\n.popsection\n");
 static int is_counting_unlock(const greg_t *registers) {
   return registers[REG_RIP] >= (long)counted_unlock && registers[REG_RIP] < (long)last_unlock;
 }
