@@ -71,7 +71,7 @@ const inexactMath = ['acos', 'acosh', 'asin', 'asinh', 'atan', 'atan2', 'atanh',
 const inexactMathToo = ['hypot', 'log', 'log10', 'log1p', 'log2', 'pow', 'sin', 'sinh', 'tan', 'tanh'];
 
 const protocolGlobals = [
-  ...byName(['Date'], 'Use env.wallNow(): the nemesis may skew it, and the simulator decides it.'),
+  ...byName(['Date', 'Temporal'], 'Use env.wallNow(): the nemesis may skew it, and the simulator decides it.'),
   ...byName(['performance'], 'Use env.monotonicNow().'),
   ...byName(
     ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'clearTimeout', 'clearInterval', 'clearImmediate'],

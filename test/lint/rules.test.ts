@@ -31,6 +31,7 @@ const system = 'systems/order/raft/system.ts';
 describe('a protocol', { tags: ['long'] }, () => {
   const forbidden: readonly (readonly [what: string, text: string, rule: string])[] = [
     ['reads the date', 'export const f = (): number => Date.now();', 'no-restricted-globals'],
+    ['reads Temporal.Now', 'export const f = (): object => Temporal.Now.instant();', 'no-restricted-globals'],
     ['makes a date', 'export const f = (): object => new Date();', 'no-restricted-globals'],
     ['reads the monotonic clock', 'export const f = (): number => performance.now();', 'no-restricted-globals'],
     ['draws a random number', 'export const f = (): number => Math.random();', 'no-restricted-properties'],

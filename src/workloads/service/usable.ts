@@ -137,6 +137,7 @@ export function withoutRandomness<Result>(work: () => Result): Result {
     // Refusals are frequent, and capturing a stack is the most expensive part of an error in V8.
     replaced(Error, 'stackTraceLimit', 0),
     replaced(globalThis, 'Date', dateWithoutNow(globalThis.Date, time)),
+    replaced(Temporal, 'Now', new Proxy({}, { get: (_now, name) => time(`Temporal.Now.${String(name)}()`) })),
     replaced(Math, 'random', forbidden('Math.random()', anyOf)),
     replaced(
       crypto,

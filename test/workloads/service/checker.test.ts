@@ -327,6 +327,16 @@ describe('an unusable model class', () => {
       /Date\.now\(\)\. .* write oneOf\(\[true, false\]\)/,
     ],
     [
+      'Temporal',
+      class {
+        at = 0;
+        add() {
+          this.at = Temporal.Now.instant().epochMilliseconds;
+        }
+      },
+      /Temporal\.Now\.instant\(\)\. .* write oneOf/,
+    ],
+    [
       'dates',
       class {
         at = new Date();
