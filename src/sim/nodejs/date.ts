@@ -79,6 +79,13 @@ export function localMethods(): Readonly<Record<string, Method>> {
     getTimezoneOffset(this: Date) {
       return Math.trunc((this.getTime() - shown(this).getTime()) / 60_000);
     },
+    getYear(this: Date) {
+      return shown(this).getUTCFullYear() - 1900;
+    },
+    setYear(this: Date, given: unknown) {
+      const year = Math.trunc(Number(given));
+      return this.setFullYear(year >= 0 && year <= 99 ? 1900 + year : year);
+    },
     toString(this: Date) {
       return textOf(this);
     },

@@ -38,6 +38,8 @@ import {
 } from '../os/isolation/replace.ts';
 import { onceEach } from '../../core/memoize.ts';
 import { forgetChanges, forgetLeftovers, shareLanguage } from '../os/isolation/shared.ts';
+import { sharedStubs } from './support/index.ts';
+import { temporal } from './temporal.ts';
 import { thread } from '../thread.ts';
 
 /** An event's `timeStamp`: the time at which a program first read it. */
@@ -102,6 +104,7 @@ function replaceAll(own: OwnGlobals): readonly Replaced[] {
     replace(globalThis, 'Date', { value: SimulatedDate, writable: true }),
     replace(Date.prototype, 'constructor', { value: SimulatedDate, writable: true }),
     ...Object.entries(localMethods()).map(([name, method]) => replaceFunction(Date.prototype, name, method)),
+    ...temporal(),
     ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate'].map((name) =>
       replaceFunction(globalThis, name, (timers as unknown as Readonly<Record<string, Method>>)[name] as Method),
     ),
@@ -161,6 +164,7 @@ function replaceAll(own: OwnGlobals): readonly Replaced[] {
   const values = Object.entries(own).map(([name, valueOf]) => replaceValue(name, valueOf));
   return [
     { restore: guard },
+    ...sharedStubs(),
     ...clocks,
     ...functions,
     ...rng,

@@ -2,6 +2,8 @@
 
 import { running } from '../os/process.ts';
 import { replace, replaceFunction, replaceGetter, type Method, type Replaced } from '../os/isolation/replace.ts';
+import { globalLists } from './support/globals.ts';
+import { namesIn as listed } from './support/index.ts';
 import { zoneNow } from './zones.ts';
 
 /**
@@ -17,11 +19,15 @@ function localized(given: readonly unknown[], index: number, hasZone: boolean): 
 const namesIn = (of: object, wanted: RegExp): readonly string[] =>
   Object.getOwnPropertyNames(of).filter((name) => wanted.test(name));
 
+/** The classes whose objects are moments without a time zone. */
+const inLocalTime = new Set<object>([Date.prototype, Temporal.Instant.prototype]);
+const temporalClasses = namesIn(Temporal, /^(?!Now$)/).map((name) => Reflect.get(Temporal, name) as Method);
+
 const methods = (prototype: object): readonly Replaced[] =>
   namesIn(prototype, /^(?:localeCompare$|toLocale)/).map((name) => {
     const real = Reflect.get(prototype, name) as Method;
     return replaceFunction(prototype, name, function (...given) {
-      return real.apply(this, localized(given, name === 'localeCompare' ? 1 : 0, prototype === Date.prototype));
+      return real.apply(this, localized(given, name === 'localeCompare' ? 1 : 0, inLocalTime.has(prototype)));
     });
   });
 
@@ -42,11 +48,11 @@ const { formatToParts } = formats;
 const formatOf = Object.getOwnPropertyDescriptor(formats, 'format')?.get as (this: unknown) => Method;
 
 export const locales = (): readonly Replaced[] => [
-  ...[Date, Number, BigInt, String].flatMap(({ prototype }) => methods(prototype)),
+  ...[Date, Number, BigInt, String, ...temporalClasses].flatMap(({ prototype }) => methods(prototype as object)),
   // Without a date, these would read the real clock.
   replaceFunction(formats, 'formatToParts', function (date) {
     return formatToParts.call(this, (date ?? Date.now()) as number);
   }),
   replaceGetter(formats, 'format', (of) => (date: unknown) => formatOf.call(of)(date ?? Date.now())),
-  ...namesIn(Intl, /^(?!Locale$)[A-Z]/).map(intlClass),
+  ...listed(globalLists['Intl']?.simulated).map(intlClass),
 ];

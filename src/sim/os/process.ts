@@ -143,6 +143,8 @@ export class Process implements Owner {
   readonly open = new Set<() => void>();
   /** What `process.setUncaughtExceptionCaptureCallback` was given. */
   capture: ((thrown: unknown) => void) | null = null;
+  /** What `process.addUncaughtExceptionCaptureCallback` was given, the latest first. */
+  readonly captures: ((thrown: unknown) => unknown)[] = [];
   /** Gives the stacks of what it runs, as `threadDumps` does. Null where the runtime has none. */
   stacks: ((mayRun: boolean) => Promise<readonly ProcessStacks[]>) | null = null;
   /** The client on whose behalf it is acting, if it hosts many. Clients share no connections. */
@@ -252,7 +254,7 @@ export class Process implements Owner {
    * Called when the program reads a clock. A program that does so many times in one turn is busy-waiting, so time
    * advances, in ever larger steps.
    */
-  clocks(): Pick<Host, 'wallMs' | 'monotonicUs'> {
+  clocks(): Pick<Host, 'wallMs' | 'wallUs' | 'monotonicUs'> {
     this.#clockReads++;
     if (this.#clockReads > freeClockReads) this.host.block(Math.ceil(this.#clockReads / 10_000));
     return this.host;
@@ -496,7 +498,7 @@ export class Process implements Owner {
     this.parent = { line: () => undefined, exit: () => undefined };
     this.user = () => '';
     this.capture = this.stacks = this.input = this.#uncaught = null;
-    this.outlets.length = 0;
+    this.outlets.length = this.captures.length = 0;
   }
 
   /** `process._fatalException`, which tracers wrap. Returns whether a listener handles the uncaught error. */
@@ -504,7 +506,8 @@ export class Process implements Owner {
     const origin = isRejection ? 'unhandledRejection' : 'uncaughtException';
     this.self.emit('uncaughtExceptionMonitor', thrown, origin);
     this.capture?.(thrown);
-    return this.capture !== null || this.self.emit('uncaughtException', thrown, origin);
+    if (this.capture !== null || this.captures.some((capture) => capture(thrown) === true)) return true;
+    return this.self.emit('uncaughtException', thrown, origin);
   }
 
   /** Handles an uncaught error. */

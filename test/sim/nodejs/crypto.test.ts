@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { watchLeaks, type Leak } from '../../../src/sim/os/isolation/leaks.ts';
 import { common } from '../../../src/sim/nodejs/modules/crypto.ts';
+import { stubsFor } from '../../../src/sim/nodejs/support/index.ts';
 import { simulated } from './programs.ts';
 
 const program = fileURLToPath(new URL('./crypto/keys.mjs', import.meta.url));
@@ -83,5 +84,5 @@ test('every function of node:crypto that takes a callback is covered', () => {
   ]);
   const own = common as Readonly<Record<string, unknown>>;
   expect(taking.filter((name) => own[name] === real[name])).toEqual([]);
-  expect(functions.filter((name) => String(own[name]).includes('refuse('))).toEqual([...['setEngine', 'setFips']]);
+  expect(Object.keys(stubsFor('crypto', real))).toEqual(['setEngine', 'setFips']);
 });

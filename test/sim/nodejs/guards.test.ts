@@ -148,12 +148,12 @@ test('a loop that busy-waits on the clock sees it advance', async () => {
 });
 
 test('a program that waits for an event of the real machine is refused by name', async () => {
-  Object.assign(globalThis, { elsewhere: (action: () => void) => void setImmediate(action) });
+  Object.assign(globalThis, { [Symbol.for('elsewhere')]: (action: () => void) => void setImmediate(action) });
   try {
     const run = simulated(program('strays.cjs'), { seconds: 1000 });
     await expect(run).rejects.toThrow(/^program uses an asynchronous callback from the real machine \(Immediate\)/);
   } finally {
-    Reflect.deleteProperty(globalThis, 'elsewhere');
+    Reflect.deleteProperty(globalThis, Symbol.for('elsewhere'));
   }
 });
 
@@ -175,6 +175,6 @@ test('each difference from Node.js is logged once by name, and a failing node:te
     'a PerformanceObserver of gc differs in the simulator: it gets no entries',
     'process.cpuUsage differs in the simulator: it is always 0',
   ]);
-  expect(lines).toContain('ℹ fail 1');
+  expect(lines).toEqual(expect.arrayContaining(['ℹ pass 1', 'ℹ fail 1']));
   expect(how).toBe('code 1');
 });

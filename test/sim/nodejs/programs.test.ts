@@ -15,7 +15,7 @@ const programs = readdirSync(folder, { withFileTypes: true }).filter((entry) => 
 /** Without frames of Node's own, which are others where its modules are others, and without what can't be the same. */
 const plain = (lines: readonly string[]) =>
   lines
-    .filter((line) => !/^ +at .*node:|^Node\.js v|^$|^\(Use `node/.test(line))
+    .filter((line) => !/^ +at .*node:|^Node\.js v|^$|^\(Use `node|^fs\.openAsBlob differs/.test(line))
     .map((line) => line.replace(/^\(node:\d+\)/, '(node)').replace(/^( +at .*) \{$/, '$1'));
 
 test.each(programs.map(({ name }) => name))(

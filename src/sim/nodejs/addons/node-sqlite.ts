@@ -1,5 +1,6 @@
 /** Implements `node:sqlite` with SQLite compiled to WebAssembly. */
 
+import { isAnyArrayBuffer } from 'node:util/types';
 import type { MakeAddon } from './index.ts';
 import { Connection, failureOf, refusing, type Failure, type Prepared, type Value } from './sqlite.ts';
 
@@ -21,6 +22,8 @@ const errorOf = ({ message, errno, extendedNumber }: Failure): Error =>
   Object.assign(failure('ERR_SQLITE_ERROR', message), { errcode: extendedNumber, errstr: texts[errno] ?? message });
 
 function checked(value: unknown, index: number): unknown {
+  if (value === undefined) return null;
+  if (isAnyArrayBuffer(value)) return new Uint8Array(value);
   if (value === null || /^(?:number|string|bigint)$/.test(typeof value) || value instanceof Uint8Array) return value;
   if (typeof value === 'boolean') return BigInt(value);
   if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
@@ -34,24 +37,29 @@ interface StatementOptions {
   allowUnknownNamedParameters?: boolean;
 }
 
-class StatementSync {
+class Statement {
   readonly #prepared: Prepared;
-  readonly #database: DatabaseSync;
+  /** The statements of its database that have not been finalized. */
+  readonly #open: Set<Prepared>;
   readonly #statementOptions: StatementOptions;
   readonly sourceSQL: string;
 
-  constructor(database: DatabaseSync, prepared: Prepared, sql: string, statementOptions: StatementOptions) {
-    this.#database = database;
+  constructor(open: Set<Prepared>, prepared: Prepared, sql: string, statementOptions: StatementOptions) {
+    this.#open = open;
     this.#prepared = prepared;
     this.#statementOptions = statementOptions;
     this.sourceSQL = sql;
   }
+  #checkOpen(): void {
+    if (!this.#open.has(this.#prepared)) throw failure('ERR_INVALID_STATE', 'statement has been finalized');
+  }
   #bind(given: readonly unknown[]): void {
-    if (!this.#database.isOpen) throw failure('ERR_INVALID_STATE', 'statement has been finalized');
+    this.#checkOpen();
     const { parameters } = this.#prepared;
     const { allowBareNamedParameters = true, allowUnknownNamedParameters = false } = this.#statementOptions;
     const [first] = given;
-    const hasNames = typeof first === 'object' && first !== null && !ArrayBuffer.isView(first);
+    const hasNames =
+      typeof first === 'object' && first !== null && !ArrayBuffer.isView(first) && !isAnyArrayBuffer(first);
     const values: unknown[] = parameters.map(() => null);
     for (const [name, value] of Object.entries(hasNames ? first : {})) {
       const index = parameters.indexOf(/^[:@$]/.test(name) ? name.slice(1) : allowBareNamedParameters ? name : '');
@@ -111,7 +119,13 @@ class StatementSync {
   setAllowUnknownNamedParameters(isWanted: boolean): void {
     this.#statementOptions.allowUnknownNamedParameters = isWanted;
   }
-  readonly columns = refuse('columns');
+  close(): void {
+    this.#checkOpen();
+    this[Symbol.dispose]();
+  }
+  [Symbol.dispose](): void {
+    if (this.#open.delete(this.#prepared)) this.#prepared.finalize();
+  }
   get expandedSQL(): string {
     return refuse('expandedSQL')();
   }
@@ -126,11 +140,11 @@ interface Options extends StatementOptions {
 /** Per-process state: each simulated process evaluates this module separately. */
 const own = { wasm: (): unknown => null };
 
-class DatabaseSync {
+class Database {
   readonly #path: string;
   readonly #options: Options;
   #connection: Connection | null = null;
-  #statements: Prepared[] = [];
+  readonly #statements = new Set<Prepared>();
 
   constructor(path: string | Buffer | URL, options: Options = {}) {
     if (typeof path !== 'string' && !(path instanceof Uint8Array) && !((path as unknown) instanceof URL)) {
@@ -157,6 +171,9 @@ class DatabaseSync {
   get isOpen(): boolean {
     return this.#connection !== null;
   }
+  get limits(): object {
+    return refuse('limits')();
+  }
   get isTransaction(): boolean {
     return this.#open.inTransaction;
   }
@@ -167,10 +184,10 @@ class DatabaseSync {
   exec(sql: string): void {
     this.#open.exec(sql);
   }
-  prepare(sql: string, statementOptions: StatementOptions = {}): StatementSync {
+  prepare(sql: string, statementOptions: StatementOptions = {}): Statement {
     const prepared = this.#open.prepare(sql);
-    this.#statements.push(prepared);
-    return new StatementSync(this, prepared, sql, { ...this.#options, ...statementOptions });
+    this.#statements.add(prepared);
+    return new Statement(this.#statements, prepared, sql, { ...this.#options, ...statementOptions });
   }
   function(name: string, ...given: readonly unknown[]): void {
     const action = given.at(-1) as (...values: readonly Value[]) => unknown;
@@ -180,7 +197,8 @@ class DatabaseSync {
     this.#open.function(name, varargs ? -1 : action.length, action, { deterministic });
   }
   close(): void {
-    for (const prepared of this.#statements.splice(0)) prepared.finalize();
+    for (const prepared of this.#statements) prepared.finalize();
+    this.#statements.clear();
     this.#open.close();
     this.#connection = null;
   }
@@ -188,19 +206,9 @@ class DatabaseSync {
     if (this.isOpen) this.close();
   }
 }
-for (const name of [
-  'aggregate',
-  'createSession',
-  'applyChangeset',
-  'loadExtension',
-  'setAuthorizer',
-  'createTagStore',
-]) {
-  Object.defineProperty(DatabaseSync.prototype, name, { value: refuse(name) });
-}
 
 export const makeAddon: MakeAddon = (load) => {
   let wasm: unknown;
   own.wasm = () => (wasm ??= load('node-sqlite3-wasm'));
-  return { DatabaseSync, StatementSync, backup: refuse('backup'), constants: {} };
+  return { Database, Statement, DatabaseSync: Database, StatementSync: Statement };
 };

@@ -181,7 +181,10 @@ export class Scripts {
       return known.exports;
     }
     const module = Object.assign(new Module(path, parent), { filename: path });
-    if (parent === null) this.main = Object.assign(module, { id: '.' });
+    if (parent === null) {
+      this.main = Object.assign(module, { id: '.' });
+      Object.assign(this.#sources.process.self, { mainModule: module });
+    }
     Module._cache[path] = module;
     try {
       const standIn = standInFor(path);

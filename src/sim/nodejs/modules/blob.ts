@@ -26,6 +26,9 @@ export const blobMethods: Readonly<Record<string, Method>> = {
   async text(this: Blob) {
     return new TextDecoder().decode(await bytesOf(this));
   },
+  textStream(this: Blob) {
+    return this.stream().pipeThrough(new TextDecoderStream());
+  },
   stream(this: Blob) {
     let left: Uint8Array | null = null;
     return new ReadableStream({

@@ -16,19 +16,10 @@ import { forPrograms, refuseUrls } from './crypto/private-keys.ts';
 import { random } from './crypto/random.ts';
 import { sign, signing } from './crypto/signing.ts';
 import { subtle } from './crypto/subtle.ts';
-import { refusal, type Module } from './refused.ts';
+import type { Module } from './refused.ts';
 import { deprecate } from './util.ts';
 
 const real = realCrypto as unknown as Readonly<Record<string, Call>>;
-
-/** The deterministic exports. Anything that a later version of Node adds is refused until it has been reviewed. */
-const deterministic = [
-  ...['argon2Sync', 'hkdfSync', 'pbkdf2Sync', 'scryptSync', 'checkPrimeSync', 'verify', 'hash', 'timingSafeEqual'],
-  ...['createCipheriv', 'createDecipheriv', 'createHash', 'createHmac', 'createVerify'],
-  ...['createPublicKey', 'createSecretKey', 'publicDecrypt'],
-  ...['getCiphers', 'getCipherInfo', 'getCurves', 'getHashes', 'getFips', 'secureHeapUsed', 'constants'],
-  ...['Certificate', 'Cipheriv', 'Decipheriv', 'Verify', 'X509Certificate'],
-];
 
 const keys = {
   generateKeyPairSync,
@@ -37,6 +28,11 @@ const keys = {
   createPrivateKey: (given: unknown): KeyObject => {
     refuseUrls(given);
     return forPrograms(realCrypto.createPrivateKey(given as string));
+  },
+  parsePKCS12(...given: readonly unknown[]): object {
+    const parsed = real['parsePKCS12']?.(...given) as { privateKey: KeyObject | null };
+    if (parsed.privateKey !== null) parsed.privateKey = forPrograms(parsed.privateKey);
+    return parsed;
   },
   KeyObject: new Proxy(KeyObject, {
     get: (target, name) =>
@@ -54,8 +50,8 @@ const withKeys = ['privateDecrypt', 'privateEncrypt', 'diffieHellman', 'decapsul
 });
 
 const sync: Readonly<Record<string, unknown>> = {
-  ...Object.fromEntries(Object.keys(real).map((name) => [name, refusal(`crypto.${name}`)])),
-  ...Object.fromEntries([...deterministic.map((name) => [name, real[name]] as const), ...withKeys]),
+  ...real,
+  ...Object.fromEntries(withKeys),
   ...random,
   ...exchange,
   ...signing,
@@ -76,10 +72,7 @@ export const webcryptoOf = (process: Process): object =>
     return Object.create(Object.getPrototypeOf(realCrypto.webcrypto) as object, own) as object;
   });
 
-/** Leaves out what this version of Node lacks. */
-const known = Object.fromEntries(Object.entries(sync).filter(([name]) => Reflect.has(real, name)));
-
 /** The exports that all processes share. */
-export const common = { ...withCallbacks(known as Readonly<Record<string, Call>>), subtle, fips: 0 };
+export const common = { ...withCallbacks(sync as Readonly<Record<string, Call>>), subtle, fips: 0 };
 
 export const crypto = (): Module => ({ ...common, webcrypto: webcryptoOf(caller()) });

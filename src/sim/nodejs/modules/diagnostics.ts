@@ -33,8 +33,19 @@ function channel(name: Name): Channel {
   return own;
 }
 
-const parts = ['start', 'end', 'asyncStart', 'asyncEnd', 'error'] as const;
 type Parts = Parameters<typeof real.tracingChannel>[0];
+
+/** Replaces the name of a group of channels with the process's own channels. */
+function channelsOf(given: Parts, parts: readonly string[]): Parts {
+  if (typeof given !== 'string') return given;
+  return Object.fromEntries(parts.map((part) => [part, channel(`tracing:${given}:${part}`)])) as unknown as Parts;
+}
+
+class BoundedChannel extends (Reflect.get(real, 'BoundedChannel') as new (channels: Parts) => object) {
+  constructor(given: Parts) {
+    super(channelsOf(given, ['start', 'end']));
+  }
+}
 
 export const diagnostics = {
   ...real,
@@ -42,8 +53,8 @@ export const diagnostics = {
   hasSubscribers: (name: Name) => channel(name).hasSubscribers,
   subscribe: (name: Name, listener: Listener) => channel(name).subscribe(listener),
   unsubscribe: (name: Name, listener: Listener) => channel(name).unsubscribe(listener),
-  tracingChannel(given: Parts) {
-    const own = parts.map((part) => [part, channel(`tracing:${given as string}:${part}`)]);
-    return real.tracingChannel(typeof given === 'string' ? (Object.fromEntries(own) as Parts) : given);
-  },
+  tracingChannel: (given: Parts) =>
+    real.tracingChannel(channelsOf(given, ['start', 'end', 'asyncStart', 'asyncEnd', 'error'])),
+  BoundedChannel,
+  boundedChannel: (given: Parts) => new BoundedChannel(given),
 };

@@ -11,9 +11,14 @@ import type { Dispatcher } from 'undici';
 import { withoutStack } from '../../../core/errors.ts';
 import { caller, contextNow, running, type Process } from '../../os/process.ts';
 import type { Replaced } from '../../os/isolation/replace.ts';
-import { withLegacyHandlers, type Dispatching } from './legacy-dispatcher.ts';
 import { symbolNamed } from './stream-handle.ts';
 import { hurried } from './timers.ts';
+
+/** What `fetch` needs of a dispatcher. */
+export interface Dispatching extends Pick<Dispatcher, 'dispatch'> {
+  /** A `MockAgent` gets the body as the program passed it. */
+  readonly isMockActive?: boolean;
+}
 
 /** The fields that this file uses of what `fetch` passes to a dispatcher. */
 interface Sent {
@@ -156,20 +161,11 @@ function seeded({ headers, body, ...more }: Sent, { random }: Process): Sent {
   return { ...more, headers: { ...headers, 'content-type': type.replace(drawn, digits) }, body: own() };
 }
 
-/** The headers of Node.js 24, in its order. undici 8 sends its own name, and `sec-fetch-mode` only to localhost or over TLS. */
-function withNodesHeaders(request: Sent): Sent {
-  const headers: Record<string, string> = {};
-  const entries = Object.entries(request.headers);
-  for (const [i, [name, value]] of entries.entries()) {
-    const isDefaultAgent = name === 'user-agent' && value === 'undici';
-    // `fetch` appends its own `accept-encoding` last; the program's comes earlier.
-    const isDefaultEncoding = name === 'accept-encoding' && i === entries.length - 1;
-    if (isDefaultAgent || isDefaultEncoding) headers['sec-fetch-mode'] ??= 'cors';
-    headers[name] = isDefaultAgent ? 'node' : value;
-  }
-  headers['sec-fetch-mode'] ??= 'cors';
-  return { ...request, headers };
-}
+/** undici sends its own name, unless it is built into Node.js. */
+const withNodesName = (request: Sent): Sent =>
+  request.headers['user-agent'] === 'undici'
+    ? { ...request, headers: { ...request.headers, 'user-agent': 'node' } }
+    : request;
 
 /**
  * Wraps a dispatcher so that it sends the running program's requests as the `fetch` of Node.js would, and
@@ -178,7 +174,7 @@ function withNodesHeaders(request: Sent): Sent {
 export const forProgram = (dispatcher: Dispatching): Dispatching => ({
   isMockActive: dispatcher.isMockActive === true,
   dispatch: (request, handler) =>
-    dispatcher.dispatch(seeded(withNodesHeaders(request as Sent), caller()) as typeof request, handler),
+    dispatcher.dispatch(seeded(withNodesName(request as Sent), caller()) as typeof request, handler),
 });
 
 // Node installs its own global dispatcher at the first access to this class. It must do so before undici looks for one.
@@ -205,15 +201,14 @@ for (const [file, names] of Object.entries(lazyModules)) {
   for (const name of names) require(name);
 }
 
-/** Where undici keeps the global dispatcher: up to version 7 under the first symbol, from version 8 on under the second. */
-const legacyKey = Symbol.for('undici.globalDispatcher.1');
+/** Where undici keeps the global dispatcher. */
 const key = Symbol.for('undici.globalDispatcher.2');
 
 /** The dispatcher that the program has set, or else the default one for the process and its current client. */
 function dispatcherOf(process: Process): Dispatching {
   const global = process.own<Readonly<Record<symbol, Dispatcher | undefined>>>('globalThis', () => ({}));
-  const chosen = global[key] ?? global[legacyKey];
-  if (chosen !== undefined) return withLegacyHandlers(chosen);
+  const chosen = global[key];
+  if (chosen !== undefined) return chosen;
   return process.own(
     `dispatcher of ${process.user()}`,
     () => new Agent({ connect, headersTimeout: 0, bodyTimeout: 0 }),

@@ -8,7 +8,7 @@ import { replaceMethod, type Method, type Replaced } from '../../os/isolation/re
 import { errnoOf } from '../../os/system-error.ts';
 import type { Endpoint } from '../../os/net/udp.ts';
 import { askServers, type RetryOptions, type Result } from './name-servers.ts';
-import { natives, type Exports } from './natives/index.ts';
+import { natives, type Exports, type Require } from './natives/index.ts';
 
 /** The latency of a lookup at the default resolver. */
 const takesUs = 300;
@@ -118,11 +118,13 @@ const binding = {
 };
 const namesOf = natives('dns', () => ({ own: ['dns'], bindings: { cares_wrap: () => binding } }));
 
-export const dns = (process: Process): Exports =>
-  process.own('node:dns', () => {
+const initialized = (process: Process): Require =>
+  process.own('resolver', () => {
     (namesOf(process)('internal/dns/utils')['initializeDns'] as () => void)();
-    return namesOf(process)('dns');
+    return namesOf(process);
   });
+export const dns = (process: Process): Exports => initialized(process)('dns');
+export const dnsPromises = (process: Process): Exports => initialized(process)('internal/dns/promises');
 
 /**
  * Node's own modules resolve names with the real `dns.lookup`. Forward that to the program's module, which it may have

@@ -5,8 +5,7 @@
 
 import type { Dispatcher } from 'undici';
 import { caller } from '../../os/process.ts';
-import { forProgram, undiciFile } from './dispatcher.ts';
-import { withLegacyHandlers, type Dispatching } from './legacy-dispatcher.ts';
+import { forProgram, undiciFile, type Dispatching } from './dispatcher.ts';
 
 const web = {
   ...(undiciFile('web/fetch/index') as { readonly fetch: (request: unknown, init: unknown) => Promise<Response> }),
@@ -48,7 +47,7 @@ function withDispatcher(input: unknown, init: Init): Init {
   const chosen = init.dispatcher ?? (isRequest ? web.getRequestDispatcher(input) : undefined);
   // Any option would reset the referrer of a `Request`.
   if (isRequest && chosen === undefined) return init;
-  const target = chosen === undefined ? defaultDispatcher(init) : forProgram(withLegacyHandlers(chosen));
+  const target = chosen === undefined ? defaultDispatcher(init) : forProgram(chosen);
   const dispatch = target.dispatch.bind(target);
   // undici dispatches a few microtasks later, when the calling line is off the stack. Reports need that line.
   const dispatcher = { isMockActive: target.isMockActive, dispatch: world.tracer?.carry(dispatch) ?? dispatch };

@@ -90,7 +90,7 @@ function atOnce(name: Name, does = files[name] as Call): Call {
       }
       if (known !== '' && (paths === 0 || found === undefined)) throw thrown;
       const [path, dest] = args.slice(0, paths).map(nameOf);
-      throw fileError(code, syscall, path, dest);
+      throw fileError(code, syscall, /^mk[ds]temp$/.test(name) ? `${path}XXXXXX` : path, dest);
     }
   };
 }
@@ -146,7 +146,7 @@ function FileHandle(fd: unknown): object {
 const asPromise = (name: Name, ...args: readonly unknown[]): unknown => simulated[name]?.(...args, kUsePromises);
 
 /**
- * Later versions of Node run several steps in one native job. Here each step has its own latency, so faults can occur
+ * Node runs several steps in one native job. Here each step has its own latency, so faults can occur
  * between them.
  */
 const job = (steps: (...args: readonly unknown[]) => Promise<readonly unknown[]>) =>
@@ -186,5 +186,11 @@ export const kernelClasses = {
 const openFileHandle = async (...args: readonly unknown[]): Promise<object> =>
   FileHandle(await simulated['open']?.(...args));
 
+/** With a promise, Node expects a handle in place of the descriptor. */
+function mkstemp(...args: readonly unknown[]): unknown {
+  const result = simulated['mkstemp']?.(...args);
+  return result instanceof Promise ? result.then(([name, fd]: readonly unknown[]) => [name, FileHandle(fd)]) : result;
+}
+
 /** The simulated functions, by their names in Node's binding. */
-export const kernel: Readonly<Record<string, Call>> = { ...simulated, openFileHandle };
+export const kernel: Readonly<Record<string, Call>> = { ...simulated, openFileHandle, mkstemp };

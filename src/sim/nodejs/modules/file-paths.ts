@@ -12,10 +12,10 @@ import { fail, O } from '../../os/posix.ts';
 import { caller } from '../../os/process.ts';
 import { descriptorsOf, openFile, openFiles, writeAll } from './file-descriptors.ts';
 import { numbersOf, statsOf, type StatsArray } from './file-stats.ts';
-import realFs, { constants } from 'node:fs';
+import { constants } from 'node:fs';
 import * as posix from '../../os/fs/calls.ts';
 
-const { COPYFILE_EXCL, O_CREAT, O_TRUNC } = constants;
+const { COPYFILE_EXCL, O_CREAT, O_EXCL, O_RDWR, O_TRUNC } = constants;
 
 export type PathLike = string | Uint8Array;
 type Encoding = BufferEncoding | 'buffer' | undefined;
@@ -116,6 +116,10 @@ function makeFolders(path: string, mode: number): string | undefined {
 /** Node's numbers for the types of directory entries. */
 export const kinds = { file: 1, directory: 2, link: 3 } as const;
 const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
+function temporaryName(prefix: PathLike): string {
+  const { random } = caller();
+  return textOf(prefix) + Array.from({ length: 6 }, () => letters[random.int(letters.length)]).join('');
+}
 
 const utimes = (entry: Entry, accessedS: number, changedS: number): void =>
   posix.setMetadata(caller(), entry, { accessedMs: accessedS * 1000, changedMs: changedS * 1000 });
@@ -133,9 +137,6 @@ function copyFile(from: PathLike, to: PathLike, mode = 0): void {
   const content = Buffer.from(source.data.subarray(0, source.size));
   using(to, constants.O_WRONLY | O_CREAT | O_TRUNC, source.mode, (fd) => writeAll(fd, content));
 }
-
-/** Older versions of Node don't report the fragment size. */
-const hasFragments = 'frsize' in realFs.statfsSync('/');
 
 export const files = {
   ...openFiles,
@@ -156,8 +157,7 @@ export const files = {
   statfs(path: PathLike, isBig: boolean): StatsArray {
     entryAt(path);
     const [type, size, blocks, free, names, freeNames] = [0xef53, 4096, 2 ** 24, 2 ** 23, 2 ** 20, 2 ** 19];
-    const sizes = hasFragments ? [size, size] : [size];
-    return numbersOf([type, ...sizes, blocks, free, free, names, freeNames], isBig);
+    return numbersOf([type, size, size, blocks, free, free, names, freeNames], isBig);
   },
   readdir(path: PathLike, encoding: Encoding, withTypes: boolean): unknown {
     const found = diskOf().list(directoryAt(path));
@@ -165,7 +165,7 @@ export const files = {
     return withTypes ? [names, found.map(([, { kind }]) => kinds[kind])] : names;
   },
   /**
-   * Later versions of Node walk the tree natively. With types, returns the names, their types, and the number of
+   * Node walks the tree natively. With types, returns the names, their types, and the number of
    * entries in each folder.
    */
   readdirRecursive(path: PathLike, encoding: Encoding, withTypes: boolean): unknown {
@@ -187,10 +187,13 @@ export const files = {
     return undefined;
   },
   mkdtemp(prefix: PathLike, encoding: Encoding): string | Buffer {
-    const { random } = caller();
-    const name = textOf(prefix) + Array.from({ length: 6 }, () => letters[random.int(letters.length)]).join('');
+    const name = temporaryName(prefix);
     posix.mkdir(self(), locate(name), 0o700);
     return inEncoding(name, encoding);
+  },
+  mkstemp(prefix: PathLike, encoding: Encoding): readonly [name: string | Buffer, fd: number] {
+    const name = temporaryName(prefix);
+    return [inEncoding(name, encoding), open(name, O_RDWR | O_CREAT | O_EXCL, 0o600)];
   },
   rename: (from: PathLike, to: PathLike) => posix.rename(self(), locate(from), locate(to)),
   unlink: (path: PathLike) => posix.remove(self(), locate(path), 'unlink'),

@@ -1,6 +1,6 @@
 /** `node:fs`: Node's own code, evaluated for each process, over the simulated binding of `file-binding.ts`. */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { Interface } from 'node:readline';
 import { bindingOf } from '../../os/isolation/fence.ts';
 import { caller, type Process } from '../../os/process.ts';
@@ -10,7 +10,9 @@ import { folders } from './folders.ts';
 import { basicsOf, natives, type Exports, type Require } from './natives/index.ts';
 import { FSEvent, StatWatcher } from './watchers.ts';
 
-async function createBlobFromFilePath(path: string, options: { readonly type: string }): Promise<Blob> {
+function createBlobFromFilePath(path: string, options: { readonly type: string }): Blob {
+  // Node reports a missing file as an error of `stat`.
+  statSync(path);
   const bytes = readFileSync(path);
   caller().announce('fs.openAsBlob', 'it reads the file at once, so the blob stays readable when the file changes');
   return new Blob([bytes], options);

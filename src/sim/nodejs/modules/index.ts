@@ -1,22 +1,22 @@
 /** Node's built-in modules as simulated programs see them. */
 
-import { EventEmitter } from 'node:events';
 import { messageOf } from '../../../core/errors.ts';
 import { nodeSqlite } from '../addons/index.ts';
 import { classOf, type Call } from '../../os/isolation/callable.ts';
 import { loaderOf } from '../loader/load.ts';
-import { caller, type Process } from '../../os/process.ts';
+import type { Process } from '../../os/process.ts';
 import { asyncHooks } from './async-hooks.ts';
 import { perfHooks } from './performance.ts';
 import { os } from './os.ts';
-import { real, refusal, refusedModule, type Module } from './refused.ts';
+import { real, refusal, refusedModule, refusing, type Module } from './refused.ts';
 import { share, unshared } from '../../os/isolation/shared.ts';
+import { sharedModules, stubsFor } from '../support/index.ts';
 import { timers } from './timers.ts';
 import { bufferModule } from './buffer.ts';
 import { childProcess, cluster } from './children/index.ts';
 import { consoleOf } from './process.ts';
 import { diagnostics } from './diagnostics.ts';
-import { dns } from './dns.ts';
+import { dns, dnsPromises } from './dns.ts';
 import { fs, promises } from './fs.ts';
 import { http2 } from './http2/index.ts';
 import { natives } from './natives/index.ts';
@@ -29,16 +29,6 @@ import { url, util } from './util.ts';
 import { v8 } from './v8.ts';
 import { vm } from './vm.ts';
 import { ownCompressors } from './zlib.ts';
-
-/** Modules that are used unchanged: they don't depend on time, randomness or anything outside the process. */
-const pure = [
-  ...['assert', 'assert/strict', 'constants', 'events', 'path', 'path/posix', 'path/win32', 'punycode', 'querystring'],
-  ...['stream', 'stream/promises', 'stream/consumers', 'stream/web', 'string_decoder', 'util/types'],
-  // These run over simulated sockets.
-  ...['dgram', 'net', 'https'],
-  ...['agent', 'client', 'common', 'incoming', 'outgoing', 'server'].map((name) => `_http_${name}`),
-  ...['duplex', 'passthrough', 'readable', 'transform', 'writable'].map((name) => `_stream_${name}`),
-];
 
 /** These exports of `node:timers` are identical to the globals of the same name. */
 const globalTimers = Object.keys(timers).filter((name) => name in globalThis);
@@ -62,9 +52,11 @@ function tty(): Module {
   return { ...(Object.fromEntries(classes) as Module), isatty: () => false };
 }
 
-/** Factories for modules. Each process gets a shallow copy on its first import. */
+/** No inspector is ever open, and many programs check whether one is. */
+const inspector = (name: string): Module => ({ ...real(name), url: () => undefined });
+
+/** Factories for the modules that differ from Node's own. Each process gets a shallow copy on its first import. */
 const makers: Readonly<Record<string, () => Module>> = {
-  ...Object.fromEntries(pure.map((name) => [name, () => real(name)])),
   buffer: () => bufferModule(real('buffer')),
   util,
   sys: util,
@@ -79,9 +71,6 @@ const makers: Readonly<Record<string, () => Module>> = {
   timers: () => ({
     ...timers,
     ...Object.fromEntries(globalTimers.map((name) => [name, Reflect.get(globalThis, name)])),
-    get promises() {
-      return builtinOf(caller(), 'timers/promises');
-    },
   }),
   crypto,
   os: () => os,
@@ -89,21 +78,23 @@ const makers: Readonly<Record<string, () => Module>> = {
   tls: () => tls,
   vm: () => vm,
   v8,
-  readline: () => ({ ...lines(real('readline')), promises: unshared(lines(real('readline/promises'))) }),
+  readline: () => lines(real('readline')),
   'readline/promises': () => lines(real('readline/promises')),
-  'test/reporters': () => real('test/reporters'),
+  inspector: () => inspector('inspector'),
+  'inspector/promises': () => inspector('inspector/promises'),
+  domain: () => ({ _stack: unshared([]), active: null }),
+  repl: () => ({}),
 };
 
-/** Another version of Node may need internals that Clew lacks. Programs that only import the module must still run. */
-const orRefused = (name: string, evaluate: (process: Process) => unknown) => (process: Process) =>
-  process.own(`node:${name}`, () => {
-    try {
-      return evaluate(process);
-    } catch (thrown) {
-      process.say(`node:${name} of Node.js ${globalThis.process.version} can't be simulated: ${messageOf(thrown)}`);
-      return refusedModule(name);
-    }
-  });
+/** A later version of Node may need internals that Clew lacks. Programs that only import the module must still run. */
+const orRefused = (name: string, evaluate: (process: Process) => unknown) => (process: Process) => {
+  try {
+    return evaluate(process);
+  } catch (thrown) {
+    process.say(`node:${name} of Node.js ${globalThis.process.version} can't be simulated: ${messageOf(thrown)}`);
+    return refusedModule(name);
+  }
+};
 
 /** These need only timers and the compressors of `zlib.ts`. */
 const simple = natives('simple modules', () => ({
@@ -111,46 +102,85 @@ const simple = natives('simple modules', () => ({
   bindings: { zlib: ownCompressors },
 }));
 
+/** The replacement for `node:sqlite`. The methods of Node's classes that it lacks are refused. */
+function sqlite(process: Process): Module {
+  const own = loaderOf(process).scripts.standIn(nodeSqlite) as Module;
+  for (const name of ['Database', 'Statement']) {
+    const [ours, nodes] = [own, real('sqlite')].map((module) => (module[name] as Call).prototype as object) as [
+      object,
+      object,
+    ];
+    const missing = Object.getOwnPropertyNames(nodes).filter((method) => !Object.hasOwn(ours, method));
+    Object.assign(ours, refusing(`sqlite.${name}`, {}, missing));
+  }
+  return Object.assign(own, { constants: { ...(real('sqlite')['constants'] as object) } });
+}
+
 /** Modules that are instantiated separately for each process. */
 const evaluated: Readonly<Record<string, (process: Process) => unknown>> = {
-  process: (process) => process.self,
-  console: consoleOf,
   child_process: orRefused('child_process', childProcess),
   cluster: orRefused('cluster', cluster),
   http2: orRefused('http2', http2),
   dns,
   fs,
   'fs/promises': promises,
-  'dns/promises': (process) => dns(process)['promises'],
+  'dns/promises': dnsPromises,
   perf_hooks: perfHooks,
   test: orRefused('test', testing),
   'timers/promises': (process) => simple(process)('timers/promises'),
   zlib: (process) => simple(process)('zlib'),
   module: moduleOf,
-  sqlite: (process) => process.own('node:sqlite', () => loaderOf(process).scripts.standIn(nodeSqlite)),
+  sqlite,
   worker_threads: workerThreads,
 };
 
-/** Submodules such as `stream/promises`, which are also properties of their parent module. */
-const partsOf = (name: string): readonly string[] =>
-  Object.keys(makers)
-    .filter((one) => one.startsWith(`${name}/`))
-    .map((one) => one.slice(name.length + 1));
+/** Submodules that are also properties of their parent module. */
+const parts: Readonly<Record<string, readonly string[]>> = {
+  ...Object.fromEntries(['dns', 'fs', 'readline', 'timers'].map((name) => [name, ['promises']])),
+  path: ['posix', 'win32'],
+  sys: ['types'],
+  util: ['types'],
+};
+
+/** Loading these would patch Node globally. */
+const neverLoaded = new Set(['domain', 'repl']);
+
+/** The properties that a process adds to its module: stubs, and submodules, which it loads on first use. */
+function additionsTo(name: string, process: Process): PropertyDescriptorMap {
+  const all = stubsFor(name, neverLoaded.has(name) ? {} : real(name));
+  for (const part of parts[name] ?? []) {
+    const get = (): unknown => builtinOf(process, `${name === 'sys' ? 'util' : name}/${part}`);
+    function set(this: object, value: unknown): void {
+      Object.defineProperty(this, part, { value, writable: true, enumerable: true, configurable: true });
+    }
+    all[part] = { get, set, enumerable: true, configurable: true };
+  }
+  return all;
+}
+
+function make(name: string, process: Process): object {
+  const instance = evaluated[name]?.(process) as object | undefined;
+  if (instance !== undefined) {
+    for (const [key, one] of Object.entries(additionsTo(name, process))) Reflect.defineProperty(instance, key, one);
+    return instance;
+  }
+  const module = makers[name]?.() ?? real(name);
+  // Functions and classes are shared. Other modules are copied, so that the program may patch them.
+  if (typeof module === 'function' && sharedModules.includes(name)) {
+    share(module, 2);
+    return module;
+  }
+  const own = typeof module === 'function' ? {} : Object.getOwnPropertyDescriptors(module);
+  const additions = additionsTo(name, process);
+  for (const [key, { value }] of Object.entries(own)) if (!(key in additions)) share(value, 1);
+  if (typeof module === 'function') return Object.defineProperties(refusal(name), additions);
+  return Object.create(Object.getPrototypeOf(module) as object, { ...own, ...additions }) as object;
+}
 
 /** One of Node's modules, by its name with or without `node:`. */
 export function builtinOf(process: Process, asked: string): unknown {
   const name = asked.replace(/^node:/, '');
-  if (Object.hasOwn(evaluated, name)) return evaluated[name]?.(process);
-  return process.own(`node:${name}`, () => {
-    const module = (makers[name] ?? (() => refusedModule(name)))();
-    const own = typeof module === 'function' ? {} : Object.getOwnPropertyDescriptors(module);
-    if (typeof module === 'function') share(module, 2);
-    for (const { value } of Object.values(own)) share(value, 1);
-    // Functions, classes and emitters are shared. Other modules are copied, so that the program may patch them.
-    if (typeof module === 'function' || module instanceof EventEmitter) return module;
-    for (const part of partsOf(name)) {
-      if (typeof module[part] === 'object') own[part] = { ...own[part], value: builtinOf(process, `${name}/${part}`) };
-    }
-    return Object.create(Object.getPrototypeOf(module) as object, own) as object;
-  });
+  if (name === 'process') return process.self;
+  if (name === 'console') return consoleOf(process);
+  return process.own(`node:${name}`, () => make(name, process));
 }

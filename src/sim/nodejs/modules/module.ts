@@ -9,7 +9,10 @@ import { pathsOf, type ScriptModule } from '../loader/require.ts';
 import { unguarded } from '../../os/isolation/fence.ts';
 import type { Process } from '../../os/process.ts';
 
-const insides = realModule as unknown as { _nodeModulePaths(folder: string): readonly string[] };
+const insides = realModule as unknown as {
+  readonly wrapper: readonly string[];
+  _nodeModulePaths(folder: string): readonly string[];
+};
 
 const nothing = (): undefined => undefined;
 
@@ -38,29 +41,32 @@ interface Registering {
 }
 
 /** As in Node, `node:module` exports the `Module` class itself. */
-export const moduleOf = (process: Process): object =>
-  process.own('node:module', () => {
-    const loader = loaderOf(process);
-    const { Module } = loader.scripts;
-    return Object.assign(Module, same, {
-      Module,
-      _pathCache: {},
-      globalPaths: [],
-      // Tracers call these to locate a package.
-      _resolveLookupPaths(name: string, parent?: Partial<ScriptModule>): readonly string[] | null {
-        const from = parent?.filename ?? join(process.directory, 'file.js');
-        return isBuiltin(name) ? null : name.startsWith('.') ? [dirname(from)] : pathsOf(from);
-      },
-      _findPath: (name: string, folders: readonly string[]) => loader.scripts.foundIn(folders, name) ?? false,
-      createRequire: (from: string | URL) =>
-        loader.requireFrom(from instanceof URL || from.startsWith('file:') ? fileURLToPath(from) : from),
-      runMain: (path = process.command.argv[1] ?? '') => void loader.runFile(path),
-      registerHooks: (hooks: Registered) => loader.hooks.add(hooks),
-      register(name: string | URL, parent?: string | URL | Registering, more?: Registering): void {
-        const isPlace = typeof parent === 'string' || parent instanceof URL;
-        const { parentURL = 'data:', data } = isPlace ? { ...more, parentURL: parent } : (parent ?? {});
-        loader.register(String(name), String(parentURL), data);
-      },
-      syncBuiltinESMExports: () => loader.syncBuiltins(),
-    });
+export function moduleOf(process: Process): object {
+  const loader = loaderOf(process);
+  const { Module } = loader.scripts;
+  return Object.assign(Module, same, {
+    Module,
+    _pathCache: {},
+    globalPaths: [],
+    wrap: realModule.wrap,
+    wrapper: [...insides.wrapper],
+    // Tracers call these to locate a package.
+    _resolveLookupPaths(name: string, parent?: Partial<ScriptModule>): readonly string[] | null {
+      const from = parent?.filename ?? join(process.directory, 'file.js');
+      return isBuiltin(name) ? null : name.startsWith('.') ? [dirname(from)] : pathsOf(from);
+    },
+    _findPath: (name: string, folders: readonly string[]) => loader.scripts.foundIn(folders, name) ?? false,
+    createRequire: (from: string | URL) =>
+      loader.requireFrom(from instanceof URL || from.startsWith('file:') ? fileURLToPath(from) : from),
+    runMain: (path = process.command.argv[1] ?? '') => void loader.runFile(path),
+    registerHooks: (hooks: Registered) => loader.hooks.add(hooks),
+    register(name: string | URL, parent?: string | URL | Registering, more?: Registering): void {
+      const warning = '`module.register()` is deprecated. Use `module.registerHooks()` instead.';
+      process.own('DEP0205', () => process.warn(warning, 'DeprecationWarning', 'DEP0205'));
+      const isPlace = typeof parent === 'string' || parent instanceof URL;
+      const { parentURL = 'data:', data } = isPlace ? { ...more, parentURL: parent } : (parent ?? {});
+      loader.register(String(name), String(parentURL), data);
+    },
+    syncBuiltinESMExports: () => loader.syncBuiltins(),
   });
+}

@@ -52,6 +52,13 @@ class Idle {
   set _onTimeout(none: object | null) {
     if (none === null) this.#ms = 0;
   }
+  /** An HTTP agent compares these with the real clock, to drop a pooled socket whose timer is overdue. */
+  get _idleTimeout(): number {
+    return this.#ms;
+  }
+  get _idleStart(): number {
+    return this.#process.host.monotonicUs() - this.#activeUs >= this.#ms * 1000 ? -Infinity : Infinity;
+  }
   limit(ms: number): void {
     this.#ms = ms;
     this.refresh();

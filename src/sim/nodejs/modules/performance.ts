@@ -5,8 +5,14 @@ import type { Process } from '../../os/process.ts';
 import { basicsOf, natives, type Exports } from './natives/index.ts';
 import { performanceBinding } from './natives/performance.ts';
 
-function createHistogram(...given: Parameters<typeof realHooks.createHistogram>): realHooks.RecordableHistogram {
-  const histogram = realHooks.createHistogram(...given);
+type Histogram = realHooks.RecordableHistogram;
+const { createSlidingWindowHistogram: realWindow, importHistogram: realImport } = realHooks as unknown as {
+  readonly createSlidingWindowHistogram: (options: WindowOptions) => SlidingWindow;
+  readonly importHistogram: (data: Uint8Array) => Histogram;
+};
+
+/** Makes `recordDelta` use the simulated clock. */
+function withDeltas(histogram: Histogram): Histogram {
   let lastMs = NaN;
   return Object.assign(histogram, {
     recordDelta() {
@@ -14,6 +20,49 @@ function createHistogram(...given: Parameters<typeof realHooks.createHistogram>)
       // A histogram rejects zero.
       if (nowMs > lastMs) histogram.record(Math.max(1, Math.round((nowMs - lastMs) * 1e6)));
       lastMs = nowMs;
+    },
+  });
+}
+
+const createHistogram = (options?: realHooks.CreateHistogramOptions): Histogram =>
+  withDeltas(realHooks.createHistogram(options));
+const importHistogram = (data: Uint8Array): Histogram => withDeltas(realImport(data));
+
+interface WindowOptions extends realHooks.CreateHistogramOptions {
+  readonly chunks: number;
+  /** In ms. Without it, a chunk ends after a number of records. */
+  readonly chunkDuration?: number;
+}
+interface SlidingWindow {
+  record(value: number | bigint): void;
+  reset(): void;
+  snapshot(): realHooks.Histogram;
+}
+
+function createSlidingWindowHistogram(options: WindowOptions): SlidingWindow {
+  const window = realWindow(options);
+  const { chunks, chunkDuration } = options;
+  if (chunkDuration === undefined) return window;
+  const byNumber = new Map<number, Histogram>();
+  let beganMs = performance.now();
+  /** Drops the chunks that have left the window, and returns the number of the current one. */
+  const advance = (): number => {
+    const current = Math.floor((performance.now() - beganMs) / chunkDuration);
+    for (const number of byNumber.keys()) if (number <= current - chunks) byNumber.delete(number);
+    return current;
+  };
+  return Object.assign(window, {
+    record: (value: number | bigint) =>
+      byNumber.getOrInsertComputed(advance(), () => createHistogram(options)).record(value),
+    reset() {
+      byNumber.clear();
+      beganMs = performance.now();
+    },
+    snapshot() {
+      advance();
+      const all = createHistogram(options);
+      for (const chunk of byNumber.values()) all.add(chunk);
+      return all;
     },
   });
 }
@@ -47,7 +96,10 @@ function delays({ resolution = 10 } = {}): object {
 
 const hooksOf = natives('perf_hooks', (process) => ({
   own: ['perf_hooks'],
-  modules: { 'internal/histogram': () => ({ createHistogram }), 'internal/perf/event_loop_delay': () => delays },
+  modules: {
+    'internal/histogram': () => ({ createHistogram, createSlidingWindowHistogram, importHistogram }),
+    'internal/perf/event_loop_delay': () => delays,
+  },
   bindings: { performance: () => performanceBinding(process) },
 }));
 export const perfHooks = (process: Process): Exports => hooksOf(process)('perf_hooks');

@@ -1,6 +1,6 @@
 /** The `process` object of a simulated program. */
 
-import { Console } from 'node:console';
+import realConsole, { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
@@ -11,6 +11,8 @@ import { asDirectory, pathOfDirectory } from '../../os/fs/lookup.ts';
 import type { Call } from '../../os/isolation/callable.ts';
 import { Exited, type Process } from '../../os/process.ts';
 import { errnoOf, fileError, nodeError, signalNamed, type SystemError } from '../../os/system-error.ts';
+import { namesIn, stubsFor } from '../support/index.ts';
+import { moduleLists } from '../support/modules.ts';
 import { credentials } from './credentials.ts';
 import { entryAt } from './file-paths.ts';
 import { errorOf, natives, validate } from './natives/index.ts';
@@ -67,10 +69,16 @@ function output(process: Process, fd: number): Writable {
   return Object.assign(stream, { fd, _isStdio: true });
 }
 
+/** Only the global console has these, and they do nothing without an inspector. */
+const forInspector = Object.fromEntries(
+  namesIn(moduleLists['console']?.harmless).map((name) => [name, Reflect.get(realConsole, name) as unknown]),
+);
+
 export const consoleOf = (process: Process): Console =>
   process.own('console', () => {
     const { stdout, stderr } = process.self as unknown as NodeJS.Process;
-    return Object.assign(new Console({ stdout, stderr, colorMode: false }), { Console });
+    const own = Object.assign(new Console({ stdout, stderr, colorMode: false }), forInspector, { Console });
+    return Object.defineProperties(own, stubsFor('console', realConsole));
   });
 
 const { hrtime: realHrtime } = realProcess;
@@ -95,16 +103,7 @@ function clocks(process: Process) {
 }
 
 /** Properties that are copied from the real `process`. */
-const same = [
-  'version',
-  'versions',
-  'arch',
-  'platform',
-  'release',
-  'features',
-  'config',
-  'allowedNodeEnvironmentFlags',
-];
+const same = namesIn(moduleLists['process']?.harmless);
 
 /** Fixed values for `rss`, `heapTotal`, `heapUsed`, `external` and `arrayBuffers`. */
 const memory = [1e8, 5e7, 3e7, 1e6, 1e5];
@@ -125,7 +124,6 @@ function methodsOf(process: Process): object {
     rss: () => memory[0],
     memoryUsage: (values: Float64Array) => values.set(memory),
     resourceUsage: (values: Float64Array) => values.set([0, 0, 1e5]),
-    execve: () => process.refuse('process.execve'),
     chdir(path: string) {
       try {
         process.directory = pathOfDirectory(asDirectory(entryAt(path)));
@@ -175,7 +173,6 @@ const nodesOwn = [
   ...[
     'chdir',
     'cpuUsage',
-    'execve',
     'kill',
     'loadEnvFile',
     'memoryUsage',
@@ -228,7 +225,6 @@ export function makeSelf(process: Process): Process['self'] {
   const { command, pid } = process;
   const real = globalThis.process as unknown as Readonly<Record<string, unknown>>;
   const self: Process['self'] = new named.process();
-  const refusal = (name: string) => () => process.refuse(`process.${name}`);
   const exit = (code: unknown): never => {
     process.exit(exitCodeOf(code) ?? self.exitCode);
     throw new Exited('the process has ended');
@@ -248,6 +244,14 @@ export function makeSelf(process: Process): Process['self'] {
     argv0: 'node',
     env: environment(command.env),
     exit,
+    reallyExit(code: unknown): never {
+      process.end(`code ${exitCodeOf(code) ?? 0}`);
+      throw new Exited('the process has ended');
+    },
+    domain: null,
+    moduleLoadList: [],
+    _preload_modules: [],
+    sourceMapsEnabled: false,
     report: reportOf(process),
     debugPort: 9229,
     _exiting: false,
@@ -264,13 +268,16 @@ export function makeSelf(process: Process): Process['self'] {
     availableMemory: () => 2 ** 33,
     emitWarning: warningCall(process, 'emitWarning'),
     binding: (name: string) => (name === 'constants' ? constantsOf(process) : process.refuse('process.binding')),
-    dlopen: refusal('dlopen'),
     abort: () => process.sendSignal('SIGABRT'),
     getBuiltinModule(name: string) {
       validate('String', name, 'id');
       return isBuiltin(name) ? process.builtin(name) : undefined;
     },
     setUncaughtExceptionCaptureCallback: (capture: Process['capture']) => setCapture(process, capture),
+    addUncaughtExceptionCaptureCallback(capture: (thrown: unknown) => unknown) {
+      validate('Function', capture, 'fn');
+      process.captures.unshift(capture);
+    },
     hasUncaughtExceptionCaptureCallback: () => process.capture !== null,
     setSourceMapsEnabled: (isEnabled: unknown) => validate('Boolean', isEnabled, 'val'),
     _rawDebug: (...given: readonly unknown[]) => process.say(format(...given)),
@@ -288,6 +295,7 @@ export function makeSelf(process: Process): Process['self'] {
   });
   self.on('warning', warningCall(process, 'onWarning'));
   Object.defineProperties(self, {
+    ...stubsFor('process', realProcess),
     exitCode: exitCodeProperty(),
     stdout: make('stdout', () => output(process, 1)),
     stderr: make('stderr', () => output(process, 2)),

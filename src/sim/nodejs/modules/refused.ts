@@ -4,18 +4,36 @@
  */
 
 import { getBuiltinModule } from 'node:process';
-import { caller } from '../../os/process.ts';
+import { aside, caller } from '../../os/process.ts';
 
 export type Module = Readonly<Record<string, unknown>>;
 
 export const real = (name: string): Module => getBuiltinModule(`node:${name}`) as Module;
 
-/** A stub that replaces a function or a class. */
-export function refusal(what: string): () => never {
+const stubs = new WeakSet();
+export const isStub = (value: unknown): boolean => stubs.has(value as object);
+
+/**
+ * A stub that replaces a function, a class or any other value. `original` returns that value, whose members are refused
+ * too. It is called only when a program reads a member, since Node loads much of it lazily.
+ */
+export function refusal(what: string, original = (): unknown => undefined): () => never {
   function refused(): never {
     return caller().refuse(what);
   }
-  return Object.defineProperty(refused, 'name', { value: what.slice(what.lastIndexOf('.') + 1) });
+  Object.defineProperty(refused, 'name', { value: what.slice(what.lastIndexOf('.') + 1) });
+  const stub = new Proxy(refused, {
+    get(target, name): unknown {
+      // A function may be printed, but converting any other value is a use of it.
+      if (name === Symbol.toPrimitive && !/^(?:function|undefined)$/.test(typeof aside(original))) return refused;
+      if (typeof name === 'symbol' || name in target) return Reflect.get(target, name);
+      const member = aside((): unknown => Reflect.get(Object(original()) as object, name));
+      if (member === undefined) return undefined;
+      return Object(member) === member ? refusal(`${what}.${name}`, () => member) : caller().refuse(`${what}.${name}`);
+    },
+  });
+  stubs.add(stub);
+  return stub;
 }
 
 /** A copy of the module in which the named functions are refused; by default all of them. */
@@ -25,25 +43,8 @@ export function refusing(name: string, base: Module, names: readonly string[] = 
 const functionsOf = (module: Module): readonly string[] =>
   Object.keys(module).filter((name) => typeof module[name] === 'function');
 
-/** A copy of the module in which all functions but the named ones are refused. */
-export const allowing = (name: string, base: Module, names: readonly string[]): Module => {
-  const others = Object.entries(base).filter(([one]) => !names.includes(one));
-  const refused = others.map(([one, value]): readonly [string, unknown] => {
-    if (typeof value === 'function') return [one, refusal(`${name}.${one}`)];
-    const isGroup = typeof value === 'object' && value !== null && functionsOf(value as Module).length > 0;
-    return [one, isGroup ? allowing(`${name}.${one}`, value as Module, []) : value];
-  });
-  return { ...base, ...Object.fromEntries(refused) };
-};
-
-const makers: Readonly<Record<string, () => Module>> = {
-  // No inspector is ever open, and many programs check whether one is.
-  inspector: () => ({ ...refusing('inspector', real('inspector')), url: () => undefined }),
-  test: () => Object.assign(refusal('test.test'), refusing('test', real('test'))),
-  // Loading the real modules would patch Node globally.
-  domain: () => refusing('domain', {}, ['create', 'createDomain', 'Domain']),
-  repl: () => refusing('repl', {}, ['start', 'REPLServer', 'Recoverable']),
-};
-
-/** A module that is refused entirely, because all its functions need the real machine. */
-export const refusedModule = (name: string): Module => (makers[name] ?? (() => refusing(name, real(name))))();
+/** A module in which all functions are refused, and which is itself a function if Node's is. */
+export function refusedModule(name: string): Module {
+  const module = refusing(name, real(name));
+  return typeof real(name) === 'function' ? Object.assign(refusal(`${name}.${name}`), module) : module;
+}

@@ -66,7 +66,7 @@ export abstract class StreamHandle {
     return this.context.asyncId();
   }
   /**
-   * Later versions of Node check this before they reuse a connection. Received data is always a separate event here.
+   * Node checks this before it reuses a connection. Received data is always a separate event here.
    */
   hasPendingRead(): boolean {
     return false;
@@ -94,7 +94,7 @@ export abstract class StreamHandle {
     };
   }
 
-  /** Later versions of Node pass no request, and expect one back if the write is asynchronous. */
+  /** Where Node passes no request, it expects one back if the write is asynchronous. */
   #dispatch(request: Request | null, chunk: Buffer, passed?: unknown): number | Request {
     if (request !== null) return this.write(request, chunk, passed);
     const own: Request = { writeStatus: null, oncomplete: (status) => void (own.writeStatus = status) };

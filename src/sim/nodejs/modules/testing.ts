@@ -6,6 +6,7 @@
 import assert from 'node:assert';
 import type { AsyncLocalStorage } from 'node:async_hooks';
 import { Readable, Transform } from 'node:stream';
+import { isDeepStrictEqual } from 'node:util';
 import type { Process } from '../../os/process.ts';
 import { natives, type Exports } from './natives/index.ts';
 import { refusal } from './refused.ts';
@@ -14,7 +15,7 @@ const noLoader = (): object => ({ Module: {} });
 const unused = ['modules/cjs/loader', 'modules/customization_hooks', 'modules/esm/loader'];
 
 /**
- * Replaces `AsyncContextFrame`, with which later versions of Node track the current test. It holds one value of one
+ * Replaces `AsyncContextFrame`, with which Node tracks the current test. It holds one value of one
  * storage.
  */
 class Frame {
@@ -37,6 +38,7 @@ const testingOf = natives('test', () => ({
     'internal/abort_controller': () => ({ AbortController, AbortSignal }),
     'internal/async_context_frame': () => Frame,
     'internal/assert/utils': () => ({ innerOk: (_call: unknown, ...given: [unknown]) => assert.ok(...given) }),
+    'internal/util/comparisons': () => ({ isDeepStrictEqual }),
     'internal/process/task_queues': () => ({ queueMicrotask }),
     'internal/streams/readable': () => Readable,
     'internal/streams/transform': () => Transform,

@@ -4,6 +4,7 @@ import realUrl from 'node:url';
 import realUtil from 'node:util';
 import type { Call } from '../../os/isolation/callable.ts';
 import { caller } from '../../os/process.ts';
+import { natives } from './natives/index.ts';
 import { real, type Module } from './refused.ts';
 import { warnOutsidePackages } from './warnings.ts';
 
@@ -26,24 +27,6 @@ export function deprecate(action: Call, message: string, code?: string): Call {
   if ('prototype' in action) deprecated.prototype = action.prototype as unknown;
   return deprecated;
 }
-
-/** Node had these up to version 22, and packages still call them. */
-const former: Readonly<Record<string, (value: unknown) => boolean>> = {
-  isBoolean: (value) => typeof value === 'boolean',
-  isBuffer: Buffer.isBuffer,
-  isDate: realUtil.types.isDate,
-  isError: (value) => value instanceof Error,
-  isFunction: (value) => typeof value === 'function',
-  isNull: (value) => value === null,
-  isNullOrUndefined: (value) => value === null || value === undefined,
-  isNumber: (value) => typeof value === 'number',
-  isObject: (value) => value !== null && typeof value === 'object',
-  isPrimitive: (value) => value === null || (typeof value !== 'object' && typeof value !== 'function'),
-  isRegExp: realUtil.types.isRegExp,
-  isString: (value) => typeof value === 'string',
-  isSymbol: (value) => typeof value === 'symbol',
-  isUndefined: (value) => value === undefined,
-};
 
 function parse(...given: unknown[]): unknown {
   const warning = '`url.parse()` behavior is not standardized and prone to errors that have security implications.';
@@ -72,11 +55,19 @@ function debuglog(section: string, onFirstUse?: (log: Call) => void): Call {
   return Object.assign(logger, { enabled });
 }
 
+const timed = natives('util', () => ({}));
+/** Node's own code, evaluated for the process at the first call, so that it gets the simulated timers. */
+const withTimers = (name: string): Call =>
+  ({
+    [name]: (...given: readonly unknown[]) => (timed(caller())(`internal/util/${name}`) as unknown as Call)(...given),
+  })[name] as Call;
+
 export const util = (): Module => ({
-  ...former,
   ...real('util'),
   deprecate,
   debuglog,
+  debounce: withTimers('debounce'),
+  throttle: withTimers('throttle'),
   debug: debuglog,
   setTraceSigInt: () => undefined,
 });

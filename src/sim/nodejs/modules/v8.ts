@@ -2,7 +2,7 @@
 
 import { promiseHooks } from './async-hooks.ts';
 import { unshared } from '../../os/isolation/shared.ts';
-import { allowing, real, refusing, type Module } from './refused.ts';
+import { real, refusing, type Module } from './refused.ts';
 
 type Sizes = Readonly<Record<string, number | string>>;
 
@@ -33,10 +33,7 @@ export function v8(): Module {
   const own = real('v8');
   const ask = (name: string): unknown => (own[name] as () => unknown)();
   return {
-    ...allowing('v8', own, [
-      ...['serialize', 'deserialize', 'Serializer', 'Deserializer', 'DefaultSerializer', 'DefaultDeserializer'],
-      ...['isStringOneByteRepresentation', 'cachedDataVersionTag'],
-    ]),
+    ...own,
     promiseHooks,
     startupSnapshot: unshared({
       ...refusing('v8.startupSnapshot', own['startupSnapshot'] as Module),

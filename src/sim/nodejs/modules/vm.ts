@@ -3,6 +3,7 @@
 import realVm from 'node:vm';
 import { localMethods } from '../date.ts';
 import { caller } from '../../os/process.ts';
+import { unlistedIn } from '../support/index.ts';
 
 type Options = string | realVm.ScriptOptions | undefined;
 /** The script options without `importModuleDynamically`, which would import the real thread's modules. */
@@ -10,7 +11,7 @@ const namesOf = (options: Options): realVm.ScriptOptions =>
   typeof options === 'string' ? { filename: options } : { ...options, importModuleDynamically: undefined };
 
 /** A new context has its own built-ins, which use the real clock and real randomness. This script patches them. */
-const adapt = new realVm.Script(`(now, random, methods, Intl, waitAsync, others) => {
+const adapt = new realVm.Script(`(now, random, methods, others) => {
   const Real = Date;
   const Own = new Proxy(Real, {
     construct: (target, given, as) => Reflect.construct(target, given.length === 0 ? [now()] : given, as),
@@ -19,13 +20,17 @@ const adapt = new realVm.Script(`(now, random, methods, Intl, waitAsync, others)
   });
   Object.assign(Real.prototype, methods, { constructor: Own });
   Object.defineProperty(globalThis, 'Date', { value: Own, writable: true, configurable: true });
-  Object.defineProperty(globalThis, 'Intl', { value: Intl, writable: true, configurable: true });
   Math.random = random;
-  Atomics.waitAsync = waitAsync;
   for (const [name, value] of Object.entries(others)) {
     Object.defineProperty(globalThis, name, { value, writable: true, configurable: true });
   }
 }`);
+
+/** A context gets the program's version of these globals, and of those that are refused. */
+const ofProgram = ['Atomics', 'FinalizationRegistry', 'Intl', 'Temporal', 'WeakRef', 'WebAssembly'];
+let unlistedNames: readonly string[] | undefined;
+const unlisted = (): readonly string[] =>
+  (unlistedNames ??= unlistedIn('globalThis', realVm.createContext(realVm.constants.DONT_CONTEXTIFY)));
 
 function createContext(given?: unknown, options?: realVm.CreateContextOptions): realVm.Context {
   if (typeof given === 'object' && given !== null && realVm.isContext(given)) return given;
@@ -35,9 +40,7 @@ function createContext(given?: unknown, options?: realVm.CreateContextOptions): 
     () => Date.now(),
     () => Math.random(),
     localMethods(),
-    Intl,
-    Atomics.waitAsync,
-    { WeakRef, FinalizationRegistry, WebAssembly: (globalThis as { readonly WebAssembly?: unknown }).WebAssembly },
+    Object.fromEntries([...ofProgram, ...unlisted()].map((name) => [name, Reflect.get(globalThis, name)])),
   );
   return context;
 }
@@ -74,5 +77,4 @@ export const vm: Readonly<Record<string, unknown>> = {
     new realVm.Script(code, namesOf(options)).runInContext(createContext(given)),
   runInContext: (code: string, context: realVm.Context, options?: Options): unknown =>
     new realVm.Script(code, namesOf(options)).runInContext(context),
-  measureMemory: () => caller().refuse('vm.measureMemory'),
 };

@@ -5,6 +5,7 @@
 
 import { crc32 } from 'node:zlib';
 import { bytesIn } from '../../os/bytes.ts';
+import { errorOf } from './natives/index.ts';
 
 type Bytes = ArrayBuffer | ArrayBufferView;
 type Compiled = object;
@@ -23,6 +24,14 @@ function moduleOf(source: Bytes): Compiled {
   return compiled.getOrInsertComputed(`${bytes.length} ${crc32(bytes)}`, () => new real.Module(bytes));
 }
 
+async function bodyOf(source: Response | Promise<Response>): Promise<ArrayBuffer> {
+  const response = await source;
+  const type = response.headers.get('content-type');
+  if (type !== 'application/wasm') throw errorOf('ERR_WEBASSEMBLY_RESPONSE', `has unsupported MIME type '${type}'`);
+  if (!response.ok) throw errorOf('ERR_WEBASSEMBLY_RESPONSE', `has status code ${response.status}`);
+  return response.arrayBuffer();
+}
+
 const simulated = {
   compile: async (source: Bytes) => moduleOf(source),
   async instantiate(source: Bytes | Compiled, imports?: object) {
@@ -30,6 +39,9 @@ const simulated = {
     const module = moduleOf(source as Bytes);
     return { module, instance: new real.Instance(module, imports) };
   },
+  compileStreaming: async (source: Response | Promise<Response>) => moduleOf(await bodyOf(source)),
+  instantiateStreaming: async (source: Response | Promise<Response>, imports?: object): Promise<unknown> =>
+    simulated.instantiate(await bodyOf(source), imports),
 };
 
 export const wasm = Object.create(real, Object.getOwnPropertyDescriptors(simulated)) as Wasm;

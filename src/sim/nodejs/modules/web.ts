@@ -9,6 +9,8 @@ import { SimulatedFile } from './blob.ts';
 import { BroadcastChannel, MessageChannel, MessagePort } from './threads/channels.ts';
 import { fetch, fetchClasses } from './fetch.ts';
 import { performanceGlobals } from './performance.ts';
+import { storageGlobals } from './storage.ts';
+import { globalAt, stubsFor } from '../support/index.ts';
 import { wasm } from './wasm.ts';
 
 /**
@@ -35,13 +37,18 @@ const constants = {
 export const web: OwnGlobals = {
   ...Object.fromEntries(Object.entries(constants).map(([name, value]) => [name, () => value])),
   ...performanceGlobals,
-  navigator: () => ({
-    hardwareConcurrency: 1,
-    language: 'en-US',
-    languages: ['en-US'],
-    platform: 'linux',
-    userAgent: `Node.js/${parseInt(versions.node)}`,
-  }),
+  ...storageGlobals,
+  navigator: () =>
+    Object.defineProperties(
+      {
+        hardwareConcurrency: 1,
+        language: 'en-US',
+        languages: ['en-US'],
+        platform: 'linux',
+        userAgent: `Node.js/${parseInt(versions.node)}`,
+      },
+      stubsFor('Navigator.prototype', globalAt('Navigator.prototype')),
+    ),
   WebSocket: fromUndici('WebSocket'),
   // Node has `EventSource` only behind a flag.
   ...('EventSource' in globalThis ? { EventSource: fromUndici('EventSource') } : {}),

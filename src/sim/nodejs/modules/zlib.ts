@@ -43,10 +43,7 @@ export const ownCompressors = (): object => ({
 
 export const compressors = (): readonly Replaced[] =>
   classes.flatMap((name) => {
-    const Class = bindingOf('zlib')[name] as { readonly prototype: Record<string, Method> } | undefined;
-    // Older versions of Node lack some of the classes.
-    if (Class === undefined) return [];
-    const { prototype } = Class;
+    const { prototype } = bindingOf('zlib')[name] as { readonly prototype: Record<string, Method> };
     const begin = prototype['init'] as Method;
     function init(this: unknown, ...given: unknown[]): unknown {
       callbacks.set(this as Compressor, given.find((one) => typeof one === 'function') as () => void);

@@ -69,7 +69,7 @@ export function fence({ isProgram, files, datagrams, refuse }: FenceOptions): ()
   ): void => {
     const what = `the real machine (${binding}.${name})`;
     const real = target[method];
-    // Other versions of Node may not have this method.
+    // Only some classes have `run`.
     if (real === undefined) return;
     const spawns = method.startsWith('spawn');
     target[method] = function (...given) {
@@ -99,7 +99,7 @@ export function fence({ isProgram, files, datagrams, refuse }: FenceOptions): ()
   const kernel = bindingOf('fs') as Record<string, Call>;
   for (const [name, value] of Object.entries(kernel)) {
     if (typeof value !== 'function') continue;
-    // Later versions of Node have job classes, which access the disk in `run`.
+    // Job classes access the disk in `run`.
     if (/^[A-Z]/.test(name)) guard(value.prototype as Record<string, Call>, 'run', null, 'fs', name);
     else guard(kernel, name, files[name] ?? null, 'fs');
   }

@@ -57,19 +57,24 @@ export function replaceMethod(target: object, name: string | symbol, simulated: 
   return replace(target, name, { value, writable: true });
 }
 
-/** Replaces a global by a separate value for each process. */
-export function replaceValue(name: string, valueOf: (process: Process) => unknown): Replaced {
-  const real = Object.getOwnPropertyDescriptor(globalThis, name);
-  const get = (): unknown => {
+/** Replaces a global, or a property of `target`, by a separate value for each process. */
+export function replaceValue(
+  name: string,
+  valueOf: (process: Process) => unknown,
+  target: object = globalThis,
+): Replaced {
+  const real = Object.getOwnPropertyDescriptor(target, name);
+  function get(this: object | undefined): unknown {
     const process = running();
-    return process === null ? (real?.get?.call(globalThis) ?? real?.value) : valueOf(process);
-  };
+    if (process !== null) return valueOf(process);
+    return real?.get?.call(target === globalThis ? target : this) ?? real?.value;
+  }
   /** `this` is the process's own `globalThis`, where it has one. */
   function set(this: object | undefined, value: unknown): void {
     const all = { value, writable: true, configurable: true, enumerable: true };
-    Object.defineProperty(this ?? globalThis, name, all);
+    Object.defineProperty(this ?? target, name, all);
   }
-  return replace(globalThis, name, { get, set });
+  return replace(target, name, { get, set });
 }
 
 /** Replaces a getter, for programs only. */

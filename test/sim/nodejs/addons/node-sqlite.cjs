@@ -1,5 +1,5 @@
 process.removeAllListeners('warning');
-const { DatabaseSync } = require('node:sqlite');
+const { Database, DatabaseSync, Statement, constants } = require('node:sqlite');
 
 const attempt = (action) => {
   try {
@@ -23,7 +23,7 @@ attempt(() => db.isTransaction);
 db.close();
 attempt(() => db.exec('select 1'));
 
-db = new DatabaseSync('a.db');
+db = new Database('a.db');
 db.function('twice', (n) => 2 * n);
 const all = db.prepare('select name, data, twice(id) as n from t order by id');
 attempt(() => all.all());
@@ -32,4 +32,12 @@ attempt(() => db.prepare('select id from t where id = 3').get());
 const large = db.prepare('select 9007199254740993 as n, typeof(?) as kind');
 attempt(() => large.get(1));
 large.setReadBigInts(true);
+attempt(() => large.get(1));
+const now = db.prepare("select unixepoch('now') as s, ? as bytes");
+attempt(() => [now instanceof Statement, Math.abs(now.get().s - Date.now() / 1000) < 5, constants.SQLITE_DENY]);
+attempt(() => now.get(new ArrayBuffer(2)).bytes);
+now.close();
+attempt(() => now.get());
+attempt(() => now.close());
+db.close();
 attempt(() => large.get(1));

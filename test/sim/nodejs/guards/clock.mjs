@@ -30,6 +30,10 @@ const ways = {
   'the time of a file': () => new File([], 'x').lastModified,
   'a date in words': () => new Intl.DateTimeFormat('en', { dateStyle: 'short' }).format(),
   'a date of a date': () => new new Date(0).constructor().getTime(),
+  Temporal: () => Temporal.Now.instant().epochMilliseconds,
+  'Temporal of a new context': () => vm.runInNewContext('Temporal.Now.instant().epochMilliseconds'),
+  'a UUID with a time': () =>
+    parseInt(process.getBuiltinModule('crypto').randomUUIDv7().replace('-', '').slice(0, 12), 16),
   'compressed and read': async () => {
     const packed = new Blob(['x'.repeat(100)]).stream().pipeThrough(new CompressionStream('gzip'));
     return [(await new Response(packed).bytes()).length, Date.now()];

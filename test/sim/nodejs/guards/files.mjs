@@ -22,7 +22,8 @@ const { cp, open, opendir } = fs.promises;
 const asked = [
   once(new fs.ReadStream.prototype.constructor(FILE), 'data'),
   new Promise((found, failed) => fs.readFile(FILE, (error, data) => (error ? failed(error) : found(data)))),
-  ...[open(FILE), opendir(dirname(FILE)), cp(dirname(FILE), 'copy', { recursive: true }), fs.openAsBlob(FILE)],
+  ...[open(FILE), opendir(dirname(FILE)), cp(dirname(FILE), 'copy', { recursive: true })],
+  Promise.try(fs.openAsBlob, FILE),
 ];
 const answers = await Promise.all(
   asked.map((one) =>

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { defineSystem, type ServerNode } from '../../../../src/public/system.ts';
 
 // A way to the real machine, made on purpose: what is global here is so for the server, too.
-Object.assign(globalThis, { drawRealKeys: generateKeyPairSync });
+Object.assign(globalThis, { [Symbol.for('drawRealKeys')]: generateKeyPairSync });
 
 const ask = async ({ host }: ServerNode, path: string): Promise<string> =>
   (await fetch(`http://${host}:8080${path}`, { signal: AbortSignal.timeout(1000) })).text();

@@ -1,6 +1,7 @@
 // Keys, signatures and encryption: real OpenSSL takes what the seed has made, also where a callback waits for it.
 import crypto from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
@@ -271,3 +272,11 @@ for (const given of [['x'], [Buffer.alloc(4), 5], [Buffer.alloc(4), 2, 3], [Buff
 tried('values', () => crypto.getRandomValues(new Float32Array(2)).length);
 tried('values', () => crypto.getRandomValues(new Uint8Array(65_537)).length);
 tried('values', () => crypto.getRandomValues(new Uint8Array(65_536)).length);
+console.log(crypto.getMacs().length > 0);
+console.log(crypto.createMac('hmac', Buffer.from('key'), { digest: 'sha256' }).update('a message').final('hex'));
+const bundle = readFileSync(new URL('./parts/keys/localhost.p12', import.meta.url));
+const { privateKey: bundled, certificate } = crypto.parsePKCS12(bundle, { passphrase: 'test' });
+console.log(
+  certificate.subject,
+  crypto.verify('sha256', text, certificate.publicKey, crypto.sign('sha256', text, bundled)),
+);

@@ -1,4 +1,4 @@
-// `fetch` sends through a dispatcher that has the handler interface of undici 7 and earlier, and takes a request as its options.
+// `fetch` sends through a program's own dispatcher, and takes a request as its options.
 import { once } from 'node:events';
 import http from 'node:http';
 
@@ -10,11 +10,12 @@ server.close().closeAllConnections();
 
 const dispatcher = {
   dispatch({ path, headers }, handler) {
-    handler.onConnect(() => undefined);
-    if (path === '/broken') return handler.onError(new Error('no route'));
-    handler.onHeaders(201, [Buffer.from('X-Path'), Buffer.from(path)], () => undefined, 'Created');
-    handler.onData(Buffer.from(`from ${headers['user-agent']}`));
-    return handler.onComplete([]);
+    const controller = { abort: () => undefined, rawHeaders: [Buffer.from('X-Path'), Buffer.from(path)] };
+    handler.onRequestStart(controller);
+    if (path === '/broken') return handler.onResponseError(controller, new Error('no route'));
+    handler.onResponseStart(controller, 201, { 'x-path': path }, 'Created');
+    handler.onResponseData(controller, Buffer.from(JSON.stringify(headers)));
+    return handler.onResponseEnd(controller, {});
   },
 };
 const show = async (response) => console.log(response.status, [...response.headers], await response.text());
@@ -23,5 +24,9 @@ await show(await fetch(new Request('http://a.invalid/request', { dispatcher })))
 await fetch('http://a.invalid/broken', { dispatcher }).catch(({ message, cause }) =>
   console.log(message, cause.message),
 );
-globalThis[Symbol.for('undici.globalDispatcher.1')] = dispatcher;
+await show(await fetch('https://a.invalid/secure', { dispatcher }));
+// A dispatcher of undici 6 calls methods that the handler no longer has.
+const older = { dispatch: (_request, handler) => handler.onConnect(() => undefined) };
+await fetch('http://a.invalid/older', { dispatcher: older }).catch(({ cause }) => console.log(cause.message));
+globalThis[Symbol.for('undici.globalDispatcher.2')] = dispatcher;
 await show(await fetch('http://a.invalid/global'));

@@ -174,11 +174,9 @@ export const processClass = (prepare: () => void, passing: Channel['passing']): 
     constructor() {
       super('ProcessWrap');
     }
-    /** Later versions of Node pass the options as separate arguments. */
-    spawn(first: Options | string, ...more: readonly unknown[]): number {
+    spawn(file: string, ...more: readonly unknown[]): number {
       const [args, cwd, envPairs, stdio, , uid, gid] = more;
-      const options =
-        typeof first === 'string' ? ({ file: first, args, cwd, envPairs, stdio, uid, gid } as Options) : first;
+      const options = { file, args, cwd, envPairs, stdio, uid, gid } as Options;
       const process = this.#process;
       const found = find(options);
       if (found === null) {

@@ -32,13 +32,13 @@ const either = {
 };
 
 /**
- * Node throws argument errors synchronously, and passes OpenSSL's errors to the callback with less detail. Calling the
+ * Node throws argument errors synchronously, and passes OpenSSL's errors to the callback. Calling the
  * real function shows which kind this is; its asynchronous result is ignored.
  */
 function failureOf(name: string, given: readonly unknown[], thrown: unknown): unknown {
   if (isRefusal(thrown)) throw thrown;
   compute(() => real[name]?.(...given, () => undefined));
-  return new Error((thrown as Error).message);
+  return thrown;
 }
 
 /** `make` computes the result synchronously. The callback is the argument at `index`. */
@@ -71,6 +71,5 @@ export function withCallbacks(sync: Readonly<Record<string, Call | undefined>>):
         : later(name, given, before, sync[name], takesUs);
     return [name, call] as const;
   });
-  const known = [...always, ...sometimes].filter(([name]) => real[name] !== undefined);
-  return Object.fromEntries([...Object.entries(sync), ...known]) as Readonly<Record<string, Call>>;
+  return Object.fromEntries([...Object.entries(sync), ...always, ...sometimes]) as Readonly<Record<string, Call>>;
 }

@@ -85,7 +85,7 @@ const bytesMax = 65_536;
 function getRandomValues(given: ArrayBufferView): ArrayBufferView {
   const isRight =
     types.isTypedArray(given) && !given.constructor.name.includes('Float') && given.byteLength <= bytesMax;
-  return isRight ? fill(given) : realCrypto.getRandomValues(given as Uint8Array);
+  return isRight ? fill(given) : realCrypto.getRandomValues(given as Uint8Array<ArrayBuffer>);
 }
 
 export const random = {

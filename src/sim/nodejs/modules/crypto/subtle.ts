@@ -7,6 +7,7 @@ import realCrypto, { constants, type KeyObject } from 'node:crypto';
 import { attempt } from '../../../../core/errors.ts';
 import { isBytes } from '../../../os/bytes.ts';
 import { caller } from '../../../os/process.ts';
+import { isStub } from '../refused.ts';
 import { drawBytes, refused, toInteger } from './prng.ts';
 import { publicEncrypt } from './encryption.ts';
 import { generateKeyPairSync } from './key-pairs.ts';
@@ -160,7 +161,8 @@ function workFor(name: string, given: readonly unknown[]): Work {
 export const subtle = new Proxy(target, {
   get(_target, name) {
     const method = Reflect.get(target, name) as unknown;
-    if (typeof method !== 'function' || typeof name !== 'string' || name === 'constructor') return method;
+    if (typeof method !== 'function' || typeof name !== 'string' || name === 'constructor' || isStub(method))
+      return method;
     return (...given: readonly unknown[]) => caller().fromMachine(`crypto.subtle.${name}`, workFor(name, given));
   },
 });

@@ -195,7 +195,7 @@ export class Stream extends StreamHandle {
     this.#carrier.send({ type: types.window, flags: 0, id: this.#id, body: uint32s(this.#taken) });
     this.#taken = 0;
   }
-  /** Later versions of Node call this when the program has consumed data. */
+  /** Node calls this when the program has consumed data. */
   consumeInbound(): void {
     this.#giveRoom();
   }

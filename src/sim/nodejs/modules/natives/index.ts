@@ -10,6 +10,7 @@ import vm from 'node:vm';
 import { bindingOf } from '../../../os/isolation/fence.ts';
 import type { Process } from '../../../os/process.ts';
 import { isNodeError } from '../../../os/system-error.ts';
+import { SimulatedDate } from '../../date.ts';
 import { symbolNamed } from '../stream-handle.ts';
 import { commonBindings, failure, standIns } from './internals.ts';
 import { performanceBinding } from './performance.ts';
@@ -48,6 +49,10 @@ const symbols: Readonly<Record<string, symbol>> = {
 };
 const language = Object.create(primordials, {
   Symbol: { value: (description: string) => symbols[description] ?? Symbol(description) },
+  // The copies would be those of the real machine.
+  Date: { value: SimulatedDate },
+  DateNow: { value: SimulatedDate.now },
+  MathRandom: { value: () => Math.random() },
 }) as object;
 
 interface Surroundings {

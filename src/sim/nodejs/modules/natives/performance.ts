@@ -35,9 +35,10 @@ export function performanceBinding(process: Process): object {
     observerCounts: new Proxy(Array<number>(types.length).fill(0), { set }),
     constants,
     loopIdleTime: () => 0,
-    uvMetricsInfo: () => [0, 0, 0],
+    uvMetricsInfo: nothing,
+    uvMetricsBuffer: [0, 0, 0],
+    uvMetricsBigIntBuffer: [0n, 0n, 0n],
     setupObservers: nothing,
-    installGarbageCollectionTracking: nothing,
-    removeGarbageCollectionTracking: nothing,
+    updateGarbageCollectionTracking: nothing,
   };
 }

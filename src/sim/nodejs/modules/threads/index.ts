@@ -247,20 +247,18 @@ const markAsUntransferable = (): void => caller().announce('markAsUntransferable
 /** No notice is logged: undici calls this for every object that it creates. */
 const markAsUncloneable = (): undefined => undefined;
 
-export const workerThreads = (process: Process): Module =>
-  process.own('node:worker_threads', () => ({
-    ...refusing('worker_threads', {}, ['moveMessagePortToContext', 'postMessageToThread']),
-    Worker,
-    MessageChannel,
-    MessagePort: Port,
-    BroadcastChannel,
-    receiveMessageOnPort,
-    SHARE_ENV,
-    ...factsOf(process),
-    isInternalThread: false,
-    markAsUncloneable,
-    markAsUntransferable,
-    isMarkedAsUntransferable: () => false,
-    setEnvironmentData: (key: unknown, value: unknown) => void environmentOf(process).set(key, value),
-    getEnvironmentData: (key: unknown) => environmentOf(process).get(key),
-  }));
+export const workerThreads = (process: Process): Module => ({
+  Worker,
+  MessageChannel,
+  MessagePort: Port,
+  BroadcastChannel,
+  receiveMessageOnPort,
+  SHARE_ENV,
+  ...factsOf(process),
+  isInternalThread: false,
+  markAsUncloneable,
+  markAsUntransferable,
+  isMarkedAsUntransferable: () => false,
+  setEnvironmentData: (key: unknown, value: unknown) => void environmentOf(process).set(key, value),
+  getEnvironmentData: (key: unknown) => environmentOf(process).get(key),
+});

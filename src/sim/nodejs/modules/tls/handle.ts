@@ -8,7 +8,7 @@ import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { caller } from '../../../os/process.ts';
 import { errnoOf, nodeError } from '../../../os/system-error.ts';
-import { eof, lastWriteWaits, ownerSymbol, StreamHandle, symbolNamed, wrote, type Request } from '../stream-handle.ts';
+import { eof, lastWriteWaits, ownerSymbol, StreamHandle, wrote, type Request } from '../stream-handle.ts';
 import { TcpHandle } from '../tcp-handle.ts';
 import { certified, chainOf, described, verify, type Context, type Verified } from './certificates.ts';
 
@@ -312,10 +312,10 @@ export class TlsHandle extends StreamHandle {
     return described(chainOf(this.#context), false);
   }
   getPeerX509Certificate(): unknown {
-    return insideOf(this.#peer.path[0]);
+    return this.#peer.path[0]?.raw;
   }
   getX509Certificate(): unknown {
-    return insideOf(chainOf(this.#context)[0]);
+    return chainOf(this.#context)[0]?.raw;
   }
   getProtocol(): string {
     return this.#version === 0x301 ? 'TLSv1' : `TLSv1.${this.#version - 0x301}`;
@@ -331,10 +331,6 @@ export class TlsHandle extends StreamHandle {
     return { name, standardName, version: this.getProtocol() };
   }
 }
-
-/** Later versions of Node have no `kHandle`, and build the certificate from its bytes. */
-const insideOf = (certificate?: X509Certificate): unknown =>
-  certificate && (Reflect.get(certificate, symbolNamed(certificate, 'kHandle')) ?? certificate.raw);
 
 const ofConnections = [
   ...['ref', 'unref', 'bind', 'bind6', 'connect', 'connect6', 'getsockname', 'getpeername'],

@@ -1,0 +1,21 @@
+/** Faults of a node's clock reach its program, whichever way the program reads the time. */
+
+// @module-tag long
+
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { prepareTest } from '../../../src/runner/run-test.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+
+const system = join(import.meta.dirname, 'clocks/stamps.clew.ts');
+
+test.each([
+  ['Date', false],
+  ['Temporal', false],
+  ['monotonic', true],
+])('a server that orders writes by the clock %s is valid under clock faults: %s', async (clock, isValid) => {
+  const options = { system, faults: ['clock'], timeLimitS: 20, faultIntervalS: 2, settings: { clock } };
+  const { plan, subject } = (await prepareTest({ cluster: 'sim', seed: 1, ...options })).next(0);
+  const { failures, unknown } = await simulate(plan, subject);
+  expect([failures.length === 0, unknown]).toEqual([isValid, null]);
+});
