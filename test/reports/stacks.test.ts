@@ -76,6 +76,7 @@ it('a JVM’s dump names the holder of a monitor, which a thread in Object.wait 
    java.lang.Thread.State: BLOCKED (on object monitor)
 \tat db.Log.read(Log.java:9)
 \t- waiting to lock <0x01> (a db.Log)
+\tat db.Log$$Lambda/0x0000000068040210.run(Unknown Source)
 
 "writer" #14 prio=5 runnable
    java.lang.Thread.State: RUNNABLE
@@ -88,7 +89,7 @@ it('a JVM’s dump names the holder of a monitor, which a thread in Object.wait 
       name: 'waiter',
       frames: [{ function: 'Object.wait', at: 'Native Method', isRuntime: true }, { at: 'Log.java:5' }],
     },
-    { name: 'reader', state: 'waits for a lock that "writer" holds', isBlocked: true },
+    { name: 'reader', state: 'waits for a lock that "writer" holds', isBlocked: true, frames: [{ at: 'Log.java:9' }] },
     { name: 'writer', state: 'RUNNABLE' },
   ]);
 });

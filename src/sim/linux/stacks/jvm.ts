@@ -12,6 +12,8 @@ const pollUs = 20_000;
 const timeoutS = 3;
 /** The line that follows the last thread. A report of deadlocks may come after it. */
 const lastLine = 'JNI global ref';
+/** The generated class of a lambda. Exceptions hide its frames too, and its address differs between the nodes. */
+const hiddenClass = /\/0x[\da-f]+\./;
 
 export const isJvm = ({ memory }: Thread): boolean => memory.mappings.some(({ name }) => name.endsWith('/libjvm.so'));
 
@@ -31,8 +33,8 @@ export function parseJvmDump(dump: string): readonly ThreadStack[] {
   const holderOf = (lock: string): string | undefined =>
     threads.find(({ text }) => text.includes(`- locked <${lock}>`) && !text.includes(`- waiting on <${lock}>`))?.name;
   return threads.flatMap(({ name, text }): readonly ThreadStack[] => {
-    const frames = [...text.matchAll(/^\tat (\S+)\((.*)\)$/gm)].map(([, method = '', source = '']) =>
-      jvmFrame(method, source),
+    const frames = [...text.matchAll(/^\tat (\S+)\((.*)\)$/gm)].flatMap(([, method = '', source = '']) =>
+      hiddenClass.test(method) ? [] : [jvmFrame(method, source)],
     );
     if (frames.length === 0) return [];
     const [, lock] =
