@@ -14,7 +14,7 @@ afterEach(() => {
 });
 
 function project(name: string, files: Record<string, string>): string {
-  for (const [file, text] of Object.entries({ 'go.mod': 'module shop\ngo 1.23\n', ...files })) {
+  for (const [file, text] of Object.entries({ 'go.mod': 'module shop\ngo 1.27\n', ...files })) {
     mkdirSync(dirname(join(root, name, file)), { recursive: true });
     writeFileSync(join(root, name, file), text);
   }
@@ -42,10 +42,12 @@ withGo('a build for the simulator', () => {
   });
 
   it('gives the same program in another folder, so that a seed gives the same run there', async () => {
-    const [one, other] = ['one', 'another'].map((name) => project(name, { 'main.go': printing('1') })) as [
-      string,
-      string,
-    ];
+    const files = {
+      'main.go': 'package main\nimport "shop/unix"\nfunc main() { unix.Print() }\n',
+      // Clew names the folder of such a file in a line directive.
+      'unix/print_linux.go': 'package unix\nfunc Print() { println(1) }\n',
+    };
+    const [one, other] = [project('one', files), project('another', files)];
     expect(readFileSync(await build(one)).equals(readFileSync(await build(other)))).toBe(true);
   });
 
