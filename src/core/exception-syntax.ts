@@ -21,7 +21,8 @@ const rustFrame = /^\s+(?:\d+: |at \S+\.rs:)/;
 /** In a JVM or Python. */
 export const isThreadDeath = (line: string): boolean => line.startsWith('Exception in thread ');
 export const isGoPanic = (line: string): boolean => /^(?:panic|fatal error): /.test(line);
-export const beginsGoroutine = (line: string): boolean => /^goroutine \d+ .*\]:$/.test(line);
+/** Since Go 1.27 the labels of its profile follow the state. */
+export const beginsGoroutine = (line: string): boolean => /^goroutine \d+ .*\](?: \{.*\})?:$/.test(line);
 const beginsTraceback = (line: string): boolean => line.startsWith('Traceback (most recent call last):');
 
 /** Whether the line begins the report of an error that has ended a thread of a JVM, Python or Rust. */

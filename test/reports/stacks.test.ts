@@ -117,6 +117,11 @@ describe('the printed stack of a crash', () => {
     expect(stackOf('ready', ...failed, 'goroutine 1 [select]:', 'main.main()')).toEqual(failed);
   });
 
+  it('ends before Go’s other goroutines if they have labels, which Go 1.27 prints', () => {
+    const failed = ['panic: gap', '', 'goroutine 7 [running] {shard: 1}:', 'main.apply()', '\tmain.go:9'];
+    expect(stackOf(...failed, 'goroutine 1 [select] {job: "a b", shard: 2}:', 'main.main()')).toEqual(failed);
+  });
+
   it('may be of a thread that died long before, but not an old exception that was only logged', () => {
     const fatal = ['Exception in thread "main" java.lang.Error', '\tat db.Main.run(Main.java:3)'];
     const logged = ['java.net.ConnectException', '\tat db.Peer.connect(Peer.java:8)'];
