@@ -28,7 +28,7 @@ describe.each([
     const run = await newProject();
     await run('npm', ...npm.add, tarball());
     await expect(run('npx', 'clew', 'test', 'raft')).rejects.toMatchObject({
-      all: expect.stringMatching(`^${sentence}$`),
+      all: expect.stringMatching(`^${sentence}$`) as unknown,
       exitCode: 255,
     });
     for (const code of [...entries.map((entry) => `import("${entry}")`), 'require("clew/check")'])

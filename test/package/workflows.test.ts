@@ -8,6 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { createVitest, parseCLI } from 'vitest/node';
 import { parse } from 'yaml';
 import { examples, planNight } from '../../.ci/night.ts';
+import { leastNode } from '../../src/core/require-node.mjs';
 import { systems } from '../../systems/index.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -22,6 +23,7 @@ const leastVersions: Readonly<Record<string, number>> = {
   'actions/upload-artifact': 6,
   'actions/download-artifact': 7,
   'actions/setup-go': 6,
+  'actions/setup-python': 6,
   'actions/configure-pages': 6,
   'actions/upload-pages-artifact': 5,
   'actions/deploy-pages': 5,
@@ -52,18 +54,33 @@ it.each(workflows)('%s is a workflow without errors', async (path) => {
   expect(context.errors.getErrors().map(String)).toEqual([]);
 });
 
+const withActions = [
+  ...workflows,
+  ...globSync('.github/actions/*/action.yml', { cwd: root }),
+  ...globSync(`${root}/{docs/**/*.md,*.md}`, { exclude: ['**/node_modules'] }).map((path) => relative(root, path)),
+];
+
 it('all actions use supported versions, in the docs too', () => {
-  const files = [
-    ...workflows,
-    ...globSync('.github/actions/*/action.yml', { cwd: root }),
-    ...globSync(`${root}/{docs/**/*.md,*.md}`, { exclude: ['**/node_modules'] }).map((path) => relative(root, path)),
-  ];
-  const used = files.flatMap((file) =>
+  const used = withActions.flatMap((file) =>
     [...read(file).matchAll(/uses: ([\w/-]+)@v(\d+)/g)].map(([, action = '', version]) => ({ file, action, version })),
   );
   expect(used.length).toBeGreaterThan(10);
   const old = used.filter(({ action, version }) => !(Number(version) >= (leastVersions[action] ?? Infinity)));
   expect(old).toEqual([]);
+});
+
+it("workflows, the agent's image and new projects name the Node that Clew requires", () => {
+  const files = [...withActions, 'packaging/agent/Dockerfile', 'package.json', 'examples/project/package.json'];
+  const named = files.flatMap((file) =>
+    [...read(file).matchAll(/(?:node-version: '?|FROM node:|"(?:@types\/)?node": "[>=^]*)(\d+)/g)].map(
+      ([, version]) => ({
+        file,
+        version,
+      }),
+    ),
+  );
+  expect(named.length).toBeGreaterThan(10);
+  expect(named.filter(({ version }) => Number(version) !== leastNode)).toEqual([]);
 });
 
 it('the parser reports an invalid workflow', () => {
