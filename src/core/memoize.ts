@@ -1,18 +1,5 @@
 /** Memoization helpers. */
 
-/** Returns the cached value for the key. Calls `make` on the first lookup. */
-export function remembered<Key, Value>(
-  table: Map<Key, Value> | WeakMap<Key & object, Value>,
-  key: Key,
-  make: () => NoInfer<Value>,
-): Value {
-  const all = table as Map<Key, Value>;
-  const known = all.get(key);
-  if (known !== undefined) return known;
-  if (!all.has(key)) all.set(key, make());
-  return all.get(key) as Value;
-}
-
 /** Memoizes a function of one object. */
 export function onceEach<Key extends object, Value>(make: (key: Key) => Value): (key: Key) => Value {
   const table = new WeakMap<Key, Value>();
