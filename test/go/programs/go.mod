@@ -1,3 +1,3 @@
 module clew.test/programs
 
-go 1.23
+go 1.27

@@ -35,7 +35,7 @@ it('only "go run" counts as a Go program, and its build gets only the variables 
 });
 
 it('the root package of a module is named after the module, whatever its folder is called', () => {
-  writeFileSync(join(checkout, 'go.mod'), '// The shop.\nmodule example.com/shop/v2\n\ngo 1.23\n');
+  writeFileSync(join(checkout, 'go.mod'), '// The shop.\nmodule example.com/shop/v2\n\ngo 1.27\n');
   const nameOf = (target: string) => programName({ folder: checkout, flags: [], targets: [target], env: {} });
   expect([nameOf('.'), nameOf('./cmd/server'), nameOf('main.go')]).toEqual(['shop', 'server', 'main']);
 });

@@ -39,7 +39,7 @@ withGo('a Go program reports its assertions', () => {
     cpSync(join(import.meta.dirname, 'program'), folder, { recursive: true });
     writeFileSync(
       join(folder, 'go.mod'),
-      `module stock\ngo 1.24.0\nrequire github.com/antithesishq/antithesis-sdk-go ${version}\n`,
+      `module stock\ngo 1.27\nrequire github.com/antithesishq/antithesis-sdk-go ${version}\n`,
     );
     execFileSync('go', ['mod', 'tidy'], { cwd: folder, stdio: 'pipe' });
     expect(await failuresOn(cluster, { go: folder })).toEqual([

@@ -12,7 +12,7 @@ const bin = join(store, 'ids.wasm');
 
 const isBuilt = (): boolean =>
   ['wasm32-wasip1', 'wasm32-wasi'].some((target) => {
-    const words = ['--edition=2021', `--target=${target}`, '-o', bin, join(import.meta.dirname, 'ids.rs')];
+    const words = ['--edition=2024', `--target=${target}`, '-o', bin, join(import.meta.dirname, 'ids.rs')];
     // Debian's library for WASI works only with Debian's compiler, which rustup's may hide.
     return [process.env['RUSTC'] ?? 'rustc', '/usr/bin/rustc'].some((rustc) => spawnSync(rustc, words).status === 0);
   });
