@@ -3,7 +3,7 @@
 import { running } from '../os/process.ts';
 import { replace, replaceFunction, replaceGetter, type Method, type Replaced } from '../os/isolation/replace.ts';
 import { globalLists } from './support/globals.ts';
-import { namesIn as listed } from './support/index.ts';
+import { namesIn as listed } from './support/lists.ts';
 import { zoneNow } from './zones.ts';
 
 /**

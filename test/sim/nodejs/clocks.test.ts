@@ -10,12 +10,12 @@ import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 const system = join(import.meta.dirname, 'clocks/stamps.clew.ts');
 
 test.each([
-  ['Date', false],
-  ['Temporal', false],
-  ['monotonic', true],
-])('a server that orders writes by the clock %s is valid under clock faults: %s', async (clock, isValid) => {
+  ['Date', 'invalid'],
+  ['Temporal', 'invalid'],
+  ['monotonic', 'valid'],
+])('a server that orders writes by the clock %s is %s under clock faults', async (clock, verdict) => {
   const options = { system, faults: ['clock'], timeLimitS: 20, faultIntervalS: 2, settings: { clock } };
   const { plan, subject } = (await prepareTest({ cluster: 'sim', seed: 1, ...options })).next(0);
   const { failures, unknown } = await simulate(plan, subject);
-  expect([failures.length === 0, unknown]).toEqual([isValid, null]);
+  expect([failures.length === 0 ? 'valid' : 'invalid', unknown]).toEqual([verdict, null]);
 });

@@ -9,7 +9,7 @@ import util, { promisify } from 'node:util';
 import threads from 'node:worker_threads';
 import { expect, onTestFinished, test } from 'vitest';
 import { globalLists } from '../../../src/sim/nodejs/support/globals.ts';
-import { namesIn, type Lists } from '../../../src/sim/nodejs/support/index.ts';
+import { namesIn, type Lists } from '../../../src/sim/nodejs/support/lists.ts';
 import { moduleLists } from '../../../src/sim/nodejs/support/modules.ts';
 import { real, simulated } from './programs.ts';
 

@@ -1,9 +1,9 @@
 /**
  * The globals of Node.js, and the members of those global objects to which a later version may add a clock, a timer or
- * a source of randomness. `index.ts` explains the lists.
+ * a source of randomness.
  */
 
-import type { Lists } from './index.ts';
+import type { Lists } from './lists.ts';
 
 /** By the expression that gives the object. `EventSource` and `gc` exist only with an option of `node`. */
 export const globalLists: Readonly<Record<string, Lists>> = {

@@ -9,19 +9,8 @@ import { memoized } from '../../../core/memoize.ts';
 import { replaceValue, type Replaced } from '../../os/isolation/replace.ts';
 import { real, refusal } from '../modules/refused.ts';
 import { globalLists } from './globals.ts';
+import { namesIn } from './lists.ts';
 import { moduleLists } from './modules.ts';
-
-/** The members of one object, separated by white space. */
-export interface Lists {
-  /** They depend on time, randomness, files, the network or threads, and use those of the simulated machine. */
-  readonly simulated?: string;
-  /** Node's own, which depend on none of these. That includes their members, unless those have lists too. */
-  readonly harmless?: string;
-  /** They need the real machine. */
-  readonly refused?: string;
-}
-
-export const namesIn = (list = ''): readonly string[] => list.match(/\S+/g) ?? [];
 
 /** `owner` is a key of `globalLists`, or the name of a module. */
 const listsOf = memoized((owner: string) => {

@@ -1,6 +1,6 @@
-/** The exports of Node's modules. `index.ts` explains the lists. */
+/** The exports of Node's modules. */
 
-import type { Lists } from './index.ts';
+import type { Lists } from './lists.ts';
 
 const lists = {
   _http_agent: { simulated: 'Agent globalAgent hasPendingRead' },

@@ -1,5 +1,5 @@
 // Uses what the test has added to Node.js. Without USE, it only imports, lists and copies it.
-/* global laterNow, Later, packageState */
+/* oxlint-disable no-undef -- The test adds these globals. */
 import * as names from 'node:util';
 import { laterClock } from 'node:util';
 import fs from 'node:fs';
