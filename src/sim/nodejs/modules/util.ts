@@ -28,6 +28,24 @@ export function deprecate(action: Call, message: string, code?: string): Call {
   return deprecated;
 }
 
+/** Node had these up to version 22, and packages still call them. */
+const former: Readonly<Record<string, (value: unknown) => boolean>> = {
+  isBoolean: (value) => typeof value === 'boolean',
+  isBuffer: Buffer.isBuffer,
+  isDate: realUtil.types.isDate,
+  isError: (value) => value instanceof Error,
+  isFunction: (value) => typeof value === 'function',
+  isNull: (value) => value === null,
+  isNullOrUndefined: (value) => value === null || value === undefined,
+  isNumber: (value) => typeof value === 'number',
+  isObject: (value) => value !== null && typeof value === 'object',
+  isPrimitive: (value) => value === null || (typeof value !== 'object' && typeof value !== 'function'),
+  isRegExp: realUtil.types.isRegExp,
+  isString: (value) => typeof value === 'string',
+  isSymbol: (value) => typeof value === 'symbol',
+  isUndefined: (value) => value === undefined,
+};
+
 function parse(...given: unknown[]): unknown {
   const warning = '`url.parse()` behavior is not standardized and prone to errors that have security implications.';
   warnOutsidePackages(
@@ -63,6 +81,7 @@ const withTimers = (name: string): Call =>
   })[name] as Call;
 
 export const util = (): Module => ({
+  ...former,
   ...real('util'),
   deprecate,
   debuglog,
