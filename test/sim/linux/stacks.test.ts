@@ -61,6 +61,14 @@ const installedPythons = [11, 12, 13, 14, 15].flatMap((minor) => {
 const pythons = [...new Set([systemPython, ...installedPythons].filter(existsSync).map((path) => realpathSync(path)))];
 
 describe.runIf(canCompile)('a simulated Linux program', () => {
+  it('in Rust shows the method of a generic type', async () => {
+    const source = join(folder, 'generic.c');
+    const symbol = '_RNvMNtCsVq7X8N0gnP_1m3walINtB2_3LoghE6appendB4_';
+    writeFileSync(source, `#include <unistd.h>\nvoid ${symbol}() { pause(); }\nint main() { ${symbol}(); }`);
+    const { stacks } = await looked([compile(source, folder)]);
+    expect(JSON.stringify(stacks)).toContain('"function":"m::wal::Log::append"');
+  });
+
   it('that deadlocks on every node shows the blocked threads, and keeps its hash and verdict', async () => {
     const { stdout, run, file, unobserved } = await stuckRun(folder, [built('deadlock')]);
     expect(stdout).toMatch(/n1, n2: 2 threads, waits for a lock\n +append \(deadlock\+0x\w+\) < main /);

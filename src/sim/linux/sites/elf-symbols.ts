@@ -6,6 +6,8 @@ import { stringAt, type CodeRange, type Sections } from './sections.ts';
 
 export interface ProgramFunction extends CodeRange {
   readonly name: string;
+  /** Outside Go. In Rust, `name` may only be that of the type or module around it, and stored sites have such names. */
+  readonly symbol?: string;
   /** In Go: its name with the whole path of its package. */
   readonly fullName?: string;
   /** In Go: the source lines of its code, from its entry on, with those of the functions that are inlined in it. */
@@ -38,6 +40,6 @@ export function functionSymbols(sections: Sections): readonly ProgramFunction[] 
 export const elfFunctions = (sections: Sections): readonly ProgramFunction[] =>
   functionSymbols(sections)
     .filter(({ name, start, end }) => end > start && !name.includes('.cold'))
-    .map((symbol) => ({ ...symbol, name: qualifiedName(symbol.name) }))
+    .map((symbol) => ({ ...symbol, symbol: symbol.name, name: qualifiedName(symbol.name) }))
     .filter(({ name }) => !foreign.test(name))
     .sort((a, b) => a.start - b.start);

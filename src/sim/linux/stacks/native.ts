@@ -8,6 +8,7 @@ import { pythonStack } from '../python/stack.ts';
 import { rangeAt } from '../sites/sections.ts';
 import { runtimeLibrary, savedRegisters, walkStack, type Registers } from '../sites/stack.ts';
 import { signatures } from '../syscall-names.ts';
+import { rustName } from './rust-names.ts';
 
 const lockFunction = /^pthread_(?:mutex_|rwlock_(?:rd|wr))lock$/;
 
@@ -17,7 +18,8 @@ const stateOf = ({ call, syscall }: Thread): string =>
 export function nativeFrames(thread: Thread, registers: Registers): readonly StackFrame[] {
   const frames: StackFrame[] = [];
   walkStack(thread, registers, (address, _own, { file }, path) => {
-    const name = rangeAt(file.functions(), address)?.name;
+    const found = rangeAt(file.functions(), address);
+    const name = rustName(found?.symbol ?? '') ?? found?.name;
     // `functions` leaves out the standard libraries of C++ and Rust.
     const isRuntime = runtimeLibrary.test(basename(path)) || (name === undefined && !file.isStripped());
     const at = `${basename(path)}+0x${address.toString(16)}`;
