@@ -164,10 +164,11 @@ export const commandNames: readonly string[] = Object.keys(commands);
 export async function loadCommand(name: string): Promise<Command> {
   const entry = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (entry === undefined) throw unknownName('command', name, commandNames, jepsenCommands.get(name));
-  const [command, { layOutHelp }, { warnOfIneffectiveOptions }] = await Promise.all([
+  const [command, { layOutHelp }, { checkIneffectiveOptions }, { handleRepeatedOptions }] = await Promise.all([
     entry.load(),
     import('./help.ts'),
     import('./ineffective-options.ts'),
+    import('./repeated-options.ts'),
   ]);
   command
     .description(entry.about)
@@ -175,7 +176,8 @@ export async function loadCommand(name: string): Promise<Command> {
     .configureOutput({ outputError: () => undefined });
   const searches = searchesConfig[name];
   if (searches !== undefined) (await import('./config-defaults.ts')).takesConfig(command, searches, sharingConfig);
-  warnOfIneffectiveOptions(command);
+  handleRepeatedOptions(command);
+  checkIneffectiveOptions(command);
   layOutHelp(command);
   return command;
 }

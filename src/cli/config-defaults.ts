@@ -4,12 +4,14 @@
  */
 
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { Command, Option } from 'commander';
 import { messageOf, unknownName, UsageError } from '../core/errors.ts';
 import { doubtAboutSeconds } from '../core/inputs/seconds.ts';
 import { nonDataIn } from '../core/inputs/values.ts';
 import { warnOnce } from '../core/inputs/warnings.ts';
 import { isObject } from '../core/json.ts';
+import { omitUndefined } from '../core/omit-undefined.ts';
 import { findConfigFile } from '../runner/resolve/config-file.ts';
 import { quote, settingArg } from '../core/shell.ts';
 import { parseAcceptances } from '../store/acceptance.ts';
@@ -32,7 +34,7 @@ export function takesConfig(command: Command, searches: boolean, all: () => Prom
   });
 }
 
-/** Sets every option that the command line has not set, and prints them in one line to stderr. */
+/** Sets every option that the command line has not set. Prints those to stderr, and those that it has replaced. */
 async function takeDefaults(command: Command, file: string, all: readonly Command[]): Promise<void> {
   const name = relative(process.cwd(), file);
   const config = await load(file, name);
@@ -47,20 +49,82 @@ async function takeDefaults(command: Command, file: string, all: readonly Comman
   }
   // `--merge` has another meaning for `check`, so outside of the sections it is that of `fuzz`.
   const shared: Fields = command.name() === 'check' ? { ...config, merge: undefined } : config;
-  const values = { ...shared, ...(config[command.name()] as Fields | undefined) };
+  const own = (config[command.name()] ?? {}) as Fields;
+  configs.set(command, { name, values: { ...omitUndefined(shared), ...omitUndefined(own) } });
+  const taken: string[] = [];
+  const replaced: string[] = [];
   for (const setting of settingNames(command)) {
-    const value = values[setting];
-    if (value === undefined || isGiven(command, setting)) continue;
-    const option = command.options.find((one) => one.attributeName() === setting) ?? null;
-    command.setOptionValueWithSource(setting, parse(option, value, dirname(file), `${name}: ${setting}`), 'config');
+    const options = command.options.filter((one) => one.attributeName() === setting);
+    const [option = null] = options;
+    const isMap = maps.includes(setting);
+    const layers = [shared[setting], own[setting]].filter((layer) => layer !== undefined).slice(isMap ? 0 : -1);
+    if (layers.length === 0) continue;
+    const value = layers.map((layer) => parse(option, layer, dirname(file), `${name}: ${setting}`)).reduce(merged);
+    const words = (one: unknown) =>
+      option === null ? [String(one)] : options.flatMap((form) => argsOf(command, form, one));
+    if (!isGiven(command, setting)) {
+      command.setOptionValueWithSource(setting, value, 'config');
+      taken.push(...words(value));
+    } else if (isMap) {
+      const typed = command.getOptionValue(setting) as unknown;
+      command.setOptionValueWithSource(setting, merged(value, typed), 'cli');
+      const given = new Map(entriesOf(typed));
+      taken.push(...words(filtered(value, ([key]) => !given.has(key))));
+      const differs = ([key, one]: Entry): boolean => given.has(key) && !isDeepStrictEqual(given.get(key), one);
+      replaced.push(...words(filtered(value, differs)));
+    } else {
+      const typed = option === null ? command.args[0] : (command.getOptionValue(setting) as unknown);
+      if (!isDeepStrictEqual(words(typed), words(value))) replaced.push(...words(value));
+    }
   }
-  const taken = [
-    ...optionalArguments(command).flatMap((one) => (command.getOptionValue(one) as string | undefined) ?? []),
-    ...optionArgs(command, ['config']),
-  ];
   // With --watch, each of the runs prints them itself.
-  if (taken.length > 0 && command.getOptionValue('watch') !== true && !isKeeper())
-    stderr.write(`defaults from ${name}: ${taken.map(quote).join(' ')}\n`);
+  if (command.getOptionValue('watch') === true || isKeeper()) return;
+  if (taken.length > 0) stderr.write(`defaults from ${name}: ${taken.map(quote).join(' ')}\n`);
+  if (replaced.length > 0) stderr.write(`the command line replaces in ${name}: ${replaced.map(quote).join(' ')}\n`);
+}
+
+const configs = new WeakMap<Command, { readonly name: string; readonly values: Fields }>();
+
+/**
+ * Throws a UsageError if the configuration file has one of these fields for the command. They ask for checks that it
+ * does not make in this `mode`, so a pass would promise too much.
+ */
+export function refuseUnusedChecks(command: Command, fields: readonly string[], mode: string): void {
+  const { name = '', values = {} } = configs.get(command) ?? {};
+  const field = fields.find((one) => one in values);
+  if (field !== undefined)
+    throw new UsageError(
+      `${name} has "${field}", which ${mode} does not check: move it into the section of another command`,
+    );
+}
+
+/** The options that hold values by name. Their parsed form is an object, or pairs `name=value` in a list or in one text. */
+const maps = ['set', 'mix', 'rename'];
+
+type Entry = readonly [name: string, value: unknown];
+
+const entriesOf = (map: unknown): readonly Entry[] =>
+  isObject(map)
+    ? Object.entries(map)
+    : String(map)
+        .split(',')
+        .map((pair) => [pair.split('=')[0]?.trim() ?? '', pair]);
+
+function inFormOf(map: unknown, entries: readonly Entry[]): unknown {
+  if (isObject(map)) return Object.fromEntries(entries);
+  const pairs = entries.map(([, pair]) => pair);
+  return Array.isArray(map) ? pairs : pairs.join(',');
+}
+
+/** Undefined if no entry is left. */
+function filtered(map: unknown, keeps: (entry: Entry) => boolean): unknown {
+  const entries = entriesOf(map).filter(keeps);
+  return entries.length === 0 ? undefined : inFormOf(map, entries);
+}
+
+function merged(base: unknown, over: unknown): unknown {
+  const own = entriesOf(over);
+  return inFormOf(over, [...entriesOf(base).filter(([name]) => own.every(([other]) => other !== name)), ...own]);
 }
 
 /** Returns the default export of the file. */
@@ -90,7 +154,7 @@ function settingNames(command: Command): readonly string[] {
   const options = command.options
     .map((option) => option.attributeName())
     .filter((name) => name !== 'config' && name !== 'verbose');
-  return [...optionalArguments(command), ...options];
+  return [...new Set([...optionalArguments(command), ...options])];
 }
 
 function isGiven(command: Command, setting: string): boolean {
@@ -138,7 +202,7 @@ function parseSettings(option: Option, value: object | null, where: string): unk
     if (typeof arg !== 'string' || !/^[^=]+=/.test(arg))
       throw new UsageError(`${where}: expected an object such as { fsync: "off" }, not ${shown(value)}`);
     return option.parseArg?.(arg, before);
-  }, undefined);
+  }, {});
 }
 
 const takesValue = (option: Option): boolean => option.required || option.optional;
@@ -165,12 +229,18 @@ export function optionArgs(
 ): readonly string[] {
   return command.options.flatMap((option): readonly string[] => {
     const name = option.attributeName();
-    const value = command.getOptionValue(name) as unknown;
     const isSet = sources.some((source) => source === command.getOptionValueSource(name));
     const isWanted = isSet && !['config', 'verbose', ...leftOut].includes(name);
-    if (!isWanted || takesValue(option) === (typeof value === 'boolean')) return [];
-    if (typeof value === 'boolean') return value === option.negate ? [] : [option.long ?? ''];
-    const values = isObject(value) ? settingsIn(command, value).map(settingArg) : [String(value)];
-    return values.flatMap((word) => [option.long ?? '', word]);
+    return isWanted ? argsOf(command, option, command.getOptionValue(name)) : [];
   });
+}
+
+function argsOf(command: Command, option: Option, value: unknown): readonly string[] {
+  if (value === undefined || takesValue(option) === (typeof value === 'boolean')) return [];
+  if (typeof value === 'boolean') return value === option.negate ? [] : [option.long ?? ''];
+  // A list has commas, and the text of a queue's address lacks its password.
+  const text = (one: unknown): string => String(one);
+  const values =
+    isObject(value) && option.long !== '--queue' ? settingsIn(command, value).map(settingArg) : [text(value)];
+  return values.flatMap((word) => [option.long ?? '', word]);
 }

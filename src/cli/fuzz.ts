@@ -19,7 +19,7 @@ import type { CampaignAsked, ReadCampaign } from '../store/campaign.ts';
 import type { Losses } from '../store/recording.ts';
 import type { CampaignPlace, campaignProgress } from './campaign-text.ts';
 import { coloursOf } from './colours.ts';
-import { optionArgs } from './config-defaults.ts';
+import { optionArgs, refuseUnusedChecks } from './config-defaults.ts';
 import type { Regression } from '../search/fuzz/fixes/regressions.ts';
 import type { Earlier } from './fuzz-earlier.ts';
 import type { StartedNight } from './nights/campaign.ts';
@@ -178,12 +178,13 @@ function parsePolicy(text: string): unknown {
 }
 
 async function fuzz(argument: string | undefined, flags: FuzzFlags, command: Command): Promise<void> {
-  // The configuration file sets defaults for all modes of the command; those that don't apply here are ignored.
+  // The configuration file sets defaults for all modes of the command. Those that don't apply are ignored, unless they add a check.
   const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
   const system = argument ?? flags.system;
   if (flags.mutant === 'all') {
     const odd = notInMatrix.find(isGiven);
     if (odd !== undefined) throw new UsageError(`${dashed(odd)} does not go with --mutant all`);
+    refuseUnusedChecks(command, ['atLeast', 'consistency', 'requireChecks'], 'fuzz --mutant all');
     const { killMatrix } = await import('./matrix.ts');
     const name = requiredSystem('fuzz', system);
     // The result is published, so its command line omits local directories.
@@ -197,8 +198,9 @@ async function fuzz(argument: string | undefined, flags: FuzzFlags, command: Com
   if (flags.checkDeterminism === true && isGiven('queue')) {
     throw new UsageError('--queue does not go with --check-determinism');
   }
-  if (flags.checkDeterminism === true) await twice(optionsOf(requiredSystem('fuzz', system), flags));
-  else await campaign(flags.resume === undefined && flags.merge === undefined ? system : argument, flags);
+  if (flags.checkDeterminism === true) return twice(optionsOf(requiredSystem('fuzz', system), flags));
+  if (flags.consistency === undefined) refuseUnusedChecks(command, ['atLeast'], 'fuzz without "consistency"');
+  await campaign(flags.resume === undefined && flags.merge === undefined ? system : argument, flags, command);
 }
 
 const matrixOnly = ['campaigns', 'killBudget', 'control', 'write'] as const;
@@ -249,7 +251,7 @@ function optionsOf(system: string, { verbose: _verbose, ...flags }: FuzzFlags & 
   return { ...same, system, ...renamed(flags) };
 }
 
-async function campaign(system: string | undefined, flags: FuzzFlags & Verbosity): Promise<void> {
+async function campaign(system: string | undefined, flags: FuzzFlags & Verbosity, command: Command): Promise<void> {
   const { resolveFuzz } = await import('../search/fuzz/resolve/campaign-options.ts');
   const text = await import('./campaign-text.ts');
   const { codeWarnings, earlierOf, missingShards } = await import('./fuzz-earlier.ts');
@@ -266,7 +268,11 @@ async function campaign(system: string | undefined, flags: FuzzFlags & Verbosity
   if (resolved.warning !== null) shown.say(resolved.warning);
   const isMerge = flags.merge !== undefined;
   const missing = earlier !== null && isMerge ? missingShards(earlier) : [];
-  if (earlier !== null) for (const warning of [...(await codeWarnings(earlier)), ...missing]) shown.say(warning);
+  if (earlier !== null) {
+    const { compareWithStored } = await import('./fuzz-stored-options.ts');
+    const replaced = compareWithStored(command, resolved.asked, earlier.record.asked);
+    for (const line of [...replaced, ...(await codeWarnings(earlier)), ...missing]) shown.say(line);
+  }
   const parts = { directories: earlier?.directories ?? [], isMerge, missing };
   const night = path === undefined ? null : await (await loadNights()).startNight(path, asked, parts);
 

@@ -1,10 +1,10 @@
 /**
- * Warns of an option that the rest of the command line leaves without effect. It is no error, because released command
- * lines keep working. Defaults from a configuration file apply to every use of a command, so they get no warning.
+ * Finds the options that the rest of the command line leaves without effect. Defaults from a configuration file apply to
+ * every use of a command, so they are not checked here.
  */
 
 import type { Command } from 'commander';
-import { isModulePath } from '../runner/resolve/module-path.ts';
+import { UsageError } from '../core/errors.ts';
 import { stderr } from './terminal.ts';
 
 interface Rule {
@@ -12,6 +12,8 @@ interface Rule {
   /** Completes "--flag has no effect". */
   readonly reason: string;
   readonly applies: (values: Readonly<Record<string, unknown>>) => boolean;
+  /** The option asks for another test than the one that would run, so it is refused. Others get a warning. */
+  readonly changesVerdict?: true;
 }
 
 const withoutFaults: Rule = {
@@ -46,31 +48,11 @@ const nightRules: readonly Rule[] = [
     flags: ['--nights'],
     reason: 'with --check-determinism',
     applies: ({ checkDeterminism }) => checkDeterminism === true,
+    changesVerdict: true,
   },
 ];
 
 const hasCheck: Rule['applies'] = ({ model, checker, consistency }) => (model ?? checker ?? consistency) !== undefined;
-
-/** What a campaign stores of its command line. */
-const campaignFlags = [
-  '--seeds',
-  '--shard',
-  '--mutant',
-  '--no-hints',
-  '--nodes',
-  '--concurrency',
-  '--set',
-  '--trials',
-  '--consistency',
-  '--beyond-budget',
-  '--without',
-  '--feedback',
-  '--policy',
-];
-const storedOptions = 'with --resume or --merge: a campaign keeps its options';
-const continues: Rule['applies'] = ({ resume, merge, checkDeterminism }) =>
-  (resume ?? merge) !== undefined && checkDeterminism !== true;
-const hasModule = (names: unknown): boolean => [names].flat().some((name) => isModulePath(String(name)));
 
 const rules: Readonly<Record<string, readonly Rule[]>> = {
   test: [
@@ -83,31 +65,15 @@ const rules: Readonly<Record<string, readonly Rule[]>> = {
   fuzz: [
     ...nightRules,
     {
-      flags: [
-        '--jobs',
-        '--json',
-        '--feedback',
-        '--no-shrink',
-        '--shrink-budget',
-        '--resume',
-        '--merge',
-        '--store',
-        '--require-checks',
-      ],
+      flags: ['--jobs', '--json', '--feedback', '--no-shrink', '--shrink-budget', '--store'],
       reason: 'with --check-determinism',
       applies: ({ checkDeterminism }) => checkDeterminism === true,
     },
-    { flags: campaignFlags, reason: storedOptions, applies: continues },
-    // A module has to be named again to be trusted.
     {
-      flags: ['--workload'],
-      reason: storedOptions,
-      applies: (values) => continues(values) && !hasModule(values['workload']),
-    },
-    {
-      flags: ['--faults'],
-      reason: storedOptions,
-      applies: (values) => continues(values) && !hasModule(values['faults']),
+      flags: ['--resume', '--merge', '--require-checks'],
+      reason: 'with --check-determinism',
+      applies: ({ checkDeterminism }) => checkDeterminism === true,
+      changesVerdict: true,
     },
     { flags: ['--budget', '--fail-fast'], reason: 'with --merge', applies: ({ merge }) => merge !== undefined },
     { flags: ['--shrink-budget'], reason: 'with --no-shrink', applies: ({ shrink }) => shrink === false },
@@ -115,7 +81,7 @@ const rules: Readonly<Record<string, readonly Rule[]>> = {
     { ...withoutFaults, flags: ['--beyond-budget'] },
   ],
   check: [
-    { flags: ['--system', '--workload'], reason: 'on a history file', applies: hasCheck },
+    { flags: ['--system', '--workload'], reason: 'on a history file', applies: hasCheck, changesVerdict: true },
     {
       flags: ['--jobs', '--replay-witness', '--no-replay-witness', '--no-evidence'],
       reason: 'with --checker',
@@ -154,30 +120,19 @@ const rules: Readonly<Record<string, readonly Rule[]>> = {
   ],
   replay: [
     {
-      flags: ['--runs', '--no-variations', '--accept', '--store', '--json'],
+      flags: ['--runs', '--no-variations', '--accept'],
       reason: 'with --bisect',
       applies: ({ bisect }) => bisect !== undefined,
+      changesVerdict: true,
     },
+    { flags: ['--store', '--json'], reason: 'with --bisect', applies: ({ bisect }) => bisect !== undefined },
     { flags: ['--fail-fast'], reason: 'on a single run', applies: ({ runs = 1 }) => runs === 1 },
   ],
   ui: [{ flags: ['--port'], reason: 'with --export', applies: (values) => values['export'] !== undefined }],
 };
 
-/** A second use of these lists replaces the first, where a user may expect it to add to it. */
-const listOptions = ['faults', 'mix', 'hosts', 'nemesis', 'consistency-models'];
-
 /** Call it after `takesConfig`, so that the rules see the defaults of the configuration file. */
-export function warnOfIneffectiveOptions(command: Command): void {
-  const warnings: string[] = [];
-  for (const name of listOptions) {
-    if (name === 'faults' && command.name() === 'test-all') continue;
-    let previous: string | undefined;
-    command.on(`option:${name}`, (value: string) => {
-      if (previous !== undefined && previous !== value)
-        warnings.push(`--${name} ${previous} has no effect before another --${name}: join them with a comma`);
-      previous = value;
-    });
-  }
+export function checkIneffectiveOptions(command: Command): void {
   command.hook('preAction', () => {
     const typed = command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
     for (const option of typed) {
@@ -185,8 +140,9 @@ export function warnOfIneffectiveOptions(command: Command): void {
       if (option.negate !== (command.getOptionValue(option.attributeName()) === false)) continue;
       const { long = '' } = option;
       const rule = rules[command.name()]?.find(({ flags, applies }) => flags.includes(long) && applies(command.opts()));
-      if (rule !== undefined) warnings.push(`${long} has no effect ${rule.reason}`);
+      if (rule === undefined) continue;
+      if (rule.changesVerdict === true) throw new UsageError(`${long} has no effect ${rule.reason}: leave it out`);
+      stderr.write(`warning: ${long} has no effect ${rule.reason}\n`);
     }
-    for (const warning of warnings) stderr.write(`warning: ${warning}\n`);
   });
 }

@@ -7,7 +7,7 @@ import { UsageError } from '../core/errors.ts';
 import { clewCommand } from '../core/shell.ts';
 import type { Omission } from '../store/plan.ts';
 import type { WorkloadMix } from '../workloads/workload.ts';
-import { isDeeperThan, parseExact } from '../core/json.ts';
+import { canonical, isDeeperThan, parseExact } from '../core/json.ts';
 
 /** Adds `--system`, `--workload` and `--faults` to a command that repeats an earlier run. */
 export function withExtensions(command: Command): Command {
@@ -74,6 +74,8 @@ export function parseSetting(
   const [, name, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
   if (name === undefined) throw new InvalidArgumentError('expected name=value.');
   const setting = jsonOrText(value);
+  if (Object.hasOwn(before, name) && canonical(before[name] ?? null) !== canonical(setting))
+    throw new UsageError(`--set ${name} has two values: drop one of them, or try each with "test-all"`);
   if (isDeeperThan(setting, settingDepthMax))
     throw new UsageError(`--set ${name}: expected at most ${settingDepthMax} lists and objects inside each other`);
   return { ...before, [name]: setting };
@@ -97,7 +99,10 @@ export function parseMix(text: string): WorkloadMix {
     if (name === undefined) throw new UsageError(`--mix ${text}: expected name=number with commas between`);
     return [name, Number(value)];
   });
-  return Object.fromEntries(parts);
+  const mix = Object.fromEntries(parts);
+  const twice = parts.find(([name, value]) => !Object.is(mix[name], value));
+  if (twice !== undefined) throw new UsageError(`--mix ${text}: ${twice[0]} has two values`);
+  return mix;
 }
 
 export function parseOmission(text: string): Omission {

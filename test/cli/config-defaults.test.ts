@@ -178,3 +178,35 @@ it('a failure that clew.config.ts accepts does not fail a campaign or stop --fai
   expect(later.stdout).toMatch(/accepted +issue 13/);
   expect(later.code).toBe(0);
 });
+
+describe('a field that asks for a check', () => {
+  it.each([
+    [`{ atLeast: 'causal' }`, ['fuzz', 'raft'], '"atLeast", which fuzz without "consistency" does not check'],
+    [`{ consistency: 'causal' }`, ['fuzz', 'raft', '--mutant', 'all'], '"consistency", which fuzz --mutant all'],
+    [`{ requireChecks: 'all' }`, ['check', '.', '--config', file], '"requireChecks", which the check of a run'],
+  ])('in %s is refused by %j, which would not make it', async (config, words, problem) => {
+    write(config);
+    writeFileSync(join(project, 'test.json'), '{}');
+    expect(await run(words)).toMatchObject({ code: 254, stderr: expect.stringContaining(problem) as string });
+  });
+});
+
+it('a campaign is resumed with the options that it has, and not with others', async () => {
+  const own = '--seeds 1..2 --nodes 3 --concurrency 2n --faults kill,pause --workload register --set maxInflight=4';
+  const { directory } = JSON.parse((await run(`fuzz raft ${own} --jobs 1 --json`.split(' '))).stdout) as {
+    directory: string;
+  };
+  const resume = (options: string) => run(`fuzz --resume ${directory} --jobs 1 ${options}`.trim().split(' '));
+  expect(await resume(own)).toMatchObject({ code: 0, stderr: '' });
+  for (const other of ['--set maxInflight=8', '--faults kill', '--faults all', '--seeds 1..3', '--mutant stale-read'])
+    expect(await resume(other)).toMatchObject({
+      code: 254,
+      stderr: expect.stringContaining(`this one was not made with ${other}:`) as string,
+    });
+  write('{ nodes: 5 }');
+  expect((await resume('')).stderr).toContain("the campaign's own options replace the defaults --nodes 5");
+  write(`{ consistency: 'sequential' }`, inner);
+  expect((await resume(`--config inner/${file}`)).stderr).toContain(
+    'this one was not made with --consistency sequential',
+  );
+});

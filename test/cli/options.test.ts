@@ -2,29 +2,16 @@
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { rowsOf } from '../../src/cli/catalogue.ts';
 import { commandNames, loadCommand } from '../../src/cli/commands.ts';
 import { layouts } from '../../src/cli/help.ts';
 import { wordsFor } from '../../src/cli/maelstrom.ts';
-import { stderr } from '../../src/cli/terminal.ts';
 import { durationIn, parseDuration } from '../../src/core/duration.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { parse } from './parse.ts';
 
 const folder = temporaryFolder('options');
-
-/** Parses a command line without running it. */
-async function parse(line: string, ...more: readonly string[]) {
-  const [name = '', ...args] = line.split(' ');
-  const command = (await loadCommand(name)).action(() => undefined);
-  const write = vi.spyOn(stderr, 'write').mockReturnValue();
-  try {
-    await command.parseAsync([...args, ...more], { from: 'user' });
-    return { values: command.opts(), printed: write.mock.calls.flat().join('') };
-  } finally {
-    write.mockRestore();
-  }
-}
 
 describe('--help', () => {
   it.each(commandNames)('of %s has each option once, the usual ones first, and two examples', async (name) => {
@@ -89,10 +76,6 @@ describe('a duration', () => {
 describe('an option without effect', () => {
   it.each([
     ['test raft --faults none --fault-interval 2', '--fault-interval has no effect with --faults none'],
-    [
-      'test raft --faults kill --faults pause',
-      '--faults kill has no effect before another --faults: join them with a comma',
-    ],
     ['check h --checker set --no-evidence', '--no-evidence has no effect with --checker'],
     ['check h --consistency causal --jobs 2', '--jobs has no effect with --consistency'],
     ['check h --model kv --json --show 3', '--show has no effect with --json'],
@@ -101,15 +84,22 @@ describe('an option without effect', () => {
     ['fuzz raft --no-hints', '--no-hints has no effect without --mutant'],
     ['fuzz raft --no-shrink --shrink-budget 5', '--shrink-budget has no effect with --no-shrink'],
     ['fuzz raft --check-determinism --json', '--json has no effect with --check-determinism'],
-    [
-      'fuzz --resume c --workload ./mine.ts --seeds 1..9',
-      '--seeds has no effect with --resume or --merge: a campaign keeps its options',
-    ],
-    ['replay run --no-variations --bisect', '--no-variations has no effect with --bisect'],
+    ['replay run --json --bisect', '--json has no effect with --bisect'],
     ['replay run --fail-fast', '--fail-fast has no effect on a single run'],
     ['ui --export pages --port 80', '--port has no effect with --export'],
   ])('is named in: %s', async (line, warning) => {
     expect((await parse(line)).printed).toBe(`warning: ${warning}\n`);
+  });
+
+  it.each([
+    ['replay run --no-variations --bisect', '--no-variations has no effect with --bisect'],
+    ['replay run --accept crash --bisect', '--accept has no effect with --bisect'],
+    ['fuzz raft --check-determinism --require-checks all', '--require-checks has no effect with --check-determinism'],
+    ['fuzz raft --check-determinism --nights n.json', '--nights has no effect with --check-determinism'],
+    ['fuzz --check-determinism --resume c', '--resume has no effect with --check-determinism'],
+    ['check h --model kv --workload ./mine.ts', '--workload has no effect on a history file'],
+  ])('is refused if a verdict would depend on it: %s', async (line, problem) => {
+    await expect(parse(line)).rejects.toThrow(`${problem}: leave it out`);
   });
 
   it.each([

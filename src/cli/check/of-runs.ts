@@ -7,7 +7,7 @@ import { recheckRun } from '../../runner/recheck/recheck-run.ts';
 import { sumUp } from '../../runner/run-test.ts';
 import type { RunSummary } from '../../runner/store/execute-and-store.ts';
 import type { Acceptance } from '../../store/acceptance.ts';
-import { optionArgs } from '../config-defaults.ts';
+import { optionArgs, refuseUnusedChecks } from '../config-defaults.ts';
 import { runAndReport } from '../run-output.ts';
 import { isBrief } from '../screen.ts';
 
@@ -17,6 +17,7 @@ export async function checkRuns(paths: readonly string[], budgetMs: number, comm
     throw new UsageError(
       `${other} is for a history file; a run takes only --time-budget, --system, --workload and --json`,
     );
+  refuseUnusedChecks(command, ['atLeast', 'requireChecks'], 'the check of a run');
   // The system and the workload of a configuration file are those of new runs.
   const typed = (name: string): string | undefined =>
     command.getOptionValueSource(name) === 'cli' ? (command.getOptionValue(name) as string) : undefined;

@@ -20,9 +20,11 @@ const plannedSettings = ({ subject: { system } }: FinishedRun): readonly string[
     ...system.mutants.map(({ variations }) => variations),
   ].flatMap((settings = {}) => Object.keys(settings));
 
-/** After a misspelling the wrong system was tested, so the run is no pass. Null if there is none. */
+/** After a misspelling or a forgotten `--set` the wrong system was tested, so the run is no pass. Null if there is none. */
 export function settingsVerdict(run: FinishedRun): Verdict | null {
   const { system, workload } = run.subject;
+  const dropped = joinedSettings(run).find(({ isDropped }) => isDropped);
+  if (dropped !== undefined) return { valid: 'unknown', reason: `the setting ${dropped.part} is ${dropped.reason}` };
   // With `settingNames`, the names were checked before the run.
   if (system.settingNames !== undefined || !seesReads(run)) return null;
   const known = [...declaredSettings(system, workload), ...plannedSettings(run)];
@@ -31,7 +33,10 @@ export function settingsVerdict(run: FinishedRun): Verdict | null {
 }
 
 export function settingChecks(run: FinishedRun): readonly Check[] {
-  if (!seesReads(run)) return joinedSettings(run);
+  const joined = joinedSettings(run).flatMap(({ part, reason, isDropped }) =>
+    isDropped ? [] : useCheck('setting', part, reason),
+  );
+  if (!seesReads(run)) return joined;
   const { system } = run.subject;
   const reads = settingReadsOf(system.name);
   // Clew itself reads the setting that chooses the program of a needed server.
@@ -40,7 +45,7 @@ export function settingChecks(run: FinishedRun): readonly Check[] {
     ...expectedSettings(run).map((name) =>
       useCheck('setting', name, isRead(name) ? null : 'never read by the definition'),
     ),
-    ...joinedSettings(run),
+    ...joined,
   ];
 }
 
@@ -58,7 +63,7 @@ function expectedSettings(run: FinishedRun): readonly string[] {
 }
 
 /** `--set batch=8,bug=stale` sets only `batch`. A value that consists of pairs, such as `a=1,b=2`, may be meant as it is. */
-function joinedSettings({ plan: { settings }, subject: { system, workload } }: FinishedRun): readonly Check[] {
+function joinedSettings({ plan: { settings }, subject: { system, workload } }: FinishedRun) {
   return Object.entries(settings).flatMap(([given, value]) => {
     if (typeof value !== 'string' || !value.includes(',')) return [];
     const known = [...settingReadsOf(system.name), ...declaredSettings(system, workload)];
@@ -66,8 +71,9 @@ function joinedSettings({ plan: { settings }, subject: { system, workload } }: F
     const reason = `only a part of the value of "${given}": give each setting its own --set`;
     return others.flatMap((part) => {
       const name = /^\s*([\w.-]+)=/.exec(part)?.[1];
-      const isSetting = name !== undefined && (known.includes(name) || !first.includes('='));
-      return isSetting ? useCheck('setting', part.trim(), reason) : [];
+      if (name === undefined || (!known.includes(name) && first.includes('='))) return [];
+      // The definition has a setting of this name, and ran without it.
+      return { part: part.trim(), reason, isDropped: known.includes(name) && !Object.hasOwn(settings, name) };
     });
   });
 }

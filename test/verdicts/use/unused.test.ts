@@ -139,6 +139,17 @@ describe('settings', () => {
   ])('the value %s gets the lines %j', async (batch, lines) => {
     expect(await linesOf(readsBatch, { settings: { batch } })).toEqual(lines);
   });
+
+  const readsBoth = `files: ({ settings }) => ({ config: String([settings.batch, settings.bug]) })`;
+
+  it.each(['8,bug=stale', 'size=8,bug=stale'])('%s is no pass if the definition reads "bug"', async (batch) => {
+    const { exitCode, reason } = await testStore(folder, readsBoth, { settings: { batch } });
+    expect([exitCode, reason]).toEqual([
+      2,
+      expect.stringContaining('bug=stale is only a part of the value of "batch"'),
+    ]);
+    expect(await testStore(folder, readsBoth, { settings: { batch, bug: 'none' } })).toMatchObject({ exitCode: 0 });
+  });
 });
 
 describe('disks', () => {
