@@ -68,15 +68,23 @@ function cleanCut(text: string, at: number, edge: number): number {
   return at;
 }
 
+/** Drops the middle of a huge text, far from any cut. A regular expression would overflow the stack on it. */
+function endsOf(text: string, max: number): string {
+  const kept = 2 * max + 10_000;
+  return text.length > 2 * kept ? text.slice(0, kept) + text.slice(-kept) : text;
+}
+
 /** Cuts to at most `max` characters and marks the cut. */
-export function shorten(text: string, max: number): string {
+export function shorten(whole: string, max: number): string {
+  const text = endsOf(whole, max);
   const characters = Array.from(text);
   if (characters.length <= max) return text;
   return `${text.slice(0, cleanCut(text, characters.slice(0, max - 1).join('').length, 0))}…`;
 }
 
 /** Cuts out the middle, because long values often share a prefix. */
-export function shortenMiddle(text: string, max: number): string {
+export function shortenMiddle(whole: string, max: number): string {
+  const text = endsOf(whole, max);
   const characters = Array.from(text);
   if (characters.length <= max) return text;
   const end = Math.floor((max - 1) / 2);

@@ -42,6 +42,11 @@ export function printError(thrown: unknown, write: (line: string) => void): numb
   const text = thrown instanceof UnknownName && isLive(process.stderr) ? thrown.brief : describeError(thrown);
   write(wrapped(`clew: ${text.replaceAll(/\s*\n\s*/g, ' | ')}`, process.stderr));
   if (thrown instanceof ParseError) write(thrown.excerpt);
-  if (process.env['CLEW_DEBUG'] === '1' && thrown instanceof Error) write(thrown.stack ?? '');
+  printStack(thrown, write);
   return thrown instanceof UsageError ? exitCodes.usage : exitCodes.crash;
+}
+
+/** Prints nothing unless `CLEW_DEBUG=1`. */
+export function printStack(thrown: unknown, write: (line: string) => void): void {
+  if (process.env['CLEW_DEBUG'] === '1' && thrown instanceof Error) write(thrown.stack ?? '');
 }

@@ -15,7 +15,7 @@ import type { ShownRun } from '../../reports/run/shown-run.ts';
 import { runFiles } from '../store/run.ts';
 import type { SummarySource } from '../runner/secrets/project-secrets.ts';
 import { coloursOf } from './colours.ts';
-import { describeError, printError } from './error-line.ts';
+import { describeError, printError, printStack } from './error-line.ts';
 import { interruptible } from './interrupt.ts';
 import { onStderr } from './live-line.ts';
 import { runProgress } from './run-progress.ts';
@@ -145,6 +145,7 @@ export function printLoss(problem: unknown, directory: string, write: (line: str
   write(
     `clew: not all data could be kept: ${joinLines([describeError(problem)])}; what could be kept is in ${shortPath(directory)}`,
   );
+  printStack(problem, write);
 }
 
 /** The path of the run's report as the reader would type it; null where there is none. */

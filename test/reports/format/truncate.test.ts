@@ -62,3 +62,8 @@ it('a headline does not shorten a list twice', () => {
   const reason = `read [1001,... 7 more ...,1025,1034], but ${'it is wrong '.repeat(20)}`;
   expect(shortReason({ reason, briefReason: reason })).toBe(reason);
 });
+
+it('a value of 12 MB is cut like a short one', () => {
+  const textOf = (length: number): string => `first “${'x'.repeat(length)}” last`;
+  for (const cut of [shorten, shortenMiddle]) expect(cut(textOf(12e6), 40)).toBe(cut(textOf(100), 40));
+});
