@@ -4,7 +4,7 @@ import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, s
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
 /** The nearest folder with a package.json, from the working directory upwards; without one, the working directory. */
-function projectRoot(): string {
+export function projectRoot(): string {
   for (let folder = process.cwd(); ; folder = dirname(folder)) {
     if (existsSync(join(folder, 'package.json'))) return folder;
     if (dirname(folder) === folder) return process.cwd();

@@ -111,6 +111,8 @@ export async function refuseChosenCommands(
   source: string,
   option = '--system',
 ): Promise<void> {
+  if (reference === 'maelstrom')
+    await (await import('../resolve/maelstrom-trust.ts')).refuseForeignProgram(settings, source, option);
   const isSimulated = cluster === 'sim';
   const given = Object.entries(settings);
   const variations = new Map(Object.entries(system.variations));

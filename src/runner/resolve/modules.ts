@@ -53,19 +53,12 @@ export async function trustedReference(
   if (record === null) throw refused('no hash of its content was recorded');
   const root = projectRoot(isComposeFile(reference));
   if (root === null) throw refused('there is no project here (no package.json in this directory or above it)');
-  // Check this before any file system call: merely looking up a network path would contact that machine.
-  if (isAbsolute(record.path) || !isBelow(root, resolve(root, record.path))) {
-    throw refused('it is outside the present project');
-  }
   const module = resolve(root, record.path);
+  const why = isAbsolute(record.path) || module === root ? outside : await whyNotOwn(root, module, source);
+  if (why !== null) throw refused(why);
   if (isComposeFile(module) !== isComposeFile(reference)) throw refused(`its record is that of ${record.path}`);
-  const [realRoot, realModule, realSource] = await Promise.all([realpath(root), realPath(module), realPath(source)]);
-  if (realModule === null || !(await stat(realModule)).isFile()) throw refused(`there is no file ${record.path} here`);
-  if (!isBelow(realRoot, realModule)) throw refused('it is a link to a place outside the present project');
-  if (realSource !== null && cameTogether(realRoot, realModule, realSource)) {
-    throw refused('it lies in the same folder as the run and may have come with it');
-  }
-  const text = await readFile(realModule);
+  if (!(await stat(module)).isFile()) throw refused(`there is no file ${record.path} here`);
+  const text = await readFile(module);
   if (hashOf(text) !== record.sha256) throw refused('it has changed since the run', ChangedModule);
   // Many modules have side effects on import, so load only one that has the expected export.
   // A compose file runs only if it has tests.
@@ -76,6 +69,20 @@ export async function trustedReference(
   if (resolve(reference) === module) return reference;
   const path = relative(process.cwd(), module);
   return path.startsWith('..') ? path : `.${sep}${path}`;
+}
+
+const outside = 'it is outside the present project';
+
+/** Why the code at `path` may not be the user's own, but chosen or brought by the run at `source`; null if it is theirs. */
+export async function whyNotOwn(root: string, path: string, source: string): Promise<string | null> {
+  const isIn = (folder: string, one: string): boolean => relative(folder, one) === '' || isBelow(folder, one);
+  // Check this before any file system call: merely looking up a network path would contact that machine.
+  if (!isIn(root, path)) return outside;
+  const [realRoot, real, realSource] = await Promise.all([realpath(root), realPath(path), realPath(source)]);
+  if (real === null) return `there is no file ${relative(root, path)} here`;
+  if (!isIn(realRoot, real)) return 'it is a link to a place outside the present project';
+  const isTogether = realSource !== null && cameTogether(realRoot, real, realSource);
+  return isTogether ? 'it lies in the same folder as the run and may have come with it' : null;
 }
 
 /** The system, workload and faults of a run, schedule or campaign, as bundled names or module paths. */

@@ -27,9 +27,10 @@ export interface Connection {
  * RunError if it does not respond. `say` gets a line when the connection is lost later and BullMQ reconnects.
  */
 export async function connect(address: QueueAddress, say: (line: string) => void): Promise<Connection> {
-  await checkTrust(address);
+  const { isLocal } = await checkTrust(address);
   const isPostgres = address.url.protocol.startsWith('postgres');
   requirePeers(isPostgres ? 'a queue in PostgreSQL' : 'a queue in Redis');
+  if (!isLocal && !isPostgres) await refuseOpenRedis(address);
   const bullmq = await import('bullmq');
   await (isPostgres ? reachPostgres(address) : reachRedis(address)).catch((thrown: unknown) => {
     throw new RunError(`can't reach ${String(address)}: ${messageOf(thrown) || 'no answer'}`);
@@ -83,24 +84,54 @@ async function reachPostgres({ url }: QueueAddress): Promise<void> {
   await client.end();
 }
 
-const privateNetworks = new BlockList();
-const subnets = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '127.0.0.0/8', '169.254.0.0/16', '100.64.0.0/10'];
-for (const subnet of [...subnets, '::1/128', 'fc00::/7', 'fe80::/10']) {
-  const [net = '', prefix] = subnet.split('/');
-  privateNetworks.addSubnet(net, Number(prefix), isIPv6(net) ? 'ipv6' : 'ipv4');
+function networks(...subnets: readonly string[]): BlockList {
+  const list = new BlockList();
+  for (const subnet of subnets) {
+    const [net = '', prefix] = subnet.split('/');
+    list.addSubnet(net, Number(prefix), isIPv6(net) ? 'ipv6' : 'ipv4');
+  }
+  return list;
 }
 
-/** Write access to a queue means code execution on all its workers, so a public address needs a password and TLS. */
-async function checkTrust(address: QueueAddress): Promise<void> {
+const loopback = ['127.0.0.0/8', '::1/128'];
+const privateIPv4 = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '169.254.0.0/16', '100.64.0.0/10'];
+const thisMachine = networks(...loopback);
+const privateNetworks = networks(...loopback, ...privateIPv4, 'fc00::/7', 'fe80::/10');
+
+const danger = 'and anyone who can write to that queue can run code on all its workers';
+
+/**
+ * Throws a UsageError unless the address has a password, and on a public network also TLS. Resolves to whether the queue
+ * is on this machine, where it needs neither.
+ */
+export async function checkTrust(address: QueueAddress): Promise<{ readonly isLocal: boolean }> {
   const { protocol, hostname, password, searchParams } = address.url;
   const isEncrypted = protocol === 'rediss:' || ['require', 'verify-full'].includes(searchParams.get('sslmode') ?? '');
-  if (password !== '' && isEncrypted) return;
+  const hasPassword = password !== '' || (protocol.startsWith('postgres') && 'PGPASSWORD' in process.env);
   const found = await lookup(hostname.replaceAll(/[[\]]/g, ''), { all: true }).catch(() => {
     throw new RunError(`can't reach ${String(address)}: there is no host ${hostname}`);
   });
-  if (found.every((one) => privateNetworks.check(one.address, one.family === 6 ? 'ipv6' : 'ipv4'))) return;
+  const isIn = (list: BlockList): boolean =>
+    found.every((one) => list.check(one.address, one.family === 6 ? 'ipv6' : 'ipv4'));
+  if (isIn(thisMachine)) return { isLocal: true };
+  if (!isIn(privateNetworks) && !(hasPassword && isEncrypted))
+    throw new UsageError(
+      `${String(address)} is not in a private network, ${danger}: ` +
+        'use a password and TLS (rediss://:password@host, or postgres://…?sslmode=verify-full), or a private address',
+    );
+  if (hasPassword) return { isLocal: false };
   throw new UsageError(
-    `${String(address)} is not in a private network, and anyone who can write to that queue can run code on all its workers: ` +
-      'use a password and TLS (rediss://:password@host, or postgres://…?sslmode=verify-full), or a private address',
+    `${String(address)} has no password, ${danger}: set one, and name it as in redis://:password@host`,
   );
+}
+
+/** A Redis without a password accepts clients that send one, so the address alone proves nothing. */
+async function refuseOpenRedis(address: QueueAddress): Promise<void> {
+  const url = new URL(address.url);
+  url.username = url.password = '';
+  const isOpen = await reachRedis({ ...address, url }).then(
+    () => true,
+    () => false,
+  );
+  if (isOpen) throw new UsageError(`${String(address)} needs no password, ${danger}: set its "requirepass"`);
 }

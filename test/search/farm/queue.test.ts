@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { canary } from '../../../src/search/farm/farm.ts';
-import { connect } from '../../../src/search/farm/queue.ts';
+import { checkTrust } from '../../../src/search/farm/queue.ts';
 import { parseQueue } from '../../../src/search/farm/address.ts';
 import { unpackRun } from '../../../src/search/farm/run-files.ts';
 import { drawFor, runSeed } from '../../../src/search/fuzz/execute/work.ts';
@@ -26,8 +26,19 @@ describe('the address of a queue', () => {
     'rediss://8.8.8.8',
     'postgres://me:password@[2001:4860:4860::8888]/clew',
   ])('is rejected if anyone could write to it: %s', async (url) => {
-    await expect(connect(parseQueue(url), () => undefined)).rejects.toThrow('is not in a private network');
+    await expect(checkTrust(parseQueue(url))).rejects.toThrow('is not in a private network');
   });
+
+  it.each(['redis://10.0.0.5', 'rediss://192.168.1.2', 'postgres://me@[fd00::1]/clew'])(
+    'needs a password in a private network: %s',
+    (url) => expect(checkTrust(parseQueue(url))).rejects.toThrow('has no password'),
+  );
+
+  it.each([
+    ['redis://127.0.0.1', true],
+    ['postgres://[::1]/clew', true],
+    ['redis://:password@10.0.0.5', false],
+  ])('may be %s', (url, isLocal) => expect(checkTrust(parseQueue(url))).resolves.toEqual({ isLocal }));
 });
 
 describe('a farm', () => {

@@ -46,15 +46,20 @@ export async function saveRegression(plan: RunPlan, file: string): Promise<void>
   await writeAtomically(file, formatPlan({ ...plan, ...(await moduleRecords(extensionsOf(plan))) }));
 }
 
-/** Throws a UsageError if the file does not fit the system. `workload` is the module for a file that was recorded with one. */
-export async function readRegression(file: string, system: string, workload?: string) {
+/**
+ * Throws a UsageError if the file does not fit the system. `workload` is the module for a file that was recorded with one,
+ * and `settings` are those that will replace the file's.
+ */
+export async function readRegression(file: string, system: string, workload?: string, settings: Settings = {}) {
   const recorded = await readPlan(file);
   const { found, cluster = 'sim' } = recorded;
   if (found === undefined || cluster !== 'sim') throw new UsageError('it has no failure of a simulated run');
   if (!isModulePath(system) && recorded.system !== system) throw new UsageError(`it is for ${recorded.system}`);
+  const hasOwnProgram =
+    system === 'maelstrom' && 'bin' in settings && ('args' in settings || !('args' in recorded.settings));
   const named = {
     // Files beside a module are trusted as it is. Those of a bundled system must not choose its commands.
-    ...(isModulePath(system) && { system }),
+    ...((isModulePath(system) || hasOwnProgram) && { system }),
     ...(workload !== undefined && [workload, recorded.workload].every(isModulePath) && { workload }),
   };
   const plan = await planAt(file, named);
@@ -101,7 +106,7 @@ export async function* regressionsOf(system: string, options: RegressionOptions)
   for (const file of await regressionFiles(system)) {
     if (signal?.aborted === true) return;
     try {
-      const stored = await readRegression(file, system, workload);
+      const stored = await readRegression(file, system, workload, settings);
       const { found } = stored;
       const plan = { ...stored, mutant, settings: { ...stored.settings, ...settings } };
       const subject = await subjectOf(plan);

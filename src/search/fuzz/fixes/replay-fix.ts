@@ -66,7 +66,7 @@ export async function replayFix(
 async function keptPlan(run: RunPlan, failure: string, { system }: Subject, given: Settings = {}) {
   const file = await regressionPath(run, failure);
   if (!existsSync(file)) return null;
-  const kept = await readRegression(file, run.system, run.workload).catch((cause: unknown) => {
+  const kept = await readRegression(file, run.system, run.workload, run.settings).catch((cause: unknown) => {
     throw cause instanceof UsageError
       ? new UsageError(`can't run the regression file ${file}: ${messageOf(cause)}`, { cause })
       : cause;
