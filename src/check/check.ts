@@ -206,8 +206,8 @@ function check(
     });
   };
   const writePage = async (path: string, pageOptions?: PageOptions): Promise<void> => {
-    const { writeWithFolder } = await import('./write-with-folder.ts');
-    await writeWithFolder(path, await page(pageOptions));
+    const { writePageFile } = await import('./page-file.ts');
+    await writePageFile(path, await page(pageOptions));
   };
   const failures = verdict.failures.map((failure) => withShrunkOnDemand(failure, isJson ? undefined : withJsonValues));
   return { ...verdict, failures, indexOf, page, writePage };

@@ -5,11 +5,12 @@ import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { createServer, request as forward, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { format, join, parse } from 'node:path';
 import { brotliDecompressSync, unzipSync } from 'node:zlib';
 import { Command } from 'commander';
 import { execa } from 'execa';
 import { attempt, exitCodes, messageOf, RunError, UsageError } from '../core/errors.ts';
+import { beginsWith, hasContent, requireReplaceable, writeOutput, type OutputKind } from '../core/output-file.ts';
 import { packageVersion } from '../core/package.ts';
 import { count } from '../history/format.ts';
 import { recordRequests, type RecordedLine } from '../workloads/requests/record-hook.ts';
@@ -117,7 +118,13 @@ async function run([program = '', ...args]: readonly string[], proxy: string | u
   }
 }
 
+const recording: OutputKind = {
+  name: 'a recording',
+  isOwn: beginsWith(/^\{\s*"log": \{\s*"version": "1\.2",\s*"creator": \{\s*"name": "Clew"/),
+};
+
 async function record(command: readonly string[], { out, proxy }: Flags): Promise<void> {
+  await requireReplaceable(out, recording);
   const { exitCode, requests } = await run(command, proxy);
   if (requests.length === 0) {
     throw new UsageError(
@@ -128,15 +135,20 @@ async function record(command: readonly string[], { out, proxy }: Flags): Promis
   }
   const entries = requests.toSorted((a, b) => a.startMs - b.startMs).map(entryOf);
   const har = { log: { version: '1.2', creator: { name: 'Clew', version: packageVersion() }, entries } };
+  const keepsEarlier = exitCode !== 0 && (await hasContent(out));
+  const { dir, name, ext } = parse(out);
+  const path = keepsEarlier ? format({ dir, name: `${name}.partial`, ext }) : out;
   try {
-    fs.writeFileSync(out, `${JSON.stringify(har, null, 2)}\n`, { mode: 0o600 });
+    await writeOutput(path, `${JSON.stringify(har, null, 2)}\n`, recording, 0o600);
   } catch (thrown) {
-    throw new RunError(`cannot write ${out}: ${messageOf(thrown)}`, { cause: thrown });
+    throw new RunError(`cannot write ${path}: ${messageOf(thrown)}`, { cause: thrown });
   }
   stdout.write(
-    `recorded ${count(entries.length, 'request')} in ${out}. It has the passwords and tokens that the tests used.\n`,
+    `recorded ${count(entries.length, 'request')} in ${path}. It has the passwords and tokens that the tests used.\n`,
   );
   if (exitCode === 0) return;
-  stdout.write('The command failed, so the recording may be incomplete.\n');
+  stdout.write(
+    `The command failed, so the recording may be incomplete.${keepsEarlier ? ` ${out} is unchanged.` : ''}\n`,
+  );
   process.exitCode = exitCodes.invalid;
 }

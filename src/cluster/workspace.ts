@@ -23,7 +23,7 @@ import { formatOwner, isDead, parseOwner, thisMachine, type Owner } from './owne
 
 const prefix = 'clew-nodes-';
 const ownerFile = 'owner';
-/** A directory without a readable owner file is either being created right now, or was left by a crash. */
+/** A directory without a readable owner file may be being created right now. */
 const makingTakesMs = 60_000;
 /** Longest directory under which a socket's path fits into the 108 bytes that the kernel allows. */
 const directoryBytesMax = 80;
@@ -104,5 +104,8 @@ function isLeftover(directory: string): boolean {
   const found = statSync(directory, { throwIfNoEntry: false });
   if (found === undefined) return false;
   const owner = ownerOf(directory);
-  return owner === null ? Date.now() - found.mtimeMs > makingTakesMs : isDead(owner, thisMachine());
+  if (owner !== null) return isDead(owner, thisMachine());
+  // Clew writes the owner file first, so other files are the user's.
+  const isEmpty = attempt(() => readdirSync(directory).every((name) => name === ownerFile), false);
+  return isEmpty && Date.now() - found.mtimeMs > makingTakesMs;
 }

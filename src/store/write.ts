@@ -1,30 +1,12 @@
 /** Writes the non-streamed files of a run atomically. */
 
-import { open, rename, rm } from 'node:fs/promises';
-import { storeError, runFile } from './layout.ts';
+import { replaceFile } from '../core/output-file.ts';
+import { cannot, runFile } from './layout.ts';
 import { planPieces, type RunPlan } from './plan.ts';
 
-/**
- * Replaces the file at `path` with `text` by writing a temporary file, syncing and renaming it, so that a crash leaves
- * either the old or the new file. Throws a RunError that names the file.
- */
+/** Like `replaceFile`, but throws a RunError that names the file. */
 export async function writeAtomically(path: string, text: string | Iterable<Uint8Array>): Promise<void> {
-  const temporary = `${path}.${String(process.pid)}.tmp`;
-  try {
-    // Never write through an existing file of that name, which may be a link.
-    await rm(temporary, { force: true });
-    const file = await open(temporary, 'wx');
-    try {
-      await file.writeFile(text);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await rename(temporary, path);
-  } catch (thrown) {
-    await rm(temporary, { force: true });
-    throw storeError('write', path, thrown);
-  }
+  await replaceFile(path, text).catch(cannot('write', path));
 }
 
 const chunkCharacters = 2 ** 20;

@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -119,14 +128,17 @@ describe('cleaning', () => {
     const rebooted = leave('rebooted', { ...self, boot: 'another' });
     const foreign = leave('foreign', { ...self, pid: 2 ** 22 + 1, pidNamespace: '1' });
     const unborn = leave('unborn', null);
+    const [stillborn, saved] = [leave('stillborn', null), leave('saved', null)];
+    writeFileSync(join(saved, 'rescued.log'), 'of the user');
+    for (const old of [stillborn, saved]) utimesSync(old, 0, 0);
 
     const removed = cleanWorkspaces();
-    expect(removed).toEqual(expect.arrayContaining([dead, recycled, rebooted]));
-    for (const gone of [dead, recycled, rebooted]) expect(existsSync(gone)).toBe(false);
-    for (const kept of [foreign, unborn, join(tmpdir(), String(living))]) {
+    expect(removed).toEqual(expect.arrayContaining([dead, recycled, rebooted, stillborn]));
+    for (const gone of [dead, recycled, rebooted, stillborn]) expect(existsSync(gone)).toBe(false);
+    for (const kept of [foreign, unborn, saved, join(tmpdir(), String(living))]) {
       expect(removed).not.toContain(kept);
       expect(existsSync(kept)).toBe(true);
     }
-    for (const mine of [foreign, unborn]) rmSync(mine, { recursive: true });
+    for (const mine of [foreign, unborn, saved]) rmSync(mine, { recursive: true });
   });
 });

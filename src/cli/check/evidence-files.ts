@@ -1,8 +1,9 @@
 /** Writes the files of `--report` and `--failing`. */
 
 import { historyPage } from '../../check/page.ts';
-import { writeWithFolder } from '../../check/write-with-folder.ts';
+import { pageFile } from '../../check/page-file.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
+import { beginsWith, requireReplaceable, writeOutput, type OutputKind } from '../../core/output-file.ts';
 import { formatOperation } from '../../history/writer.ts';
 import type { Answered } from './question.ts';
 
@@ -17,12 +18,25 @@ export interface EvidenceFiles {
 /** The paths that were written. A valid history has no minimal failing history. */
 export type Written = Pick<EvidenceFiles, 'report' | 'failing'>;
 
+const failingFile: OutputKind = {
+  name: 'a failing history',
+  // The fields of `formatOperation`, in its order. Only the whole history of a run names nodes.
+  isOwn: beginsWith(/^\{"index":0,"process":\d+,"type":"invoke","f":(?!.*,"node":"[^"]*"\}\n)/),
+};
+
+/** Throws a UsageError if a file of the user is in the way, so that no check runs in vain. */
+export async function checkEvidencePaths({ report, failing }: Written): Promise<void> {
+  if (report !== null) await requireReplaceable(report, pageFile);
+  if (failing !== null) await requireReplaceable(failing, failingFile);
+}
+
 /** Throws a UsageError for a path that can't be written. */
 export async function writeEvidence(answered: Answered, asked: EvidenceFiles): Promise<Written> {
   const smallest = answered.answer.verdict.findings.find((finding) => finding.smallest)?.smallest ?? null;
   const failing = smallest === null ? null : asked.failing;
-  if (failing !== null && smallest !== null) await write(failing, smallest.operations.map(formatOperation).join(''));
-  if (asked.report !== null) await write(asked.report, await reportOf(answered, asked.command));
+  if (failing !== null && smallest !== null)
+    await write(failing, smallest.operations.map(formatOperation).join(''), failingFile);
+  if (asked.report !== null) await write(asked.report, await reportOf(answered, asked.command), pageFile);
   return { report: asked.report, failing };
 }
 
@@ -32,9 +46,9 @@ function reportOf({ read, answer, readMs, checkMs }: Answered, command: string):
   return historyPage({ read, verdict, checker, hasPositions, model: asked ?? 'consistency', command, tookMs });
 }
 
-async function write(path: string, text: string): Promise<void> {
+async function write(path: string, text: string, kind: OutputKind): Promise<void> {
   try {
-    await writeWithFolder(path, text);
+    await writeOutput(path, text, kind);
   } catch (thrown) {
     throw new UsageError(`cannot write ${path}: ${messageOf(thrown)}`, { cause: thrown });
   }

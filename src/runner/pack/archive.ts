@@ -7,10 +7,11 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { pack } from 'tar-stream';
+import { pack, type Header } from 'tar-stream';
 import type { Chunks } from '../../cluster/images/store.ts';
-import { decompressed } from '../../cluster/images/streams.ts';
+import { decompressed, readTar } from '../../cluster/images/streams.ts';
 import { messageOf } from '../../core/errors.ts';
+import { requireReplaceable, type OutputKind } from '../../core/output-file.ts';
 import { runFile, storeError } from '../../store/layout.ts';
 import { dataIn, isDataFile } from '../../store/page-data.ts';
 import { contentOf, readPack } from './format.ts';
@@ -37,9 +38,22 @@ interface Member {
   readonly isResult: boolean;
 }
 
+const archiveFile: OutputKind = {
+  name: 'an archive',
+  // An archive has no mark. But `tar` adds folders or owners, and a package has no results.
+  async isOwn(path) {
+    const headers: Header[] = [];
+    await readTar(await contentAt(path), (header) => Promise.resolve(void headers.push(header)));
+    const isPlain = headers.every(({ type, uname }) => type === 'file' && uname === '');
+    const isResult = ({ name }: Header): boolean => /\/(?:tests?|campaign|schedule|nights|matrix)\.json$/.test(name);
+    return isPlain && (headers.length === 0 || headers.some(isResult));
+  },
+};
+
 /** `output` appears only when it is complete. The store stays as it is. */
 export async function writeArchive(options: ArchiveOptions) {
   const { output, system, signal } = options;
+  await requireReplaceable(output, archiveFile);
   const masker = await projectMasker(system);
   const members = membersOf(options);
   const problems = new Map<Member, string>();

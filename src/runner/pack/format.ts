@@ -18,6 +18,7 @@ import type { PackedFiles } from '../../cluster/real-files/packed.ts';
 import * as checks from '../../core/checks.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { isDeeperThan } from '../../core/json.ts';
+import type { OutputKind } from '../../core/output-file.ts';
 import { storeError } from '../../store/layout.ts';
 import { runFiles } from '../../store/run.ts';
 
@@ -74,6 +75,16 @@ export function membersOf({ run, files }: PackIndex): ReadonlyMap<string, Conten
     ),
   ]);
 }
+
+/** A damaged pack may be replaced too, so only its beginning counts. */
+export const packFile: OutputKind = {
+  name: 'a pack',
+  async isOwn(path) {
+    for await (const chunk of await decompressed(createReadStream(path)))
+      return chunk.toString('latin1', 0, indexName.length + 1) === `${indexName}\0`;
+    return false;
+  },
+};
 
 /** `read` gives the bytes of a member. `path` must not exist, and may be incomplete after an error. */
 export async function writePack(

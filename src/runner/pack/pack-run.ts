@@ -10,6 +10,7 @@ import type { Chunks } from '../../cluster/images/store.ts';
 import type { PackedFiles } from '../../cluster/real-files/packed.ts';
 import { RealFiles } from '../../cluster/real-files/view.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
+import { requireReplaceable } from '../../core/output-file.ts';
 import { packageVersion } from '../../core/package.ts';
 import { clewCommand } from '../../core/shell.ts';
 import { realFilesFor, scriptsOf } from '../../sim/programs/index.ts';
@@ -25,7 +26,7 @@ import { isModulePath, type NamedExtensions } from '../resolve/modules.ts';
 import { outcomeOf, recordedOf, type ReplayOutcome } from '../replay/replay-outcome.ts';
 import { openRun, toItsEnd } from '../replay/replay.ts';
 import { exactCluster, simulatorOf } from '../build/create-cluster.ts';
-import { contentOf, packedRunFiles, writePack, type Content, type PackIndex } from './format.ts';
+import { contentOf, packedRunFiles, packFile, writePack, type Content, type PackIndex } from './format.ts';
 import { packExtension } from './name.ts';
 import { secretFinder, type Secret } from '../secrets/secrets.ts';
 import { temporaryFolder } from './unpack.ts';
@@ -117,6 +118,7 @@ export async function packRun({
     throw refusal(`it may have secrets: ${secrets.map(({ path, what }) => `${path} (${what})`).join(', ')}`);
 
   const path = output ?? join(directory, runFiles.pack);
+  await requireReplaceable(path, packFile);
   const draft = resolve(dirname(path), `.${randomUUID()}${packExtension}`);
   const whyNotRepeated = async (): Promise<string | null> => {
     try {

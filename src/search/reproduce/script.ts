@@ -41,11 +41,14 @@ export const ofAllNodes: ReadonlySet<string> = new Set(['holdAtOnce', 'setAtOnce
 /** How a script says that a node has crashed: see `parts/nodes-forked.ts` and `parts/nodes-in-process.ts`. */
 export const endedText = 'ended by itself';
 
+/** How a script begins, in all releases. */
+export const scriptHeading = '// Plays a failure, and says "broken" or "holds".';
+
 export function scriptOf(play: Play): string {
   const { imports, body } = link([constantsOf(play), ...partsOf(play).map(readPart)], mainOf(play));
   const programs = play.servers.length > 0 ? 'Node.js, redis-server' : 'Node.js';
   return [
-    `// Plays a failure, and says "broken" or "holds". It needs ${programs} and the adapter that it imports.`,
+    `${scriptHeading} It needs ${programs} and the adapter that it imports.`,
     ...imports,
     `import { start } from ${literal(play.adapter)};`,
     '',

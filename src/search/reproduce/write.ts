@@ -4,12 +4,13 @@ import { execFile, spawnSync } from 'node:child_process';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { RunError, UsageError } from '../../core/errors.ts';
+import { beginsWith, requireReplaceable } from '../../core/output-file.ts';
 import { subjectOf } from '../../runner/resolve/extensions.ts';
 import type { NamedExtensions } from '../../runner/resolve/modules.ts';
 import { planOfRun, toExplain } from '../fuzz/explain/explain.ts';
 import { shrinkListed } from '../fuzz/shrink/shrink-listed.ts';
 import { CannotForce, libraryOf, playOf, shownFor, withoutUnsupportedFaults } from './play.ts';
-import { endedText, scriptOf } from './script.ts';
+import { endedText, scriptHeading, scriptOf } from './script.ts';
 
 export interface ReproducerOptions extends NamedExtensions {
   /** The path of the script. */
@@ -39,6 +40,10 @@ export async function writeReproducer(
   const out = resolve(options.out);
   if (!out.endsWith('.mjs'))
     throw new UsageError(`--out ${options.out}: the script is a module, so its name ends with .mjs`);
+  await requireReplaceable(options.out, {
+    name: 'a script',
+    isOwn: beginsWith(new RegExp(`^${RegExp.escape(scriptHeading)}`)),
+  });
   const [budgetMs, quiet] = [1000 * options.shrinkBudget, (): void => undefined];
   const { plan, failure, isShrunk, run } = await toExplain(given, subject, budgetMs, quiet, signal);
   const shows = shownFor(failure);
