@@ -7,7 +7,14 @@ import { quote } from '../core/shell.ts';
 import { isModulePath } from '../runner/resolve/module-path.ts';
 import type { CampaignAsked } from '../store/campaign.ts';
 import { optionArgs } from './config-defaults.ts';
-import type { FuzzFlags } from './fuzz.ts';
+
+/** The options that can't be compared in their resolved form. */
+interface Flags {
+  readonly workload?: string;
+  readonly faults?: readonly string[];
+  readonly set?: CampaignAsked['settings'];
+  readonly nights?: string;
+}
 
 /** The options that a campaign stores under their own name. */
 const plainOptions = [
@@ -33,7 +40,7 @@ function hasSameFaults(given: readonly string[], { faults, hasAllFaults }: Campa
   return own.isSubsetOf(stored) && (given.some(isModulePath) || own.size === stored.size);
 }
 
-function differingOptions(flags: FuzzFlags, now: CampaignAsked, stored: CampaignAsked): readonly string[] {
+function differingOptions(flags: Flags, now: CampaignAsked, stored: CampaignAsked): readonly string[] {
   const { workload = '', faults = [], set = {} } = flags;
   // A night shifts its seeds beyond those of earlier nights.
   const shift = flags.nights === undefined ? 0 : stored.firstSeed - now.firstSeed;
@@ -53,7 +60,7 @@ function differingOptions(flags: FuzzFlags, now: CampaignAsked, stored: Campaign
  * asks for another check. Returns a line for other defaults that differ, since the campaign's command may have replaced them.
  */
 export function compareWithStored(command: Command, now: CampaignAsked, stored: CampaignAsked): readonly string[] {
-  const differing = differingOptions(command.opts<FuzzFlags>(), now, stored);
+  const differing = differingOptions(command.opts<Flags>(), now, stored);
   const argsOf = (source: 'cli' | 'config', names: readonly string[]): readonly string[] => {
     const others = command.options.map((option) => option.attributeName()).filter((name) => !names.includes(name));
     return optionArgs(command, [source], others).map(quote);
