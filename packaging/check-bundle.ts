@@ -47,7 +47,7 @@ const bundles: readonly Bundle[] = [
 const commonJs: Bundle = { entry: 'src/public/check.js', file: 'src/public/check.cjs', leftOut: ['src/check/page.js'] };
 
 /** What the dispatcher loads for `check`. The rest is for other commands. */
-const dispatched = /\/(?:check|help|ineffective-options|config-defaults|commander)\.js$/;
+const dispatched = /\/(?:check|help|ineffective-options|repeated-options|config-defaults|commander)\.js$/;
 
 /** Whether a module that `importer` loads on demand stays outside the bundle. */
 function isLeftOut(target: string, importer: string, { leftOut }: Bundle): boolean {

@@ -47,10 +47,13 @@ export async function replaceFile(path: string, content: string | Iterable<Uint8
   try {
     // Never write through an existing file of that name, which may be a link.
     await rm(temporary, { force: true });
-    {
-      await using file = await open(temporary, 'wx', mode);
+    // Node.js 20 has to parse the bundle of `clew/check` before it can say that it is too old, and it lacks `await using`.
+    const file = await open(temporary, 'wx', mode);
+    try {
       await file.writeFile(content);
       await file.sync();
+    } finally {
+      await file.close();
     }
     await rename(temporary, path);
   } catch (thrown) {
