@@ -21,7 +21,10 @@ export function archiveCommand(): Command {
   return new Command('archive')
     .argument('<store>', 'the folder to archive: a store, a campaign or a run')
     .option('--output <file>', 'where to write the archive (default: store.tar.gz)')
-    .option('--system <path>', 'also mask the secrets in the commands, variables and files of this definition')
+    .option(
+      '--system <path>',
+      'also mask the secrets of this definition in runs that were killed, or are of earlier releases',
+    )
     .option('--nights <file>', 'add this nights file to the archived folder, as nights.json')
     .option('--artifact <name>', 'on GitHub Actions: say in the job summary how to fetch the artifact with this name')
     .action(archive);
@@ -29,11 +32,8 @@ export function archiveCommand(): Command {
 
 const summaryNotesMax = 20;
 
-function describeLimits({ system }: Flags): string {
-  const sources =
-    system === undefined ? ' and in .env files (--system adds a definition)' : ', in .env files and in the definition';
-  return `note: Clew knows the secrets in its environment${sources}. It finds others only by patterns, which can miss some, such as one without a label (docs/guides/ci.md#secrets).`;
-}
+const limits =
+  "note: Clew knows the secrets in each run's definition, environment and .env files. It finds others only by patterns, which can miss some, such as one without a label (docs/guides/ci.md#secrets).";
 
 async function archive(store: string, { output = 'store.tar.gz', artifact, ...flags }: Flags): Promise<void> {
   if (!/\.(?:tar\.gz|tgz)$/.test(output)) throw new UsageError('--output needs a name that ends with .tar.gz');
@@ -53,7 +53,7 @@ async function archive(store: string, { output = 'store.tar.gz', artifact, ...fl
     ...leftOut.map(({ name, why }) => `left out ${name}: ${why}`),
     ...masked.map((name) => `masked a secret in ${name}`),
   ];
-  stdout.write(`${joinLines([...notes, describeLimits(flags), `wrote ${output} with ${count(files, 'file')}`])}\n`);
+  stdout.write(`${joinLines([...notes, limits, `wrote ${output} with ${count(files, 'file')}`])}\n`);
   if (artifact === undefined) return;
 
   const [{ addToStepSummary }, { plainMarkdown }] = await Promise.all([
@@ -73,7 +73,7 @@ async function archive(store: string, { output = 'store.tar.gz', artifact, ...fl
       `<pre>${commands.map(escape).join('\n')}</pre>\n`,
       ...notes.slice(0, summaryNotesMax).map((note) => `- ${plainMarkdown(note)}`),
       ...(more > 0 ? [`- ${count(more, 'more file')} in the log of this job`] : []),
-      `- ${plainMarkdown(describeLimits(flags))}`,
+      `- ${plainMarkdown(limits)}`,
     ].join('\n'),
   );
 }

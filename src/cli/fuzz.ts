@@ -335,7 +335,7 @@ async function search(
     // End the farm even if the campaign can't start. The campaign records errors at its end, so the result is kept.
     return runCampaign({ ...options, farm }, shown.onProgress, signal).finally(() => farm.end().catch(() => undefined));
   }, shown.say).finally(shown.end);
-  await writeReports(result, options);
+  await writeReports(result, options, earlier?.directories ?? []);
   const { lost } = options;
   const directory = shortPath(options.directory);
   const isInterrupted = interrupted.signal.aborted;
@@ -416,16 +416,29 @@ async function textOf(result: Campaign, where: CampaignPlace, flags: Verbosity):
   return screenText(await campaignBrief(result, where, colours), columnsOf(process.stdout));
 }
 
-async function writeReports(result: Campaign, options: CampaignOptions & { readonly lost: Losses }): Promise<void> {
+/** `parts` are the campaigns that this one has merged or resumed. */
+async function writeReports(
+  result: Campaign,
+  options: CampaignOptions & { readonly lost: Losses },
+  parts: readonly string[],
+): Promise<void> {
+  const { directory, asked } = options;
+  const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
+  const { maskSummary, recordSecrets } = await import('../runner/secrets/project-secrets.ts');
+  await options.lost.attempt(async () =>
+    recordSecrets(directory, { ...(await loadAnySystem(asked.system)), settings: asked.settings }, parts),
+  );
   const files = await import('../store/campaign.ts');
   const { renderCampaign } = await import('../../reports/campaign/page.ts');
-  const report = files.campaignFile(options.directory, 'report');
+  const report = files.campaignFile(directory, 'report');
   const { writeAtomically } = await import('../store/write.ts');
   const { writePage } = await import('../runner/store/write-page.ts');
   await options.lost.attempt(() => writePage(report, (charts) => renderCampaign(result.record, result.timing, charts)));
   const { renderCampaignJunit } = await import('../../reports/text/junit.ts');
-  const junit = files.campaignFile(options.directory, 'junit');
-  await options.lost.attempt(() => writeAtomically(junit, renderCampaignJunit(result.record, result.timing)));
+  await options.lost.attempt(async () => {
+    const junit = await maskSummary(renderCampaignJunit(result.record, result.timing), { directories: [directory] });
+    await writeAtomically(files.campaignFile(directory, 'junit'), junit);
+  });
 }
 
 /** The verdicts of which the worst gives the exit code. */

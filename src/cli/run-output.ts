@@ -282,8 +282,8 @@ export async function addToStepSummary(
 ): Promise<void> {
   const file = process.env['GITHUB_STEP_SUMMARY'];
   if (file === undefined || file === '') return;
-  const { summaryMasker } = await import('../runner/secrets/project-secrets.ts');
+  const { maskSummary } = await import('../runner/secrets/project-secrets.ts');
   const text = await render();
-  const masked = (await summaryMasker(text, source)).mask(text);
+  const masked = await maskSummary(text, source);
   await appendFile(file, `${masked}\n${masked === text ? '' : '\nClew has masked a secret in this summary.\n\n'}`);
 }

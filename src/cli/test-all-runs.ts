@@ -11,6 +11,7 @@ import { packageVersion } from '../core/package.ts';
 import type { RunSummary } from '../runner/store/execute-and-store.ts';
 import type { RunObserver } from '../runner/execute/run-events.ts';
 import { sumUp } from '../runner/run-test.ts';
+import { maskSummary } from '../runner/secrets/project-secrets.ts';
 import { planAll, type PlannedTest, type TestAllOptions } from '../runner/test-all.ts';
 import { runChecksOf } from '../store/check-totals.ts';
 import { createDirectory, readIfThere, runFile } from '../store/layout.ts';
@@ -50,10 +51,12 @@ async function recordOf(run: RunSummary, command: string, folder: string): Promi
   };
 }
 
-async function keep(folder: string, record: TestAllRecord): Promise<void> {
+async function keep(folder: string, record: TestAllRecord, runs: readonly RunSummary[]): Promise<void> {
   await writeJson(join(folder, testAllFiles.record), record);
   await writeAtomically(join(folder, testAllFiles.report), renderTestAllPage(record));
-  await writeAtomically(join(folder, testAllFiles.junit), renderTestAllJunit(record));
+  const directories = runs.flatMap(({ valid, directory }) => (valid === true ? [] : directory));
+  const junit = await maskSummary(renderTestAllJunit(record), { directories });
+  await writeAtomically(join(folder, testAllFiles.junit), junit);
 }
 
 /** A test that fails or breaks does not end the others, unless `failFast` says so. */
@@ -76,7 +79,7 @@ async function runTests(
   };
   const all: RunSummary[] = [];
   // The summary is kept up to date, so that there is one even if this process is killed.
-  await keep(folder, record);
+  await keep(folder, record, all);
   for (const [i, { combination, test }] of planned.entries()) {
     if (signal.aborted || (failFast && all.some(({ valid }) => valid === false))) break;
     observer.onEvent({
@@ -90,7 +93,7 @@ async function runTests(
       tests[i]?.runs.push(await recordOf(run, test.next(n).about.command ?? '', folder));
     }
     record = { ...record, notChecked: runChecksOf(all.flatMap(({ checks = [] }) => checks)).notChecked };
-    await keep(folder, record);
+    await keep(folder, record, all);
   }
   return { folder, record, exitCode: sumUp(all, all.length, signal.aborted).exitCode };
 }

@@ -8,16 +8,20 @@ const prefix = '(globalThis.clewData??={})';
 export const isDataFile = (beginning: string): boolean => beginning.startsWith(prefix);
 
 /** `name` is the file's path without `.js`, relative to the front page. */
-export function dataFile(name: string, value: unknown): string {
-  const packed = gzipSync(jsonText(value)).toString('base64');
-  return `${prefix}[${JSON.stringify(name)}]="${packed}"\n`;
-}
+export const dataFile = (name: string, value: unknown): string =>
+  `${prefix}[${JSON.stringify(name)}]="${packed(jsonText(value))}"\n`;
+
+const packed = (json: string): string => gzipSync(json).toString('base64');
+const packedPart = /(?<=\]=")[A-Za-z0-9+/=]*(?="\n$)/;
 
 /** An untrusted store may contain a file that decompresses to more than fits in memory. */
 const bytesMax = 2 ** 28;
 
-/** Parses the text of a data file. Throws for any other text. */
-export function dataIn(text: string): unknown {
-  const [, packed = ''] = /\]="([A-Za-z0-9+/=]*)"\n$/.exec(text) ?? [];
-  return JSON.parse(gunzipSync(Buffer.from(packed, 'base64'), { maxOutputLength: bytesMax }).toString());
-}
+/** The JSON in the text of a data file. Throws for any other text. */
+export const jsonIn = (text: string): string =>
+  gunzipSync(Buffer.from(packedPart.exec(text)?.[0] ?? '', 'base64'), { maxOutputLength: bytesMax }).toString();
+
+export const dataIn = (text: string): unknown => JSON.parse(jsonIn(text));
+
+/** The text of that data file with other JSON. */
+export const withJson = (text: string, json: string): string => text.replace(packedPart, () => packed(json));

@@ -34,6 +34,7 @@ export const runFiles = {
   report: 'report.html',
   timeline: 'timeline.html',
   junit: 'junit.xml',
+  secretPlaces: 'secret-places.json',
   pack: 'run.clewpack',
 } as const;
 

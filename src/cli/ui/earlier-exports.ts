@@ -1,6 +1,6 @@
 /** Merges earlier exports into a new one, so that one site shows several nights and machines. */
 
-import { cp, lstat, mkdir, readdir, readFile } from 'node:fs/promises';
+import { lstat, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Entry } from '../../../reports/ui/entry.ts';
 import { fieldsOf, type Json } from '../../core/json.ts';
@@ -11,13 +11,16 @@ import { exportedList } from './places.ts';
 /** How many nights are kept. */
 const nightsMax = 14;
 
+/** Writes a file of the new export, by its path from the front page. */
+export type WriteFile = (name: string, text: string) => Promise<void>;
+
 /**
- * Copies the pages of `folders` into `target`, and returns their entries; `known` entries are skipped. Before the last
+ * Copies the pages of `folders`, and returns their entries; `known` entries are skipped. Before the last
  * night, valid runs lose their pages.
  */
 export async function takeOver(
   folders: readonly string[],
-  target: string,
+  write: WriteFile,
   known: readonly Entry[],
 ): Promise<readonly Entry[]> {
   const entries = new Map<string, { readonly entry: Entry; readonly from: string }>();
@@ -36,8 +39,7 @@ export async function takeOver(
         if (found?.from !== from || found.entry.kind !== kind || !found.entry.hasPage) continue;
         const { id, state, night } = found.entry;
         if (!nights.includes(night) || (state === 'valid' && night !== nights.at(-1))) continue;
-        await mkdir(join(target, kind), { recursive: true });
-        await cp(join(from, kind, name), join(target, kind, name), { recursive: true, filter: isNoLink });
+        await copy(from, `${kind}/${name}`, write);
         copied.add(id);
       }
     }
@@ -50,7 +52,13 @@ export async function takeOver(
     });
 }
 
-const isNoLink = async (path: string): Promise<boolean> => !(await lstat(path)).isSymbolicLink();
+/** It follows no link. */
+async function copy(from: string, name: string, write: WriteFile): Promise<void> {
+  const path = join(from, name);
+  const found = await lstat(path);
+  if (found.isFile()) await write(name, await readFile(path, 'utf8'));
+  if (found.isDirectory()) for (const inner of await readdir(path)) await copy(from, `${name}/${inner}`, write);
+}
 
 async function listOf(folder: string): Promise<readonly Entry[]> {
   const lines = dataIn(await readFile(join(folder, exportedList), 'utf8'));

@@ -1,7 +1,7 @@
-/** Writes the pages of a store as files: for a CI artifact, for GitHub Pages, or to open from disk. */
+/** Writes the pages of a store as files: for a CI artifact, for GitHub Pages, or to open from disk. Secrets are masked. */
 
 import { existsSync } from 'node:fs';
-import { copyFile, readdir, rm, writeFile } from 'node:fs/promises';
+import { readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { shellPath } from '../../../reports/run/shareable.ts';
 import { hasDiff, type Entry } from '../../../reports/ui/entry.ts';
@@ -13,12 +13,14 @@ import { unreadablePage } from '../../../reports/ui/message.ts';
 import { stepsPage } from '../../../reports/ui/steps/steps-page.ts';
 import { exported } from '../../../reports/ui/site.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
-import { cannot, makeDirectories, runFile } from '../../store/layout.ts';
+import { collectFromFiles, projectMasker } from '../../runner/secrets/project-secrets.ts';
+import type { SecretMasker } from '../../runner/secrets/secret-masker.ts';
+import { cannot, makeDirectories, readIfThere, runFile } from '../../store/layout.ts';
 import { diffOf } from './diff-page.ts';
 import { browserScript } from './browser-script.ts';
 import { campaignPage } from './campaign-page.ts';
-import { dataFile } from '../../store/page-data.ts';
-import { takeOver } from './earlier-exports.ts';
+import { dataFile, isDataFile, jsonIn, withJson } from '../../store/page-data.ts';
+import { takeOver, type WriteFile } from './earlier-exports.ts';
 import { exportedNights, readStoredNights } from './nights.ts';
 import { exportedList, placesIn } from './places.ts';
 import { folded } from './fold.ts';
@@ -49,30 +51,45 @@ export async function exportStore(store: string, folder: string, onPage: (done: 
   const index = await readIndex(store);
   const places = placesIn(store);
   const earlier = places.exports.filter((one) => resolve(one) !== resolve(folder));
+  const masker = await projectMasker({ directories: [store] });
+  for (const found of index.values())
+    if (hasPage(found) && found.campaign === null) await collectFromFiles(found.directory, masker);
+  const write: WriteFile = async (name, text) => writeAsItIs(folder, name, await masked(text, masker));
   await emptyFolder(folder);
   // Write this first, so that the next export recognises the folder if this one is interrupted.
-  await write(folder, exportedList, dataFile('runs', []));
+  await write(exportedList, dataFile('runs', []));
   const entries: Entry[] = [];
   for (const found of index.values()) {
-    entries.push({ ...found.entry, ...(await writePages(found, index, folder)) });
+    entries.push({ ...found.entry, ...(await writePages(found, index, write)) });
     onPage(entries.length);
   }
-  const all = [...entries, ...(await takeOver(earlier, folder, entries))].sort(newestFirst);
+  const all = [...entries, ...(await takeOver(earlier, write, entries))].sort(newestFirst);
   const lines = folded(all);
   const site = exported(0);
   const nights = await readStoredNights({ ...places, exports: earlier });
-  if (nights.length > 0) await write(folder, exportedNights, dataFile('nights', nights));
+  if (nights.length > 0) await write(exportedNights, dataFile('nights', nights));
   const grids = await readGrids(places);
-  if (grids.length > 0) await write(folder, exportedGrids, dataFile('grids', grids));
+  if (grids.length > 0) await write(exportedGrids, dataFile('grids', grids));
   const list = listPage({ entries: lines, nights, grids, filter: everything, page: 1, site });
-  await write(folder, 'index.html', framed(list, { site, page: 'list' }));
-  await write(folder, 'compare.html', framed(comparePage(site), { site, page: 'compare' }));
-  await write(folder, 'clew.js', await browserScript());
-  await write(folder, exportedList, dataFile('runs', lines));
+  await write('index.html', framed(list, { site, page: 'list' }));
+  await write('compare.html', framed(comparePage(site), { site, page: 'compare' }));
+  await writeAsItIs(folder, 'clew.js', await browserScript());
+  await write(exportedList, dataFile('runs', lines));
   return all.reduce((sum, { runs, kind }) => sum + (kind === 'run' ? runs : 1), 0);
 }
 
-async function write(folder: string, name: string, text: string): Promise<void> {
+/** The masker reads bytes, as it does those of stored files. */
+async function masked(text: string, masker: SecretMasker): Promise<string> {
+  const isData = isDataFile(text);
+  const bytes = Buffer.from(isData ? jsonIn(text) : text).toString('latin1');
+  await masker.collect(bytes);
+  const maskedBytes = masker.mask(bytes);
+  if (maskedBytes === bytes) return text;
+  const content = Buffer.from(maskedBytes, 'latin1').toString();
+  return isData ? withJson(text, content) : content;
+}
+
+async function writeAsItIs(folder: string, name: string, text: string): Promise<void> {
   const path = join(folder, name);
   await makeDirectories(dirname(path));
   await writeFile(path, text).catch(cannot('write', path));
@@ -89,22 +106,25 @@ async function emptyFolder(folder: string): Promise<void> {
 }
 
 /** A valid run gets a page only if it already has a report; valid runs of a simulated series have none. */
+const hasPage = ({ kind, entry, directory }: Found): boolean =>
+  kind === 'campaign' || entry.state !== 'valid' || existsSync(runFile(directory, 'report'));
+
 async function writePages(
   found: Found,
   index: StoreIndex,
-  folder: string,
+  write: WriteFile,
 ): Promise<Pick<Entry, 'hasPage' | 'hasSteps'>> {
   const { id, kind, entry, directory } = found;
   const site = exported(1);
   const page = (text: Promise<string>): Promise<void> =>
     text
       .catch((thrown: unknown) => framed(unreadablePage(messageOf(thrown), site)))
-      .then((markup) => write(folder, `${kind}/${id}.html`, markup));
+      .then((markup) => write(`${kind}/${id}.html`, markup));
   if (kind === 'campaign') {
     await page(campaignPage(found, index, site));
     return { hasPage: true, hasSteps: false };
   }
-  if (entry.state === 'valid' && !existsSync(runFile(directory, 'report'))) return { hasPage: false, hasSteps: false };
+  if (!hasPage(found)) return { hasPage: false, hasSteps: false };
   // The other files are large, or useless without the store.
   const files = [...runFilesToRead(found)].filter(([name]) => name === 'schedule.json' || name === 'failing.jsonl');
   // Export the rest even if the trace is damaged.
@@ -113,15 +133,12 @@ async function writePages(
   const names = files.map(([name]) => name);
   const report = reportOf({ directory, entry: { ...entry, hasSteps } }, names, site);
   await page(report.then((text) => withoutPlace(text, directory)));
-  if (steps !== null) await writeSteps(found, steps, folder);
+  if (steps !== null) await writeSteps(found, steps, write);
   if (hasDiff(entry)) {
     const text = await diffOf(found, index, exported(2));
-    await write(folder, `run/${id}/beside.html`, withoutPlace(text, directory));
+    await write(`run/${id}/beside.html`, withoutPlace(text, directory));
   }
-  for (const [name, path] of files) {
-    await makeDirectories(join(folder, 'run', id));
-    await copyFile(path, join(folder, 'run', id, name));
-  }
+  for (const [name, path] of files) await write(`run/${id}/${name}`, (await readIfThere(directory, path)) ?? '');
   return { hasPage: true, hasSteps };
 }
 
@@ -131,8 +148,8 @@ function withoutPlace(text: string, directory: string): string {
   return /^[/~]/.test(place) ? text.replaceAll(place, basename(directory)) : text;
 }
 
-async function writeSteps({ id, entry }: Found, files: ReadonlyMap<string, string>, folder: string): Promise<void> {
+async function writeSteps({ id, entry }: Found, files: ReadonlyMap<string, string>, write: WriteFile): Promise<void> {
   const site = exported(2);
-  await write(folder, `run/${id}/steps.html`, framed(stepsPage(entry, site), { site, page: 'steps', id }));
-  for (const [name, text] of files) await write(folder, `run/${id}/${name}`, text);
+  await write(`run/${id}/steps.html`, framed(stepsPage(entry, site), { site, page: 'steps', id }));
+  for (const [name, text] of files) await write(`run/${id}/${name}`, text);
 }

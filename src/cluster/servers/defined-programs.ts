@@ -9,6 +9,7 @@ import {
   partsOf,
   programsOf,
   simulatedForm,
+  watchSettingsOf,
   type Program,
   type ServerSystem,
   type ServerPart,
@@ -47,12 +48,15 @@ export const programsOfNodes = (system: ServerSystem, settings: Settings): reado
 export const samplePrograms = (system: ServerSystem, settings: Settings, isSimulated = true): readonly Program[] =>
   programsIn(firstOfEachRole(partsAt(system, settings, isSimulated)), isSimulated);
 
-/** The programs and the contents of `files` that a definition gives its machines: by default, and with each variation. */
-export function configurationOf(system: ServerSystem) {
+/** The programs and the contents of `files` that a definition gives its machines: with these settings, and with each variation. */
+export function configurationOf(defined: ServerSystem, given: Settings = {}) {
+  // No run has read the settings that these calls read.
+  const system = { ...defined };
+  watchSettingsOf(system, (settings) => settings);
   const variations = Object.entries(system.variations ?? {}).flatMap(([name, values]) =>
-    values.map((value) => ({ [name]: value })),
+    values.map((value) => ({ ...given, [name]: value })),
   );
-  const parts = [{}, ...variations].flatMap((settings) => attempt(() => allParts(system, settings, false), []));
+  const parts = [given, ...variations].flatMap((settings) => attempt(() => allParts(system, settings, false), []));
   // A function may throw for lack of a setting.
   return {
     programs: parts

@@ -13,10 +13,11 @@ import { decompressed, readTar } from '../../cluster/images/streams.ts';
 import { messageOf } from '../../core/errors.ts';
 import { requireReplaceable, type OutputKind } from '../../core/output-file.ts';
 import { runFile, storeError } from '../../store/layout.ts';
+import { runFiles } from '../../store/run.ts';
 import { dataIn, isDataFile } from '../../store/page-data.ts';
 import { contentOf, readPack } from './format.ts';
 import { isPack } from './name.ts';
-import { filesBelow, projectMasker } from '../secrets/project-secrets.ts';
+import { collectFromFile, filesBelow, projectMasker } from '../secrets/project-secrets.ts';
 import type { SecretMasker } from '../secrets/secret-masker.ts';
 import { secretFinder } from '../secrets/secrets.ts';
 
@@ -54,7 +55,7 @@ const archiveFile: OutputKind = {
 export async function writeArchive(options: ArchiveOptions) {
   const { output, system, signal } = options;
   await requireReplaceable(output, archiveFile);
-  const masker = await projectMasker(system);
+  const masker = await projectMasker({ system, directories: [options.store] });
   const members = membersOf(options);
   const problems = new Map<Member, string>();
   const scan = async (member: Member, action: () => Promise<string | null>): Promise<void> => {
@@ -67,7 +68,7 @@ export async function writeArchive(options: ArchiveOptions) {
   };
   // The installed packages in a pack have sample tokens.
   for (const member of members.filter(({ path }) => !isPack(path)))
-    await scan(member, async () => masker.collectFrom(await contentAt(member.path)).then(() => null));
+    await scan(member, async () => collectFromFile(member.path, await contentAt(member.path), masker).then(() => null));
   for (const member of members.filter(({ isResult }) => !isResult))
     await scan(member, () => whyLeftOut(member, masker));
 
@@ -77,9 +78,12 @@ export async function writeArchive(options: ArchiveOptions) {
   const fill = async (): Promise<void> => {
     for (const member of kept) {
       const name = masker.mask(member.name);
-      const { size, mtime } = await stat(member.path);
+      const { size, mtime, mode } = await stat(member.path);
       if (await masker.occursInStream(createReadStream(member.path))) masked.push(name);
-      await pipeline(masker.maskStream(createReadStream(member.path)), archive.entry({ name, size, mtime }));
+      await pipeline(
+        masker.maskStream(createReadStream(member.path)),
+        archive.entry({ name, size, mtime, mode: mode & 0o644 }),
+      );
     }
     archive.finalize();
   };
@@ -106,7 +110,8 @@ function membersOf({ store, output, nights }: ArchiveOptions): readonly Member[]
     ((['data', 'logs'].includes(basename(path)) && existsSync(runFile(join(path, '../..'), 'test'))) ||
       isOfNode(dirname(path)));
   const members = (existsSync(top) ? filesBelow(top) : [])
-    .filter((path) => path !== resolve(output))
+    // A checksum of a masked secret would confirm a guess.
+    .filter((path) => path !== resolve(output) && basename(path) !== runFiles.secretPlaces)
     .map((path) => ({
       name: nameOf(path),
       path,

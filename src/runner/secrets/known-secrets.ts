@@ -45,6 +45,9 @@ export function secretsOfEnvFile(text: string): readonly Setting[] {
   return [...secretsAmong(settings), ...words];
 }
 
+/** A file such as `token` or `db_password.txt` has a secret without a label. */
+export const isNamedLikeSecret = (fileName: string): boolean => certainName.test(fileName.replace(/\.txt$/, ''));
+
 /** The value is a secret whatever it looks like. With the wider `secretVariable`, it has to look random. */
 const certainName =
   /(?:pass(?:w(?:or)?d|phrase|code)|(?<!by|proxy_)pass|[_-]pwd?|secret|token|salt|(?:master|cli_)auth|(?:api|secret|access|private|encryption|signing|master|license)[_-]?key(?:_base)?)(?:_?\d+)?$/i;

@@ -1,24 +1,41 @@
 /** Collects the secrets that a project's runs may show: from its environment, its definition and its stored files. */
 
 import { accessSync, constants, createReadStream, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
+import type { Definition } from '../../../systems/definition.ts';
+import type { Settings } from '../../../systems/protocol.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
+import type { Chunks } from '../../cluster/images/store.ts';
 import { parseYaml } from '../../cluster/servers/compose/yaml.ts';
 import { attempt } from '../../core/errors.ts';
 import { fieldsOf, type Json } from '../../core/json.ts';
-import { loadAnySystem } from '../resolve/extensions.ts';
-import { secretsAmong, secretsOfEnvFile, settingsOfCommand, settingsOfFile, variablesOf } from './known-secrets.ts';
+import { campaignFile } from '../../store/campaign.ts';
+import { runFiles } from '../../store/run.ts';
+import {
+  isNamedLikeSecret,
+  secretsAmong,
+  secretsOfEnvFile,
+  settingsOfCommand,
+  settingsOfFile,
+  variablesOf,
+} from './known-secrets.ts';
 import { SecretMasker } from './secret-masker.ts';
+import { looksRandom } from './secret-patterns.ts';
+import { readPlacedSecrets, writeSecretPlaces } from './secret-places.ts';
 
-/** `reference` is the system, whose module is loaded. */
-export async function projectMasker(reference?: string): Promise<SecretMasker> {
-  return maskerOf(reference === undefined ? null : await loadAnySystem(reference));
+interface Project {
+  readonly system: Definition;
+  readonly module?: string | undefined;
+  readonly settings?: Settings | undefined;
 }
 
-export async function maskerOf(loaded: Awaited<ReturnType<typeof loadAnySystem>> | null): Promise<SecretMasker> {
-  const masker = new SecretMasker();
-  const folder = loaded === null ? '.' : dirname(loaded.module);
-  const definition = loaded?.system.systemKind === 'servers' ? await sourcesOf(loaded.system, folder) : null;
+/** Knows the secrets of this process's environment, of `.env` files and of the definition. */
+export async function maskerOf(loaded: Project | null, publicTexts: readonly string[] = []): Promise<SecretMasker> {
+  // A test's password is often the name of its project, by which a merge or a replay finds the definition.
+  const masker = new SecretMasker([resolve('.'), loaded?.module ?? '', loaded?.system.name ?? '', ...publicTexts]);
+  const folder = dirname(loaded?.module ?? '.');
+  const definition =
+    loaded?.system.systemKind === 'servers' ? await sourcesOf(loaded.system, folder, loaded.settings) : null;
   const { programs = [], files = [], envFiles = [] } = definition ?? {};
   const envTexts = [...envFilesIn('.'), ...envFilesIn(folder), ...envFiles].map(textOf);
   const environments = [process.env, ...programs.map(({ env = {} }) => env)];
@@ -27,12 +44,8 @@ export async function maskerOf(loaded: Awaited<ReturnType<typeof loadAnySystem>>
     ...programs.flatMap(({ command }) => settingsOfCommand(command)),
     ...files.flatMap(settingsOfFile),
   ];
-  for (const [name, value] of [...secretsAmong(settings), ...envTexts.flatMap(secretsOfEnvFile)]) {
-    // A test's password is often the name of its project, by which a merge or a replay finds the definition.
-    if ([resolve('.'), loaded?.module, loaded?.system.name].some((text) => text?.includes(value) === true))
-      masker.unmasked.add(name);
-    else masker.addKnown(name, value);
-  }
+  for (const [name, value] of [...secretsAmong(settings), ...envTexts.flatMap(secretsOfEnvFile)])
+    masker.addKnown(name, value);
   const texts = new Set([
     ...environments.map((env) => JSON.stringify(env)),
     ...programs.map(({ command }) => command.join(' ')),
@@ -55,9 +68,9 @@ const textOf = (path: string): string =>
   attempt(() => (statSync(path).size > configBytesMax ? '' : readFileSync(path, 'utf8')), '');
 
 /** A server may log a secret without the label that it has in these places. `folder` has the definition. */
-async function sourcesOf(system: ServerSystem, folder: string) {
+async function sourcesOf(system: ServerSystem, folder: string, settings?: Settings) {
   const { configurationOf } = await import('../../cluster/servers/defined-programs.ts');
-  const { programs, files } = configurationOf(system);
+  const { programs, files } = configurationOf(system, settings);
   const named = programs.flatMap(({ command, env = {}, cwd = '' }) =>
     [...command, ...Object.values(env)]
       .filter((word) => configName.test(word))
@@ -89,11 +102,51 @@ export const filesBelow = (folder: string): readonly string[] =>
     })
     .sort();
 
-/** What a summary is about. */
+/** The runs and campaigns in a folder, and the folder itself if it is one. */
+function storedIn(folder: string): readonly string[] {
+  const entries = attempt(() => readdirSync(folder, { withFileTypes: true }), []);
+  const has = (name: string): boolean => entries.some((entry) => entry.name === name);
+  // A node's files may have any name.
+  if (has(runFiles.test)) return [folder];
+  const below = entries.flatMap((entry) => (entry.isDirectory() ? storedIn(join(folder, entry.name)) : []));
+  return has(basename(campaignFile(folder, 'campaign'))) ? [folder, ...below] : below;
+}
+
+/** What a published text or file is about. */
 export interface SummarySource {
+  /** As the user has named it, never as a stored run has. */
   readonly system?: string | undefined;
-  /** Of runs or campaigns. */
+  /** Of runs, campaigns or stores. */
   readonly directories?: readonly string[];
+}
+
+/** The masker for all that leaves the machine. It also knows the secrets that each stored run has had. */
+export async function projectMasker({ system, directories = [] }: SummarySource = {}): Promise<SecretMasker> {
+  const stored = directories.flatMap((directory) => storedIn(resolve(directory)));
+  const loaded = system === undefined ? null : await (await import('../resolve/extensions.ts')).loadAnySystem(system);
+  const masker = await maskerOf(loaded, [...new Set(stored.map((directory) => dirname(directory)))]);
+  for (const directory of stored) await addPlacedSecrets(directory, masker);
+  return masker;
+}
+
+export async function addPlacedSecrets(directory: string, masker: SecretMasker): Promise<void> {
+  for (const secret of await readPlacedSecrets(directory)) {
+    masker.addKnown(null, secret);
+    // Most files are in JSON, and a page has other escapes.
+    const unescaped = attempt(() => JSON.parse(`"${secret}"`) as string, secret);
+    if (unescaped !== secret) masker.addKnown(null, unescaped);
+  }
+}
+
+/** Records where the files of a finished run or campaign have the project's secrets. `parts` were merged into it. */
+export async function recordSecrets(directory: string, project: Project, parts: readonly string[] = []): Promise<void> {
+  const masker = await maskerOf(project);
+  // An earlier session of a campaign may have had other secrets.
+  for (const earlier of new Set([directory, ...parts])) await addPlacedSecrets(earlier, masker);
+  if (masker.isEmpty) return;
+  const inner = storedIn(directory).filter((one) => one !== directory);
+  const own = filesBelow(directory).filter((path) => !inner.some((one) => path.startsWith(one + sep)));
+  await writeSecretPlaces(directory, own, masker);
 }
 
 /** A trace may have a gigabyte, and servers print their configuration when they start. */
@@ -106,12 +159,27 @@ const isReadable = (path: string): boolean =>
     return true;
   }, false);
 
-/** Masks a text that quotes runs. It may have only a part of a secret, so their files are searched for the whole. */
-export async function summaryMasker(text: string, { system, directories = [] }: SummarySource): Promise<SecretMasker> {
-  const masker = await projectMasker(system);
-  for (const path of directories.flatMap((directory) => attempt(() => filesBelow(directory), [])))
+/** Guesses the secrets in a stored file, from its name and its `content`. */
+export async function collectFromFile(path: string, content: Chunks, masker: SecretMasker): Promise<void> {
+  const value = isNamedLikeSecret(basename(path)) ? textOf(path).trim() : '';
+  if (/^[!#-~]{8,2000}$/.test(value) && looksRandom(value)) masker.addKnown(null, value);
+  await masker.collectFrom(content);
+}
+
+/** Guesses secrets from the beginning of each file. A page or a summary may have only a part of one, or lack its label. */
+export async function collectFromFiles(directory: string, masker: SecretMasker): Promise<void> {
+  for (const path of attempt(() => filesBelow(directory), []))
     if (!path.endsWith('.html') && isReadable(path))
-      await masker.collectFrom(createReadStream(path, { end: headBytes }));
+      await collectFromFile(path, createReadStream(path, { end: headBytes }), masker);
+}
+
+/** The masker for a text that quotes runs. */
+export async function summaryMasker(text: string, source: SummarySource): Promise<SecretMasker> {
+  const masker = await projectMasker(source);
+  for (const directory of source.directories ?? []) await collectFromFiles(directory, masker);
   await masker.collect(text.replaceAll(/&#(\d{2,3});/g, (_, code: string) => String.fromCharCode(Number(code))));
   return masker;
 }
+
+export const maskSummary = async (text: string, source: SummarySource): Promise<string> =>
+  (await summaryMasker(text, source)).mask(text);

@@ -1,5 +1,5 @@
 /**
- * Masks secrets in what a CI job publishes. It first collects their values, and then masks each value wherever it occurs.
+ * Masks secrets in all that is made for publishing. It first collects their values, and then masks each value wherever it occurs.
  * A pattern alone would miss a token that a report has shortened or escaped, or that a server has logged without its label.
  */
 
@@ -41,11 +41,27 @@ export class SecretMasker {
   readonly #grams = new Set<string>();
   /** By hash, whether `#grams` may have a substring. */
   readonly #filter = new Uint8Array(filterSize);
+  readonly #publicTexts: readonly string[];
+
+  /** No part of `publicTexts` is masked. They are names and paths by which links, merges and replays find their files. */
+  constructor(publicTexts: readonly string[] = []) {
+    this.#publicTexts = publicTexts;
+  }
+
+  get isEmpty(): boolean {
+    return this.#values.size === 0;
+  }
+
+  #isPublic(value: string): boolean {
+    return this.#publicTexts.some((text) => text.includes(value));
+  }
 
   /** Adds a value that is known to be a secret, so it need not look like one. */
-  addKnown(name: string, value: string): void {
-    const lines = value.split(/[\r\n]+/).filter((line) => !ordinaryValue.test(line) && !isPath(line));
-    if (lines.length === 0) this.unmasked.add(name);
+  addKnown(name: string | null, value: string): void {
+    const lines = value
+      .split(/[\r\n]+/)
+      .filter((line) => !ordinaryValue.test(line) && !isPath(line) && !this.#isPublic(line));
+    if (lines.length === 0 && name !== null) this.unmasked.add(name);
     for (const line of lines) {
       this.#add(Buffer.from(line).toString('latin1'));
       for (let at = 0; at < line.length; at += partLength) {
@@ -95,7 +111,17 @@ export class SecretMasker {
 
   /** Replaces each character of a collected secret with `*`, so the length stays the same. */
   mask(text: string): string {
-    if (this.#values.size === 0) return text;
+    let masked = '';
+    for (const { start, end } of this.spansIn(text)) {
+      masked += text.slice(masked.length, start);
+      masked += '*'.repeat(Math.max(0, end - masked.length));
+    }
+    return masked + text.slice(masked.length);
+  }
+
+  /** Where the text has collected secrets, sorted. Spans may overlap. */
+  spansIn(text: string): readonly Span[] {
+    if (this.isEmpty) return [];
     const spans = this.#fragmentsIn(text);
     for (const pattern of this.#known.values())
       for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
@@ -103,15 +129,12 @@ export class SecretMasker {
         // Matches may overlap.
         pattern.lastIndex = match.index + 1;
       }
-    let masked = '';
-    for (const span of spans.sort((a, b) => a.start - b.start)) {
-      // Half of an escape would break a file in JSON.
-      const start = span.start - openEscapeAt(text, span.start);
-      const end = span.end - openEscapeAt(text, span.end);
-      masked += text.slice(masked.length, start);
-      masked += '*'.repeat(Math.max(0, end - masked.length));
-    }
-    return masked + text.slice(masked.length);
+    // Half of an escape would break a file in JSON.
+    const beforeEscape = (at: number): number => at - openEscapeAt(text, at);
+    return spans
+      .filter(({ start, end }) => !this.#isPublic(text.slice(start, end)))
+      .sort((a, b) => a.start - b.start)
+      .map(({ start, end }) => ({ start: beforeEscape(start), end: beforeEscape(end) }));
   }
 
   #fragmentsIn(text: string): Span[] {

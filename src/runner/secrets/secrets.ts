@@ -112,6 +112,8 @@ const isBinaryKey = (key: Buffer): boolean =>
 const windowBytes = 2 ** 18;
 /** Longer than any match. */
 const overlapBytes = 2 ** 12;
+/** From the beginning of one window to that of the next. */
+export const windowStep = windowBytes - overlapBytes;
 
 /** Overlapping parts of a stream, at least one. Each is valid only until the next. */
 export async function* windowsOf(chunks: Chunks): Chunks {
@@ -124,7 +126,7 @@ export async function* windowsOf(chunks: Chunks): Chunks {
       length += copied;
       if (length < windowBytes) continue;
       yield window;
-      length = window.copy(window, 0, windowBytes - overlapBytes);
+      length = window.copy(window, 0, windowStep);
     }
   }
   yield window.subarray(0, length);

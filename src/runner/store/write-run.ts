@@ -11,11 +11,12 @@ import { count } from '../../history/format.ts';
 import { formatOperation } from '../../history/writer.ts';
 import { runFile } from '../../store/layout.ts';
 import { planPieces, reactiveOf, type Cutoff, type RunPlan } from '../../store/plan.ts';
-import type { ResultsRecord, KeptFiles } from '../../store/run.ts';
+import type { ResultsRecord, KeptFiles, TestRecord } from '../../store/run.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
 import { writeAtomically, writeJson, writePieces, writePlan } from '../../store/write.ts';
 import type { Outcome } from '../execute/outcome.ts';
 import { withRules } from '../plan/rules.ts';
+import { isModulePath } from '../resolve/modules.ts';
 import { listedCallsMax } from './limits.ts';
 import { picturesBy } from './render-pictures.ts';
 import { type RunFailure, namedFailure } from '../check/failures.ts';
@@ -52,13 +53,23 @@ export async function writeRun(
   });
   await writes.attempt(() => writeEvidence(directory, results, stacks));
 
-  if (run.place.total > 1 && cluster.kind === 'sim' && results.valid === true) return { results };
-  await writes.attempt(() => completeRun(run, execution, results));
-  if (outcome !== null) await writes.attempt(() => writeListed(run, plan, outcome));
+  const hasReport = run.place.total === 1 || cluster.kind !== 'sim' || results.valid !== true;
+  if (hasReport) await writes.attempt(() => completeRun(run, execution, results));
+  if (hasReport && outcome !== null) await writes.attempt(() => writeListed(run, plan, outcome));
+  if (mayHaveSecrets(run.test))
+    await writes.attempt(async () => {
+      const { recordSecrets } = await import('../secrets/project-secrets.ts');
+      await recordSecrets(directory, { ...run.subject, settings: plan.settings });
+    });
+  if (!hasReport) return { results };
   let shown: ShownRun | undefined;
   await writes.attempt(async () => void (shown = await report(directory, observer, outcome?.compactHistory)));
   return { results, shown };
 }
+
+/** Only servers have a promise. Bundled protocols, workloads and faults read no variable and no file of the user's. */
+const mayHaveSecrets = ({ system, promise, ownWorkload, faultModules = {} }: TestRecord): boolean =>
+  isModulePath(system) || promise !== undefined || ownWorkload !== undefined || Object.keys(faultModules).length > 0;
 
 async function serversOf({
   subject: { system, module = '' },
@@ -151,7 +162,10 @@ export async function report(path: string, observer: RunObserver, history?: Comp
   const data = await readShownRun(path, history);
   const { directory } = data;
   await writePage(runFile(directory, 'report'), (charts) => renderReport(data, charts));
-  await writeAtomically(runFile(directory, 'junit'), renderJunit(data));
+  const secrets = mayHaveSecrets(data.test) ? await import('../secrets/project-secrets.ts') : null;
+  const junit = renderJunit(data);
+  const masked = await secrets?.maskSummary(junit, { directories: [directory] });
+  await writeAtomically(runFile(directory, 'junit'), masked ?? junit);
   for (const [name, render] of linkedFiles(data)) await writeAtomically(join(directory, name), render());
   return data;
 }

@@ -148,7 +148,7 @@ it.each([
 ])('a secret of the definition need not look random: %s', async (name, fields) => {
   writeFileSync(join(root, 'listing.yml'), 'services: { web: { image: web, env_file: [variables] } }');
   writeFileSync(join(root, 'variables'), 'DB_PASS=only-words');
-  expect((await projectMasker(writeDefinition(name, fields))).mask('only-words')).toBe('**********');
+  expect((await projectMasker({ system: writeDefinition(name, fields) })).mask('only-words')).toBe('**********');
 });
 
 function writeDefinition(name: string, fields: string): string {
@@ -174,7 +174,7 @@ it.each([
 ])("a secret in a server's configuration is masked without its label: %s", async (name, fields) => {
   const module = writeDefinition(name, fields);
   writeFileSync(join(root, 'server.yml'), `services: { web: { image: web, environment: { TOKEN: ${value} } } }`);
-  expect((await projectMasker(module)).mask(value)).toBe('*'.repeat(value.length));
+  expect((await projectMasker({ system: module })).mask(value)).toBe('*'.repeat(value.length));
 });
 
 it('fencing tokens, words and paths are no secrets', async () => {
