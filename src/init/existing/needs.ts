@@ -1,5 +1,6 @@
 /** Finds the servers that a service needs, and points its variables to them. */
 
+import { sampleSecret } from '../../runner/secrets/secret-patterns.ts';
 import type { Env } from './environment.ts';
 import { isAuxiliary } from './files.ts';
 import type { Guess, Project, ServerKind, Service } from './project.ts';
@@ -159,7 +160,7 @@ function selectorsIn(code: string, kinds: readonly ServerKind[]): Env {
 /** The value that a variable about the service itself needs in a test. */
 function ownValueFor(name: string, value: string): string {
   if (value === '' && /JWT\w*(?:SECRET|KEY)$|(?:SESSION|COOKIE|APP|TOKEN|DJANGO|^)_?SECRET(?:_KEY)?$/.test(name))
-    return 'a-secret-that-is-only-for-the-tests';
+    return sampleSecret;
   // Clients run on another machine.
   if (/^(?:(?:HTTP|SERVER|APP|API|LISTEN|BIND)_)?(?:HOST|ADDR(?:ESS)?|URL|BIND|LISTEN)$/.test(name))
     return value.replace(/^(?:localhost|127\.0\.0\.1)(?=(?::\d+)?$)/, '0.0.0.0');
