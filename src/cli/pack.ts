@@ -2,7 +2,7 @@
 
 import { existsSync, globSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { count } from '../../reports/format/values.ts';
 import type { Chunks } from '../cluster/images/store.ts';
 import { UsageError } from '../core/errors.ts';
@@ -22,6 +22,7 @@ interface Flags extends NamedExtensions {
   readonly output?: string;
   readonly list?: boolean;
   readonly include?: readonly string[];
+  readonly allowSecrets?: boolean;
   readonly refuseSecrets?: boolean;
 }
 
@@ -38,7 +39,12 @@ export function packCommand(): Command {
       'a file or folder that the definition itself reads; can be repeated',
       (path: string, before: readonly string[] | undefined) => [...(before ?? []), path],
     )
-    .option('--refuse-secrets', 'write no pack that seems to have a secret')
+    .option('--allow-secrets', 'write a pack even if it seems to have a secret')
+    .addOption(
+      new Option('--refuse-secrets', 'write no pack that seems to have a secret (the default)').conflicts(
+        'allowSecrets',
+      ),
+    )
     .action((run: string, flags: Flags) =>
       interruptible((signal) => (flags.list === true ? listPack(run, signal) : packAll(run, flags, signal)), say),
     );
@@ -106,11 +112,11 @@ async function failedRunsIn(folder: string): Promise<readonly (readonly string[]
 }
 
 async function packOne(run: string, flags: Flags, signal: AbortSignal): Promise<void> {
-  const { output, include = [], refuseSecrets = false, list: _list, ...named } = flags;
+  const { output, include = [], allowSecrets = false, refuseSecrets: _default, list: _list, ...named } = flags;
   const { packRun } = await import('../runner/pack/pack-run.ts');
   const codeOf = (modules: readonly string[]) => filesFor(modules, include);
   say(`packing ${run}: it runs once to find its files, and once more from the pack`);
-  const options = { run, named, output, codeOf, refusesSecrets: refuseSecrets, signal };
+  const options = { run, named, output, codeOf, allowsSecrets: allowSecrets, signal };
   const { path, index, secrets, outcome, whyOnlyHere } = await packRun(options);
   const hasCode = Object.keys(index.files.entries).length > 0;
   print([

@@ -28,6 +28,8 @@ import { openRun, toItsEnd } from '../replay/replay.ts';
 import { exactCluster, simulatorOf } from '../build/create-cluster.ts';
 import { contentOf, packedRunFiles, packFile, writePack, type Content, type PackIndex } from './format.ts';
 import { packExtension } from './name.ts';
+import { addPlacedSecrets, maskerOf } from '../secrets/project-secrets.ts';
+import type { SecretMasker } from '../secrets/secret-masker.ts';
 import { secretFinder, type Secret } from '../secrets/secrets.ts';
 import { temporaryFolder } from './unpack.ts';
 
@@ -38,7 +40,7 @@ export interface PackOptions {
   readonly output: string | undefined;
   /** Gives the paths of the files and links that these modules need, and of those that the user has added. */
   readonly codeOf: (modules: readonly string[]) => Promise<readonly string[]>;
-  readonly refusesSecrets: boolean;
+  readonly allowsSecrets: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -53,14 +55,7 @@ export interface PackResult {
 }
 
 /** Throws a UsageError if the run can't be packed, and then changes no file. Changes the working directory meanwhile. */
-export async function packRun({
-  run,
-  named,
-  output,
-  codeOf,
-  refusesSecrets,
-  signal,
-}: PackOptions): Promise<PackResult> {
+export async function packRun({ run, named, output, codeOf, allowsSecrets, signal }: PackOptions): Promise<PackResult> {
   const refusal = (why: string): UsageError => new UsageError(`can't pack ${run}: ${why}`);
   const { plan, directory } = await openRun(run, named, signal);
   if (directory === null)
@@ -105,7 +100,9 @@ export async function packRun({
     return createReadStream(isOfRun ? join(directory, member.slice('run/'.length)) : member.slice('files'.length));
   };
   const present = packedRunFiles.filter((name) => name === runFiles.schedule || existsSync(join(directory, name)));
-  const { secrets, ...contents } = await inspect(present, realFiles, read, signal);
+  const masker = await maskerOf({ system, module, settings: plan.settings });
+  await addPlacedSecrets(directory, masker);
+  const { secrets, ...contents } = await inspect(present, realFiles, read, masker, signal);
   const index: PackIndex = {
     format: 'clew-pack',
     version: 1,
@@ -114,8 +111,10 @@ export async function packRun({
     ...(program !== null && { program }),
     ...contents,
   };
-  if (refusesSecrets && secrets.length > 0)
-    throw refusal(`it may have secrets: ${secrets.map(({ path, what }) => `${path} (${what})`).join(', ')}`);
+  if (!allowsSecrets && secrets.length > 0) {
+    const files = secrets.map(({ path, what }) => `${path} (${what})`).join(', ');
+    throw refusal(`it may have secrets: ${files}. If they are only for tests, add --allow-secrets`);
+  }
 
   const path = output ?? join(directory, runFiles.pack);
   await requireReplaceable(path, packFile);
@@ -175,11 +174,14 @@ async function repeat(stored: RunPlan, signal: AbortSignal, realFiles?: RealFile
   return { hash, history: plain, failures: failures.map(classOf), valid: failures.length === 0, installation };
 }
 
-/** Reads each member once, for its digest and its secrets. */
+const knownSecret = 'a secret of the definition or the environment';
+
+/** Reads each member for its digest and its secrets. */
 async function inspect(
   runNames: readonly string[],
   realFiles: RealFiles,
   read: (member: string) => Chunks,
+  masker: SecretMasker,
   signal: AbortSignal,
 ) {
   const files = usedFiles(realFiles);
@@ -187,7 +189,8 @@ async function inspect(
   const secrets: Secret[] = [];
   const contentAt = (member: string, path: string): Promise<Content> =>
     contentOf(read(member), async (chunks) => {
-      const what = await secretIn(path, chunks);
+      const hasKnown = async () => !masker.isEmpty && (await masker.occursInStream(read(member)));
+      const what = (await secretIn(path, chunks)) ?? ((await hasKnown()) ? knownSecret : null);
       if (what !== null) secrets.push({ path, what });
     });
   const run: Record<string, Content> = {};

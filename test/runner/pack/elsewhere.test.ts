@@ -41,7 +41,7 @@ describe.runIf(canCompile)('a failure of a native program', () => {
     writeFileSync(join(home, '.env'), 'TOKEN=1\n');
     const refused = await at(home, 'pack', 'store', '--include', '.env', '--refuse-secrets');
     expect([refused.code, existsSync(join(home, 'store/latest/run.clewpack'))]).toEqual([254, false]);
-    const packed = await at(home, 'pack', 'store', '--include', '.env');
+    const packed = await at(home, 'pack', 'store', '--include', '.env', '--allow-secrets');
     expect(packed.stdout).toContain(`warning: ${home}/.env seems to have environment variables`);
     renameSync(join(home, 'store/latest/run.clewpack'), pack);
     const copy = copyProject(home, join(folder, 'own'));
