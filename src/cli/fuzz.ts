@@ -426,7 +426,7 @@ async function writeReports(
   const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
   const { maskSummary, recordSecrets } = await import('../runner/secrets/project-secrets.ts');
   await options.lost.attempt(async () =>
-    recordSecrets(directory, { ...(await loadAnySystem(asked.system)), settings: asked.settings }, parts),
+    recordSecrets(directory, await loadAnySystem(asked.system), asked.settings, parts),
   );
   const files = await import('../store/campaign.ts');
   const { renderCampaign } = await import('../../reports/campaign/page.ts');

@@ -13,9 +13,11 @@ import { unreadablePage } from '../../../reports/ui/message.ts';
 import { stepsPage } from '../../../reports/ui/steps/steps-page.ts';
 import { exported } from '../../../reports/ui/site.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
+import { mayHaveSecrets } from '../../runner/secrets/may-have-secrets.ts';
 import { collectFromFiles, projectMasker } from '../../runner/secrets/project-secrets.ts';
 import type { SecretMasker } from '../../runner/secrets/secret-masker.ts';
 import { cannot, makeDirectories, readIfThere, runFile } from '../../store/layout.ts';
+import type { TestRecord } from '../../store/run.ts';
 import { diffOf } from './diff-page.ts';
 import { browserScript } from './browser-script.ts';
 import { campaignPage } from './campaign-page.ts';
@@ -54,13 +56,14 @@ export async function exportStore(store: string, folder: string, onPage: (done: 
   const masker = await projectMasker({ directories: [store] });
   for (const found of index.values())
     if (hasPage(found) && found.campaign === null) await collectFromFiles(found.directory, masker);
-  const write: WriteFile = async (name, text) => writeAsItIs(folder, name, await masked(text, masker));
+  const writeUnmasked: WriteFile = (name, text) => writeInto(folder, name, text);
+  const write: WriteFile = async (name, text) => writeUnmasked(name, await masked(text, masker));
   await emptyFolder(folder);
   // Write this first, so that the next export recognises the folder if this one is interrupted.
   await write(exportedList, dataFile('runs', []));
   const entries: Entry[] = [];
   for (const found of index.values()) {
-    entries.push({ ...found.entry, ...(await writePages(found, index, write)) });
+    entries.push({ ...found.entry, ...(await writePages(found, index, write, writeUnmasked)) });
     onPage(entries.length);
   }
   const all = [...entries, ...(await takeOver(earlier, write, entries))].sort(newestFirst);
@@ -73,7 +76,7 @@ export async function exportStore(store: string, folder: string, onPage: (done: 
   const list = listPage({ entries: lines, nights, grids, filter: everything, page: 1, site });
   await write('index.html', framed(list, { site, page: 'list' }));
   await write('compare.html', framed(comparePage(site), { site, page: 'compare' }));
-  await writeAsItIs(folder, 'clew.js', await browserScript());
+  await writeUnmasked('clew.js', await browserScript());
   await write(exportedList, dataFile('runs', lines));
   return all.reduce((sum, { runs, kind }) => sum + (kind === 'run' ? runs : 1), 0);
 }
@@ -89,7 +92,7 @@ async function masked(text: string, masker: SecretMasker): Promise<string> {
   return isData ? withJson(text, content) : content;
 }
 
-async function writeAsItIs(folder: string, name: string, text: string): Promise<void> {
+async function writeInto(folder: string, name: string, text: string): Promise<void> {
   const path = join(folder, name);
   await makeDirectories(dirname(path));
   await writeFile(path, text).catch(cannot('write', path));
@@ -113,6 +116,7 @@ async function writePages(
   found: Found,
   index: StoreIndex,
   write: WriteFile,
+  writeUnmasked: WriteFile,
 ): Promise<Pick<Entry, 'hasPage' | 'hasSteps'>> {
   const { id, kind, entry, directory } = found;
   const site = exported(1);
@@ -133,7 +137,11 @@ async function writePages(
   const names = files.map(([name]) => name);
   const report = reportOf({ directory, entry: { ...entry, hasSteps } }, names, site);
   await page(report.then((text) => withoutPlace(text, directory)));
-  if (steps !== null) await writeSteps(found, steps, write);
+  if (steps !== null) {
+    // The trace of a protocol is large, and a search of it would take a third of the time.
+    const test = JSON.parse((await readIfThere(directory, runFile(directory, 'test'))) ?? '{}') as TestRecord;
+    await writeSteps(found, steps, mayHaveSecrets(test) ? write : writeUnmasked);
+  }
   if (hasDiff(entry)) {
     const text = await diffOf(found, index, exported(2));
     await write(`run/${id}/beside.html`, withoutPlace(text, directory));

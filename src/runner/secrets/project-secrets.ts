@@ -1,6 +1,6 @@
 /** Collects the secrets that a project's runs may show: from its environment, its definition and its stored files. */
 
-import { accessSync, constants, createReadStream, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { accessSync, constants, createReadStream, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import type { Definition } from '../../../systems/definition.ts';
 import type { Settings } from '../../../systems/protocol.ts';
@@ -57,7 +57,9 @@ export async function maskerOf(loaded: Project | null, publicTexts: readonly str
 }
 
 const envFilesIn = (cwd: string): readonly string[] =>
-  globSync('{.env,.env.*,.envrc,*.env}', { cwd }).map((name) => join(cwd, name));
+  attempt(() => readdirSync(cwd), [])
+    .filter((name) => /^\.env(?:rc$|\.)|\.env$/.test(name))
+    .map((name) => join(cwd, name));
 
 /** A larger file holds data. */
 const configBytesMax = 2 ** 20;
@@ -138,9 +140,19 @@ export async function addPlacedSecrets(directory: string, masker: SecretMasker):
   }
 }
 
+/** The runs of a series share their project. */
+const maskers = new WeakMap<Project, Map<string, Promise<SecretMasker>>>();
+
 /** Records where the files of a finished run or campaign have the project's secrets. `parts` were merged into it. */
-export async function recordSecrets(directory: string, project: Project, parts: readonly string[] = []): Promise<void> {
-  const masker = await maskerOf(project);
+export async function recordSecrets(
+  directory: string,
+  project: Project,
+  settings: Settings,
+  parts: readonly string[] = [],
+): Promise<void> {
+  const masker = await maskers
+    .getOrInsertComputed(project, () => new Map())
+    .getOrInsertComputed(JSON.stringify(settings), () => maskerOf({ ...project, settings }));
   // An earlier session of a campaign may have had other secrets.
   for (const earlier of new Set([directory, ...parts])) await addPlacedSecrets(earlier, masker);
   if (masker.isEmpty) return;

@@ -58,6 +58,9 @@ const labelled = [
   String.raw` (?:-u|--user) ["']?[\w.@-]{1,64}:([^\s"']{8,128})`,
 ].map((source) => new RegExp(source, 'gi'));
 
+/** Each match of `labelled` has one of these. Most parts of a trace have none, and one search is faster than all. */
+const anyLabel = /pass|pw|secret|token|credential|[a-z_-]key|bearer|basic|auth|identified|@tcp|@unix| -u |--user/i;
+
 const certain = [
   // With the text around it, since the password alone may be short, or a word such as "postgres".
   /:\/(\/[\w.%-]{0,64}:[^\s@/\\'"`${}<>]{4,128}@)(?!localhost|127\.0\.0\.1)/g,
@@ -79,7 +82,7 @@ export const unescaped = (text: string): string =>
 
 /** `text` is unescaped. */
 export function* guessSecrets(text: string): Iterable<string> {
-  for (const pattern of labelled)
+  for (const pattern of anyLabel.test(text) ? labelled : [])
     for (const [, ...groups] of text.matchAll(pattern)) {
       const value = groups.join('');
       // A report has tags between its words.

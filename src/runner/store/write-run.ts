@@ -11,12 +11,12 @@ import { count } from '../../history/format.ts';
 import { formatOperation } from '../../history/writer.ts';
 import { runFile } from '../../store/layout.ts';
 import { planPieces, reactiveOf, type Cutoff, type RunPlan } from '../../store/plan.ts';
-import type { ResultsRecord, KeptFiles, TestRecord } from '../../store/run.ts';
+import type { ResultsRecord, KeptFiles } from '../../store/run.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
 import { writeAtomically, writeJson, writePieces, writePlan } from '../../store/write.ts';
 import type { Outcome } from '../execute/outcome.ts';
 import { withRules } from '../plan/rules.ts';
-import { isModulePath } from '../resolve/modules.ts';
+import { mayHaveSecrets } from '../secrets/may-have-secrets.ts';
 import { listedCallsMax } from './limits.ts';
 import { picturesBy } from './render-pictures.ts';
 import { type RunFailure, namedFailure } from '../check/failures.ts';
@@ -59,17 +59,13 @@ export async function writeRun(
   if (mayHaveSecrets(run.test))
     await writes.attempt(async () => {
       const { recordSecrets } = await import('../secrets/project-secrets.ts');
-      await recordSecrets(directory, { ...run.subject, settings: plan.settings });
+      await recordSecrets(directory, run.subject, plan.settings);
     });
   if (!hasReport) return { results };
   let shown: ShownRun | undefined;
   await writes.attempt(async () => void (shown = await report(directory, observer, outcome?.compactHistory)));
   return { results, shown };
 }
-
-/** Only servers have a promise. Bundled protocols, workloads and faults read no variable and no file of the user's. */
-const mayHaveSecrets = ({ system, promise, ownWorkload, faultModules = {} }: TestRecord): boolean =>
-  isModulePath(system) || promise !== undefined || ownWorkload !== undefined || Object.keys(faultModules).length > 0;
 
 async function serversOf({
   subject: { system, module = '' },

@@ -104,7 +104,9 @@ it.each([
   const summary = join(folder, 'summary.md');
   const run = (line: string) =>
     clew(line.replace(/"\$RUNNER_TEMP(.*?)"/, '.$1').split(' '), { GITHUB_STEP_SUMMARY: summary }, undefined, folder);
-  expect(await run(`${search} ${shorter}`)).toMatchObject({ code: 1 });
+  // An option can't be given twice.
+  const unlimited = search?.replaceAll(/ --(?:seeds|cluster|time-limit) \S+/g, '');
+  expect(await run(`${unlimited} ${shorter}`)).toMatchObject({ code: 1 });
   expect((await run(pack)).code).not.toBe(255);
   expect(await run(archive)).toMatchObject({ code: 0 });
   const uploaded = unpacked(join(folder, 'store.tar.gz'));
