@@ -50,13 +50,14 @@ const checkLoss = 'if [ -e "$2/.clew" ] && [ ! -e "$2/.clew-lost" ]; then echo l
  * Nothing in this script may sync the disk. If another mount namespace still has the disk mounted, such as that of a
  * service started meanwhile, the kernel would keep its cached state. In that case the image is replaced by a copy.
  */
-const cutPower = `${powerOff}
-if [ -n "$(losetup -j "$1")" ]; then cp --sparse=always "$1" "$1-copy"; mv "$1-copy" "$1"; fi
+const powerOn = `if [ -n "$(losetup -j "$1")" ]; then cp --sparse=always "$1" "$1-copy"; mv "$1-copy" "$1"; fi
 ${mount}
 ${checkLoss}`;
 
 /** A machine's disk. */
-export interface Disk extends Pick<Machine, 'sync' | 'losePower'> {
+export interface Disk extends Pick<Machine, 'sync'> {
+  /** As that of a machine. It calls `whileOff` when the disk takes no more writes, and before it is mounted again. */
+  readonly losePower: (whileOff?: () => Promise<void>) => Promise<boolean>;
   /** The folder that containers mount. Absent if the engine manages the disk, which then can't lose power. */
   readonly folder?: string;
   /** Present if the disk can have the faults of `disk`. */
@@ -81,7 +82,11 @@ export async function makeDisk(
       await on(sync);
     },
     // Checks that an unsynced file, written just before the cut, is gone.
-    losePower: async () => (await on(cutPower)).trim() === 'lost',
+    async losePower(whileOff) {
+      await on(powerOff);
+      await whileOff?.();
+      return (await on(powerOn)).trim() === 'lost';
+    },
   };
 }
 
@@ -97,10 +102,11 @@ async function servedDisk(image: string, on: (script: string) => Promise<string>
     async sync() {
       await faulty.unhindered(() => on(sync));
     },
-    losePower: () =>
+    losePower: (whileOff) =>
       faulty.unhindered(async () => {
         // A new device, so that a mount that another namespace still has can't write to the image.
         await on(`${powerOff}\numount -l "$1"`);
+        await whileOff?.();
         await device.end();
         device = await devices.serve(image);
         return (await on(`${mountServed}\n${checkLoss}`)).trim() === 'lost';
@@ -166,7 +172,7 @@ export function powerSupport(): true | string {
 
 function tryOut(): true | string {
   if (process.getuid?.() !== 0) return 'only root can mount the disks that this fault needs';
-  const script = ['set -e', 'mkdir "$2"', make, sync, cutPower].join('\n');
+  const script = ['set -e', 'mkdir "$2"', make, sync, powerOff, powerOn].join('\n');
   const { stdout, stderr, error } = tryInside(script, '/run/netns/disk', '/run/netns/mounted');
   if (stdout.trim() === 'lost') return true;
   return `can't mount a disk image: ${stderr.trim().split('\n').at(-1) ?? error?.message ?? 'a trial power cut lost no data'}`;

@@ -5,7 +5,6 @@
 
 import { spawnSync } from 'node:child_process';
 import {
-  existsSync,
   lstatSync,
   mkdtempSync,
   readdirSync,
@@ -58,15 +57,21 @@ export function removeWorkspace(directory: string, attempts = 3): void {
   }
 }
 
-/** The mount points below `directory` in this process's namespace; empty without /proc. */
-export function mountsBelow(directory: string): readonly string[] {
-  const lines = existsSync('/proc/self/mounts') ? readFileSync('/proc/self/mounts', 'utf8').split('\n') : [];
-  const real = attempt(() => realpathSync(directory), directory);
+/** The mounts in the namespace of a process; empty without /proc. */
+export function mountsOf(pid: number | 'self'): readonly { readonly path: string; readonly isReadOnly: boolean }[] {
+  const lines = attempt(() => readFileSync(`/proc/${pid}/mounts`, 'utf8').trim().split('\n'), []);
   // The kernel lists real paths, with spaces in octal.
   const unescape = (_all: string, octal: string): string => String.fromCharCode(Number.parseInt(octal, 8));
-  return lines
-    .map((line) => (line.split(' ')[1] ?? '').replaceAll(/\\(\d{3})/g, unescape))
-    .filter((place) => place.startsWith(`${real}/`));
+  return lines.map((line) => {
+    const [, path = '', , options = ''] = line.split(' ');
+    return { path: path.replaceAll(/\\(\d{3})/g, unescape), isReadOnly: options.split(',').includes('ro') };
+  });
+}
+
+/** The mount points below `directory` in this process's namespace. */
+export function mountsBelow(directory: string): readonly string[] {
+  const real = attempt(() => realpathSync(directory), directory);
+  return mountsOf('self').flatMap(({ path }) => (path.startsWith(`${real}/`) ? path : []));
 }
 
 /** The directories of dead control nodes of this user. */

@@ -8,10 +8,12 @@ import { definition, doctor, project } from '../runner/doctor/project.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const parent = temporaryFolder('doctor');
+/** Apart from the projects, whose folder is private to each node. */
+const shared = temporaryFolder('doctor-data');
 const oneNode = { 'sizes: [3]': 'sizes: [1]' };
 
-it('doctor finds data that is kept outside the directory of its node', async () => {
-  const folder = await project(parent, { ...oneNode, '--data=${node.directory}': `--data=${parent}/data` });
+it('doctor finds data that is kept in the temporary folder', async () => {
+  const folder = await project(parent, { ...oneNode, '--data=${node.directory}': `--data=${shared}/data` });
   const { problems } = await doctor(folder, 'netns');
   expect(problems.filter(({ status }) => status === 'failed')).toMatchObject([
     { name: 'wiped-disks', fix: { field: 'run' } },

@@ -136,9 +136,9 @@ export const pathsVariable = 'CLEW_PATHS';
 export interface ServerMachine extends Machine {
   /** Absent where assertions can't be read. */
   readonly assertions?: AssertionSource;
-  /** Where this process reaches the machine's data. Absent if it can't. */
-  readonly folder?: string;
-  /** The data of a simulated machine. With the capability `damage`, a machine has this or `folder`. */
+  /** Where this process reaches the machine's data: its directory, and what it has written to other working directories. */
+  readonly folders?: () => readonly string[];
+  /** The data of a simulated machine. With the capability `damage`, a machine has this or `folders`. */
   dataFiles?(): readonly DataFile[];
   /** All files that a simulated machine has written, by their absolute paths. */
   writtenFiles?(): readonly DataFile[];
@@ -224,6 +224,8 @@ export interface ServerMachines extends Machines {
   readonly digests?: ContainerDigests;
   /** How the machines differ from what the user has described, as sentences. */
   readonly notices?: readonly string[];
+  /** What the user should know about a start that has failed with this message, as a clause. */
+  adviceOn?(problem: string): string | null;
   /** The failures of services that run beside the machines. */
   failedServices?(): Promise<readonly ServiceFailure[]>;
   readonly all: readonly ServerMachine[];

@@ -1,8 +1,7 @@
 /** One machine as a network namespace: its programs, its disk, and its companion. */
 
-import { createHash } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { Program } from '../../../systems/server.ts';
@@ -15,12 +14,16 @@ import type { CompanionPlace } from '../servers/companions.ts';
 import type { Devices } from '../storage/devices.ts';
 import { localFiles } from '../storage/node-files.ts';
 import type { AgentClient } from './agent-client.ts';
+import type { MountNeeds } from './mount-plan.ts';
 import { namespaceOf } from './network.ts';
+import { privateFiles, type PrivateFiles } from './private-files.ts';
 import { processFaults } from './process-faults.ts';
 
 export interface NetnsMachine extends HostMachine, ServerMachine {
   /** Runs the machine's companion, which is paused with its programs but not killed with them. */
   readonly companion: CompanionPlace;
+  /** Null on the machine of a protocol, whose host writes only to its directory. */
+  readonly privateFiles: PrivateFiles | null;
 }
 
 export interface MachineOptions {
@@ -31,7 +34,8 @@ export interface MachineOptions {
   /** Where the machines have their directories. */
   readonly home: string;
   readonly listener: Listener;
-  readonly runsServers: boolean;
+  /** Present if the machines run servers. */
+  readonly userFolders?: Pick<MountNeeds, 'shared' | 'projects'>;
   /** True if the power can be cut, else the reason why not. */
   readonly power: true | string;
   /** Present if the disks can have the faults of `disk`. */
@@ -39,7 +43,7 @@ export interface MachineOptions {
 }
 
 export async function netnsMachine(name: NodeId, index: number, options: MachineOptions): Promise<NetnsMachine> {
-  const { agent, addresses, hostNames, home, listener, power } = options;
+  const { agent, addresses, hostNames, home, power, userFolders } = options;
   const { orders } = agent;
   const host = addresses[name] ?? '';
   const directory = join(home, name);
@@ -49,61 +53,42 @@ export async function netnsMachine(name: NodeId, index: number, options: Machine
   const door = { inside: socket, outside: socket };
   const group = `${name} processes`;
   const companion = `${name} companion`;
-  /** The names of the programs that are running. */
-  const own = new Set<string>();
-  let executed = 0;
 
   const inNetwork = [
     'nsenter',
     `--net=${namespaceOf(name)}`,
     ...(name in hostNames ? [`--uts=${hostNames[name]}`] : []),
   ];
-  const onLine = (text: string): void => listener.line(name, text);
-  const spawn = (id: string, program: Program, exit: (how: string) => void, line = onLine): Promise<void> => {
-    const { argv, folder: cwd } = started(program, directory);
-    const role = own.has(id) ? 'program' : 'command';
-    return agent.spawn({ line, exit }, id, [...inNetwork, ...argv], { env: program.env, cwd, group, role });
-  };
-  const run = async (started: readonly Program[]): Promise<void> => {
-    const named = started.map((program, i) => [`${name} program ${i}`, program] as const);
-    for (const [id] of named) own.add(id);
-    try {
-      for (const [id, program] of named) {
-        await spawn(id, program, (how) => {
-          own.delete(id);
-          listener.exit(name, program.command[0] ?? '', how);
-        });
-      }
-    } catch (thrown) {
-      await orders.signal(group, 'SIGKILL').catch(() => undefined);
-      own.clear();
-      throw thrown;
-    }
-  };
-
   mkdirSync(directory);
   await orders.addNode(group, namespaceOf(name));
-  const disk = power === true ? await makeDisk(directory, orders.run, options.devices) : noDisk(power);
+  const ownDisk = power === true ? await makeDisk(directory, orders.run, options.devices) : null;
+  const disk = ownDisk ?? noDisk(power);
+  const initialFiles = `${directory}-files`;
+  const files =
+    userFolders === undefined
+      ? null
+      : await privateFiles({ agent, directory, initialFiles, disk: ownDisk, ...userFolders });
+  const folders = (): readonly string[] => [folder, ...(files?.workingCopies() ?? [])];
+
+  const programs = nodePrograms({ ...options, name, directory, group, inNetwork, files });
   return {
     name,
     host,
     directory,
     door,
-    folder,
-    ...(options.runsServers ? { files: localFiles(folder) } : {}),
+    folders,
+    privateFiles: files,
+    ...(files === null ? {} : { files: (root) => localFiles(...folders())(root), empty: files.empty }),
     assertions: assertionFiles(`${directory}-assertions`),
-    ...directoryMethods(orders, directory),
-    run,
-    runScript: (script, env) => run([{ command: [process.execPath, script], env }]),
-    async execute(program) {
-      const ended = Promise.withResolvers<string>();
-      const printed = keptLines(onLine, program.isQuiet);
-      const id = `${name} step ${executed++}`;
-      await spawn(id, program, ended.resolve, printed.line);
-      const how = await ended.promise;
-      if (how !== 'code 0') throw new CommandFailed(`${program.command.join(' ')} ended with ${how}`, printed.text());
-      return printed.text();
+    async write(texts) {
+      rmSync(initialFiles, { recursive: true, force: true });
+      mkdirSync(initialFiles);
+      for (const [file, text] of Object.entries(texts)) writeFileSync(join(initialFiles, file), text);
+      // The disk is mounted only inside the namespaces, so the files must be copied from there.
+      await orders.run({ argv: ['cp', '-r', `${initialFiles}/.`, directory], input: '' });
     },
+    ...programs,
+    runScript: (script, env) => programs.run([{ command: [process.execPath, script], env }]),
     companion: {
       name,
       host,
@@ -115,54 +100,87 @@ export async function netnsMachine(name: NodeId, index: number, options: Machine
         await agent.spawn(scriptListener, companion, [...inNetwork, process.execPath, script], { env });
       },
     },
-    runs: () => own.size > 0,
     ...processFaults(orders, { node: group, companion }, socket),
     skew: (skew) => orders.skew(group, skew, Date.now()),
     ...disk,
     // A command that was started on the dead node would keep its disk in use.
-    losePower: () => orders.signal(group, 'SIGKILL').then(disk.losePower),
+    losePower: () => orders.signal(group, 'SIGKILL').then(() => files?.losePower(disk.losePower) ?? disk.losePower()),
   };
 }
 
-function directoryMethods(orders: AgentClient['orders'], directory: string): Pick<ServerMachine, 'empty' | 'write'> {
+interface ProgramOptions extends Pick<MachineOptions, 'agent' | 'listener'> {
+  readonly name: NodeId;
+  readonly directory: string;
+  readonly group: string;
+  /** The start of a command line that runs a program in the machine's network. */
+  readonly inNetwork: readonly string[];
+  readonly files: PrivateFiles | null;
+}
+
+function nodePrograms(options: ProgramOptions): Pick<ServerMachine, 'run' | 'execute' | 'runs'> {
+  const { agent, listener, name, directory, group, inNetwork, files } = options;
+  /** The names of the programs that are running. */
+  const own = new Set<string>();
+  let executed = 0;
+  let runningCommands = 0;
+  const onLine = (text: string): void => listener.line(name, text);
+  const isIdle = (): boolean => own.size + runningCommands === 0;
+  const spawn = (
+    id: string,
+    program: Program,
+    mounts: string | undefined,
+    exit: (how: string) => void,
+    line = onLine,
+  ) => {
+    const { command, unprivileged = false, cwd } = program;
+    const start = resolve(directory, cwd ?? '');
+    // Joining a mount namespace resets the working directory.
+    const inMounts = mounts === undefined ? [] : [mounts, 'unshare', `--wd=${start}`];
+    const argv = [...inNetwork, ...inMounts, ...(unprivileged ? asNobody : []), ...command];
+    const env = { ...(cwd === undefined ? {} : { PWD: start }), ...program.env };
+    return agent.spawn({ line, exit }, id, argv, {
+      env,
+      cwd: directory,
+      group,
+      role: own.has(id) ? 'program' : 'command',
+    });
+  };
+  const run = async (started: readonly Program[]): Promise<void> => {
+    const named = started.map((program, i) => [`${name} program ${i}`, program] as const);
+    const entering = files?.enter(started, { isIdle: isIdle(), isStart: true });
+    for (const [id] of named) own.add(id);
+    try {
+      const mounts = await entering;
+      for (const [id, program] of named) {
+        await spawn(id, program, mounts, (how) => {
+          own.delete(id);
+          listener.exit(name, program.command[0] ?? '', how);
+        });
+      }
+    } catch (thrown) {
+      await agent.orders.signal(group, 'SIGKILL').catch(() => undefined);
+      own.clear();
+      throw thrown;
+    }
+  };
+
   return {
-    async empty() {
-      // Keep the folder itself, which may be a mount point.
-      await orders.run({ argv: ['find', directory, '-xdev', '-mindepth', '1', '-delete'], input: '' });
+    run,
+    async execute(program) {
+      const ended = Promise.withResolvers<string>();
+      const printed = keptLines(onLine, program.isQuiet);
+      const id = `${name} step ${executed++}`;
+      const entering = files?.enter([program], { isIdle: isIdle() });
+      runningCommands++;
+      const how = await Promise.resolve(entering)
+        .then((mounts) => spawn(id, program, mounts, ended.resolve, printed.line))
+        .then(() => ended.promise)
+        .finally(() => runningCommands--);
+      if (how !== 'code 0') throw new CommandFailed(`${program.command.join(' ')} ended with ${how}`, printed.text());
+      return printed.text();
     },
-    async write(files) {
-      const written = filesOf(directory);
-      rmSync(written, { recursive: true, force: true });
-      mkdirSync(written);
-      for (const [file, text] of Object.entries(files)) writeFileSync(join(written, file), text);
-      // The disk is mounted only inside the namespaces, so the files must be copied from there.
-      await orders.run({ argv: ['cp', '-r', `${written}/.`, directory], input: '' });
-    },
+    runs: () => own.size > 0,
   };
-}
-
-/** The staging folder for the files that the definition puts into a node's directory. */
-const filesOf = (directory: string): string => `${directory}-files`;
-
-/**
- * Starts a program in a local folder under an overlay mount, so that its writes go to the node's disk and the folder is
- * unchanged. $1 is the folder, $2 holds the overlay's data, and $3 has the node's initial files.
- */
-const layOver = `from="$1" own="$2" files="$3"; shift 3
-cd "$from"
-if [ ! -d "$own" ]; then mkdir -p "$own/new" "$own/work"; cp -r "$files/." "$own/new"; fi
-mount -t overlay overlay -o "lowerdir=.,upperdir=$own/new,workdir=$own/work,userxattr" "$from"
-cd "$from"
-exec "$@"`;
-const onTop = ['unshare', '--mount', 'sh', '-ec', layOver, 'sh'];
-
-/** The command line that starts a program in its working directory, and the folder to run that command in. */
-function started({ command, unprivileged = false, cwd = '' }: Program, directory: string) {
-  const folder = resolve(directory, cwd);
-  const argv = unprivileged ? [...asNobody, ...command] : command;
-  if (!relative(directory, folder).startsWith('..')) return { argv, folder };
-  const kept = join(directory, '.clew-folders', createHash('sha1').update(folder).digest('hex'));
-  return { argv: [...onTop, folder, kept, filesOf(directory), ...argv], folder: directory };
 }
 
 /**

@@ -4,9 +4,13 @@
  * however it ends.
  */
 
+import { mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, resolve } from 'node:path';
 import type { SystemFace } from '../../../systems/protocol.ts';
-import { UsageError } from '../../core/errors.ts';
+import { isServerSystem } from '../../../systems/server.ts';
+import { attempt, messageOf, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { modulePath } from '../../core/package.ts';
 import { bundleCall } from '../protocol-host/bundle.ts';
@@ -27,7 +31,9 @@ import { startAgent, type AgentClient } from './agent-client.ts';
 import { nameHosts } from './host-names.ts';
 import { redirectLocalhost } from './localhost.ts';
 import { netnsMachine, type NetnsMachine } from './machine.ts';
+import { realPaths, type MountNeeds } from './mount-plan.ts';
 import { addressesOf, bridgeName, buildNetwork } from './network.ts';
+import { readOnlyAdvice } from './private-files.ts';
 
 export interface NetnsMachines extends ServerMachines {
   readonly all: readonly NetnsMachine[];
@@ -36,7 +42,7 @@ export interface NetnsMachines extends ServerMachines {
 /** `runsServers`: the programs resolve machines by name, and, unlike protocol hosts, can't skew their own clocks. */
 export interface NetnsOptions extends Pick<ClusterOptions, 'runId' | 'nodes' | 'losesPower' | 'faultNeeds'> {
   readonly runsServers?: boolean;
-  readonly deployment?: { readonly system: SystemFace };
+  readonly deployment?: { readonly system: SystemFace; readonly module?: string };
 }
 
 const noProcNotice =
@@ -82,6 +88,8 @@ export function netnsPlatform(
         const hostNames = runsServers ? await nameHosts(started, home, addresses) : {};
         if (deployment !== undefined) await redirectLocalhost(started, deployment.system, addresses);
         const enter = enterNamespaces(started.pid);
+        // The nodes' own mount namespaces follow this one.
+        if (runsServers) await started.orders.run({ argv: ['mount', '--make-rshared', '/'], input: '' });
         if (disk() === true) devices = diskDevices([...enter, '--mount']);
         const options = {
           agent: started,
@@ -89,15 +97,19 @@ export function netnsPlatform(
           addresses,
           hostNames,
           listener,
-          runsServers,
           power: power(),
-          ...omitUndefined({ devices }),
+          ...omitUndefined({ devices, userFolders: runsServers ? userFoldersOf(deployment, home) : undefined }),
         };
         const all = await Promise.all(nodes.map((name, index) => netnsMachine(name, index, options)));
         return {
           all,
           network,
           notices: (await started.orders.seesProcesses()) ? [] : [noProcNotice],
+          adviceOn: (problem) =>
+            readOnlyAdvice(
+              problem,
+              all.flatMap(({ privateFiles }) => privateFiles ?? []),
+            ),
           bridge: () => Promise.resolve({ enter: [...enter, '--net'], name: bridgeName }),
           access: `to open a shell in the cluster: ${enter.join(' ')} --net --mount; "ip netns exec ${nodes[0]} sh" there enters a node`,
           startClients: startDriver({
@@ -117,6 +129,24 @@ export function netnsPlatform(
       }
     },
   };
+}
+
+/** Creates the shared folders that are missing. */
+function userFoldersOf(deployment: NetnsOptions['deployment'], home: string): Pick<MountNeeds, 'shared' | 'projects'> {
+  const { system, module = '' } = deployment ?? {};
+  const definitionFolder = resolve(dirname(module));
+  const named = system !== undefined && isServerSystem(system) ? (system.sharedFolders ?? []) : [];
+  const shared = named.map((folder) => resolve(definitionFolder, folder));
+  for (const folder of shared) {
+    try {
+      mkdirSync(folder, { recursive: true });
+    } catch (thrown) {
+      throw new UsageError(`can't make the folder ${folder} of "sharedFolders": ${messageOf(thrown)}`);
+    }
+  }
+  // A user without a passwd entry may have no home.
+  const projects = [definitionFolder, process.cwd(), ...attempt(() => [homedir()], [])];
+  return { shared: realPaths([home, ...shared]), projects: realPaths(projects) };
 }
 
 /** Protocols as processes on such machines. */

@@ -131,7 +131,7 @@ export class ServerDamage {
 
   async #filesFor(machine: ServerMachine, { kind, files }: FileDamage): Promise<readonly DataFile[]> {
     const { damage, badDisk, logFiles = [] } = this.#options.system;
-    const all = machine.folder === undefined ? machine.dataFiles?.() : await dataFilesIn(machine.folder);
+    const all = machine.folders === undefined ? machine.dataFiles?.() : await dataFilesIn(...machine.folders());
     if (all === undefined) throw new UsageError(`Clew can't reach the files of ${machine.name}`);
     if (damage !== undefined && files !== 'any') return all.filter(({ name }) => matchesAny(name, damage.files));
     const { server, runs } = this.#options.parts.of(machine);

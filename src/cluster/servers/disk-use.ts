@@ -28,8 +28,8 @@ export class DiskUse {
     // A container with a volume reports its unused disk with each fault.
     this.#machines = machines.filter(({ whyDiskUnused }) => whyDiskUnused === undefined);
     this.#sinceMs = Date.now();
-    for (const { name, folder, onFirstWrite } of this.#machines) {
-      if ((onFirstWrite ?? folder) !== undefined) this.written.set(name, false);
+    for (const { name, folders, onFirstWrite } of this.#machines) {
+      if ((onFirstWrite ?? folders) !== undefined) this.written.set(name, false);
       onFirstWrite?.(() => this.written.set(name, true));
     }
   }
@@ -53,10 +53,14 @@ export class DiskUse {
   }
 
   async #look(machine: ServerMachine | undefined): Promise<void> {
-    if (machine?.folder === undefined || this.written.get(machine.name) !== false) return;
-    const { name, folder, faulty } = machine;
+    if (machine?.folders === undefined || this.written.get(machine.name) !== false) return;
+    const { name, folders, faulty } = machine;
     // A running server may remove a file meanwhile, which shows that it uses the disk.
-    const search = () => hasNewerFile(folder, this.#sinceMs).catch(() => true);
+    const search = () =>
+      Promise.all(folders().map((folder) => hasNewerFile(folder, this.#sinceMs))).then(
+        (found) => found.includes(true),
+        () => true,
+      );
     // Listing a disk that a fault stalls would block.
     if (await (faulty?.unhindered(search) ?? search())) this.written.set(name, true);
   }

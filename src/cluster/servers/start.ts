@@ -125,7 +125,9 @@ async function startNodes(options: StartOptions, deadline: Deadline): Promise<vo
   await Promise.all([options.driver, startAll()]).catch((thrown: unknown) => {
     if (!(thrown instanceof RunError) || thrown instanceof ServiceFailed) throw thrown;
     const context = fault === undefined ? [] : [`in this run, ${describeStartFault(fault)}`];
-    const message = [thrown.message, ...otherErrors(thrown.message), ...context].join('; ');
+    const problem = [thrown.message, ...otherErrors(thrown.message), ...context].join('; ');
+    const advice = site.machines.adviceOn?.(problem) ?? null;
+    const message = advice === null ? problem : `${problem}; ${advice}`;
     throw thrown instanceof StartFailed ? new StartFailed(message, thrown.step) : new RunError(message);
   });
 }

@@ -18,9 +18,10 @@ export interface DataFile {
   makeUnreadable?(at: number): void;
 }
 
-export async function dataFilesIn(folder: string): Promise<readonly DataFile[]> {
+export async function dataFilesIn(...folders: readonly string[]): Promise<readonly DataFile[]> {
   const files: DataFile[] = [];
-  for await (const entry of entriesOf(folder)) if (entry.content !== null) files.push(localFile(entry));
+  for (const folder of folders)
+    for await (const entry of entriesOf(folder)) if (entry.content !== null) files.push(localFile(entry));
   return files;
 }
 

@@ -20,9 +20,6 @@ export interface LocalEntry extends NodeEntry {
   readonly path: string;
 }
 
-/** What a program with a `cwd` has written lies in the upper layer of an overlay: see `netns/machine.ts`. */
-const overlay = /^\.clew-folders\/\w+\/new\//;
-
 /** Whether this belongs to Clew or to the file system, not to the node. */
 const isInternal = (name: string): boolean => /^(?:\.clew|lost\+found(?:\/|$))/.test(name);
 
@@ -32,22 +29,24 @@ export const matchesAny = (name: string, patterns: readonly string[]): boolean =
 /** The entries below `folder`, in the order of their names. Those that vanish meanwhile are left out. */
 export async function* entriesOf(folder: string, inside = ''): AsyncIterable<LocalEntry> {
   for (const base of (await readdir(join(folder, inside)).catch(() => [])).sort()) {
-    const relative = posix.join(inside, base);
-    const [path, name] = [join(folder, relative), relative.replace(overlay, '')];
+    const name = posix.join(inside, base);
+    if (isInternal(name)) continue;
+    const path = join(folder, name);
     const found = await lstat(path).catch(() => null);
     const content = () => createReadStream('', { fd: openSync(path, constants.O_NOFOLLOW), highWaterMark: 1 << 20 });
-    if (found?.isFile() === true && !isInternal(name)) yield { name, path, bytes: found.size, content };
+    if (found?.isFile() === true) yield { name, path, bytes: found.size, content };
     if (found?.isDirectory() !== true) continue;
-    if (!isInternal(name)) yield { name, path, bytes: 0, content: null };
-    yield* entriesOf(folder, relative);
+    yield { name, path, bytes: 0, content: null };
+    yield* entriesOf(folder, name);
   }
 }
 
-/** The files of a node whose data is in a folder of this machine. */
-export const localFiles = (folder: string): NodeFiles =>
+/** The files of a node whose data is in folders of this machine. */
+export const localFiles = (...folders: readonly string[]): NodeFiles =>
   async function* (root) {
-    for await (const entry of entriesOf(folder))
-      if (root === '.' || `${entry.name}/`.startsWith(`${root}/`)) yield entry;
+    for (const folder of folders)
+      for await (const entry of entriesOf(folder))
+        if (root === '.' || `${entry.name}/`.startsWith(`${root}/`)) yield entry;
   };
 
 /** The files that match any of the patterns, each once. */

@@ -926,6 +926,7 @@ export const objects = lazyTable<Fields>()({
     "settingNames": ["undefined",{"list":"string"}],
     "settlesWithinS": ["number","undefined"],
     "setup": ["function","undefined"],
+    "sharedFolders": ["undefined",{"list":"string"}],
     "sizes": ["undefined",{"list":"number"}],
     "startsBeforeJoin": ["boolean","undefined"],
     "startsInOrder": ["boolean","undefined"],

@@ -240,7 +240,7 @@ export async function wipedDisks({ run, history, finalIndex, reads }: Baseline, 
       return failed('wiped-disks', 'the data is still there, although every node got an empty disk', {
         field: 'run',
         advice:
-          'keep the data under node.directory. Elsewhere, no power cut or disk fault reaches it, and it outlives the run',
+          'keep the data under node.directory. In the temporary folder or a shared one, no power cut or disk fault reaches it, and it outlives the run',
       });
   }
   return undetectedLoss('wiped-disks', change, run);

@@ -99,6 +99,7 @@ export const declarations = {
   needs: passive,
   volume: passive,
   paths: passive,
+  sharedFolders: passive,
   files: passive,
   prepare: passive,
   ready: passive,
