@@ -4,10 +4,11 @@
 // @module-tag posix
 
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, it } from 'vitest';
 import { filesBelow } from '../../src/runner/secrets/project-secrets.ts';
+import { readPlacedSecrets } from '../../src/runner/secrets/secret-places.ts';
 import { isDataFile, jsonIn } from '../../src/store/page-data.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { clew } from './clew.ts';
@@ -22,6 +23,7 @@ const secrets = {
   environment: 'wörds "of" the <shell>',
   dotenv: 'q8ZrT3vK1mXw7LpB5nYc',
   file: 'Hn4cV8sd2KpQ6yEu',
+  silent: 'Ly3eG7tc5NbM2zUa',
   unused: 'Zb5xJ9wm3TgA7rNf',
 };
 const environment = { SHOP_TOKEN: secrets.environment, OTHER_TOKEN: secrets.unused };
@@ -53,7 +55,7 @@ export const system = defineSystem({
   run: () => ({
     command: ['node', '--env-file=.env', 'server.mjs'],
     cwd: '.',
-    env: { DB_PASSWORD: '${password}', SHOP: process.env.SHOP_TOKEN ?? '' },
+    env: { DB_PASSWORD: '${password}', IDLE_TOKEN: '${secrets.silent}', SHOP: process.env.SHOP_TOKEN ?? '' },
   }),
   client({ host }) {
     const call = async () => (await fetch('http://' + host + ':7000/')).json();
@@ -138,9 +140,11 @@ it('an archive has no secret, and its campaign can be merged and its run replaye
   expect((await run('fuzz --merge fetched/store --no-shrink --store later', environment)).code).toBe(1);
 });
 
-it('a pack with a secret is written only with --allow-secrets', () => {
+it('a pack with a secret is written only with --allow-secrets', async () => {
   expect(packs.refused.code).not.toBe(0);
   expect(packs.refused.stderr).toMatch(/\.env \(environment variables\).*shop\.mjs \(a secret of.*--allow-secrets/s);
   expect(existsSync(at('refused.clewpack'))).toBe(false);
   expect(packs.allowed.code).toBe(0);
+  const [packed = ''] = stored('*/run.clewpack');
+  expect(await readPlacedSecrets(dirname(packed))).toContain(secrets.silent);
 });

@@ -28,7 +28,7 @@ import { openRun, toItsEnd } from '../replay/replay.ts';
 import { exactCluster, simulatorOf } from '../build/create-cluster.ts';
 import { contentOf, packedRunFiles, packFile, writePack, type Content, type PackIndex } from './format.ts';
 import { packExtension } from './name.ts';
-import { addPlacedSecrets, maskerOf } from '../secrets/project-secrets.ts';
+import { addPlacedSecrets, maskerOf, recordSecrets } from '../secrets/project-secrets.ts';
 import type { SecretMasker } from '../secrets/secret-masker.ts';
 import { secretFinder, type Secret } from '../secrets/secrets.ts';
 import { temporaryFolder } from './unpack.ts';
@@ -137,6 +137,8 @@ export async function packRun({ run, named, output, codeOf, allowsSecrets, signa
         `its pack does not give that run (${why}). If the definition reads files itself, add them with --include`,
       );
     await rename(draft, path).catch((thrown: unknown) => Promise.reject(storeError('write', path, thrown)));
+    // `archive` has to leave out this pack, whose secrets the run may never have shown.
+    if (secrets.length > 0 && output === undefined) await recordSecrets(directory, { system, module }, plan.settings);
     return { path, index, secrets, outcome, whyOnlyHere };
   } finally {
     if (existsSync(draft)) await rm(draft);

@@ -52,12 +52,14 @@ it('a pack that fails its own check leaves the earlier file', async () => {
     export const { system } = await import(String('${raft}'));`;
   const project = join(folder, 'other');
   mkdirSync(project);
-  const files = { 'package.json': '{}', 'own.mjs': definition, unlisted: '', 'a.clewpack': 'earlier' };
+  // It begins as a pack does, since no other file is replaced.
+  const earlier = 'pack.json\0earlier';
+  const files = { 'package.json': '{}', 'own.mjs': definition, unlisted: '', 'a.clewpack': earlier };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(project, name), text);
   await at(project, ...'test ./own.mjs --cluster sim --faults none --nodes 1 --time-limit 1 --rate 5'.split(' '));
   const { stderr } = await at(project, ...'pack store/latest --system ./own.mjs --output a.clewpack'.split(' '));
   expect(stderr).toContain('its pack does not give that run');
-  expect(readFileSync(join(project, 'a.clewpack'), 'utf8')).toBe('earlier');
+  expect(readFileSync(join(project, 'a.clewpack'), 'utf8')).toBe(earlier);
   expect(readdirSync(project).filter((name) => name.endsWith('.clewpack'))).toEqual(['a.clewpack']);
 });
 
