@@ -4,10 +4,13 @@
  * @module-tag symlinks
  */
 
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type Docker from 'dockerode';
+import { pack } from 'tar-stream';
 import { beforeAll, expect, it } from 'vitest';
 import { keptFilesView } from '../../reports/run/kept-files.ts';
+import { nodeFiles } from '../../src/cluster/docker/files.ts';
 import { keepFiles } from '../../src/cluster/evidence/keep-files.ts';
 import { localFiles } from '../../src/cluster/storage/node-files.ts';
 import { checkEvidence } from '../../src/runner/execute/evidence.ts';
@@ -53,6 +56,37 @@ it('keeps the end of a log that is too long, and lists what did not fit', async 
     data: null,
     omitted: [{ name: 'small' }, { name: 'wal' }],
   });
+});
+
+it('a copy is private if its original is, by its own mode or that of its folder', { tags: ['posix'] }, async () => {
+  const [node, directory] = [join(home, 'modes'), join(home, 'kept-modes')];
+  mkdirSync(join(node, 'closed'), { recursive: true });
+  const modes = { token: 0o600, group: 0o640, open: 0o644, 'closed/a': 0o644, 'closed/a.log': 0o644, closed: 0o700 };
+  for (const [name, mode] of Object.entries(modes)) {
+    if (name !== 'closed') writeFileSync(join(node, name), 'x');
+    chmodSync(join(node, name), mode);
+  }
+  await keepFiles('n1', localFiles(node), { directory, logFiles: ['closed/a.log'], bytesMax: 100 });
+  const modeOf = (name: string): number => statSync(join(directory, 'n1', name)).mode & 0o777;
+  const copies = ['data/token', 'data/group', 'data/closed/a', 'logs/closed/a.log', 'data/closed'];
+  expect(copies.map(modeOf)).toEqual([0o600, 0o600, 0o600, 0o600, 0o700]);
+  expect(modeOf('data/open')).toBe(statSync(join(home, 'secret')).mode & 0o777);
+});
+
+it("a container's file is private by its own mode or that of its folder", async () => {
+  const archive = pack();
+  for (const [name, mode] of Object.entries({
+    'data/': 0o755,
+    'data/a': 0o644,
+    'data/b': 0o600,
+    'data/c/': 0o700,
+    'data/c/d': 0o644,
+  }))
+    archive.entry({ name, mode, type: name.endsWith('/') ? 'directory' : 'file' }, '');
+  archive.finalize();
+  const container = { getArchive: () => Promise.resolve(archive) } as unknown as Docker.Container;
+  const entries = await Array.fromAsync(nodeFiles(container, '/data', undefined, '.'));
+  expect(entries.filter(({ isPrivate }) => isPrivate).map(({ name }) => name)).toEqual(['b', 'c', 'c/d']);
 });
 
 it('links only to files below the report', () => {

@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream';
 import type Docker from 'dockerode';
 import { extract } from 'tar-stream';
 
-import { localFiles, type NodeEntry } from '../storage/node-files.ts';
+import { isPrivateMode, localFiles, type NodeEntry } from '../storage/node-files.ts';
 import { engineDoes } from './engine.ts';
 
 /** `NodeFiles` for a node's first container. `folder` is where this machine has its `volume`, if it does. */
@@ -32,13 +32,16 @@ async function* containerFiles(container: Docker.Container, base: string, root: 
   if (archive === null) return;
   const entries = extract();
   pipeline(archive, entries, () => undefined);
+  const privateNames = new Set<string>();
   for await (const entry of entries) {
-    const { type, size: bytes } = entry.header;
+    const { type, size: bytes, mode } = entry.header;
     const inside = posix.join(posix.dirname(path), entry.header.name);
     const name = posix.isAbsolute(root) ? inside : posix.relative(base, inside);
     const isBelow = name !== '' && !name.split('/').includes('..');
-    if (isBelow && type === 'file') yield { name, bytes, content: () => entry as AsyncIterable<Buffer> };
-    if (isBelow && type === 'directory') yield { name, bytes: 0, content: null };
+    const isPrivate = privateNames.has(posix.dirname(inside)) || isPrivateMode(mode, type === 'directory');
+    if (isPrivate) privateNames.add(inside.replace(/\/$/, ''));
+    if (isBelow && type === 'file') yield { name, bytes, isPrivate, content: () => entry as AsyncIterable<Buffer> };
+    if (isBelow && type === 'directory') yield { name, bytes: 0, isPrivate, content: null };
     entry.resume();
   }
 }

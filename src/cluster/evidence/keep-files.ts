@@ -1,4 +1,4 @@
-/** Copies the log files and the data of nodes into a run's directory, within a size. */
+/** Copies the log files and the data of nodes into a run's directory, within a size. A private file stays private. */
 
 import { mkdir, open } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
@@ -43,7 +43,7 @@ export async function keepFiles(node: string, files: NodeFiles, options: KeepFil
     for await (const entry of files('.')) {
       const path = join(directory, data.path, entry.name);
       // Servers may refuse to start without their empty folders.
-      if (entry.content === null) await mkdir(path, { recursive: true });
+      if (entry.content === null) await makeFolder(entry, path);
       if (entry.content === null || matchesAny(entry.name, logFiles)) continue;
       if (entry.bytes > room) {
         omit(entry);
@@ -60,10 +60,15 @@ export async function keepFiles(node: string, files: NodeFiles, options: KeepFil
   }
 }
 
+async function makeFolder({ isPrivate }: NodeEntry, path: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  await mkdir(path, { recursive: true, mode: isPrivate ? 0o700 : 0o777 });
+}
+
 /** Copies the last `bytes` of a file. Runs of zeros become holes, since servers preallocate large files. */
 async function copyEnd(entry: NodeEntry, bytes: number, path: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
-  const copy = await open(path, 'w');
+  const copy = await open(path, 'w', entry.isPrivate ? 0o600 : 0o666);
   try {
     let position = bytes - entry.bytes;
     for await (const chunk of entry.content?.() ?? []) {

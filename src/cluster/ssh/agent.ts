@@ -103,7 +103,7 @@ function hostOrders(processes: Map<string, NodeProcesses>, control: () => HostLi
     async list(folder: string) {
       const entries: LocalEntry[] = [];
       for await (const entry of entriesOf(folder)) entries.push(entry);
-      return entries.map(({ name, path, bytes, content }) => ({ name, path, bytes, isFile: content !== null }));
+      return entries.map(({ content, ...entry }) => ({ ...entry, isFile: content !== null }));
     },
     /** A piece of a file, as base64; empty at its end. */
     async read(path: string, offset: number): Promise<string> {

@@ -69,9 +69,9 @@ function filesIn({ orders }: Session, directory: string): NodeFiles {
     }
   }
   return async function* (root) {
-    for (const { name, path, bytes, isFile } of await orders.list(directory))
+    for (const { name, path, bytes, isPrivate, isFile } of await orders.list(directory))
       if (root === '.' || `${name}/`.startsWith(`${root}/`))
-        yield { name, bytes, content: isFile ? () => pieces(path) : null };
+        yield { name, bytes, isPrivate, content: isFile ? () => pieces(path) : null };
   };
 }
 

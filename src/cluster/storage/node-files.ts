@@ -8,6 +8,8 @@ export interface NodeEntry {
   /** As the node's programs see it: relative to the node's data, or an absolute path in a container. */
   readonly name: string;
   readonly bytes: number;
+  /** Not every user can read it, by its own mode or that of a folder above it. */
+  readonly isPrivate: boolean;
   /** Null for a folder. It can be read once, and only until the next entry is asked for. */
   readonly content: (() => AsyncIterable<Buffer>) | null;
 }
@@ -23,21 +25,26 @@ export interface LocalEntry extends NodeEntry {
 /** Whether this belongs to Clew or to the file system, not to the node. */
 const isInternal = (name: string): boolean => /^(?:\.clew|lost\+found(?:\/|$))/.test(name);
 
+/** A group counts as private, since a copy has another group. */
+export const isPrivateMode = (mode: number, isFolder: boolean): boolean => (~mode & (isFolder ? 0o005 : 0o004)) !== 0;
+
 export const matchesAny = (name: string, patterns: readonly string[]): boolean =>
   patterns.some((pattern) => posix.matchesGlob(name, posix.normalize(pattern)));
 
 /** The entries below `folder`, in the order of their names. Those that vanish meanwhile are left out. */
-export async function* entriesOf(folder: string, inside = ''): AsyncIterable<LocalEntry> {
+export async function* entriesOf(folder: string, inside = '', isInPrivate = false): AsyncIterable<LocalEntry> {
   for (const base of (await readdir(join(folder, inside)).catch(() => [])).sort()) {
     const name = posix.join(inside, base);
     if (isInternal(name)) continue;
     const path = join(folder, name);
     const found = await lstat(path).catch(() => null);
+    if (found === null) continue;
+    const isPrivate = isInPrivate || isPrivateMode(found.mode, found.isDirectory());
     const content = () => createReadStream('', { fd: openSync(path, constants.O_NOFOLLOW), highWaterMark: 1 << 20 });
-    if (found?.isFile() === true) yield { name, path, bytes: found.size, content };
-    if (found?.isDirectory() !== true) continue;
-    yield { name, path, bytes: 0, content: null };
-    yield* entriesOf(folder, name);
+    if (found.isFile()) yield { name, path, bytes: found.size, isPrivate, content };
+    if (!found.isDirectory()) continue;
+    yield { name, path, bytes: 0, isPrivate, content: null };
+    yield* entriesOf(folder, name, isPrivate);
   }
 }
 

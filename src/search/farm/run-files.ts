@@ -16,8 +16,8 @@ type Files = Readonly<Record<string, string>>;
 export async function packRun(directory: string, isWhole: boolean): Promise<string> {
   const entries = await readdir(directory, { recursive: true, withFileTypes: true });
   const files = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
-  const verdict: readonly string[] = [runFiles.test, runFiles.schedule, runFiles.results].map((name) =>
-    join(directory, name),
+  const verdict: readonly string[] = [runFiles.test, runFiles.schedule, runFiles.results, runFiles.secretPlaces].map(
+    (name) => join(directory, name),
   );
   const wanted = files.filter((path) => isWhole || verdict.includes(path));
   const sized = await Promise.all(wanted.map(async (path) => ({ path, size: (await stat(path)).size })));
@@ -38,6 +38,8 @@ export async function unpackRun(packed: string, directory: string): Promise<void
     const isInside = path.split('/').every((part) => /^(?!\.+$)[\w.-]+$/.test(part));
     if (!isInside) throw new RunError(`another machine sent a run with a file that does not belong there: ${path}`);
     await mkdir(dirname(join(directory, path)), { recursive: true });
-    await writeFile(join(directory, path), content, { encoding: 'latin1', flag: 'wx' });
+    // Modes are not sent, and the original of a node's file may be private.
+    const mode = /^[^/]+\/(?:data|logs)\//.test(path) || path === runFiles.secretPlaces ? 0o600 : 0o666;
+    await writeFile(join(directory, path), content, { encoding: 'latin1', flag: 'wx', mode });
   }
 }
