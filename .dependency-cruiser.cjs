@@ -485,9 +485,16 @@ module.exports = {
     },
     ...only(
       'ui',
-      'Pages of a store see what it holds and the views of reports; they run nothing.',
+      'Pages of a store see what it holds and the views of reports, and an export masks secrets; they run nothing.',
       '^src/cli/ui/',
-      ['^src/cli/ui/', '^reports/', '^src/store/', '^src/history/', '^src/runner/check/failures\\.ts$', core],
+      [
+        '^src/cli/ui/',
+        '^reports/',
+        '^src/store/',
+        '^src/history/',
+        '^src/runner/(check/failures\\.ts$|secrets/)',
+        core,
+      ],
       ['^checkers/', systemApi],
     ),
     {
