@@ -42,6 +42,9 @@ const samples: Readonly<Record<string, readonly [string, string]>> = {
 };
 const valuesOf = (flag: string) => samples[flag] ?? ['21', '43'];
 
+/** Other commands take any word as an argument, and need no option. */
+const starts: Readonly<Record<string, string>> = { debug: 'debug x --at 21', work: 'work redis://a.invalid' };
+
 const commands = await Promise.all(commandNames.map(loadCommand));
 const rows = commands.flatMap((command) =>
   command.options
@@ -50,7 +53,7 @@ const rows = commands.flatMap((command) =>
       name: command.name(),
       flag: option.long ?? '',
       field: option.attributeName(),
-      start: [command.name(), ...command.registeredArguments.map(() => 'x')].join(' '),
+      start: starts[command.name()] ?? [command.name(), ...command.registeredArguments.map(() => 'x')].join(' '),
       hasConfig: command.options.some(({ long }) => long === '--config'),
     })),
 );

@@ -18,7 +18,8 @@ beforeAll(async () => {
 afterAll(() => rm(store, { recursive: true, force: true }));
 
 const short = (...more: readonly string[]): readonly string[] => {
-  return ['test', 'raft', '--cluster', 'sim', '--time-limit', '4', '--seed', '7', '--store', store, ...more];
+  const limit = more.includes('--time-limit') ? [] : ['--time-limit', '4'];
+  return ['test', 'raft', '--cluster', 'sim', ...limit, '--seed', '7', '--store', store, ...more];
 };
 const latest = (file: string): string => readFileSync(join(store, 'latest', file), 'utf8');
 

@@ -34,7 +34,7 @@ it('a night without all of its shards has no verdict, and another merge replaces
   expect(missing.code).toBe(2);
 
   await clewInterrupted(
-    `${fuzz} --seeds 1..2 --faults none --shard 2/2 --store shards/2 --nights none.json`.split(' '),
+    `${fuzz.replace('nights.json', 'none.json')} --seeds 1..2 --faults none --shard 2/2 --store shards/2`.split(' '),
     {},
     folder,
   );
