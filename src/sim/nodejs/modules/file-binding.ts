@@ -149,35 +149,39 @@ const asPromise = (name: Name, ...args: readonly unknown[]): unknown => simulate
  * Node runs several steps in one native job. Here each step has its own latency, so faults can occur
  * between them.
  */
-const job = (steps: (...args: readonly unknown[]) => Promise<readonly unknown[]>) =>
+const job = (steps: (step: typeof asPromise, ...args: readonly unknown[]) => Promise<readonly unknown[]>) =>
   function (this: { run?: () => void; ondone: Call }, ...args: readonly unknown[]): void {
     const done = (...result: readonly unknown[]): void => caller().tick(() => this.ondone(...result), []);
-    this.run = () => void steps(...args).then((result) => done(null, ...result), done);
+    this.run = () => {
+      // The program awaits another promise, so later steps would have none of its lines on their stack.
+      const step = caller().world.tracer?.carry(asPromise) ?? asPromise;
+      void steps(step, ...args).then((result) => done(null, ...result), done);
+    };
   };
 
 /** Classes of Node's binding. */
 export const kernelClasses = {
   FileHandle,
   // Given a descriptor and a size, Node does the reading itself.
-  ReadFileJob: job(async (path, flags) => {
-    const fd = await asPromise('open', path, flags, 0o666);
-    const [, mode = 0, , , , , , , size] = (await asPromise('fstat', fd, false)) as Float64Array;
+  ReadFileJob: job(async (step, path, flags) => {
+    const fd = await step('open', path, flags, 0o666);
+    const [, mode = 0, , , , , , , size] = (await step('fstat', fd, false)) as Float64Array;
     return [undefined, fd, (mode & constants.S_IFMT) === constants.S_IFREG ? size : 0];
   }),
-  CpDirJob: job(async (from, to, ...options) => {
-    await asPromise('mkdir', to, 0o777, false);
+  CpDirJob: job(async (step, from, to, ...options) => {
+    await step('mkdir', to, 0o777, false);
     copying.cpSyncCopyDir(from as string, to as string, ...(options as boolean[]));
     return [];
   }),
-  WriteFileJob: job(async (path, flags, mode, data) => {
-    const fd = await asPromise('open', path, flags, mode);
+  WriteFileJob: job(async (step, path, flags, mode, data) => {
+    const fd = await step('open', path, flags, mode);
     try {
       let rest = bytesIn(data as ArrayBufferView);
       // After a short write, the next one reports the full disk.
-      do rest = rest.subarray((await asPromise('writeBuffers', fd, [rest], null)) as number);
+      do rest = rest.subarray((await step('writeBuffers', fd, [rest], null)) as number);
       while (rest.length > 0);
     } finally {
-      await asPromise('close', fd);
+      await step('close', fd);
     }
     return [];
   }),
