@@ -16,6 +16,9 @@ export { count, duration, listed, number } from '../../src/history/format.ts';
 export const sentence = (text: string): string =>
   /^[\p{L}_-]*\d/u.test(text) ? `${text}.` : `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
+/** The name of an event, such as `became-leader`, as words. A line of a server's log stays as it is. */
+export const eventText = (name: string): string => (/^[a-z-]+$/.test(name) ? name.replaceAll('-', ' ') : name);
+
 /** A time in the test, `12.345 s`, with enough digits to distinguish times that differ by `resolutionNs`. */
 export function moment(ns: number, resolutionNs = 1e6): string {
   const digits = Math.ceil(9 - Math.log10(Math.max(resolutionNs, 1e3)));

@@ -3,7 +3,7 @@
 import { termProbes } from '../../src/core/roles.ts';
 import type { Json } from '../../src/history/operation.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
-import { value } from '../format/values.ts';
+import { eventText, value } from '../format/values.ts';
 import type { Moment } from './messages.ts';
 
 /** A node's state between two changes. */
@@ -100,7 +100,7 @@ export function notesOf(records: readonly TraceRecord[]): readonly Note[] {
         break;
       case 'log':
       case 'probe':
-        if (!silent.has(name)) note('note', `${name.replaceAll('-', ' ')}${detailText(detail)}`);
+        if (!silent.has(name)) note('note', `${eventText(name)}${detailText(detail)}`);
     }
   }
   return notes;

@@ -6,7 +6,7 @@ import type { TraceRecord } from '../../../src/store/run.ts';
 import { plain } from '../../../src/store/transcript/idiom.ts';
 import { messagesOf, type Message } from '../../space-time/messages.ts';
 import { wholeText } from '../../space-time/payloads.ts';
-import { shorten, value } from '../../format/values.ts';
+import { eventText, shorten, value } from '../../format/values.ts';
 import { fieldOf, isDecision } from './state.ts';
 
 const textMax = 300;
@@ -103,6 +103,6 @@ function describeRecord(record: TraceRecord, message: Pick<Message, 'brief' | 'b
     case 'gauge':
       return isDecision(record) ? describeDecision(fieldsOf(detail)) : null;
     default:
-      return fieldOf(record) === null ? `${name.replaceAll('-', ' ')}${more}` : null;
+      return fieldOf(record) === null ? `${eventText(name)}${more}` : null;
   }
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
+  eventText,
   count,
   inLines,
   duration,
@@ -110,4 +111,9 @@ it('operation indices become line numbers of the history', () => {
   expect(inLines('a (operation 3) b (operations 4 and 15), operation 7', lineOf)).toBe(
     'a (line 4) b (lines 5 and 16), operation 7',
   );
+});
+
+it("the name of an event becomes words, and a server's line keeps its hyphens", () => {
+  const lines = ['opened x-1iDSXf', 'offset -1', 'a read-only folder'];
+  expect(['became-leader', ...lines].map(eventText)).toEqual(['became leader', ...lines]);
 });
