@@ -123,7 +123,9 @@ describe.runIf(canSimulateProjects)('a simulated compose project', () => {
     const idling = await run(once);
     expect(idling.text).toContain('none of them');
     expect(idling.code).toBe(2);
-    expect((await run(`${once} --seed 2`)).text).toContain('sums agree: the assertion is false on tests');
+    expect((await run(once.replace('--seed 1', '--seed 2'))).text).toContain(
+      'sums agree: the assertion is false on tests',
+    );
   });
 
   it('follows Docker in aliases, health checks, optional jobs, variables and volumes', async () => {

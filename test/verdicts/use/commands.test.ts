@@ -46,7 +46,8 @@ it('a test without a required check says which, and its command repeats the opti
 it('a campaign lists only what none of its runs has used, and tries the checkers of each workload in its first runs', async () => {
   const lenient = `cell({ name: 'lenient', model: { init: null, step: stepWith(null) } })`;
   const fields = `workloads: ['register', cell(), ${lenient}], ${withErase}`;
-  const { code, stdout } = await run('fuzz', writeStore(folder, fields), '--seeds', '1..12', '--json');
+  const more = '--seeds 1..12 --jobs 1 --trials none --json'.split(' ');
+  const { code, stdout } = await clew(['fuzz', writeStore(folder, fields), ...common, ...more]);
   const { checks = [] } = JSON.parse(stdout) as CampaignRecord;
   const optional = ['method', 'operation', 'workload'];
   const unused = checkedInNoRun(checks).filter(
