@@ -161,11 +161,23 @@ function seeded({ headers, body, ...more }: Sent, { random }: Process): Sent {
   return { ...more, headers: { ...headers, 'content-type': type.replace(drawn, digits) }, body: own() };
 }
 
-/** undici sends its own name, unless it is built into Node.js. */
-const withNodesName = (request: Sent): Sent =>
-  request.headers['user-agent'] === 'undici'
-    ? { ...request, headers: { ...request.headers, 'user-agent': 'node' } }
-    : request;
+/**
+ * undici sends its own name, unless it is built into Node.js. It also sends `sec-fetch-mode` only to localhost or over TLS,
+ * but a run's hash covers the bytes of each request, so stored runs replay exactly only with that header.
+ */
+function withNodesHeaders(request: Sent): Sent {
+  const headers: Record<string, string> = {};
+  const entries = Object.entries(request.headers);
+  for (const [i, [name, value]] of entries.entries()) {
+    const isDefaultAgent = name === 'user-agent' && value === 'undici';
+    // `fetch` appends its own `accept-encoding` last; the program's comes earlier.
+    const isDefaultEncoding = name === 'accept-encoding' && i === entries.length - 1;
+    if (isDefaultAgent || isDefaultEncoding) headers['sec-fetch-mode'] ??= 'cors';
+    headers[name] = isDefaultAgent ? 'node' : value;
+  }
+  headers['sec-fetch-mode'] ??= 'cors';
+  return { ...request, headers };
+}
 
 /**
  * Wraps a dispatcher so that it sends the running program's requests as the `fetch` of Node.js would, and
@@ -174,7 +186,7 @@ const withNodesName = (request: Sent): Sent =>
 export const forProgram = (dispatcher: Dispatching): Dispatching => ({
   isMockActive: dispatcher.isMockActive === true,
   dispatch: (request, handler) =>
-    dispatcher.dispatch(seeded(withNodesName(request as Sent), caller()) as typeof request, handler),
+    dispatcher.dispatch(seeded(withNodesHeaders(request as Sent), caller()) as typeof request, handler),
 });
 
 // Node installs its own global dispatcher at the first access to this class. It must do so before undici looks for one.

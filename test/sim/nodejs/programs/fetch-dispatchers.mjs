@@ -14,7 +14,7 @@ const dispatcher = {
     handler.onRequestStart(controller);
     if (path === '/broken') return handler.onResponseError(controller, new Error('no route'));
     handler.onResponseStart(controller, 201, { 'x-path': path }, 'Created');
-    handler.onResponseData(controller, Buffer.from(JSON.stringify(headers)));
+    handler.onResponseData(controller, Buffer.from(JSON.stringify({ ...headers, 'sec-fetch-mode': undefined })));
     return handler.onResponseEnd(controller, {});
   },
 };
