@@ -31,10 +31,12 @@ export function uiCommand(): Command {
       ]);
       const { size } = await readIndex(directory);
       const { address, end } = await serveStore(directory, port);
-      stdout.write(`${address}  ${count(size, 'run')} in ${shortPath(directory)}; Ctrl-C ends it\n`);
-      await new Promise((resolve) => {
+      // A script may send its signal as soon as it has read the address.
+      const signalled = new Promise((resolve) => {
         for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(name, resolve);
       });
+      stdout.write(`${address}  ${count(size, 'run')} in ${shortPath(directory)}; Ctrl-C ends it\n`);
+      await signalled;
       end();
     });
 }
