@@ -20,7 +20,7 @@ test('a library is the file that ldd has found, and a loader is the path that th
   ]);
 });
 
-test('the C library is told from libraries with similar names', () => {
+test('only the files of the C library count as part of it, and no library with a similar name', () => {
   const libc = ['libc.so.6', 'libm.so.6', 'libc.musl-x86_64.so.1', '/lib64/ld-linux-x86-64.so.2'];
   const others = ['libatomic.so.1', 'libcrypto.so.3', 'libcares.so.2', 'libstdc++.so.6'];
   expect([...libc, ...others].filter(isPartOfLibc)).toEqual(libc);

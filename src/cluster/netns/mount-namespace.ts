@@ -124,7 +124,7 @@ async function createLayers(layers: string, path: string, below: readonly string
     if (folder !== path) await copyFolder(dirname(folder));
     const copy = join(layers, 'new', relative(path, folder));
     const real = await stat(folder).catch(() => null);
-    // What is there already is the node's.
+    // The node may have changed an existing copy, so keep its mode and owner.
     if (real === null || (await mkdir(copy).catch(() => null)) === null) return;
     await chmod(copy, real.mode | 0o700);
     // Only root can.
