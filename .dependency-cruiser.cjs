@@ -3,8 +3,9 @@
 /** Everything of ours; what lies outside is a package or a module of Node. */
 const ours = '^(src|nemesis|checkers|systems|reports|bench|test)/';
 const core = '^src/core/';
-const systemApi =
-  '^systems/((protocol|server|define|definition|server-node|fault-commands|feed|refused|bad-disk|roles|groups|operator|version-phases|sql-statement|test-suite|own-parts|workload-client)\\.ts$|operations/)';
+const definitions = '^src/definitions/';
+/** All that a bundled protocol sees of the harness. */
+const protocolApi = '^src/definitions/protocol\\.ts$';
 /** The table that says how troubles are written down and told. */
 const troubles = '^nemesis/target/troubles\\.ts$';
 /** What judges and draws one kind of data. What judges a service's own operations calls its developer's class. */
@@ -42,7 +43,7 @@ const simLayer = (name, comment, below, types = []) =>
     `sim-${name}`,
     comment,
     sim(`${name}/`),
-    [sim(`${name}/`), simShared, ...below.map(sim), '^src/cluster/', '^src/history/', systemApi, core],
+    [sim(`${name}/`), simShared, ...below.map(sim), '^src/cluster/', '^src/history/', definitions, core],
     types.map(sim),
   );
 
@@ -150,20 +151,20 @@ module.exports = {
 
     {
       name: 'protocol-is-alone',
-      comment: 'systems/protocol.ts is what everything else stands on.',
+      comment: 'src/definitions/protocol.ts is what everything else stands on.',
       severity: 'error',
-      from: { path: '^systems/protocol\\.ts$' },
+      from: { path: protocolApi },
       to: { path: '.' },
     },
     {
       name: 'systems-own-folder',
-      comment: 'A system sees systems/protocol.ts, the files of its own folder, and what systems share.',
+      comment: 'A system sees src/definitions/protocol.ts, the files of its own folder, and what systems share.',
       severity: 'error',
       from: {
         path: '^systems/([^/]+)/([^/]+)/',
         pathNot: '^systems/(stores|transactions|services|messages/broadcast)/',
       },
-      to: { path: '.', pathNot: ['^systems/$1/$2/', '^systems/(parts|machines)/', systemApi] },
+      to: { path: '.', pathNot: ['^systems/$1/$2/', '^systems/(parts|machines)/', protocolApi] },
     },
     {
       name: 'systems-on-orders',
@@ -173,7 +174,7 @@ module.exports = {
         path: '^systems/(stores|transactions|messages(?=/broadcast/))/([^/]+)/',
         pathNot: '^systems/transactions/shards/',
       },
-      to: { path: '.', pathNot: ['^systems/$1/$2/', '^systems/(parts|machines|order)/', systemApi] },
+      to: { path: '.', pathNot: ['^systems/$1/$2/', '^systems/(parts|machines|order)/', protocolApi] },
     },
     {
       name: 'shards-on-commitment',
@@ -182,7 +183,7 @@ module.exports = {
       from: { path: '^systems/transactions/shards/' },
       to: {
         path: '.',
-        pathNot: ['^systems/transactions/(shards|two-phase-commit)/', '^systems/(parts|machines|order)/', systemApi],
+        pathNot: ['^systems/transactions/(shards|two-phase-commit)/', '^systems/(parts|machines|order)/', protocolApi],
       },
     },
     {
@@ -192,7 +193,7 @@ module.exports = {
       from: { path: '^systems/services/([^/]+)/' },
       to: {
         path: '.',
-        pathNot: ['^systems/services/($1/|(on-any-order|in-turn)\\.ts$)', '^systems/(parts|machines)/', systemApi],
+        pathNot: ['^systems/services/($1/|(on-any-order|in-turn)\\.ts$)', '^systems/(parts|machines)/', protocolApi],
       },
     },
     {
@@ -200,22 +201,28 @@ module.exports = {
       comment: 'What systems share knows no system. Of machines, parts know the interface only.',
       severity: 'error',
       from: { path: '^systems/parts/' },
-      to: { path: '.', pathNot: ['^systems/parts/', '^systems/machines/machine\\.ts$', systemApi] },
+      to: { path: '.', pathNot: ['^systems/parts/', '^systems/machines/machine\\.ts$', protocolApi] },
     },
     {
       name: 'machines-know-no-order',
       comment: 'What is replicated knows neither nodes nor who orders its commands.',
       severity: 'error',
       from: { path: '^systems/machines/' },
-      to: { path: '.', pathNot: ['^systems/machines/', systemApi] },
+      to: { path: '.', pathNot: ['^systems/machines/', protocolApi] },
     },
     {
       name: 'systems-index',
       comment: 'The lists of systems see systems.',
       severity: 'error',
       from: { path: ['^systems/[^/]+\\.ts$', '^systems/[^/]+/index\\.ts$'] },
-      to: { path: '.', pathNot: '^systems/' },
+      to: { path: '.', pathNot: ['^systems/', definitions] },
     },
+    ...only(
+      'definitions',
+      'The types of a definition know no bundled system, and nothing that runs one.',
+      definitions,
+      [definitions, core],
+    ),
 
     ...only(
       'checkers-see-history',
@@ -227,7 +234,7 @@ module.exports = {
         '^src/history/',
         '^src/core/(json|numeric|omit-undefined|arrays|components|tuples|delta-debugging)\\.ts$',
       ],
-      ['^src/core/(assertion-results|crash-output)\\.ts$', '^systems/(sql-statement|test-suite)\\.ts$'],
+      ['^src/core/(assertion-results|crash-output)\\.ts$', '^src/definitions/(sql-statement|test-suite)\\.ts$'],
     ),
     {
       name: 'dependencies-below-properties',
@@ -291,7 +298,7 @@ module.exports = {
         '^src/history/',
         '^src/workloads/generator/',
         core,
-        systemApi,
+        definitions,
       ],
     ),
 
@@ -302,7 +309,7 @@ module.exports = {
       core,
     ]),
     ...only('core', 'The lowest layer imports no other.', core, [core]),
-    ...only('history', 'Histories are at the bottom.', '^src/history/', ['^src/history/', core], [systemApi]),
+    ...only('history', 'Histories are at the bottom.', '^src/history/', ['^src/history/', core], [definitions]),
     ...only('generator', 'Generators are pure values over histories.', '^src/workloads/generator/', [
       '^src/workloads/generator/',
       '^src/history/',
@@ -314,7 +321,7 @@ module.exports = {
       '^src/cluster/protocol-host/',
       [
         '^src/cluster/protocol-host/',
-        '^systems/',
+        definitions,
         '^src/history/violation-subject\\.ts$',
         '^src/cluster/clock\\.ts$',
         core,
@@ -323,19 +330,19 @@ module.exports = {
     ),
     ...only('cluster', 'A cluster knows nodes, not what is tested with them.', '^src/cluster/', [
       '^src/cluster/',
-      systemApi,
+      definitions,
       '^src/history/',
       core,
     ]),
     ...only('go', 'Building Go does not depend on where the program runs.', '^src/cluster/go/', [
       '^src/cluster/go/',
-      systemApi,
+      definitions,
       core,
     ]),
     ...only('sim-shared', 'Every run loads these files, so they import no runtime.', simShared, [
       sim('engine/'),
       '^src/cluster/',
-      systemApi,
+      definitions,
     ]),
     ...simLayer('engine', 'The engine knows clocks, queues and protocols, but no programs.', []),
     ...simLayer(
@@ -371,7 +378,7 @@ module.exports = {
       sim('(servers|lockstep)/'),
       // It looks for its installed programs.
       '^src/cluster/tools\\.ts$',
-      systemApi,
+      definitions,
       core,
     ]),
     ...only(
@@ -379,7 +386,7 @@ module.exports = {
       'The store knows the formats of what it holds, not the code that produced it.',
       '^src/store/(?!transcript/)',
       ['^src/store/', '^src/history/', '^checkers/checks\\.ts$', troubles, core],
-      ['^checkers/', '^nemesis/', '^src/cluster/', sim('engine/'), '^src/workloads/', systemApi],
+      ['^checkers/', '^nemesis/', '^src/cluster/', sim('engine/'), '^src/workloads/', definitions],
     ),
     ...only(
       'workloads',
@@ -391,7 +398,7 @@ module.exports = {
         '^src/cluster/(cluster|timeouts)\\.ts$',
         '^checkers/',
         '^systems/parts/clock-dialect\\.ts$',
-        systemApi,
+        definitions,
         core,
       ],
       ['^src/cluster/'],
@@ -400,12 +407,12 @@ module.exports = {
       'clients',
       'Typed clients import only their base class.',
       '^src/workloads/([^/]+/client|service-client)\\.ts$',
-      ['^src/workloads/service-client\\.ts$', systemApi],
+      ['^src/workloads/service-client\\.ts$', definitions],
     ),
     ...only('transcripts', 'A transcript formats the events of a system, and runs nothing.', '^src/store/transcript/', [
       '^src/store/transcript/',
       '^src/cluster/cluster\\.ts$',
-      '^systems/',
+      definitions,
       core,
     ]),
     ...only(
@@ -426,7 +433,8 @@ module.exports = {
         '^src/workloads/',
         '^src/history/',
         '^checkers/',
-        '^systems/',
+        '^systems/order/raft/messages\\.ts$',
+        definitions,
         core,
       ],
     ),
@@ -442,7 +450,7 @@ module.exports = {
         '^src/workloads/',
         '^src/history/',
         '^checkers/',
-        systemApi,
+        definitions,
         core,
       ],
       ['^src/cluster/cluster\\.ts$'],
@@ -495,7 +503,7 @@ module.exports = {
         '^src/runner/(check/failures\\.ts$|secrets/)',
         core,
       ],
-      ['^checkers/', systemApi],
+      ['^checkers/', definitions],
     ),
     {
       name: 'init-below-cli',

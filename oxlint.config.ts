@@ -88,14 +88,15 @@ const protocolGlobals = [
 ];
 
 /** What any system may import, seen from `systems/`. */
-const sharedBySystems = '(protocol|parts/[\\w-]+|machines/[\\w-]+)\\.ts$';
+const sharedBySystems = '(parts/[\\w-]+|machines/[\\w-]+)\\.ts$';
+const protocolApi = '(\\.\\./)+src/definitions/protocol\\.ts$';
 
 /** What lies beside a file, and besides what `allowed` matches. */
 const ownFolder = (allowed: string): ['error', object] => [
   'error',
   {
-    pattern: `^(?!\\./(?!.*\\.\\./)|${allowed})`,
-    message: 'A system sees systems/protocol.ts, the files of its own folder, systems/parts and systems/machines.',
+    pattern: `^(?!\\./(?!.*\\.\\./)|${protocolApi}|${allowed})`,
+    message: 'A system sees src/definitions/protocol.ts, its own folder, systems/parts and systems/machines.',
   },
 ];
 
@@ -166,7 +167,7 @@ export default defineConfig<OxlintConfig>({
       rules: { 'clew/no-restricted-syntax': ['error', ...everywhere] },
     },
     {
-      files: ['systems/**/*.ts'],
+      files: ['systems/**/*.ts', 'src/definitions/protocol.ts'],
       rules: {
         'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, ...protocolSyntax],
         'no-restricted-globals': ['error', ...protocolGlobals],
@@ -179,12 +180,12 @@ export default defineConfig<OxlintConfig>({
             message: 'Its last bit may differ between machines: use integers or a table.',
           })),
         ],
-        'clew/no-restricted-imports': ownFolder('\\.\\./(protocol|machines/machine)\\.ts$'),
+        'clew/no-restricted-imports': ownFolder('\\.\\./machines/machine\\.ts$'),
       },
     },
     {
-      // Real servers and services: these files start programs and speak to them.
-      files: ['systems/{servers,operations}/*.ts'],
+      // These files start real servers and speak to them, or list them.
+      files: ['systems/servers/*.ts', 'systems/index.ts'],
       rules: {
         'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport],
         'no-restricted-globals': 'off',

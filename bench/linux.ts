@@ -15,7 +15,7 @@
  */
 
 import { parseArgs } from 'node:util';
-import type { Json } from '../systems/protocol.ts';
+import type { Json } from '../src/definitions/protocol.ts';
 import { attempt } from '../src/core/errors.ts';
 import { withoutCheck } from '../src/runner/plan/rules.ts';
 import { subjectOf } from '../src/runner/resolve/extensions.ts';

@@ -3,7 +3,7 @@
  * programs read it as JSON. A checker fills in the first four fields, and any others that it can.
  */
 
-import type { SqlStatement } from '../systems/sql-statement.ts';
+import type { SqlStatement } from '../src/definitions/sql-statement.ts';
 import { renumberedWindow, type FailureWindow } from './explanation/linearization.ts';
 import type { SubHistory } from './explanation/sub-history.ts';
 import { firstWithEveryKind } from '../src/core/arrays.ts';

@@ -1,6 +1,6 @@
 /** Reads the parameters of a fault plan. Plans may come from files, so each mistake in one is a UsageError that names it. */
 
-import type { NodeId } from '../systems/protocol.ts';
+import type { NodeId } from '../src/definitions/protocol.ts';
 import type { Edge } from '../src/cluster/faults.ts';
 import { UsageError, unknownName } from '../src/core/errors.ts';
 import type { FaultPlan } from './fault.ts';

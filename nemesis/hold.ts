@@ -1,6 +1,6 @@
 /** Helpers to start and release several holds together. A hold is a fault's effect that lasts until it is released. */
 
-import type { NodeId } from '../systems/protocol.ts';
+import type { NodeId } from '../src/definitions/protocol.ts';
 import { UsageError } from '../src/core/errors.ts';
 import { allDone, type Background } from './background.ts';
 import type { AnyHold, NemesisTarget, Release } from './fault.ts';

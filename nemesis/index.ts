@@ -1,7 +1,7 @@
 /** The bundled faults, and which of them apply to a system. Listings use the order of this file. */
 
-import type { NodeId, System, SystemFace } from '../systems/protocol.ts';
-import { runsGo, type ServerSystem } from '../systems/server.ts';
+import type { NodeId, System, SystemFace } from '../src/definitions/protocol.ts';
+import { runsGo, type ServerSystem } from '../src/definitions/server.ts';
 import { unknownSynonym } from '../src/core/synonyms.ts';
 import { attempt } from '../src/core/errors.ts';
 import { adversary } from './faults/adversary.ts';

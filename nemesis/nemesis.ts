@@ -7,7 +7,7 @@
  * All completions are `info`, as in Jepsen. Any error is in `error`.
  */
 
-import type { Json, NodeId } from '../systems/protocol.ts';
+import type { Json, NodeId } from '../src/definitions/protocol.ts';
 import { messageOf, RunError } from '../src/core/errors.ts';
 import { omitUndefined } from '../src/core/omit-undefined.ts';
 import { messageWithPlace } from '../src/core/user-code.ts';

@@ -1,6 +1,6 @@
 /** Generates a run's fault schedule from its seed, before the run starts. */
 
-import type { NodeId } from '../systems/protocol.ts';
+import type { NodeId } from '../src/definitions/protocol.ts';
 import type { Capabilities } from '../src/cluster/faults.ts';
 import { whyAbsent } from '../src/cluster/faults.ts';
 import { UsageError } from '../src/core/errors.ts';

@@ -3,7 +3,7 @@
  * Where a grudge lists the nodes from which each node refuses packets, these list edges `[from, to]`.
  */
 
-import type { NodeId } from '../systems/protocol.ts';
+import type { NodeId } from '../src/definitions/protocol.ts';
 import type { Edge } from '../src/cluster/faults.ts';
 import type { Random } from '../src/core/random.ts';
 

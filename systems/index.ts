@@ -3,8 +3,8 @@
 import * as agreement from './agreement/index.ts';
 import * as messages from './messages/index.ts';
 import * as order from './order/index.ts';
-import type { System } from './protocol.ts';
-import type { ServerSystem } from './server.ts';
+import type { System } from '../src/definitions/protocol.ts';
+import type { ServerSystem } from '../src/definitions/server.ts';
 import * as real from './servers/index.ts';
 import * as services from './services/index.ts';
 import * as stores from './stores/index.ts';

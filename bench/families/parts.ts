@@ -1,8 +1,8 @@
 /** The parts of the benchmark, each as its list of runs. */
 
-import { byFamily } from '../../systems/families.ts';
+import { byFamily } from '../../src/definitions/families.ts';
 import { systems } from '../../systems/index.ts';
-import type { Mutant } from '../../systems/protocol.ts';
+import type { Mutant } from '../../src/definitions/protocol.ts';
 import type { Case, Result } from './measure.ts';
 import { outOfReach } from './out-of-reach.ts';
 

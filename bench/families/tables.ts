@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { familyOf, guaranteeOf } from '../../systems/families.ts';
+import { familyOf, guaranteeOf } from '../../src/definitions/families.ts';
 import { jsonLines } from '../known-bugs/campaign.ts';
 import { withTable } from '../known-bugs/tables.ts';
 import { markdown } from '../lib/format.ts';

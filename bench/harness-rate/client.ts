@@ -1,7 +1,7 @@
 /** The server and the client that both sides of the benchmark use. */
 
 import { Redis } from 'ioredis';
-import type { Json } from '../../systems/protocol.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
 
 export const port = 6379;
 

@@ -1,5 +1,5 @@
-import type { ServerSystem } from '../../systems/server.ts';
-import { defineSystem } from '../../systems/define.ts';
+import type { ServerSystem } from '../../src/definitions/server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
 import { port, registerClient, serverCommand } from './client.ts';
 
 export const system: ServerSystem = defineSystem({

@@ -1,9 +1,9 @@
 /** All clients share one map, so nearly all time and memory are Clew's own. */
 
 import { setImmediate } from 'node:timers/promises';
-import type { ServerClient, ServerSystem } from '../../systems/server.ts';
+import type { ServerClient, ServerSystem } from '../../src/definitions/server.ts';
 import { listOf, type Json } from '../../src/core/json.ts';
-import { defineSystem } from '../../systems/define.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
 
 const values = new Map<string, Json>();
 let staleAfterMs = Number(process.env['STALE_AFTER_MS'] ?? Infinity);

@@ -154,7 +154,7 @@ export interface Feed {
   readonly streams: readonly Stream[];
 }
 
-/** `FeedOptions` of systems/feed.ts explains them. */
+/** `FeedOptions` of src/definitions/feed.ts explains them. */
 export const defaultGuarantees = {
   singleKey: false,
   coalesces: false,

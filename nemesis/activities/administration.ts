@@ -1,7 +1,7 @@
 /** Detects changes of members and of versions. */
 
 import { versionProbe } from '../../src/core/roles.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { certain, type Detector } from './detector.ts';
 import type { GroupState } from './group-state.ts';
 

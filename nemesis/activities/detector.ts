@@ -3,7 +3,7 @@
 import type { HeldSite, Site } from '../../src/cluster/sites.ts';
 import type { Fields } from '../../src/core/checks.ts';
 import type { Operation } from '../../src/history/operation.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { GroupState } from './group-state.ts';
 
 /** Whether something is proven for the moment at which this function was made. Later polls may turn it true. */

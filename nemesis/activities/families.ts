@@ -2,7 +2,7 @@
 
 import { isObject } from '../../src/core/json.ts';
 import type { Operation } from '../../src/history/operation.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { certain, type Detector } from './detector.ts';
 import type { GroupState, NodeProcess } from './group-state.ts';
 

@@ -1,7 +1,7 @@
 /** Reports faults at the moment when they reach the cluster, whichever kind of fault or scenario has caused them. */
 
 import type { Edge, FaultControl } from '../../src/cluster/faults.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 
 export type FaultEvent =
   | { readonly kind: 'kill' | 'pause' | 'resume' | 'request' | 'response'; readonly node: NodeId }

@@ -7,7 +7,7 @@ import type { Edge, FaultControl } from '../../src/cluster/faults.ts';
 import type { HeldSite } from '../../src/cluster/sites.ts';
 import type { Fields } from '../../src/core/checks.ts';
 import { isLeading, termProbes } from '../../src/core/roles.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { edgeKey, majorityOf } from '../topology.ts';
 
 export type ClusterReadings = Pick<FaultControl, 'peek' | 'membershipOf' | 'versions'> & {

@@ -3,7 +3,7 @@
 import type { HeldSite, Site } from '../../src/cluster/sites.ts';
 import type { Fields } from '../../src/core/checks.ts';
 import { isLeading } from '../../src/core/roles.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { certain, whileStatus, type Detector, type Proof } from './detector.ts';
 import { numberOrNull, positionIn, termIn, type GroupState, type NodeProcess } from './group-state.ts';
 

@@ -6,7 +6,7 @@ import type { Fields } from '../../src/core/checks.ts';
 import { pairName, stallMinMs, type ActivityName, type Interruption, type PairName } from '../../src/core/pairs.ts';
 import { isLeading } from '../../src/core/roles.ts';
 import type { Operation } from '../../src/history/operation.ts';
-import type { Family, NodeId } from '../../systems/protocol.ts';
+import type { Family, NodeId } from '../../src/definitions/protocol.ts';
 import type { NodeEvent } from '../scenarios/view.ts';
 import { edgeKey } from '../topology.ts';
 import { membership, namesIn, upgrade } from './administration.ts';

@@ -1,6 +1,6 @@
 /** Detects faults that only hit nodes which were already down. Such a fault proves nothing. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { fieldsOf, isList, type Json } from '../../src/core/json.ts';
 import type { Evidence, NemesisTarget } from '../fault.ts';
 import { untilObserved } from './measure.ts';

@@ -1,6 +1,6 @@
 /** Measures a kill or a pause that the user's commands make, by the calls of the node's clients. A command may succeed and do nothing. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { NemesisTarget } from '../fault.ts';
 
 /** A server may go on for a moment after a signal. */

@@ -1,6 +1,6 @@
 /** Helpers to measure a fault's effect on single nodes, and to combine the results. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Evidence, NemesisTarget } from '../fault.ts';
 import { startTimeout } from '../../src/cluster/timeouts.ts';
 

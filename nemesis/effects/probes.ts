@@ -9,7 +9,7 @@ import {
   type PacketCause,
 } from '../../src/cluster/faults.ts';
 import { count } from '../../src/history/format.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { NemesisTarget } from '../fault.ts';
 import { troubleName, type AnyTrouble, type TroubleName, type Troubles } from '../target/troubles.ts';
 import { durationText } from './measure.ts';

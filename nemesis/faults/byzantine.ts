@@ -4,7 +4,7 @@
  * schedule chooses the nodes and the cluster starts them that way, so `apply` has nothing left to inject.
  */
 
-import type { NodeId, System } from '../../systems/protocol.ts';
+import type { NodeId, System } from '../../src/definitions/protocol.ts';
 import type { Random } from '../../src/core/random.ts';
 import type { FaultKind, ScheduledFault } from '../fault.ts';
 import { planNodes } from '../fault-plan.ts';

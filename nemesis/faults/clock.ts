@@ -3,7 +3,7 @@
  * run fast or slow, as with an inexact crystal; the monotonic clock never goes back.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Random } from '../../src/core/random.ts';
 import { allDone, background } from '../background.ts';
 import { durationText, weigh, type Finding } from '../effects/measure.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../src/cluster/faults.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { random, type Random } from '../../src/core/random.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { allDone, background, untilStopped, type Pause } from '../background.ts';
 import { watchService, type Service } from '../effects/declared-outage.ts';
 import { planNumber } from '../fault-plan.ts';
@@ -17,7 +17,7 @@ import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget, Releas
 import { drawGroup, groupShapes, resolveGroup, type GroupShape } from '../selection/group.ts';
 import { durationText, weigh, type Finding } from '../effects/measure.ts';
 import { struckShare } from './strikes.ts';
-import { isViolation } from '../../systems/fault-commands.ts';
+import { isViolation } from '../../src/definitions/fault-commands.ts';
 
 /** The node that a `commandFault` hits. */
 export interface CommandNode extends NodePlace {

@@ -3,7 +3,7 @@
  * in the handshake of a reconnect, inside a message, or between two messages.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { ConnectionTrouble } from '../../src/cluster/faults.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import { count } from '../../src/history/format.ts';

@@ -6,9 +6,9 @@
 import { damageCapability, type FileDamage } from '../../src/cluster/faults.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { andMore } from '../../src/history/format.ts';
-import type { NodeId } from '../../systems/protocol.ts';
-import { roleOf } from '../../systems/roles.ts';
-import { neededBy, type ServerSystem } from '../../systems/server.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
+import { roleOf } from '../../src/definitions/roles.ts';
+import { neededBy, type ServerSystem } from '../../src/definitions/server.ts';
 import { background } from '../background.ts';
 import { planNode, planNumber, unknownShape } from '../fault-plan.ts';
 import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget } from '../fault.ts';

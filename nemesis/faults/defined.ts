@@ -1,7 +1,7 @@
 /** The faults of a definition's `faultCommands`. A schedule stores their names, and the cluster knows what they run. */
 
 import { commandsCapability } from '../../src/cluster/faults.ts';
-import { faultActionsOf, type FaultAction, type HasFaultCommands } from '../../systems/fault-commands.ts';
+import { faultActionsOf, type FaultAction, type HasFaultCommands } from '../../src/definitions/fault-commands.ts';
 import { actionFault } from './command.ts';
 import type { FaultKind } from '../fault.ts';
 import { holdOf } from '../hold.ts';

@@ -4,7 +4,7 @@
  * and src/cluster/storage has the disks of real servers.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Capability, DiskDamage, DiskObservation } from '../../src/cluster/faults.ts';
 import type { Random } from '../../src/core/random.ts';
 import { count } from '../../src/history/format.ts';

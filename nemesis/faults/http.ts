@@ -3,7 +3,7 @@
  * been executed.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { HttpTrouble } from '../../src/cluster/faults.ts';
 import { count } from '../../src/history/format.ts';
 import type { FaultKind, FaultPlan } from '../fault.ts';

@@ -3,7 +3,7 @@
  * disk.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { background } from '../background.ts';
 import { weigh, type Finding } from '../effects/measure.ts';
 import type { ActiveFault, FaultKind, FaultPlan, NemesisTarget } from '../fault.ts';

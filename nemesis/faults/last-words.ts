@@ -7,7 +7,7 @@
 import { isLeading } from '../../src/core/roles.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import type { Edge } from '../../src/cluster/faults.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { lookEveryMs, until, type Pause } from '../background.ts';
 import type { ActiveFault, FaultPlan, NemesisTarget } from '../fault.ts';
 import { planNumber } from '../fault-plan.ts';

@@ -5,8 +5,15 @@
  * members again.
  */
 
-import type { FaultBudget, MembershipRequests, NodeId, Request, Response, System } from '../../systems/protocol.ts';
-import { canChangeMembers, type ServerSystem } from '../../systems/server.ts';
+import type {
+  FaultBudget,
+  MembershipRequests,
+  NodeId,
+  Request,
+  Response,
+  System,
+} from '../../src/definitions/protocol.ts';
+import { canChangeMembers, type ServerSystem } from '../../src/definitions/server.ts';
 import { count } from '../../src/history/format.ts';
 import type { Random } from '../../src/core/random.ts';
 import { background, type Pause } from '../background.ts';

@@ -3,7 +3,7 @@
  * `System.moves` lists the possible requests.
  */
 
-import type { Request, System } from '../../systems/protocol.ts';
+import type { Request, System } from '../../src/definitions/protocol.ts';
 import { background } from '../background.ts';
 import type { Evidence, FaultKind } from '../fault.ts';
 import { startTimeout } from '../../src/cluster/timeouts.ts';

@@ -4,7 +4,7 @@
  * never gets a response. The `downtime` fault is a shorter one, after which the libraries have to recover.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { background, type Pause } from '../background.ts';
 import { planNode, planNumber, unknownShape } from '../fault-plan.ts';
 import type { FaultKind, FaultPlan, NemesisTarget, Release } from '../fault.ts';

@@ -3,7 +3,7 @@
  * one node, or on random ones.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import {
   packetEffectNames,
   packetEffects,

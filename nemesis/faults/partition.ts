@@ -1,6 +1,6 @@
 /** The `partition` fault: some edges drop all traffic, including that of open connections. */
 
-import type { Json, NodeId } from '../../systems/protocol.ts';
+import type { Json, NodeId } from '../../src/definitions/protocol.ts';
 import type { Edge } from '../../src/cluster/faults.ts';
 import { type Random, random } from '../../src/core/random.ts';
 import { background } from '../background.ts';

@@ -3,7 +3,7 @@
  * is slowed down, and handles every event late.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { random } from '../../src/core/random.ts';
 import { allDone, background } from '../background.ts';
 import { untilObserved, waitUntil, weigh, type Finding } from '../effects/measure.ts';

@@ -2,7 +2,7 @@
 
 import { podCapability, type PodFaults, type PodOutage } from '../../src/cluster/faults.ts';
 import { UsageError } from '../../src/core/errors.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { allDone, background } from '../background.ts';
 import { weigh, type Finding } from '../effects/measure.ts';
 import { unknownShape } from '../fault-plan.ts';

@@ -5,7 +5,7 @@
 
 import type { Unsynced } from '../../src/cluster/faults.ts';
 import { count } from '../../src/history/format.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { ActiveFault, FaultKind, NemesisTarget } from '../fault.ts';
 import { unknownShape } from '../fault-plan.ts';
 import { drawGroup, groupShapes, resolveGroup, type GroupShape } from '../selection/group.ts';

@@ -1,7 +1,7 @@
 /** Kill shapes that repeat for as long as the fault lasts, timed for the moments at which a crash does most harm. */
 
 import { random, type Random } from '../../src/core/random.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { allDone, background, type Pause } from '../background.ts';
 import type { ActiveFault, FaultPlan, NemesisTarget } from '../fault.ts';
 import { planNumber } from '../fault-plan.ts';

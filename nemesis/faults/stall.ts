@@ -3,7 +3,7 @@
  * go on. In the simulator a goroutine otherwise runs until it blocks, so two handlers without I/O would never overlap.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import { count } from '../../src/history/format.ts';
 import { background } from '../background.ts';

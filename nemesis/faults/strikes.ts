@@ -4,8 +4,8 @@
  */
 
 import type { Random } from '../../src/core/random.ts';
-import type { NodeId } from '../../systems/protocol.ts';
-import { roleOf } from '../../systems/roles.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
+import { roleOf } from '../../src/definitions/roles.ts';
 import type { NemesisTarget, Release, Strikes } from '../fault.ts';
 import { begin } from '../target/records.ts';
 import { edgesOf } from '../topology.ts';

@@ -6,7 +6,7 @@
 
 import { random, type Random } from '../../src/core/random.ts';
 import { count } from '../../src/history/format.ts';
-import type { NodeId, Request, System } from '../../systems/protocol.ts';
+import type { NodeId, Request, System } from '../../src/definitions/protocol.ts';
 import { background, until, type Pause } from '../background.ts';
 import type { Evidence, FaultKind, NemesisTarget, Release } from '../fault.ts';
 import { planNumber, unknownShape } from '../fault-plan.ts';

@@ -9,9 +9,9 @@ import type { NodeVersions, Version } from '../../src/cluster/faults.ts';
 import { podCapability } from '../../src/cluster/faults.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { random, type Random } from '../../src/core/random.ts';
-import type { NodeId } from '../../systems/protocol.ts';
-import { definitionsOf } from '../../systems/roles.ts';
-import type { ServerSystem } from '../../systems/server.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
+import { definitionsOf } from '../../src/definitions/roles.ts';
+import type { ServerSystem } from '../../src/definitions/server.ts';
 import { background, untilStopped, type Pause } from '../background.ts';
 import type { ActiveFault, FaultKind, NemesisTarget } from '../fault.ts';
 import { planNodes, planNumber, unknownShape } from '../fault-plan.ts';
@@ -22,7 +22,7 @@ import { struckShare } from './strikes.ts';
 import { majorityOf } from '../topology.ts';
 import { shutdownGraceMs } from './victim.ts';
 import { startTimeout } from '../../src/cluster/timeouts.ts';
-import { upgradeAt } from '../../systems/version-phases.ts';
+import { upgradeAt } from '../../src/definitions/version-phases.ts';
 
 const pollMs = 10;
 /** The assumed time until a node is ready, before the run has measured it. */

@@ -1,6 +1,6 @@
 /** Kills a node, and measures whether it died and restarted. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { NemesisTarget, Release } from '../fault.ts';
 import { type Finding, untilObserved } from '../effects/measure.ts';
 

@@ -1,7 +1,7 @@
 /** Scenarios that drive a system until a hold stops a node at a site, and then inject a fault. They learn the sites by watching. */
 
 import { pickWeighted } from '../../src/core/random.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import type { SeenSite } from './catalog.ts';
 import { byLoad, durationsMs, faultWeights, odds } from './odds.ts';

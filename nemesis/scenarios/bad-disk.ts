@@ -5,7 +5,7 @@
 
 import type { FileDamage } from '../../src/cluster/faults.ts';
 import type { CallFailure, Site } from '../../src/cluster/sites.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { durationsMs } from './odds.ts';
 import { hasSites, type HarmedDisk, type Stage } from './stage.ts';

@@ -1,6 +1,6 @@
 /** The sites that a run has seen: how often, under which circumstances, and how many trials each has had. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Site } from '../../src/cluster/sites.ts';
 import { hashString, type Random } from '../../src/core/random.ts';
 

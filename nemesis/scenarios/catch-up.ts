@@ -1,6 +1,6 @@
 /** Scenarios in which a node gets its state back, from its disk or from the leader. Ordinary runs seldom disturb that. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { writeUncommitted } from './failovers.ts';
 import { interrupt, type Activity } from './interruptions.ts';

@@ -1,6 +1,6 @@
 /** Wrong wall clocks: during other scenarios, and as scenarios of their own. Monotonic clocks and timers stay true. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultPlan, Release } from '../fault.ts';
 import { clockSkews } from './odds.ts';
 import type { Stage } from './stage.ts';

@@ -4,7 +4,7 @@
  */
 
 import { key, pickByName, random } from '../../src/core/random.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { allDone } from '../background.ts';
 import type { Release } from '../fault.ts';
 import type { Condition } from './conditions.ts';

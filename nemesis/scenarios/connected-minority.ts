@@ -3,7 +3,7 @@
  * followers too get entries that they later have to drop. Queues and retries in memory outlast the fault.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { separate } from '../topology.ts';
 import { minorityOdds, updateCounts, durationsMs } from './odds.ts';

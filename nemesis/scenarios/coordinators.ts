@@ -1,6 +1,6 @@
 /** Scenarios for systems in which a coordinator leads each transaction through phases. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Stage } from './stage.ts';
 import { leaderOf, remove } from './steps.ts';
 

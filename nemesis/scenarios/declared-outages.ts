@@ -4,7 +4,7 @@ import type { Edge } from '../../src/cluster/faults.ts';
 import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
 import { baseName, faultStep } from '../../src/history/nemesis-record.ts';
 import type { Operation } from '../../src/history/operation.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultKind, NemesisTarget, NodeState } from '../fault.ts';
 
 type Target = Pick<NemesisTarget, 'isCut' | 'state'>;

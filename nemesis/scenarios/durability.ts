@@ -1,6 +1,6 @@
 /** Scenarios that test what a crash leaves on the disks. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { isSnapshotSite } from '../activities/replicas.ts';
 import { anyFollower, fallBehind } from './catch-up.ts';
 import { interrupt, type Activity } from './interruptions.ts';

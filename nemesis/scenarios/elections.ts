@@ -3,7 +3,7 @@
  * poll of a status can aim at. So with sites they are recognized by the nodes' system calls.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { majorityOf } from '../topology.ts';
 import { electionCalls, writeUncommitted } from './failovers.ts';

@@ -3,7 +3,7 @@
  * so a scenario that needs the node only has to wait.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { someEdges, split } from '../topology.ts';
 import { composition, durationsMs, odds } from './odds.ts';
 import { hasSites, type Stage } from './stage.ts';

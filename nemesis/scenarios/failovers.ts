@@ -2,7 +2,7 @@
 
 import type { Edge } from '../../src/cluster/faults.ts';
 import type { Site } from '../../src/cluster/sites.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { deaf, minorityOf, split } from '../topology.ts';
 import type { SeenSite } from './catalog.ts';

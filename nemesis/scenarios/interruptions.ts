@@ -6,7 +6,7 @@
 import type { OpenSiteHold } from '../../src/cluster/sites.ts';
 import { pairName, type ActivityName, type Interruption } from '../../src/core/pairs.ts';
 import { pickWeighted } from '../../src/core/random.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { deaf, edgesOf, mute } from '../topology.ts';
 import { command } from './extra-steps.ts';

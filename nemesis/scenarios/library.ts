@@ -1,7 +1,7 @@
 /** All fault scenarios, with what each needs. A new one is a function, a row in `scenarios`, and its name in a mix. */
 
 import type { ActivityName } from '../../src/core/pairs.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { faultAtCall, faultAtFunction, faultInCommand } from './at-sites.ts';
 import * as extra from './extra-steps.ts';
 import * as badDisk from './bad-disk.ts';
@@ -18,7 +18,7 @@ import * as failovers from './failovers.ts';
 import * as maintenance from './maintenance.ts';
 import { hasSites, type SiteStage, type Stage } from './stage.ts';
 import { waysToRemove } from './steps.ts';
-import type { DiskFaultClass } from '../../systems/bad-disk.ts';
+import type { DiskFaultClass } from '../../src/definitions/bad-disk.ts';
 import { longOutages, outlastLease } from './long-outages.ts';
 import { durationsMs } from './odds.ts';
 import * as tiers from './tiers.ts';

@@ -4,7 +4,7 @@ import { durationsMs } from './odds.ts';
 import type { Stage } from './stage.ts';
 import { othersThan, waysToRemove } from './steps.ts';
 import { cutFromBackends, likelyLeader } from './tiers.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 
 /** Shorter partitions have caused no failover, so the leader is cut off until a long lease would have expired. */

@@ -1,6 +1,6 @@
 /** Scenarios in which an administrator works on the cluster: restarts, commands, and changes of the members. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { membersLeast } from '../faults/membership.ts';
 import { interrupt, type Activity } from './interruptions.ts';

@@ -2,13 +2,13 @@
 
 import type { OpenSiteHold, HeldSite, SiteWatch } from '../../src/cluster/sites.ts';
 import type { Random } from '../../src/core/random.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultKind, FaultPlan, Release } from '../fault.ts';
 import type { AnyTrouble } from '../target/troubles.ts';
 import type { Catalog } from './catalog.ts';
 import type { ClusterView } from './view.ts';
 import type { Waits } from './waits.ts';
-import type { DiskFaultClass } from '../../systems/bad-disk.ts';
+import type { DiskFaultClass } from '../../src/definitions/bad-disk.ts';
 import type { Capabilities } from '../../src/cluster/faults.ts';
 
 /** The faults that take a node out of its cluster. */

@@ -1,6 +1,6 @@
 /** Random syncs stall, some for longer than an election. Each stall is a fault of its own, which excuses an outage and can be shrunk away. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { allDone } from '../background.ts';
 import type { Release } from '../fault.ts';
 import { stalledSyncOdds } from './odds.ts';

@@ -3,7 +3,7 @@
 import type { Edge } from '../../src/cluster/faults.ts';
 import type { OpenSiteHold, Site } from '../../src/cluster/sites.ts';
 import { pickWeighted } from '../../src/core/random.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultPlan, Release } from '../fault.ts';
 import { edgesOf, minorityOf, separate } from '../topology.ts';
 import { byLoad, durationsMs, odds, type Removal } from './odds.ts';

@@ -4,7 +4,7 @@
  */
 
 import { pickWeighted } from '../../src/core/random.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { allDone } from '../background.ts';
 import type { Release } from '../fault.ts';
 import { deaf, edgesOf, mute, separate, split } from '../topology.ts';

@@ -1,6 +1,6 @@
 /** Scenarios for systems of several tiers, such as proxies, replicas and a coordinator. No cut separates a node from its own clients. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultPlan } from '../fault.ts';
 import { atRole } from '../selection/role.ts';
 import { split } from '../topology.ts';

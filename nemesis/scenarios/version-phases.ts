@@ -1,8 +1,8 @@
 /** Plays the scenarios of a plan once in each phase of an upgrade, and changes the nodes' versions between the phases. */
 
 import { key, random } from '../../src/core/random.ts';
-import type { NodeId } from '../../systems/protocol.ts';
-import type { VersionPhase } from '../../systems/version-phases.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
+import type { VersionPhase } from '../../src/definitions/version-phases.ts';
 import { eachKindWithinMs, ScenarioDriver, type DriverOptions } from './driver.ts';
 import type { ScenarioPlan } from './plan.ts';
 import type { Stage } from './stage.ts';

@@ -2,7 +2,7 @@
 
 import { isLeading } from '../../src/core/roles.ts';
 import type { Operation } from '../../src/history/operation.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { NemesisTarget } from '../fault.ts';
 import { leadersIn } from '../selection/leaders.ts';
 import { majorityOf } from '../topology.ts';

@@ -1,6 +1,6 @@
 /** Waits for a cluster to respond to a fault, with timeouts that are learned from its earlier responses. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { ClusterView } from './view.ts';
 
 const pollMs = 10;

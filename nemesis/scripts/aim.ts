@@ -1,7 +1,7 @@
 /** Applies the `at` of a script's step, whose nodes are known only when its fault begins. */
 
 import { RunError } from '../../src/core/errors.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultKind, FaultPlan, NemesisTarget, ScriptedFault, ScriptStep } from '../fault.ts';
 import { followersIn } from '../selection/leaders.ts';
 import { majorityOf } from '../topology.ts';

@@ -6,7 +6,7 @@ import { random } from '../../src/core/random.ts';
 import type { Capabilities } from '../../src/cluster/faults.ts';
 import type { Generator } from '../../src/workloads/generator/generator.ts';
 import { lift, sleep, type GeneratorLike } from '../../src/workloads/generator/lift.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { BoundScript, ScheduledFault, ScriptedFault } from '../fault.ts';
 import { aimOf } from './aim.ts';
 

@@ -1,8 +1,8 @@
 /** Limits the kills and power cuts of servers to the definition's `crashesAtOnce`. */
 
-import type { NodeGroup } from '../../systems/groups.ts';
-import { crashLimitOf, type OperatorFields } from '../../systems/operator.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeGroup } from '../../src/definitions/groups.ts';
+import { crashLimitOf, type OperatorFields } from '../../src/definitions/operator.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 
 export function crashLimit(system: OperatorFields, groups: readonly NodeGroup[], isBack: (node: NodeId) => boolean) {
   /** Their crash is allowed but has yet to happen, as during a clean shutdown. */

@@ -3,8 +3,8 @@
  * of a role, or at all nodes. A fault that only hits the proxies says nothing about the store behind them.
  */
 
-import type { NodeGroup } from '../../systems/groups.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeGroup } from '../../src/definitions/groups.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Capabilities } from '../../src/cluster/faults.ts';
 import type { Random } from '../../src/core/random.ts';
 import type { FaultKind, FaultPlan } from '../fault.ts';

@@ -1,6 +1,6 @@
 /** Selects the nodes that a fault targets: a group chosen in advance, or the leaders at the time of injection. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Random } from '../../src/core/random.ts';
 import type { FaultPlan, NemesisTarget } from '../fault.ts';
 import { planNode, planNodes } from '../fault-plan.ts';

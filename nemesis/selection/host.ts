@@ -2,7 +2,7 @@
 
 import { UsageError } from '../../src/core/errors.ts';
 import { baseName } from '../../src/history/nemesis-record.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultKind } from '../fault.ts';
 
 /** The same fault, restricted to the nodes that `hit` returns. */

@@ -1,7 +1,7 @@
 /** Chooses the leaders that a fault hits, from what the nodes report about themselves. */
 
 import { isLeading } from '../../src/core/roles.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { LeaderChoice } from '../fault.ts';
 
 export interface Claim {

@@ -5,7 +5,7 @@
 
 import type { Capabilities } from '../../src/cluster/faults.ts';
 import { count } from '../../src/history/format.ts';
-import type { FaultBudget, NodeId } from '../../systems/protocol.ts';
+import type { FaultBudget, NodeId } from '../../src/definitions/protocol.ts';
 
 export interface MemoryBudget {
   /** Returns those of `nodes` that may be killed now, in the same order, and counts them as having lost their state. */

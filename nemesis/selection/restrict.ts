@@ -1,9 +1,9 @@
 /** Restricts a fault to what follows its name, as in `kill:redis`, `power:all` or `kill:broker:leader`. */
 
 import { unknownName, UsageError } from '../../src/core/errors.ts';
-import type { SystemFace } from '../../systems/protocol.ts';
-import { roleOf, rolesOf } from '../../systems/roles.ts';
-import { isServerSystem, neededBy, serviceOf } from '../../systems/server.ts';
+import type { SystemFace } from '../../src/definitions/protocol.ts';
+import { roleOf, rolesOf } from '../../src/definitions/roles.ts';
+import { isServerSystem, neededBy, serviceOf } from '../../src/definitions/server.ts';
 import type { FaultKind } from '../fault.ts';
 import { atHost } from './host.ts';
 import { atRole } from './role.ts';

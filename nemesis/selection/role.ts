@@ -2,7 +2,7 @@
 
 import { UsageError } from '../../src/core/errors.ts';
 import { baseName } from '../../src/history/nemesis-record.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultKind, NemesisTarget } from '../fault.ts';
 import { atHost, hitting, nowhere, ofLinks } from './host.ts';
 

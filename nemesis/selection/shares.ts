@@ -1,6 +1,6 @@
 /** Fault budgets for systems that count mining power or stake instead of nodes. */
 
-import type { FaultBudget, NodeId } from '../../systems/protocol.ts';
+import type { FaultBudget, NodeId } from '../../src/definitions/protocol.ts';
 
 type Powers = readonly number[] | undefined;
 

@@ -2,7 +2,7 @@
 
 import type { FaultControl } from '../../src/cluster/faults.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Answered, Holding } from '../fault.ts';
 import { unsupported } from './layer.ts';
 import type { MergedProcesses } from './merged-processes.ts';

@@ -5,7 +5,7 @@
  */
 
 import { serial, type Serial } from '../../src/core/serial.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import { RefusedToStart, type FaultControl, type Skew } from '../../src/cluster/faults.ts';
 import { RunError } from '../../src/core/errors.ts';
 import type { NodeState, Release, Skewing } from '../fault.ts';

@@ -6,7 +6,7 @@
 
 import type { FaultControl } from '../../src/cluster/faults.ts';
 import { serial } from '../../src/core/serial.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Holding, Shaping } from '../fault.ts';
 import { layer, unsupported, type Layer } from './layer.ts';
 import { troubleName, troubles, type Row, type AnyTrouble, type TroubleName, type Troubles } from './troubles.ts';

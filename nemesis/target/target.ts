@@ -3,7 +3,7 @@
 import type { Edge, FaultControl } from '../../src/cluster/faults.ts';
 import { messageOf } from '../../src/core/errors.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Answered, ClientControl, AnyHold, Holding, NemesisTarget, Release } from '../fault.ts';
 import { unsupported } from './layer.ts';
 import { leadersIn, type Claim } from '../selection/leaders.ts';

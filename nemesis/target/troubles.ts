@@ -38,7 +38,7 @@ import {
   type Check,
   type Checks,
 } from '../../src/core/checks.ts';
-import type { NodeId, Request } from '../../systems/protocol.ts';
+import type { NodeId, Request } from '../../src/definitions/protocol.ts';
 import { describeEdges, mergeRules, describeRule, union } from './packet-rules.ts';
 
 export { describeEdges };

@@ -1,6 +1,6 @@
 /** Prepares `clew explore`: the plan of a run without its steps, and the state space to search. */
 
-import type { NodeId, Settings } from '../../systems/protocol.ts';
+import type { NodeId, Settings } from '../definitions/protocol.ts';
 import { packageVersion } from '../core/package.ts';
 import { RunError, UsageError } from '../core/errors.ts';
 import type { Bounds } from '../search/explore/bounds.ts';

@@ -1,6 +1,6 @@
 /** `clew explore <system> --mutant all`: measures which planted bugs the search finds, and how fast. */
 
-import type { Json, Settings } from '../../systems/protocol.ts';
+import type { Json, Settings } from '../definitions/protocol.ts';
 import {
   withExplorationRecord,
   type Explored,

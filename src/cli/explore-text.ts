@@ -1,7 +1,7 @@
 /** The output of `clew explore`: title, progress, and the extent of a search that found nothing. */
 
 import { count, number, operation } from '../../reports/format/values.ts';
-import type { Request } from '../../systems/protocol.ts';
+import type { Request } from '../definitions/protocol.ts';
 import type { Bounds, Seen } from '../search/explore/bounds.ts';
 import type { Horizon, SearchResult, Progress } from '../search/explore/run-search.ts';
 import type { StopReason } from '../search/explore/work.ts';

@@ -1,7 +1,7 @@
 /** `clew explore <system>`: tries every order of events up to a bound, and stores a failing one as a run. */
 
 import { Command } from 'commander';
-import type { Settings } from '../../systems/protocol.ts';
+import type { Settings } from '../definitions/protocol.ts';
 import { durationIn, parseDuration } from '../core/duration.ts';
 import { exitCodes, UsageError } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';

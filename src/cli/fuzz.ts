@@ -3,7 +3,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { CampaignAnswer } from '../../reports/campaign/summary.ts';
-import type { Settings } from '../../systems/protocol.ts';
+import type { Settings } from '../definitions/protocol.ts';
 import { exitCodes, messageOf, UsageError } from '../core/errors.ts';
 import { exitCodeFor } from '../core/exit-code.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';

@@ -1,7 +1,7 @@
 /** Parses values of options and arguments. Their ranges are checked by the runner. */
 
 import { InvalidArgumentError, type Command } from 'commander';
-import type { Json } from '../../systems/protocol.ts';
+import type { Json } from '../definitions/protocol.ts';
 import { durationIn, expectedDuration } from '../core/duration.ts';
 import { UsageError } from '../core/errors.ts';
 import { clewCommand } from '../core/shell.ts';

@@ -1,7 +1,7 @@
 /** `clew replay --bisect`: says whether the checked-out commit has one failure, with the exit codes of `git bisect run`. */
 
 import { execa } from 'execa';
-import type { Settings } from '../../systems/protocol.ts';
+import type { Settings } from '../definitions/protocol.ts';
 import { messageOf, UsageError } from '../core/errors.ts';
 import { clewCommand, quote } from '../core/shell.ts';
 import { planAt, withSettings, type OpenOptions } from '../runner/replay/replay.ts';

@@ -2,7 +2,7 @@
 
 import { realpath } from 'node:fs/promises';
 import { Command } from 'commander';
-import type { Settings } from '../../systems/protocol.ts';
+import type { Settings } from '../definitions/protocol.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { isPack } from '../runner/pack/name.ts';
 import type { OpenOptions } from '../runner/replay/replay.ts';

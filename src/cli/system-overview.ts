@@ -1,6 +1,6 @@
 /** What `clew test` prints without a system: the bundled ones by family, with their guarantees, and examples. */
 
-import { byFamily, familyOf, familyTitles, guaranteeOf } from '../../systems/families.ts';
+import { byFamily, familyOf, familyTitles, guaranteeOf } from '../definitions/families.ts';
 import { servers, systems } from '../../systems/index.ts';
 import { clewCommand } from '../core/shell.ts';
 import { listText } from './catalogue.ts';

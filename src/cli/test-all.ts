@@ -1,7 +1,7 @@
 /** `clew test-all <system>`: a test for each combination of workloads, faults and settings. */
 
 import { Command, Option } from 'commander';
-import type { Json } from '../../systems/protocol.ts';
+import type { Json } from '../definitions/protocol.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { clewCommand } from '../core/shell.ts';
 import { parseFaults, parseList, parseNumber, parseSetting, requiredSystem } from './option-values.ts';

@@ -1,6 +1,6 @@
 /** IPv4 subnet arithmetic, and the address of each node on its cluster's private network. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../definitions/protocol.ts';
 
 /** IPv4 addresses from `first` to `last`, as numbers. */
 export interface Range {

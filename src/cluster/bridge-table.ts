@@ -4,7 +4,7 @@
  * survives node restarts, and changes in one transaction, so all edges of a partition are cut at the same moment.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../definitions/protocol.ts';
 import { RunError, UsageError } from '../core/errors.ts';
 import { packetCausesBy, type Edge, type PacketCause, type PacketEffectBy, type PacketRule } from './faults.ts';
 

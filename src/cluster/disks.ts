@@ -8,7 +8,7 @@ import { chmodSync, mkdirSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../definitions/protocol.ts';
 import { UsageError } from '../core/errors.ts';
 import { realProcesses, type Capability } from './faults.ts';
 import type { Machine } from './machines/platform.ts';

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import type * as undici from 'undici';
 import type { Client, Dispatcher } from 'undici';
 
-import type { NodeId, Response, Request } from '../../systems/protocol.ts';
+import type { NodeId, Response, Request } from '../definitions/protocol.ts';
 import { attempt, messageOf, RunError } from '../core/errors.ts';
 import { callHeader, type Address } from './protocol-host/config.ts';
 import { type Connection, NoAnswer } from './cluster.ts';

@@ -1,6 +1,6 @@
 /** What a real run of a protocol leaves for its re-execution. Times are in ms on the cluster's clock. */
 
-import type { NodeId, Request } from '../../systems/protocol.ts';
+import type { NodeId, Request } from '../definitions/protocol.ts';
 import type { HostConfig } from './protocol-host/config.ts';
 import type { InputRecord } from './protocol-host/recorder.ts';
 

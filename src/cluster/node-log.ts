@@ -2,7 +2,7 @@
 
 import { appendFileSync, createWriteStream, mkdirSync, type WriteStream } from 'node:fs';
 import { join } from 'node:path';
-import type { Json, NodeId } from '../../systems/protocol.ts';
+import type { Json, NodeId } from '../definitions/protocol.ts';
 import { attempt } from '../core/errors.ts';
 import { realClock } from './clock.ts';
 import type { NodeEvent, ClusterOptions } from './cluster.ts';

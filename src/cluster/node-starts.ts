@@ -1,6 +1,6 @@
 /** What a cluster of servers knows about their starts. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../definitions/protocol.ts';
 import type { Clock } from './clock.ts';
 import type { FaultControl } from './faults.ts';
 import { startTimeout } from './timeouts.ts';

@@ -4,7 +4,7 @@
  * netem could select packets itself, but would not report whether it affected any.
  */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../definitions/protocol.ts';
 import { modulePath } from '../core/package.ts';
 import { bundleCall } from './protocol-host/bundle.ts';
 import { bridgeCauses, countersOf, packetsIn, someOf, type bridgeTable } from './bridge-table.ts';

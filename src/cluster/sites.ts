@@ -1,6 +1,6 @@
 /** The sites of simulated Linux programs, and the holds that stop a program there. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../definitions/protocol.ts';
 
 /**
  * A site is a place in the code of a simulated Linux program at which a hold can stop it, whatever has led it there. It is

@@ -1,6 +1,6 @@
 /** A run as a list of explicit steps: each is one event at one node, and nothing else happens. */
 
-import type { Json, NodeId, Request } from '../../systems/protocol.ts';
+import type { Json, NodeId, Request } from '../definitions/protocol.ts';
 
 /** One event at `node`. */
 export type Step = {

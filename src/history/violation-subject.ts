@@ -1,6 +1,6 @@
 /** What a violation is about, in fields. Reports select their evidence by these, so its wording does not matter. */
 
-import type { ViolationSubject as SubjectWith } from '../../systems/protocol.ts';
+import type { ViolationSubject as SubjectWith } from '../definitions/protocol.ts';
 import { isObject, jsonText, parseExact, type Json } from '../core/json.ts';
 
 /** What a violation is about: its nodes, keys, values, slots and more. The values are those of histories, which may be bigints. */

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
 import { number } from '../../reports/format/values.ts';
-import { definitionsOf } from '../../systems/roles.ts';
+import { definitionsOf } from '../definitions/roles.ts';
 import { UsageError } from '../core/errors.ts';
 import { fieldsOf } from '../core/json.ts';
 import { packageRoot } from '../core/package.ts';

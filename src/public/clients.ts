@@ -2,7 +2,7 @@
 
 import '../core/require-node.mjs';
 
-export { Refused } from '../../systems/server.ts';
+export { Refused } from '../definitions/server.ts';
 export { Face, InDoubt, type Answer, type ServiceClient } from '../workloads/service-client.ts';
 export * from '../workloads/bank/client.ts';
 export * from '../workloads/barrier/client.ts';

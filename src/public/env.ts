@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../core/json.ts';
-import type { Disk as OwnDisk, Env as OwnEnv, RequestId, Response as OwnResponse } from '../../systems/protocol.ts';
+import type { Disk as OwnDisk, Env as OwnEnv, RequestId, Response as OwnResponse } from '../definitions/protocol.ts';
 
 /** A node's response. It is the `Response` of `clew/system`, but takes the `Json` of `clew`. */
 export type Response = OwnResponse | { readonly type: 'ok'; readonly value?: Json };

@@ -29,7 +29,7 @@ export type { CommandFaultDefinition, CommandNode } from '../../nemesis/faults/c
 export const commandFault = checking('commandFault', plainCommandFault);
 export type { FaultScript, ScriptStep } from '../../nemesis/fault.ts';
 export const faultScript = checking('faultScript', plainFaultScript);
-export { Violation } from '../../systems/fault-commands.ts';
+export { Violation } from '../definitions/fault-commands.ts';
 export { allDone, background } from '../../nemesis/background.ts';
 export { type Finding, untilObserved } from '../../nemesis/effects/measure.ts';
 export const weigh = checking('weigh', plainWeigh);

@@ -71,9 +71,9 @@ export type {
   SyncTicket,
   Traitor,
   ViolationReport,
-} from '../../systems/protocol.ts';
+} from '../definitions/protocol.ts';
 export type { ViolationSubject } from '../history/violation-subject.ts';
-export { invariant, InvariantViolation } from '../../systems/protocol.ts';
+export { invariant, InvariantViolation } from '../definitions/protocol.ts';
 export { isSignedByClient } from '../../systems/parts/signed.ts';
 export { silent, twins } from '../../systems/parts/traitors.ts';
 export { systems } from './systems.ts';

@@ -14,7 +14,7 @@ import type {
   Settings,
   System as OwnSystem,
   ViolationReport,
-} from '../../systems/protocol.ts';
+} from '../definitions/protocol.ts';
 
 /**
  * Watches one run. `onEvent` and `onReply` are called after the handler has returned. They return a sentence that describes

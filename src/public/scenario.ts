@@ -23,7 +23,7 @@ import type {
 } from '../search/scenario/scenario-options.ts';
 import type { OwnClient } from '../search/scenario/own-calls.ts';
 import type { Scenario } from '../search/scenario/script.ts';
-import type { DefinedSystem } from '../../systems/define.ts';
+import type { DefinedSystem } from '../definitions/define.ts';
 import { settingsWatcher } from '../core/inputs/setting-reads.ts';
 import { checkArguments, checking } from '../core/inputs/check.ts';
 import { raftDisk as plainRaftDisk } from '../search/scenario/raft-disk.ts';
@@ -43,14 +43,14 @@ export type {
   MessageSummary,
   NodeView,
   ObservedNode,
-} from '../../systems/protocol.ts';
+} from '../definitions/protocol.ts';
 // Earlier names of four of these types, kept as aliases.
 export type {
   ClientOperation as Wish,
   MessageSummary as Told,
   NodeView as View,
   ObservedNode as Seen,
-} from '../../systems/protocol.ts';
+} from '../definitions/protocol.ts';
 export { plain as plainIdiom } from '../store/transcript/idiom.ts';
 export type { RaftDisk } from '../search/scenario/raft-disk.ts';
 export const raftDisk = checking('raftDisk', plainRaftDisk);

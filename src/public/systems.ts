@@ -1,7 +1,7 @@
 /** The bundled systems as `clew` exports them. Programs may call their invariants, and rely on getting a sentence. */
 
 import { systems as bundled } from '../../systems/index.ts';
-import type { Json, ViolationReport } from '../../systems/protocol.ts';
+import type { Json, ViolationReport } from '../definitions/protocol.ts';
 import type { InvariantWatch, System } from './invariants.ts';
 
 const reasonOf = (violation: ViolationReport | string | null): string | null =>

@@ -40,8 +40,8 @@ export type {
 } from '../workloads/definition.ts';
 export type { InheritedOperations } from '../workloads/inherited.ts';
 export type { AnyCall, CallFields, CallOutcome } from '../history/call.ts';
-export { Refused } from '../../systems/refused.ts';
-export type { ServerNode } from '../../systems/server-node.ts';
+export { Refused } from '../definitions/refused.ts';
+export type { ServerNode } from '../definitions/server-node.ts';
 export { byKey, impossible } from '../../checkers/models/model.ts';
 export { random } from '../core/random.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { type Valid, mergeValid } from '../../checkers/verdict.ts';
-import { lacksHere, settingsHere } from '../../systems/server.ts';
+import { lacksHere, settingsHere } from '../definitions/server.ts';
 import { exitCodeFor } from '../core/exit-code.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { messageWithPlace } from '../core/user-code.ts';

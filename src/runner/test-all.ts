@@ -1,6 +1,6 @@
 /** Plans `clew test-all`: a test for each combination of workloads, faults and settings. */
 
-import type { Json, Settings } from '../../systems/protocol.ts';
+import type { Json, Settings } from '../definitions/protocol.ts';
 import { UsageError } from '../core/errors.ts';
 import type { Combination } from '../store/test-all.ts';
 import { loadAnySystem } from './resolve/extensions.ts';

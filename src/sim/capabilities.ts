@@ -1,7 +1,7 @@
 /** Which faults the nemesis can inject into simulated services, and which simulator knobs apply to a system. */
 
-import type { SystemFace } from '../../systems/protocol.ts';
-import { isServerSystem } from '../../systems/server.ts';
+import type { SystemFace } from '../definitions/protocol.ts';
+import { isServerSystem } from '../definitions/server.ts';
 import type { Capabilities } from '../cluster/faults.ts';
 import { simulatorCapabilities } from './engine/fault-control.ts';
 import type { SimulatorKnobs } from './engine/knobs.ts';

@@ -3,7 +3,7 @@
 import type { ClockOffset } from '../history/nemesis-record.ts';
 import { lstat, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Json } from '../../systems/protocol.ts';
+import type { Json } from '../definitions/protocol.ts';
 import { messageOf, UsageError } from '../core/errors.ts';
 import type { Acceptance } from './acceptance.ts';
 import type { Compared } from './compared.ts';

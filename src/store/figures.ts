@@ -1,6 +1,6 @@
 /** Numeric metrics of runs (`System.figures`): a histogram for each run, and their sum for a campaign. */
 
-import type { Figure, Json } from '../../systems/protocol.ts';
+import type { Figure, Json } from '../definitions/protocol.ts';
 import { formatValue } from '../core/json.ts';
 
 /** The numbers that one run recorded for one figure. */

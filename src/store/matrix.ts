@@ -3,7 +3,7 @@
  * without a mutant.
  */
 
-import type { Mutant, NotPlanted } from '../../systems/protocol.ts';
+import type { Mutant, NotPlanted } from '../definitions/protocol.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import type { Smallest } from './campaign.ts';
 import { placeInOpening } from './opening.ts';

@@ -6,7 +6,7 @@
 
 import { readFile, stat } from 'node:fs/promises';
 import { rowOf, troubleKinds, type FaultRecord, type Trouble } from '../../nemesis/target/troubles.ts';
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../definitions/protocol.ts';
 import type { ClusterKind } from '../cluster/cluster.ts';
 import type { Step } from '../cluster/steps.ts';
 import { messageOf, UsageError } from '../core/errors.ts';

@@ -5,7 +5,7 @@ import type { Measured } from '../../checkers/data/data-checker.ts';
 import type { Picture } from '../../checkers/picture.ts';
 import type { Composed } from '../../checkers/verdict.ts';
 import type { ClusterKind, Origin } from '../cluster/cluster.ts';
-import type { ActivitiesIdiom } from '../../systems/protocol.ts';
+import type { ActivitiesIdiom } from '../definitions/protocol.ts';
 import type { WorldKind } from '../sim/engine/draw-knobs.ts';
 import type { Json } from '../history/operation.ts';
 import type { WorkloadMix } from '../workloads/workload.ts';
@@ -202,7 +202,7 @@ export type { Origin, SourceLine } from '../cluster/cluster.ts';
 /**
  * A record of the kind `held` has a list of these: everything the node now holds at the location in the record's name.
  */
-export type { ActivitiesIdiom, Holding } from '../../systems/protocol.ts';
+export type { ActivitiesIdiom, Holding } from '../definitions/protocol.ts';
 
 /** One line of `trace.jsonl`. `time` is in ns since the test started, and may be negative while nodes start. */
 export interface TraceRecord {

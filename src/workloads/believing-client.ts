@@ -7,7 +7,7 @@
  * executed by others, so only `mismatch`, the result of the command itself, is a definite failure.
  */
 
-import type { NodeId, Request, Response } from '../../systems/protocol.ts';
+import type { NodeId, Request, Response } from '../definitions/protocol.ts';
 import { type Cluster, type Connection, NoAnswer } from '../cluster/cluster.ts';
 import { canonical } from '../core/json.ts';
 import { clientDefaults, type Answered, type ProtocolClient } from './protocol-client.ts';

@@ -1,6 +1,6 @@
 /** Converts one node's response to the completion of an operation. */
 
-import type { Request, Response } from '../../systems/protocol.ts';
+import type { Request, Response } from '../definitions/protocol.ts';
 import type { Completion } from './workload.ts';
 
 /** If a command's response has no value, the completion repeats the request's value. */

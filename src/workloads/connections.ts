@@ -1,6 +1,6 @@
 /** A client's connections, one for each node, opened on first use. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../definitions/protocol.ts';
 import type { Cluster, Connection } from '../cluster/cluster.ts';
 
 export interface Connections {

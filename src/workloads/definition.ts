@@ -5,9 +5,9 @@
 
 import type { impossible, Model } from '../../checkers/models/model.ts';
 import type { Checker, Verdict } from '../../checkers/verdict.ts';
-import type { NodeId, Settings } from '../../systems/protocol.ts';
-import type { ServerNode } from '../../systems/server-node.ts';
-import type { ServerClient } from '../../systems/server.ts';
+import type { NodeId, Settings } from '../definitions/protocol.ts';
+import type { ServerNode } from '../definitions/server-node.ts';
+import type { ServerClient } from '../definitions/server.ts';
 import type { Json } from '../core/json.ts';
 import type { CallFields, CallOutcome } from '../history/call.ts';
 import type { History } from '../history/operation.ts';

@@ -1,6 +1,6 @@
 /** For calls that have to reach a serving node, although the client's own may be a standby. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../definitions/protocol.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Client } from './workload.ts';
 

@@ -1,6 +1,6 @@
 /** Generators for the final reads: after healing, every key is read to check that acknowledged updates survived. */
 
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../definitions/protocol.ts';
 import { reportedState } from '../../checkers/eventual/strong-eventual.ts';
 import type { Json } from '../core/json.ts';
 import type { Operation } from '../history/operation.ts';

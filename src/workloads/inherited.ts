@@ -1,7 +1,7 @@
 /** The types of the operations that a workload inherits with `extends`. */
 
-import type { Json } from '../../systems/protocol.ts';
-import type { MicroOperation, RowOperation, Transfer } from '../../systems/server.ts';
+import type { Json } from '../definitions/protocol.ts';
+import type { MicroOperation, RowOperation, Transfer } from '../definitions/server.ts';
 
 /**
  * An operation of a bundled workload. A client returns a `Returned`, and the history has an `Output`.

@@ -3,7 +3,7 @@
  * its own node, and never fails over.
  */
 
-import type { Json, NodeId, Request } from '../../systems/protocol.ts';
+import type { Json, NodeId, Request } from '../definitions/protocol.ts';
 import { NoAnswer, type Cluster } from '../cluster/cluster.ts';
 import { connectionsOf } from './connections.ts';
 import type { Client, Completion } from './workload.ts';

@@ -8,7 +8,7 @@
  * - Out of time: `info` if the outcome of any attempt is unknown, otherwise `fail`.
  */
 
-import type { Json, NodeId, Request, Response } from '../../systems/protocol.ts';
+import type { Json, NodeId, Request, Response } from '../definitions/protocol.ts';
 import { NoAnswer, type Cluster } from '../cluster/cluster.ts';
 import type { FaultControl } from '../cluster/faults.ts';
 import { withoutStack } from '../core/errors.ts';

@@ -3,7 +3,7 @@
  * server.
  */
 
-import type { Json, NodeId, Request } from '../../systems/protocol.ts';
+import type { Json, NodeId, Request } from '../definitions/protocol.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { believingClient } from './believing-client.ts';
 import { declarationOf, plainDeclarations, type OperationDeclarations } from './declarations.ts';

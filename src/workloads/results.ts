@@ -1,6 +1,6 @@
 /** What the methods of a server's client must return, for workloads that build later operations on the results. */
 
-import type { Json } from '../../systems/protocol.ts';
+import type { Json } from '../definitions/protocol.ts';
 import { fieldsOf } from '../core/json.ts';
 
 export interface ExpectedResult {

@@ -1,6 +1,6 @@
 /** Clients of a real server. They send each operation once, to one node; if the outcome is not certain, it is `info`. */
 
-import type { Json, NodeId, Request } from '../../systems/protocol.ts';
+import type { Json, NodeId, Request } from '../definitions/protocol.ts';
 import { NoAnswer, type Answerer, type Cluster } from '../cluster/cluster.ts';
 import { formatValue } from '../core/json.ts';
 import { declarationOf, plainDeclarations, type OperationDeclarations } from './declarations.ts';

@@ -6,8 +6,8 @@
  * `InDoubt` if the operation may have happened, or may happen later.
  */
 
-import type { Json, Request } from '../../systems/protocol.ts';
-import { Refused } from '../../systems/server.ts';
+import type { Json, Request } from '../definitions/protocol.ts';
+import { Refused } from '../definitions/server.ts';
 
 /** The outcome of a request: `ok`, `fail` or `info`. */
 export interface Answer {

@@ -7,7 +7,7 @@
  * - No nodes left to try, or out of time: `fail`.
  */
 
-import type { ClientOperation, Dialect, Json, NodeId, Request, Response } from '../../systems/protocol.ts';
+import type { ClientOperation, Dialect, Json, NodeId, Request, Response } from '../definitions/protocol.ts';
 import { NoAnswer, type Answerer, type Cluster, type Connection } from '../cluster/cluster.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { connectionsOf } from './connections.ts';

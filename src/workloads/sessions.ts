@@ -10,7 +10,7 @@ import { updates } from '../../checkers/data/updates.ts';
 import { convergence } from '../../checkers/eventual/convergence.ts';
 import { consistency } from '../../checkers/spectrum/spectrum.ts';
 import { clockDialect } from '../../systems/parts/clock-dialect.ts';
-import type { Dialect } from '../../systems/protocol.ts';
+import type { Dialect } from '../definitions/protocol.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Context, Generator } from './generator/generator.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';

@@ -10,7 +10,7 @@
 import { updates } from '../../checkers/data/updates.ts';
 import { isolation } from '../../checkers/spectrum/isolation.ts';
 import type { Checker, LesserPromise } from '../../checkers/verdict.ts';
-import type { RowOperation } from '../../systems/server.ts';
+import type { RowOperation } from '../definitions/server.ts';
 import { isList } from '../core/json.ts';
 import { random } from '../core/random.ts';
 import type { Json, Operation } from '../history/operation.ts';

@@ -6,7 +6,7 @@
 
 import { updates } from '../../checkers/data/updates.ts';
 import { isolation } from '../../checkers/spectrum/isolation.ts';
-import type { MicroOperation } from '../../systems/server.ts';
+import type { MicroOperation } from '../definitions/server.ts';
 import { random } from '../core/random.ts';
 import { finalTransactions } from './final-reads.ts';
 import { lift } from './generator/index.ts';

@@ -1,7 +1,7 @@
 /** Adapts a typed client, such as `Lock` or `TaskQueue`, to the `Client` interface of workloads. */
 
-import type { NodeId } from '../../systems/protocol.ts';
-import { Refused } from '../../systems/server.ts';
+import type { NodeId } from '../definitions/protocol.ts';
+import { Refused } from '../definitions/server.ts';
 import { InDoubt, type Answer, type ServiceClient } from './service-client.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Invocation } from './generator/generator.ts';

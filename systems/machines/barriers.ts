@@ -8,7 +8,7 @@
  * The first client of a generation sets its size. A waiting client is removed when its session ends.
  */
 
-import type { Json, Request, Response } from '../protocol.ts';
+import type { Json, Request, Response } from '../../src/definitions/protocol.ts';
 import {
   thingsUnder,
   unknownOperation,

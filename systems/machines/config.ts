@@ -21,7 +21,7 @@
  * - `compact` discards the changes before a revision. Keys keep their values.
  */
 
-import type { Json, Request, Response } from '../protocol.ts';
+import type { Json, Request, Response } from '../../src/definitions/protocol.ts';
 import { unknownOperation, type Command, type Machine, type Thing } from './machine.ts';
 
 /** `value` is null for a key that was deleted. */

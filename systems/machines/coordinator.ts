@@ -12,7 +12,7 @@
  * was aborted. A committed one is kept until all participants have acknowledged it.
  */
 
-import type { Json, Request, Response } from '../protocol.ts';
+import type { Json, Request, Response } from '../../src/definitions/protocol.ts';
 import { stepsOf, transactionProblem, type MicroOperation } from './key-value.ts';
 import { unknownOperation, type AnswerLater, type Command, type CommandId, type Machine } from './machine.ts';
 

@@ -17,7 +17,7 @@
  * A transaction with `["is", key, value]` fails with `mismatch` unless the key holds that value.
  */
 
-import type { Json, Request, Response } from '../protocol.ts';
+import type { Json, Request, Response } from '../../src/definitions/protocol.ts';
 import { unknownOperation, type Command, type Machine } from './machine.ts';
 
 /** The workloads that a replicated store supports, the default first. */

@@ -12,7 +12,7 @@
  * that `sync` or a later one.
  */
 
-import type { Json, Request, Response } from '../protocol.ts';
+import type { Json, Request, Response } from '../../src/definitions/protocol.ts';
 import { KeyValue } from './key-value.ts';
 import type { Command, Machine } from './machine.ts';
 

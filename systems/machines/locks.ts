@@ -14,7 +14,7 @@
  * A waiter is removed when its session ends. A holder keeps the lock until its lease expires.
  */
 
-import type { Json, Request, Response } from '../protocol.ts';
+import type { Json, Request, Response } from '../../src/definitions/protocol.ts';
 import type { AnswerLater, Command } from './machine.ts';
 import { Semaphores } from './semaphores.ts';
 

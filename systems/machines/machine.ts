@@ -3,7 +3,7 @@
  * using the state machine approach", 1990). It has no access to nodes, clocks or the protocol that orders its commands.
  */
 
-import type { Json, Request, Response } from '../protocol.ts';
+import type { Json, Request, Response } from '../../src/definitions/protocol.ts';
 
 /** Uniquely identifies a command: its session and its sequence number in it. Number 0 belongs to no session. */
 export type CommandId = { readonly session: number; readonly sequence: number };

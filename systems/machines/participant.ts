@@ -17,7 +17,7 @@
  * acknowledgement.
  */
 
-import type { Json, Response } from '../protocol.ts';
+import type { Json, Response } from '../../src/definitions/protocol.ts';
 import { execute, isWrite, type MicroOperation } from './key-value.ts';
 import type { AnswerLater, Command, CommandId, Machine } from './machine.ts';
 

@@ -13,7 +13,7 @@
  * ends; holders keep their permits until their leases expire.
  */
 
-import type { Json, Request, Response } from '../protocol.ts';
+import type { Json, Request, Response } from '../../src/definitions/protocol.ts';
 import {
   thingsUnder,
   unknownOperation,

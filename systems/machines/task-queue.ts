@@ -13,7 +13,7 @@
  * expires moves to the end of the queue, so it blocks no other.
  */
 
-import type { Json, Request, Response } from '../protocol.ts';
+import type { Json, Request, Response } from '../../src/definitions/protocol.ts';
 import { thingsUnder, unknownOperation, type Command, type Lease, type Machine, type Thing } from './machine.ts';
 
 const NOT_HELD: Response = { type: 'fail', error: 'not held' };

@@ -4,7 +4,7 @@ import type { Machine } from '../machines/machine.ts';
 import { replicated, type Order } from '../parts/order.ts';
 import { NamedSessions, type Sessions } from '../parts/sessions.ts';
 import { SettingError } from '../parts/settings.ts';
-import type { Env, Json, Settings, System } from '../protocol.ts';
+import type { Env, Json, Settings, System } from '../../src/definitions/protocol.ts';
 import { EPaxos } from './epaxos/epaxos.ts';
 import { system as epaxos } from './epaxos/system.ts';
 import { HotStuff } from './hotstuff/hotstuff.ts';

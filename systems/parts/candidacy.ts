@@ -4,7 +4,7 @@
  * Failed candidates back off exponentially. This affects only liveness; the protocol decides who is elected.
  */
 
-import type { Env, NodeId } from '../protocol.ts';
+import type { Env, NodeId } from '../../src/definitions/protocol.ts';
 import { Hearing } from './hearing.ts';
 import type { IsQuorum, SomeNodes } from './quorum.ts';
 

@@ -1,6 +1,6 @@
 /** Helpers for `Invariant.changes`, which lets an invariant skip events that change nothing that it reads. */
 
-import type { ClusterState, NodeId } from '../protocol.ts';
+import type { ClusterState, NodeId } from '../../src/definitions/protocol.ts';
 import type { ReplicaState } from './same-order.ts';
 
 /** Returns 1 if `numberOf` a node's state differs from its value after the node's previous event, else 0. */

@@ -3,7 +3,7 @@
  * in `overChannels` can too, as long as no node restarts. Messages are numbered and retransmitted until acknowledged.
  */
 
-import type { CreateProtocol, Env, Idiom, Json, NodeId, Protocol } from '../protocol.ts';
+import type { CreateProtocol, Env, Idiom, Json, NodeId, Protocol } from '../../src/definitions/protocol.ts';
 
 /** `first` is the sequence number of the first message. `confirmed` acknowledges all messages below that number. */
 export type Packet<Message> =

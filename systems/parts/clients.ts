@@ -4,7 +4,7 @@
  * state is not replicated, and is lost in a crash.
  */
 
-import type { Env, NodeId, Request, RequestId, Response } from '../protocol.ts';
+import type { Env, NodeId, Request, RequestId, Response } from '../../src/definitions/protocol.ts';
 import type { Command, CommandId } from '../machines/machine.ts';
 import { firstNumber } from './fresh-numbers.ts';
 

@@ -1,7 +1,7 @@
 /** The requests of a session whose token is a vector clock. */
 
 import { fieldsOf } from './fields.ts';
-import type { Dialect } from '../protocol.ts';
+import type { Dialect } from '../../src/definitions/protocol.ts';
 
 /** A read sends `{ clock }`, and an update `{ value, clock }`. Responses have the same fields, and the clock only grows. */
 export const clockDialect: Dialect = {

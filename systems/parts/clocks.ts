@@ -3,7 +3,7 @@
  * happened before another, it has a smaller timestamp.
  */
 
-import type { Env, NodeId } from '../protocol.ts';
+import type { Env, NodeId } from '../../src/definitions/protocol.ts';
 
 /**
  * A logical time and a node index, packed into one number. The index breaks ties, so timestamps are unique and totally

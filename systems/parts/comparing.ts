@@ -4,7 +4,7 @@
  * carries all of them.
  */
 
-import type { NodeId } from '../protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 
 /** The FNV-1a hash of a key: the same at all nodes. */
 export function hashOf(key: string): number {

@@ -1,6 +1,6 @@
 /** Coverage points that are hit often: each is probed only once in each incarnation of a node. */
 
-import type { Env, Json } from '../protocol.ts';
+import type { Env, Json } from '../../src/definitions/protocol.ts';
 
 export class Coverage {
   readonly #env: Pick<Env<never>, 'probe'>;

@@ -3,8 +3,8 @@
  * writes made meanwhile share the next one (group commit).
  */
 
-import { invariant } from '../protocol.ts';
-import type { Disk, Json, SyncTicket } from '../protocol.ts';
+import { invariant } from '../../src/definitions/protocol.ts';
+import type { Disk, Json, SyncTicket } from '../../src/definitions/protocol.ts';
 
 export class Durable {
   readonly #disk: Disk;

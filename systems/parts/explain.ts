@@ -1,6 +1,6 @@
 /** Formats values for `env.explain`. */
 
-import type { NodeId } from '../protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 
 /** `n1: yes, n3: no`, in the order of the nodes' names. */
 export function byNode<Value>(

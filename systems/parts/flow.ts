@@ -1,6 +1,6 @@
 /** Flow control: one outstanding request to each peer, retried after a timeout, so that a slow peer is not flooded. */
 
-import type { Env, NodeId } from '../protocol.ts';
+import type { Env, NodeId } from '../../src/definitions/protocol.ts';
 
 export class Flow {
   readonly #env: Pick<Env<never>, 'monotonicNow'>;

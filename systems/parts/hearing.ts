@@ -5,7 +5,7 @@
  * clocks need not agree.
  */
 
-import type { Env, NodeId } from '../protocol.ts';
+import type { Env, NodeId } from '../../src/definitions/protocol.ts';
 import type { IsQuorum } from './quorum.ts';
 
 export class Hearing {

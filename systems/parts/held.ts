@@ -1,7 +1,7 @@
 /** Formats replicated logs for the report's table, which shows the logs of all nodes side by side. */
 
 import type { Command } from '../machines/machine.ts';
-import type { Holding, Holdings } from '../protocol.ts';
+import type { Holding, Holdings } from '../../src/definitions/protocol.ts';
 
 interface HeldEntry {
   readonly round: string;

@@ -4,7 +4,7 @@
  * concern a wrong result.
  */
 
-import type { Json, NodeId } from '../protocol.ts';
+import type { Json, NodeId } from '../../src/definitions/protocol.ts';
 
 /** One thing that a node did. */
 export type Narrated = {

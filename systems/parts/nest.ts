@@ -7,7 +7,7 @@
  * `term` and other state probes. All other probes are named `part/name`.
  */
 
-import { stateProbes } from '../protocol.ts';
+import { stateProbes } from '../../src/definitions/protocol.ts';
 import type {
   ClusterState,
   Disk,
@@ -23,7 +23,7 @@ import type {
   RequestId,
   Response,
   SyncTicket,
-} from '../protocol.ts';
+} from '../../src/definitions/protocol.ts';
 import { firstNumber } from './fresh-numbers.ts';
 import { Narrator } from './narrator.ts';
 

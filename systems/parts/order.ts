@@ -27,7 +27,7 @@ import type {
   RequestId,
   Response,
   SyncTicket,
-} from '../protocol.ts';
+} from '../../src/definitions/protocol.ts';
 import type { Command, CommandId, Machine } from '../machines/machine.ts';
 import { Clients } from './clients.ts';
 import { Coverage } from './coverage.ts';

@@ -3,7 +3,7 @@
  * change.
  */
 
-import type { NodeId } from '../protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 
 /** Some of the nodes: a set, a map by node, or a condition. */
 export interface SomeNodes {

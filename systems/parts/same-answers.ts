@@ -1,7 +1,7 @@
 /** The invariant that a retried command gets its original response, from any replica. */
 
 import type { CommandId } from '../machines/machine.ts';
-import type { Invariant, NodeId, Response } from '../protocol.ts';
+import type { Invariant, NodeId, Response } from '../../src/definitions/protocol.ts';
 import type { ReplicaState } from './same-order.ts';
 
 /** The number of sessions to check: those with the most recent responses. */

@@ -3,7 +3,7 @@
  * order.
  */
 
-import type { Invariant, Json, Response } from '../protocol.ts';
+import type { Invariant, Json, Response } from '../../src/definitions/protocol.ts';
 import type { Command, CommandId, Machine } from '../machines/machine.ts';
 import type { ThingsObserver } from './things.ts';
 

@@ -1,6 +1,6 @@
 /** The invariant that replicas which have applied the same commands have the same machine and session state. */
 
-import type { Invariant, Json } from '../protocol.ts';
+import type { Invariant, Json } from '../../src/definitions/protocol.ts';
 import { applied } from './changed.ts';
 import type { ReplicaState } from './same-order.ts';
 

@@ -8,7 +8,7 @@
  * if the session has sent nothing in between.
  */
 
-import type { Json, Request, Response } from '../protocol.ts';
+import type { Json, Request, Response } from '../../src/definitions/protocol.ts';
 import type { AnswerLater, Command, CommandId, Machine } from '../machines/machine.ts';
 
 export interface SessionSettings {

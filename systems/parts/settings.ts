@@ -1,6 +1,6 @@
 /** Merges a protocol's default settings with validated overrides. */
 
-import type { Json } from '../protocol.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
 
 /** A setting does not exist, or its value is invalid. */
 export class SettingError extends RangeError {}

@@ -1,7 +1,7 @@
 /** Signed messages, which prove their sender even when forwarded. For Byzantine fault-tolerant protocols. */
 
 import type { Command } from '../machines/machine.ts';
-import type { Env, Json, NodeId } from '../protocol.ts';
+import type { Env, Json, NodeId } from '../../src/definitions/protocol.ts';
 
 /** Node `i` has signed all the other fields. */
 export type Signed<Content> = Content & { readonly i: NodeId; readonly signature: string };

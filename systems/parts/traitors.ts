@@ -3,7 +3,15 @@
  * equivocates, are written by hand in each system.
  */
 
-import type { CreateProtocol, Env, NodeId, Protocol, RequestId, SyncTicket, Traitor } from '../protocol.ts';
+import type {
+  CreateProtocol,
+  Env,
+  NodeId,
+  Protocol,
+  RequestId,
+  SyncTicket,
+  Traitor,
+} from '../../src/definitions/protocol.ts';
 
 /** How long a Byzantine node keeps a peer on the same side. */
 const turnMs = 700;

@@ -5,7 +5,7 @@
  */
 
 import type { Command } from '../machines/machine.ts';
-import type { Json, NodeId, Request } from '../protocol.ts';
+import type { Json, NodeId, Request } from '../../src/definitions/protocol.ts';
 import { Order, type OrderSettings } from './order.ts';
 import { isTrustlessQuorum, traitorsAmong, type SomeNodes } from './quorum.ts';
 import { isSigned, isSignedByClient, signed, type Signed } from './signed.ts';

@@ -1,6 +1,6 @@
 /** A vector clock: an event count for each node (Mattern 1988; Fidge 1988). Immutable; a missing entry counts as 0. */
 
-import type { NodeId } from '../protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 
 export type VectorTime = Readonly<Record<NodeId, number>>;
 

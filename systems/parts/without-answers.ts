@@ -1,6 +1,6 @@
 /** For mutants: sessions whose snapshots contain the last sequence numbers, but not the cached responses. */
 
-import type { Json } from '../protocol.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
 import type { Sessions } from './sessions.ts';
 
 /** After a snapshot was restored, a retried command gets a success, whatever its original response was. */

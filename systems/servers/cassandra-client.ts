@@ -2,8 +2,8 @@
 
 import type { Client, types } from 'cassandra-driver';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import type { Json } from '../protocol.ts';
-import { Refused, type ServerClient, type ServerNode } from '../server.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import { Refused, type ServerClient, type ServerNode } from '../../src/definitions/server.ts';
 import { choiceOf } from './settings.ts';
 import { untilSuccess } from './until.ts';
 

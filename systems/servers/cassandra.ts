@@ -14,8 +14,8 @@
 import { existsSync, globSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UsageError } from '../../src/core/errors.ts';
-import { defineSystem } from '../define.ts';
-import type { ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { ServerNode } from '../../src/definitions/server.ts';
 import { client, createTable, levelOf, port, type Level } from './cassandra-client.ts';
 import { quickStartFlags } from './java.ts';
 

@@ -1,8 +1,8 @@
 /** etcd's watches, revisions and compaction. Needs the package `protobufjs`. */
 
-import { defineSystem } from '../define.ts';
-import type { FeedClient } from '../feed.ts';
-import { programsOf, Refused, type Program } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { FeedClient } from '../../src/definitions/feed.ts';
+import { programsOf, Refused, type Program } from '../../src/definitions/server.ts';
 import { watchClient } from './etcd-watch.ts';
 import { ask, system as etcd, thresholds, configurationFiles } from './etcd.ts';
 

@@ -4,9 +4,9 @@
  * lost, unless `--set fencing=true` makes the list reject a holder whose token is older than one that it has seen.
  */
 
-import { defineSystem } from '../define.ts';
-import type { Json } from '../protocol.ts';
-import { Refused, type ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import { Refused, type ServerNode } from '../../src/definitions/server.ts';
 import { ask, encode, system as etcd, thresholds } from './etcd.ts';
 
 /** The shortest lease that etcd grants with its default election timeout. */

@@ -7,8 +7,8 @@ import { connect } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Root } from 'protobufjs';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import type { FeedClient } from '../feed.ts';
-import type { ServerNode } from '../server.ts';
+import type { FeedClient } from '../../src/definitions/feed.ts';
+import type { ServerNode } from '../../src/definitions/server.ts';
 
 /** The fields that are needed here, with etcd's numbers. The revisions of a run fit into 32 bits. */
 const schema = `syntax = "proto3";

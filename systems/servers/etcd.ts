@@ -6,8 +6,8 @@
 
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineSystem } from '../define.ts';
-import { Refused, type Administration, type ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import { Refused, type Administration, type ServerNode } from '../../src/definitions/server.ts';
 import { choiceOf, largeValues, paddedJson } from './settings.ts';
 
 /** The simulator builds it. */

@@ -11,10 +11,10 @@
  * Without `log-bin=binlog`, tests of transactions can find a bug of MariaDB itself: docs/findings/galera.md.
  */
 
-import { defineSystem } from '../define.ts';
-import type { ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { ServerNode } from '../../src/definitions/server.ts';
 import { client, execute, prepare, promiseOf, serverCommand, setup } from './mariadb-common.ts';
-import type { Operator } from '../operator.ts';
+import type { Operator } from '../../src/definitions/operator.ts';
 import { untilSuccess } from './until.ts';
 
 const options = ({ name, host, nodes }: ServerNode): readonly string[] => [

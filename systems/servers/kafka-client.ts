@@ -1,7 +1,7 @@
 /** The methods of the workloads `kafka` and `kafka-txn`, for Apache Kafka. */
 
 import { messageOf } from '../../src/core/errors.ts';
-import type { ServerNode } from '../server.ts';
+import type { ServerNode } from '../../src/definitions/server.ts';
 import { errorNames, openRouter } from './kafka-cluster.ts';
 import { Consumer } from './kafka-consumer.ts';
 import { produce, TransactionalProducer } from './kafka-producer.ts';

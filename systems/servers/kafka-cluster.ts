@@ -7,8 +7,8 @@
 
 import type { Connection } from '@platformatic/kafka';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import type { Json } from '../protocol.ts';
-import type { ServerNode } from '../server.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import type { ServerNode } from '../../src/definitions/server.ts';
 import { untilSuccess } from './until.ts';
 
 export const brokerPort = 9092;

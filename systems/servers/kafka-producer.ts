@@ -7,7 +7,7 @@
 
 import type { CreateRecordsBatchOptions, NumericMap } from '@platformatic/kafka';
 import { messageOf } from '../../src/core/errors.ts';
-import { Refused } from '../refused.ts';
+import { Refused } from '../../src/definitions/refused.ts';
 import { errorNames, group, partitionOf, timeoutMs, topic, type Router } from './kafka-cluster.ts';
 import type { Member } from './kafka-consumer.ts';
 

@@ -13,9 +13,9 @@
  */
 
 import { UsageError } from '../../src/core/errors.ts';
-import { defineSystem } from '../define.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
 import { quickStartFlags } from './java.ts';
-import type { Program, ServerNode } from '../server.ts';
+import type { Program, ServerNode } from '../../src/definitions/server.ts';
 import { client, clientSettings } from './kafka-client.ts';
 import {
   brokerPort,

@@ -3,7 +3,7 @@
  * more than the question does.
  */
 
-import type { ServerNode } from '../server.ts';
+import type { ServerNode } from '../../src/definitions/server.ts';
 
 /**
  * Returns a function that asks a node on the connection that last got a response from it. While that one waits, as it

@@ -1,8 +1,8 @@
 /** A client of Maelstrom's nodes: it turns operations into messages, and errors into outcomes. */
 
 import { isObject, jsonText } from '../../src/core/json.ts';
-import type { Json } from '../protocol.ts';
-import { Refused, type ServerClient, type ServerNode } from '../server.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import { Refused, type ServerClient, type ServerNode } from '../../src/definitions/server.ts';
 import { makeCaller } from './maelstrom-connections.ts';
 import { whyMalformed, type Body as ExactBody } from './maelstrom-responses.ts';
 import { neighbours } from './maelstrom-topologies.ts';

@@ -14,7 +14,7 @@ import { createRequire, runMain } from 'node:module';
 import { createServer, type Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { parseExact, jsonText } from '../../src/core/json.ts';
-import { innerName, type Inner } from '../server.ts';
+import { innerName, type Inner } from '../../src/definitions/server.ts';
 import { isScript } from './maelstrom-program.ts';
 import { whyMalformed, type Body } from './maelstrom-responses.ts';
 import { services } from './maelstrom-services.ts';

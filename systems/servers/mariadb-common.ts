@@ -2,7 +2,7 @@
 
 import type { Connection } from 'mysql2/promise';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import type { Program, ServerClient, ServerNode } from '../server.ts';
+import type { Program, ServerClient, ServerNode } from '../../src/definitions/server.ts';
 import { choiceOf, omittedSql } from './settings.ts';
 import { createSqlTables, sqlClient } from './sql-client.ts';
 import { mysqlDialect } from './sql-dialects.ts';

@@ -9,7 +9,7 @@
  * | any other | a server option, such as `innodb-flush-log-at-trx-commit=0` |
  */
 
-import { defineSystem } from '../define.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
 import { client, execute, prepare, promiseOf, serverCommand, setup } from './mariadb-common.ts';
 
 export const system = defineSystem({

@@ -13,9 +13,9 @@
 
 import type { ClientSession, Document, MongoClient, ReadConcernLevel, W } from 'mongodb';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import { defineSystem } from '../define.ts';
-import type { Json } from '../protocol.ts';
-import { Refused, type MicroOperation, type ServerClient, type ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import { Refused, type MicroOperation, type ServerClient, type ServerNode } from '../../src/definitions/server.ts';
 import { untilSuccess } from './until.ts';
 
 const port = 27_017;

@@ -5,9 +5,9 @@
 
 import type { KvEntry } from '@nats-io/kv';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import { defineSystem } from '../define.ts';
-import type { FeedClient } from '../feed.ts';
-import type { ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { FeedClient } from '../../src/definitions/feed.ts';
+import type { ServerNode } from '../../src/definitions/server.ts';
 import { system as nats } from './nats.ts';
 import { untilSuccess } from './until.ts';
 

@@ -9,8 +9,8 @@
  * | `bytes` | the size of each message; with thousands of bytes a short run fills several files |
  */
 
-import { defineSystem } from '../define.ts';
-import type { Json } from '../protocol.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
 import { system as nats, open, stream, subject } from './nats.ts';
 
 const timeoutMs = 3_000;

@@ -15,9 +15,9 @@
 import { createHash } from 'node:crypto';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import { defineSystem } from '../define.ts';
-import type { Json } from '../protocol.ts';
-import { Refused, type ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import { Refused, type ServerNode } from '../../src/definitions/server.ts';
 import { choiceOf, largeValues, paddedJson } from './settings.ts';
 
 /** The simulator builds it. */

@@ -12,9 +12,9 @@
  * Runs are checked against the guarantee of `sync`, so a run with `async` shows what it gives up.
  */
 
-import { defineSystem } from '../define.ts';
-import type { Json } from '../protocol.ts';
-import type { MicroOperation, Program, ServerClient, ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import type { MicroOperation, Program, ServerClient, ServerNode } from '../../src/definitions/server.ts';
 import { connect, dialect, openClient, promiseOf, queryRow, replicaDigest } from './postgres-common.ts';
 import { choiceOf } from './settings.ts';
 import { createSqlTables } from './sql-client.ts';

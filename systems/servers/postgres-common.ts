@@ -3,8 +3,8 @@
 import type { Client } from 'pg';
 import { UsageError } from '../../src/core/errors.ts';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import type { Json } from '../protocol.ts';
-import type { ServerNode } from '../server.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import type { ServerNode } from '../../src/definitions/server.ts';
 import { omittedSql } from './settings.ts';
 import { sqlClient, type SqlClient } from './sql-client.ts';
 import { postgresDialect, type SqlDialect } from './sql-dialects.ts';

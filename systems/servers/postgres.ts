@@ -10,8 +10,8 @@
  * | any other | a server parameter, such as `fsync=off` |
  */
 
-import { defineSystem } from '../define.ts';
-import type { ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { ServerNode } from '../../src/definitions/server.ts';
 import { keptConnections } from './kept-connections.ts';
 import { connect, dialect, isolationOf, openClient, promiseOf, queryRow, replicaDigest } from './postgres-common.ts';
 import { choiceOf } from './settings.ts';

@@ -12,9 +12,9 @@
 
 import { messageOf } from '../../src/core/errors.ts';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import { defineSystem } from '../define.ts';
-import type { Json } from '../protocol.ts';
-import { Refused, type ServerClient, type ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import { Refused, type ServerClient, type ServerNode } from '../../src/definitions/server.ts';
 import { choiceOf } from './settings.ts';
 import { untilSuccess } from './until.ts';
 

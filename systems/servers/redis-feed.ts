@@ -1,8 +1,8 @@
 /** A Redis stream as the change feed of a hash: one transaction writes both. Needs the package `ioredis`. */
 
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import { defineSystem } from '../define.ts';
-import type { FeedChange, FeedClient, FeedUpdate } from '../feed.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { FeedChange, FeedClient, FeedUpdate } from '../../src/definitions/feed.ts';
 
 type Changes = FeedUpdate['changes'];
 const at = (id: unknown, changes: Changes) =>

@@ -2,8 +2,8 @@
 
 import type { Redis, RedisOptions } from 'ioredis';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import type { FaultRequest } from '../fault-commands.ts';
-import type { ServerNode } from '../server.ts';
+import type { FaultRequest } from '../../src/definitions/fault-commands.ts';
+import type { ServerNode } from '../../src/definitions/server.ts';
 import { keptConnections } from './kept-connections.ts';
 import { rewriteLog } from './redis-log.ts';
 

@@ -4,8 +4,8 @@
  */
 
 import type { Redis } from 'ioredis';
-import { defineSystem } from '../define.ts';
-import { type ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import { type ServerNode } from '../../src/definitions/server.ts';
 import { askRedis, askSentinel, connect, faultCommands, status } from './redis-sentinel-admin.ts';
 
 /** An error response leaves the connection usable. */

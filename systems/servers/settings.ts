@@ -1,8 +1,8 @@
 /** Reads the settings that choose between a few ways to run or call a server. */
 
 import { UsageError } from '../../src/core/errors.ts';
-import type { Json } from '../protocol.ts';
-import type { ServerNode } from '../server-node.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import type { ServerNode } from '../../src/definitions/server-node.ts';
 import { sqlVariants, type SqlVariant } from './sql-variants.ts';
 
 /** The first of `values` is the default. Any other value is refused: a misspelt one would test the default. */

@@ -2,9 +2,9 @@
 
 import { messageOf } from '../../src/core/errors.ts';
 import { DUPLICATE_ROWS } from '../../src/history/operation.ts';
-import type { Json } from '../protocol.ts';
-import { Aborted, Refused } from '../refused.ts';
-import type { RowOperation, ServerClient } from '../server.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import { Aborted, Refused } from '../../src/definitions/refused.ts';
+import type { RowOperation, ServerClient } from '../../src/definitions/server.ts';
 import type { SqlDialect } from './sql-dialects.ts';
 import { isMicroOperation, itemsSchema, onItems } from './sql-items.ts';
 import { kvSchema, KvTable } from './sql-kv.ts';

@@ -1,7 +1,7 @@
 /** The statements of the workload `txn-predicate`, whose rows are in the table `items`. */
 
-import type { Json } from '../protocol.ts';
-import type { MicroOperation, RowOperation } from '../server.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import type { MicroOperation, RowOperation } from '../../src/definitions/server.ts';
 import { parseInteger, type Session } from './sql-session.ts';
 
 export const itemsSchema = [

@@ -3,9 +3,9 @@
  * `v` holds a register as JSON, and a list as its elements with a comma before each, so that an append needs no read.
  */
 
-import type { Json } from '../protocol.ts';
-import { Refused } from '../refused.ts';
-import type { MicroOperation } from '../server.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import { Refused } from '../../src/definitions/refused.ts';
+import type { MicroOperation } from '../../src/definitions/server.ts';
 import type { SqlDialect } from './sql-dialects.ts';
 import type { Session } from './sql-session.ts';
 import type { Variants } from './sql-variants.ts';

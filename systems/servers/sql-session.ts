@@ -2,9 +2,9 @@
 
 import { messageOf } from '../../src/core/errors.ts';
 import { DUPLICATE_ROWS } from '../../src/history/operation.ts';
-import type { Json } from '../protocol.ts';
-import { Refused } from '../refused.ts';
-import type { SqlStatement } from '../sql-statement.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
+import { Refused } from '../../src/definitions/refused.ts';
+import type { SqlStatement } from '../../src/definitions/sql-statement.ts';
 import type { SqlDialect } from './sql-dialects.ts';
 
 type Parameter = string | number;

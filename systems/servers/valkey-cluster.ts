@@ -8,8 +8,8 @@
 import { createHash } from 'node:crypto';
 import type { Redis } from 'ioredis';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import { defineSystem } from '../define.ts';
-import { Refused, type ServerClient, type ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import { Refused, type ServerClient, type ServerNode } from '../../src/definitions/server.ts';
 import { rewriteLog } from './redis-log.ts';
 import { untilSuccess } from './until.ts';
 

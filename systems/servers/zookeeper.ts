@@ -10,8 +10,8 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Client, Exception } from 'node-zookeeper-client';
 import { requirePeers } from '../../src/core/peer-packages.ts';
-import { defineSystem } from '../define.ts';
-import { Refused, type ServerNode } from '../server.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import { Refused, type ServerNode } from '../../src/definitions/server.ts';
 import { quickStartFlags } from './java.ts';
 import { choiceOf, largeValues, paddedJson } from './settings.ts';
 

@@ -4,7 +4,7 @@ import type { Machine } from '../machines/machine.ts';
 import type { SemaphoreState, Semaphores, Waiting } from '../machines/semaphores.ts';
 import { applied } from '../parts/changed.ts';
 import type { ReplicaState } from '../parts/same-order.ts';
-import type { Invariant, NodeId } from '../protocol.ts';
+import type { Invariant, NodeId } from '../../src/definitions/protocol.ts';
 
 const statesOf = ({ machine }: ReplicaState): ReadonlyMap<string, SemaphoreState> =>
   (machine as Pick<Semaphores, 'states'> & Machine).states();

@@ -10,7 +10,7 @@
 import type { Machine } from '../machines/machine.ts';
 import { orderNamed, type MachineClass } from '../order/protocols.ts';
 import type { Sessions } from '../parts/sessions.ts';
-import type { CreateProtocol, Env, Mutant, Settings, System } from '../protocol.ts';
+import type { CreateProtocol, Env, Mutant, Settings, System } from '../../src/definitions/protocol.ts';
 
 /** A service with one known bug planted in its machine or in its sessions. */
 export interface MachineMutant extends Omit<Mutant, 'create'> {

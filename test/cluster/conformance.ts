@@ -5,7 +5,7 @@
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 
-import type { Json, NodeId, Response } from '../../systems/protocol.ts';
+import type { Json, NodeId, Response } from '../../src/definitions/protocol.ts';
 import { type Cluster, type ClusterOptions, NoAnswer, type NodeEvent } from '../../src/cluster/cluster.ts';
 import { RefusedToStart } from '../../src/cluster/faults.ts';
 import { lookAt, machineConformance, silentMs } from './machine-conformance.ts';

@@ -2,9 +2,9 @@
 
 import { clusterOf } from '../../src/runner/build/create-cluster.ts';
 import { provideEntries } from '../../src/core/user-modules.ts';
-import { normalize } from '../../systems/definition.ts';
-import type { System } from '../../systems/protocol.ts';
-import type { ServerSystem } from '../../systems/server.ts';
+import { normalize } from '../../src/definitions/definition.ts';
+import type { System } from '../../src/definitions/protocol.ts';
+import type { ServerSystem } from '../../src/definitions/server.ts';
 import type { ControlOptions } from './killed-control.ts';
 
 provideEntries();

@@ -10,7 +10,7 @@ import { damageCapability } from '../../src/cluster/faults.ts';
 import type { Platform, ServerMachines } from '../../src/cluster/machines/platform.ts';
 import { serverCluster } from '../../src/cluster/servers/cluster.ts';
 import { attempt } from '../../src/core/errors.ts';
-import type { ServerSystem } from '../../systems/server.ts';
+import type { ServerSystem } from '../../src/definitions/server.ts';
 
 /** The mounts, loop devices and processes that name this run's workspace. */
 export function leftOf(runId: string): readonly string[] {

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 
-import type { Json, NodeId } from '../../systems/protocol.ts';
+import type { Json, NodeId } from '../../src/definitions/protocol.ts';
 import type { Cluster, NodeEvent } from '../../src/cluster/cluster.ts';
 import type { Observation } from '../../src/cluster/faults.ts';
 

@@ -10,7 +10,7 @@ import type { Cluster, NodeEvent, ServerOptions } from '../../src/cluster/cluste
 import type { Platform, ServerMachines } from '../../src/cluster/machines/platform.ts';
 import { serverCluster } from '../../src/cluster/servers/cluster.ts';
 import { administered } from '../../src/workloads/protocol-client.ts';
-import type { Json, NodeId } from '../../systems/protocol.ts';
+import type { Json, NodeId } from '../../src/definitions/protocol.ts';
 import { system } from '../servers/club/club.ts';
 import { lookAt } from './machine-conformance.ts';
 

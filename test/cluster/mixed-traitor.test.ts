@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { emptyImage } from '../../src/cluster/protocol-host/disk-image.ts';
 import { mixed } from '../../src/cluster/protocol-host/mixed-traitor.ts';
-import type { Env, Json, Traitor } from '../../systems/protocol.ts';
+import type { Env, Json, Traitor } from '../../src/definitions/protocol.ts';
 
 /** A mixed node of the kinds a, b and c. Each counts the starts on its disk, sets a timer and syncs. */
 function started() {

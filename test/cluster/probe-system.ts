@@ -1,6 +1,15 @@
 /** A system whose nodes do exactly what each request says, so that a test can see how the cluster affects a node. */
 
-import type { DiskImage, Env, Json, NodeId, Protocol, Request, RequestId, System } from '../../systems/protocol.ts';
+import type {
+  DiskImage,
+  Env,
+  Json,
+  NodeId,
+  Protocol,
+  Request,
+  RequestId,
+  System,
+} from '../../src/definitions/protocol.ts';
 
 /** How often a node's heart beats, on a timer of its own, in ms. */
 export const beatEveryMs = 20;

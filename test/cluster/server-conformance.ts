@@ -5,8 +5,8 @@ import { afterAll, beforeAll, describe, expect } from 'vitest';
 import type { Cluster, NodeEvent, ServerOptions } from '../../src/cluster/cluster.ts';
 import type { Platform, ServerMachines } from '../../src/cluster/machines/platform.ts';
 import { serverCluster } from '../../src/cluster/servers/cluster.ts';
-import type { NodeId, Request } from '../../systems/protocol.ts';
-import type { ServerSystem } from '../../systems/server.ts';
+import type { NodeId, Request } from '../../src/definitions/protocol.ts';
+import type { ServerSystem } from '../../src/definitions/server.ts';
 import { lookAt, machineConformance } from './machine-conformance.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
 

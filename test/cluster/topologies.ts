@@ -3,8 +3,8 @@
 import { faultKindsOf } from '../../nemesis/index.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
 import type { Cluster } from '../../src/cluster/cluster.ts';
-import type { Json, NodeId } from '../../systems/protocol.ts';
-import type { ServerSystem } from '../../systems/server.ts';
+import type { Json, NodeId } from '../../src/definitions/protocol.ts';
+import type { ServerSystem } from '../../src/definitions/server.ts';
 
 /** The versions that have run on the node's data; null if it does not respond. */
 export async function startsAt(cluster: Cluster, node: NodeId): Promise<Json> {

@@ -28,7 +28,7 @@ async function clusterFrom(name: string, project: object, compose: object, fault
   writeFileSync(join(folder, `${name}.json`), JSON.stringify(project));
   writeFileSync(
     system,
-    `import { defineSystem } from ${JSON.stringify(resolve(import.meta.dirname, '../../systems/define.ts'))};
+    `import { defineSystem } from ${JSON.stringify(resolve(import.meta.dirname, '../../src/definitions/define.ts'))};
     export const system = defineSystem({ name: 'box', workloads: ['register'], volume: '/data', port: 8000,
       compose: ${JSON.stringify({ file: `${name}.json`, ...compose })}, client: () => ({}) });`,
   );

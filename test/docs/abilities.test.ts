@@ -2,7 +2,7 @@ import { it } from 'vitest';
 import { abilitiesOf, type Abilities, type TestTarget } from '../../src/runner/resolve/abilities.ts';
 import { loadAnySystem } from '../../src/runner/resolve/extensions.ts';
 import { workloadOf, workloads } from '../../src/workloads/index.ts';
-import type { Definition } from '../../systems/definition.ts';
+import type { Definition } from '../../src/definitions/definition.ts';
 import { expectGenerated } from './generated.ts';
 
 const columns: Partial<Record<keyof Abilities, string>> = {

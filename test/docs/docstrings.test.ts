@@ -21,7 +21,7 @@ function isNeeded({ parent }: ts.StringLiteralLike, from: string): boolean {
   if (ts.isExportDeclaration(parent)) return true;
   const isType = ts.isImportDeclaration(parent) && /\btype\b/.test(parent.getText());
   const path = relative(packageRoot, from);
-  return /^src.public/.test(path) || (isType && /^(systems|nemesis|src.history)/.test(path));
+  return /^src.public/.test(path) || (isType && /^(systems|nemesis|src.definitions|src.history)/.test(path));
 }
 
 const options = { lib: ['lib.es5.d.ts'], types: [], strict: true };

@@ -9,7 +9,7 @@ import type { Checker } from '../../checkers/verdict.ts';
 import type { Command } from '../../systems/machines/machine.ts';
 import { isSignedByClient } from '../../systems/parts/signed.ts';
 import { silent, twins } from '../../systems/parts/traitors.ts';
-import { invariant, type CreateProtocol, type Json, type NodeId, type System } from '../../systems/protocol.ts';
+import { invariant, type CreateProtocol, type Json, type NodeId, type System } from '../../src/definitions/protocol.ts';
 
 type Message =
   | { readonly type: 'repeat'; readonly id: number; readonly word: Json }

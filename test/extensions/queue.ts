@@ -7,7 +7,7 @@ import { lift, repeat, limit } from '../../src/workloads/generator/index.ts';
 import { linearizableAs } from '../../src/workloads/promises.ts';
 import { requestClient } from '../../src/workloads/request-client.ts';
 import type { Workload } from '../../src/workloads/workload.ts';
-import type { CreateProtocol, Json, System } from '../../systems/protocol.ts';
+import type { CreateProtocol, Json, System } from '../../src/definitions/protocol.ts';
 
 /** The other nodes are told how long the queue is. With `forgets`, every tenth job is dropped. */
 const creating =

@@ -13,7 +13,7 @@ import { scenario, ScenarioError } from '../../src/public/scenario.ts';
 import { workloads } from '../../src/workloads/index.ts';
 import type { Workload } from '../../src/workloads/workload.ts';
 import { chapters, systems } from '../../systems/index.ts';
-import type { System } from '../../systems/protocol.ts';
+import type { System } from '../../src/definitions/protocol.ts';
 import { system, workload } from './queue.ts';
 
 /** Both lists of systems: by chapter, and all. */

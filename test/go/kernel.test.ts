@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { builtForm } from '../../src/cluster/go/build.ts';
 import { servicePlatform } from '../../src/sim/programs/platform.ts';
-import { defineSystem } from '../../systems/define.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
 import { real, simulated } from '../sim/nodejs/programs.ts';
 import { goRun, inRepository, withGo } from './go.ts';
 

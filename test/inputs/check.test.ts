@@ -16,7 +16,7 @@ import { scenario, type Scenario } from '../../src/public/scenario.ts';
 import { checkDefinition } from '../../src/runner/resolve/definition.ts';
 import { workloads } from '../../src/workloads/index.ts';
 import { servers, systems } from '../../systems/index.ts';
-import type { ClusterState, CreateProtocol } from '../../systems/protocol.ts';
+import type { ClusterState, CreateProtocol } from '../../src/definitions/protocol.ts';
 import { remarksOf } from './remarks.ts';
 import { answering } from '../../src/cluster/servers/calls.ts';
 import { readColumnsSync } from '../../src/history/read-columns.ts';

@@ -73,7 +73,7 @@ describe('a protocol', { tags: ['long'] }, () => {
 
   it('may have constants, and import its siblings and the protocol interface', async () => {
     const text = [
-      "import { invariant } from '../../protocol.ts';",
+      "import { invariant } from '../../../src/definitions/protocol.ts';",
       "import './log.ts';",
       "import '../../machines/machine.ts';",
       "export const roles = ['leader', 'follower'] as const;",

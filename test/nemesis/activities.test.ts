@@ -4,7 +4,7 @@ import { ActivityWatch } from '../../nemesis/activities/watch.ts';
 import type { Membership } from '../../src/cluster/faults.ts';
 import type { Fields } from '../../src/core/checks.ts';
 import { versionProbe } from '../../src/core/roles.ts';
-import type { Family } from '../../systems/protocol.ts';
+import type { Family } from '../../src/definitions/protocol.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 const follower = { role: 'follower', term: 1, commit: 5 };

@@ -7,7 +7,7 @@ import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { simulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { realProcesses } from '../../src/cluster/faults.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
-import type { System } from '../../systems/protocol.ts';
+import type { System } from '../../src/definitions/protocol.ts';
 import { system as benOr } from '../../systems/agreement/ben-or/system.ts';
 import { mixedPlanOf, subjectOf } from '../search/fuzz/plans.ts';
 import { searchSeeds, hasFailed } from '../seeds.ts';

@@ -11,7 +11,7 @@ import { resolveFuzz, type FuzzOptions } from '../../src/search/fuzz/resolve/cam
 import { drawFor } from '../../src/search/fuzz/plan/strategy.ts';
 import { formatPlan, type ListedCourse, type RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
-import { diskClassesFor, type DiskFaultClass } from '../../systems/bad-disk.ts';
+import { diskClassesFor, type DiskFaultClass } from '../../src/definitions/bad-disk.ts';
 import { run } from '../runner/check/races/runs.ts';
 import { unreachedLines } from '../../reports/campaign/unreached.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../systems/protocol.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Edge } from '../../src/cluster/faults.ts';
 import { edgeKey } from '../../nemesis/topology.ts';
 

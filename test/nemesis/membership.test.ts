@@ -9,8 +9,8 @@ import { chooseFaults } from '../../src/runner/resolve/extensions.ts';
 import { administered, protocolClient } from '../../src/workloads/protocol-client.ts';
 import { system as paxos } from '../../systems/agreement/paxos/system.ts';
 import { system as raft } from '../../systems/order/raft/system.ts';
-import type { NodeId } from '../../systems/protocol.ts';
-import { defineSystem } from '../../systems/define.ts';
+import type { NodeId } from '../../src/definitions/protocol.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
 import { etcd, nats } from '../../systems/servers/index.ts';
 
 const nodesOf = (n: number): readonly NodeId[] => Array.from({ length: n }, (_, i) => `n${i + 1}`);

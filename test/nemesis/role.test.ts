@@ -10,7 +10,7 @@ import { random } from '../../src/core/random.ts';
 import { checkDefinition } from '../../src/runner/resolve/definition.ts';
 import { chooseFaults } from '../../src/runner/resolve/extensions.ts';
 import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
-import { askedCount } from '../../systems/roles.ts';
+import { askedCount } from '../../src/definitions/roles.ts';
 import { system } from '../servers/versions/roles.ts';
 
 const module = resolve(import.meta.dirname, '../servers/versions/roles.ts');

@@ -12,7 +12,7 @@ import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { runTest, type RunResult } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { readRun } from '../../src/store/read.ts';
-import type { Program, ServerNode, ServerSystem } from '../../systems/server.ts';
+import type { Program, ServerNode, ServerSystem } from '../../src/definitions/server.ts';
 import { decided, untilFound } from '../servers/decided.ts';
 import { system } from '../servers/store.ts';
 

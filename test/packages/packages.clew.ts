@@ -3,7 +3,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineSystem, mongodb, postgres, redis } from '../../src/public/system.ts';
-import type { ServerSystem } from '../../systems/server.ts';
+import type { ServerSystem } from '../../src/definitions/server.ts';
 
 /** Here they are installed, apart from Clew's own packages. */
 export const folder = join(tmpdir(), 'clew-packages');

@@ -16,7 +16,7 @@ import { serverCluster } from '../../src/cluster/servers/cluster.ts';
 import { packageRoot } from '../../src/core/package.ts';
 import { loadNeeds } from '../../src/sim/programs/scripts.ts';
 import { servicePlatform } from '../../src/sim/programs/platform.ts';
-import { neededBy, simulatedForm, type NeededServer } from '../../systems/server.ts';
+import { neededBy, simulatedForm, type NeededServer } from '../../src/definitions/server.ts';
 import { folder, systemFor } from './packages.clew.ts';
 
 type Groups = Readonly<Record<string, Readonly<Record<string, unknown>>>>;

@@ -16,11 +16,11 @@ import { loadSubject, type Subject } from '../../src/runner/resolve/extensions.t
 import { rollingHash } from '../../src/sim/engine/hash.ts';
 import { timeline } from '../../src/sim/engine/timeline.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
-import type { Definition } from '../../systems/definition.ts';
+import type { Definition } from '../../src/definitions/definition.ts';
 import { currentPlanVersion } from '../../src/store/plan-version.ts';
 import { isUsersWorkload, markAsUsers } from '../../src/workloads/declared.ts';
 import { register } from '../../src/workloads/register.ts';
-import type { Json, Response } from '../../systems/protocol.ts';
+import type { Json, Response } from '../../src/definitions/protocol.ts';
 
 /** A node at one moment. */
 export interface Moment {

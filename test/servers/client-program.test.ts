@@ -5,8 +5,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { answering, type Call } from '../../src/cluster/servers/calls.ts';
 import { clientProgram } from '../../src/cluster/servers/client-program.ts';
 import { nothingUsed, takeRemarks } from '../../src/cluster/servers/remarks.ts';
-import { defineSystem } from '../../systems/define.ts';
-import type { Json } from '../../systems/protocol.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
+import type { Json } from '../../src/definitions/protocol.ts';
 
 const program = resolve(import.meta.dirname, 'client-program.mjs');
 

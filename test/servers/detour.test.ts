@@ -15,7 +15,7 @@ const program = `
 import { connect, Socket } from 'node:net';
 import { once } from 'node:events';
 import { takeDetours } from ${JSON.stringify(resolve(import.meta.dirname, '../../src/cluster/servers/detour.ts'))};
-import { httpRequest } from ${JSON.stringify(resolve(import.meta.dirname, '../../systems/operations/http-request.ts'))};
+import { httpRequest } from ${JSON.stringify(resolve(import.meta.dirname, '../../src/definitions/operations/http-request.ts'))};
 takeDetours('10.87.3.');
 const request = 'GET / HTTP/1.0\\r\\n\\r\\n';
 const answer = async (socket) => {

@@ -7,7 +7,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ServerNode, ServerSystem } from '../../systems/server.ts';
+import type { ServerNode, ServerSystem } from '../../src/definitions/server.ts';
 import { brokerPort } from '../../systems/servers/kafka-cluster.ts';
 import { system as kafka } from '../../systems/servers/kafka.ts';
 

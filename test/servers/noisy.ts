@@ -1,6 +1,6 @@
 /** The store beside this file, with a log file and a printed line that its definition forbids. */
 
-import type { ServerSystem } from '../../systems/server.ts';
+import type { ServerSystem } from '../../src/definitions/server.ts';
 import { system as store } from './store.ts';
 
 export const noisy = (base: ServerSystem): ServerSystem => ({

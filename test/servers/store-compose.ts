@@ -1,6 +1,6 @@
 /** The store beside this file as a compose project of three services. */
 
-import type { ServerSystem } from '../../systems/server.ts';
+import type { ServerSystem } from '../../src/definitions/server.ts';
 import { system as store } from './store-image.ts';
 
 // For the compose file.

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { openEngine } from '../../src/cluster/docker/engine.ts';
 import { nodeImage } from '../../src/cluster/docker/image.ts';
-import type { ServerSystem } from '../../systems/server.ts';
+import type { ServerSystem } from '../../src/definitions/server.ts';
 import { system as store } from './store.ts';
 
 const { image, node } = await nodeImage(await openEngine());

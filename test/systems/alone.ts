@@ -9,7 +9,7 @@ import type {
   Request,
   RequestId,
   Response,
-} from '../../systems/protocol.ts';
+} from '../../src/definitions/protocol.ts';
 import { signatures } from '../../src/sim/engine/signatures.ts';
 import { testDisk } from './disk.ts';
 import { frozen } from './freeze.ts';

@@ -1,6 +1,6 @@
 /** A `Disk` for tests. A crash loses unsynced writes, and any suffix of the writes of a sync in flight. */
 
-import type { Disk, DiskImage, Json, SyncTicket } from '../../systems/protocol.ts';
+import type { Disk, DiskImage, Json, SyncTicket } from '../../src/definitions/protocol.ts';
 
 type Write = (image: Image) => void;
 

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { serverNodes, type Administration, type ServerNode } from '../../systems/server.ts';
+import { serverNodes, type Administration, type ServerNode } from '../../src/definitions/server.ts';
 import { system } from '../../systems/servers/etcd.ts';
 
 it('a node joins a sole member of etcd that has added it, and serves no client since a restart', async () => {

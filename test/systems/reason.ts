@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { validSubject } from '../../src/history/violation-subject.ts';
-import type { ViolationReport } from '../../systems/protocol.ts';
+import type { ViolationReport } from '../../src/definitions/protocol.ts';
 
 /** The sentence of a bundled invariant's violation, which must also state its subject. */
 export function reasonOf(violation: ViolationReport | string | null = null): string | null {

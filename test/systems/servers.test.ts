@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
-import { serverNodes, type ServerNode } from '../../systems/server.ts';
+import { serverNodes, type ServerNode } from '../../src/definitions/server.ts';
 import { system as cassandra } from '../../systems/servers/cassandra.ts';
 import { system as patroni } from '../../systems/servers/patroni.ts';
 

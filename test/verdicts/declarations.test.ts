@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { unusedDeclarations } from '../../src/runner/resolve/declarations.ts';
-import { normalize } from '../../systems/definition.ts';
+import { normalize } from '../../src/definitions/definition.ts';
 import { servers, systems } from '../../systems/index.ts';
 import { system as raft } from '../../systems/order/raft/system.ts';
 import { system as etcd } from '../../systems/servers/etcd.ts';

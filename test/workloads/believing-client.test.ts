@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Request, Response } from '../../systems/protocol.ts';
+import type { Request, Response } from '../../src/definitions/protocol.ts';
 import { NoAnswer, type Cluster } from '../../src/cluster/cluster.ts';
 import { timeline } from '../../src/sim/engine/timeline.ts';
 import { rollingHash } from '../../src/sim/engine/hash.ts';

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { NoAnswer, type Cluster } from '../../src/cluster/cluster.ts';
 import type { Json } from '../../src/core/json.ts';
 import { kafkaTransactions } from '../../src/workloads/kafka/workload.ts';
-import type { Request } from '../../systems/protocol.ts';
+import type { Request } from '../../src/definitions/protocol.ts';
 
 const results: Readonly<Record<string, Json>> = {
   send: [['send', 'log0', [3, 1]]],

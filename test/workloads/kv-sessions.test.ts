@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Request, Response } from '../../systems/protocol.ts';
+import type { Request, Response } from '../../src/definitions/protocol.ts';
 import { NoAnswer, type Cluster } from '../../src/cluster/cluster.ts';
 import { atTime, initialContext, withBusy } from '../../src/workloads/generator/context.ts';
 import type { Context, Generator, Invocation } from '../../src/workloads/generator/generator.ts';

@@ -2,7 +2,7 @@
 
 import type { Answer, ServiceClient } from '../../src/workloads/service-client.ts';
 import type { CommandId, Machine } from '../../systems/machines/machine.ts';
-import type { Request, Response } from '../../systems/protocol.ts';
+import type { Request, Response } from '../../src/definitions/protocol.ts';
 
 export interface LocalService {
   /** A client in a session of its own. */

@@ -1,6 +1,6 @@
 /** A store of lists in one node: transactions happen at once, or in mutants on a snapshot that is some milliseconds old. */
 
-import type { Env, Json, Protocol, Request, RequestId, System } from '../../systems/protocol.ts';
+import type { Env, Json, Protocol, Request, RequestId, System } from '../../src/definitions/protocol.ts';
 
 type Micro = readonly ['append' | 'r', string, Json];
 

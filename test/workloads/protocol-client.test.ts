@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { Request, Response } from '../../systems/protocol.ts';
+import type { Request, Response } from '../../src/definitions/protocol.ts';
 import { realClock } from '../../src/cluster/clock.ts';
 import { NoAnswer, type Cluster } from '../../src/cluster/cluster.ts';
 import { protocolClient } from '../../src/workloads/protocol-client.ts';

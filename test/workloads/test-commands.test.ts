@@ -6,7 +6,7 @@ import { answeringNode, describeWrong } from '../../reports/run/operations.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { callCountsOf } from '../../src/store/exercised.ts';
 import { testExits } from '../../src/workloads/test-commands/checker.ts';
-import { commandsOfRun, type TestCommand } from '../../systems/test-suite.ts';
+import { commandsOfRun, type TestCommand } from '../../src/definitions/test-suite.ts';
 
 /** Each word is `fault`, or an operation and its outcome. */
 const historyOf = (words: string): readonly Operation[] =>

@@ -2,7 +2,7 @@
 
 import type { Stage } from '../../../nemesis/scenarios/stage.ts';
 import type { OpenSiteHold } from '../../../src/cluster/sites.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../../src/definitions/protocol.ts';
 
 /** Enough for a snapshot, and for the compaction of the log before it. */
 const manyUpdates = 40;

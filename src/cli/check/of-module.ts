@@ -5,7 +5,7 @@ import { proofLines } from '../../../checkers/data/data-checker.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import { withDistinctNames } from '../../../checkers/names.ts';
 import { judge, mergeValid, type Checker, type Verdict } from '../../../checkers/verdict.ts';
-import type { Settings } from '../../../systems/protocol.ts';
+import type { Settings } from '../../definitions/protocol.ts';
 import { withIndices } from '../../check/renumber.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import { linesOf, wholeHistoryOf } from '../../history/history-of.ts';

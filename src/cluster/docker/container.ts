@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { pack } from 'tar-stream';
 
-import type { Program } from '../../../systems/server.ts';
+import type { Program } from '../../definitions/server.ts';
 import { messageOf, RunError } from '../../core/errors.ts';
 import { engineMessageOf, engineDoes, unlessStatus } from './engine.ts';
 import type { ProgramListener } from '../machines/platform.ts';

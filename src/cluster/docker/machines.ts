@@ -6,7 +6,7 @@
 
 import { dirname } from 'node:path/posix';
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
 import { addressesIn, lastOf } from '../addresses.ts';
 import { bridgeTable } from '../bridge-table.ts';

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
-import type { Program } from '../../../systems/server.ts';
+import type { Program } from '../../definitions/server.ts';
 import { userCache } from '../../core/cache-folders.ts';
 import { attempt, UsageError } from '../../core/errors.ts';
 import { logLine } from '../../core/log-line.ts';

@@ -1,6 +1,6 @@
 /** A slot as the machine of a node. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { isAbnormalExit } from '../../core/crash-output.ts';
 import { noDisk } from '../disks.ts';
 import type { Observation } from '../faults.ts';

@@ -1,6 +1,6 @@
 /** Partitions and lost packets between pods. Each pod drops what it receives, in a table that follows its peers' addresses. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { bridgeTable } from '../bridge-table.ts';
 import type { Edge, NetworkFaults, PacketCause, PacketRule } from '../faults.ts';
 import { hostTable } from '../ssh/network.ts';

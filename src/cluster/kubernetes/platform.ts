@@ -2,8 +2,8 @@
 
 import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeId } from '../../../systems/protocol.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 import { RunError } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
 import { kubernetesCluster, type ServerOptions } from '../cluster.ts';

@@ -1,6 +1,6 @@
 /** What the faults of Kubernetes do to pods, beyond the faults of any machine. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { PodFaults, PodOutage } from '../faults.ts';
 import type { Isolation, Slot } from './slot.ts';
 

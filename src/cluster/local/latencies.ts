@@ -1,6 +1,6 @@
 /** Message latencies for the `local` cluster, as Maelstrom's `--latency` and `--latency-dist` define them. */
 
-import type { Settings } from '../../../systems/protocol.ts';
+import type { Settings } from '../../definitions/protocol.ts';
 import { unknownName } from '../../core/errors.ts';
 
 const steps = 100;

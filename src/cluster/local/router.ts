@@ -4,7 +4,7 @@
  */
 
 import type { Duplex } from 'node:stream';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { realClock } from '../clock.ts';
 import type { NetworkFaults, Observation } from '../faults.ts';
 import { lineReader } from '../node-log.ts';

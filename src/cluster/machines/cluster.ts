@@ -3,7 +3,7 @@
  * for every combination.
  */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { newKeys } from '../protocol-host/keys.ts';

@@ -1,6 +1,6 @@
 /** Tells the hosts of a protocol on a real cluster the faults of their messages (`inbox.ts`) and syncs (`disk-faults.ts`). */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { serial, type Serial } from '../../core/serial.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { packetEffects, type DiskTrouble, type Edge, type FaultControl, type PacketRule } from '../faults.ts';

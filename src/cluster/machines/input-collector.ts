@@ -1,6 +1,6 @@
 /** Collects the inputs that protocol hosts print, and the calls of their clients, in the control node's memory. */
 
-import type { NodeId, Response } from '../../../systems/protocol.ts';
+import type { NodeId, Response } from '../../definitions/protocol.ts';
 import { attempt } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
 import { NoAnswer, type NodeEvent } from '../cluster.ts';

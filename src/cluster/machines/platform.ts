@@ -3,8 +3,8 @@
  * implements machine faults once, whatever software runs on it.
  */
 
-import type { NodeId } from '../../../systems/protocol.ts';
-import type { Program } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import type { Program } from '../../definitions/server.ts';
 import type { AssertionLoss } from '../../core/assertion-results.ts';
 import { RunError } from '../../core/errors.ts';
 import type { Printed } from '../../core/printed.ts';

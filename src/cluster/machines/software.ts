@@ -1,6 +1,6 @@
 /** What runs on the machines of a cluster, and how the control node talks to it. */
 
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 import type { ClusterKeys } from '../protocol-host/keys.ts';
 import type { Clock } from '../clock.ts';
 import type { Cluster, Connection, NodeEvent, Traitors, Waiting } from '../cluster.ts';

@@ -1,7 +1,7 @@
 /** Supports a server that a system needs as `localhost`: each machine reaches it at its own loopback address. */
 
-import type { NodeId, SystemFace } from '../../../systems/protocol.ts';
-import { isServerSystem } from '../../../systems/server.ts';
+import type { NodeId, SystemFace } from '../../definitions/protocol.ts';
+import { isServerSystem } from '../../definitions/server.ts';
 import { messageOf, RunError } from '../../core/errors.ts';
 import type { AgentClient } from './agent-client.ts';
 import { namespaceOf } from './network.ts';

@@ -3,8 +3,8 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import type { NodeId } from '../../../systems/protocol.ts';
-import type { Program } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import type { Program } from '../../definitions/server.ts';
 import { assertionFiles } from '../assertion-files.ts';
 import { keptLines } from '../../core/printed.ts';
 import { makeDisk, noDisk } from '../disks.ts';

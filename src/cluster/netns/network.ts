@@ -1,6 +1,6 @@
 /** Builds one cluster's network inside its namespaces, and implements its faults. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { addressesIn, gatewayOf } from '../addresses.ts';
 import { bridgeTable } from '../bridge-table.ts';

@@ -7,7 +7,7 @@
 import { mkdirSync, readdirSync, statfsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import type { Program } from '../../../systems/server.ts';
+import type { Program } from '../../definitions/server.ts';
 import { attempt } from '../../core/errors.ts';
 import { isWithin } from '../../core/paths.ts';
 import type { Disk } from '../disks.ts';

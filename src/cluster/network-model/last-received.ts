@@ -3,7 +3,7 @@
  * verify partitions.
  */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { Link, SimulatedNetwork } from './network.ts';
 
 export type PingEvent =

@@ -5,7 +5,7 @@
  * Links drop, delay, duplicate, reorder and hold messages. They never invent or corrupt one.
  */
 
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../definitions/protocol.ts';
 import { packetEffects, type Edge, type PacketCause, type PacketEffect, type PacketRule } from '../faults.ts';
 import { choose, type Prng } from '../../core/prng.ts';
 

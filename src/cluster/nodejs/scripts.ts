@@ -2,7 +2,7 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
-import type { Program } from '../../../systems/server.ts';
+import type { Program } from '../../definitions/server.ts';
 import { isCheckout, packageRoot } from '../../core/package.ts';
 import { goRunOf } from '../go/command.ts';
 import { asNode, mainFile } from './command-lines.ts';

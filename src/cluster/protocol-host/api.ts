@@ -7,7 +7,7 @@
 import { rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 
-import type { Json, Request, Response } from '../../../systems/protocol.ts';
+import type { Json, Request, Response } from '../../definitions/protocol.ts';
 import type { Observation, Skew } from '../faults.ts';
 import { messageOf } from '../../core/errors.ts';
 import { isList } from '../../core/json.ts';

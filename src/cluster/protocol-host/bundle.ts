@@ -28,7 +28,7 @@ const boundaryOnly: Plugin = {
   name: 'clew-system',
   setup({ onResolve }) {
     onResolve({ filter: /^clew(\/system)?$/ }, () => ({
-      path: join(dirname(here), '..', '..', '..', 'systems', `protocol${extname(here)}`),
+      path: join(dirname(here), '..', '..', 'definitions', `protocol${extname(here)}`),
     }));
     onResolve({ filter: /^clew\// }, ({ path }) => ({ errors: [{ text: `${path} is for tests: ${nodesGet}` }] }));
   },

@@ -1,6 +1,6 @@
 /** The configuration of a node's process: one JSON document in the environment variable `CLEW_NODE`. */
 
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 import type { NodeKeys } from './keys.ts';
 
 /** Where a TCP or Unix socket server listens, or is reached. */

@@ -1,6 +1,6 @@
 /** Selects the code that a node runs: that of its system, of a mutant, or of a Byzantine node. */
 
-import type { CreateProtocol, System } from '../../../systems/protocol.ts';
+import type { CreateProtocol, System } from '../../definitions/protocol.ts';
 import { unknownName } from '../../core/errors.ts';
 import { mixedKind } from '../../core/roles.ts';
 import { mixed } from './mixed-traitor.ts';

@@ -1,6 +1,6 @@
 /** The contents of a node's disk, and how each write changes them. */
 
-import type { Disk, DiskImage, Json } from '../../../systems/protocol.ts';
+import type { Disk, DiskImage, Json } from '../../definitions/protocol.ts';
 
 /** One write, as stored in the write-ahead log: put, append, truncate or trim (the methods of `Disk`). */
 export type DiskWrite =

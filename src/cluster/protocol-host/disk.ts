@@ -1,9 +1,9 @@
 /**
- * Implements `Disk` of systems/protocol.ts on a write-ahead log. Writes are buffered in memory until a `sync`, so that
+ * Implements `Disk` of src/definitions/protocol.ts on a write-ahead log. Writes are buffered in memory until a `sync`, so that
  * SIGKILL loses what a power cut would. Syncs requested while one is in progress share the next write (group commit).
  */
 
-import type { Disk, DiskImage, SyncTicket } from '../../../systems/protocol.ts';
+import type { Disk, DiskImage, SyncTicket } from '../../definitions/protocol.ts';
 import type { DiskObservation } from '../faults.ts';
 import { diskFaults, type DiskFaults } from './disk-faults.ts';
 import { applyWrite, imageOf, snapshot, type DiskWrite, writesOf } from './disk-image.ts';

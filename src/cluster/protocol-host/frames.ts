@@ -3,7 +3,7 @@
  * kind and payload. A connection begins with a hello, then carries messages and pings one way and pongs the other.
  */
 
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 
 /** The longest valid frame, in bytes. */
 export const maxFrameBytes = 16 * 1024 * 1024;

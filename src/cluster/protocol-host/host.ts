@@ -3,7 +3,7 @@
  * handler take place after it has returned.
  */
 
-import type { Json, RequestId, Response, System } from '../../../systems/protocol.ts';
+import type { Json, RequestId, Response, System } from '../../definitions/protocol.ts';
 import { realClock } from '../clock.ts';
 import type { Skew } from '../faults.ts';
 import { openApi } from './api.ts';

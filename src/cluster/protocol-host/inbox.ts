@@ -3,7 +3,7 @@
  * TCP drops duplicates and restores the order, and a cut of one direction would stall it in both.
  */
 
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 
 /** This share of the messages gets one of these delays. */
 export interface RandomDelay {

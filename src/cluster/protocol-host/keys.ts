@@ -6,7 +6,7 @@
 
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify } from 'node:crypto';
 
-import type { Env, Json, NodeId } from '../../../systems/protocol.ts';
+import type { Env, Json, NodeId } from '../../definitions/protocol.ts';
 import { canonical } from '../../core/json.ts';
 
 /** The keys that one node has, in PEM. */

@@ -7,7 +7,7 @@
 import { randomUUID } from 'node:crypto';
 import { writeSync } from 'node:fs';
 
-import type { System } from '../../../systems/protocol.ts';
+import type { System } from '../../definitions/protocol.ts';
 import { realClock } from '../clock.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { HostConfig } from './config.ts';

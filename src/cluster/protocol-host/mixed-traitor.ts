@@ -3,7 +3,7 @@
  * run. At each change it starts anew from all that it has written, synced or not.
  */
 
-import type { Env, Json, Protocol, SyncTicket, Traitor } from '../../../systems/protocol.ts';
+import type { Env, Json, Protocol, SyncTicket, Traitor } from '../../definitions/protocol.ts';
 import { applyWrite, copyOf, emptyImage, notingWrites, snapshot } from './disk-image.ts';
 
 const turnMs = 2500;

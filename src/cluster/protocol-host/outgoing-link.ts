@@ -6,7 +6,7 @@
 
 import { connect, type Socket } from 'node:net';
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { encode, type Frame, frameReader, type Hello } from './frames.ts';
 
 /** Frames kept while there is no connection; older ones are dropped. */

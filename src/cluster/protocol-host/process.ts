@@ -14,7 +14,7 @@ import type {
   RequestId,
   Settings,
   SyncTicket,
-} from '../../../systems/protocol.ts';
+} from '../../definitions/protocol.ts';
 import { random } from '../../core/random.ts';
 import { imageOf, type DiskWrite } from './disk-image.ts';
 

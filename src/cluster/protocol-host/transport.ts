@@ -5,7 +5,7 @@
 
 import { createServer, type Socket } from 'node:net';
 
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 import type { HostConfig } from './config.ts';
 import { encode, type Frame, frameReader } from './frames.ts';
 import { type IncomingFaults, openInbox } from './inbox.ts';

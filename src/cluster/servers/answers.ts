@@ -3,7 +3,7 @@
  * value.
  */
 
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../definitions/protocol.ts';
 import { messageOf } from '../../core/errors.ts';
 import { isInputError } from '../../core/inputs/place.ts';
 import { isMissingAwait } from '../../core/inputs/values.ts';

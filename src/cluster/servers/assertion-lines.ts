@@ -1,6 +1,6 @@
 /** Parses the JSON lines of Antithesis's SDKs and of `clew/assert`. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { AssertionType } from '../../core/assertion-results.ts';
 import { attempt } from '../../core/errors.ts';
 import { fieldsOf, jsonText, parseExact, type Fields, type Json } from '../../core/json.ts';

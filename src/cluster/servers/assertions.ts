@@ -3,7 +3,7 @@
  * them as JSON lines to the file that an environment variable names.
  */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { AssertionLoss, AssertionResult, AssertionResults } from '../../core/assertion-results.ts';
 import type { ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';

@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
-import { faultActionsOf, isViolation } from '../../../systems/fault-commands.ts';
-import type { Json } from '../../../systems/protocol.ts';
+import { faultActionsOf, isViolation } from '../../definitions/fault-commands.ts';
+import type { Json } from '../../definitions/protocol.ts';
 import {
   partsOf,
   watchSettingsOf,
@@ -15,8 +15,8 @@ import {
   type ServerPart,
   type ServerPlace,
   type ServerSystem,
-} from '../../../systems/server.ts';
-import { settingsOfWorkload, type ClientParts, type WorkloadClient } from '../../../systems/workload-client.ts';
+} from '../../definitions/server.ts';
+import { settingsOfWorkload, type ClientParts, type WorkloadClient } from '../../definitions/workload-client.ts';
 import { withoutStack } from '../../core/errors.ts';
 import type { HttpTrouble } from '../faults.ts';
 import { clientPartsOf, OpenClients, type Invocation } from './open-clients.ts';

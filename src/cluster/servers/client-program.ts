@@ -3,9 +3,9 @@
  * output. docs/reference/workloads.md specifies the protocol.
  */
 
-import type { FeedWatch } from '../../../systems/feed.ts';
-import { Refused } from '../../../systems/refused.ts';
-import type { ServerClient, ServerNode } from '../../../systems/server.ts';
+import type { FeedWatch } from '../../definitions/feed.ts';
+import { Refused } from '../../definitions/refused.ts';
+import type { ServerClient, ServerNode } from '../../definitions/server.ts';
 import { attempt } from '../../core/errors.ts';
 import { fieldsOf, isFields, isList, parseExact, type Json } from '../../core/json.ts';
 import { ClientMistake } from './answers.ts';

@@ -1,6 +1,6 @@
 /** One client of the user's servers. Its calls go through the client process, which hosts all clients. */
 
-import type { NodeId, Request, Response } from '../../../systems/protocol.ts';
+import type { NodeId, Request, Response } from '../../definitions/protocol.ts';
 import { messageOf, withoutStack } from '../../core/errors.ts';
 import { NoAnswer, type Answerer, type Connection } from '../cluster.ts';
 import type { Answers } from './answers.ts';

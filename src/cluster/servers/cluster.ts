@@ -3,14 +3,14 @@
  * clients.
  */
 
-import { secretsOf } from '../../../systems/operations/secrets.ts';
+import { secretsOf } from '../../definitions/operations/secrets.ts';
 import {
   defaultRecoveryS,
   defaultStartS,
   machinesWithoutClients,
   neededBy,
   type ServerSystem,
-} from '../../../systems/server.ts';
+} from '../../definitions/server.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { isRefusal } from '../../core/stand-in.ts';
 import { existingCluster, NoAnswer, runsAlready, type Cluster, type ServerOptions } from '../cluster.ts';

@@ -1,8 +1,8 @@
 /** Lets faults run commands on the machines of servers, and begin the actions of the definition's `faultCommands`. */
 
-import { faultActionsOf, Violation, type FaultAction } from '../../../systems/fault-commands.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import { faultActionsOf, Violation, type FaultAction } from '../../definitions/fault-commands.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 import { messageOf, unknownName, UsageError } from '../../core/errors.ts';
 import { CommandFailed, type FaultControl, type NodePlace, type RunningAction } from '../faults.ts';
 import type { Platform, ServerMachine, ServerMachines } from '../machines/platform.ts';

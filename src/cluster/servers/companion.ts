@@ -3,7 +3,7 @@
  * sidecars. This shows that a partition has taken effect, independently of the servers.
  */
 
-import type { System } from '../../../systems/protocol.ts';
+import type { System } from '../../definitions/protocol.ts';
 
 const nothing = (): undefined => undefined;
 

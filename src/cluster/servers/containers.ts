@@ -8,8 +8,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
-import { definitionAt, definitionsOf } from '../../../systems/roles.ts';
-import type { Program, ServerSystem } from '../../../systems/server.ts';
+import { definitionAt, definitionsOf } from '../../definitions/roles.ts';
+import type { Program, ServerSystem } from '../../definitions/server.ts';
 import { warnOnce } from '../../core/inputs/warnings.ts';
 import { control, type Container } from '../docker/container.ts';
 import { assertionFiles } from '../assertion-files.ts';
@@ -47,7 +47,7 @@ import { assertionsMount } from './mounts.ts';
 import { uploadedCopies } from './uploaded-mounts.ts';
 import { startDriver } from './driver-client.ts';
 import type { ServerOptions } from '../cluster.ts';
-import { isComposeFile } from '../../../systems/test-suite.ts';
+import { isComposeFile } from '../../definitions/test-suite.ts';
 import { noClients } from './test-runner.ts';
 
 export function containerPlatform(options: ServerOptions, engine: ProbedEngine): Platform<ServerMachines> {

@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 
-import type { NodeId } from '../../../systems/protocol.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
 import { RefusedToStart, type FaultControl, type FileDamage } from '../faults.ts';
 import type { ServerMachine, ServerMachines } from '../machines/platform.ts';

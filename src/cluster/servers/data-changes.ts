@@ -1,7 +1,7 @@
 /** How the data of a needed server differs from what it had after the service's start. */
 
-import type { Tables } from '../../../systems/server.ts';
-import type { Json } from '../../../systems/protocol.ts';
+import type { Tables } from '../../definitions/server.ts';
+import type { Json } from '../../definitions/protocol.ts';
 
 /** More rows are only counted, since each is paired with the most similar one of another execution. */
 const rowsMax = 100;

@@ -1,7 +1,7 @@
 /** Lists the programs and files that a definition gives its machines, without starting a cluster. */
 
-import type { Settings } from '../../../systems/protocol.ts';
-import { hasRoles } from '../../../systems/roles.ts';
+import type { Settings } from '../../definitions/protocol.ts';
+import { hasRoles } from '../../definitions/roles.ts';
 import {
   firstOfEachRole,
   samplePlaces,
@@ -13,7 +13,7 @@ import {
   type Program,
   type ServerSystem,
   type ServerPart,
-} from '../../../systems/server.ts';
+} from '../../definitions/server.ts';
 import { attempt } from '../../core/errors.ts';
 import { builtForm } from '../go/build.ts';
 

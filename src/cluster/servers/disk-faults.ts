@@ -1,6 +1,6 @@
 /** The fault `disk` on real servers, and which exits it excuses. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { DiskTrouble, FaultControl } from '../faults.ts';
 import type { ServerMachines } from '../machines/platform.ts';

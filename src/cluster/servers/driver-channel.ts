@@ -4,7 +4,7 @@
  */
 
 import type { Duplex } from 'node:stream';
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../definitions/protocol.ts';
 import { withoutStack } from '../../core/errors.ts';
 import { lineReader } from '../node-log.ts';
 import { onTimeout } from '../timeouts.ts';

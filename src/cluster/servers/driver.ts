@@ -6,8 +6,8 @@
 import { createServer } from 'node:net';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { pathToFileURL } from 'node:url';
-import type { ServerSystem } from '../../../systems/server.ts';
-import type { ClientParts } from '../../../systems/workload-client.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
+import type { ClientParts } from '../../definitions/workload-client.ts';
 import { messageOf } from '../../core/errors.ts';
 import { provideEntries } from '../../core/user-modules.ts';
 import { takeDetours } from './detour.ts';

@@ -1,6 +1,6 @@
 /** The calls by which the workload `feed` uses a client's `watch`. `feed-streams.ts` serves them in the client process. */
 
-import type { FeedMessage, FeedWatch, WideFeedPosition } from '../../../systems/feed.ts';
+import type { FeedMessage, FeedWatch, WideFeedPosition } from '../../definitions/feed.ts';
 
 export interface FeedCalls {
   /** Starts `copies` equal watches. A slow consumer reads from them only during a `take`. */

@@ -3,9 +3,9 @@
  * so a replay of the recorded faults makes the same calls as the run did.
  */
 
-import type { NodeId } from '../../../systems/protocol.ts';
-import { definitionAt, definitionsOf, roleOf } from '../../../systems/roles.ts';
-import { defaultStartS, type ServerSystem } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import { definitionAt, definitionsOf, roleOf } from '../../definitions/roles.ts';
+import { defaultStartS, type ServerSystem } from '../../definitions/server.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { groupRestartProbe } from '../../core/roles.ts';
 import type { Edge, FaultControl } from '../faults.ts';

@@ -3,9 +3,9 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import type { NodeId } from '../../../systems/protocol.ts';
-import { definitionAt, definitionsOf } from '../../../systems/roles.ts';
-import type { Program, ServerSystem } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import { definitionAt, definitionsOf } from '../../definitions/roles.ts';
+import type { Program, ServerSystem } from '../../definitions/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { ContainerDigests } from '../cluster.ts';
 import { archiveOf, variables } from '../docker/container.ts';

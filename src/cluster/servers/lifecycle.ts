@@ -1,7 +1,7 @@
 /** Starts the programs of servers, and decides whether an exit is a crash. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
-import { programsOf, type Program } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import { programsOf, type Program } from '../../definitions/server.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { restartProbe, versionProbe } from '../../core/roles.ts';

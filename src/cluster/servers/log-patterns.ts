@@ -2,8 +2,8 @@
 
 import { StringDecoder } from 'node:string_decoder';
 
-import type { NodeId } from '../../../systems/protocol.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 import type { ServerMachine, ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
 import { lineReader } from '../node-log.ts';

@@ -4,8 +4,8 @@
  * changes at a time.
  */
 
-import type { Json, NodeId, Response } from '../../../systems/protocol.ts';
-import { canChangeMembers, type ServerSystem } from '../../../systems/server.ts';
+import type { Json, NodeId, Response } from '../../definitions/protocol.ts';
+import { canChangeMembers, type ServerSystem } from '../../definitions/server.ts';
 import { messageOf, RunError } from '../../core/errors.ts';
 import type { FaultControl, Membership } from '../faults.ts';
 import type { ServerMachine, ServerMachines } from '../machines/platform.ts';

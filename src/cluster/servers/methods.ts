@@ -1,6 +1,6 @@
 /** How Clew calls each method of a user's client, and what its result means. Nothing else looks at a method's name. */
 
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../definitions/protocol.ts';
 import { describeValue } from '../../core/inputs/describe.ts';
 import { isMissingAwait, nonDataIn, tagOf } from '../../core/inputs/values.ts';
 import { isList } from '../../core/json.ts';

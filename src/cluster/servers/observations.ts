@@ -1,7 +1,7 @@
 /** Calls the functions with which a definition observes a node. Clew polls them, and takes most errors for an unreachable node. */
 
 import { basename } from 'node:path';
-import type { ServerNode, ServerSystem } from '../../../systems/server.ts';
+import type { ServerNode, ServerSystem } from '../../definitions/server.ts';
 import { messageOf } from '../../core/errors.ts';
 import { InputError, isInputError } from '../../core/inputs/place.ts';
 import { isFailedAssertion, nonDataIn } from '../../core/inputs/values.ts';

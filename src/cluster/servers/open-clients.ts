@@ -1,12 +1,12 @@
 /** In the client process: opens the user's clients, and calls their methods. Every operation of every workload goes through `invoke`. */
 
-import type { ServerNode } from '../../../systems/server-node.ts';
-import type { ServerClient, ServerSystem } from '../../../systems/server.ts';
-import type { SqlStatement } from '../../../systems/sql-statement.ts';
-import { settingsOfWorkload, type ClientParts, type WorkloadClient } from '../../../systems/workload-client.ts';
+import type { ServerNode } from '../../definitions/server-node.ts';
+import type { ServerClient, ServerSystem } from '../../definitions/server.ts';
+import type { SqlStatement } from '../../definitions/sql-statement.ts';
+import { settingsOfWorkload, type ClientParts, type WorkloadClient } from '../../definitions/workload-client.ts';
 import { warnOnce } from '../../core/inputs/warnings.ts';
-import { ownValuesOf } from '../../../systems/own-parts.ts';
-import type { Json } from '../../../systems/protocol.ts';
+import { ownValuesOf } from '../../definitions/own-parts.ts';
+import type { Json } from '../../definitions/protocol.ts';
 import { isObject } from '../../core/json.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { asksItself, ClientMistake, isBug, isMistake, reasonOf } from './answers.ts';

@@ -7,7 +7,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { HttpService, NeededServer, ServerSystem } from '../../../systems/server.ts';
+import type { HttpService, NeededServer, ServerSystem } from '../../definitions/server.ts';
 import { messageOf } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';
 import type { HttpTrouble } from '../faults.ts';

@@ -12,7 +12,7 @@ import {
   type Runs,
   type ServerPart,
   type ServerPlace,
-} from '../../../systems/server.ts';
+} from '../../definitions/server.ts';
 import { builtForm } from '../go/build.ts';
 import { localCluster, runsAlready, sshCluster, type ServerOptions } from '../cluster.ts';
 import { pathsVariable, type Platform, type ServerMachine } from '../machines/platform.ts';

@@ -12,7 +12,7 @@ import {
   type ServerNode,
   type ServerPart,
   type ServerSystem,
-} from '../../../systems/server.ts';
+} from '../../definitions/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import { findTool, toolEnvironment } from '../tools.ts';
 

@@ -1,9 +1,9 @@
 /** Takes a running service back to the state after its start, so that each trial begins alike. */
 
-import { isModelFree } from '../../../systems/operations/promises.ts';
-import { secretsOf } from '../../../systems/operations/secrets.ts';
-import type { Json } from '../../../systems/protocol.ts';
-import { comparableNeeds, type Tables } from '../../../systems/server.ts';
+import { isModelFree } from '../../definitions/operations/promises.ts';
+import { secretsOf } from '../../definitions/operations/secrets.ts';
+import type { Json } from '../../definitions/protocol.ts';
+import { comparableNeeds, type Tables } from '../../definitions/server.ts';
 import { messageOf, RunError } from '../../core/errors.ts';
 import type { Driver } from './calls.ts';
 import { dataChanges } from './data-changes.ts';

@@ -3,7 +3,7 @@
  * clients may never miss a worker or one replica.
  */
 
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 import type { ProjectContainers, RestartState, ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
 import { crashOutput, describeOutput, type CrashOutput } from '../../core/crash-output.ts';

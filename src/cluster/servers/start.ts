@@ -1,7 +1,7 @@
 /** The first start of the user's servers: from preparing each node until clients can connect. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { ServiceFailed, type ServerMachine, type ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';

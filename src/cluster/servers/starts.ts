@@ -4,7 +4,7 @@
  * Whether a node has to become ready is for the runner to say: it may be a standby, or wait for a quorum.
  */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeStarts, ReadinessWait, StartState } from '../node-starts.ts';
 import type { ServerMachine, ServerMachines } from '../machines/platform.ts';

@@ -4,7 +4,7 @@
  * On request it also restarts a node after a crash, or after an exit that the definition expects.
  */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { Edge, FaultControl } from '../faults.ts';
 import type { Site } from '../machines/software.ts';

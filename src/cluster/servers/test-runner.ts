@@ -1,6 +1,6 @@
 /** Gives a workload the tests of a compose project, in the simulator and on Docker alike. */
 
-import { commandsOfRun, type TestSuite } from '../../../systems/test-suite.ts';
+import { commandsOfRun, type TestSuite } from '../../definitions/test-suite.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
 import type { TestRunner } from '../cluster.ts';
 import { ServiceFailed, type ProjectContainers, type ServerMachines } from '../machines/platform.ts';

@@ -1,6 +1,6 @@
 /** Collects which callbacks, methods and disks of a definition one run uses, in this process and in the client process. */
 
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 import { watchCallbacks } from '../../core/inputs/callback-calls.ts';
 import type { DefinitionUse } from '../cluster.ts';
 import type { ServerMachine } from '../machines/platform.ts';

@@ -3,7 +3,7 @@
  * version changes, so that a replay of the recorded faults makes the same calls as the run did.
  */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { fieldsOf, type Json } from '../../core/json.ts';
 import type { NodeVersions, Version } from '../faults.ts';
 import type { Site } from '../machines/software.ts';

@@ -1,6 +1,6 @@
 /** Polls servers throughout a run for their status, such as their role, and for whether their invariant holds. */
 
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 import type { Site } from '../machines/software.ts';
 import type { Driver } from './calls.ts';
 import { isLeading } from '../../core/roles.ts';

@@ -1,6 +1,6 @@
 /** Starts programs through a host's agent. */
 
-import type { Program } from '../../../systems/server.ts';
+import type { Program } from '../../definitions/server.ts';
 import { RunError } from '../../core/errors.ts';
 import { CommandFailed } from '../faults.ts';
 import type { ProgramListener } from '../machines/platform.ts';

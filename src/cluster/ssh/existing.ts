@@ -5,7 +5,7 @@
 
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { UsageError, type RunError } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
 import { existingCluster, type ServerOptions } from '../cluster.ts';

@@ -2,8 +2,8 @@
 
 import { readFile } from 'node:fs/promises';
 import { basename, join, posix } from 'node:path';
-import type { NodeId } from '../../../systems/protocol.ts';
-import type { Program } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import type { Program } from '../../definitions/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
 import { noDisk } from '../disks.ts';

@@ -3,7 +3,7 @@
  * in nftables tables of its own. All other traffic and the host's own rules are untouched, and SSH is never dropped.
  */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { bridgeCauses, bridgeTable, countersOf } from '../bridge-table.ts';
 import { iptablesQueueRule } from '../delay-queue.ts';
 import type { Capabilities, NetworkFaults, PacketCapability } from '../faults.ts';

@@ -5,8 +5,8 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { NodeId, SystemFace } from '../../../systems/protocol.ts';
-import { isServerSystem } from '../../../systems/server.ts';
+import type { NodeId, SystemFace } from '../../definitions/protocol.ts';
+import { isServerSystem } from '../../definitions/server.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
 import { sshCluster, type ClusterOptions } from '../cluster.ts';

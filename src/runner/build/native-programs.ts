@@ -1,8 +1,8 @@
 /** What runs with native Linux programs say beyond their verdict, and which of their plans may be replayed. */
 
 import { existsSync } from 'node:fs';
-import type { Json } from '../../../systems/protocol.ts';
-import type { Definition } from '../../../systems/definition.ts';
+import type { Json } from '../../definitions/protocol.ts';
+import type { Definition } from '../../definitions/definition.ts';
 import type { ContainerDigests, Installation, NativeUsage } from '../../cluster/cluster.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { RunPlan } from '../../store/plan.ts';

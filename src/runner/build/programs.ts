@@ -1,8 +1,8 @@
 /** Builds a system's programs before any run, so that compile errors appear before anything starts. */
 
-import type { Definition } from '../../../systems/definition.ts';
-import type { Settings } from '../../../systems/protocol.ts';
-import { runsGo } from '../../../systems/server.ts';
+import type { Definition } from '../../definitions/definition.ts';
+import type { Settings } from '../../definitions/protocol.ts';
+import { runsGo } from '../../definitions/server.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import type { CampaignAsked } from '../../store/campaign.ts';

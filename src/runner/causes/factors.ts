@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { siteHoldsIn, type AnyTrouble, type FaultRecord } from '../../../nemesis/target/troubles.ts';
-import type { Definition } from '../../../systems/definition.ts';
+import type { Definition } from '../../definitions/definition.ts';
 import { edgesOf } from '../../../nemesis/topology.ts';
 import { frameSeparator } from '../../cluster/sites.ts';
 import { machinesOf, type ListedCourse, type RunPlan } from '../../store/plan.ts';

@@ -5,7 +5,7 @@
  */
 
 import type { Measured } from '../../../checkers/data/data-checker.ts';
-import type { ClusterState, SystemFace } from '../../../systems/protocol.ts';
+import type { ClusterState, SystemFace } from '../../definitions/protocol.ts';
 
 /** A key counts for this long after any replica of it has changed. */
 const quietAfterS = 1;

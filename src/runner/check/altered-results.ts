@@ -2,7 +2,7 @@
 
 import { useCheck, type Check } from '../../../checkers/checks.ts';
 import { checkWith, takesCompact, type Checker, type Valid } from '../../../checkers/verdict.ts';
-import { isModelFree } from '../../../systems/operations/promises.ts';
+import { isModelFree } from '../../definitions/operations/promises.ts';
 import { isBug } from '../../cluster/servers/answers.ts';
 import { fieldsOf } from '../../core/json.ts';
 import { listed } from '../../history/format.ts';

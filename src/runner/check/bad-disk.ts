@@ -1,9 +1,9 @@
 /** What the checks of a run make of a node with a bad disk: it may stop, but nothing else may go wrong. */
 
 import { formatTrouble, harmsDisk, type AnyTrouble } from '../../../nemesis/target/troubles.ts';
-import type { DiskFaultClass } from '../../../systems/bad-disk.ts';
-import type { Definition } from '../../../systems/definition.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { DiskFaultClass } from '../../definitions/bad-disk.ts';
+import type { Definition } from '../../definitions/definition.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { machinesOf, type RunPlan } from '../../store/plan.ts';
 import type { FinishedRun } from './finished-run.ts';
 import { isIdleHold } from '../plan/planned-faults.ts';

@@ -3,7 +3,7 @@
 import type { Check } from '../../../checkers/checks.ts';
 import { neverReturns } from '../../../checkers/hung-calls.ts';
 import { noResponse } from '../../../checkers/server-errors.ts';
-import { isModelFree } from '../../../systems/operations/promises.ts';
+import { isModelFree } from '../../definitions/operations/promises.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { History } from '../../history/operation.ts';
 import { mayMatchCheck } from '../../store/acceptance.ts';

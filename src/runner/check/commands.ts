@@ -3,8 +3,8 @@
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { shorten } from '../../../reports/format/values.ts';
-import { isViolation } from '../../../systems/fault-commands.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import { isViolation } from '../../definitions/fault-commands.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import { groupRestartProbe } from '../../core/roles.ts';

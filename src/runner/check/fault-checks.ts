@@ -1,7 +1,7 @@
 /** Says for each kind of fault of a run whether it took effect. */
 
 import type { Check, CheckResult } from '../../../checkers/checks.ts';
-import { faultActionsOf } from '../../../systems/fault-commands.ts';
+import { faultActionsOf } from '../../definitions/fault-commands.ts';
 import { fieldsOf, isList } from '../../core/json.ts';
 import {
   baseName,
@@ -12,7 +12,7 @@ import {
 } from '../../history/nemesis-record.ts';
 import { plannedFaults } from '../../store/plan.ts';
 import type { FinishedRun } from './finished-run.ts';
-import { faultsOfClasses } from '../../../systems/bad-disk.ts';
+import { faultsOfClasses } from '../../definitions/bad-disk.ts';
 import { isInOutage } from './service/verdicts.ts';
 
 /** These may do nothing although they were injected. They know that without a measurement. */

@@ -3,8 +3,8 @@
 import { neverChecked, type Check } from '../../../checkers/checks.ts';
 import { faultKinds } from '../../../nemesis/index.ts';
 import { fillsRow, type FaultHit, type FaultTable } from '../../../nemesis/selection/fault-rows.ts';
-import { roleGroups } from '../../../systems/groups.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import { roleGroups } from '../../definitions/groups.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { fieldsOf, listOf, type Json } from '../../core/json.ts';
 import {
   baseName,

@@ -3,8 +3,8 @@
 import type { CheckResult } from '../../../checkers/checks.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { RecordingTarget } from '../../../nemesis/target/records.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
-import type { SqlStatement } from '../../../systems/sql-statement.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import type { SqlStatement } from '../../definitions/sql-statement.ts';
 import type { CompactHistory } from '../../history/compact-history.ts';
 import type { Cutoff } from '../../store/plan.ts';
 import type { CommandWatch } from './commands.ts';

@@ -2,7 +2,7 @@
 
 import { neverReturns } from '../../../checkers/hung-calls.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
-import { defaultRecoveryS } from '../../../systems/server.ts';
+import { defaultRecoveryS } from '../../definitions/server.ts';
 import { existingCluster } from '../../cluster/cluster.ts';
 import type { FinishedRun } from './finished-run.ts';
 import type { LimitField } from '../plan/timeouts.ts';

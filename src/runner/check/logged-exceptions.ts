@@ -1,8 +1,8 @@
 /** Warns of the programming errors that servers have logged and survived, once for each stack. */
 
 import type { Verdict } from '../../../checkers/verdict.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
-import { neededBy } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import { neededBy } from '../../definitions/server.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import { ExceptionReader, type LoggedException, describePlace } from '../../core/logged-exceptions.ts';
 import { count, duration } from '../../history/format.ts';

@@ -1,7 +1,7 @@
 /** Collects the crashes of nodes and their broken invariants. */
 
 import type { BrokenInvariant, Crash } from '../../../checkers/crashes.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { restartProbe } from '../../core/roles.ts';

@@ -2,7 +2,7 @@
 
 import { invariants } from '../../../checkers/crashes.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
-import type { Definition } from '../../../systems/definition.ts';
+import type { Definition } from '../../definitions/definition.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { count } from '../../history/format.ts';
 import type { EarlyEnd } from '../../sim/reexecution/reexecute.ts';

@@ -2,7 +2,7 @@
 
 import { checkId, neverChecked, type Check, type CheckResult } from '../../../checkers/checks.ts';
 import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
-import { claimNames } from '../../../systems/protocol.ts';
+import { claimNames } from '../../definitions/protocol.ts';
 import { andMore } from '../../history/format.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import { finalRestartChecks } from './restart-scope.ts';
@@ -13,9 +13,9 @@ import { rowChecks } from './fault-table.ts';
 import { phaseChecks } from './service/version-phases.ts';
 import { useChecks } from './use/list.ts';
 import { alteredResultsChecks } from './altered-results.ts';
-import { crashLimitOf } from '../../../systems/operator.ts';
-import { roleGroups } from '../../../systems/groups.ts';
-import { definitionsOf } from '../../../systems/roles.ts';
+import { crashLimitOf } from '../../definitions/operator.ts';
+import { roleGroups } from '../../definitions/groups.ts';
+import { definitionsOf } from '../../definitions/roles.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { plannedFaults } from '../../store/plan.ts';
 

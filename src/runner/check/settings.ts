@@ -2,7 +2,7 @@
 
 import { useCheck, type Check } from '../../../checkers/checks.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
-import { settingsHere } from '../../../systems/server.ts';
+import { settingsHere } from '../../definitions/server.ts';
 import { settingReadsOf, unreadSettings } from '../../core/inputs/setting-reads.ts';
 import { declaredSettings } from '../resolve/extensions.ts';
 import { isModulePath } from '../resolve/module-path.ts';

@@ -1,6 +1,6 @@
 /** The interface of everything that follows a run while it goes on. `execute/watchers/list.ts` has the list of them. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { Fields } from '../../core/json.ts';
 import type { Operation } from '../../history/operation.ts';

@@ -3,7 +3,7 @@
 import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { callsBeforeFaults, slowdown, unexpectedErrors, type RealMachine } from '../../../checkers/without-faults.ts';
 import { sentence } from '../../../reports/format/values.ts';
-import { failsOnNames, type FailsOnName } from '../../../systems/server.ts';
+import { failsOnNames, type FailsOnName } from '../../definitions/server.ts';
 import { starvationIn } from '../../cluster/starvation/samples.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import type { Operation } from '../../history/operation.ts';

@@ -1,6 +1,6 @@
 /** Checks the clients of a definition: each method at each node, and what they report when no server responds. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { asksItself } from '../../cluster/servers/answers.ts';
 import { UsageError } from '../../core/errors.ts';
 import { MISMATCH } from '../../history/operation.ts';

@@ -1,7 +1,7 @@
 /** The command line that a run without a verdict points to. */
 
-import type { Definition } from '../../../systems/definition.ts';
-import { isModelFree } from '../../../systems/operations/promises.ts';
+import type { Definition } from '../../definitions/definition.ts';
+import { isModelFree } from '../../definitions/operations/promises.ts';
 import { clewCommand, quote, settingArg } from '../../core/shell.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import type { RunPlan } from '../../store/plan.ts';

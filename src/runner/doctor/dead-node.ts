@@ -1,7 +1,7 @@
 /** Finds the functions of a definition that ignore their node: they work just as well when it is dead. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
-import { definitionAt } from '../../../systems/roles.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import { definitionAt } from '../../definitions/roles.ts';
 import { equal, fieldsOf } from '../../core/json.ts';
 import { isOk, resultOf, type CallResult, type MachineGroup, type Session } from './session.ts';
 import { warning, type Step } from './steps.ts';

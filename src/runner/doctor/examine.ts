@@ -5,9 +5,9 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { isModelFree } from '../../../systems/operations/promises.ts';
-import { definitionAt, roleOf } from '../../../systems/roles.ts';
-import { sampleParts, type ServerSystem } from '../../../systems/server.ts';
+import { isModelFree } from '../../definitions/operations/promises.ts';
+import { definitionAt, roleOf } from '../../definitions/roles.ts';
+import { sampleParts, type ServerSystem } from '../../definitions/server.ts';
 import { missingProgram } from '../../cluster/servers/programs.ts';
 import { StartFailed, type StartStep } from '../../cluster/servers/start-problem.ts';
 import { attempt, messageOf, RunError, UsageError } from '../../core/errors.ts';

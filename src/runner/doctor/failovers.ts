@@ -2,9 +2,9 @@
 
 import { survivedFaults } from '../../../nemesis/index.ts';
 import { edgesOf } from '../../../nemesis/topology.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
-import { definitionAt } from '../../../systems/roles.ts';
-import type { Runs } from '../../../systems/server.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import { definitionAt } from '../../definitions/roles.ts';
+import type { Runs } from '../../definitions/server.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import { isChecked, isClaimed } from '../resolve/claims.ts';
 import { shardsLedBy } from './observers.ts';

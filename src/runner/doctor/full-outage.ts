@@ -1,9 +1,9 @@
 /** Takes as many nodes of a group down as a test may, and finds out whether the cluster then needs an operator. */
 
 import { survivedFaults } from '../../../nemesis/index.ts';
-import { crashLimitOf } from '../../../systems/operator.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
-import { definitionAt } from '../../../systems/roles.ts';
+import { crashLimitOf } from '../../definitions/operator.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import { definitionAt } from '../../definitions/roles.ts';
 import { shutdownGraceMs, type FaultControl } from '../../cluster/faults.ts';
 import { startPatienceMs, hasClients, longerLimit, untilServed } from './failovers.ts';
 import type { MachineGroup, Session } from './session.ts';

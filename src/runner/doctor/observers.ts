@@ -1,7 +1,7 @@
 /** Checks the functions through which Clew observes nodes: `status`, `time`, `invariant`, and those that compare replicas. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
-import { definitionAt } from '../../../systems/roles.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import { definitionAt } from '../../definitions/roles.ts';
 import { canonical, fieldsOf, formatValue, isList, isObject, type Fields } from '../../core/json.ts';
 import { isLeading } from '../../core/roles.ts';
 import { isClaimed } from '../resolve/claims.ts';

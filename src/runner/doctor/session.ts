@@ -1,10 +1,10 @@
 /** A running cluster whose clients are driven one step at a time. All their calls go into the run's history. */
 
 import { isRead } from '../../workloads/declared.ts';
-import { roleGroups, type NodeGroup } from '../../../systems/groups.ts';
-import type { Json, NodeId } from '../../../systems/protocol.ts';
-import { roleOf } from '../../../systems/roles.ts';
-import { neededBy, type ServerSystem } from '../../../systems/server.ts';
+import { roleGroups, type NodeGroup } from '../../definitions/groups.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
+import { roleOf } from '../../definitions/roles.ts';
+import { neededBy, type ServerSystem } from '../../definitions/server.ts';
 import { NoAnswer, type Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';

@@ -1,8 +1,8 @@
 /** Upgrades one node after the other without any other fault, rolls them back, and reads the data after each. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
-import { roleOf } from '../../../systems/roles.ts';
-import { versionPhases } from '../../../systems/version-phases.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import { roleOf } from '../../definitions/roles.ts';
+import { versionPhases } from '../../definitions/version-phases.ts';
 import { shutdownGraceMs, type NodeVersions, type Version } from '../../cluster/faults.ts';
 import { machinesOf } from '../../store/plan.ts';
 import { violationIn } from './controls.ts';

@@ -1,6 +1,6 @@
 /** Records the history of a run. */
 
-import type { SqlStatement } from '../../../systems/sql-statement.ts';
+import type { SqlStatement } from '../../definitions/sql-statement.ts';
 import type { Invocation } from '../../workloads/generator/generator.ts';
 import { createOperation, type Operation, type OperationType } from '../../history/operation.ts';
 import type { Completion } from '../../workloads/workload.ts';

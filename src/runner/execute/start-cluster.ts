@@ -1,7 +1,7 @@
 /** Starts the cluster of a run, and tells the user what it waits for. */
 
-import { roleOf } from '../../../systems/roles.ts';
-import { neededBy } from '../../../systems/server.ts';
+import { roleOf } from '../../definitions/roles.ts';
+import { neededBy } from '../../definitions/server.ts';
 import type { Waiting } from '../../cluster/cluster.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { count } from '../../history/format.ts';

@@ -1,7 +1,7 @@
 /** The scenarios of `clew test` for each family of systems. A slow system has time for only the first few of a list. */
 
 import type { ScenarioName } from '../../../nemesis/scenarios/library.ts';
-import type { Family } from '../../../systems/protocol.ts';
+import type { Family } from '../../definitions/protocol.ts';
 import { scenarioMixes, type ScenarioMix } from './scenario-mixes.ts';
 
 const { test } = scenarioMixes;

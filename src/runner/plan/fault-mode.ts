@@ -3,14 +3,14 @@
 import { eachKindWithinMs } from '../../../nemesis/scenarios/driver.ts';
 import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
 import { withScriptedKinds } from '../../../nemesis/scripts/bind.ts';
-import { scenarioGroups } from '../../../systems/groups.ts';
+import { scenarioGroups } from '../../definitions/groups.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import type { Abilities } from '../resolve/abilities.ts';
 import type { ResolvedOptions } from '../resolve/resolve-test.ts';
 import { defaults } from '../resolve/test-options.ts';
 import { withDuplicates } from './family-mixes.ts';
 import { mixOf, type SearchPolicy } from './policy.ts';
-import { familyOf } from '../../../systems/families.ts';
+import { familyOf } from '../../definitions/families.ts';
 import { resolveScenarios } from './resolve-scenarios.ts';
 import type { ScenarioMix } from './scenario-mixes.ts';
 import type { TestDisks } from './test-disks.ts';

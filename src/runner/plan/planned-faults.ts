@@ -2,7 +2,7 @@
 
 import { traitorsIn } from '../../../nemesis/faults/byzantine.ts';
 import { isSiteHold, type AnyTrouble, type FaultRecord } from '../../../nemesis/target/troubles.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { RunPlan } from '../../store/plan.ts';
 
 /** A hold that has ended without stopping a call, or whose site was not reached. */

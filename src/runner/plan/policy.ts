@@ -1,6 +1,6 @@
 /** A search as one value. `clew test` has `testPolicy`, and campaigns have theirs in src/search/fuzz/plan. */
 
-import type { Family } from '../../../systems/protocol.ts';
+import type { Family } from '../../definitions/protocol.ts';
 import { singleNodeMix, familyMixes } from './family-mixes.ts';
 import { scenarioMixes, type ScenarioMix } from './scenario-mixes.ts';
 

@@ -1,4 +1,4 @@
-import type { Definition } from '../../../systems/definition.ts';
+import type { Definition } from '../../definitions/definition.ts';
 import type { RunPlan } from '../../store/plan.ts';
 
 /** For a new plan in the simulator. Protocols and containers see no real files. */

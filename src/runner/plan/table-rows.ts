@@ -3,10 +3,10 @@
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import { needSurvives, faultKinds } from '../../../nemesis/index.ts';
 import { faultRows, type FaultRow } from '../../../nemesis/selection/fault-rows.ts';
-import type { Definition } from '../../../systems/definition.ts';
-import { roleGroups } from '../../../systems/groups.ts';
-import { crashLimitOf } from '../../../systems/operator.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { Definition } from '../../definitions/definition.ts';
+import { roleGroups } from '../../definitions/groups.ts';
+import { crashLimitOf } from '../../definitions/operator.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { Capabilities } from '../../cluster/faults.ts';
 import type { RunPlan } from '../../store/plan.ts';
 

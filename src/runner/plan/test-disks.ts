@@ -3,8 +3,8 @@
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import { namedFault } from '../../../nemesis/index.ts';
 import { whyImpossible } from '../../../nemesis/schedule.ts';
-import { diskClassesFor, diskFaultClasses, faultsOfClasses, type DiskFaultClass } from '../../../systems/bad-disk.ts';
-import { scenarioGroups } from '../../../systems/groups.ts';
+import { diskClassesFor, diskFaultClasses, faultsOfClasses, type DiskFaultClass } from '../../definitions/bad-disk.ts';
+import { scenarioGroups } from '../../definitions/groups.ts';
 import { toleratesMinority } from '../resolve/claims.ts';
 import { isInjectable, type FaultTarget } from '../resolve/fault-selection.ts';
 import type { ResolvedOptions } from '../resolve/resolve-test.ts';

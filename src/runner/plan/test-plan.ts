@@ -26,7 +26,7 @@ import { planFaults, injectedKinds, type FaultContext, type FaultPlan } from './
 import { portableFor } from './portable.ts';
 import { commandOf } from '../resolve/test-options.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
-import { faultsOfClasses } from '../../../systems/bad-disk.ts';
+import { faultsOfClasses } from '../../definitions/bad-disk.ts';
 import { placeInOpening } from '../../store/opening.ts';
 import { hasLayer, testPolicy, type SearchPolicy } from './policy.ts';
 import { healingTimeMs } from './run-kind.ts';

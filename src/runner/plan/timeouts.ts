@@ -1,9 +1,9 @@
 /** Resolves the timeouts of a run from the definition's `recoversWithinS` and `settlesWithinS`. */
 
-import { defaultRecoveryS, isServerSystem, type ServerSystem } from '../../../systems/server.ts';
+import { defaultRecoveryS, isServerSystem, type ServerSystem } from '../../definitions/server.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { isClaimed } from '../resolve/claims.ts';
-import type { SystemFace } from '../../../systems/protocol.ts';
+import type { SystemFace } from '../../definitions/protocol.ts';
 import { rulesOf } from './rules.ts';
 
 export interface Timeouts {

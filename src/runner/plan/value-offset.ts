@@ -1,6 +1,6 @@
 /** Gives workloads values that can be recognized among a server's bytes, if its definition asks for them. */
 
-import type { Definition } from '../../../systems/definition.ts';
+import type { Definition } from '../../definitions/definition.ts';
 import { valueOffset } from '../../core/value-offset.ts';
 import type { DrawnCourse } from '../../store/plan.ts';
 

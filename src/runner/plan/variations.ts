@@ -1,7 +1,7 @@
 /** Draws the values of the settings that a system varies. */
 
-import type { Definition } from '../../../systems/definition.ts';
-import type { Json, Settings } from '../../../systems/protocol.ts';
+import type { Definition } from '../../definitions/definition.ts';
+import type { Json, Settings } from '../../definitions/protocol.ts';
 import { random } from '../../core/random.ts';
 import { abilitiesOfSystem } from '../resolve/abilities.ts';
 import { systemUnder } from '../resolve/extensions.ts';

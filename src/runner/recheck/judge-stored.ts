@@ -5,7 +5,7 @@ import { crashes, invariants } from '../../../checkers/crashes.ts';
 import { duplicateRows } from '../../../checkers/duplicate-rows.ts';
 import { withDistinctNames } from '../../../checkers/names.ts';
 import { judge, notApplicable, notChecked, type Checker, type Verdict } from '../../../checkers/verdict.ts';
-import { claimNames } from '../../../systems/protocol.ts';
+import { claimNames } from '../../definitions/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { CompactHistory } from '../../history/compact-history.ts';
 import { healingOf } from '../../history/nemesis-record.ts';

@@ -1,9 +1,9 @@
 /** `replay --set`: a stored plan with other settings. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Settings } from '../../../systems/protocol.ts';
-import { askedCount } from '../../../systems/roles.ts';
-import { nodeNames } from '../../../systems/server.ts';
+import type { Settings } from '../../definitions/protocol.ts';
+import { askedCount } from '../../definitions/roles.ts';
+import { nodeNames } from '../../definitions/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import { quote, settingArg } from '../../core/shell.ts';
 import type { RunPlan } from '../../store/plan.ts';

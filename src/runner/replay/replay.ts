@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import type { Settings } from '../../../systems/protocol.ts';
-import { machinesWithoutClients } from '../../../systems/server.ts';
+import type { Settings } from '../../definitions/protocol.ts';
+import { machinesWithoutClients } from '../../definitions/server.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { simulatorDefaults } from '../../sim/engine/knobs.ts';
 import { knobsOf } from '../../sim/engine/draw-knobs.ts';

@@ -3,14 +3,14 @@
  * the kind of system. The manual's table of what works where is generated from `abilitiesOf`.
  */
 
-import type { Definition } from '../../../systems/definition.ts';
-import { isModelFree } from '../../../systems/operations/promises.ts';
+import type { Definition } from '../../definitions/definition.ts';
+import { isModelFree } from '../../definitions/operations/promises.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import { plannedFaults, type RunPlan } from '../../store/plan.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
-import { definitionsOf, rolesOf } from '../../../systems/roles.ts';
+import { definitionsOf, rolesOf } from '../../definitions/roles.ts';
 import { canUpgrade } from '../../../nemesis/faults/upgrade.ts';
 
 export interface TestTarget {

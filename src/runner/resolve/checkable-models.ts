@@ -3,7 +3,7 @@
 import { collectionModels } from '../../../checkers/sessions/collections/check.ts';
 import { boundedLevels } from '../../../checkers/spectrum/bounded-levels.ts';
 import { lattice, modelFor, transactionLattice, type SpectrumModel } from '../../../checkers/spectrum/lattice.ts';
-import type { SystemFace } from '../../../systems/protocol.ts';
+import type { SystemFace } from '../../definitions/protocol.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { Workload } from '../../workloads/workload.ts';

@@ -1,9 +1,9 @@
 /** Decides what a failed check of replication means for a system: a violation, a warning, or nothing. */
 
 import type { Verdict } from '../../../checkers/verdict.ts';
-import type { Claim, SystemFace } from '../../../systems/protocol.ts';
+import type { Claim, SystemFace } from '../../definitions/protocol.ts';
 import { minorityOf } from '../../../nemesis/topology.ts';
-import { definitionsOf } from '../../../systems/roles.ts';
+import { definitionsOf } from '../../definitions/roles.ts';
 
 type Claimant = Pick<SystemFace, 'claims'>;
 

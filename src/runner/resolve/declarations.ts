@@ -5,10 +5,10 @@
 
 import type { Check } from '../../../checkers/checks.ts';
 import { faultKindsOf, namedFault, survivedFaults } from '../../../nemesis/index.ts';
-import { diskClassesFor, type DiskFaultClass } from '../../../systems/bad-disk.ts';
-import type { Definition } from '../../../systems/definition.ts';
-import type { System } from '../../../systems/protocol.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import { diskClassesFor, type DiskFaultClass } from '../../definitions/bad-disk.ts';
+import type { Definition } from '../../definitions/definition.ts';
+import type { System } from '../../definitions/protocol.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 import { existingCluster, type ClusterKind } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import { isChecked } from './claims.ts';

@@ -1,6 +1,6 @@
 /** Validates the `operations` of a service definition and its model class. Each error shows what to write. */
 
-import { isModelFree, type AnyOperation, type AnyPromises } from '../../../systems/operations/promises.ts';
+import { isModelFree, type AnyOperation, type AnyPromises } from '../../definitions/operations/promises.ts';
 import { unknownName } from '../../core/errors.ts';
 import { drawArguments, namedIn } from '../../workloads/service/random-calls.ts';
 

@@ -1,7 +1,7 @@
 /** Validates the roles of a definition, and its upgrade. */
 
-import { definitionsOf, roleOf } from '../../../systems/roles.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import { definitionsOf, roleOf } from '../../definitions/roles.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 
 /** `n` begins the names of nodes without roles, and the others are shapes of faults. */
 const taken = ['n', 'one', 'minority', 'majority', 'all', 'leader', 'primaries'];

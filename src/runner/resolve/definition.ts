@@ -2,23 +2,23 @@
 
 import { distance } from 'fastest-levenshtein';
 import { spectrumModelNamed, spectrumNames } from '../../../checkers/spectrum/lattice.ts';
-import { canChangeMembers, programsOf, sampleParts, type ServerSystem } from '../../../systems/server.ts';
+import { canChangeMembers, programsOf, sampleParts, type ServerSystem } from '../../definitions/server.ts';
 import { postgres, redis } from '../../sim/servers/index.ts';
 import { faultKinds, faultKindsOf, serviceFaults } from '../../../nemesis/index.ts';
 import { nearestName, unknownName, UsageError } from '../../core/errors.ts';
 import { isObject } from '../../core/json.ts';
 import { checkOperations, operationExamples } from './definition-operations.ts';
 import { checkRoles } from './definition-roles.ts';
-import type { System } from '../../../systems/protocol.ts';
-import { families } from '../../../systems/families.ts';
+import type { System } from '../../definitions/protocol.ts';
+import { families } from '../../definitions/families.ts';
 import { checkDataTypes } from './definition-data-types.ts';
 import { countingIn, withCallbackCalls, type CallbackCalls } from '../../core/inputs/callback-calls.ts';
 import { checkInput } from '../../core/inputs/check.ts';
 import { isInputError } from '../../core/inputs/place.ts';
 import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
-import { ownValuesOf } from '../../../systems/own-parts.ts';
-import { definedIn } from '../../../systems/define.ts';
-import { faultActionsOf } from '../../../systems/fault-commands.ts';
+import { ownValuesOf } from '../../definitions/own-parts.ts';
+import { definedIn } from '../../definitions/define.ts';
+import { faultActionsOf } from '../../definitions/fault-commands.ts';
 
 /** A right value for the fields whose type does not make one obvious. */
 const examples = {

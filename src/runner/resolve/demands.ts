@@ -3,8 +3,8 @@
 import { withDistinctNames } from '../../../checkers/names.ts';
 import { modelFor, type SpectrumModel, spectrumModelNamed, spectrumNames } from '../../../checkers/spectrum/lattice.ts';
 import type { Checker, LesserPromise } from '../../../checkers/verdict.ts';
-import type { SystemFace } from '../../../systems/protocol.ts';
-import { isServerSystem, withDefaultSettings } from '../../../systems/server.ts';
+import type { SystemFace } from '../../definitions/protocol.ts';
+import { isServerSystem, withDefaultSettings } from '../../definitions/server.ts';
 import type { TestRunner } from '../../cluster/cluster.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';

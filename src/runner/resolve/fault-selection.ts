@@ -8,7 +8,7 @@ import type { Capabilities } from '../../cluster/faults.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { Subject } from './extensions.ts';
 import type { Check } from '../../../checkers/checks.ts';
-import { declaredFaults } from '../../../systems/server.ts';
+import { declaredFaults } from '../../definitions/server.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 
 /** The faults that the options ask for. */

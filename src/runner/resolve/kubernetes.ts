@@ -1,7 +1,7 @@
 /** What `--cluster kubernetes` means for the options of a test. Its pods come only from the user, never from a stored run. */
 
 import { apiServer, deletePod, operator } from '../../../nemesis/faults/pods.ts';
-import type { Definition } from '../../../systems/definition.ts';
+import type { Definition } from '../../definitions/definition.ts';
 import { kubernetesCluster, type ClusterKind } from '../../cluster/cluster.ts';
 import type { NamedPods } from '../../cluster/kubernetes/named-pods.ts';
 import type { PodSelection } from '../../cluster/kubernetes/selection.ts';

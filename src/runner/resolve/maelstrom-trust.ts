@@ -1,7 +1,7 @@
 /** Decides whether a stored run of Maelstrom nodes may start the program that its settings name. */
 
 import { isAbsolute, relative, sep } from 'node:path';
-import type { Settings } from '../../../systems/protocol.ts';
+import type { Settings } from '../../definitions/protocol.ts';
 import { locate, projectRoot } from '../../../systems/servers/maelstrom-program.ts';
 import { UsageError } from '../../core/errors.ts';
 import { whyNotOwn } from './modules.ts';

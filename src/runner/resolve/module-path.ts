@@ -1,4 +1,4 @@
-import { isComposeFile } from '../../../systems/test-suite.ts';
+import { isComposeFile } from '../../definitions/test-suite.ts';
 
 /** Whether a reference is the path of a module; anything else is the name of something that comes with Clew. */
 export function isModulePath(reference: string): boolean {

@@ -11,7 +11,7 @@ import { UsageError } from '../../core/errors.ts';
 import type { ModuleRecord, ModuleRecords } from '../../store/plan.ts';
 import { exportsOf, isExported } from './exports.ts';
 import { quote } from '../../core/shell.ts';
-import { isComposeFile } from '../../../systems/test-suite.ts';
+import { isComposeFile } from '../../definitions/test-suite.ts';
 import { isModulePath } from './module-path.ts';
 
 /** A stored run is of an earlier version of the user's module. */

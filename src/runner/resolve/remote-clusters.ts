@@ -1,7 +1,7 @@
 /** The clusters on other machines: `ssh`, `existing` and `kubernetes`. Their hosts come only from the user, never from a stored run. */
 
-import { definitionsOf } from '../../../systems/roles.ts';
-import type { Definition } from '../../../systems/definition.ts';
+import { definitionsOf } from '../../definitions/roles.ts';
+import type { Definition } from '../../definitions/definition.ts';
 import {
   existingCluster,
   kubernetesCluster,

@@ -2,11 +2,11 @@
 
 import { resolve } from 'node:path';
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import { isModelFree } from '../../../systems/operations/promises.ts';
-import type { Mutant } from '../../../systems/protocol.ts';
-import { countOf, rolesOf } from '../../../systems/roles.ts';
-import { machinesWithoutClients, nodeNames } from '../../../systems/server.ts';
-import type { Definition } from '../../../systems/definition.ts';
+import { isModelFree } from '../../definitions/operations/promises.ts';
+import type { Mutant } from '../../definitions/protocol.ts';
+import { countOf, rolesOf } from '../../definitions/roles.ts';
+import { machinesWithoutClients, nodeNames } from '../../definitions/server.ts';
+import type { Definition } from '../../definitions/definition.ts';
 import { localCluster } from '../../cluster/cluster.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';

@@ -2,7 +2,7 @@
 
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import { survivedFaults } from '../../../nemesis/index.ts';
-import type { Definition } from '../../../systems/definition.ts';
+import type { Definition } from '../../definitions/definition.ts';
 import { UsageError } from '../../core/errors.ts';
 import { recoveryMs } from './recovery-time.ts';
 import { defaults, type TestOptions } from './test-options.ts';

@@ -1,11 +1,11 @@
 /** Selects the kind of cluster for a test: the requested one, or the most realistic one that works on this machine. */
 
-import type { Definition } from '../../../systems/definition.ts';
+import type { Definition } from '../../definitions/definition.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import type { Settings } from '../../../systems/protocol.ts';
-import { definitionsOf } from '../../../systems/roles.ts';
-import { sampleParts, settingsHere } from '../../../systems/server.ts';
+import type { Settings } from '../../definitions/protocol.ts';
+import { definitionsOf } from '../../definitions/roles.ts';
+import { sampleParts, settingsHere } from '../../definitions/server.ts';
 import { localCluster, type ClusterKind } from '../../cluster/cluster.ts';
 import { checkRemote, isRemote } from './remote-clusters.ts';
 

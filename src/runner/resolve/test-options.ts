@@ -4,9 +4,9 @@
  */
 
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import type { Json, Mutant, SystemFace } from '../../../systems/protocol.ts';
-import { askedCount } from '../../../systems/roles.ts';
-import { defaultSize } from '../../../systems/server.ts';
+import type { Json, Mutant, SystemFace } from '../../definitions/protocol.ts';
+import { askedCount } from '../../definitions/roles.ts';
+import { defaultSize } from '../../definitions/server.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import type { NamedPods } from '../../cluster/kubernetes/named-pods.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';

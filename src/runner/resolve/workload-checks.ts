@@ -1,7 +1,7 @@
 /** Accounts for the workloads of a definition that has several, so that a test or a campaign names those that it left out. */
 
 import { useCheck, type Check, type SkippedCheck } from '../../../checkers/checks.ts';
-import type { Definition } from '../../../systems/definition.ts';
+import type { Definition } from '../../definitions/definition.ts';
 import { campaignWorkloads } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import type { Subject } from './extensions.ts';

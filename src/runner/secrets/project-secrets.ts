@@ -2,9 +2,9 @@
 
 import { accessSync, constants, createReadStream, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
-import type { Definition } from '../../../systems/definition.ts';
-import type { Settings } from '../../../systems/protocol.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { Definition } from '../../definitions/definition.ts';
+import type { Settings } from '../../definitions/protocol.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 import type { Chunks } from '../../cluster/images/store.ts';
 import { parseYaml } from '../../cluster/servers/compose/yaml.ts';
 import { attempt } from '../../core/errors.ts';

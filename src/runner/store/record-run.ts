@@ -24,7 +24,7 @@ import { clusterOf, disksFor } from '../build/create-cluster.ts';
 import { stackRecorder } from '../execute/stuck-nodes.ts';
 import { gaugesOf, limitWatch } from './limits.ts';
 import { traceRecords } from './trace-record.ts';
-import { faultsOfClasses } from '../../../systems/bad-disk.ts';
+import { faultsOfClasses } from '../../definitions/bad-disk.ts';
 import type { OpenedRun } from './open-run.ts';
 
 /** Time for each checker and million operations; beyond it the verdict is `unknown`. */

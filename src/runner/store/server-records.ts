@@ -4,8 +4,8 @@ import { execFile } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { basename } from 'node:path';
 import { promisify } from 'node:util';
-import { definitionAt } from '../../../systems/roles.ts';
-import { partsOf, programsOf, type Program, type ServerPart, type ServerSystem } from '../../../systems/server.ts';
+import { definitionAt } from '../../definitions/roles.ts';
+import { partsOf, programsOf, type Program, type ServerPart, type ServerSystem } from '../../definitions/server.ts';
 import { localCluster } from '../../cluster/cluster.ts';
 import { searchPath } from '../../cluster/servers/programs.ts';
 import { probeEnvironment } from '../../cluster/tools.ts';
@@ -16,7 +16,7 @@ import type { ServerRecord, TestRecord } from '../../store/run.ts';
 import { secretsAmong, settingsOfCommand, variablesOf } from '../secrets/known-secrets.ts';
 import { maskerOf } from '../secrets/project-secrets.ts';
 import type { SecretMasker } from '../secrets/secret-masker.ts';
-import type { Definition } from '../../../systems/definition.ts';
+import type { Definition } from '../../definitions/definition.ts';
 
 type Test = Pick<TestRecord, 'nodes' | 'settings' | 'cluster' | 'pack'>;
 

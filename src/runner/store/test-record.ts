@@ -1,8 +1,8 @@
 /** Builds `test.json`: a run's plan in the fields that reports and other programs read, plus its host and time. */
 
-import { isModelFree } from '../../../systems/operations/promises.ts';
+import { isModelFree } from '../../definitions/operations/promises.ts';
 import { cpus } from 'node:os';
-import type { SystemFace } from '../../../systems/protocol.ts';
+import type { SystemFace } from '../../definitions/protocol.ts';
 import { traitsOf } from '../../sim/engine/draw-knobs.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { packageVersion } from '../../core/package.ts';

@@ -4,7 +4,7 @@
 
 import type { Narrator } from '../../../systems/parts/narrator.ts';
 import type { ReplicaState } from '../../../systems/parts/same-order.ts';
-import type { ClusterState, DiskImage, Holding, Idiom, Json, NodeId, SystemFace } from '../../../systems/protocol.ts';
+import type { ClusterState, DiskImage, Holding, Idiom, Json, NodeId, SystemFace } from '../../definitions/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { TraceRecord } from '../../store/run.ts';
 import { idiomOf } from '../../store/transcript/idiom.ts';

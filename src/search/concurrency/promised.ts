@@ -2,10 +2,15 @@
 
 import * as fc from 'fast-check';
 import type { Model, ModelOperation } from '../../../checkers/models/model.ts';
-import type { DefinedSystem } from '../../../systems/define.ts';
-import type { CallResponse } from '../../../systems/operations/client.ts';
-import { type AnswerOf, type AnyPromises, type GivenTo, type MethodsOf } from '../../../systems/operations/promises.ts';
-import type { ResultOf } from '../../../systems/operations/helpers.ts';
+import type { DefinedSystem } from '../../definitions/define.ts';
+import type { CallResponse } from '../../definitions/operations/client.ts';
+import {
+  type AnswerOf,
+  type AnyPromises,
+  type GivenTo,
+  type MethodsOf,
+} from '../../definitions/operations/promises.ts';
+import type { ResultOf } from '../../definitions/operations/helpers.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { Json } from '../../core/json.ts';
 import { parseInvocation } from '../../workloads/service/calls.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Checker } from '../../../checkers/verdict.ts';
-import type { Request, Response } from '../../../systems/protocol.ts';
+import type { Request, Response } from '../../definitions/protocol.ts';
 import type { History, Operation } from '../../history/operation.ts';
 import { completionOf } from '../../workloads/completion.ts';
 import type { Transition } from './node-table.ts';

@@ -3,7 +3,7 @@
  * through a whole path. Each distinct sequence of observations is checked once.
  */
 
-import type { ClusterState, CreateProtocol, Invariant } from '../../../systems/protocol.ts';
+import type { ClusterState, CreateProtocol, Invariant } from '../../definitions/protocol.ts';
 import { invariantChecks, type InvariantChecks } from '../../sim/engine/invariants.ts';
 import { emptyImage } from '../../cluster/protocol-host/disk-image.ts';
 import { crashes, isLost, isSlow, kindOf, kinds, nodeOf, type Event } from './events.ts';

@@ -9,7 +9,7 @@ import type {
   Protocol,
   Request,
   Response,
-} from '../../../systems/protocol.ts';
+} from '../../definitions/protocol.ts';
 import { simulatedDisk, type SimulatedDisk } from '../../sim/engine/disk.ts';
 import { drawn, epochMs, firstDue } from '../../sim/engine/scheduled.ts';
 import { signatures } from '../../sim/engine/signatures.ts';

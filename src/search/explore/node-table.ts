@@ -5,7 +5,7 @@
  */
 
 import { hash } from 'node:crypto';
-import type { DiskImage, Json, Response } from '../../../systems/protocol.ts';
+import type { DiskImage, Json, Response } from '../../definitions/protocol.ts';
 import { copyOf, emptyImage } from '../../cluster/protocol-host/disk-image.ts';
 import { eventOf, isLost, isSlow, kindOf, kinds, whatOf, type Event } from './events.ts';
 import type { Lists } from './lists.ts';

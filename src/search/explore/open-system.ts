@@ -4,7 +4,7 @@
  */
 
 import { createRequire } from 'node:module';
-import type { System } from '../../../systems/protocol.ts';
+import type { System } from '../../definitions/protocol.ts';
 import { bundleScript } from '../../cluster/protocol-host/bundle.ts';
 
 /** Takes the place of `WeakMap`: that of esbuild's private fields, and of the system's own. */

@@ -1,7 +1,7 @@
 /** Builds the state space of a system, and rejects systems that can't be explored. */
 
 import type { Checker } from '../../../checkers/verdict.ts';
-import type { Json, NodeId, Request, System } from '../../../systems/protocol.ts';
+import type { Json, NodeId, Request, System } from '../../definitions/protocol.ts';
 import { UsageError } from '../../core/errors.ts';
 import { creatorOf } from '../../cluster/protocol-host/creator.ts';
 import type { Bounds } from './bounds.ts';

@@ -3,7 +3,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Request, Response } from '../../../systems/protocol.ts';
+import type { Request, Response } from '../../definitions/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { UsageError } from '../../core/errors.ts';
 import { initialContext, withBusy } from '../../workloads/generator/context.ts';

@@ -1,7 +1,7 @@
 /** The state that all search strategies share: node transition tables, client histories and invariants. */
 
 import type { Checker } from '../../../checkers/verdict.ts';
-import type { CreateProtocol, Invariant } from '../../../systems/protocol.ts';
+import type { CreateProtocol, Invariant } from '../../definitions/protocol.ts';
 import type { Step } from '../../cluster/steps.ts';
 import { ClientHistories } from './client-histories.ts';
 import { isLost, isSlow, kindOf, kinds, nodeOf, whatOf, type Event } from './events.ts';

@@ -6,7 +6,7 @@
 
 import { basename, extname } from 'node:path';
 import { build, type BuildFailure } from 'esbuild';
-import type { Settings } from '../../../systems/protocol.ts';
+import type { Settings } from '../../definitions/protocol.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { keepScript } from '../../cluster/protocol-host/bundle.ts';
 import { programsOfNodes } from '../../cluster/servers/defined-programs.ts';
@@ -17,7 +17,7 @@ import { ownPartsOf } from '../../runner/resolve/own-parts.ts';
 import { scriptOf } from '../../cluster/nodejs/scripts.ts';
 import { packProject, unpackProject } from './project.ts';
 import type { Connection, QueueOf } from './queue.ts';
-import { isComposeFile } from '../../../systems/test-suite.ts';
+import { isComposeFile } from '../../definitions/test-suite.ts';
 
 /** Bundles a module with its imports. Imports of `clew` stay external, and resolve to the worker's Clew. */
 async function pack(path: string): Promise<string> {

@@ -5,7 +5,7 @@
 
 import { cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
-import type { Mutant, System } from '../../../systems/protocol.ts';
+import type { Mutant, System } from '../../definitions/protocol.ts';
 import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { packageVersion } from '../../core/package.ts';

@@ -3,7 +3,7 @@
 import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
-import { programsOf, serverNodes, type Runs, type ServerSystem } from '../../../systems/server.ts';
+import { programsOf, serverNodes, type Runs, type ServerSystem } from '../../definitions/server.ts';
 import { modulePath } from '../../core/package.ts';
 import { checkOf } from '../../runner/check/failures.ts';
 import type { ListedCourse, RunPlan } from '../../store/plan.ts';

@@ -1,6 +1,6 @@
 /** Sends one client request, either to a fixed node or following redirects, and determines its outcome. */
 
-import type { Json, NodeId, Request } from '../../../systems/protocol.ts';
+import type { Json, NodeId, Request } from '../../definitions/protocol.ts';
 import { NoAnswer, type Connection } from '../../cluster/cluster.ts';
 import type { Stage } from './stage.ts';
 

@@ -3,7 +3,7 @@
  */
 
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import type { MessageSummary, NodeId, NodeView } from '../../../systems/protocol.ts';
+import type { MessageSummary, NodeId, NodeView } from '../../definitions/protocol.ts';
 import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
 import type { CompleteIdiom } from '../../store/transcript/idiom.ts';
 import type { Fate, MessageRules } from './message-rules.ts';

@@ -1,6 +1,6 @@
 /** The client API of scenarios. */
 
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../definitions/protocol.ts';
 import type { Duration } from './duration.ts';
 import type { ScenarioOperation } from './scenario-operation.ts';
 import type { NodeChoice } from './stage.ts';

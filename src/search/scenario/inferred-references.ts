@@ -1,6 +1,6 @@
 /** A script passes the ids and tokens of earlier results as plain values. Another instance of the service gives out others. */
 
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../definitions/operations/promises.ts';
 import { canonical, fieldsOf, isFields, isList, listOf, type Json } from '../../core/json.ts';
 import type { TrialCall } from '../../runner/check/races/calls.ts';
 import { drawArguments } from '../../workloads/service/random-calls.ts';

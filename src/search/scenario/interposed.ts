@@ -4,7 +4,7 @@
  * sent, a duplicated one was sent twice, and a delayed timer was set again.
  */
 
-import type { CreateProtocol, Env, Json, NodeId, Protocol, System } from '../../../systems/protocol.ts';
+import type { CreateProtocol, Env, Json, NodeId, Protocol, System } from '../../definitions/protocol.ts';
 import { unknownName } from '../../core/errors.ts';
 
 export interface Interposition {

@@ -1,6 +1,6 @@
 /** Tracks the links that a scenario has cut, separately from those that faults cut. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { Edge, FaultControl } from '../../cluster/faults.ts';
 
 export interface Links {

@@ -1,6 +1,6 @@
 /** Rules for single messages. The first rule that matches a message decides; other messages pass. */
 
-import type { Json, MessageSummary, NodeId } from '../../../systems/protocol.ts';
+import type { Json, MessageSummary, NodeId } from '../../definitions/protocol.ts';
 
 /** A rule matches the messages that have all given fields. */
 export interface Messages {

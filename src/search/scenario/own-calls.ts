@@ -1,14 +1,14 @@
 /** A service's own operations as methods of a scenario's clients: `t.client('anna').book('A1', 'anna')`. */
 
-import type { CallResponse } from '../../../systems/operations/client.ts';
+import type { CallResponse } from '../../definitions/operations/client.ts';
 import {
   isRefusal,
   type AnswerOf,
   type AnyPromises,
   type GivenTo,
   type MethodsOf,
-} from '../../../systems/operations/promises.ts';
-import type { ClientOperation, Json, Request } from '../../../systems/protocol.ts';
+} from '../../definitions/operations/promises.ts';
+import type { ClientOperation, Json, Request } from '../../definitions/protocol.ts';
 import { refusalText } from '../../workloads/service/call-text.ts';
 import { parseResponse, type CallInvocation } from '../../workloads/service/calls.ts';
 import type { Outcome, SystemOutcome } from './attempt.ts';

@@ -1,6 +1,6 @@
 /** Runs one scenario from start to end. */
 
-import { isModelFree } from '../../../systems/operations/promises.ts';
+import { isModelFree } from '../../definitions/operations/promises.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { History } from '../../history/operation.ts';
 import { acceptedFailures, type Accepted } from './accepted.ts';
@@ -20,8 +20,8 @@ import { settingsWatcher, unreadSettings } from '../../core/inputs/setting-reads
 import { warnOnce } from '../../core/inputs/warnings.ts';
 import { UsageError } from '../../core/errors.ts';
 import { declaredSettings } from '../../runner/resolve/extensions.ts';
-import { normalize } from '../../../systems/definition.ts';
-import { watchSettingsOf } from '../../../systems/server.ts';
+import { normalize } from '../../definitions/definition.ts';
+import { watchSettingsOf } from '../../definitions/server.ts';
 
 /** The result of a scenario that passed. */
 export interface Played {

@@ -1,7 +1,7 @@
 /** The cluster for a protocol's scenario, in which single messages and timers can be intercepted. */
 
 import { faultKinds } from '../../../nemesis/index.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { simulatedCluster, type SimulatedCluster } from '../../sim/engine/cluster.ts';
 import { scheduledCluster } from '../../sim/engine/scheduled.ts';
 import type { MakeCast, ProtocolCast } from './cast.ts';

@@ -1,6 +1,6 @@
 /** Builds initial disks for Raft nodes, so that a scenario can start from a given state. */
 
-import type { DiskImage, Json, NodeId } from '../../../systems/protocol.ts';
+import type { DiskImage, Json, NodeId } from '../../definitions/protocol.ts';
 import type { Entry, HardState } from '../../../systems/order/raft/messages.ts';
 import { UsageError } from '../../core/errors.ts';
 

@@ -3,8 +3,8 @@
  * with an unknown outcome stays open, and its client continues as a new process.
  */
 
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
-import type { ClientOperation, Json, NodeId, Request } from '../../../systems/protocol.ts';
+import type { AnyPromises } from '../../definitions/operations/promises.ts';
+import type { ClientOperation, Json, NodeId, Request } from '../../definitions/protocol.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import type { Cluster, Connection } from '../../cluster/cluster.ts';
 import type { Operation } from '../../history/operation.ts';

@@ -1,6 +1,6 @@
 /** Assertions about one node. One that does not hold ends the scenario. */
 
-import type { LogView, NodeId, NodeView } from '../../../systems/protocol.ts';
+import type { LogView, NodeId, NodeView } from '../../definitions/protocol.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { Duration } from './duration.ts';
 import type { Stage } from './stage.ts';

@@ -1,7 +1,7 @@
 /** One operation of a client: its requests, and assertions about its outcome. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { ClientOperation, Json } from '../../../systems/protocol.ts';
+import type { ClientOperation, Json } from '../../definitions/protocol.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { Outcome } from './attempt.ts';
 import type { NodeChoice, Stage } from './stage.ts';

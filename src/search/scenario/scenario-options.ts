@@ -3,9 +3,9 @@
 import { titleOf } from '../../../checkers/spectrum/lattice.ts';
 import { consistency } from '../../../checkers/spectrum/spectrum.ts';
 import type { Checker } from '../../../checkers/verdict.ts';
-import type { DiskImage, Idiom, Json, NodeId, System } from '../../../systems/protocol.ts';
-import { hasRoles } from '../../../systems/roles.ts';
-import { isServerSystem, neededBy, type ServerSystem } from '../../../systems/server.ts';
+import type { DiskImage, Idiom, Json, NodeId, System } from '../../definitions/protocol.ts';
+import { hasRoles } from '../../definitions/roles.ts';
+import { isServerSystem, neededBy, type ServerSystem } from '../../definitions/server.ts';
 import type { SimulatorKnobs } from '../../sim/engine/knobs.ts';
 import { UsageError } from '../../core/errors.ts';
 import { checkersOfLess, demandsOf, promisedBy } from '../../runner/resolve/demands.ts';

@@ -1,7 +1,7 @@
 /** The methods of a scenario: faults, messages, clients, assertions. A method that returns no promise takes no virtual time. */
 
 import { administered } from '../../workloads/protocol-client.ts';
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 import type { FaultKind, FaultPlan } from '../../../nemesis/fault.ts';
 import { bundledFault } from '../../../nemesis/index.ts';
 import { nemesisTarget } from '../../../nemesis/target/target.ts';

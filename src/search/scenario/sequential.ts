@@ -1,8 +1,8 @@
 /** Compares the calls of a scenario with the same calls one at a time, if its service has no model. */
 
-import { normalize } from '../../../systems/definition.ts';
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
-import { neededBy, settingsHere } from '../../../systems/server.ts';
+import { normalize } from '../../definitions/definition.ts';
+import type { AnyPromises } from '../../definitions/operations/promises.ts';
+import { neededBy, settingsHere } from '../../definitions/server.ts';
 import type { FaultControl } from '../../cluster/faults.ts';
 import type { History, Json } from '../../history/operation.ts';
 import { longHoldMs, startMs, trialsIn, type Trial, type TrialCall } from '../../runner/check/races/calls.ts';

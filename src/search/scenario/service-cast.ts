@@ -2,9 +2,9 @@
 
 import { fileURLToPath } from 'node:url';
 import { faultKindsOf } from '../../../nemesis/index.ts';
-import type { DiskImage, Json, NodeId } from '../../../systems/protocol.ts';
-import { lacksHere, settingsHere } from '../../../systems/server.ts';
-import { definedIn } from '../../../systems/define.ts';
+import type { DiskImage, Json, NodeId } from '../../definitions/protocol.ts';
+import { lacksHere, settingsHere } from '../../definitions/server.ts';
+import { definedIn } from '../../definitions/define.ts';
 import { buildSimulated, simulatedServices } from '../../sim/programs/index.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
 import { loadSimulated } from '../../runner/resolve/extensions.ts';

@@ -3,7 +3,7 @@
  */
 
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import type { NodeId, NodeView } from '../../../systems/protocol.ts';
+import type { NodeId, NodeView } from '../../definitions/protocol.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import { idiomOf, nothingSeen, type CompleteIdiom } from '../../store/transcript/idiom.ts';

@@ -4,7 +4,7 @@ import { hasValueOffset, valueOffset } from '../../core/value-offset.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { Edge } from '../../cluster/faults.ts';
 import type { Json } from '../../history/operation.ts';
 import { machinesOf, type RunPlan, type ListedCourse, type OperationRecord } from '../../store/plan.ts';

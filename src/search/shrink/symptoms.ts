@@ -3,7 +3,7 @@
  * different errors, or make the nodes repeat different lines.
  */
 
-import { withoutMarkup } from '../../../systems/operations/error-pages.ts';
+import { withoutMarkup } from '../../definitions/operations/error-pages.ts';
 import { causeOfLogLine, generalized } from '../../core/cause.ts';
 import { pairs } from '../../history/pairs.ts';
 import type { Outcome } from '../../runner/execute/outcome.ts';

@@ -3,7 +3,7 @@
  * adversary releases them or they time out.
  */
 
-import type { Adversary, Json, NodeId } from '../../../systems/protocol.ts';
+import type { Adversary, Json, NodeId } from '../../definitions/protocol.ts';
 import type { Link } from '../../cluster/network-model/network.ts';
 import type { Timeline } from './timeline.ts';
 

@@ -1,6 +1,6 @@
 /** The client requests that a simulated node has not responded to yet. */
 
-import type { Json, Request, RequestId, Response } from '../../../systems/protocol.ts';
+import type { Json, Request, RequestId, Response } from '../../definitions/protocol.ts';
 import { noAnswer, type ClientCall, type NodeInput } from './events.ts';
 import type { NodeWorld } from './node-world.ts';
 

@@ -4,7 +4,7 @@
  * every machine.
  */
 
-import type { ClusterState, DiskImage, NodeId, Response } from '../../../systems/protocol.ts';
+import type { ClusterState, DiskImage, NodeId, Response } from '../../definitions/protocol.ts';
 import { unknownName } from '../../core/errors.ts';
 import {
   traitorsMaxOf,

@@ -1,6 +1,6 @@
 /** Records in a full trace what a protocol node's disk loses in a crash, and what the next process reads from it. */
 
-import type { DiskImage, NodeId } from '../../../systems/protocol.ts';
+import type { DiskImage, NodeId } from '../../definitions/protocol.ts';
 import { fileEvent, recoveryEvent } from '../../cluster/cluster.ts';
 import type { DiskWrite } from '../../cluster/protocol-host/disk-image.ts';
 import { jsonText } from '../../core/json.ts';

@@ -17,7 +17,7 @@
  * Consensus-Based Storage", FAST 2018).
  */
 
-import type { Disk, DiskImage, SyncTicket } from '../../../systems/protocol.ts';
+import type { Disk, DiskImage, SyncTicket } from '../../definitions/protocol.ts';
 import { applyWrite, copyOf, emptyImage, snapshot, type DiskWrite } from '../../cluster/protocol-host/disk-image.ts';
 import type { DiskDamage } from '../../cluster/faults.ts';
 

@@ -1,6 +1,6 @@
 /** The types of events in a simulated run. */
 
-import type { Json, NodeId, Request, Response, SyncTicket } from '../../../systems/protocol.ts';
+import type { Json, NodeId, Request, Response, SyncTicket } from '../../definitions/protocol.ts';
 import { NoAnswer } from '../../cluster/cluster.ts';
 import type { Link } from '../../cluster/network-model/network.ts';
 import type { PingEvent } from '../../cluster/network-model/last-received.ts';

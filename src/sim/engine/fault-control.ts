@@ -1,6 +1,6 @@
 /** The nemesis's interface to a simulated cluster of protocols: injects faults, and observes their effect. */
 
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 import {
   checkRules,
   RefusedToStart,

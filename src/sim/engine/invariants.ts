@@ -8,7 +8,7 @@ import type {
   Request,
   Response,
   ViolationReport,
-} from '../../../systems/protocol.ts';
+} from '../../definitions/protocol.ts';
 import { messageOf } from '../../core/errors.ts';
 import { validSubject, type ViolationSubject } from '../../history/violation-subject.ts';
 import { checkResult } from '../../core/inputs/check.ts';

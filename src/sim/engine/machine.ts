@@ -2,7 +2,7 @@
  * The state of a simulated protocol node that outlives its processes: its disk, clocks, input queue and open requests.
  */
 
-import type { DiskImage, NodeId } from '../../../systems/protocol.ts';
+import type { DiskImage, NodeId } from '../../definitions/protocol.ts';
 import { backlog, type Backlog } from './backlog.ts';
 import { clientCalls, type Calls } from './calls.ts';
 import { choose, type Prng } from '../../core/prng.ts';

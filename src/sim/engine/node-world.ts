@@ -1,6 +1,6 @@
 /** What a simulated protocol node needs from the cluster that contains it. */
 
-import type { CreateProtocol, DiskImage, Json, NodeId, Request, Response } from '../../../systems/protocol.ts';
+import type { CreateProtocol, DiskImage, Json, NodeId, Request, Response } from '../../definitions/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { Prng } from '../../core/prng.ts';
 import type { RollingHash } from './hash.ts';

@@ -3,7 +3,7 @@
  * and slowed down.
  */
 
-import type { DiskImage, NodeId } from '../../../systems/protocol.ts';
+import type { DiskImage, NodeId } from '../../definitions/protocol.ts';
 import { messageWithPlace } from '../../core/user-code.ts';
 import type { DiskDamage, DiskTrouble, Observation, Skew } from '../../cluster/faults.ts';
 import type { ForNode, NodeInput } from './events.ts';

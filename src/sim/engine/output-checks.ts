@@ -3,7 +3,7 @@
  * here and arrive empty on a real cluster.
  */
 
-import type { CreateProtocol, Json, Response } from '../../../systems/protocol.ts';
+import type { CreateProtocol, Json, Response } from '../../definitions/protocol.ts';
 import { messageOf } from '../../core/errors.ts';
 import { checkInput } from '../../core/inputs/check.ts';
 import { nonDataIn } from '../../core/inputs/values.ts';

@@ -1,6 +1,6 @@
 /** One incarnation of a simulated node: a protocol instance, its `Env`, and its timers. */
 
-import type { Env, Json, Protocol } from '../../../systems/protocol.ts';
+import type { Env, Json, Protocol } from '../../definitions/protocol.ts';
 import { fieldsOf } from '../../core/json.ts';
 import { isGauge } from '../../cluster/cluster.ts';
 import type { NodeInput } from './events.ts';

@@ -3,7 +3,7 @@
  * unless a step says so. It wraps each protocol's `Env`, and the ordinary simulator does the rest.
  */
 
-import type { DiskImage, Env, Json, NodeId, Protocol, System } from '../../../systems/protocol.ts';
+import type { DiskImage, Env, Json, NodeId, Protocol, System } from '../../definitions/protocol.ts';
 import { stepMs, type PlaySteps, type RequestStep, type Step } from '../../cluster/steps.ts';
 import { simulatedCluster, type SimulatedCluster, type SimulatedClusterOptions } from './cluster.ts';
 import type { SimulatorKnobs } from './knobs.ts';

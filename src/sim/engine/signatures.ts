@@ -3,7 +3,7 @@
  * because an `Env` signs only as its own node, so a protocol can't forge another node's signature.
  */
 
-import type { Env, Json, NodeId } from '../../../systems/protocol.ts';
+import type { Env, Json, NodeId } from '../../definitions/protocol.ts';
 import { hashString, mixHash } from '../../core/random.ts';
 
 export const signatures = (self: NodeId): Pick<Env<never>, 'sign' | 'verify' | 'digest'> => ({

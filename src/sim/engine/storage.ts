@@ -3,7 +3,7 @@
  * crash. `disk.ts` holds the contents.
  */
 
-import type { DiskImage, SyncTicket } from '../../../systems/protocol.ts';
+import type { DiskImage, SyncTicket } from '../../definitions/protocol.ts';
 import type { DiskObservation, DiskTrouble } from '../../cluster/faults.ts';
 import { choose } from '../../core/prng.ts';
 import { simulatedDisk, type SimulatedDisk } from './disk.ts';

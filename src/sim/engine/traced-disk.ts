@@ -1,6 +1,6 @@
 /** Describes what each sync of a protocol's disk makes durable, for the trace. */
 
-import type { Disk, SyncTicket } from '../../../systems/protocol.ts';
+import type { Disk, SyncTicket } from '../../definitions/protocol.ts';
 import { isFields, type Json } from '../../core/json.ts';
 
 const textMax = 24;

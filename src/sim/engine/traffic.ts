@@ -3,7 +3,7 @@
  * schedules their delivery.
  */
 
-import type { Adversary, Json, NodeId } from '../../../systems/protocol.ts';
+import type { Adversary, Json, NodeId } from '../../definitions/protocol.ts';
 import { adversaryAtWork, type AdversaryAtWork } from './adversary.ts';
 import type { Link, SimulatedNetwork } from '../../cluster/network-model/network.ts';
 import type { Timeline } from './timeline.ts';

@@ -2,9 +2,9 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { withoutValueOffset } from '../../core/value-offset.ts';
-import type { Json } from '../../../systems/protocol.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
-import type { ClientParts } from '../../../systems/workload-client.ts';
+import type { Json } from '../../definitions/protocol.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
+import type { ClientParts } from '../../definitions/workload-client.ts';
 import { messageOf, RunError, withoutStack } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';
 import {

@@ -1,8 +1,8 @@
 /** The real files and folders that a node's programs start with. */
 
 import { existsSync } from 'node:fs';
-import type { Settings } from '../../../systems/protocol.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { Settings } from '../../definitions/protocol.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 import { placed, scriptOf } from '../../cluster/nodejs/scripts.ts';
 import { envFilesIn } from '../../cluster/nodejs/options.ts';
 import { programsOfNodes } from '../../cluster/servers/defined-programs.ts';

@@ -1,7 +1,7 @@
 /** Chooses how a `go run` command is simulated: as WebAssembly if it builds for that, and else as a Linux program. */
 
 import { basename } from 'node:path';
-import type { Program } from '../../../systems/server.ts';
+import type { Program } from '../../definitions/server.ts';
 import { builtForm, NoWebAssembly, printNotice } from '../../cluster/go/build.ts';
 import { goRunOf } from '../../cluster/go/command.ts';
 import type { RealFiles } from '../../cluster/real-files/view.ts';

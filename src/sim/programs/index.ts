@@ -3,7 +3,7 @@
  * tracer. It is slow to load, so code that other runs reach too imports it with `import()`.
  */
 
-import type { ComposeProject } from '../../../systems/server.ts';
+import type { ComposeProject } from '../../definitions/server.ts';
 
 // What a definition runs, and whether that can be simulated.
 export { envFilesOf, foldersOf } from './folders.ts';

@@ -1,10 +1,10 @@
 /** The kinds of program that the simulator runs, and whether it can run all programs of a system. */
 
 import { dirname, resolve } from 'node:path';
-import { faultActionsOf } from '../../../systems/fault-commands.ts';
-import type { Settings } from '../../../systems/protocol.ts';
-import { definitionsOf } from '../../../systems/roles.ts';
-import { type Program, type ServerSystem } from '../../../systems/server.ts';
+import { faultActionsOf } from '../../definitions/fault-commands.ts';
+import type { Settings } from '../../definitions/protocol.ts';
+import { definitionsOf } from '../../definitions/roles.ts';
+import { type Program, type ServerSystem } from '../../definitions/server.ts';
 import { builtForm } from '../../cluster/go/build.ts';
 import { programsOfNodes, samplePrograms } from '../../cluster/servers/defined-programs.ts';
 import { missingProgram } from '../../cluster/servers/programs.ts';

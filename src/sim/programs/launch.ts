@@ -1,7 +1,7 @@
 /** Turns a command line into a process on a simulated machine, for each kind of program in `kinds.ts`. */
 
 import { basename, dirname, isAbsolute } from 'node:path';
-import { innerName, type Inner, type Program } from '../../../systems/server.ts';
+import { innerName, type Inner, type Program } from '../../definitions/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import { builtForm, foldersOfBuild } from '../../cluster/go/build.ts';
 import { foldersMatching, searchPath } from '../../cluster/servers/programs.ts';

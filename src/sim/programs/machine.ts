@@ -1,7 +1,7 @@
 /** The `ServerMachine` for one simulated host: starts its programs, kills and pauses them, and reports its state. */
 
 import { join } from 'node:path';
-import type { Program } from '../../../systems/server.ts';
+import type { Program } from '../../definitions/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { Origin } from '../../cluster/cluster.ts';
 import { CommandFailed, type Observation } from '../../cluster/faults.ts';

@@ -5,7 +5,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { neededBy, sampleParts } from '../../../systems/server.ts';
+import { neededBy, sampleParts } from '../../definitions/server.ts';
 import type { Listener, ServerMachine, ServerMachines } from '../../cluster/machines/platform.ts';
 import { serverCluster } from '../../cluster/servers/cluster.ts';
 import { RunError } from '../../core/errors.ts';

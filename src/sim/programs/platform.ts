@@ -16,7 +16,7 @@ import { makeSimulation, type ServicePlatformOptions, type Simulation } from './
 import { ownGlobals } from '../nodejs/start.ts';
 import { stallsOf } from '../os/stalls.ts';
 import type { Task } from '../os/world.ts';
-import { isComposeFile } from '../../../systems/test-suite.ts';
+import { isComposeFile } from '../../definitions/test-suite.ts';
 import { noClients } from '../../cluster/servers/test-runner.ts';
 import { containerMachines } from './containers/machines.ts';
 

@@ -6,7 +6,7 @@
 
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
-import type { Program } from '../../../systems/server.ts';
+import type { Program } from '../../definitions/server.ts';
 import { attempt } from '../../core/errors.ts';
 import { recordUsage, type Usage } from '../linux/usage.ts';
 import type { Disk } from '../os/fs/disk.ts';

@@ -1,8 +1,8 @@
 /** Parses the commands of a system's programs. `kinds.ts` decides how each is simulated. */
 
 import { basename, dirname, resolve } from 'node:path';
-import type { Settings } from '../../../systems/protocol.ts';
-import { programsOf, type Program, type ServerSystem } from '../../../systems/server.ts';
+import type { Settings } from '../../definitions/protocol.ts';
+import { programsOf, type Program, type ServerSystem } from '../../definitions/server.ts';
 import { samplePrograms, programsIn, allParts } from '../../cluster/servers/defined-programs.ts';
 import { attempt, UsageError } from '../../core/errors.ts';
 import { readsTypeScript } from '../../core/typescript/registers.ts';

@@ -5,9 +5,9 @@
  */
 
 import { dirname, resolve } from 'node:path';
-import { isModelFree } from '../../../systems/operations/promises.ts';
-import { secretsOf } from '../../../systems/operations/secrets.ts';
-import { definitionAt } from '../../../systems/roles.ts';
+import { isModelFree } from '../../definitions/operations/promises.ts';
+import { secretsOf } from '../../definitions/operations/secrets.ts';
+import { definitionAt } from '../../definitions/roles.ts';
 import { UsageError } from '../../core/errors.ts';
 import { packageRoot } from '../../core/package.ts';
 import type { ServerOptions } from '../../cluster/cluster.ts';

@@ -4,7 +4,7 @@
  * (Chandy and Lamport 1985), and is as close to one real instant as the clocks allow.
  */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { CutEntry, InputEntry, InputStreams } from '../../cluster/input-log.ts';
 import { senderOf } from '../../cluster/protocol-host/process.ts';

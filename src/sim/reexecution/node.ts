@@ -1,6 +1,6 @@
 /** One incarnation of a real node, executed again from its recorded inputs. It emits the events of a simulated node. */
 
-import type { DiskImage, Json, NodeId, Request, RequestId, Response, System } from '../../../systems/protocol.ts';
+import type { DiskImage, Json, NodeId, Request, RequestId, Response, System } from '../../definitions/protocol.ts';
 import { isGauge, type NodeEvent } from '../../cluster/cluster.ts';
 import type { InputEntry, InputStreams } from '../../cluster/input-log.ts';
 import { creatorOf } from '../../cluster/protocol-host/creator.ts';

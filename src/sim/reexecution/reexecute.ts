@@ -4,7 +4,7 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
-import type { ClusterState, Json, NodeId, System } from '../../../systems/protocol.ts';
+import type { ClusterState, Json, NodeId, System } from '../../definitions/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { InputEntry, InputStreams } from '../../cluster/input-log.ts';
 import { emptyImage } from '../../cluster/protocol-host/disk-image.ts';

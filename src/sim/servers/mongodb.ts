@@ -1,6 +1,6 @@
 /** MongoDB for a system's `needs`: the installed `mongod`, and in the simulator by default a small stand-in. */
 
-import type { NeededServer, Runs } from '../../../systems/server.ts';
+import type { NeededServer, Runs } from '../../definitions/server.ts';
 import { modulePath } from '../../core/package.ts';
 import { requirePeers } from '../../core/peer-packages.ts';
 import type { ServerDescription } from './description.ts';

@@ -1,6 +1,6 @@
 /** MySQL for a system's `needs`: the installed MariaDB, which the simulator runs as a Linux program. */
 
-import type { NeededServer } from '../../../systems/server.ts';
+import type { NeededServer } from '../../definitions/server.ts';
 import type { ServerDescription } from './description.ts';
 import { mysqlDecoder } from './mysql/decoder.ts';
 import { findNative } from './native.ts';

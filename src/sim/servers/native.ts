@@ -1,6 +1,6 @@
 /** Chooses between an installed server, which the simulator runs as a Linux program, and its stand-in. */
 
-import type { NeededServer, Runs, ServerNode } from '../../../systems/server.ts';
+import type { NeededServer, Runs, ServerNode } from '../../definitions/server.ts';
 import { findTool } from '../../cluster/tools.ts';
 import { UsageError } from '../../core/errors.ts';
 import { whyNoLinux } from '../../core/linux-support.ts';

@@ -9,7 +9,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
-import type { NeededServer, Program, ServerNode } from '../../../systems/server.ts';
+import type { NeededServer, Program, ServerNode } from '../../definitions/server.ts';
 import { packageCache, userCache } from '../../core/cache-folders.ts';
 import { attempt, RunError, UsageError } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';

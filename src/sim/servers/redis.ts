@@ -1,6 +1,6 @@
 /** Redis for a system's `needs`: the installed `redis-server`, and in the simulator by default a small stand-in. */
 
-import type { NeededServer, Program, ServerNode } from '../../../systems/server.ts';
+import type { NeededServer, Program, ServerNode } from '../../definitions/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';
 import type { ServerDescription } from './description.ts';

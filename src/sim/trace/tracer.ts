@@ -3,7 +3,7 @@
  * affects a run.
  */
 
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../definitions/protocol.ts';
 import { fileEvent, spanEvent, type NodeEvent, type Origin } from '../../cluster/cluster.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { describeEvent, type ProgramEvent } from '../../core/program-event.ts';

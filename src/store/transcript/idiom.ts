@@ -11,7 +11,7 @@ import type {
   NodeView,
   ObservedNode,
   System,
-} from '../../../systems/protocol.ts';
+} from '../../definitions/protocol.ts';
 import { isLeading } from '../../core/roles.ts';
 
 export interface CompleteIdiom extends Omit<Idiom, 'look' | Speech>, Required<Pick<Idiom, Speech>> {

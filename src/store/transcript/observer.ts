@@ -1,6 +1,6 @@
 /** Writes the transcript's lines about nodes: the messages that arrive, and the state changes that they cause. */
 
-import type { Json, LogView, MessageSummary, NodeId, NodeView } from '../../../systems/protocol.ts';
+import type { Json, LogView, MessageSummary, NodeId, NodeView } from '../../definitions/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import { logText, nothingSeen, type CompleteIdiom } from './idiom.ts';
 import type { Kind, Line } from './transcript.ts';

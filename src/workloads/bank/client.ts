@@ -4,8 +4,8 @@
  * Optimistic Methods for Concurrency Control", 1981).
  */
 
-import type { Json } from '../../../systems/protocol.ts';
-import { Refused } from '../../../systems/server.ts';
+import type { Json } from '../../definitions/protocol.ts';
+import { Refused } from '../../definitions/server.ts';
 import { resultOf, type ServiceClient } from '../service-client.ts';
 
 type Step = readonly [f: 'r' | 'is' | 'w', key: string, value: Json];

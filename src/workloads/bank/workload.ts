@@ -4,8 +4,8 @@
  */
 
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
-import type { Json } from '../../../systems/protocol.ts';
-import { Refused } from '../../../systems/server.ts';
+import type { Json } from '../../definitions/protocol.ts';
+import { Refused } from '../../definitions/server.ts';
 import { resultOf } from '../service-client.ts';
 import { RunError } from '../../core/errors.ts';
 import { random } from '../../core/random.ts';

@@ -1,6 +1,6 @@
 /** The `chain` workload: transfers submitted to all nodes of a blockchain, and reads with confirmations. */
 
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import { random } from '../../core/random.ts';
 import { fieldsOf, isList, listOf } from '../../core/json.ts';

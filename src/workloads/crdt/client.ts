@@ -3,7 +3,7 @@
  * stays with one node. An update returns the replica's new state.
  */
 
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../definitions/protocol.ts';
 import { Face, type ServiceClient } from '../service-client.ts';
 
 /**

@@ -4,7 +4,7 @@ import { settlesWithinS } from '../../../checkers/eventual/plain-reads.ts';
 import { reportedState, strongEventual } from '../../../checkers/eventual/strong-eventual.ts';
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import { checkWith, readsAny, type Checker } from '../../../checkers/verdict.ts';
-import type { DataTypes, Json, NodeId } from '../../../systems/protocol.ts';
+import type { DataTypes, Json, NodeId } from '../../definitions/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { replicatedTypes, updateArguments, updateFields, type ReplicatedType } from '../../history/data-types.ts';
 import { UsageError } from '../../core/errors.ts';

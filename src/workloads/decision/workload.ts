@@ -5,7 +5,7 @@
 
 import type { Generator } from '../generator/generator.ts';
 import { lift } from '../generator/index.ts';
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../definitions/protocol.ts';
 import { keyOf, mixedKeys, unfolded, useSlot, type KeyOptions, type Progress } from '../mix.ts';
 import { passes } from '../promises.ts';
 import { protocolClient } from '../protocol-client.ts';

@@ -1,6 +1,6 @@
 /** Draws the operations of the workload `feed`. Each run has only some of its features, since one may hide the bugs of another. */
 
-import type { FeedOptions } from '../../../systems/feed.ts';
+import type { FeedOptions } from '../../definitions/feed.ts';
 import { random, type Random } from '../../core/random.ts';
 import type { Generator } from '../generator/generator.ts';
 import { lift, phases } from '../generator/index.ts';

@@ -2,7 +2,7 @@
 
 import { isAfter, type Write } from '../../../checkers/feed/feed.ts';
 import { parsePosition } from '../../../checkers/feed/operations.ts';
-import type { FeedChange, WideFeedPosition } from '../../../systems/feed.ts';
+import type { FeedChange, WideFeedPosition } from '../../definitions/feed.ts';
 import { canonical, fieldsOf, listOf, type Json } from '../../core/json.ts';
 
 /** Null is the beginning of the log. */

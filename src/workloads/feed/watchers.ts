@@ -4,8 +4,8 @@
  */
 
 import { isMessage } from '../../../checkers/feed/shapes.ts';
-import type { FeedMessage, WideFeedPosition } from '../../../systems/feed.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { FeedMessage, WideFeedPosition } from '../../definitions/feed.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Delivery, FeedCalls } from '../../cluster/servers/feed-calls.ts';
 import { formatValue, type Fields } from '../../core/json.ts';

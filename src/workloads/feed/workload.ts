@@ -2,8 +2,8 @@
 
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import { isChangeResult, isReadResult } from '../../../checkers/feed/shapes.ts';
-import type { FeedChange, FeedOptions, FeedUpdate } from '../../../systems/feed.ts';
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { FeedChange, FeedOptions, FeedUpdate } from '../../definitions/feed.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { fieldsOf, isFields } from '../../core/json.ts';
 import { passes } from '../promises.ts';

@@ -1,7 +1,7 @@
 /** Clients for leases, which expire unless they are renewed: locks with fencing tokens, and the permits of a semaphore. */
 
-import type { Json } from '../../../systems/protocol.ts';
-import { Refused } from '../../../systems/server.ts';
+import type { Json } from '../../definitions/protocol.ts';
+import { Refused } from '../../definitions/server.ts';
 import { Face, type ServiceClient } from '../service-client.ts';
 
 /** The options of a client that holds a lease, such as `Lock` or `Semaphore`. */

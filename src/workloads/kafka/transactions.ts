@@ -4,7 +4,7 @@
  */
 
 import { CONSUME, messagesOf } from '../../../checkers/data/kafka/messages.ts';
-import type { NodeId, Request } from '../../../systems/protocol.ts';
+import type { NodeId, Request } from '../../definitions/protocol.ts';
 import type { Clock } from '../../cluster/clock.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { listOf, type Json } from '../../core/json.ts';

@@ -13,7 +13,7 @@ import { mixesOfKeys, underKeys } from '../mix.ts';
 import { notRefuted } from '../promises.ts';
 import type { Workload, WorkloadOptions, Client } from '../workload.ts';
 import { levels as checker, onPlainValues } from './checker.ts';
-import type { Json, NodeId, Request } from '../../../systems/protocol.ts';
+import type { Json, NodeId, Request } from '../../definitions/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { nodeClient } from '../node-client.ts';
 import { protocolClient } from '../protocol-client.ts';

@@ -3,7 +3,7 @@
  * `start`, which each node calls once.
  */
 
-import type { Json, Settings } from '../../../systems/protocol.ts';
+import type { Json, Settings } from '../../definitions/protocol.ts';
 
 /** The argument of `start`. Each guarantee uses only some of it. */
 export interface AdapterContext {

@@ -6,7 +6,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { json, text } from 'node:stream/consumers';
-import { Refused } from '../../../systems/refused.ts';
+import { Refused } from '../../definitions/refused.ts';
 
 /** An import would also load Node's WebSocket client, which takes 0.1 s in every thread that loads a definition. */
 const http = process.getBuiltinModule('node:http');

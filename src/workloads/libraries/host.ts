@@ -9,7 +9,7 @@ import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
-import { Refused } from '../../../systems/refused.ts';
+import { Refused } from '../../definitions/refused.ts';
 import type { AdapterContext, Adapters, HostConfig, PromiseKind } from './adapters.ts';
 import { call, firstPort, offer, witness } from './calls.ts';
 import { freshShare, type Shared } from './claims.ts';

@@ -6,9 +6,9 @@
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Http } from '../../../systems/operations/promises.ts';
-import type { ServiceDefinition } from '../../../systems/operations/service.ts';
-import type { NeededServer, ServerDefinition, ServerNode, ServerSystem } from '../../../systems/server.ts';
+import type { Http } from '../../definitions/operations/promises.ts';
+import type { ServiceDefinition } from '../../definitions/operations/service.ts';
+import type { NeededServer, ServerDefinition, ServerNode, ServerSystem } from '../../definitions/server.ts';
 import { modulePath } from '../../core/package.ts';
 import type { HostConfig, PromiseKind } from './adapters.ts';
 import { call, firstPort, witness, type Address } from './calls.ts';

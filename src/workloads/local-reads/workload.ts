@@ -10,7 +10,7 @@ import { finalReads } from '../final-reads.ts';
 import { notRefuted } from '../promises.ts';
 import type { Workload, WorkloadOptions, Client } from '../workload.ts';
 import { syncedReads } from './checker.ts';
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { protocolClient, type Answered } from '../protocol-client.ts';
 

@@ -10,7 +10,7 @@ import { mixesOfKeys, underKeys } from '../mix.ts';
 import { notRefuted } from '../promises.ts';
 import type { Workload, WorkloadOptions, Client } from '../workload.ts';
 import { leveledReads } from './checker.ts';
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { protocolClient } from '../protocol-client.ts';
 

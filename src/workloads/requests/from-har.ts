@@ -1,8 +1,8 @@
 /** Makes an operation of each request of a recording. Values from earlier responses become its arguments. */
 
-import { callingModule } from '../../../systems/define.ts';
-import { resultOf } from '../../../systems/operations/helpers.ts';
-import type { AnyOperation, Http } from '../../../systems/operations/promises.ts';
+import { callingModule } from '../../definitions/define.ts';
+import { resultOf } from '../../definitions/operations/helpers.ts';
+import type { AnyOperation, Http } from '../../definitions/operations/promises.ts';
 import { UsageError } from '../../core/errors.ts';
 import { fieldsOf, isFields, isList, jsonText, listOf, type Json } from '../../core/json.ts';
 import { secretsIn } from './find-secrets.ts';

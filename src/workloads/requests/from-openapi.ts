@@ -1,7 +1,7 @@
 /** Makes an operation of each endpoint of an OpenAPI document. Ids and tokens refer to the results of other operations. */
 
-import { callingModule } from '../../../systems/define.ts';
-import type { AnyOperation, Http } from '../../../systems/operations/promises.ts';
+import { callingModule } from '../../definitions/define.ts';
+import type { AnyOperation, Http } from '../../definitions/operations/promises.ts';
 import { UsageError } from '../../core/errors.ts';
 import { fieldsOf, isFields, isList, jsonText, type Fields, type Json } from '../../core/json.ts';
 import { fastCheck } from '../sample-arbitrary.ts';

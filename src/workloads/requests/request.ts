@@ -2,7 +2,7 @@
 
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Http, RequestOptions, ServiceOperation } from '../../../systems/operations/promises.ts';
+import type { Http, RequestOptions, ServiceOperation } from '../../definitions/operations/promises.ts';
 import { UsageError } from '../../core/errors.ts';
 import { isFields, isList, type Json } from '../../core/json.ts';
 

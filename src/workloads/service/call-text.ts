@@ -1,7 +1,7 @@
 /** Formats calls as a developer writes them: `book("A1", "anna")`. */
 
-import { isRefusal, type Refusal } from '../../../systems/operations/promises.ts';
-import type { CallResponse } from '../../../systems/operations/client.ts';
+import { isRefusal, type Refusal } from '../../definitions/operations/promises.ts';
+import type { CallResponse } from '../../definitions/operations/client.ts';
 import type { Json } from '../../core/json.ts';
 
 const wordMax = 60;

@@ -3,9 +3,9 @@
  * invocation.
  */
 
-import { isRefusal } from '../../../systems/operations/promises.ts';
-import type { ResultOf } from '../../../systems/operations/helpers.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import { isRefusal } from '../../definitions/operations/promises.ts';
+import type { ResultOf } from '../../definitions/operations/helpers.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
 import { NoAnswer, type Cluster } from '../../cluster/cluster.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { fieldsOf, isObject, type Json } from '../../core/json.ts';

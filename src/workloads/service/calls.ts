@@ -4,8 +4,8 @@
  * the outcome of an `info` is unknown.
  */
 
-import type { Json } from '../../../systems/protocol.ts';
-import type { CallResponse } from '../../../systems/operations/client.ts';
+import type { Json } from '../../definitions/protocol.ts';
+import type { CallResponse } from '../../definitions/operations/client.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { fieldsOf, type Json as AnyJson } from '../../core/json.ts';
 import type { Process } from '../../history/operation.ts';

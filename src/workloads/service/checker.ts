@@ -5,7 +5,7 @@
 
 import { listedFindings, type Finding } from '../../../checkers/finding.ts';
 import { notChecked, type DescribedChecker, type Verdict } from '../../../checkers/verdict.ts';
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../definitions/operations/promises.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { History } from '../../history/operation.ts';
 import { count } from '../../history/format.ts';

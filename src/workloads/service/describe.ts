@@ -1,8 +1,8 @@
 /** Formats results and refusals for messages. */
 
 import { inspect } from 'node:util';
-import { isRefusal } from '../../../systems/operations/promises.ts';
-import type { CallResponse } from '../../../systems/operations/client.ts';
+import { isRefusal } from '../../definitions/operations/promises.ts';
+import type { CallResponse } from '../../definitions/operations/client.ts';
 import { brief, refusalText } from './call-text.ts';
 import { withoutMarks } from './ids.ts';
 import { isPart } from './values.ts';

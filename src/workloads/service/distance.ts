@@ -3,8 +3,8 @@
  * guides the search, and may be wrong. An element that must be removed costs more than one that is still to be added.
  */
 
-import { isRefusal } from '../../../systems/operations/promises.ts';
-import type { CallResponse } from '../../../systems/operations/client.ts';
+import { isRefusal } from '../../definitions/operations/promises.ts';
+import type { CallResponse } from '../../definitions/operations/client.ts';
 import { isList, type Json } from '../../core/json.ts';
 import { waysToRead } from './ids.ts';
 import { isPart } from './values.ts';

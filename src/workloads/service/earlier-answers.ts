@@ -1,6 +1,6 @@
 /** Resolves arguments that refer to the result of an earlier call. */
 
-import type { ResultOf } from '../../../systems/operations/helpers.ts';
+import type { ResultOf } from '../../definitions/operations/helpers.ts';
 import { isObject } from '../../core/json.ts';
 
 export interface EarlierAnswer {

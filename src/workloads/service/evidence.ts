@@ -5,7 +5,7 @@
  * 3. `possibleOf` lists what the model could have returned instead.
  */
 
-import { isRefusal } from '../../../systems/operations/promises.ts';
+import { isRefusal } from '../../definitions/operations/promises.ts';
 import type { Finding, Possible } from '../../../checkers/finding.ts';
 import { removals } from '../../core/delta-debugging.ts';
 import { callText } from './call-text.ts';

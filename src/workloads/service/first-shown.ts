@@ -2,7 +2,7 @@
  * A search heuristic: when clients first saw the value that each call created. This suggests the order of such calls.
  */
 
-import { isRefusal } from '../../../systems/operations/promises.ts';
+import { isRefusal } from '../../definitions/operations/promises.ts';
 import { addTo } from '../../core/arrays.ts';
 import { isList, type Json } from '../../core/json.ts';
 import { idsAnywhere, type Id } from './ids.ts';

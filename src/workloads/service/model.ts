@@ -5,7 +5,7 @@
 
 import { byKey, type Model, type ModelOperation } from '../../../checkers/models/model.ts';
 import { nondeterministic, type States } from '../../../checkers/models/nondeterministic.ts';
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../definitions/operations/promises.ts';
 import { parseInvocation, parseResponse } from './calls.ts';
 import { callText } from './call-text.ts';
 import { isGiven, withId, type GivenIds } from './ids.ts';

@@ -1,8 +1,8 @@
 /** The final reads of a service: after all faults, its read-only operations are called again. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
-import { whileChoosing, type ResultOf } from '../../../systems/operations/helpers.ts';
+import type { AnyPromises } from '../../definitions/operations/promises.ts';
+import { whileChoosing, type ResultOf } from '../../definitions/operations/helpers.ts';
 import { isObject, type Json } from '../../core/json.ts';
 import { key, random } from '../../core/random.ts';
 import type { Generator } from '../generator/generator.ts';

@@ -1,6 +1,6 @@
 /** Generates random calls of a service's own operations from the fast-check arbitraries in its definition. */
 
-import type { AnyOperation, AnyPromises } from '../../../systems/operations/promises.ts';
+import type { AnyOperation, AnyPromises } from '../../definitions/operations/promises.ts';
 import { isObject, type Json } from '../../core/json.ts';
 import { requirePeers } from '../../core/peer-packages.ts';
 import { family, key, uniform } from '../../core/random.ts';

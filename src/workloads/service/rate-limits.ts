@@ -3,8 +3,8 @@
  * only says that the operation did not happen.
  */
 
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
-import { whileChoosing } from '../../../systems/operations/helpers.ts';
+import type { AnyPromises } from '../../definitions/operations/promises.ts';
+import { whileChoosing } from '../../definitions/operations/helpers.ts';
 import { attempt } from '../../core/errors.ts';
 import { fieldsOf } from '../../core/json.ts';
 import type { History } from '../../history/operation.ts';

@@ -1,6 +1,6 @@
 /** Converts a history to the calls that a definition's statements (`always`, `inTheEnd`, `sometimes`) receive. */
 
-import { isRefusal, type Seen } from '../../../systems/operations/promises.ts';
+import { isRefusal, type Seen } from '../../definitions/operations/promises.ts';
 import type { History } from '../../history/operation.ts';
 import { callsByKey, lastRoundsOf } from './client-calls.ts';
 import { dataName } from '../../core/data-operation.ts';

@@ -6,7 +6,7 @@
 import type { Check } from '../../../checkers/checks.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import type { DescribedChecker, Verdict } from '../../../checkers/verdict.ts';
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../definitions/operations/promises.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { History } from '../../history/operation.ts';
 import { count } from '../../history/format.ts';

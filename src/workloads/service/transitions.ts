@@ -3,9 +3,9 @@
  * of its `oneOf` choices, and keeps the outcomes that match the client's response.
  */
 
-import { isRefusal } from '../../../systems/operations/promises.ts';
-import type { CallResponse } from '../../../systems/operations/client.ts';
-import { whileChoosing, type Choosing } from '../../../systems/operations/helpers.ts';
+import { isRefusal } from '../../definitions/operations/promises.ts';
+import type { CallResponse } from '../../definitions/operations/client.ts';
+import { whileChoosing, type Choosing } from '../../definitions/operations/helpers.ts';
 import { canonical, type Json } from '../../core/json.ts';
 import { callText } from './call-text.ts';
 import { distanceTo } from './distance.ts';

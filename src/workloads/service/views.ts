@@ -3,7 +3,7 @@
  * same search with some responses ignored.
  */
 
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../definitions/operations/promises.ts';
 import type { History } from '../../history/operation.ts';
 import { callsByKey, lastRoundsOf, type ClientCall } from './client-calls.ts';
 import { idsAnywhere, type Id } from './ids.ts';

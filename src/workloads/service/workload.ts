@@ -2,7 +2,7 @@
  * The `promise` workload: calls a service's own operations, and checks the responses against its model and statements.
  */
 
-import { isModelFree, isRefusal, type AnyPromises } from '../../../systems/operations/promises.ts';
+import { isModelFree, isRefusal, type AnyPromises } from '../../definitions/operations/promises.ts';
 import type { Thread } from '../generator/generator.ts';
 import type { Operation } from '../../history/operation.ts';
 import { keyOf, mixedKeys, unfolded, useSlot, type Progress, type What } from '../mix.ts';

@@ -9,7 +9,7 @@ import type { DrawingChecker } from '../../../checkers/picture.ts';
 import type { Workload, Client } from '../workload.ts';
 import { siblings as checker, type SiblingsVerdict } from './checker.ts';
 import { siblingsPicture } from './picture.ts';
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../definitions/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { nodeClient } from '../node-client.ts';
 

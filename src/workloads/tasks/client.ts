@@ -1,6 +1,6 @@
 /** A queue of tasks that survive their workers. */
 
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../definitions/protocol.ts';
 import { Face, type ServiceClient } from '../service-client.ts';
 
 /** The options of a `TaskQueue`. */

@@ -7,7 +7,7 @@ import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import { family, uniform } from '../../core/random.ts';
 import type { Generator, Thread } from '../generator/generator.ts';
 import type { Json, Process } from '../../history/operation.ts';
-import type { Json as PlainJson } from '../../../systems/protocol.ts';
+import type { Json as PlainJson } from '../../definitions/protocol.ts';
 import { failoverNodesOf, untilFinished } from '../final-work.ts';
 import { typedClient, type Doing } from '../typed-client.ts';
 import { keyOf, mixedKeys, unfolded, useSlot, type KeyOptions, type Progress, type What } from '../mix.ts';

@@ -1,7 +1,7 @@
 /** Lists each test command of a project as passed, failed or not checked, and the failures that faults have excused. */
 
 import type { Check } from '../../../checkers/checks.ts';
-import type { TestCommand, TestSuite } from '../../../systems/test-suite.ts';
+import type { TestCommand, TestSuite } from '../../definitions/test-suite.ts';
 import { fieldsOf } from '../../core/json.ts';
 import type { Pair } from '../../history/pairs.ts';
 

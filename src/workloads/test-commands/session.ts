@@ -1,6 +1,6 @@
 /** Runs the test commands of one run, each when its kind allows. */
 
-import { isDriver, isFinal, type TestCommand } from '../../../systems/test-suite.ts';
+import { isDriver, isFinal, type TestCommand } from '../../definitions/test-suite.ts';
 import type { Clock } from '../../cluster/clock.ts';
 import type { TestExit, TestRunner } from '../../cluster/cluster.ts';
 import { UsageError } from '../../core/errors.ts';

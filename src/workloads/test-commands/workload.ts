@@ -4,7 +4,7 @@
  */
 
 import { testsWorkload } from '../../core/tests-workload.ts';
-import { type TestCommand } from '../../../systems/test-suite.ts';
+import { type TestCommand } from '../../definitions/test-suite.ts';
 import type { Cluster, TestRunner } from '../../cluster/cluster.ts';
 import { UsageError } from '../../core/errors.ts';
 import { random } from '../../core/random.ts';

@@ -1,7 +1,7 @@
 /** Typed clients for a configuration store with revisions, and for watchers that miss no change. */
 
-import type { Json } from '../../../systems/protocol.ts';
-import { Refused } from '../../../systems/server.ts';
+import type { Json } from '../../definitions/protocol.ts';
+import { Refused } from '../../definitions/server.ts';
 import { Face, InDoubt, type ServiceClient } from '../service-client.ts';
 
 /** A key as it was at a revision of the store. */

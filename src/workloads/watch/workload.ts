@@ -14,7 +14,7 @@
  */
 
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
-import type { Json as PlainJson, NodeId } from '../../../systems/protocol.ts';
+import type { Json as PlainJson, NodeId } from '../../definitions/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { key, uniform } from '../../core/random.ts';

@@ -7,7 +7,7 @@
  * lets one node decide, and hides as much of that as possible from the rest.
  */
 
-import type { Adversary, NodeId } from '../../protocol.ts';
+import type { Adversary, NodeId } from '../../../src/definitions/protocol.ts';
 import { steps, type BenOrMessage, type Bit, type Said } from './ben-or.ts';
 
 /** The adversary's guess at the coin of a round. It is reliably right only if the coins are this predictable. */

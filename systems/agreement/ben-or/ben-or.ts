@@ -28,7 +28,7 @@ import type {
   Request,
   RequestId,
   SyncTicket,
-} from '../../protocol.ts';
+} from '../../../src/definitions/protocol.ts';
 import { Durable } from '../../parts/durable.ts';
 import { SettingError, settingsFrom } from '../../parts/settings.ts';
 import { byNode } from '../../parts/explain.ts';

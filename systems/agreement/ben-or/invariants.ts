@@ -1,6 +1,6 @@
 /** The global invariants of Ben-Or's protocol. */
 
-import type { Invariant } from '../../protocol.ts';
+import type { Invariant } from '../../../src/definitions/protocol.ts';
 import type { BenOrState, Bit } from './ben-or.ts';
 
 /** Two majorities intersect in a node, and that node reports only one value. */

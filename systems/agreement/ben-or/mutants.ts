@@ -1,6 +1,6 @@
 /** Ben-Or's agreement with one known bug each. */
 
-import type { Mutant } from '../../protocol.ts';
+import type { Mutant } from '../../../src/definitions/protocol.ts';
 import { guessedCoin } from './adversary.ts';
 import { BenOr, creating, steps, type BenOrMessage, type Bit } from './ben-or.ts';
 

@@ -1,6 +1,6 @@
 /** Ben-Or's randomized agreement as a system under test. */
 
-import type { Idiom, System } from '../../protocol.ts';
+import type { Idiom, System } from '../../../src/definitions/protocol.ts';
 import { adversary } from './adversary.ts';
 import { BenOr, creating, type BenOrMessage, type News } from './ben-or.ts';
 import { invariants } from './invariants.ts';

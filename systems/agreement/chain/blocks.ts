@@ -1,6 +1,6 @@
 /** Blocks and the block tree: each block extends one parent, and several may extend the same parent. */
 
-import type { NodeId } from '../../protocol.ts';
+import type { NodeId } from '../../../src/definitions/protocol.ts';
 
 /** A transaction that a client wants included in the chain. Each key has its own accounts. */
 export type Transfer = {

@@ -31,7 +31,7 @@ import type {
   Request,
   RequestId,
   SyncTicket,
-} from '../../protocol.ts';
+} from '../../../src/definitions/protocol.ts';
 import { genesis, toText, Tree, type Block, type Transfer } from './blocks.ts';
 import { Ledger } from './ledger.ts';
 import { powersOf, untilFound, type LotterySettings, type Power } from './lottery.ts';

@@ -1,6 +1,6 @@
 /** Formats the chain's messages and blocks for reports. */
 
-import type { ActivitiesIdiom, Idiom } from '../../protocol.ts';
+import type { ActivitiesIdiom, Idiom } from '../../../src/definitions/protocol.ts';
 import { toText, type Transfer } from './blocks.ts';
 import type { ChainMessage } from './chain.ts';
 

@@ -1,7 +1,7 @@
 /** The chain's invariants, checked after every event. */
 
 import { changed } from '../../parts/changed.ts';
-import type { Invariant } from '../../protocol.ts';
+import type { Invariant } from '../../../src/definitions/protocol.ts';
 import type { Transfer } from './blocks.ts';
 import type { ChainState } from './chain.ts';
 

@@ -9,7 +9,7 @@
  * (Nxt, "Forging feature").
  */
 
-import type { Env, NodeId } from '../../protocol.ts';
+import type { Env, NodeId } from '../../../src/definitions/protocol.ts';
 import { SettingError } from '../../parts/settings.ts';
 import type { Block } from './blocks.ts';
 

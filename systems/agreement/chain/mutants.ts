@@ -1,6 +1,6 @@
 /** The chain with one known bug each, for checkers and faults to find. */
 
-import type { Mutant } from '../../protocol.ts';
+import type { Mutant } from '../../../src/definitions/protocol.ts';
 import type { Block } from './blocks.ts';
 import { Chain, creating, type ChainMessage } from './chain.ts';
 import { Ledger } from './ledger.ts';

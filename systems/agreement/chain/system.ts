@@ -1,6 +1,6 @@
 /** The chain as a system under test. */
 
-import type { Settings, System } from '../../protocol.ts';
+import type { Settings, System } from '../../../src/definitions/protocol.ts';
 import { Chain, chainDefaults, creating, type ChainMessage } from './chain.ts';
 import { idiom } from './idiom.ts';
 import { invariants } from './invariants.ts';

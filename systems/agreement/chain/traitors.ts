@@ -4,7 +4,7 @@
  * they don't see, so a private branch may outgrow the public one and then replace it.
  */
 
-import type { NodeId, Traitor } from '../../protocol.ts';
+import type { NodeId, Traitor } from '../../../src/definitions/protocol.ts';
 import type { Block } from './blocks.ts';
 import type { ChainMessage } from './chain.ts';
 

@@ -1,6 +1,6 @@
 /** Formats Paxos messages and state for reports, in the paper's terms. */
 
-import type { Idiom } from '../../protocol.ts';
+import type { Idiom } from '../../../src/definitions/protocol.ts';
 import type { PaxosMessage, PaxosState } from './paxos.ts';
 
 export const idiom: Idiom = {

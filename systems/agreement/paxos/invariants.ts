@@ -1,6 +1,6 @@
 /** The global safety invariants of Paxos. */
 
-import type { Invariant, Json, NodeId } from '../../protocol.ts';
+import type { Invariant, Json, NodeId } from '../../../src/definitions/protocol.ts';
 import type { Acceptor, Ballot, PaxosState } from './paxos.ts';
 
 /** No two nodes learn different values for a key, and no node learns a second one (Paxos Made Simple, section 1). */

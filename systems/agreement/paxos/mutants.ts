@@ -1,6 +1,6 @@
 /** Paxos with one known bug each. */
 
-import type { Json, Mutant } from '../../protocol.ts';
+import type { Json, Mutant } from '../../../src/definitions/protocol.ts';
 import { creating, Paxos, type Acceptor, type Ballot, type PaxosMessage } from './paxos.ts';
 
 class SharedBallots extends Paxos {

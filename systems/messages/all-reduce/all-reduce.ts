@@ -25,7 +25,7 @@ import type {
   Request,
   RequestId,
   SyncTicket,
-} from '../../protocol.ts';
+} from '../../../src/definitions/protocol.ts';
 import { Coverage } from '../../parts/coverage.ts';
 import { Durable } from '../../parts/durable.ts';
 import { settingsFrom } from '../../parts/settings.ts';

@@ -1,6 +1,6 @@
 /** All-reduce with one known bug each, for checkers and faults to find. */
 
-import type { DiskImage, Mutant } from '../../protocol.ts';
+import type { DiskImage, Mutant } from '../../../src/definitions/protocol.ts';
 import { AllReduce, creating, type Checkpoint, type Part, type ReduceMessage } from './all-reduce.ts';
 import { initial, type Numbers } from './task.ts';
 

@@ -1,6 +1,6 @@
 /** Data-parallel training as a system under test. */
 
-import type { System } from '../../protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { AllReduce, creating, type ReduceMessage } from './all-reduce.ts';
 import { mutants } from './mutants.ts';
 

@@ -34,7 +34,7 @@ import type {
   Request,
   RequestId,
   SyncTicket,
-} from '../../protocol.ts';
+} from '../../../src/definitions/protocol.ts';
 import { firstNumber } from '../../parts/fresh-numbers.ts';
 import { within } from '../../parts/vector-time.ts';
 import { formatVector } from '../../parts/explain.ts';

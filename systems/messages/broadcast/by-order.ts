@@ -15,7 +15,7 @@ import { orderNamed } from '../../order/protocols.ts';
 import { firstNumber } from '../../parts/fresh-numbers.ts';
 import { Nest, type Nested } from '../../parts/nest.ts';
 import type { Order } from '../../parts/order.ts';
-import type { CreateProtocol, Env, Request, RequestId, Settings } from '../../protocol.ts';
+import type { CreateProtocol, Env, Request, RequestId, Settings } from '../../../src/definitions/protocol.ts';
 import type { Letter } from './broadcast.ts';
 import { Letters } from './letters.ts';
 

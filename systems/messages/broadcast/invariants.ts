@@ -1,6 +1,6 @@
 /** The invariants of broadcast, checked after every event. */
 
-import type { Invariant, InvariantWatch, NodeId } from '../../protocol.ts';
+import type { Invariant, InvariantWatch, NodeId } from '../../../src/definitions/protocol.ts';
 import { applied, changed } from '../../parts/changed.ts';
 import { ofPart } from '../../parts/nest.ts';
 import type { ReplicaState } from '../../parts/same-order.ts';

@@ -1,7 +1,7 @@
 /** The messages of a broadcast as a replicated state machine: all replicas deliver them in the same order. */
 
 import { unknownOperation, type Command, type Machine } from '../../machines/machine.ts';
-import type { Json, Request, Response } from '../../protocol.ts';
+import type { Json, Request, Response } from '../../../src/definitions/protocol.ts';
 import type { Letter } from './broadcast.ts';
 
 const operations: readonly string[] = ['deliver', 'count'];

@@ -1,7 +1,7 @@
 /** Broadcast with one known bug each. */
 
 import type { Nested } from '../../parts/nest.ts';
-import type { CreateProtocol, Mutant } from '../../protocol.ts';
+import type { CreateProtocol, Mutant } from '../../../src/definitions/protocol.ts';
 import { Broadcast, creating, type BroadcastMessage, type Counts, type Had } from './broadcast.ts';
 import { BroadcastByOrder, creatingByOrder } from './by-order.ts';
 import { Letters } from './letters.ts';

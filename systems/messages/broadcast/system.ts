@@ -3,7 +3,7 @@
 import { orderNamed } from '../../order/protocols.ts';
 import { idiomOfParts, ofPart, type Nested } from '../../parts/nest.ts';
 import { SettingError } from '../../parts/settings.ts';
-import type { Idiom, Json, Settings, System } from '../../protocol.ts';
+import type { Idiom, Json, Settings, System } from '../../../src/definitions/protocol.ts';
 import { Broadcast, broadcastDefaults, creating, type BroadcastMessage, type Message } from './broadcast.ts';
 import { creatingByOrder, possibleOrders } from './by-order.ts';
 import { answersHelp, sentOrder, sentOrderByOrder } from './invariants.ts';

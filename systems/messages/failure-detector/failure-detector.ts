@@ -14,7 +14,7 @@
  * detector", 2004, with the exponential distribution that Cassandra uses).
  */
 
-import type { CreateProtocol, Env, NodeId, Protocol, Request, RequestId } from '../../protocol.ts';
+import type { CreateProtocol, Env, NodeId, Protocol, Request, RequestId } from '../../../src/definitions/protocol.ts';
 import { settingsFrom } from '../../parts/settings.ts';
 
 export type Heartbeat = { readonly type: 'heartbeat'; readonly number: number };

@@ -1,6 +1,6 @@
 /** The failure detector's invariants, checked after every event. */
 
-import type { Invariant, NodeId } from '../../protocol.ts';
+import type { Invariant, NodeId } from '../../../src/definitions/protocol.ts';
 import type { DetectorState } from './failure-detector.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** The failure detector with one known bug each, for checkers and faults to find. */
 
-import type { Mutant, NodeId } from '../../protocol.ts';
+import type { Mutant, NodeId } from '../../../src/definitions/protocol.ts';
 import { creating, FailureDetector, type Heartbeat, type Peer } from './failure-detector.ts';
 
 class NeverTakenBack extends FailureDetector {

@@ -1,6 +1,6 @@
 /** The failure detector as a system under test. */
 
-import type { System } from '../../protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { creating, FailureDetector, type Heartbeat } from './failure-detector.ts';
 import { invariants } from './invariants.ts';
 import { mutants } from './mutants.ts';

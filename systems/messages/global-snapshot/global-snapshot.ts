@@ -13,7 +13,7 @@
  * were in flight.
  */
 
-import type { Env, NodeId, Protocol, Request, RequestId } from '../../protocol.ts';
+import type { Env, NodeId, Protocol, Request, RequestId } from '../../../src/definitions/protocol.ts';
 import { entry, joined, withEntry, type VectorTime } from '../../parts/vector-time.ts';
 
 export type Transfer = { readonly type: 'transfer'; readonly amount: number; readonly clock: VectorTime };

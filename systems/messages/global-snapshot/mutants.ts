@@ -1,7 +1,7 @@
 /** Snapshots with one known bug each, for checkers and faults to find. */
 
 import { overChannels, type Packet } from '../../parts/channels.ts';
-import type { Env, Mutant, NodeId } from '../../protocol.ts';
+import type { Env, Mutant, NodeId } from '../../../src/definitions/protocol.ts';
 import { GlobalSnapshot, type SnapshotMessage } from './global-snapshot.ts';
 
 const creating = (Kind: new (env: Env<SnapshotMessage>) => GlobalSnapshot) => overChannels((env) => new Kind(env));

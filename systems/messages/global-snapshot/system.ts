@@ -1,7 +1,7 @@
 /** Global snapshots as a system under test. */
 
 import { idiomOverChannels, overChannels, type Packet } from '../../parts/channels.ts';
-import type { System } from '../../protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { GlobalSnapshot, type SnapshotMessage } from './global-snapshot.ts';
 import { mutants } from './mutants.ts';
 

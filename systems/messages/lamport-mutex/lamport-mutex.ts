@@ -16,7 +16,7 @@
  */
 
 import { LogicalClock, nodeOf, type Timestamp } from '../../parts/clocks.ts';
-import type { Env, NodeId, Protocol, Request, RequestId } from '../../protocol.ts';
+import type { Env, NodeId, Protocol, Request, RequestId } from '../../../src/definitions/protocol.ts';
 import { byNode } from '../../parts/explain.ts';
 
 /** `at` is the logical time of sending. A request is identified by its timestamp. */

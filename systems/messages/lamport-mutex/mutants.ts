@@ -2,7 +2,7 @@
 
 import { overChannels, type Packet } from '../../parts/channels.ts';
 import { timeOf, type Timestamp } from '../../parts/clocks.ts';
-import type { Mutant } from '../../protocol.ts';
+import type { Mutant } from '../../../src/definitions/protocol.ts';
 import { LamportMutex, type MutexMessage } from './lamport-mutex.ts';
 
 class TiesWithoutNode extends LamportMutex {

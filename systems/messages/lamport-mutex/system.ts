@@ -2,7 +2,7 @@
 
 import { idiomOverChannels, overChannels, type Packet } from '../../parts/channels.ts';
 import { placeOf, timeOf, type Timestamp } from '../../parts/clocks.ts';
-import type { Invariant, NodeId, System } from '../../protocol.ts';
+import type { Invariant, NodeId, System } from '../../../src/definitions/protocol.ts';
 import { LamportMutex, type Client, type MutexMessage } from './lamport-mutex.ts';
 import { mutants } from './mutants.ts';
 

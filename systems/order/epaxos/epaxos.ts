@@ -23,7 +23,7 @@
  * responses wait for execution, so any fixed order within a cycle will do.
  */
 
-import type { DiskImage, Env, Json, NodeId } from '../../protocol.ts';
+import type { DiskImage, Env, Json, NodeId } from '../../../src/definitions/protocol.ts';
 import type { Command } from '../../machines/machine.ts';
 import { Hearing } from '../../parts/hearing.ts';
 import { Order, orderDefaults, type OrderSettings } from '../../parts/order.ts';

@@ -7,7 +7,7 @@
  * one, and retried when that commits.
  */
 
-import type { Json, NodeId } from '../../protocol.ts';
+import type { Json, NodeId } from '../../../src/definitions/protocol.ts';
 import { idOf, leaderOf, numberOf, type Deps, type Instance, type InstanceId, type Instances } from './instances.ts';
 
 /** The number of instances of each command leader to consider in one catch-up response. */

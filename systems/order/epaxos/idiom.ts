@@ -1,6 +1,6 @@
 /** Formats EPaxos messages and state for reports, in the paper's terms: instances, commands and dependencies. */
 
-import type { ActivitiesIdiom, Idiom } from '../../protocol.ts';
+import type { ActivitiesIdiom, Idiom } from '../../../src/definitions/protocol.ts';
 import type { Command } from '../../machines/machine.ts';
 import type { Ballot, Deps, Instance } from './instances.ts';
 import type { EPaxosMessage } from './messages.ts';

@@ -6,7 +6,7 @@
  * number whose commands interfere with its own. So they stay small however many commands there are.
  */
 
-import type { NodeId } from '../../protocol.ts';
+import type { NodeId } from '../../../src/definitions/protocol.ts';
 import type { Command } from '../../machines/machine.ts';
 
 /** `n1.7`: the seventh instance of replica n1. */

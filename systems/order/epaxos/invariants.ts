@@ -4,7 +4,7 @@ import { isMajority } from '../../parts/quorum.ts';
 import { sameAnswersInPart } from '../../parts/same-answers.ts';
 import { sameOrder, type ReplicaState } from '../../parts/same-order.ts';
 import { sameState } from '../../parts/same-state.ts';
-import type { ClusterState, DiskLog, Invariant, NodeId } from '../../protocol.ts';
+import type { ClusterState, DiskLog, Invariant, NodeId } from '../../../src/definitions/protocol.ts';
 import { decisionText } from './idiom.ts';
 import type { Instance, InstanceId } from './instances.ts';
 

@@ -1,6 +1,6 @@
 /** A replica's durable log: one record for each change of an instance, and a periodic snapshot. */
 
-import type { DiskImage, Json } from '../../protocol.ts';
+import type { DiskImage, Json } from '../../../src/definitions/protocol.ts';
 import type { Durable } from '../../parts/durable.ts';
 import type { Instance } from './instances.ts';
 

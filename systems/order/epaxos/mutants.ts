@@ -1,6 +1,6 @@
 /** Egalitarian Paxos with one known bug each, for invariants and faults to find. */
 
-import type { Mutant, NotPlanted, NodeId } from '../../protocol.ts';
+import type { Mutant, NotPlanted, NodeId } from '../../../src/definitions/protocol.ts';
 import { KeyValue } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
 import { Sessions } from '../../parts/sessions.ts';

@@ -1,6 +1,6 @@
 /** Egalitarian Paxos as a system under test. */
 
-import type { FaultBudget, System } from '../../protocol.ts';
+import type { FaultBudget, System } from '../../../src/definitions/protocol.ts';
 import { KeyValue, keyValueWorkloads } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
 import { EPaxos } from './epaxos.ts';

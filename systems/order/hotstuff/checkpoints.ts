@@ -5,7 +5,7 @@
  */
 
 import type { Durable } from '../../parts/durable.ts';
-import type { DiskImage, Env, Json } from '../../protocol.ts';
+import type { DiskImage, Env, Json } from '../../../src/definitions/protocol.ts';
 import type { Block, Checkpoint, Digest, BlockRef, QC } from './messages.ts';
 
 /** The number of recent states to keep: a lagging leader may refer to one that the others have passed. */

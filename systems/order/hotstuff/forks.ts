@@ -3,7 +3,7 @@
  * fork. The thousands of other blocks are omitted.
  */
 
-import type { Env } from '../../protocol.ts';
+import type { Env } from '../../../src/definitions/protocol.ts';
 import type { Block, BlockRef } from './messages.ts';
 import { inView } from './pacemaker.ts';
 import type { Tree } from './tree.ts';

@@ -20,7 +20,7 @@ import type { Command } from '../../machines/machine.ts';
 import { Flow } from '../../parts/flow.ts';
 import { isSigned, sharesOf, signed, signersOf } from '../../parts/signed.ts';
 import { TrustlessOrder } from '../../parts/trustless.ts';
-import type { DiskImage, NodeId } from '../../protocol.ts';
+import type { DiskImage, NodeId } from '../../../src/definitions/protocol.ts';
 import { Checkpoints } from './checkpoints.ts';
 import {
   genesis,

@@ -5,7 +5,7 @@
 
 import { describeCommands, heldLog } from '../../parts/held.ts';
 import { describeEnding } from '../../parts/trustless.ts';
-import type { Idiom } from '../../protocol.ts';
+import type { Idiom } from '../../../src/definitions/protocol.ts';
 import type { Block, Entry, HotStuffMessage, BlockRef } from './messages.ts';
 import { inView, viewOf } from './pacemaker.ts';
 import type { HotStuffState } from './tree.ts';

@@ -5,7 +5,7 @@ import { isTrustlessQuorum } from '../../parts/quorum.ts';
 import { sameAnswers } from '../../parts/same-answers.ts';
 import { sameOrder } from '../../parts/same-order.ts';
 import { sameState } from '../../parts/same-state.ts';
-import type { Invariant } from '../../protocol.ts';
+import type { Invariant } from '../../../src/definitions/protocol.ts';
 import type { Bound } from './hotstuff.ts';
 import type { HotStuffState } from './tree.ts';
 

@@ -6,7 +6,7 @@
 import type { Command } from '../../machines/machine.ts';
 import type { Share, Signed } from '../../parts/signed.ts';
 import type { Ending } from '../../parts/trustless.ts';
-import type { Json } from '../../protocol.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
 
 /** A reference to a block: its digest, which identifies it, and its height. */
 export type BlockRef = { readonly height: number; readonly block: string };

@@ -4,7 +4,7 @@ import { KeyValue } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
 import { NamedSessions } from '../../parts/sessions.ts';
 import { withoutAnswers } from '../../parts/without-answers.ts';
-import type { CreateProtocol, Mutant } from '../../protocol.ts';
+import type { CreateProtocol, Mutant } from '../../../src/definitions/protocol.ts';
 import { HotStuff, type Bound } from './hotstuff.ts';
 import type { HotStuffMessage, QC } from './messages.ts';
 

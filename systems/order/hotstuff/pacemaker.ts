@@ -4,7 +4,7 @@
  * others wait for.
  */
 
-import type { Env, NodeId } from '../../protocol.ts';
+import type { Env, NodeId } from '../../../src/definitions/protocol.ts';
 import type { Command } from '../../machines/machine.ts';
 import type { Entry } from './messages.ts';
 import type { HotStuffSettings } from './settings.ts';

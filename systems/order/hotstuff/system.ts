@@ -3,7 +3,7 @@
 import { KeyValue, keyValueWorkloads } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
 import { NamedSessions } from '../../parts/sessions.ts';
-import type { System } from '../../protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { HotStuff } from './hotstuff.ts';
 import { idiom } from './idiom.ts';
 import { invariants } from './invariants.ts';

@@ -2,7 +2,7 @@
 
 import { traitorsAmong } from '../../parts/quorum.ts';
 import { saying, silent, twins } from '../../parts/traitors.ts';
-import type { CreateProtocol, Env, Json, NodeId, Traitor } from '../../protocol.ts';
+import type { CreateProtocol, Env, Json, NodeId, Traitor } from '../../../src/definitions/protocol.ts';
 import type { Block, Checkpoint, HotStuffMessage, Proposal, QC } from './messages.ts';
 
 /** Sends every second replica an empty block in place of the one that the others get. */

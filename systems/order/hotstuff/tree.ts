@@ -1,7 +1,7 @@
 /** The blocks that a replica knows above its stable checkpoint. All of them are also on disk. */
 
 import type { Durable } from '../../parts/durable.ts';
-import type { DiskImage } from '../../protocol.ts';
+import type { DiskImage } from '../../../src/definitions/protocol.ts';
 import type { ReplicaState } from '../../parts/same-order.ts';
 import type { Block, BlockRef, QC } from './messages.ts';
 

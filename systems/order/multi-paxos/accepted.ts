@@ -1,6 +1,6 @@
 /** An acceptor's accepted proposals: in memory by slot, on disk in the order of acceptance. */
 
-import type { DiskLog, NodeId } from '../../protocol.ts';
+import type { DiskLog, NodeId } from '../../../src/definitions/protocol.ts';
 import type { Command } from '../../machines/machine.ts';
 import type { Durable } from '../../parts/durable.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { heldLog } from '../../parts/held.ts';
-import type { Idiom } from '../../protocol.ts';
+import type { Idiom } from '../../../src/definitions/protocol.ts';
 import type { Ballot } from './accepted.ts';
 import type { PaxosMessage, PaxosState } from './multi-paxos.ts';
 

@@ -1,6 +1,6 @@
 /** The global invariants of Multi-Paxos. Each catches mutants long before a client notices anything. */
 
-import type { ClusterState, Invariant, NodeId } from '../../protocol.ts';
+import type { ClusterState, Invariant, NodeId } from '../../../src/definitions/protocol.ts';
 import { isMajority } from '../../parts/quorum.ts';
 import { compare, type Ballot, type Proposal, type Value } from './accepted.ts';
 import type { PaxosState } from './multi-paxos.ts';

@@ -12,7 +12,7 @@
  * Live" (2007), section 5.5. The paper's instance is a slot here, and its proposal number a ballot.
  */
 
-import { invariant, type DiskImage, type Json, type NodeId } from '../../protocol.ts';
+import { invariant, type DiskImage, type Json, type NodeId } from '../../../src/definitions/protocol.ts';
 import type { Command } from '../../machines/machine.ts';
 import { Candidacy, isPreVote, type PreVoteMessage } from '../../parts/candidacy.ts';
 import { Flow } from '../../parts/flow.ts';

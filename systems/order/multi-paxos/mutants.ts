@@ -1,6 +1,6 @@
 /** Multi-Paxos with one known bug each. */
 
-import type { Mutant } from '../../protocol.ts';
+import type { Mutant } from '../../../src/definitions/protocol.ts';
 import { KeyValue } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
 import type { Ballot, Proposal, Value } from './accepted.ts';

@@ -4,7 +4,7 @@
 
 import { describeCommand, describeCommands } from '../../parts/held.ts';
 import { describeEnding } from '../../parts/trustless.ts';
-import type { Holding, Idiom } from '../../protocol.ts';
+import type { Holding, Idiom } from '../../../src/definitions/protocol.ts';
 import type { PbftState, Slot } from './log.ts';
 import type { PbftMessage } from './messages.ts';
 

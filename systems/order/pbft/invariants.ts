@@ -5,7 +5,7 @@ import { isTrustlessQuorum } from '../../parts/quorum.ts';
 import { sameAnswers } from '../../parts/same-answers.ts';
 import { sameOrder } from '../../parts/same-order.ts';
 import { sameState } from '../../parts/same-state.ts';
-import type { Invariant, NodeId } from '../../protocol.ts';
+import type { Invariant, NodeId } from '../../../src/definitions/protocol.ts';
 import type { Kept, PbftState } from './log.ts';
 import type { NewView } from './messages.ts';
 import { endOf } from './new-view.ts';

@@ -6,7 +6,7 @@
 
 import type { Durable } from '../../parts/durable.ts';
 import type { ReplicaState } from '../../parts/same-order.ts';
-import type { DiskImage, NodeId } from '../../protocol.ts';
+import type { DiskImage, NodeId } from '../../../src/definitions/protocol.ts';
 import type { Certificate, Checkpoint, NewView, PbftMessage, PrePrepare, Status, Vote } from './messages.ts';
 
 export interface Slot {

@@ -6,7 +6,7 @@
 import type { Command } from '../../machines/machine.ts';
 import type { Signed } from '../../parts/signed.ts';
 import type { Ending } from '../../parts/trustless.ts';
-import type { Json } from '../../protocol.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
 
 /** The batch of requests at one sequence number (section 4.2). An empty batch is the null request of section 4.4. */
 export type Requests = readonly Command[];

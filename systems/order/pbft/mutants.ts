@@ -5,7 +5,7 @@ import { replicated } from '../../parts/order.ts';
 import { withoutAnswers } from '../../parts/without-answers.ts';
 import type { SomeNodes } from '../../parts/quorum.ts';
 import { NamedSessions } from '../../parts/sessions.ts';
-import type { CreateProtocol, Mutant, NotPlanted } from '../../protocol.ts';
+import type { CreateProtocol, Mutant, NotPlanted } from '../../../src/definitions/protocol.ts';
 import type { Kept, Slot } from './log.ts';
 import type { Certificate, PbftMessage, Requests, Vote } from './messages.ts';
 import { Pbft } from './pbft.ts';

@@ -16,7 +16,7 @@ import type { Command } from '../../machines/machine.ts';
 import { Flow } from '../../parts/flow.ts';
 import { isSigned, signed, signersOf } from '../../parts/signed.ts';
 import { TrustlessOrder } from '../../parts/trustless.ts';
-import type { DiskImage, Json, NodeId } from '../../protocol.ts';
+import type { DiskImage, Json, NodeId } from '../../../src/definitions/protocol.ts';
 import { Log, type Kept, type PbftState, type Slot } from './log.ts';
 import type {
   Certificate,

@@ -2,7 +2,7 @@
 
 import { saying, silent, twins } from '../../parts/traitors.ts';
 import { signed } from '../../parts/signed.ts';
-import type { Env, Json, Traitor } from '../../protocol.ts';
+import type { Env, Json, Traitor } from '../../../src/definitions/protocol.ts';
 import type { PbftMessage, Requests, Vote } from './messages.ts';
 
 const voteFor = (m: Requests, { type, v, n }: Vote, env: Env<PbftMessage>): Vote =>

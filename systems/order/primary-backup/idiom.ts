@@ -1,6 +1,6 @@
 /** Formats primary-backup messages for transcripts and diagrams. */
 
-import type { Idiom } from '../../protocol.ts';
+import type { Idiom } from '../../../src/definitions/protocol.ts';
 import type { PrimaryBackupMessage } from './primary-backup.ts';
 
 export const idiom: Idiom = {

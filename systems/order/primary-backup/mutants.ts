@@ -1,6 +1,6 @@
 /** Primary-backup replication with one known bug each, and the known bugs that cannot occur in it. */
 
-import type { Mutant, NodeId, NotPlanted } from '../../protocol.ts';
+import type { Mutant, NodeId, NotPlanted } from '../../../src/definitions/protocol.ts';
 import { KeyValue } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
 import { PrimaryBackup, type PrimaryBackupMessage } from './primary-backup.ts';

@@ -13,7 +13,7 @@
  * section 2).
  */
 
-import type { DiskImage, NodeId } from '../../protocol.ts';
+import type { DiskImage, NodeId } from '../../../src/definitions/protocol.ts';
 import type { Command } from '../../machines/machine.ts';
 import { Flow } from '../../parts/flow.ts';
 import { Order, orderDefaults, type OrderSettings } from '../../parts/order.ts';

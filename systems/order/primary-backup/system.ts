@@ -1,7 +1,7 @@
 /** Primary-backup replication as a system under test. */
 
-import type { Invariant } from '../../protocol.ts';
-import type { System } from '../../protocol.ts';
+import type { Invariant } from '../../../src/definitions/protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { KeyValue, keyValueWorkloads } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
 import { sameOrder, type ReplicaState } from '../../parts/same-order.ts';

@@ -10,7 +10,7 @@
  * and sends it TimeoutNow (3.10).
  */
 
-import type { Env, Json, NodeId, Request, RequestId } from '../../protocol.ts';
+import type { Env, Json, NodeId, Request, RequestId } from '../../../src/definitions/protocol.ts';
 import { fieldsOf } from '../../parts/fields.ts';
 import {
   isVoterOf,

@@ -5,7 +5,7 @@
  * (4.1). Any other change goes through a joint configuration, which needs a majority of both (4.3).
  */
 
-import type { NodeId } from '../../protocol.ts';
+import type { NodeId } from '../../../src/definitions/protocol.ts';
 import { isMajority, type SomeNodes } from '../../parts/quorum.ts';
 
 export type Configuration = {

@@ -4,7 +4,7 @@
  * follower needs are compacted.
  */
 
-import { invariant, type Env, type NodeId } from '../../protocol.ts';
+import { invariant, type Env, type NodeId } from '../../../src/definitions/protocol.ts';
 import type { Hearing } from '../../parts/hearing.ts';
 import type { RaftState } from './inspection.ts';
 import type { Log } from './log.ts';

@@ -3,7 +3,7 @@
  */
 
 import { heldLog } from '../../parts/held.ts';
-import type { Idiom } from '../../protocol.ts';
+import type { Idiom } from '../../../src/definitions/protocol.ts';
 import { configurationText } from './configuration.ts';
 import type { RaftState } from './inspection.ts';
 import type { RaftMessage } from './messages.ts';

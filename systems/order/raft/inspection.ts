@@ -1,6 +1,6 @@
 /** What invariants may see of a Raft server. */
 
-import type { NodeId } from '../../protocol.ts';
+import type { NodeId } from '../../../src/definitions/protocol.ts';
 import type { ReplicaState } from '../../parts/same-order.ts';
 import type { MembershipView } from './membership.ts';
 import type { Entry, Snapshot } from './messages.ts';

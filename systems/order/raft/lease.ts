@@ -7,7 +7,7 @@
  * leader requests a lease only once a client asks for a lease read.
  */
 
-import type { DiskImage, Env, NodeId } from '../../protocol.ts';
+import type { DiskImage, Env, NodeId } from '../../../src/definitions/protocol.ts';
 import type { Durable } from '../../parts/durable.ts';
 import { Hearing } from '../../parts/hearing.ts';
 import type { IsQuorum } from '../../parts/quorum.ts';

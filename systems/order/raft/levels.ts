@@ -10,7 +10,7 @@
  * | `stale` | any server, immediately | some committed state |
  */
 
-import type { Env, Json, NodeId, Request, RequestId, Response } from '../../protocol.ts';
+import type { Env, Json, NodeId, Request, RequestId, Response } from '../../../src/definitions/protocol.ts';
 import { fieldsOf } from '../../parts/fields.ts';
 import type { Lease } from './lease.ts';
 import type { RaftMessage, ReadIndexReply, ReadIndexRequest } from './messages.ts';

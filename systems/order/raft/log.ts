@@ -5,8 +5,8 @@
  * sentinel at position 0, of term 0; after compaction, an entry that the snapshot covers. Terms never decrease along the log.
  */
 
-import { invariant } from '../../protocol.ts';
-import type { DiskLog, Json } from '../../protocol.ts';
+import { invariant } from '../../../src/definitions/protocol.ts';
+import type { DiskLog, Json } from '../../../src/definitions/protocol.ts';
 import type { Durable } from '../../parts/durable.ts';
 import type { Entry, Snapshot } from './messages.ts';
 

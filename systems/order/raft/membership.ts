@@ -4,7 +4,7 @@
  * the initial configuration applies.
  */
 
-import type { Env, NodeId } from '../../protocol.ts';
+import type { Env, NodeId } from '../../../src/definitions/protocol.ts';
 import type { SomeNodes } from '../../parts/quorum.ts';
 import { configurationText, isMemberOf, isQuorumOf, isVoterOf, type Configuration } from './configuration.ts';
 

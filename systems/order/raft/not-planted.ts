@@ -1,6 +1,6 @@
 /** Known bugs of other Raft implementations that have no mutant here, with the reason. */
 
-import type { NotPlanted } from '../../protocol.ts';
+import type { NotPlanted } from '../../../src/definitions/protocol.ts';
 
 export const notPlanted: readonly NotPlanted[] = [
   {

@@ -3,7 +3,7 @@
  * log is cut, so that a crash between the two leaves both.
  */
 
-import type { Env } from '../../protocol.ts';
+import type { Env } from '../../../src/definitions/protocol.ts';
 import type { Durable } from '../../parts/durable.ts';
 import type { Log } from './log.ts';
 import type { InstallSnapshot, Snapshot } from './messages.ts';

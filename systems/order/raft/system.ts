@@ -1,6 +1,6 @@
 /** Raft as a system under test. */
 
-import type { FaultBudget, System } from '../../protocol.ts';
+import type { FaultBudget, System } from '../../../src/definitions/protocol.ts';
 import { KeyValue, keyValueWorkloads } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
 import { idiom } from './idiom.ts';

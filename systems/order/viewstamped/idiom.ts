@@ -1,7 +1,7 @@
 /** Formats Viewstamped Replication for reports, in the paper's terms. The log shows the view of each operation. */
 
 import { heldLog } from '../../parts/held.ts';
-import type { Idiom } from '../../protocol.ts';
+import type { Idiom } from '../../../src/definitions/protocol.ts';
 import { lastOp } from './log.ts';
 import type { VrMessage, VrState } from './viewstamped.ts';
 

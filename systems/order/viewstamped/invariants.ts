@@ -2,7 +2,7 @@
 
 import { changed } from '../../parts/changed.ts';
 import { isMajority } from '../../parts/quorum.ts';
-import type { Invariant, NodeId } from '../../protocol.ts';
+import type { Invariant, NodeId } from '../../../src/definitions/protocol.ts';
 import type { Command } from '../../machines/machine.ts';
 import type { VrState } from './viewstamped.ts';
 

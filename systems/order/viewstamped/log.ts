@@ -3,7 +3,7 @@
  * is sent to other replicas in full, so it must stay bounded.
  */
 
-import type { Json } from '../../protocol.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
 import type { Command } from '../../machines/machine.ts';
 
 /** An operation and the view that ordered it. View and op-number form a viewstamp (Oki and Liskov 1988). */

@@ -1,6 +1,6 @@
 /** Viewstamped Replication as a system under test. */
 
-import type { System } from '../../protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { KeyValue, keyValueWorkloads } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
 import { sameOrder } from '../../parts/same-order.ts';

@@ -16,7 +16,7 @@
  * that: Michael, Ports, Sharma and Szekeres, "Recovering Shared Objects Without Stable Storage" (2017).
  */
 
-import { invariant, type DiskImage, type NodeId } from '../../protocol.ts';
+import { invariant, type DiskImage, type NodeId } from '../../../src/definitions/protocol.ts';
 import type { Command } from '../../machines/machine.ts';
 import { Candidacy, isPreVote, type PreVoteMessage } from '../../parts/candidacy.ts';
 import { Flow } from '../../parts/flow.ts';

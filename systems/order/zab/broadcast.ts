@@ -1,6 +1,6 @@
 /** Phase 3 of Zab, broadcast: the leader proposes transactions in the order of their zxids, and commits what a quorum has. */
 
-import { invariant, type NodeId } from '../../protocol.ts';
+import { invariant, type NodeId } from '../../../src/definitions/protocol.ts';
 import type { Command } from '../../machines/machine.ts';
 import type { Of, Transaction } from './messages.ts';
 import { retransmitAfterMs } from './process.ts';

@@ -1,6 +1,6 @@
 /** Phase 1 of Zab, discovery: a quorum promises to follow no earlier epoch, and reports its histories. */
 
-import { invariant, type NodeId } from '../../protocol.ts';
+import { invariant, type NodeId } from '../../../src/definitions/protocol.ts';
 import { isLater, type Of, type Part } from './messages.ts';
 import { Process } from './process.ts';
 

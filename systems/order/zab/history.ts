@@ -5,7 +5,7 @@
  * Two histories that have a transaction in common are the same up to it.
  */
 
-import { invariant, type DiskImage } from '../../protocol.ts';
+import { invariant, type DiskImage } from '../../../src/definitions/protocol.ts';
 import type { Durable } from '../../parts/durable.ts';
 import type { Part, Snapshot, Transaction, Zxid } from './messages.ts';
 

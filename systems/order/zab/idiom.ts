@@ -1,7 +1,7 @@
 /** Formats Zab for reports, in the paper's terms. A history shows the epoch in which each transaction was broadcast. */
 
 import { heldLog } from '../../parts/held.ts';
-import type { Idiom } from '../../protocol.ts';
+import type { Idiom } from '../../../src/definitions/protocol.ts';
 import type { Part, ZabMessage } from './messages.ts';
 import type { ZabState } from './process.ts';
 

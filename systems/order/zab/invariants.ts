@@ -2,7 +2,13 @@
 
 import { applied, changed } from '../../parts/changed.ts';
 import { isMajority } from '../../parts/quorum.ts';
-import type { ClusterState, DiskImage, Invariant, NodeId, ViolationSubject } from '../../protocol.ts';
+import type {
+  ClusterState,
+  DiskImage,
+  Invariant,
+  NodeId,
+  ViolationSubject,
+} from '../../../src/definitions/protocol.ts';
 import type { Promised, Snapshot, Transaction, Zxid } from './messages.ts';
 import type { ZabState } from './process.ts';
 

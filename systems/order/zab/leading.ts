@@ -1,6 +1,6 @@
 /** The state that a prospective or established leader keeps about its followers, itself included, for one epoch. */
 
-import type { NodeId } from '../../protocol.ts';
+import type { NodeId } from '../../../src/definitions/protocol.ts';
 import type { Of } from './messages.ts';
 
 /** How far a follower's history matches the leader's. */

@@ -2,7 +2,7 @@
 
 import type { Command } from '../../machines/machine.ts';
 import type { PreVoteMessage } from '../../parts/candidacy.ts';
-import type { Json, NodeId } from '../../protocol.ts';
+import type { Json, NodeId } from '../../../src/definitions/protocol.ts';
 
 /**
  * Identifies a transaction. The counter continues across epochs, so it is also the transaction's position in every

@@ -4,7 +4,7 @@ import { KeyValue } from '../../machines/key-value.ts';
 import { LocalReads } from '../../machines/local-reads.ts';
 import type { Command } from '../../machines/machine.ts';
 import { replicated } from '../../parts/order.ts';
-import type { Mutant, Response } from '../../protocol.ts';
+import type { Mutant, Response } from '../../../src/definitions/protocol.ts';
 import { History } from './history.ts';
 import type { Part, ZabMessage } from './messages.ts';
 import { Zab } from './zab.ts';

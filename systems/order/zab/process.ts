@@ -3,7 +3,7 @@
  * state of its followers. Each phase is a subclass in its own file, and extends the previous phase.
  */
 
-import type { DiskImage, NodeId } from '../../protocol.ts';
+import type { DiskImage, NodeId } from '../../../src/definitions/protocol.ts';
 import { Candidacy } from '../../parts/candidacy.ts';
 import { Flow } from '../../parts/flow.ts';
 import { Order, type OrderSettings } from '../../parts/order.ts';

@@ -1,6 +1,6 @@
 /** Phase 2 of Zab, synchronization: a quorum accepts the initial history of the epoch. */
 
-import type { NodeId } from '../../protocol.ts';
+import type { NodeId } from '../../../src/definitions/protocol.ts';
 import { Discovery } from './discovery.ts';
 import type { Of, Part } from './messages.ts';
 

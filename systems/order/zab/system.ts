@@ -1,6 +1,6 @@
 /** Zab as a system under test. */
 
-import type { System } from '../../protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { keyValueWorkloads } from '../../machines/key-value.ts';
 import { LocalReads } from '../../machines/local-reads.ts';
 import { replicated } from '../../parts/order.ts';

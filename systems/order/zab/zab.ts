@@ -22,7 +22,7 @@
 
 import { isPreVote } from '../../parts/candidacy.ts';
 import { orderDefaults } from '../../parts/order.ts';
-import type { NodeId } from '../../protocol.ts';
+import type { NodeId } from '../../../src/definitions/protocol.ts';
 import { Broadcast } from './broadcast.ts';
 import type { ZabMessage } from './messages.ts';
 import type { ZabSettings } from './process.ts';

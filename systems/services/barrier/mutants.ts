@@ -3,7 +3,7 @@
 import { Barriers, type BarrierState } from '../../machines/barriers.ts';
 import type { Command, CommandId } from '../../machines/machine.ts';
 import { Sessions } from '../../parts/sessions.ts';
-import type { Response } from '../../protocol.ts';
+import type { Response } from '../../../src/definitions/protocol.ts';
 import type { MachineMutant } from '../on-any-order.ts';
 
 class OneTooFew extends Barriers {

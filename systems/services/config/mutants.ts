@@ -2,7 +2,7 @@
 
 import { Config } from '../../machines/config.ts';
 import type { Command } from '../../machines/machine.ts';
-import type { Json, Request, Response } from '../../protocol.ts';
+import type { Json, Request, Response } from '../../../src/definitions/protocol.ts';
 import type { MachineMutant } from '../on-any-order.ts';
 
 class DeletionCompacted extends Config {

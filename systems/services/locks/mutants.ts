@@ -4,7 +4,7 @@ import type { Command, Lease } from '../../machines/machine.ts';
 import { Locks } from '../../machines/locks.ts';
 import type { SemaphoreState, Waiting } from '../../machines/semaphores.ts';
 import { Sessions } from '../../parts/sessions.ts';
-import type { Env, Json, NotPlanted, Request } from '../../protocol.ts';
+import type { Env, Json, NotPlanted, Request } from '../../../src/definitions/protocol.ts';
 import type { MachineMutant } from '../on-any-order.ts';
 
 class Unfenced extends Locks {

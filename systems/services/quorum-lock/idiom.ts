@@ -1,6 +1,6 @@
 /** Formats the quorum lock's messages for reports. */
 
-import type { Idiom } from '../../protocol.ts';
+import type { Idiom } from '../../../src/definitions/protocol.ts';
 import type { QuorumLockMessage } from './messages.ts';
 
 export const idiom: Idiom = {

@@ -1,6 +1,6 @@
 /** The quorum lock's invariants, checked after every event. */
 
-import type { Invariant } from '../../protocol.ts';
+import type { Invariant } from '../../../src/definitions/protocol.ts';
 import type { Written } from './messages.ts';
 import type { QuorumLockState } from './quorum-lock.ts';
 

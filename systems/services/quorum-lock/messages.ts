@@ -1,6 +1,6 @@
 /** The quorum lock's messages, and the records that voters store. */
 
-import type { Json, Response } from '../../protocol.ts';
+import type { Json, Response } from '../../../src/definitions/protocol.ts';
 
 /** From 1. */
 export type Token = number;

@@ -1,6 +1,6 @@
 /** The quorum lock with one known bug each. */
 
-import type { Mutant, NodeId } from '../../protocol.ts';
+import type { Mutant, NodeId } from '../../../src/definitions/protocol.ts';
 import type { Access, Answer, Question, QuorumLockMessage, Result, Token, Vote } from './messages.ts';
 import { creating, QuorumLock } from './quorum-lock.ts';
 

@@ -27,7 +27,7 @@ import type {
   RequestId,
   Response,
   SyncTicket,
-} from '../../protocol.ts';
+} from '../../../src/definitions/protocol.ts';
 import { Durable } from '../../parts/durable.ts';
 import { isMajority } from '../../parts/quorum.ts';
 import { settingsFrom } from '../../parts/settings.ts';

@@ -1,6 +1,6 @@
 /** The quorum lock as a system under test. */
 
-import type { System } from '../../protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { idiom } from './idiom.ts';
 import type { QuorumLockMessage } from './messages.ts';
 import { invariants } from './invariants.ts';

@@ -1,7 +1,7 @@
 /** Task queues with one known bug each. */
 
 import { TaskQueues, type Task, type TaskQueue } from '../../machines/task-queue.ts';
-import type { Json } from '../../protocol.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
 import type { MachineMutant } from '../on-any-order.ts';
 
 class LateDoneCounts extends TaskQueues {

@@ -7,7 +7,7 @@
  * some of the writes that it acknowledges.
  */
 
-import type { Env, Json, Protocol, Request, RequestId, System } from '../../protocol.ts';
+import type { Env, Json, Protocol, Request, RequestId, System } from '../../../src/definitions/protocol.ts';
 
 /** The runs per thousand that drop writes, unless the setting `forgetfulPerMille` overrides it; 0 means none. */
 const defaultPerMille = 10;

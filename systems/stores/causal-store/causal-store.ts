@@ -26,7 +26,7 @@
  * reflects a prefix of the log, and a sequence number is never reused.
  */
 
-import { invariant } from '../../protocol.ts';
+import { invariant } from '../../../src/definitions/protocol.ts';
 import type {
   CreateProtocol,
   DiskImage,
@@ -37,7 +37,7 @@ import type {
   Request,
   RequestId,
   SyncTicket,
-} from '../../protocol.ts';
+} from '../../../src/definitions/protocol.ts';
 import { DelayQueue } from './delay-queue.ts';
 import { WriteLog } from './log.ts';
 import { numberOf, type CausalMessage, type Version, type Write, type Writes } from './messages.ts';

@@ -1,6 +1,6 @@
 /** Writes that arrived before their dependencies, by sender and number. */
 
-import type { NodeId } from '../../protocol.ts';
+import type { NodeId } from '../../../src/definitions/protocol.ts';
 import { numberOf, type Write } from './messages.ts';
 
 export class DelayQueue {

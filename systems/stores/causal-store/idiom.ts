@@ -1,7 +1,7 @@
 /** Formats the causal store for reports. A node's log lists its writes in delivery order, each as sender and number. */
 
 import { clockDialect } from '../../parts/clock-dialect.ts';
-import type { Idiom } from '../../protocol.ts';
+import type { Idiom } from '../../../src/definitions/protocol.ts';
 import type { CausalState } from './causal-store.ts';
 import { numberOf, type CausalMessage, type Write } from './messages.ts';
 

@@ -3,8 +3,8 @@
  * a snapshot covers it. At most one sync is in flight, and all writes made meanwhile share the next one (group commit).
  */
 
-import { invariant } from '../../protocol.ts';
-import type { Disk, DiskImage, SyncTicket } from '../../protocol.ts';
+import { invariant } from '../../../src/definitions/protocol.ts';
+import type { Disk, DiskImage, SyncTicket } from '../../../src/definitions/protocol.ts';
 import type { Snapshot, Write } from './messages.ts';
 
 export class WriteLog {

@@ -1,6 +1,6 @@
 /** The causal store's messages and stored records. All are immutable JSON. */
 
-import type { Json, NodeId } from '../../protocol.ts';
+import type { Json, NodeId } from '../../../src/definitions/protocol.ts';
 import { entry, type VectorTime } from '../../parts/vector-time.ts';
 
 /**

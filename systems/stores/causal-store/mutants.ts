@@ -1,6 +1,6 @@
 /** The causal store with one known bug each, for checkers and faults to find. */
 
-import type { Mutant } from '../../protocol.ts';
+import type { Mutant } from '../../../src/definitions/protocol.ts';
 import { CausalStore, creating } from './causal-store.ts';
 import type { CausalMessage } from './messages.ts';
 

@@ -1,6 +1,6 @@
 /** Parses and validates the causal store's client requests. */
 
-import type { Json, NodeId, Request } from '../../protocol.ts';
+import type { Json, NodeId, Request } from '../../../src/definitions/protocol.ts';
 import { isVectorTime, type VectorTime } from '../../parts/vector-time.ts';
 import { fieldsOf } from '../../parts/fields.ts';
 

@@ -1,6 +1,6 @@
 /** The causal store as a system under test. */
 
-import type { System } from '../../protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { CausalStore, creating } from './causal-store.ts';
 import { idiom } from './idiom.ts';
 import type { CausalMessage } from './messages.ts';

@@ -1,7 +1,7 @@
 /** CRDTs with one known bug each. Most break one of the laws of `merge`. */
 
 import { timeOf } from '../../parts/clocks.ts';
-import type { Mutant, NotPlanted } from '../../protocol.ts';
+import type { Mutant, NotPlanted } from '../../../src/definitions/protocol.ts';
 import { creating, Replica, type ReplicaMessage } from './replica.ts';
 import { gCounter, type Counts } from './types/counters.ts';
 import type { DataType } from './types/data-type.ts';

@@ -2,7 +2,7 @@
 
 import { fieldsOf } from '../../parts/fields.ts';
 import type { Narrated } from '../../parts/narrator.ts';
-import type { Json, NodeId } from '../../protocol.ts';
+import type { Json, NodeId } from '../../../src/definitions/protocol.ts';
 import type { DataType } from './types/data-type.ts';
 
 /** A copy's state, and the ids of the updates in it, by timestamp. */

@@ -30,7 +30,7 @@ import type {
   Request,
   RequestId,
   SyncTicket,
-} from '../../protocol.ts';
+} from '../../../src/definitions/protocol.ts';
 import { merges, updates } from './narration.ts';
 import { Refusal, union, type DataType } from './types/data-type.ts';
 import { dataTypes, type DataTypes } from './types/index.ts';

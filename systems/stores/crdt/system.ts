@@ -1,6 +1,6 @@
 /** Replicated data types as a system under test. */
 
-import type { Idiom, System } from '../../protocol.ts';
+import type { Idiom, System } from '../../../src/definitions/protocol.ts';
 import { mutants, notPlanted } from './mutants.ts';
 import { creating, type ReplicaMessage, type ReplicaState } from './replica.ts';
 

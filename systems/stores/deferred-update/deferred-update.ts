@@ -29,7 +29,7 @@ import type {
   RequestId,
   Response,
   SyncTicket,
-} from '../../protocol.ts';
+} from '../../../src/definitions/protocol.ts';
 import { EPaxos, type EPaxosSettings } from '../../order/epaxos/epaxos.ts';
 import type { EPaxosMessage } from '../../order/epaxos/messages.ts';
 import { Sessions } from '../../parts/sessions.ts';

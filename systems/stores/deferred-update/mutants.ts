@@ -1,6 +1,6 @@
 /** Deferred update replication with one known bug each. Each shows one anomaly of transactions. */
 
-import type { Mutant, NodeId } from '../../protocol.ts';
+import type { Mutant, NodeId } from '../../../src/definitions/protocol.ts';
 import type { EPaxosMessage } from '../../order/epaxos/messages.ts';
 import { creating, DeferredUpdate, type Rules, type Transaction } from './deferred-update.ts';
 import { Versions, type List } from './versions.ts';

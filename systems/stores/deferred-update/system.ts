@@ -1,6 +1,6 @@
 /** Deferred update replication as a system under test. */
 
-import type { System } from '../../protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { idiom } from '../../order/epaxos/idiom.ts';
 import { budget } from '../../order/epaxos/system.ts';
 import type { EPaxosMessage } from '../../order/epaxos/messages.ts';

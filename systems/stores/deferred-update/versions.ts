@@ -3,7 +3,7 @@
  * deterministic, so replicas that receive the same transactions in the same order commit the same ones.
  */
 
-import type { Env, Json, NodeId, Request, Response } from '../../protocol.ts';
+import type { Env, Json, NodeId, Request, Response } from '../../../src/definitions/protocol.ts';
 import { unknownOperation, type Command, type Machine } from '../../machines/machine.ts';
 
 export type List = readonly Json[];

@@ -1,6 +1,6 @@
 /** Formats the multi-master store for reports, as values with their dots. */
 
-import type { Dialect, Idiom, Json } from '../../protocol.ts';
+import type { Dialect, Idiom, Json } from '../../../src/definitions/protocol.ts';
 import type { MasterMessage, MasterState } from './multi-master.ts';
 import type { Versions } from './versions.ts';
 

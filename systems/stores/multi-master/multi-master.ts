@@ -27,7 +27,7 @@ import type {
   Request,
   RequestId,
   SyncTicket,
-} from '../../protocol.ts';
+} from '../../../src/definitions/protocol.ts';
 import { ComparingTurns } from '../../parts/comparing.ts';
 import { Durable } from '../../parts/durable.ts';
 import { settingsFrom } from '../../parts/settings.ts';

@@ -1,6 +1,6 @@
 /** The multi-master store with one known bug each, for checkers and faults to find. */
 
-import type { Json, Mutant } from '../../protocol.ts';
+import type { Json, Mutant } from '../../../src/definitions/protocol.ts';
 import { creating, MultiMaster, type MasterMessage } from './multi-master.ts';
 import { joined } from '../../parts/vector-time.ts';
 import { isSame, written, type Context, type Versions } from './versions.ts';

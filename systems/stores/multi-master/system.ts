@@ -1,6 +1,6 @@
 /** The multi-master store as a system under test. */
 
-import type { System } from '../../protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { idiom } from './idiom.ts';
 import { creating, MultiMaster, type MasterMessage } from './multi-master.ts';
 import { mutants } from './mutants.ts';

@@ -5,7 +5,7 @@
  * storage systems with dotted version vectors", 2012).
  */
 
-import type { Json, NodeId } from '../../protocol.ts';
+import type { Json, NodeId } from '../../../src/definitions/protocol.ts';
 import { entry, joined, withEntry, type VectorTime } from '../../parts/vector-time.ts';
 
 export type Sibling = {

@@ -1,6 +1,6 @@
 /** Formats the quorum store for reports, as reads and writes of versions. */
 
-import type { Dialect, Holding, Idiom, Json } from '../../protocol.ts';
+import type { Dialect, Holding, Idiom, Json } from '../../../src/definitions/protocol.ts';
 import { isNewer, neverWritten, type QuorumMessage, type QuorumState, type Version } from './messages.ts';
 import { fieldsOf } from '../../parts/fields.ts';
 import { levels } from './requests.ts';

@@ -1,6 +1,6 @@
 /** The global invariants of the quorum store. */
 
-import type { Invariant } from '../../protocol.ts';
+import type { Invariant } from '../../../src/definitions/protocol.ts';
 import { isNewer, neverWritten, type QuorumState, type Version } from './messages.ts';
 import { fieldsOf } from '../../parts/fields.ts';
 

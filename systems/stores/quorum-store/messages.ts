@@ -1,6 +1,6 @@
 /** The quorum store's messages and stored records. All are immutable JSON. */
 
-import type { Json, NodeId } from '../../protocol.ts';
+import type { Json, NodeId } from '../../../src/definitions/protocol.ts';
 
 /** Orders the writes of a key. `by` is unique to each write, and breaks ties in `time`. */
 export type Stamp = { readonly time: number; readonly by: number };

@@ -1,6 +1,6 @@
 /** The quorum store with one known bug each, for checkers and faults to find. */
 
-import type { Mutant } from '../../protocol.ts';
+import type { Mutant } from '../../../src/definitions/protocol.ts';
 import type { QuorumMessage, Stamp, Version } from './messages.ts';
 import { creating, QuorumStore } from './quorum-store.ts';
 import { Replica } from './replica.ts';

@@ -32,7 +32,7 @@ import type {
   Request,
   RequestId,
   SyncTicket,
-} from '../../protocol.ts';
+} from '../../../src/definitions/protocol.ts';
 import { Coverage } from '../../parts/coverage.ts';
 import { ComparingTurns } from '../../parts/comparing.ts';
 import { settingsFrom } from '../../parts/settings.ts';

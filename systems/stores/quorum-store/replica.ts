@@ -1,6 +1,6 @@
 /** One node's storage in the quorum store: the newest version that it has received of each of its keys. */
 
-import type { Disk, DiskImage, SyncTicket } from '../../protocol.ts';
+import type { Disk, DiskImage, SyncTicket } from '../../../src/definitions/protocol.ts';
 import { Durable } from '../../parts/durable.ts';
 import { isNewer, neverWritten, type Stamp, type Version } from './messages.ts';
 

@@ -1,6 +1,6 @@
 /** Parses and validates the quorum store's client requests. */
 
-import type { Json, Request } from '../../protocol.ts';
+import type { Json, Request } from '../../../src/definitions/protocol.ts';
 import { fieldsOf } from '../../parts/fields.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** A key's replicas: the node at its hash on the ring, and that node's successors (Dynamo, sections 4.2 and 4.3). */
 
-import type { NodeId } from '../../protocol.ts';
+import type { NodeId } from '../../../src/definitions/protocol.ts';
 import { hashOf } from '../../parts/comparing.ts';
 
 export class Ring {

@@ -1,6 +1,6 @@
 /** The quorum store as a system under test. */
 
-import type { System } from '../../protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { idiom } from './idiom.ts';
 import { invariants } from './invariants.ts';
 import type { QuorumMessage } from './messages.ts';

@@ -1,6 +1,6 @@
 /** The global invariants of sagas and their services, checked after every event. */
 
-import type { Invariant, ViolationReport } from '../../protocol.ts';
+import type { Invariant, ViolationReport } from '../../../src/definitions/protocol.ts';
 import { ofPart, type Parts } from '../../parts/nest.ts';
 import { sameOrder } from '../../parts/same-order.ts';
 import { sameState } from '../../parts/same-state.ts';

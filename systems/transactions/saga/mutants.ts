@@ -1,6 +1,6 @@
 /** Sagas with one known bug each. */
 
-import type { Mutant, Request, RequestId } from '../../protocol.ts';
+import type { Mutant, Request, RequestId } from '../../../src/definitions/protocol.ts';
 import type { Nested } from '../../parts/nest.ts';
 import { Orchestrator, type Progress, type Saga } from './orchestrator.ts';
 import { creating, Sagas } from './saga.ts';

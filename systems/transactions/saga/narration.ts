@@ -1,7 +1,7 @@
 /** Describes what the orchestrator and the services do for a saga, for reports. */
 
 import type { Narrated } from '../../parts/narrator.ts';
-import type { Request } from '../../protocol.ts';
+import type { Request } from '../../../src/definitions/protocol.ts';
 import type { Outcome, Saga } from './orchestrator.ts';
 import type { Done, Stock } from './service.ts';
 

@@ -8,7 +8,7 @@
  * | `outcome` | `{ step, outcome, error }` | records the outcome of a service call, from the replica that made it |
  */
 
-import type { Json, Request, Response } from '../../protocol.ts';
+import type { Json, Request, Response } from '../../../src/definitions/protocol.ts';
 import {
   unknownOperation,
   type AnswerLater,

@@ -15,7 +15,7 @@
  * duplicates.
  */
 
-import type { CreateProtocol, Env, NodeId, Request, RequestId } from '../../protocol.ts';
+import type { CreateProtocol, Env, NodeId, Request, RequestId } from '../../../src/definitions/protocol.ts';
 import type { Machine } from '../../machines/machine.ts';
 import { orderNamed } from '../../order/protocols.ts';
 import { Nest, type Nested } from '../../parts/nest.ts';

@@ -11,7 +11,16 @@
  * take nothing any more. Records are kept forever, since another duplicate can always arrive.
  */
 
-import type { DiskImage, Env, Json, Protocol, Request, RequestId, Response, SyncTicket } from '../../protocol.ts';
+import type {
+  DiskImage,
+  Env,
+  Json,
+  Protocol,
+  Request,
+  RequestId,
+  Response,
+  SyncTicket,
+} from '../../../src/definitions/protocol.ts';
 import { Durable } from '../../parts/durable.ts';
 
 /** An item of a service. */

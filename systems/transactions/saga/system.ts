@@ -1,6 +1,6 @@
 /** Sagas as a system under test. */
 
-import type { ActivitiesIdiom, Settings, System } from '../../protocol.ts';
+import type { ActivitiesIdiom, Settings, System } from '../../../src/definitions/protocol.ts';
 import { orderNamed } from '../../order/protocols.ts';
 import { idiomOfParts, type Nested } from '../../parts/nest.ts';
 import { invariants } from './invariants.ts';

@@ -1,6 +1,6 @@
 /** The sharded store with one known bug each. */
 
-import type { Mutant, NotPlanted } from '../../protocol.ts';
+import type { Mutant, NotPlanted } from '../../../src/definitions/protocol.ts';
 import type { MicroOperation } from '../../machines/key-value.ts';
 import type { Vote } from '../../machines/participant.ts';
 import type { Nested } from '../../parts/nest.ts';

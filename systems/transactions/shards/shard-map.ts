@@ -6,7 +6,7 @@
  * ordinary transaction locks keep moves apart from other work.
  */
 
-import type { Json, Request, Response } from '../../protocol.ts';
+import type { Json, Request, Response } from '../../../src/definitions/protocol.ts';
 import { Coordinator, type Decision, type Transaction } from '../../machines/coordinator.ts';
 import type { MicroOperation } from '../../machines/key-value.ts';
 import type { AnswerLater, Command } from '../../machines/machine.ts';

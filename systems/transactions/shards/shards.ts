@@ -15,7 +15,7 @@
 import type { Transaction } from '../../machines/coordinator.ts';
 import type { MicroOperation } from '../../machines/key-value.ts';
 import type { Machine } from '../../machines/machine.ts';
-import type { Json, Response } from '../../protocol.ts';
+import type { Json, Response } from '../../../src/definitions/protocol.ts';
 import { TwoPhaseCommit, type AskForVote, type Ballot } from '../two-phase-commit/two-phase-commit.ts';
 import { gone, moveOf, shardOf, shards, type Owner, type ShardMap } from './shard-map.ts';
 

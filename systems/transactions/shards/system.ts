@@ -1,6 +1,6 @@
 /** The sharded store as a system under test. */
 
-import type { ActivitiesIdiom, Invariant, Settings, System } from '../../protocol.ts';
+import type { ActivitiesIdiom, Invariant, Settings, System } from '../../../src/definitions/protocol.ts';
 import type { Participant } from '../../machines/participant.ts';
 import type { Nested, Parts } from '../../parts/nest.ts';
 import type { Deliveries, ReplicaState } from '../../parts/same-order.ts';

@@ -4,7 +4,7 @@ import type { Participant } from '../../machines/participant.ts';
 import { ofPart, type Parts } from '../../parts/nest.ts';
 import { sameOrder, type ReplicaState } from '../../parts/same-order.ts';
 import { sameState } from '../../parts/same-state.ts';
-import type { Invariant } from '../../protocol.ts';
+import type { Invariant } from '../../../src/definitions/protocol.ts';
 import { participants } from './two-phase-commit.ts';
 
 export const oneOutcome: Invariant<Parts> = {

@@ -1,6 +1,6 @@
 /** Two-phase commit with one known bug each. */
 
-import type { Json, Mutant } from '../../protocol.ts';
+import type { Json, Mutant } from '../../../src/definitions/protocol.ts';
 import { Coordinator, type Decision, type Outcome } from '../../machines/coordinator.ts';
 import { isWrite, type MicroOperation } from '../../machines/key-value.ts';
 import type { AnswerLater, Command } from '../../machines/machine.ts';

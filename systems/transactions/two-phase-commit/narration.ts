@@ -4,7 +4,7 @@ import type { Transaction } from '../../machines/coordinator.ts';
 import { isWrite, type MicroOperation } from '../../machines/key-value.ts';
 import type { Finish, Participant, Prepare, Vote } from '../../machines/participant.ts';
 import type { Narrated } from '../../parts/narrator.ts';
-import type { Json, Request, Response } from '../../protocol.ts';
+import type { Json, Request, Response } from '../../../src/definitions/protocol.ts';
 
 const of = (transaction: number, text: string): Narrated => ({ about: `transaction ${transaction}`, text });
 

@@ -15,7 +15,7 @@
  * than a group needs to elect a new leader (Gray and Lamport, "Consensus on Transaction Commit", 2006).
  */
 
-import type { CreateProtocol, Env, Request, Response } from '../../protocol.ts';
+import type { CreateProtocol, Env, Request, Response } from '../../../src/definitions/protocol.ts';
 import { Coordinator, type Decision, type Outcome, type Transaction } from '../../machines/coordinator.ts';
 import type { MicroOperation } from '../../machines/key-value.ts';
 import type { Machine } from '../../machines/machine.ts';

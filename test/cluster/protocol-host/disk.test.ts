@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 
-import type { Disk, DiskImage, Json } from '../../../systems/protocol.ts';
+import type { Disk, DiskImage, Json } from '../../../src/definitions/protocol.ts';
 import { type HostDisk, openDisk } from '../../../src/cluster/protocol-host/disk.ts';
 
 let directory: string;

@@ -1,4 +1,4 @@
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { ServerSystem } from '../../../src/definitions/server.ts';
 import { ids } from '../../sim/linux/ids.ts';
 
 export const system: ServerSystem = {

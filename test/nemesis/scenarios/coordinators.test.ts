@@ -5,7 +5,7 @@ import { coordinatorCrash } from '../../../nemesis/scenarios/coordinators.ts';
 import type { Stage } from '../../../nemesis/scenarios/stage.ts';
 import { ClusterView } from '../../../nemesis/scenarios/view.ts';
 import { Waits } from '../../../nemesis/scenarios/waits.ts';
-import type { NodeId } from '../../../systems/protocol.ts';
+import type { NodeId } from '../../../src/definitions/protocol.ts';
 
 /** After each update, the node has a transaction in the phase for 100 ms. */
 interface PhaseEntry {

@@ -5,8 +5,8 @@ import type { ClusterKind } from '../../../src/cluster/cluster.ts';
 import { messageOf } from '../../../src/core/errors.ts';
 import { clusterFor } from '../../../src/runner/resolve/select-cluster.ts';
 import { clusterOf } from '../../../src/runner/build/create-cluster.ts';
-import { neededBy, settingsHere, type ServerSystem } from '../../../systems/server.ts';
-import { normalize } from '../../../systems/definition.ts';
+import { neededBy, settingsHere, type ServerSystem } from '../../../src/definitions/server.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 
 const [folder, asked, kind] = process.argv.slice(2) as [string, string, ClusterKind];
 const [name, setting] = asked.split(':');

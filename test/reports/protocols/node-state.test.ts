@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { heldRows, heldTable } from '../../../reports/protocols/node-state.ts';
 import type { TraceRecord } from '../../../src/store/run.ts';
-import type { Holding } from '../../../systems/protocol.ts';
+import type { Holding } from '../../../src/definitions/protocol.ts';
 
 const held = (at: number, node: string, place: string, ...detail: readonly Holding[]): TraceRecord => {
   return { time: at * 1e6, node, kind: 'held', name: place, detail };

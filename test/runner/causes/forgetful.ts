@@ -1,6 +1,6 @@
 /** A register on one node, which keeps its values only in memory. It drops the value that the setting `losesValue` names. */
 
-import type { Json, System } from '../../../systems/protocol.ts';
+import type { Json, System } from '../../../src/definitions/protocol.ts';
 
 export const system: System = {
   name: 'forgetful',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { agreementWatch } from '../../../src/runner/check/agreement.ts';
-import type { ClusterState, CopiesIdiom } from '../../../systems/protocol.ts';
+import type { ClusterState, CopiesIdiom } from '../../../src/definitions/protocol.ts';
 
 type Held = Readonly<Record<string, string>>;
 

@@ -10,8 +10,8 @@ import { checkInvariants } from '../../../src/runner/check/reexecution.ts';
 import { simulatedDisk } from '../../../src/sim/engine/disk.ts';
 import { unchanged } from '../../../src/sim/engine/events.ts';
 import { reexecute } from '../../../src/sim/reexecution/reexecute.ts';
-import { normalize } from '../../../systems/definition.ts';
-import type { CreateProtocol, Invariant, Json } from '../../../systems/protocol.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
+import type { CreateProtocol, Invariant, Json } from '../../../src/definitions/protocol.ts';
 
 const nodes = ['n1', 'n2'];
 const keys = newKeys(nodes);

@@ -15,7 +15,7 @@ import { checkAgreement, checkFunctions, checkStatus, watchDigests } from '../..
 import { Session, type MachineGroup } from '../../../src/runner/doctor/session.ts';
 import type { Step } from '../../../src/runner/doctor/steps.ts';
 import { checkUpgrade } from '../../../src/runner/doctor/upgrade.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { ServerSystem } from '../../../src/definitions/server.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { scriptedSubject, type Script } from '../scripted-cluster.ts';
 import { inRun, newRun, withVersions } from '../scripts.ts';

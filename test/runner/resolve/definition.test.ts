@@ -3,8 +3,8 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { clientMethod, mistakeIn } from '../../../src/cluster/servers/methods.ts';
-import { defineSystem } from '../../../systems/define.ts';
-import { resultOf } from '../../../systems/operations/helpers.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
+import { resultOf } from '../../../src/definitions/operations/helpers.ts';
 import { checkDefinition } from '../../../src/runner/resolve/definition.ts';
 import { Answers } from '../../../src/cluster/servers/answers.ts';
 import { servers } from '../../../systems/index.ts';

@@ -6,7 +6,7 @@ import { loadAnySystem } from '../../../src/runner/resolve/extensions.ts';
 import { checkWorkload, loadOwnParts } from '../../../src/runner/resolve/own-parts.ts';
 import { defineWorkload } from '../../../src/workloads/definition.ts';
 import { workloads } from '../../../src/workloads/index.ts';
-import { defineSystem } from '../../../systems/define.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
 import { scriptedSubject } from '../scripted-cluster.ts';
 
 const run = () => ({ command: ['server'] });

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { defineSystem } from '../../../src/public/system.ts';
 import { serverRecords } from '../../../src/runner/store/server-records.ts';
 import type { TestRecord } from '../../../src/store/run.ts';
-import { normalize } from '../../../systems/definition.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 
 async function recordOf(command: readonly string[], cluster: TestRecord['cluster'] = 'netns') {
   const system = defineSystem({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { system as canary } from '../../../systems/stores/canary/system.ts';
-import type { Holding, System } from '../../../systems/protocol.ts';
+import type { Holding, System } from '../../../src/definitions/protocol.ts';
 import { traceRecords } from '../../../src/runner/store/trace-record.ts';
 
 interface Log {

@@ -6,9 +6,9 @@ import { traceRecords } from '../../../src/runner/store/trace-record.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import type { TraceRecord } from '../../../src/store/run.ts';
-import { normalize } from '../../../systems/definition.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 import { system as paxos } from '../../../systems/agreement/paxos/system.ts';
-import { invariant, type System, type ViolationReport } from '../../../systems/protocol.ts';
+import { invariant, type System, type ViolationReport } from '../../../src/definitions/protocol.ts';
 
 /** A plan of steps, as the model checker writes them. */
 const plan: RunPlan = {

@@ -13,7 +13,7 @@ import { stuckStates } from '../../../src/search/explore/stuck.ts';
 import { randomWalks } from '../../../src/search/explore/walks.ts';
 import { scenario, ScenarioError } from '../../../src/public/scenario.ts';
 import { loadSubject } from '../../../src/runner/resolve/extensions.ts';
-import type { Invariant, System } from '../../../systems/protocol.ts';
+import type { Invariant, System } from '../../../src/definitions/protocol.ts';
 import { system as sharded } from './sharded.ts';
 
 const nodes = ['n1', 'n2', 'n3'];

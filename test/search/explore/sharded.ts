@@ -1,6 +1,6 @@
 /** Each node serves only the key that has its name. */
 
-import type { System } from '../../../systems/protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 
 export const system: System = {
   name: 'sharded',

@@ -1,6 +1,6 @@
 /** A system whose runs with five nodes never end. */
 
-import type { System } from '../../../systems/protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { system as oneCopy } from '../../../examples/one-copy.ts';
 
 export const system: System = {

@@ -3,7 +3,7 @@
  */
 
 import { system as oneCopy } from '../../../examples/one-copy.ts';
-import type { Invariant, System } from '../../../systems/protocol.ts';
+import type { Invariant, System } from '../../../src/definitions/protocol.ts';
 
 /** In this thread. */
 let runs = 0;

@@ -12,8 +12,8 @@ import type { Subject } from '../../../src/runner/resolve/extensions.ts';
 import { systemUnder } from '../../../src/runner/resolve/extensions.ts';
 import { workloads } from '../../../src/workloads/index.ts';
 import { systems } from '../../../systems/index.ts';
-import type { System } from '../../../systems/protocol.ts';
-import { normalize } from '../../../systems/definition.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 
 export function systemNamed(name: string): System {
   const system = systems.find((known) => known.name === name);

@@ -3,7 +3,7 @@ import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { planOfSeed, profileOf } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { campaignPolicy } from '../../../src/search/fuzz/plan/campaign-policy.ts';
 import { currentPlanVersion } from '../../../src/store/plan-version.ts';
-import { normalize } from '../../../systems/definition.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 import { systemNamed } from './plans.ts';
 
 const options = { systemArgument: 'raft', system: normalize(systemNamed('raft')), mutant: null };

@@ -1,7 +1,7 @@
 /** A system that always fails, and whose runs end their thread where they have fewer than three nodes: only shrinking makes such runs. */
 
 import { system as oneCopy } from '../../../examples/one-copy.ts';
-import type { System } from '../../../systems/protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 
 export const system: System = {
   ...oneCopy,

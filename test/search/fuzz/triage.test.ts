@@ -14,7 +14,7 @@ import { acceptanceOf } from '../../../src/store/acceptance.ts';
 import type { CampaignRecord } from '../../../src/store/campaign.ts';
 import { completePlan, proposedPart } from '../../../src/store/proposed-plan.ts';
 import { brokenRun, type SeedFailure, type SeedResult } from '../../../src/store/seed-results.ts';
-import { sampleParts } from '../../../systems/server.ts';
+import { sampleParts } from '../../../src/definitions/server.ts';
 import { clew } from '../../cli/clew.ts';
 import { system as forgetful } from '../../servers/forgetful/forgetful.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';

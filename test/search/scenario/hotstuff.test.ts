@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { scenario, type Scenario } from '../../../src/public/scenario.ts';
 import type { HotStuffMessage } from '../../../systems/order/hotstuff/messages.ts';
 import { system as hotstuff } from '../../../systems/order/hotstuff/system.ts';
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
 import { failureOf, golden } from './golden.ts';
 
 const four = { system: hotstuff, nodes: 4 };

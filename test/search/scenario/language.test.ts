@@ -12,7 +12,7 @@ import {
   type Scenario,
   type ScenarioOptions,
 } from '../../../src/public/scenario.ts';
-import { invariant, type System } from '../../../systems/protocol.ts';
+import { invariant, type System } from '../../../src/definitions/protocol.ts';
 import { system as raft } from '../../../systems/order/raft/system.ts';
 import { system as oneQueue } from '../../extensions/queue.ts';
 import { failureOf, golden } from './golden.ts';

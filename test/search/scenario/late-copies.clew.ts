@@ -1,6 +1,6 @@
-import type { Json } from '../../../systems/protocol.ts';
-import { defineSystem } from '../../../systems/define.ts';
-import { type ServerNode } from '../../../systems/server.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
+import { type ServerNode } from '../../../src/definitions/server.ts';
 
 const ask = async ({ host }: ServerNode, path: string): Promise<Json> =>
   (await (await fetch(`http://${host}:8080/${path}`)).json()) as Json;

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Scenario } from '../../../src/public/scenario.ts';
-import type { DiskImage } from '../../../systems/protocol.ts';
+import type { DiskImage } from '../../../src/definitions/protocol.ts';
 import { system as multiPaxos } from '../../../systems/order/multi-paxos/system.ts';
 import { failureOf, golden } from './golden.ts';
 

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { scenario, type Scenario } from '../../../src/public/scenario.ts';
-import type { CreateProtocol, Json, System } from '../../../systems/protocol.ts';
+import type { CreateProtocol, Json, System } from '../../../src/definitions/protocol.ts';
 import { system as lateCopies } from './late-copies.clew.ts';
 
 /** Reads at the other node before it has heard of the append, and at both when each has had its time. */

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Scenario } from '../../../src/public/scenario.ts';
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
 import { system as raft } from '../../../systems/order/raft/system.ts';
 import { failureOf, golden } from './golden.ts';
 

@@ -4,7 +4,7 @@
 
 import { expect, test } from 'vitest';
 import { system as tickets } from '../../../examples/services/tickets.clew.ts';
-import { defineSystem } from '../../../systems/define.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
 import { scenario, ScenarioError, type Scenario, type ServiceScenarioOptions } from '../../../src/public/scenario.ts';
 
 const two: ServiceScenarioOptions = { system: tickets, nodes: 2 };

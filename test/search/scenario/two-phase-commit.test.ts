@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { dataChecker } from '../../../src/workloads/index.ts';
 import type { Scenario } from '../../../src/public/scenario.ts';
 import type { Nested } from '../../../systems/parts/nest.ts';
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
 import { system as shards } from '../../../systems/transactions/shards/system.ts';
 import { system } from '../../../systems/transactions/two-phase-commit/system.ts';
 import { failureOf, golden } from './golden.ts';

@@ -2,8 +2,8 @@
 
 import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { defineSystem } from '../../../systems/define.ts';
-import type { ServerNode } from '../../../systems/server.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
+import type { ServerNode } from '../../../src/definitions/server.ts';
 
 async function stateOf({ host }: ServerNode) {
   return (await json(connect(8080, host))) as { role: string; problem: string | null };

@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
-import { defineSystem } from '../../../systems/define.ts';
-import { Refused, type ServerNode } from '../../../systems/server.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
+import { Refused, type ServerNode } from '../../../src/definitions/server.ts';
 import { choiceOf } from '../../../systems/servers/settings.ts';
 import {
   bugs,

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Cluster, ServerOptions } from '../../../src/cluster/cluster.ts';
 import type { Platform, ServerMachines } from '../../../src/cluster/machines/platform.ts';
 import { serverCluster } from '../../../src/cluster/servers/cluster.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { ServerSystem } from '../../../src/definitions/server.ts';
 
 export const starts = join(import.meta.dirname, 'starts.clew.ts');
 const nodes = ['n1', 'n2', 'n3'];

@@ -1,8 +1,8 @@
 /** Defines `server.ts` in several shapes, and with single fields that ask for a check or a fault. */
 
 import { defineSystem, type ServerNode } from '../../../src/public/system.ts';
-import type { Json } from '../../../systems/protocol.ts';
-import type { ServerDefinition } from '../../../systems/server.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
+import type { ServerDefinition } from '../../../src/definitions/server.ts';
 import type { Bug } from './bugs.ts';
 import { methodsFor, open } from './client.ts';
 import { port } from './wire.ts';

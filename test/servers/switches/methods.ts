@@ -1,7 +1,7 @@
 /** The server's operations, as deterministic transactions on a map of immutable values. They have no bugs. */
 
-import type { FeedUpdate } from '../../../systems/feed.ts';
-import type { RowOperation, Transfer } from '../../../systems/server.ts';
+import type { FeedUpdate } from '../../../src/definitions/feed.ts';
+import type { RowOperation, Transfer } from '../../../src/definitions/server.ts';
 
 export class Refusal extends Error {}
 

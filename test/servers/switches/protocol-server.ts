@@ -8,7 +8,7 @@ import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { canonical } from '../../../src/core/json.ts';
-import type { Env, Json, Request, Response, System } from '../../../systems/protocol.ts';
+import type { Env, Json, Request, Response, System } from '../../../src/definitions/protocol.ts';
 
 const [folder = '', self = '', ...peers] = process.argv.slice(2);
 const { system } = (await import(`../../../systems/${folder}/system.ts`)) as { system: System };

@@ -1,6 +1,6 @@
 /** A protocol that uses everything an Env has, so that a run of it touches every part of the simulator. */
 
-import type { DiskImage, Env, Protocol, System } from '../../../systems/protocol.ts';
+import type { DiskImage, Env, Protocol, System } from '../../../src/definitions/protocol.ts';
 
 type Rumour = { readonly from: string; readonly number: number };
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Invariant } from '../../../systems/protocol.ts';
+import type { Invariant } from '../../../src/definitions/protocol.ts';
 import type { NodeEvent } from '../../../src/cluster/cluster.ts';
 import { simulatedCluster } from '../../../src/sim/engine/cluster.ts';
 import { invariantChecks } from '../../../src/sim/engine/invariants.ts';

@@ -1,6 +1,6 @@
 /** A simulated cluster of the probe system, whose nodes do exactly what a test requests. */
 
-import type { Json, NodeId } from '../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../../src/definitions/protocol.ts';
 import type { NodeEvent } from '../../../src/cluster/cluster.ts';
 import { simulatedCluster } from '../../../src/sim/engine/cluster.ts';
 import type { SimulatorKnobs } from '../../../src/sim/engine/knobs.ts';

@@ -3,14 +3,14 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { defineSystem } from '../../../systems/define.ts';
-import type { Program, ServerSystem } from '../../../systems/server.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
+import type { Program, ServerSystem } from '../../../src/definitions/server.ts';
 import { installationChange, refuseChosenCommands } from '../../../src/runner/build/native-programs.ts';
 import { whyNotSimulated } from '../../../src/sim/programs/kinds.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { Results } from '../../../src/runner/check/results.ts';
 import { noteUnsupported } from '../../../src/runner/check/unsupported-calls.ts';
-import { normalize } from '../../../systems/definition.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, canSimulate, compile } from './compile.ts';
 import { simulated } from './simulated.ts';

@@ -7,7 +7,7 @@ import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
-import { normalize } from '../../../systems/definition.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 import { canSimulate } from './compile.ts';
 import { system } from './shells.ts';
 

@@ -1,6 +1,6 @@
 /** Shell scripts with two roles. The keeper draws an id in `prepare`, and the reader copies it. Each prints it at every start. */
 
-import { defineSystem } from '../../../systems/define.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
 
 const sh = (script: string) => ({ command: ['sh', '-ec', script] });
 

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { defineSystem } from '../../../systems/define.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
 
 async function ask(host: string, request: string): Promise<number> {
   const socket = connect(7000, host).end(request);

@@ -5,7 +5,7 @@ import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { chooseFaults, loadSubject, subjectOf } from '../../../src/runner/resolve/extensions.ts';
-import { settingsHere } from '../../../systems/server.ts';
+import { settingsHere } from '../../../src/definitions/server.ts';
 
 interface Asked {
   /** By default those that the system survives. */

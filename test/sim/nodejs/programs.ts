@@ -10,7 +10,7 @@ import { omitUndefined } from '../../../src/core/omit-undefined.ts';
 import type { SimulatorKnobs } from '../../../src/sim/engine/knobs.ts';
 import { realFilesFor } from '../../../src/sim/programs/cluster.ts';
 import { servicePlatform } from '../../../src/sim/programs/platform.ts';
-import { defineSystem } from '../../../systems/define.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
 
 const nothing = fileURLToPath(new URL('./nothing.clew.ts', import.meta.url));
 

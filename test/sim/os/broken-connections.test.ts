@@ -10,7 +10,7 @@ import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { servicePlatform } from '../../../src/sim/programs/platform.ts';
 import type { DrawnCourse, ListedCourse } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
-import { defineSystem } from '../../../systems/define.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
 
 const pathOf = (name: string): string => resolve(import.meta.dirname, name);
 const whole = '0123456789';

@@ -7,7 +7,7 @@ import type { DiskTrouble } from '../../../src/cluster/faults.ts';
 import type { ServerMachine, ServerMachines } from '../../../src/cluster/machines/platform.ts';
 import type { OsOptions } from '../../../src/sim/engine/knobs.ts';
 import { servicePlatform, type ServicePlatform } from '../../../src/sim/programs/platform.ts';
-import { defineSystem } from '../../../systems/define.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
 import { real, simulated } from '../nodejs/programs.ts';
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));

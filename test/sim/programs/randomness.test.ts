@@ -4,7 +4,7 @@ import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import type { ListedCourse } from '../../../src/store/plan.ts';
-import { normalize } from '../../../systems/definition.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 import { module, system } from '../os/store/with-store.ts';
 
 it(

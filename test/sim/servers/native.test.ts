@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { defineSystem, redis, type ServerNode } from 'clew/system';
-import { programsOf } from '../../../systems/server.ts';
+import { programsOf } from '../../../src/definitions/server.ts';
 import { refuseChosenCommands } from '../../../src/runner/build/native-programs.ts';
 import { withoutDelimiters } from '../../../src/sim/servers/mysql/setup.ts';
 import { installedOrStandIn } from '../../../src/sim/servers/native.ts';
-import { normalize } from '../../../systems/definition.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 
 const choiceFor = (program: string) =>
   installedOrStandIn({

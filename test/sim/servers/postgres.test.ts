@@ -9,7 +9,7 @@ import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { chooseFaults, loadSubject } from '../../../src/runner/resolve/extensions.ts';
 import { postgres } from '../../../src/sim/servers/postgres.ts';
-import type { ServerNode } from '../../../systems/server.ts';
+import type { ServerNode } from '../../../src/definitions/server.ts';
 import { simulated } from '../nodejs/programs.ts';
 import { searchSeeds } from '../../seeds.ts';
 

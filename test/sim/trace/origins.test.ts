@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { system as payments } from '../../../examples/services/payments.clew.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { ServerSystem } from '../../../src/definitions/server.ts';
 import { fileEvent, type Cluster, type NodeEvent } from '../../../src/cluster/cluster.ts';
 import { simulatedServices } from '../../../src/sim/programs/cluster.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';

@@ -3,7 +3,7 @@ import { runSearch } from '../../../src/search/explore/run-search.ts';
 import { spaceOf } from '../../../src/search/explore/prepare.ts';
 import { requestsOf } from '../../../src/search/explore/requests.ts';
 import { loadSubject } from '../../../src/runner/resolve/extensions.ts';
-import type { System } from '../../../systems/protocol.ts';
+import type { System } from '../../../src/definitions/protocol.ts';
 import { tell } from '../print.ts';
 
 /** Up to three things that go otherwise. */

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { findGo } from '../../../src/cluster/go/tool.ts';
 import { runTest } from '../../../src/public/index.ts';
 import { refuseChosenCommands } from '../../../src/runner/build/native-programs.ts';
-import { normalize } from '../../../systems/definition.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 import { system } from '../../go/cgo/ids.clew.ts';
 import { inRepository } from '../../go/go.ts';
 import { canCompile } from '../../sim/linux/compile.ts';

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { describe } from 'vitest';
 
 import { dockerSupport } from '../../../src/cluster/docker/probe.ts';
-import type { ServerSystem } from '../../../systems/server.ts';
+import type { ServerSystem } from '../../../src/definitions/server.ts';
 import { killedControl, manyMoments } from '../../cluster/killed-control.ts';
 import { serverConformance } from '../../cluster/server-conformance.ts';
 import { sample } from '../../sample.ts';

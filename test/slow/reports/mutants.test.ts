@@ -11,7 +11,7 @@ import { executeAndStore } from '../../../src/runner/store/execute-and-store.ts'
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { runTest } from '../../../src/runner/run-test.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { byFamily } from '../../../systems/families.ts';
+import { byFamily } from '../../../src/definitions/families.ts';
 import { systems } from '../../../systems/index.ts';
 import { planOf, subjectOf, systemNamed } from '../../search/fuzz/plans.ts';
 import { expectToTell } from '../../reports/first-screen.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Coordinator } from '../../../systems/machines/coordinator.ts';
 import type { CommandId, Machine } from '../../../systems/machines/machine.ts';
 import { Participant } from '../../../systems/machines/participant.ts';
-import type { Json, Response } from '../../../systems/protocol.ts';
+import type { Json, Response } from '../../../src/definitions/protocol.ts';
 
 /** A machine alone. `later` are answers to commands that had to wait, by session. */
 function alone<M extends Machine>(machine: M) {

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { Config } from '../../../systems/machines/config.ts';
-import type { Json, Response } from '../../../systems/protocol.ts';
+import type { Json, Response } from '../../../src/definitions/protocol.ts';
 
 /** Each command on one store: `[f, key, value]`. */
 function answers(store: Config, ...commands: readonly (readonly [f: string, key?: string | null, value?: Json])[]) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { KeyValue } from '../../../systems/machines/key-value.ts';
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
 import { frozen } from '../freeze.ts';
 
 const ok = { type: 'ok' };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { TaskQueues } from '../../../systems/machines/task-queue.ts';
-import type { Json, Response } from '../../../systems/protocol.ts';
+import type { Json, Response } from '../../../src/definitions/protocol.ts';
 
 /** Asks a machine for things under the key `q`, in the order in which they are asked. */
 function queue(machine = new TaskQueues()) {

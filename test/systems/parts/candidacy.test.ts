@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Candidacy, type PreVoteMessage } from '../../../systems/parts/candidacy.ts';
 import { isMajority } from '../../../systems/parts/quorum.ts';
-import type { Env } from '../../../systems/protocol.ts';
+import type { Env } from '../../../src/definitions/protocol.ts';
 
 /** One of five nodes, and how often it has stood for election. */
 function candidate() {

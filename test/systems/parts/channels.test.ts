@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { CreateProtocol } from '../../../systems/protocol.ts';
+import type { CreateProtocol } from '../../../src/definitions/protocol.ts';
 import { overChannels, type ChannelOptions, type Packet } from '../../../systems/parts/channels.ts';
 import { alone } from '../alone.ts';
 

@@ -17,9 +17,9 @@ import type {
   RequestId,
   Response,
   System,
-} from '../../../systems/protocol.ts';
+} from '../../../src/definitions/protocol.ts';
 import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
-import { normalize } from '../../../systems/definition.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 import { subjectOf } from '../../search/fuzz/plans.ts';
 
 /** Numbers that were seen, in any order. */

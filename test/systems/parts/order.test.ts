@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { AnswerLater, Command, CommandId, Machine } from '../../../systems/machines/machine.ts';
 import { Order, orderDefaults, replicated } from '../../../systems/parts/order.ts';
 import { NamedSessions, Sessions } from '../../../systems/parts/sessions.ts';
-import type { Env, Json, Request, Response } from '../../../systems/protocol.ts';
+import type { Env, Json, Request, Response } from '../../../src/definitions/protocol.ts';
 
 /**
  * One lock: `acquire` waits until it is free, and answers how often it was given out. Any replica answers `given`, which waits until

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
 import { Deliveries, type ReplicaState } from '../../../systems/parts/same-order.ts';
 import { sameState } from '../../../systems/parts/same-state.ts';
 import { reasonOf } from '../reason.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { isSigned, signed } from '../../../systems/parts/signed.ts';
-import type { Json } from '../../../systems/protocol.ts';
+import type { Json } from '../../../src/definitions/protocol.ts';
 
 const signature = (signer: string, value: Json): string => `${signer} ${JSON.stringify(value)}`;
 const envOf = (self: string, peers: readonly string[]) => ({

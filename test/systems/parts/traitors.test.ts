@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { random } from '../../../src/core/random.ts';
 import { silent, twins } from '../../../systems/parts/traitors.ts';
-import type { CreateProtocol, Env, NodeId, Traitor } from '../../../systems/protocol.ts';
+import type { CreateProtocol, Env, NodeId, Traitor } from '../../../src/definitions/protocol.ts';
 
 const peers = ['b', 'c', 'd', 'e'];
 

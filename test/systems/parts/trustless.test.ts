@@ -10,7 +10,7 @@ import { orderDefaults, replicated } from '../../../systems/parts/order.ts';
 import { NamedSessions } from '../../../systems/parts/sessions.ts';
 import { signed } from '../../../systems/parts/signed.ts';
 import { TrustlessOrder, type Ending } from '../../../systems/parts/trustless.ts';
-import type { DiskImage, NodeId } from '../../../systems/protocol.ts';
+import type { DiskImage, NodeId } from '../../../src/definitions/protocol.ts';
 import { alone } from '../alone.ts';
 
 const ending = (i: NodeId, value = 1): Ending =>

@@ -5,9 +5,9 @@ import { UsageError } from '../../../src/core/errors.ts';
 import { systemUnder } from '../../../src/runner/resolve/extensions.ts';
 import { KeyValue } from '../../../systems/machines/key-value.ts';
 import type { Command, Machine } from '../../../systems/machines/machine.ts';
-import type { Json, Response, System } from '../../../systems/protocol.ts';
+import type { Json, Response, System } from '../../../src/definitions/protocol.ts';
 import { onAnyOrder, type Service } from '../../../systems/services/on-any-order.ts';
-import { normalize } from '../../../systems/definition.ts';
+import { normalize } from '../../../src/definitions/definition.ts';
 import { subjectOf } from '../../search/fuzz/plans.ts';
 
 /** Answers reads from the state of its first command. */

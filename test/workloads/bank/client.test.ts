@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { InDoubt } from '../../../src/workloads/service-client.ts';
 import { Transactions, type Scope } from '../../../src/workloads/bank/client.ts';
 import { KeyValue } from '../../../systems/machines/key-value.ts';
-import { Refused } from '../../../systems/server.ts';
+import { Refused } from '../../../src/definitions/server.ts';
 import { localService } from '../local-service.ts';
 
 const writing = (key: string, value: number) => (scope: Scope) => {

@@ -1,8 +1,8 @@
 /** `client.ts` as a client program. */
 
 import { createInterface } from 'node:readline';
-import type { FeedClient, FeedUpdate, FeedWatch } from '../../../systems/feed.ts';
-import type { ServerNode } from '../../../systems/server.ts';
+import type { FeedClient, FeedUpdate, FeedWatch } from '../../../src/definitions/feed.ts';
+import type { ServerNode } from '../../../src/definitions/server.ts';
 import { client } from './client.ts';
 
 type Request = { id: number; client: number } & (

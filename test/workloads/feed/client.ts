@@ -3,8 +3,8 @@
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FeedChange, FeedClient } from '../../../systems/feed.ts';
-import type { ServerNode } from '../../../systems/server.ts';
+import type { FeedChange, FeedClient } from '../../../src/definitions/feed.ts';
+import type { ServerNode } from '../../../src/definitions/server.ts';
 import type { Request } from './server.ts';
 
 export function client({ host, settings: { bug } }: Pick<ServerNode, 'host' | 'settings'>): FeedClient<number> {

@@ -2,7 +2,7 @@
 
 import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
-import type { FeedChange, FeedUpdate } from '../../../systems/feed.ts';
+import type { FeedChange, FeedUpdate } from '../../../src/definitions/feed.ts';
 
 export type Request = ['change', FeedUpdate] | ['read', string] | ['watch', after: number | 'now', prefix: string];
 

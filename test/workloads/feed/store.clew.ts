@@ -1,5 +1,5 @@
 import { clientProgram } from '../../../src/cluster/servers/client-program.ts';
-import { defineSystem } from '../../../systems/define.ts';
+import { defineSystem } from '../../../src/definitions/define.ts';
 import { client } from './client.ts';
 import { withVariant } from './variants.ts';
 

@@ -1,8 +1,8 @@
 /** Makes the store look like another one. `positions` is `none` or `wide`, and `later` says what watches do after the first changes. */
 
 import { once } from 'node:events';
-import type { FeedChange, FeedClient } from '../../../systems/feed.ts';
-import { Refused, type ServerNode } from '../../../systems/server.ts';
+import type { FeedChange, FeedClient } from '../../../src/definitions/feed.ts';
+import { Refused, type ServerNode } from '../../../src/definitions/server.ts';
 
 const wideOrigin = 2n ** 63n;
 const healthyUpTo = 5;

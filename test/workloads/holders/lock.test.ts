@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { InDoubt } from '../../../src/workloads/service-client.ts';
 import { Lock } from '../../../src/workloads/holders/client.ts';
 import { Locks } from '../../../systems/machines/locks.ts';
-import { Refused } from '../../../systems/server.ts';
+import { Refused } from '../../../src/definitions/server.ts';
 import { localService } from '../local-service.ts';
 
 /** Two programs that want the same lock, and a clock that both have. */

@@ -10,8 +10,8 @@ import { withAnswers } from '../../../src/workloads/service/earlier-answers.ts';
 import { drawArguments } from '../../../src/workloads/service/random-calls.ts';
 import { fromHar } from '../../../src/workloads/requests/from-har.ts';
 import { fromOpenApi } from '../../../src/workloads/requests/from-openapi.ts';
-import type { AnyOperation, AnyPromises, RequestOptions } from '../../../systems/operations/promises.ts';
-import { secretsOf } from '../../../systems/operations/secrets.ts';
+import type { AnyOperation, AnyPromises, RequestOptions } from '../../../src/definitions/operations/promises.ts';
+import { secretsOf } from '../../../src/definitions/operations/secrets.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'clew-requests-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

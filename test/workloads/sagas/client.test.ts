@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Saga } from '../../../src/workloads/sagas/client.ts';
-import { Refused } from '../../../systems/server.ts';
+import { Refused } from '../../../src/definitions/server.ts';
 import { Orchestrator, type Outcome } from '../../../systems/transactions/saga/orchestrator.ts';
 import { localService } from '../local-service.ts';
 

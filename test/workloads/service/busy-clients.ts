@@ -1,7 +1,7 @@
 /** Valid histories of clients that constantly call one object; the model itself generates the responses. */
 
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
-import { whileChoosing } from '../../../systems/operations/helpers.ts';
+import type { AnyPromises } from '../../../src/definitions/operations/promises.ts';
+import { whileChoosing } from '../../../src/definitions/operations/helpers.ts';
 import { random as randomOf, type Random } from '../../../src/core/random.ts';
 import type { History, Json, Operation } from '../../../src/history/operation.ts';
 import type { Service } from './services.ts';

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../../src/core/errors.ts';
 import type { History, Json } from '../../../src/history/operation.ts';
 import { modelChecker } from '../../../src/workloads/service/checker.ts';
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
-import { newId, oneOf } from '../../../systems/operations/helpers.ts';
+import type { AnyPromises } from '../../../src/definitions/operations/promises.ts';
+import { newId, oneOf } from '../../../src/definitions/operations/helpers.ts';
 
 type Event = readonly [user: string, f: string, ...args: Json[]] | readonly [user: string, heard: object | null];
 

@@ -5,7 +5,7 @@
  */
 
 import type { Json } from '../../../src/history/operation.ts';
-import { whileChoosing } from '../../../systems/operations/helpers.ts';
+import { whileChoosing } from '../../../src/definitions/operations/helpers.ts';
 
 export interface Heard {
   readonly answer?: Json;

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { newId } from '../../../systems/operations/helpers.ts';
+import { newId } from '../../../src/definitions/operations/helpers.ts';
 import type { History } from '../../../src/history/operation.ts';
 import { modelChecker } from '../../../src/workloads/service/checker.ts';
 

@@ -2,7 +2,7 @@
 
 import type { Random } from '../../../src/core/random.ts';
 import type { Json } from '../../../src/history/operation.ts';
-import { newId, oneOf } from '../../../systems/operations/helpers.ts';
+import { newId, oneOf } from '../../../src/definitions/operations/helpers.ts';
 
 export interface Service {
   readonly Class: new () => object;

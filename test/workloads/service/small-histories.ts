@@ -4,7 +4,7 @@ import { random as randomOf } from '../../../src/core/random.ts';
 import type { History, Json } from '../../../src/history/operation.ts';
 import { pairs } from '../../../src/history/pairs.ts';
 import { modelChecker } from '../../../src/workloads/service/checker.ts';
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../../src/definitions/operations/promises.ts';
 import { busyHistory, promisesOf } from './busy-clients.ts';
 import { hasOrder as hasOrderWith, idsIn, type Heard, type SeenCall } from './every-order.ts';
 import { services, type Service } from './services.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { AnyPromises } from '../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../../src/definitions/operations/promises.ts';
 import type { History } from '../../../src/history/operation.ts';
 import { cameTrue, statementsChecker } from '../../../src/workloads/service/statements.ts';
 

@@ -1,4 +1,4 @@
-import { defineSystem } from '../../../../systems/define.ts';
+import { defineSystem } from '../../../../src/definitions/define.ts';
 import { system as bundled } from '../../../../systems/servers/zookeeper.ts';
 
 const java = ['java', '-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', 'target/dependency/*'];

@@ -1,8 +1,8 @@
 /** Completes a definition from its compose project, and makes one for a compose file that has none. */
 
 import { basename } from 'node:path';
-import { normalize, type Definition } from '../../../../systems/definition.ts';
-import type { ComposeProject, ServerSystem } from '../../../../systems/server.ts';
+import { normalize, type Definition } from '../../../definitions/definition.ts';
+import type { ComposeProject, ServerSystem } from '../../../definitions/server.ts';
 import { testsWorkload } from '../../../core/tests-workload.ts';
 import { messageOf, UsageError } from '../../../core/errors.ts';
 import { faultTargets } from './fault-targets.ts';

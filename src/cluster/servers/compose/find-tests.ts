@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { templateKinds, type TestCommand, type TestSuite } from '../../../../systems/test-suite.ts';
+import { templateKinds, type TestCommand, type TestSuite } from '../../../definitions/test-suite.ts';
 import { attempt, UsageError } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { contentPath } from '../../images/store.ts';

@@ -8,7 +8,7 @@ import { mkdirSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import { RunError } from '../../../core/errors.ts';
 import type { ServerOptions } from '../../cluster.ts';
 import { engineDoes } from '../../docker/engine.ts';

@@ -3,7 +3,7 @@
  * them. One that another running service mounts too can't: the cut would pull it away under that service.
  */
 
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import { realPathOf } from '../mounts.ts';
 import { isWithin } from '../../../core/paths.ts';
 import { isJob, mapValues, parseMount, volumeLenders, type Mount, type Project } from './project.ts';

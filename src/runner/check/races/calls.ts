@@ -1,6 +1,6 @@
 /** Splits the history of a service without a model into trials, and says what happened to each call. */
 
-import { isRefusal } from '../../../../systems/operations/promises.ts';
+import { isRefusal } from '../../../definitions/operations/promises.ts';
 import { fieldsOf, type Json } from '../../../core/json.ts';
 import { nemesisRecord } from '../../../history/nemesis-record.ts';
 import type { History, Operation } from '../../../history/operation.ts';

@@ -3,7 +3,7 @@
  * responses with a 2xx status, and GraphQL has a field for errors. After a fault, these mean what a 5xx means.
  */
 
-import type { AnyPromises } from '../../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../../definitions/operations/promises.ts';
 import { fieldsOf, isFields, type Json } from '../../../core/json.ts';
 import { referencesOf } from '../../../workloads/service/references.ts';
 import type { Response, Trial, TrialCall } from './calls.ts';

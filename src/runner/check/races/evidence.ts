@@ -1,9 +1,9 @@
 /** Decides whether a run without a violation has tested enough to pass. */
 
 import { stripVTControlCharacters } from 'node:util';
-import type { AnyOperation, AnyPromises } from '../../../../systems/operations/promises.ts';
+import type { AnyOperation, AnyPromises } from '../../../definitions/operations/promises.ts';
 import { shorten } from '../../../../reports/format/values.ts';
-import { secretsOf } from '../../../../systems/operations/secrets.ts';
+import { secretsOf } from '../../../definitions/operations/secrets.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { wordsOf } from '../../../cluster/node-log.ts';
 import { fieldsOf, jsonText, listOf } from '../../../core/json.ts';

@@ -10,7 +10,7 @@ import { dataName } from '../../../core/data-operation.ts';
 import { familyOf, type Response, type TrialCall } from './calls.ts';
 import type { Violation } from './judge-trial.ts';
 import { isRead } from './orders.ts';
-import type { AnyPromises } from '../../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../../definitions/operations/promises.ts';
 
 /** The failures of a service without a model, the worst first. */
 export const ranking: readonly `${Violation['check']}: ${Violation['kind']}`[] = [

@@ -6,8 +6,8 @@
 
 import type { Finding } from '../../../../checkers/finding.ts';
 import type { Verdict } from '../../../../checkers/verdict.ts';
-import type { AnyPromises } from '../../../../systems/operations/promises.ts';
-import type { ServerSystem } from '../../../../systems/server.ts';
+import type { AnyPromises } from '../../../definitions/operations/promises.ts';
+import type { ServerSystem } from '../../../definitions/server.ts';
 import { count } from '../../../history/format.ts';
 import { describeExcused, describeSuspect, type Compared } from '../../../store/compared.ts';
 import { trialsOf, type RunPlan } from '../../../store/plan.ts';

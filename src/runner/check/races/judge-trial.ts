@@ -1,7 +1,7 @@
 /** Decides one trial: some sequential order explains it, none does, or the service is too erratic to tell. */
 
-import type { AnyPromises } from '../../../../systems/operations/promises.ts';
-import { canRestore, type ServerSystem } from '../../../../systems/server.ts';
+import type { AnyPromises } from '../../../definitions/operations/promises.ts';
+import { canRestore, type ServerSystem } from '../../../definitions/server.ts';
 import { isFields, isList, type Json } from '../../../core/json.ts';
 import { drawArguments } from '../../../workloads/service/random-calls.ts';
 import { familyOf, type Response, type Trial, type TrialCall } from './calls.ts';

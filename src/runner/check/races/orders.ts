@@ -1,6 +1,6 @@
 /** Searches for a sequential order in which the service gives the responses of a trial. */
 
-import type { AnyPromises } from '../../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../../definitions/operations/promises.ts';
 import { isFields, isList, type Json } from '../../../core/json.ts';
 import { familyOf, type Execution, type Response, type Trial, type TrialCall } from './calls.ts';
 import { Comparison, type ComparisonOptions, type Difference, type Noise } from './compare.ts';

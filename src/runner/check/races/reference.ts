@@ -1,6 +1,6 @@
 /** Makes calls one at a time on another instance of the service, without faults, and always from the same state. */
 
-import { canRestore, type ServerSystem } from '../../../../systems/server.ts';
+import { canRestore, type ServerSystem } from '../../../definitions/server.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { canonical, type Json } from '../../../core/json.ts';
 import { thread } from '../../../sim/thread.ts';

@@ -1,7 +1,7 @@
 /** Judges the trials of a run in their order, and collects those that no sequential order explains. */
 
-import type { AnyPromises } from '../../../../systems/operations/promises.ts';
-import type { ServerSystem } from '../../../../systems/server.ts';
+import type { AnyPromises } from '../../../definitions/operations/promises.ts';
+import type { ServerSystem } from '../../../definitions/server.ts';
 import type { FinishedRun } from '../finished-run.ts';
 import { familyOf, withoutData, type Trial } from './calls.ts';
 import { Effects } from './effects.ts';

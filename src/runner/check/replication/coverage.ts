@@ -2,7 +2,7 @@
 
 import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import { majorityOf } from '../../../../nemesis/topology.ts';
-import type { Family, NodeId } from '../../../../systems/protocol.ts';
+import type { Family, NodeId } from '../../../definitions/protocol.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { isLeading } from '../../../core/roles.ts';
 import type { Operation } from '../../../history/operation.ts';

@@ -4,8 +4,8 @@
  */
 
 import { divergences, type Replica } from '../../../../checkers/replicas.ts';
-import type { Definition } from '../../../../systems/definition.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { Definition } from '../../../definitions/definition.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import { canonical, type Fields } from '../../../core/json.ts';
 import { positionsIn } from './positions.ts';
 import type { ViolationSubject } from '../../../history/violation-subject.ts';

@@ -1,7 +1,7 @@
 /** Says which situations each family of systems has, and observes those that are about no failover. */
 
 import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
-import type { Family, NodeId } from '../../../../systems/protocol.ts';
+import type { Family, NodeId } from '../../../definitions/protocol.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { leaderSituations, type Situation } from '../../../store/coverage.ts';

@@ -5,7 +5,7 @@ import { GroupState } from '../../../../nemesis/activities/group-state.ts';
 import { ActivityWatch } from '../../../../nemesis/activities/watch.ts';
 import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
-import { familyOf } from '../../../../systems/families.ts';
+import { familyOf } from '../../../definitions/families.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { RunPairs } from '../../../store/pairs.ts';
 import type { Abilities } from '../../resolve/abilities.ts';

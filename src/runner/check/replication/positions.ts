@@ -1,9 +1,9 @@
 /** Reads from a node's probes how much of each log it has applied. */
 
 import type { Replica } from '../../../../checkers/replicas.ts';
-import type { Definition } from '../../../../systems/definition.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
-import { roleOf } from '../../../../systems/roles.ts';
+import type { Definition } from '../../../definitions/definition.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
+import { roleOf } from '../../../definitions/roles.ts';
 import type { Fields } from '../../../core/json.ts';
 
 /** The probe `applied`, or else `commit`, of the node and of each of its parts, with the probe `digest` beside it. */

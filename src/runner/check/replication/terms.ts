@@ -1,8 +1,8 @@
 /** Checks the terms, roles and commit indexes that nodes report. */
 
 import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
-import type { Claim, NodeId, SystemFace } from '../../../../systems/protocol.ts';
-import type { ServerSystem } from '../../../../systems/server.ts';
+import type { Claim, NodeId, SystemFace } from '../../../definitions/protocol.ts';
+import type { ServerSystem } from '../../../definitions/server.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { isLeading } from '../../../core/roles.ts';
 import { count, duration } from '../../../history/format.ts';

@@ -3,7 +3,7 @@
 import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import { isRemoval, removalKinds } from '../../../../nemesis/scenarios/stage.ts';
 import { actingAs } from '../../../../nemesis/scenarios/declared-outages.ts';
-import type { Claim } from '../../../../systems/protocol.ts';
+import type { Claim } from '../../../definitions/protocol.ts';
 import { duration } from '../../../history/format.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';

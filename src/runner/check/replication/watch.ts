@@ -2,7 +2,7 @@
 
 import type { NemesisTarget } from '../../../../nemesis/fault.ts';
 import { ClusterView } from '../../../../nemesis/scenarios/view.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { Fields } from '../../../core/json.ts';
 import { isLeading } from '../../../core/roles.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -15,8 +15,8 @@ import type { Watcher } from '../watcher.ts';
 import { coverageWatch, snapshotProbe } from './coverage.ts';
 import { DigestWatch } from './digests.ts';
 import { termsWatch } from './terms.ts';
-import { familyOf } from '../../../../systems/families.ts';
-import { scenarioGroups, type NodeGroup } from '../../../../systems/groups.ts';
+import { familyOf } from '../../../definitions/families.ts';
+import { scenarioGroups, type NodeGroup } from '../../../definitions/groups.ts';
 
 /** A node has reported that it leads. */
 export interface Election {

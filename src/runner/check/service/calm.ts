@@ -1,7 +1,7 @@
 /** Says what a cluster without faults owes, and from when on. A node that is starting owes nothing. */
 
-import type { Definition } from '../../../../systems/definition.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { Definition } from '../../../definitions/definition.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { ServiceRules } from '../../plan/rules.ts';
 import type { Timeouts } from '../../plan/timeouts.ts';
 import type { RestartWatch } from './restart-watch.ts';

@@ -2,8 +2,8 @@
 
 import { notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
-import type { Definition } from '../../../../systems/definition.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { Definition } from '../../../definitions/definition.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { count, duration } from '../../../history/format.ts';
 import { timeoutsOf } from '../../plan/timeouts.ts';

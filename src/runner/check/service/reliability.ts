@@ -2,7 +2,7 @@
 
 import { inOneLine } from '../../../history/error-kind.ts';
 import type { Verdict } from '../../../../checkers/verdict.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { Attempt, Row } from './table.ts';
 
 /** A warning needs this share of failures, and this many times the share before the first fault. */

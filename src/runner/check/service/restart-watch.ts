@@ -1,7 +1,7 @@
 /** Follows which restarted servers have yet to respond, and their versions. It sends nothing. */
 
-import type { NodeId } from '../../../../systems/protocol.ts';
-import type { PhaseName, VersionPhase } from '../../../../systems/version-phases.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
+import type { PhaseName, VersionPhase } from '../../../definitions/version-phases.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import type { Version } from '../../../cluster/faults.ts';
 import { restartProbe, versionProbe } from '../../../core/roles.ts';

@@ -1,8 +1,8 @@
 /** Decides whether a node may refuse calls that other nodes serve. */
 
-import type { Definition } from '../../../../systems/definition.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
-import { roleOf } from '../../../../systems/roles.ts';
+import type { Definition } from '../../../definitions/definition.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
+import { roleOf } from '../../../definitions/roles.ts';
 import type { Row, ServiceTable } from './table.ts';
 
 /** The leaders of different shards serve only their share of the updates. */

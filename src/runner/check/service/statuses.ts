@@ -1,7 +1,7 @@
 /** Follows the roles that nodes report, to describe a cluster that is stuck or never stops electing. */
 
 import { count, moment } from '../../../../reports/format/values.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { isLeading } from '../../../core/roles.ts';
 

@@ -1,8 +1,8 @@
 /** Counts which calls were served: by node, operation, key and phase of an upgrade. All checks of service read this table. */
 
-import { withoutMarkup } from '../../../../systems/operations/error-pages.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
-import type { PhaseName } from '../../../../systems/version-phases.ts';
+import { withoutMarkup } from '../../../definitions/operations/error-pages.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
+import type { PhaseName } from '../../../definitions/version-phases.ts';
 import { generalized } from '../../../core/cause.ts';
 import { count } from '../../../history/format.ts';
 import type { Operation } from '../../../history/operation.ts';

@@ -3,7 +3,7 @@
  * with each loss, so the next attempt may take as long again as the losses have lasted.
  */
 
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import { rtoMaxUs, rtoMinUs } from '../../../cluster/network-model/tcp.ts';
 
 export function tcpBackoff(all: readonly NodeId[], losesPackets: (a: NodeId, b: NodeId) => boolean) {

@@ -5,7 +5,7 @@ import { actingAs, startedKind } from '../../../../nemesis/scenarios/declared-ou
 import { isRemoval } from '../../../../nemesis/scenarios/stage.ts';
 import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import { majorityOf } from '../../../../nemesis/topology.ts';
-import type { NodeId, SystemFace } from '../../../../systems/protocol.ts';
+import type { NodeId, SystemFace } from '../../../definitions/protocol.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { fieldsOf, listOf, type Fields, type Json } from '../../../core/json.ts';
 import { baseName, faultStep } from '../../../history/nemesis-record.ts';

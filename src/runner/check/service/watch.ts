@@ -1,9 +1,9 @@
 /** Feeds the events of a run to the timeline and the table, and sets up the checks that compare the two. */
 
 import type { NemesisTarget } from '../../../../nemesis/fault.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
-import { rolesOf } from '../../../../systems/roles.ts';
-import { versionPhases } from '../../../../systems/version-phases.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
+import { rolesOf } from '../../../definitions/roles.ts';
+import { versionPhases } from '../../../definitions/version-phases.ts';
 import { versionProbe } from '../../../core/roles.ts';
 import { baseName, faultStep } from '../../../history/nemesis-record.ts';
 import type { Operation } from '../../../history/operation.ts';

@@ -1,7 +1,7 @@
 /** Lists the disks that faults were meant for, and that held no data. */
 
 import { useCheck, type Check } from '../../../../checkers/checks.ts';
-import { neededBy } from '../../../../systems/server.ts';
+import { neededBy } from '../../../definitions/server.ts';
 import type { DefinitionUse } from '../../../cluster/cluster.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { plannedFaults } from '../../../store/plan.ts';

@@ -1,7 +1,7 @@
 /** Lists the nodes whose reads another node serves, as when every client calls the first node. Their copies are never compared. */
 
 import { useCheck, type Check } from '../../../../checkers/checks.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { isModulePath } from '../../resolve/module-path.ts';
 import type { RunSetup } from '../run-setup.ts';

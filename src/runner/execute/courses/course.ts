@@ -1,6 +1,6 @@
 /** A course is the way in which one kind of plan makes its calls and injects its faults. */
 
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import { withStatedCompletions } from '../../../workloads/earlier-results.ts';
 import { clients } from '../../../workloads/generator/index.ts';
 import { FinalClients } from '../ending/final-clients.ts';

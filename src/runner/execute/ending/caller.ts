@@ -1,6 +1,6 @@
 /** How the ending makes single calls of a workload, whether its load is steady or a run of trials directs it. */
 
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { What } from '../../../workloads/mix.ts';
 import { plainReads } from '../../../workloads/reads.ts';

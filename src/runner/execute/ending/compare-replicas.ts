@@ -3,8 +3,8 @@
 import { divergences, replicaComparison, type Replica, type Disagreement } from '../../../../checkers/replicas.ts';
 import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import { rowOf, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
-import { neededBy } from '../../../../systems/server.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
+import { neededBy } from '../../../definitions/server.ts';
 import { NoAnswer } from '../../../cluster/cluster.ts';
 import { isList } from '../../../core/json.ts';
 import { andMore } from '../../../history/format.ts';
@@ -14,7 +14,7 @@ import { differentData, differentMembers } from '../../check/replication/verdict
 import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';
 import { lastPositions, replicaSources, type ReplicaSource, lastMembers } from './replica-sources.ts';
 import type { Run } from '../run.ts';
-import { roleOf } from '../../../../systems/roles.ts';
+import { roleOf } from '../../../definitions/roles.ts';
 import { exitedNodes, mayStop } from '../../check/bad-disk.ts';
 import { withSubclass } from '../../../core/subclass.ts';
 import { traitorsOf } from '../../plan/planned-faults.ts';

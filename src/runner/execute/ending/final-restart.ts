@@ -5,7 +5,7 @@
 
 import type { Verdict } from '../../../../checkers/verdict.ts';
 import { begin } from '../../../../nemesis/target/records.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import { untilNodesAreBack } from '../../../cluster/node-starts.ts';
 import { startTimeout } from '../../../cluster/timeouts.ts';
 import { finalRestartShape } from '../../../history/nemesis-record.ts';

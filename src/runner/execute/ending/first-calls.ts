@@ -1,6 +1,6 @@
 /** Tries each operation at each server before the first fault, to learn which of them serve what. */
 
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { What } from '../../../workloads/mix.ts';
 import { operationOf } from '../../check/service/table.ts';
 import type { Run } from '../run.ts';

@@ -1,8 +1,8 @@
 /** The ways to learn what a node holds: the positions that it reports, a server's digest, or reads of each key. */
 
 import type { Replica } from '../../../../checkers/replicas.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
-import { roleOf } from '../../../../systems/roles.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
+import { roleOf } from '../../../definitions/roles.ts';
 import { NoAnswer } from '../../../cluster/cluster.ts';
 import { canonical, fieldsOf, isList, listOf, type Json } from '../../../core/json.ts';
 import { replicaProbes } from '../../../cluster/protocol-host/replica-probes.ts';

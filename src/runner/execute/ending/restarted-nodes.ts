@@ -4,8 +4,8 @@
  */
 
 import { breaksDisk } from '../../../../nemesis/target/troubles.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
-import { definitionAt } from '../../../../systems/roles.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
+import { definitionAt } from '../../../definitions/roles.ts';
 import { untilNodesAreBack } from '../../../cluster/node-starts.ts';
 import { deadlineIn } from '../../../cluster/timeouts.ts';
 import { describeFailure } from '../../../core/crash-output.ts';

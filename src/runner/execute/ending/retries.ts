@@ -1,6 +1,6 @@
 /** Retries each node, operation and key that has last failed, until it is served or its outage can be judged. */
 
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { What } from '../../../workloads/mix.ts';
 import type { SuspectOptions } from '../../check/service/operations.ts';
 import { operationOf, type Row } from '../../check/service/table.ts';

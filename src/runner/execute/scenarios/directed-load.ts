@@ -1,6 +1,6 @@
 /** The load whose calls a scenario starts one by one. They come from the workload's generator. */
 
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { What } from '../../../workloads/mix.ts';
 import type { Call } from '../trials/clients.ts';
 import { isOk } from '../trials/source.ts';

@@ -29,7 +29,7 @@ import type { ReadBack } from './read-back.ts';
 import { toleratesMinority } from '../../resolve/claims.ts';
 import { timeoutsOf } from '../../plan/timeouts.ts';
 import { playVersionPhases, type PhaseOptions } from '../../../../nemesis/scenarios/version-phases.ts';
-import { versionPhases } from '../../../../systems/version-phases.ts';
+import { versionPhases } from '../../../definitions/version-phases.ts';
 
 const startsWithinMs = 30_000;
 /** Where operations don't show whether the system serves, no wait for one lasts longer. */

@@ -6,7 +6,7 @@ import type { Evidence } from '../../../../nemesis/fault.ts';
 import { holdOf } from '../../../../nemesis/hold.ts';
 import { begin } from '../../../../nemesis/target/records.ts';
 import type { AnyTrouble, Trouble } from '../../../../nemesis/target/troubles.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { CallStep, HeldStep } from '../../../cluster/faults.ts';
 import type { HeldSite, OpenSiteHold } from '../../../cluster/sites.ts';
 import type { Trials } from '../../../store/plan.ts';

@@ -3,8 +3,8 @@
  * bugs, which a frequent crash would hide.
  */
 
-import type { NodeId } from '../../../../systems/protocol.ts';
-import type { Definition } from '../../../../systems/definition.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
+import type { Definition } from '../../../definitions/definition.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { resetName } from '../../../workloads/service/resets.ts';

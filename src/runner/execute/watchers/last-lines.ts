@@ -1,6 +1,6 @@
 /** Keeps what the nodes printed last, which tells one way of being stuck from another. */
 
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { RunSetup } from '../../check/run-setup.ts';
 import type { ServiceWatch } from '../../check/service/watch.ts';
 import type { Watcher } from '../../check/watcher.ts';

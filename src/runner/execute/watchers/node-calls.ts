@@ -1,7 +1,7 @@
 /** Follows the calls at each node, by which a test measures the kills and pauses of the user's own commands. */
 
 import type { NodeCalls } from '../../../../nemesis/fault.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Watcher } from '../../check/watcher.ts';
 import type { RunSetup } from '../../check/run-setup.ts';

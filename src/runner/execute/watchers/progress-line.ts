@@ -1,6 +1,6 @@
 /** Keeps what the progress line shows: the counts of operations, their rate, and the leader. */
 
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { isLeading } from '../../../core/roles.ts';
 import type { Watcher } from '../../check/watcher.ts';

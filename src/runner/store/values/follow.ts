@@ -1,6 +1,6 @@
 /** Follows the damaged values of a failed run of servers: in a replay if it was simulated, and otherwise in its kept files. */
 
-import { secretsOf } from '../../../../systems/operations/secrets.ts';
+import { secretsOf } from '../../../definitions/operations/secrets.ts';
 import { messageOf } from '../../../core/errors.ts';
 import { isRecognizable, ValueSearch, type RawSightings } from '../../../core/value-search.ts';
 import type { DamagedValues } from '../../../store/damaged-values.ts';

@@ -3,7 +3,7 @@
 import { checkId, neverChecked, type SkippedCheck } from '../../../../checkers/checks.ts';
 import type { FaultKind } from '../../../../nemesis/fault.ts';
 import { whyImpossible } from '../../../../nemesis/schedule.ts';
-import { faultsOfClasses } from '../../../../systems/bad-disk.ts';
+import { faultsOfClasses } from '../../../definitions/bad-disk.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { omittedFaults } from '../../../runner/resolve/fault-selection.ts';
 import { simulatedCapabilities } from '../../../sim/capabilities.ts';

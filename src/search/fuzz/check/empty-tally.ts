@@ -1,6 +1,6 @@
 /** The tally of a campaign before its first run. It knows what runs should reach, so that it can report what none did. */
 
-import type { Definition } from '../../../../systems/definition.ts';
+import type { Definition } from '../../../definitions/definition.ts';
 import { testsWorkload } from '../../../core/tests-workload.ts';
 import { isExpectedRefusal } from '../../../runner/check/races/evidence.ts';
 import { loadSimulated } from '../../../runner/resolve/extensions.ts';

@@ -3,7 +3,7 @@
 import { familyActivities } from '../../../../nemesis/activities/watch.ts';
 import { membershipRequests } from '../../../../nemesis/faults/membership.ts';
 import { canUpgrade } from '../../../../nemesis/faults/upgrade.ts';
-import { familyOf } from '../../../../systems/families.ts';
+import { familyOf } from '../../../definitions/families.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { interruptions, type ActivityName, type Interruption } from '../../../core/pairs.ts';
 import { baseName } from '../../../history/nemesis-record.ts';

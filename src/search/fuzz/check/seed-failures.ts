@@ -2,7 +2,7 @@
 
 import { largestOffset } from '../../../../reports/run/clocks.ts';
 import { faultIntervals } from '../../../../reports/run/fault-intervals.ts';
-import type { Definition } from '../../../../systems/definition.ts';
+import type { Definition } from '../../../definitions/definition.ts';
 import { faultStep } from '../../../history/nemesis-record.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
 import { abilitiesOfSystem, isServerCluster } from '../../../runner/resolve/abilities.ts';

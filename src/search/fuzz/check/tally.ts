@@ -1,6 +1,6 @@
 /** Aggregates the results of a campaign. For passing runs, it keeps only counts. */
 
-import { stateProbes, type Figure } from '../../../../systems/protocol.ts';
+import { stateProbes, type Figure } from '../../../definitions/protocol.ts';
 import type { FunctionEntries } from '../../../cluster/sites.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { packageVersion } from '../../../core/package.ts';

@@ -4,7 +4,7 @@
  * the roles of the nodes and how far their terms are behind, but no names and no absolute numbers.
  */
 
-import { stateProbes } from '../../../../systems/protocol.ts';
+import { stateProbes } from '../../../definitions/protocol.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { hashString } from '../../../core/random.ts';
 import { termProbes } from '../../../core/roles.ts';

@@ -1,6 +1,6 @@
 /** Executes a plan in the simulator, in this process, without writing any files. */
 
-import type { ClusterState } from '../../../../systems/protocol.ts';
+import type { ClusterState } from '../../../definitions/protocol.ts';
 import type { FunctionCoverage, SiteListener } from '../../../cluster/sites.ts';
 import type { OnStep } from '../../../sim/engine/timeline.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';

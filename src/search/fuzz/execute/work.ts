@@ -1,6 +1,6 @@
 /** The work of a campaign worker: running seeds and shrinking failures. It also works on the main thread. */
 
-import type { Definition } from '../../../../systems/definition.ts';
+import type { Definition } from '../../../definitions/definition.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { optimizeEarly } from '../../../core/optimize-early.ts';
 import type { Activity } from '../../../runner/check/finished-run.ts';

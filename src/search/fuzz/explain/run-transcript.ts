@@ -1,6 +1,6 @@
 /** A run as a transcript: every event that changes something, in fixed columns, with clients and faults among them. */
 
-import type { ClusterState, Json, NodeId, NodeView } from '../../../../systems/protocol.ts';
+import type { ClusterState, Json, NodeId, NodeView } from '../../../definitions/protocol.ts';
 import { formatTrouble } from '../../../../nemesis/target/troubles.ts';
 import { truncateText } from '../../../../reports/format/truncate.ts';
 import { describeOrigin } from '../../../../reports/program/origins.ts';

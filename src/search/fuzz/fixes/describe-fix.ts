@@ -1,7 +1,7 @@
 /** What a measurement and the check of a fix have shown, and what to do if that is too little. */
 
 import { count } from '../../../../reports/format/values.ts';
-import type { Settings } from '../../../../systems/protocol.ts';
+import type { Settings } from '../../../definitions/protocol.ts';
 import { clewCommand, quote } from '../../../core/shell.ts';
 import { checkOf } from '../../../runner/check/failures.ts';
 import { settingOptions } from '../../../runner/replay/changed-settings.ts';

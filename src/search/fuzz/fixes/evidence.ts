@@ -1,6 +1,6 @@
 /** Runs as many independent variations as a measured failure rate needs. */
 
-import type { TestSuite } from '../../../../systems/test-suite.ts';
+import type { TestSuite } from '../../../definitions/test-suite.ts';
 import type { FailureRate, RunPlan } from '../../../store/plan.ts';
 import { lowerBound, runsNeeded } from './failure-rate.ts';
 import { perturbations } from './variations.ts';

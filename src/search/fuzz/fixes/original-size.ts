@@ -1,7 +1,7 @@
 /** Variations of a shrunk schedule on all the nodes of its scenario. Half a fix may suffice where a node has no peers. */
 
 import type { FaultRecord } from '../../../../nemesis/target/troubles.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import { random } from '../../../core/random.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { plainReads } from '../../../workloads/reads.ts';

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Settings } from '../../../../systems/protocol.ts';
+import type { Settings } from '../../../definitions/protocol.ts';
 import { messageOf, UsageError } from '../../../core/errors.ts';
 import { clewCommand, quote } from '../../../core/shell.ts';
 import { loadAnySystem, subjectOf } from '../../../runner/resolve/extensions.ts';

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Settings } from '../../../../systems/protocol.ts';
+import type { Settings } from '../../../definitions/protocol.ts';
 import { exitCodes, messageOf, UsageError } from '../../../core/errors.ts';
 import { subjectOf, type Subject } from '../../../runner/resolve/extensions.ts';
 import { executeAndStore } from '../../../runner/store/execute-and-store.ts';

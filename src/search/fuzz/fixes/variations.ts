@@ -4,7 +4,7 @@
  */
 
 import type { AnyTrouble, FaultRecord, Troubles } from '../../../../nemesis/target/troubles.ts';
-import { commandsOfRun, type TestSuite } from '../../../../systems/test-suite.ts';
+import { commandsOfRun, type TestSuite } from '../../../definitions/test-suite.ts';
 import { random, type Random } from '../../../core/random.ts';
 import { pairs } from '../../../history/pairs.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';

@@ -3,8 +3,8 @@
  * settings come from the campaign's own options, so that the file can't choose code or a command.
  */
 
-import type { Definition } from '../../../../systems/definition.ts';
-import type { Json, Settings } from '../../../../systems/protocol.ts';
+import type { Definition } from '../../../definitions/definition.ts';
+import type { Json, Settings } from '../../../definitions/protocol.ts';
 import type { Fields } from '../../../core/checks.ts';
 import { UsageError } from '../../../core/errors.ts';
 import { canonical } from '../../../core/json.ts';

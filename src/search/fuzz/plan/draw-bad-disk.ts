@@ -1,7 +1,7 @@
 /** Draws the runs in which one node has a bad disk, and says why a campaign has none. */
 
 import type { SkippedCheck } from '../../../../checkers/checks.ts';
-import { diskClassesFor, faultsOfClasses, type DiskFaultClass } from '../../../../systems/bad-disk.ts';
+import { diskClassesFor, faultsOfClasses, type DiskFaultClass } from '../../../definitions/bad-disk.ts';
 import { possibleClasses } from '../../../runner/check/bad-disk.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { drawSiteSearch } from './draw-scenarios.ts';

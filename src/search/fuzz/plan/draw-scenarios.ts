@@ -2,7 +2,7 @@
 
 import type { FaultKind } from '../../../../nemesis/fault.ts';
 import { isRemoval } from '../../../../nemesis/scenarios/stage.ts';
-import { runsGo } from '../../../../systems/server.ts';
+import { runsGo } from '../../../definitions/server.ts';
 import { isClaimed } from '../../../runner/resolve/claims.ts';
 import type { DrawnCourse, RunPlan } from '../../../store/plan.ts';
 import { drawPlan, type Choices } from './draw-plan.ts';

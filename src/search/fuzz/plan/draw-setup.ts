@@ -2,9 +2,9 @@
 
 import type { FaultKind } from '../../../../nemesis/fault.ts';
 import { faultKinds, faultsUnder, survivedFaults } from '../../../../nemesis/index.ts';
-import type { Definition } from '../../../../systems/definition.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
-import { machinesWithoutClients, nodeNames } from '../../../../systems/server.ts';
+import type { Definition } from '../../../definitions/definition.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
+import { machinesWithoutClients, nodeNames } from '../../../definitions/server.ts';
 import { UsageError } from '../../../core/errors.ts';
 import { random, type Random } from '../../../core/random.ts';
 import { systemUnder, type ChosenFaults } from '../../../runner/resolve/extensions.ts';
@@ -16,7 +16,7 @@ import type { Workload } from '../../../workloads/workload.ts';
 import { swarm } from './swarm.ts';
 import { abilitiesOf, type Abilities } from '../../../runner/resolve/abilities.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
-import { scenarioGroups } from '../../../../systems/groups.ts';
+import { scenarioGroups } from '../../../definitions/groups.ts';
 import { hasLayer } from '../../../runner/plan/policy.ts';
 import { placeInOpening, type OpeningSeeds } from '../../../store/opening.ts';
 import { campaignPolicy, type CampaignPolicy } from './campaign-policy.ts';

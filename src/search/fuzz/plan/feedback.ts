@@ -5,7 +5,7 @@
 
 import { baseName } from '../../../history/nemesis-record.ts';
 import { survivedFaults } from '../../../../nemesis/index.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import { pickWeighted, random } from '../../../core/random.ts';
 import { systemUnder } from '../../../runner/resolve/extensions.ts';
 import type { RunPlan } from '../../../store/plan.ts';

@@ -4,7 +4,7 @@
  */
 
 import { faultKinds } from '../../../../nemesis/index.ts';
-import { neededBy } from '../../../../systems/server.ts';
+import { neededBy } from '../../../definitions/server.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { WorkloadMix } from '../../../workloads/workload.ts';
 import { drawPlan, withShapes, type Choices } from './draw-plan.ts';

@@ -5,7 +5,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Settings } from '../../../../systems/protocol.ts';
+import type { Settings } from '../../../definitions/protocol.ts';
 import { listOf } from '../../../core/json.ts';
 import { pickWeighted, random, type Random } from '../../../core/random.ts';
 import { withoutCause } from '../../../core/subclass.ts';

@@ -1,7 +1,7 @@
 /** Where the plan of a seed comes from: the run profiles draw it, and the learning strategies may change it. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Json, Settings } from '../../../../systems/protocol.ts';
+import type { Json, Settings } from '../../../definitions/protocol.ts';
 import { UsageError } from '../../../core/errors.ts';
 import type { CampaignAsked } from '../../../store/campaign.ts';
 import type { RunPlan } from '../../../store/plan.ts';

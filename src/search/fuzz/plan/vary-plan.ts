@@ -5,7 +5,7 @@
 
 import type { ScheduledFault } from '../../../../nemesis/fault.ts';
 import { deaf, edgesOf, mute } from '../../../../nemesis/topology.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { Random } from '../../../core/random.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { variation } from './swarm.ts';

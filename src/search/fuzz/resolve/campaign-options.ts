@@ -2,13 +2,13 @@
 
 import { checkModels } from '../../../runner/resolve/checkable-models.ts';
 import { defaultWorkloads } from '../../../workloads/index.ts';
-import { lacksHere, settingsHere } from '../../../../systems/server.ts';
+import { lacksHere, settingsHere } from '../../../definitions/server.ts';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
-import { isModelFree } from '../../../../systems/operations/promises.ts';
-import type { Settings } from '../../../../systems/protocol.ts';
-import { machinesWithoutClients, nodeNames } from '../../../../systems/server.ts';
-import type { Definition } from '../../../../systems/definition.ts';
+import { isModelFree } from '../../../definitions/operations/promises.ts';
+import type { Settings } from '../../../definitions/protocol.ts';
+import { machinesWithoutClients, nodeNames } from '../../../definitions/server.ts';
+import type { Definition } from '../../../definitions/definition.ts';
 import { simulatedCapabilities } from '../../../sim/capabilities.ts';
 import { modelNamed } from '../../../runner/resolve/demands.ts';
 import { parseDuration } from '../../../core/duration.ts';

@@ -3,7 +3,7 @@
  * then to a clean stop. Each run begins with the files that it has left, as after `docker compose restart`.
  */
 
-import type { ServerSystem } from '../../../../systems/server.ts';
+import type { ServerSystem } from '../../../definitions/server.ts';
 import { digestOfValue, isStored, recordsOf, storeBytes } from '../../../cluster/images/store.ts';
 import { numberInodes, type ImageDirectory, type ImageNode } from '../../../cluster/images/tree.ts';
 import { flagOf } from '../../../cluster/servers/compose/labels.ts';

@@ -1,6 +1,6 @@
 /** Turns the compose project of a definition into the containers that the simulator runs. */
 
-import type { ComposeProject } from '../../../../systems/server.ts';
+import type { ComposeProject } from '../../../definitions/server.ts';
 import { simulatedPlatform } from '../../../cluster/images/archive.ts';
 import type { Image } from '../../../cluster/images/load.ts';
 import { digestOfValue } from '../../../cluster/images/store.ts';

@@ -1,6 +1,6 @@
 /** Presents the containers of a simulated project as the machines of a cluster. */
 
-import { defaultStartS } from '../../../../systems/server.ts';
+import { defaultStartS } from '../../../definitions/server.ts';
 import { CommandFailed } from '../../../cluster/faults.ts';
 import type { Listener, ServerMachine, ServerMachines } from '../../../cluster/machines/platform.ts';
 import { keptLines } from '../../../core/printed.ts';

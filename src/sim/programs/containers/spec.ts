@@ -1,6 +1,6 @@
 /** A compose project as the simulator runs it: plain data, with its images and mounts resolved. */
 
-import type { ComposeProject } from '../../../../systems/server.ts';
+import type { ComposeProject } from '../../../definitions/server.ts';
 import type { ImageDirectory, ImageNode } from '../../../cluster/images/tree.ts';
 import type { Service } from '../../../cluster/servers/compose/project.ts';
 import type { ContainerSettings } from '../../os/container.ts';

@@ -1,7 +1,7 @@
 /** Saves the documents of a MongoDB, and restores them while the service stays connected. Indexes stay as they are. */
 
 import { deserialize, serialize, type Document } from 'bson';
-import type { Tables } from '../../../../systems/server.ts';
+import type { Tables } from '../../../definitions/server.ts';
 import { withExchange, type Exchange } from '../exchange.ts';
 
 /** The header of an OP_MSG, its flags, and the kind of its only section. */

@@ -1,6 +1,6 @@
 /** Saves the rows and counters of all databases, and restores them while the service stays connected. */
 
-import type { Tables } from '../../../../systems/server.ts';
+import type { Tables } from '../../../definitions/server.ts';
 import { identifier, open, type Connection } from './connection.ts';
 
 const isOwn = (schema: string): string =>

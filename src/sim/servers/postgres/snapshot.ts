@@ -1,6 +1,6 @@
 /** Saves the rows and sequences of all databases, and restores them while the service stays connected. */
 
-import type { Tables } from '../../../../systems/server.ts';
+import type { Tables } from '../../../definitions/server.ts';
 import { parseExact } from '../../../core/json.ts';
 import { literal, open, type Address, type Connection } from './connection.ts';
 

@@ -2,7 +2,7 @@
  * Checks the membership that servers use and report to administrators against their logs, not against their beliefs.
  */
 
-import type { ClusterState, NodeId, Request } from '../../../protocol.ts';
+import type { ClusterState, NodeId, Request } from '../../../../src/definitions/protocol.ts';
 import { configurationText, isVoterOf, votersOf, type Configuration } from '../configuration.ts';
 import type { RaftState } from '../inspection.ts';
 import type { Entry } from '../messages.ts';

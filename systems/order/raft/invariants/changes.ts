@@ -1,6 +1,6 @@
 /** Detects events that change nothing most invariants look at (heartbeats, above all), so that those can be skipped. */
 
-import type { ClusterState, Json, NodeId } from '../../../protocol.ts';
+import type { ClusterState, Json, NodeId } from '../../../../src/definitions/protocol.ts';
 import type { RaftState, Role } from '../inspection.ts';
 import type { Entry, Snapshot } from '../messages.ts';
 

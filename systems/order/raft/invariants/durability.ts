@@ -3,7 +3,7 @@
  * state).
  */
 
-import type { DiskImage, NodeId, Request } from '../../../protocol.ts';
+import type { DiskImage, NodeId, Request } from '../../../../src/definitions/protocol.ts';
 import type { Command } from '../../../machines/machine.ts';
 import type { Entry, HardState, Snapshot } from '../messages.ts';
 import { invariant, wasQuorum } from './invariant.ts';

@@ -2,7 +2,7 @@
  * The five safety properties of figure 3 of the paper. Each checks only what changed at the server that had the event.
  */
 
-import type { NodeId, ViolationReport } from '../../../protocol.ts';
+import type { NodeId, ViolationReport } from '../../../../src/definitions/protocol.ts';
 import type { LogView, RaftState } from '../inspection.ts';
 import type { Entry, Snapshot } from '../messages.ts';
 import { invariant } from './invariant.ts';

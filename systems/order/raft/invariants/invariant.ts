@@ -1,4 +1,4 @@
-import type { ClusterState, Invariant, InvariantWatch } from '../../../protocol.ts';
+import type { ClusterState, Invariant, InvariantWatch } from '../../../../src/definitions/protocol.ts';
 import type { SomeNodes } from '../../../parts/quorum.ts';
 import { isQuorumOf } from '../configuration.ts';
 import type { RaftState } from '../inspection.ts';

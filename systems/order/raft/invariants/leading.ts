@@ -1,6 +1,6 @@
 /** Invariants on a leader's reads and leases, and bounds on its pipeline and on each server's log. */
 
-import type { NodeId } from '../../../protocol.ts';
+import type { NodeId } from '../../../../src/definitions/protocol.ts';
 import { invariant, wasQuorum } from './invariant.ts';
 import { raftDefaults } from '../settings.ts';
 

@@ -1,6 +1,6 @@
 /** The invariants of membership changes (Raft thesis, chapter 4). They check nothing before the first change. */
 
-import type { ClusterState, NodeId, ViolationReport } from '../../../protocol.ts';
+import type { ClusterState, NodeId, ViolationReport } from '../../../../src/definitions/protocol.ts';
 import { configurationText, doQuorumsMeet, isQuorumOf, isVoterOf, type Configuration } from '../configuration.ts';
 import type { RaftState } from '../inspection.ts';
 import { holds, isDurable } from './durability.ts';

@@ -1,6 +1,6 @@
 /** Raft mutants with one known election bug each. */
 
-import type { Mutant, NodeId } from '../../../protocol.ts';
+import type { Mutant, NodeId } from '../../../../src/definitions/protocol.ts';
 import { KeyValue } from '../../../machines/key-value.ts';
 import { Candidacy } from '../../../parts/candidacy.ts';
 import { replicated } from '../../../parts/order.ts';

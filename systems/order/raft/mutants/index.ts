@@ -1,6 +1,6 @@
 /** Raft with one known bug each, for checkers and faults to find. */
 
-import type { Mutant } from '../../../protocol.ts';
+import type { Mutant } from '../../../../src/definitions/protocol.ts';
 import type { RaftMessage } from '../messages.ts';
 import { electionMutants } from './elections.ts';
 import { membershipMutants } from './membership.ts';

@@ -1,6 +1,6 @@
 /** Raft mutants with one known bug each in replication, commitment or sessions. */
 
-import type { Mutant, NodeId, Response } from '../../../protocol.ts';
+import type { Mutant, NodeId, Response } from '../../../../src/definitions/protocol.ts';
 import { KeyValue } from '../../../machines/key-value.ts';
 import type { Command } from '../../../machines/machine.ts';
 import { replicated } from '../../../parts/order.ts';

@@ -1,6 +1,6 @@
 /** Raft mutants with one known snapshot bug each. */
 
-import type { Json, Mutant } from '../../../protocol.ts';
+import type { Json, Mutant } from '../../../../src/definitions/protocol.ts';
 import { KeyValue } from '../../../machines/key-value.ts';
 import { replicated } from '../../../parts/order.ts';
 import { Sessions } from '../../../parts/sessions.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { Timestamp } from '../../../parts/clocks.ts';
-import type { Json } from '../../../protocol.ts';
+import type { Json } from '../../../../src/definitions/protocol.ts';
 
 /** A client's update: `f` and the fields of its value. */
 export interface Update {

@@ -3,7 +3,7 @@
  */
 
 import type { Timestamp } from '../../../parts/clocks.ts';
-import type { Json } from '../../../protocol.ts';
+import type { Json } from '../../../../src/definitions/protocol.ts';
 import { nameOf, Refusal, unknown, type DataType } from './data-type.ts';
 import { live, ofTagged } from './tagged.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import type { Timestamp } from '../../../parts/clocks.ts';
-import type { Json } from '../../../protocol.ts';
+import type { Json } from '../../../../src/definitions/protocol.ts';
 import { union, type DataType, type Refusal, type Update } from './data-type.ts';
 
 /** By tag, which is the timestamp of the operation. */

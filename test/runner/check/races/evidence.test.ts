@@ -19,7 +19,7 @@ import { installed } from '../../../../src/sim/servers/postgres/installed.ts';
 import type { Acceptance } from '../../../../src/store/acceptance.ts';
 import { describeUnobserved, type Compared } from '../../../../src/store/compared.ts';
 import type { RunPlan } from '../../../../src/store/plan.ts';
-import type { NeededServer, ServerSystem } from '../../../../systems/server.ts';
+import type { NeededServer, ServerSystem } from '../../../../src/definitions/server.ts';
 import { run, trialPlan } from './runs.ts';
 import { suspectList } from '../../../../src/search/fuzz/check/suspects.ts';
 import type { Suspect } from '../../../../src/store/campaign.ts';

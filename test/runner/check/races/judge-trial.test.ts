@@ -6,8 +6,8 @@ import { trialsIn, type Response, type Trial, type TrialCall } from '../../../..
 import { classOfViolation } from '../../../../src/runner/check/races/findings.ts';
 import { judgeTrial } from '../../../../src/runner/check/races/judge-trial.ts';
 import type { Reference } from '../../../../src/runner/check/races/reference.ts';
-import type { AnyOperation, AnyPromises } from '../../../../systems/operations/promises.ts';
-import type { ServerSystem } from '../../../../systems/server.ts';
+import type { AnyOperation, AnyPromises } from '../../../../src/definitions/operations/promises.ts';
+import type { ServerSystem } from '../../../../src/definitions/server.ts';
 
 function execute(order: readonly TrialCall[]) {
   let sum = 0;

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import type { Operation } from '../../../../src/history/operation.ts';
 import { coverageWatch, snapshotProbe } from '../../../../src/runner/check/replication/coverage.ts';
-import type { Family } from '../../../../systems/protocol.ts';
+import type { Family } from '../../../../src/definitions/protocol.ts';
 
 /**
  * Plays steps such as `lead n1`, 100 ms apart, and returns the situations that occurred. `write` and `read` succeed at a node,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { termsWatch } from '../../../../src/runner/check/replication/terms.ts';
-import type { Claim } from '../../../../systems/protocol.ts';
+import type { Claim } from '../../../../src/definitions/protocol.ts';
 
 const all: readonly Claim[] = ['monotonic-terms', 'monotonic-commits', 'one-leader-per-term'];
 

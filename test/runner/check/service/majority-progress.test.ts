@@ -5,7 +5,7 @@ import { majorityProgress } from '../../../../src/runner/check/service/majority-
 import { SlowRecoveries } from '../../../../src/runner/check/service/slow-recoveries.ts';
 import { ServiceTable } from '../../../../src/runner/check/service/table.ts';
 import { Timeline, type TimelineOptions } from '../../../../src/runner/check/service/timeline.ts';
-import type { Definition } from '../../../../systems/definition.ts';
+import type { Definition } from '../../../../src/definitions/definition.ts';
 import { definedFaults } from '../../../../nemesis/faults/defined.ts';
 import { disk } from '../../../../nemesis/faults/disk.ts';
 import { membership } from '../../../../nemesis/faults/membership.ts';

@@ -11,7 +11,7 @@ import type { Run } from '../../../../src/runner/execute/run.ts';
 import { markAsUsers } from '../../../../src/workloads/declared.ts';
 import { defineWorkload, update } from '../../../../src/workloads/definition.ts';
 import { workloadFrom } from '../../../../src/workloads/from-definition.ts';
-import type { Json } from '../../../../systems/protocol.ts';
+import type { Json } from '../../../../src/definitions/protocol.ts';
 import type { Script } from '../../scripted-cluster.ts';
 import { inRun, recordCall, withFaultControl } from '../../scripts.ts';
 

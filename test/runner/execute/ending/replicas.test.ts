@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
 import { isListed, withCourse } from '../../../../src/search/shrink/edits.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
-import type { System } from '../../../../systems/protocol.ts';
+import type { System } from '../../../../src/definitions/protocol.ts';
 import { temporaryFolder } from '../../../temporary-folder.ts';
 import { simulated } from '../../simulated.ts';
 
@@ -23,7 +23,7 @@ async function verdictOf(definition: string, follower: string, claims = claimed)
   const path = (file: string) => JSON.stringify(resolve(import.meta.dirname, file));
   writeFileSync(
     system,
-    `import { defineSystem } from ${path('../../../../systems/define.ts')};
+    `import { defineSystem } from ${path('../../../../src/definitions/define.ts')};
     import { ${definition} } from ${path('../../../servers/following/following.ts')};
     export const system = defineSystem({ ...${definition}, claims: ${claims} });`,
   );

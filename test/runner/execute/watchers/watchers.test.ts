@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/cluster/cluster.ts';
-import type { Json } from '../../../../systems/protocol.ts';
+import type { Json } from '../../../../src/definitions/protocol.ts';
 import { reactions } from '../../../../src/runner/plan/rules.ts';
 import type { Tick } from '../../../../src/runner/execute/run-events.ts';
 import { runScript, type Moment, type Script, type ScriptedEvent } from '../../scripted-cluster.ts';

@@ -2,7 +2,7 @@
  * Systems for kill matrices that take a few milliseconds per run: the canary, losing as many writes as a test needs.
  */
 
-import type { Mutant, System } from '../../../../systems/protocol.ts';
+import type { Mutant, System } from '../../../../src/definitions/protocol.ts';
 import { system as canary } from '../../../../systems/stores/canary/system.ts';
 
 const forgetting = (perMille: number): System['create'] => {

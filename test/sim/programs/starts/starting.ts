@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { Cluster, ServerOptions } from '../../../../src/cluster/cluster.ts';
 import type { Platform, ServerMachines } from '../../../../src/cluster/machines/platform.ts';
 import { serverCluster } from '../../../../src/cluster/servers/cluster.ts';
-import { neededBy, type ServerSystem } from '../../../../systems/server.ts';
+import { neededBy, type ServerSystem } from '../../../../src/definitions/server.ts';
 
 export type PlatformOf = (options: ServerOptions) => Platform<ServerMachines>;
 

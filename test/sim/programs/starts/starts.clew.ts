@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check';
 import { defineSystem } from '../../../../src/public/system.ts';
-import type { Program } from '../../../../systems/server.ts';
+import type { Program } from '../../../../src/definitions/server.ts';
 
 const common = { name: 'starts', port: 8080, files: () => ({ 'own.txt': "the node's" }) };
 

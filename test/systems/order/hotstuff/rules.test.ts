@@ -16,7 +16,14 @@ import { firstOf } from '../../../../systems/order/hotstuff/pacemaker.ts';
 import type { HotStuffState } from '../../../../systems/order/hotstuff/tree.ts';
 import { system as hotstuff } from '../../../../systems/order/hotstuff/system.ts';
 import { sharesOf } from '../../../../systems/parts/signed.ts';
-import type { CreateProtocol, DiskImage, Json, NodeId, Protocol, Settings } from '../../../../systems/protocol.ts';
+import type {
+  CreateProtocol,
+  DiskImage,
+  Json,
+  NodeId,
+  Protocol,
+  Settings,
+} from '../../../../src/definitions/protocol.ts';
 import { alone as anyAlone, empty, type Sent } from '../../alone.ts';
 import { by, request, signatures } from '../pbft/one-replica.ts';
 

@@ -3,7 +3,7 @@
 import type { Command } from '../../../../systems/machines/machine.ts';
 import type { Certificate, Checkpoint, PbftMessage, Requests, Vote } from '../../../../systems/order/pbft/messages.ts';
 import { signed, type Signed } from '../../../../systems/parts/signed.ts';
-import type { CreateProtocol, DiskImage, Env, Json, NodeId, Response } from '../../../../systems/protocol.ts';
+import type { CreateProtocol, DiskImage, Env, Json, NodeId, Response } from '../../../../src/definitions/protocol.ts';
 import { alone as anyAlone, empty, type Sent } from '../../alone.ts';
 
 const signature = (signer: string, value: Json): string => `${signer} ${JSON.stringify(value)}`;

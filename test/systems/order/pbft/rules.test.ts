@@ -6,7 +6,7 @@ import { system as pbft } from '../../../../systems/order/pbft/system.ts';
 import { Pbft } from '../../../../systems/order/pbft/pbft.ts';
 import { KeyValue } from '../../../../systems/machines/key-value.ts';
 import { NamedSessions } from '../../../../systems/parts/sessions.ts';
-import type { CreateProtocol, Env, Json } from '../../../../systems/protocol.ts';
+import type { CreateProtocol, Env, Json } from '../../../../src/definitions/protocol.ts';
 import { empty } from '../../alone.ts';
 import { alone, by, digestOf, prepared, prePrepare, request, signatures, stable, vote } from './one-replica.ts';
 

@@ -3,7 +3,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { signatures } from '../../../../src/sim/engine/signatures.ts';
 import { random } from '../../../../src/core/random.ts';
-import type { CreateProtocol, Json, NodeId, Protocol, Request, Response } from '../../../../systems/protocol.ts';
+import type {
+  CreateProtocol,
+  Json,
+  NodeId,
+  Protocol,
+  Request,
+  Response,
+} from '../../../../src/definitions/protocol.ts';
 import type { RaftMessage } from '../../../../systems/order/raft/messages.ts';
 import { Raft } from '../../../../systems/order/raft/raft.ts';
 import { KeyValue } from '../../../../systems/machines/key-value.ts';

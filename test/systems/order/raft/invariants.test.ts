@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { NodeId } from '../../../../src/definitions/protocol.ts';
 import type { Configuration } from '../../../../systems/order/raft/configuration.ts';
 import { invariants } from '../../../../systems/order/raft/invariants/index.ts';
 import type { Entry, Snapshot } from '../../../../systems/order/raft/messages.ts';

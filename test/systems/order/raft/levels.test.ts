@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AppendEntries, LeaseRequest, RaftMessage, RequestVote } from '../../../../systems/order/raft/messages.ts';
 import { system as raft } from '../../../../systems/order/raft/system.ts';
-import type { CreateProtocol, Json } from '../../../../systems/protocol.ts';
+import type { CreateProtocol, Json } from '../../../../src/definitions/protocol.ts';
 import { testCluster } from './cluster.ts';
 import { alone, elect, write } from './one-server.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { DiskImage, Json } from '../../../../systems/protocol.ts';
+import type { DiskImage, Json } from '../../../../src/definitions/protocol.ts';
 import { Log } from '../../../../systems/order/raft/log.ts';
 import type { Entry, Snapshot } from '../../../../systems/order/raft/messages.ts';
 import { Durable } from '../../../../systems/parts/durable.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { idiom } from '../../../../systems/order/raft/idiom.ts';
-import type { Json, NodeId } from '../../../../systems/protocol.ts';
+import type { Json, NodeId } from '../../../../src/definitions/protocol.ts';
 import { testCluster, type ClusterOptions, type TestCluster } from './cluster.ts';
 
 const five = ['a', 'b', 'c', 'd', 'e'];

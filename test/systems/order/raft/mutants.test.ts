@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CreateProtocol } from '../../../../systems/protocol.ts';
+import type { CreateProtocol } from '../../../../src/definitions/protocol.ts';
 import type {
   AppendEntries,
   AppendEntriesReply,

@@ -1,6 +1,6 @@
 /** A harness for a single Raft server, and the messages that tests send to it. */
 
-import type { CreateProtocol, DiskImage, Json, NodeId } from '../../../../systems/protocol.ts';
+import type { CreateProtocol, DiskImage, Json, NodeId } from '../../../../src/definitions/protocol.ts';
 import type { Entry, RaftMessage } from '../../../../systems/order/raft/messages.ts';
 import type { Command } from '../../../../systems/machines/machine.ts';
 import { system as raft } from '../../../../systems/order/raft/system.ts';

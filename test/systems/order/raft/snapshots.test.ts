@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { DiskImage } from '../../../../systems/protocol.ts';
+import type { DiskImage } from '../../../../src/definitions/protocol.ts';
 import type { Entry, InstallSnapshot, Snapshot } from '../../../../systems/order/raft/messages.ts';
 import { alone, diskWith, elect, read } from './one-server.ts';
 import { testCluster } from './cluster.ts';

@@ -1,7 +1,7 @@
 /** Runs clients against a cluster under every fault that Raft must survive, and checks the outcome. */
 
 import { random } from '../../../../src/core/random.ts';
-import type { CreateProtocol, Json, NodeId } from '../../../../systems/protocol.ts';
+import type { CreateProtocol, Json, NodeId } from '../../../../src/definitions/protocol.ts';
 import type { RaftMessage } from '../../../../systems/order/raft/messages.ts';
 import type { Call } from './cluster.ts';
 import { testCluster } from './cluster.ts';

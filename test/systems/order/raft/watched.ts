@@ -1,6 +1,6 @@
 /** A cluster whose state a test sets, for one invariant of Raft to watch. */
 
-import type { DiskImage, Json, NodeId, Request, Response } from '../../../../systems/protocol.ts';
+import type { DiskImage, Json, NodeId, Request, Response } from '../../../../src/definitions/protocol.ts';
 import { KeyValue } from '../../../../systems/machines/key-value.ts';
 import { Deliveries } from '../../../../systems/parts/same-order.ts';
 import type { Configuration } from '../../../../systems/order/raft/configuration.ts';

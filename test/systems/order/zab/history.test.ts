@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Durable } from '../../../../systems/parts/durable.ts';
 import { History } from '../../../../systems/order/zab/history.ts';
 import type { Part, Transaction, Zxid } from '../../../../systems/order/zab/messages.ts';
-import type { DiskImage } from '../../../../systems/protocol.ts';
+import type { DiskImage } from '../../../../src/definitions/protocol.ts';
 import { testDisk } from '../../disk.ts';
 
 const transaction = (epoch: number): Transaction => ({ epoch, command: { f: 'write', session: epoch, sequence: 1 } });

@@ -1,7 +1,7 @@
 /** Each guarantee in the header of systems/order/zab/zab.ts, and the invariant that checks it. */
 
 import { describe, expect, it } from 'vitest';
-import type { DiskImage, Json, NodeId } from '../../../../systems/protocol.ts';
+import type { DiskImage, Json, NodeId } from '../../../../src/definitions/protocol.ts';
 import { KeyValue } from '../../../../systems/machines/key-value.ts';
 import { Deliveries } from '../../../../systems/parts/same-order.ts';
 import { invariants } from '../../../../systems/order/zab/invariants.ts';

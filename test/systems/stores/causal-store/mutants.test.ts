@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CausalMessage } from '../../../../systems/stores/causal-store/messages.ts';
 import { system as causalStore } from '../../../../systems/stores/causal-store/system.ts';
-import type { CreateProtocol } from '../../../../systems/protocol.ts';
+import type { CreateProtocol } from '../../../../src/definitions/protocol.ts';
 import { alone, read, sent, write, writes } from './one-node.ts';
 
 type Create = CreateProtocol<CausalMessage>;

@@ -1,6 +1,13 @@
 /** A harness for a single node of the causal store, and the messages that tests send to it. */
 
-import type { CreateProtocol, DiskImage, Json, NodeId, Request, Response } from '../../../../systems/protocol.ts';
+import type {
+  CreateProtocol,
+  DiskImage,
+  Json,
+  NodeId,
+  Request,
+  Response,
+} from '../../../../src/definitions/protocol.ts';
 import type { CausalMessage, Write } from '../../../../systems/stores/causal-store/messages.ts';
 import { create as causalStore } from '../../../../systems/stores/causal-store/system.ts';
 import type { VectorTime } from '../../../../systems/parts/vector-time.ts';

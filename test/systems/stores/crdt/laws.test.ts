@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { canonical } from '../../../../src/core/json.ts';
 import { random as randomOf, type Random } from '../../../../src/core/random.ts';
 import { definitions, disordered, type MadeUpdate } from '../../../../checkers/eventual/data-types.ts';
-import type { Json } from '../../../../systems/protocol.ts';
+import type { Json } from '../../../../src/definitions/protocol.ts';
 import {
   mergedByAdding,
   mergedByPosition,

@@ -1,6 +1,6 @@
 /** Draws the arguments of a service's own operations so that the calls of one trial concern the same data. */
 
-import type { AnyPromises } from '../../../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../../../definitions/operations/promises.ts';
 import { canonical, type Json } from '../../../../core/json.ts';
 import { key, type Random } from '../../../../core/random.ts';
 import { drawArguments, namedIn } from '../../../../workloads/service/random-calls.ts';

@@ -2,8 +2,8 @@
 
 import { judge } from '../../../../../checkers/verdict.ts';
 import type { AnyTrouble } from '../../../../../nemesis/target/troubles.ts';
-import type { AnyPromises } from '../../../../../systems/operations/promises.ts';
-import { comparableNeeds, type ServerSystem } from '../../../../../systems/server.ts';
+import type { AnyPromises } from '../../../../definitions/operations/promises.ts';
+import { comparableNeeds, type ServerSystem } from '../../../../definitions/server.ts';
 import { canonical } from '../../../../core/json.ts';
 import { userOf } from '../../../../workloads/service/calls.ts';
 import { certainObserversOf, observersOf } from '../../../../workloads/service/questions.ts';

@@ -4,7 +4,7 @@
  * service is restarted.
  */
 
-import { canRestore, type ServerSystem } from '../../../../../systems/server.ts';
+import { canRestore, type ServerSystem } from '../../../../definitions/server.ts';
 import { parseInvocation } from '../../../../workloads/service/calls.ts';
 import { withReferences } from '../../../../workloads/service/references.ts';
 import { resetName } from '../../../../workloads/service/resets.ts';

@@ -1,6 +1,6 @@
 /** The source of trials for a service with operations of its own, with or without a model. */
 
-import { isModelFree, type AnyPromises } from '../../../../../systems/operations/promises.ts';
+import { isModelFree, type AnyPromises } from '../../../../definitions/operations/promises.ts';
 import { omitUndefined } from '../../../../core/omit-undefined.ts';
 import type { Random } from '../../../../core/random.ts';
 import type { What } from '../../../../workloads/mix.ts';

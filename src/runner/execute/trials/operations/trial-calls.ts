@@ -1,6 +1,6 @@
 /** The calls of the current trial. New ones refer only to these, so that they meet on ids that are still live. */
 
-import type { AnyPromises } from '../../../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../../../definitions/operations/promises.ts';
 import type { Json } from '../../../../core/json.ts';
 import type { Random } from '../../../../core/random.ts';
 import type { Operation } from '../../../../history/operation.ts';

@@ -11,7 +11,7 @@ import type { CallSource } from '../../../../../src/runner/execute/trials/source
 import { parseInvocation } from '../../../../../src/workloads/service/calls.ts';
 import { referencesOf } from '../../../../../src/workloads/service/references.ts';
 import { serviceWorkload } from '../../../../../src/workloads/service/workload.ts';
-import type { AnyPromises } from '../../../../../systems/operations/promises.ts';
+import type { AnyPromises } from '../../../../../src/definitions/operations/promises.ts';
 import { callWatch, withFaultControl } from '../../../scripts.ts';
 import { inTrial, type ScriptedParts } from '../../scripted-trial.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import type { IncomingMessage } from 'node:http';
-import { jsonText, parseExact } from '../../src/core/json.ts';
+import { jsonText, parseExact } from '../../core/json.ts';
 import { withoutMarkup } from './error-pages.ts';
 import { headersOf } from './fetch-with-host.ts';
 import type { Json } from '../protocol.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { versionPhases } from '../../systems/version-phases.ts';
+import { versionPhases } from '../../src/definitions/version-phases.ts';
 
 it('each role has a mixed phase in the order of the definition, and only those that can roll back do', () => {
   const roles = { store: { upgrade: {} }, cache: {}, proxy: { upgrade: { canRollBack: true } } };

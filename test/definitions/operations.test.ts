@@ -4,8 +4,8 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { isBug } from '../../src/cluster/servers/answers.ts';
-import { callingClient, httpClient } from '../../systems/operations/client.ts';
-import type { AnyPromises } from '../../systems/operations/promises.ts';
+import { callingClient, httpClient } from '../../src/definitions/operations/client.ts';
+import type { AnyPromises } from '../../src/definitions/operations/promises.ts';
 
 const errorPage =
   '<!DOCTYPE html>\n<html>\n<head><title>Error</title></head>\n<body>\n' +

@@ -1,6 +1,6 @@
 /** The client of a service that is defined by its own `operations`. It runs in the clients' process. */
 
-import { jsonText, parseExact } from '../../src/core/json.ts';
+import { jsonText, parseExact } from '../../core/json.ts';
 import { cookieJar, type CallCookies } from './cookies.ts';
 import { withoutMarkup } from './error-pages.ts';
 import { fetchWithHost, type Fetch } from './fetch-with-host.ts';
@@ -9,7 +9,7 @@ import { secretsOf } from './secrets.ts';
 import type { Json } from '../protocol.ts';
 import { Refused } from '../refused.ts';
 import type { ServerNode } from '../server-node.ts';
-import { checkInput } from '../../src/core/inputs/check.ts';
+import { checkInput } from '../../core/inputs/check.ts';
 
 /** A call, as it is passed to the client. */
 export type CallRequest = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { normalize } from '../../systems/definition.ts';
+import { normalize } from '../../src/definitions/definition.ts';
 
 it('a normalized definition keeps its inherited methods and its own fields', () => {
   class Server {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { defineSystem } from '../../systems/define.ts';
+import { defineSystem } from '../../src/definitions/define.ts';
 import { system as zookeeper } from '../../systems/servers/zookeeper.ts';
 
 const nothing = () => Promise.resolve();
