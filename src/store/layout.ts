@@ -3,6 +3,7 @@
 import { lstat, mkdir, readFile, realpath, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { UsageError, RunError, messageOf } from '../core/errors.ts';
+import { followLatest } from './latest.ts';
 import { runFiles, type TestRecord } from './run.ts';
 
 const remedies: Readonly<Record<string, string>> = {
@@ -140,15 +141,22 @@ export async function createRunDirectory(
  */
 const withoutLinks = ['EPERM', 'ENOTSUP', 'ENOSYS', 'ENOENT'];
 
+async function isForeignLatest(link: string): Promise<boolean> {
+  const found = await lstat(link).catch(() => null);
+  return found?.isFile() === true && found.size > 0 && followLatest(link) === link;
+}
+
 /**
  * Points `<store>/latest` at `directory` atomically: a reader sees the old run or the new one, never nothing. The link
  * is relative, so that the store can be moved. Without symbolic links, `latest` is a text file with the path, which
- * `followLatest` reads. A directory of that name is left alone and causes a RunError.
+ * `followLatest` reads. A directory or another file of that name is left alone and causes a RunError.
  */
 export async function linkLatest(store: string, directory: string): Promise<void> {
   const link = join(store, 'latest');
   const target = relative(store, directory);
   const temporary = join(store, `.latest-${String(process.pid)}-${fileName(target)}`);
+  if (await isForeignLatest(link))
+    throw new RunError(`${link} does not lead to the last run, since Clew has not made it: rename or remove it`);
   try {
     await rm(temporary, { force: true });
     await symlink(target, temporary, 'dir')

@@ -63,6 +63,20 @@ describe('latest', { tags: ['posix'] }, () => {
     expect(await readlink(join(store, 'latest'))).toBe(join('raft', '20261120T215501.123-2'));
   });
 
+  it.each([
+    ['my notes\n', false],
+    ['raft/20261120T215501.123-7\n', true],
+    ['', true],
+  ])('replaces a file with %j: %s', async (text, isReplaced) => {
+    const latest = join(store, 'latest');
+    const directory = await createRunDirectory({ store, system: 'raft', seed: 1, startedAt });
+    await writeFile(latest, text);
+    const linking = linkLatest(store, directory);
+    if (isReplaced) await linking;
+    else await expect(linking).rejects.toThrow('Clew has not made it');
+    expect(await readFile(latest, 'utf8').catch(() => null)).toBe(isReplaced ? null : text);
+  });
+
   it('is there at every moment while it is replaced', async () => {
     const directories = await Promise.all(
       [1, 2].map((seed) => createRunDirectory({ store, system: 'raft', seed, startedAt })),
