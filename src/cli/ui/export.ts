@@ -1,7 +1,7 @@
 /** Writes the pages of a store as files: for a CI artifact, for GitHub Pages, or to open from disk. Secrets are masked. */
 
 import { existsSync } from 'node:fs';
-import { readdir, rm, writeFile } from 'node:fs/promises';
+import { readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { shellPath } from '../../../reports/run/shareable.ts';
 import { hasDiff, type Entry } from '../../../reports/ui/entry.ts';
@@ -45,22 +45,44 @@ const ours: ReadonlySet<string> = new Set([
   'campaign',
 ]);
 
+/** Where the new pages are written. Inside the folder, they are on the same file system as their final place. */
+const draftName = '.clew-partial';
+
 /**
  * Returns the number of runs and campaigns listed. Earlier exports inside the store are merged into the new one. Throws
- * a UsageError if `folder` contains anything but an export.
+ * a UsageError if `folder` contains anything but an export. If it fails, `folder` keeps its earlier export.
  */
 export async function exportStore(store: string, folder: string, onPage: (done: number) => void): Promise<number> {
+  const old = await exportedNames(folder);
+  const draft = join(folder, draftName);
+  const removeDraft = (): Promise<void> => rm(draft, { recursive: true, force: true });
+  await removeDraft();
+  try {
+    const listed = await writeSite(store, folder, draft, onPage);
+    // The list stays, so that the next export recognises the folder if this one is killed.
+    for (const name of old) if (name !== exportedList) await rm(join(folder, name), { recursive: true });
+    for (const name of new Set([exportedList, ...(await readdir(draft))]))
+      await rename(join(draft, name), join(folder, name));
+    return listed;
+  } finally {
+    await removeDraft();
+  }
+}
+
+async function writeSite(
+  store: string,
+  folder: string,
+  draft: string,
+  onPage: (done: number) => void,
+): Promise<number> {
   const index = await readIndex(store);
   const places = placesIn(store);
   const earlier = places.exports.filter((one) => resolve(one) !== resolve(folder));
   const masker = await projectMasker({ directories: [store] });
   for (const found of index.values())
     if (hasPage(found) && found.campaign === null) await collectFromFiles(found.directory, masker);
-  const writeUnmasked: WriteFile = (name, text) => writeInto(folder, name, text);
+  const writeUnmasked: WriteFile = (name, text) => writeInto(draft, name, text);
   const write: WriteFile = async (name, text) => writeUnmasked(name, await masked(text, masker));
-  await emptyFolder(folder);
-  // Write this first, so that the next export recognises the folder if this one is interrupted.
-  await write(exportedList, dataFile('runs', []));
   const entries: Entry[] = [];
   for (const found of index.values()) {
     entries.push({ ...found.entry, ...(await writePages(found, index, write, writeUnmasked)) });
@@ -98,14 +120,15 @@ async function writeInto(folder: string, name: string, text: string): Promise<vo
   await writeFile(path, text).catch(cannot('write', path));
 }
 
-async function emptyFolder(folder: string): Promise<void> {
+/** Creates a missing folder. */
+async function exportedNames(folder: string): Promise<readonly string[]> {
   await makeDirectories(folder).catch(cannot('create the directory', folder));
-  const names = await readdir(folder);
+  const names = (await readdir(folder)).filter((name) => name !== draftName);
   const foreign = names.includes(exportedList) ? names.find((name) => !ours.has(name)) : names[0];
   if (foreign !== undefined) {
     throw new UsageError(`--export ${folder}: ${foreign} is in the way; name a new or an empty folder`);
   }
-  for (const name of names) await rm(join(folder, name), { recursive: true });
+  return names;
 }
 
 /** A valid run gets a page only if it already has a report; valid runs of a simulated series have none. */

@@ -89,3 +89,21 @@ it('an export replaces only an earlier export', async () => {
   // The store itself is none of its own either.
   await expect(quietly(store, store)).rejects.toThrow(/is in the way/);
 });
+
+it('an export that fails leaves the earlier one as it was', async () => {
+  const [store, folder] = [await newFolder(), await newFolder()];
+  const contents = async () => [await readdir(folder, { recursive: true }), await entriesIn(folder)];
+  await addRun(store, { name: 'first', checkers: { set: { valid: false, reason: 'lost 3' } } });
+  await quietly(store, folder);
+  const complete = await contents();
+  await addRun(store, { name: 'second', checkers: { set: { valid: false, reason: 'lost 4' } } });
+  const failing = exportStore(store, folder, () => {
+    throw new Error('the disk is full');
+  });
+  await expect(failing).rejects.toThrow('the disk is full');
+  expect(await contents()).toEqual(complete);
+  // An export that was killed has left its draft.
+  await cp(join(folder, 'runs.js'), join(folder, '.clew-partial', 'left.js'));
+  expect(await quietly(store, folder)).toBe(2);
+  expect((await readdir(folder)).toSorted()).toEqual(['clew.js', 'compare.html', 'index.html', 'run', 'runs.js']);
+});
