@@ -99,9 +99,18 @@ export function shortenMiddle(whole: string, max: number): string {
 export const listLengthMax = 10_000;
 const listEndLength = 100;
 
-/** Formats a value. Strings that are single words get no quotes. Of a very long list, only the ends are shown. */
+/** A page repeats a value in several titles and cells. A list of `listLengthMax` numbers still fits. */
+const valueLengthMax = 100_000;
+const shortenedLength = 2000;
+
+/** Formats a value. Strings that are single words get no quotes. Of a very long value, only the ends are shown. */
 export function value(json: Json | undefined): string {
   if (json === undefined) return '';
+  const text = wholeValue(typeof json === 'string' ? endsOf(json, valueLengthMax) : json);
+  return text.length > valueLengthMax ? shortenMiddle(text, shortenedLength) : text;
+}
+
+function wholeValue(json: Json): string {
   if (typeof json === 'string') return /^[\p{L}\p{N}_./:-]+$/u.test(json) ? json : JSON.stringify(json);
   if (!isList(json)) return jsonText(json);
   const items = (from: number, to?: number): string => json.slice(from, to).map(value).join(' ');

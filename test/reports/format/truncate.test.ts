@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { firstWords } from '../../../reports/explanation/wording.ts';
 import { operationAbout, truncateNames, truncateText } from '../../../reports/format/truncate.ts';
-import { shorten, shortenMiddle } from '../../../reports/format/values.ts';
+import { shorten, shortenMiddle, value } from '../../../reports/format/values.ts';
 import { shortReason } from '../../../reports/run/short-reason.ts';
 import { pairs } from '../../../src/history/pairs.ts';
 import { did, history } from '../../checkers/build.ts';
@@ -66,4 +66,14 @@ it('a headline does not shorten a list twice', () => {
 it('a value of 12 MB is cut like a short one', () => {
   const textOf = (length: number): string => `first “${'x'.repeat(length)}” last`;
   for (const cut of [shorten, shortenMiddle]) expect(cut(textOf(12e6), 40)).toBe(cut(textOf(100), 40));
+});
+
+it.each([
+  ['text', `a${'x'.repeat(12e6)}z`, /^ax+…x+z$/],
+  ['object', { a: 'x'.repeat(12e6) }, /^\{"a":"x+…x+"\}$/],
+  ['list', Array.from({ length: 1000 }, () => 'x'.repeat(12_000)), /^\[x+…x+\]$/],
+])('a report has only the ends of a huge %s', (_kind, huge, ends) => {
+  const text = value(huge);
+  expect(text.length).toBeLessThanOrEqual(2000);
+  expect(text).toMatch(ends);
 });
