@@ -3,6 +3,7 @@
  * reassigns the tasks of a dead worker. It is loaded only when a queue is used.
  */
 
+import { randomUUID } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
 import { BlockList, isIPv6 } from 'node:net';
 import type { Job, Queue, Worker, WorkerOptions } from 'bullmq';
@@ -30,7 +31,7 @@ export async function connect(address: QueueAddress, say: (line: string) => void
   const { isLocal } = await checkTrust(address);
   const isPostgres = address.url.protocol.startsWith('postgres');
   requirePeers(isPostgres ? 'a queue in PostgreSQL' : 'a queue in Redis');
-  if (!isLocal && !isPostgres) await refuseOpenRedis(address);
+  if (!isLocal) await (isPostgres ? refuseOpenPostgres(address) : refuseOpenRedis(address));
   const bullmq = await import('bullmq');
   await (isPostgres ? reachPostgres(address) : reachRedis(address)).catch((thrown: unknown) => {
     throw new RunError(`can't reach ${String(address)}: ${messageOf(thrown) || 'no answer'}`);
@@ -80,8 +81,7 @@ async function reachRedis({ url }: QueueAddress): Promise<void> {
 async function reachPostgres({ url }: QueueAddress): Promise<void> {
   const { default: pg } = await import('pg');
   const client = new pg.Client({ connectionString: url.href, connectionTimeoutMillis: 5000 });
-  await client.connect();
-  await client.end();
+  await client.connect().finally(() => client.end());
 }
 
 function networks(...subnets: readonly string[]): BlockList {
@@ -129,9 +129,22 @@ export async function checkTrust(address: QueueAddress): Promise<{ readonly isLo
 async function refuseOpenRedis(address: QueueAddress): Promise<void> {
   const url = new URL(address.url);
   url.username = url.password = '';
-  const isOpen = await reachRedis({ ...address, url }).then(
+  if (await succeeds(reachRedis({ ...address, url })))
+    throw new UsageError(`${String(address)} needs no password, ${danger}: set its "requirepass"`);
+}
+
+/** With the method `trust`, PostgreSQL accepts any password. A client certificate takes the place of one. */
+async function refuseOpenPostgres(address: QueueAddress): Promise<void> {
+  const url = new URL(address.url);
+  // Without any password, the driver would take that of the environment.
+  url.password = randomUUID();
+  for (const name of ['password', 'sslcert', 'sslkey']) url.searchParams.delete(name);
+  if (await succeeds(reachPostgres({ ...address, url })))
+    throw new UsageError(`${String(address)} needs no password, ${danger}: replace "trust" in its pg_hba.conf`);
+}
+
+const succeeds = (attempt: Promise<void>): Promise<boolean> =>
+  attempt.then(
     () => true,
     () => false,
   );
-  if (isOpen) throw new UsageError(`${String(address)} needs no password, ${danger}: set its "requirepass"`);
-}
