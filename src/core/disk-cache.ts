@@ -1,11 +1,11 @@
 /** A disk cache for results that depend only on source files. Computing them takes longer than a whole run. */
 
 import { hash } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { threadId } from 'node:worker_threads';
 import { packageCache } from './cache-folders.ts';
 import { attempt } from './errors.ts';
+import { replaceFileSync } from './replace-file.ts';
 
 /** Undefined until first use; null if there is no usable cache folder. */
 let folder: string | null | undefined;
@@ -31,11 +31,6 @@ export function kept<Value>(maker: string, source: string, make: () => Value): V
       : attempt<{ readonly value: Value } | null>(() => JSON.parse(text) as { readonly value: Value }, null);
   if (known !== null) return known.value;
   const value = make();
-  attempt(() => {
-    // Others may read or write it at the same time.
-    const draft = `${path}.${process.pid}-${threadId}`;
-    writeFileSync(draft, JSON.stringify({ value }));
-    renameSync(draft, path);
-  }, undefined);
+  attempt(() => replaceFileSync(path, JSON.stringify({ value })), undefined);
   return value;
 }

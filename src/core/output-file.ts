@@ -1,10 +1,11 @@
 /** Writes files at paths that users name. A slip, such as `--report *.csv`, must not cost them a file of their own. */
 
 import { createReadStream } from 'node:fs';
-import { chmod, mkdir, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, realpath, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { UsageError } from './errors.ts';
+import { replaceFile } from './replace-file.ts';
 
 /** A kind of file that Clew writes. */
 export interface OutputKind {
@@ -39,25 +40,4 @@ export async function writeOutput(path: string, content: string, kind: OutputKin
   await mkdir(dirname(path), { recursive: true });
   if (mode !== undefined && (await stat(path).catch(() => null))?.isFile() === true) await chmod(path, mode);
   await writeFile(path, content, { mode });
-}
-
-/** Writes a temporary file, syncs it and renames it, so that a crash leaves either the old or the new file. */
-export async function replaceFile(path: string, content: string | Iterable<Uint8Array>, mode?: number): Promise<void> {
-  const temporary = `${path}.${String(process.pid)}.tmp`;
-  try {
-    // Never write through an existing file of that name, which may be a link.
-    await rm(temporary, { force: true });
-    // Node.js 20 has to parse the bundle of `clew/check` before it can say that it is too old, and it lacks `await using`.
-    const file = await open(temporary, 'wx', mode);
-    try {
-      await file.writeFile(content);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await rename(temporary, path);
-  } catch (thrown) {
-    await rm(temporary, { force: true });
-    throw thrown;
-  }
 }

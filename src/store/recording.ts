@@ -1,9 +1,9 @@
 /** Records a run's history, trace and violations while it runs. A full or unwritable disk loses data, but never the verdict. */
 
-import { renameSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { replaceFileSync } from '../core/replace-file.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import { openHistory } from '../history/writer.ts';
@@ -96,8 +96,7 @@ export function openRecording(directory: string, lost: Losses) {
 function writeViolations(directory: string, record: ViolationsRecord): void {
   const path = runFile(directory, 'violations');
   try {
-    writeFileSync(`${path}.tmp`, `${JSON.stringify(record)}\n`);
-    renameSync(`${path}.tmp`, path);
+    replaceFileSync(path, `${JSON.stringify(record)}\n`);
   } catch (thrown) {
     throw storeError('write', path, thrown);
   }

@@ -1,6 +1,6 @@
 /** Writes the non-streamed files of a run atomically. */
 
-import { replaceFile } from '../core/output-file.ts';
+import { replaceFile } from '../core/replace-file.ts';
 import { cannot, runFile } from './layout.ts';
 import { planPieces, type RunPlan } from './plan.ts';
 

@@ -6,19 +6,11 @@
  */
 
 import { hash } from 'node:crypto';
-import {
-  existsSync,
-  globSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import { packageRoot } from '../../core/package.ts';
+import { replaceFileSync } from '../../core/replace-file.ts';
 import type { GoPackage, GoSettings } from './tool.ts';
 
 const added = join(packageRoot, 'src/cluster/go/overlay');
@@ -156,9 +148,7 @@ export function writeOverlay(
   const keep = (name: string, text: string): string => {
     const path = join(cache, 'files', `${hash('sha256', text).slice(0, 16)}-${name}`);
     mkdirSync(dirname(path), { recursive: true });
-    const draft = `${path}.${crypto.randomUUID()}`;
-    writeFileSync(draft, text);
-    renameSync(draft, path);
+    replaceFileSync(path, text);
     return path;
   };
   const files: Record<string, string> = {};

@@ -1,12 +1,13 @@
 /** The cache of images. Each file in it is named by a hash that Clew has computed, and never by anything in an archive. */
 
 import { createHash, randomUUID } from 'node:crypto';
-import { createWriteStream, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createWriteStream, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { deserialize, serialize } from 'node:v8';
 import { userCache } from '../../core/cache-folders.ts';
 import { attempt } from '../../core/errors.ts';
+import { replaceFileSync } from '../../core/replace-file.ts';
 import type { ImageNode } from './tree.ts';
 
 export type Chunks = AsyncIterable<Buffer>;
@@ -42,19 +43,10 @@ export function hashing(source: Chunks): { readonly chunks: Chunks; readonly dig
   return { chunks: pass(), digest: () => hash.digest('hex') };
 }
 
-const draftPath = (): string => contentPath(`${randomUUID()}.part`);
-
-/** Other processes may read the cache meanwhile. */
-function writeAtomically(path: string, bytes: Buffer): void {
-  const draft = draftPath();
-  writeFileSync(draft, bytes, { mode: 0o600 });
-  renameSync(draft, path);
-}
-
 /** Returns the digest. */
 export function storeBytes(bytes: Buffer): string {
   const digest = digestOf(bytes);
-  if (!existsSync(contentPath(digest))) writeAtomically(contentPath(digest), bytes);
+  if (!existsSync(contentPath(digest))) replaceFileSync(contentPath(digest), bytes, 0o600);
   return digest;
 }
 
@@ -64,7 +56,7 @@ export async function storeStream(source: Chunks, size: number): Promise<string>
     for await (const chunk of source) parts.push(chunk);
     return storeBytes(Buffer.concat(parts));
   }
-  const draft = draftPath();
+  const draft = contentPath(`${randomUUID()}.part`);
   try {
     const hashed = hashing(source);
     await pipeline(hashed.chunks, createWriteStream(draft, { mode: 0o600 }));
@@ -87,6 +79,6 @@ export function recordsOf<Value>(kind: string) {
   const pathOf = (key: string): string => contentPath(`${digestOf(key)}.${kind}`);
   return {
     get: (key: string) => attempt<Value | undefined>(() => deserialize(readFileSync(pathOf(key))) as Value, undefined),
-    set: (key: string, value: Value): void => writeAtomically(pathOf(key), serialize(value)),
+    set: (key: string, value: Value): void => replaceFileSync(pathOf(key), serialize(value), 0o600),
   };
 }

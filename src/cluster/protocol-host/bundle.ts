@@ -1,7 +1,7 @@
 /** Bundles the code of a node's process into one file that needs only Node.js. */
 
-import { createHash, randomUUID } from 'node:crypto';
-import { rename, stat, writeFile } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
+import { stat } from 'node:fs/promises';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -9,6 +9,7 @@ import { build, type BuildFailure, type BuildOptions, type Plugin } from 'esbuil
 
 import { userCache } from '../../core/cache-folders.ts';
 import { UsageError } from '../../core/errors.ts';
+import { replaceFileSync } from '../../core/replace-file.ts';
 
 /** A file ready to be run by Node.js; `hash` names its content. */
 export interface Bundle {
@@ -59,11 +60,7 @@ export const bundleCall = (name: string, module: string, call: string): Promise<
 export async function keepScript(name: string, extension: 'cjs' | 'mjs' | 'project', text: string): Promise<Bundle> {
   const hash = createHash('sha256').update(text).digest('hex').slice(0, 16);
   const path = join(userCache(), `${name}-${hash}.${extension}`);
-  if (!(await hasSize(path, Buffer.byteLength(text)))) {
-    const draft = `${path}.${randomUUID()}.tmp`;
-    await writeFile(draft, text);
-    await rename(draft, path);
-  }
+  if (!(await hasSize(path, Buffer.byteLength(text)))) replaceFileSync(path, text);
   return { path, hash };
 }
 

@@ -4,11 +4,12 @@
  */
 
 import { once } from 'node:events';
-import { constants, existsSync, globSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { constants, existsSync, globSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { delimiter, dirname, join, resolve as resolvePath } from 'node:path';
+import { replaceFileSync } from '../../core/replace-file.ts';
 import { callsByLine } from '../calls-by-line.ts';
 import { realClock } from '../clock.ts';
 import type { Skew } from '../faults.ts';
@@ -34,16 +35,10 @@ export interface HostListener extends AgentListener {
 
 export type HostOrders = ReturnType<typeof hostOrders>;
 
-/** The guard may read the file at any moment. */
-function replaceFile(name: string, text: string): void {
-  writeFileSync(`${name}.new`, text);
-  renameSync(`${name}.new`, name);
-}
-
 function hostOrders(processes: Map<string, NodeProcesses>, control: () => HostListener, onBeat: () => void) {
   const node = existsSync(sentNodeScript) ? resolvePath(sentNodeScript) : process.execPath;
   const pids = new Map<string, number>();
-  const noteGroups = (): void => replaceFile(guardFiles.groups, [...pids.values()].join(' '));
+  const noteGroups = (): void => replaceFileSync(guardFiles.groups, [...pids.values()].join(' '));
   const listener = (): AgentListener => ({
     ready: () => undefined,
     line: (name, text) => control().line(name, text),
@@ -114,7 +109,7 @@ function hostOrders(processes: Map<string, NodeProcesses>, control: () => HostLi
       return buffer.toString('base64', 0, bytesRead);
     },
     /** Replaces the script that the guard runs at the end. */
-    undoWith: (script: string): void => replaceFile(guardFiles.undo, script),
+    undoWith: (script: string): void => replaceFileSync(guardFiles.undo, script),
     async open(connection: number, to: Endpoint): Promise<void> {
       const socket = connect(typeof to === 'string' ? { path: to } : { ...to, noDelay: true })
         .on('data', (bytes: Buffer) => control().carry(connection, bytes.toString('base64')))

@@ -12,6 +12,7 @@ import type { ModuleRecord, ModuleRecords } from '../../store/plan.ts';
 import { exportsOf, isExported } from './exports.ts';
 import { quote } from '../../core/shell.ts';
 import { isComposeFile } from '../../definitions/test-suite.ts';
+import { isInFolder } from '../../core/paths.ts';
 import { isModulePath } from './module-path.ts';
 
 /** A stored run is of an earlier version of the user's module. */
@@ -75,12 +76,11 @@ const outside = 'it is outside the present project';
 
 /** Why the code at `path` may not be the user's own, but chosen or brought by the run at `source`; null if it is theirs. */
 export async function whyNotOwn(root: string, path: string, source: string): Promise<string | null> {
-  const isIn = (folder: string, one: string): boolean => relative(folder, one) === '' || isBelow(folder, one);
   // Check this before any file system call: merely looking up a network path would contact that machine.
-  if (!isIn(root, path)) return outside;
+  if (!isInFolder(path, root)) return outside;
   const [realRoot, real, realSource] = await Promise.all([realpath(root), realPath(path), realPath(source)]);
   if (real === null) return `there is no file ${relative(root, path)} here`;
-  if (!isIn(realRoot, real)) return 'it is a link to a place outside the present project';
+  if (!isInFolder(real, realRoot)) return 'it is a link to a place outside the present project';
   const isTogether = realSource !== null && cameTogether(realRoot, real, realSource);
   return isTogether ? 'it lies in the same folder as the run and may have come with it' : null;
 }
@@ -132,7 +132,7 @@ export async function moduleRecords(named: Extensions): Promise<{ readonly modul
   const root = projectRoot(isComposeFile(named.system));
   if (root === null) return {};
   const references = [named.system, named.workload ?? '', ...named.faults];
-  const inside = references.filter((reference) => isModulePath(reference) && isBelow(root, resolve(reference)));
+  const inside = references.filter((reference) => isModulePath(reference) && isInFolder(resolve(reference), root));
   if (inside.length === 0) return {};
   const records = inside.map(async (reference) => {
     const path = relative(root, resolve(reference)).replaceAll(sep, '/');
@@ -157,11 +157,6 @@ function recordFor(reference: string, modules: unknown): ModuleRecord | null {
 }
 
 const segments = (from: string, to: string): readonly string[] => relative(from, to).split(sep);
-
-function isBelow(directory: string, path: string): boolean {
-  // From one drive to another there is no relative path.
-  return !isAbsolute(relative(directory, path)) && !['', '..'].includes(segments(directory, path)[0] ?? '');
-}
 
 /** Whether both are in the same top-level folder of the project, as when a downloaded archive was unpacked there. */
 function cameTogether(root: string, module: string, source: string): boolean {

@@ -9,7 +9,7 @@ import { crc32 } from 'node:zlib';
 import { decompressed } from '../../cluster/images/streams.ts';
 import { attempt, RunError } from '../../core/errors.ts';
 import { fieldsOf, type Json } from '../../core/json.ts';
-import { replaceFile } from '../../core/output-file.ts';
+import { replaceFile } from '../../core/replace-file.ts';
 import { cannot, hasPlainFile, readIfThere, runFile } from '../../store/layout.ts';
 import type { SecretMasker } from './secret-masker.ts';
 import { windowsOf, windowStep } from './secrets.ts';

@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { build, type Plugin } from 'esbuild';
 import { RunError } from '../../core/errors.ts';
+import { isInFolder } from '../../core/paths.ts';
 import { packageOf } from '../../cluster/nodejs/packages.ts';
 import { linksTo, readableIn } from './files.ts';
 
@@ -82,11 +83,11 @@ export async function packProject(
   named: readonly string[] = [],
 ): Promise<string> {
   const paths = [...(await projectFiles([resolve(module), ...scripts], folders)), ...named];
-  const common = foldersOf(resolve(module)).find((folder) => paths.every((path) => isBelow(folder, path))) ?? sep;
+  const common = foldersOf(resolve(module)).find((folder) => paths.every((path) => isInFolder(path, folder))) ?? sep;
   const files = [...new Set(paths)].sort().map(async (path) => {
     return [relative(common, path).replaceAll(sep, '/'), (await readFile(path)).toString('base64')] as const;
   });
-  const links = (await linksTo(paths)).filter(([link]) => isBelow(common, link));
+  const links = (await linksTo(paths)).filter(([link]) => isInFolder(link, common));
   const project: Project = {
     module: relative(common, resolve(module)).replaceAll(sep, '/'),
     files: Object.fromEntries(await Promise.all(files)),
@@ -116,7 +117,7 @@ export async function unpackProject(text: string, path: string): Promise<string>
   const draft = `${directory}.${process.pid}.tmp`;
   const placeOf = async (name: string): Promise<string> => {
     const file = join(draft, name);
-    if (!isBelow(draft, file)) throw new RunError(`${name} is outside its project directory`);
+    if (!isInFolder(file, draft)) throw new RunError(`${name} is outside its project directory`);
     await mkdir(dirname(file), { recursive: true });
     return file;
   };
@@ -124,7 +125,7 @@ export async function unpackProject(text: string, path: string): Promise<string>
     await writeFile(await placeOf(name), Buffer.from(content, 'base64'));
   for (const [name, to] of Object.entries(links)) {
     const link = await placeOf(name);
-    if (!isBelow(draft, resolve(dirname(link), to))) throw new RunError(`${name} leads out of its project`);
+    if (!isInFolder(resolve(dirname(link), to), draft)) throw new RunError(`${name} leads out of its project`);
     await symlink(to, link, 'junction');
   }
   await rename(draft, directory).catch(async (thrown: unknown) => {
@@ -160,5 +161,3 @@ async function filesIn(folder: string): Promise<readonly string[]> {
   });
   return (await Promise.all(found)).flat();
 }
-
-export const isBelow = (folder: string, path: string): boolean => !relative(folder, path).startsWith('..');

@@ -25,8 +25,9 @@ import { readPlan } from '../../store/read-plan.ts';
 import type { TestRecord } from '../../store/run.ts';
 import { writeJson, writePlan } from '../../store/write.ts';
 import { clewCode } from '../../core/code.ts';
+import { isInFolder } from '../../core/paths.ts';
 import { sendModules, serviceOf, type moduleStore } from './code.ts';
-import { isBelow, projectAt } from './project.ts';
+import { projectAt } from './project.ts';
 import { giveTasks, type Task } from './exchange.ts';
 import type { Connection } from './queue.ts';
 import { packRun, unpackRun } from './run-files.ts';
@@ -138,7 +139,7 @@ async function layOut(directory: string, paths: ReadonlyMap<string, string>): Pr
   await mkdir(cwd, { recursive: true });
   for (const { name, path, project } of all) {
     const place = resolve(cwd, name);
-    if (!isBelow(directory, place)) throw new RunError(`${name} is outside its project directory`);
+    if (!isInFolder(place, directory)) throw new RunError(`${name} is outside its project directory`);
     if (project === null) {
       await mkdir(dirname(place), { recursive: true });
       await copyFile(path, place);
