@@ -1,29 +1,31 @@
 /** Runs the rows of data.tsv and flags.tsv. The head of flags.tsv explains the columns. */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { expect } from 'vitest';
-import { readTable, released, runClew, runClewInHost } from './project.ts';
+import { parseConditions, readTable, released, runClew, runClewInHost, type Conditions } from './project.ts';
 import { breakingChanges, shapesOfOutput, type Shapes } from './shapes.ts';
 
-export interface CommandLine {
+export interface CommandLine extends Conditions {
   readonly line: string;
-  readonly isQuick: boolean;
-  readonly needs: readonly string[];
   /** With `stop`, the command gets Ctrl-C once it has printed `text`. */
   readonly exitCodes: readonly string[];
   readonly text: string;
 }
 
 export const readCommandLines = (table: string): readonly CommandLine[] =>
-  readTable(table).map(([when = '', exitCodes = '', text = '', line = '']) => {
-    const [kind, ...needs] = when.split('+');
-    return { line, isQuick: kind === 'quick', needs, exitCodes: exitCodes.split(','), text };
-  });
+  readTable(table).map(([when = '', exitCodes = '', text = '', line = '']) => ({
+    ...parseConditions(when),
+    line,
+    exitCodes: exitCodes.split(','),
+    text,
+  }));
 
 const shapesFile = join(released, 'shapes.json');
 const shapes = JSON.parse(readFileSync(shapesFile, 'utf8')) as Record<string, Shapes>;
 let started = 0;
+/** Many lines look for a flag in the help of the same command. */
+const helps = new Map<string, ReturnType<typeof runClewInHost | typeof runAlone>>();
 
 /** Lines marked quick test each command in a process of its own. Most others can share one, which saves starting it. */
 const sharesProcess = ({ line, isQuick, needs, exitCodes }: CommandLine): boolean =>
@@ -55,16 +57,31 @@ function runAlone(
   return command;
 }
 
-function prepare(project: string, { line }: CommandLine, queue = '') {
+/** Creates a folder in the project, and returns its relative path. */
+export function freshFolder(project: string): string {
   const fresh = `made/${++started}`;
   mkdirSync(join(project, fresh), { recursive: true });
-  const [words = '', inputFile] = line.replaceAll('{new}', fresh).replaceAll('{queue}', queue).split(' < ');
+  return fresh;
+}
+
+function prepare(project: string, { line }: CommandLine, queue = '') {
+  const fresh = freshFolder(project);
+  const copy = (_: string, file: string): string => {
+    const path = join(fresh, basename(file));
+    copyFileSync(join(project, file), join(project, path));
+    return path;
+  };
+  const filled = line
+    .replaceAll('{new}', fresh)
+    .replaceAll('{queue}', queue)
+    .replaceAll(/\{copy:(.+?)\}/g, copy);
+  const [words = '', inputFile] = filled.split(' < ');
   return { fresh, inputFile, args: words.split(' ') };
 }
 
-/** A new campaign, which is not marked quick. */
+/** A new campaign, which is not marked quick. A night on a copy of a stored file shows nothing before its end. */
 export const isLongCampaign = ({ line, isQuick }: CommandLine): boolean =>
-  !isQuick && /^fuzz (?!--resume|--merge|--help)/.test(line);
+  !isQuick && /^fuzz (?!--resume|--merge|--help|.*\{copy:)/.test(line);
 
 /** The command takes its flags and loads its system. Ctrl-C then stops it. */
 export async function expectToStart(project: string, row: CommandLine): Promise<void> {
@@ -77,9 +94,10 @@ export async function expectToStart(project: string, row: CommandLine): Promise<
 export async function expectToWork(project: string, row: CommandLine, queue = ''): Promise<void> {
   const { line, exitCodes, text } = row;
   const { fresh, inputFile, args } = prepare(project, row, queue);
-  const { exitCode, timedOut, all, stdout } = await (sharesProcess(row)
-    ? runClewInHost(project, args)
-    : runAlone(project, row, args, inputFile));
+  const run = () => (sharesProcess(row) ? runClewInHost(project, args) : runAlone(project, row, args, inputFile));
+  const { exitCode, timedOut, all, stdout } = await (line.endsWith(' --help')
+    ? helps.getOrInsertComputed(line, run)
+    : run());
   expect(exitCodes, all).toContain(timedOut ? 'a timeout' : String(exitCode));
   expect(all).toContain(text);
   const unwritten = args.filter((word) => word.startsWith(`${fresh}/`) && !existsSync(join(project, word)));

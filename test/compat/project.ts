@@ -18,6 +18,18 @@ export const readTable = (name: string): readonly (readonly string[])[] =>
     .filter((line) => line !== '' && !line.startsWith('#'))
     .map((line) => line.split('\t'));
 
+/** When a row of a table runs. The head of flags.tsv explains that column. */
+export interface Conditions {
+  readonly isQuick: boolean;
+  readonly isExhaustive: boolean;
+  readonly needs: readonly string[];
+}
+
+export function parseConditions(when: string): Conditions {
+  const [kind, ...needs] = when.split('+');
+  return { isQuick: kind === 'quick', isExhaustive: kind === 'exhaustive', needs };
+}
+
 // A user has neither this checkout's programs in PATH, nor what npm and Vitest set for their children.
 const searchPath = (process.env['PATH'] ?? '')
   .split(delimiter)
@@ -98,6 +110,7 @@ const dependencies = [
   'mongodb@7',
   'mingo@7',
   'mysql2@3',
+  'node-sqlite3-wasm@0.8',
 ];
 
 export async function createProject(project: string): Promise<void> {
@@ -110,7 +123,7 @@ export async function createProject(project: string): Promise<void> {
 
   cpSync(join(released, 'programs'), project, { recursive: true });
   mkdirSync(join(project, 'data'));
-  for (const archive of globSync('data/*.tar.gz', { cwd: released, exclude: ['data/types*'] }))
+  for (const archive of globSync('data/*.tar.gz', { cwd: released }))
     await execa('tar', ['-xzf', join(released, archive), '-C', join(project, 'data')]);
   // A run of Maelstrom names its node by an absolute path. These were made in /srv.
   for (const name of ['gossip/campaign.json', 'gossip/failures/consistency/schedule.json', 'echo/schedule.json']) {

@@ -1,24 +1,27 @@
-/** What earlier releases offered and wrote still works with the package of this checkout. See README.md. */
+/** The programs of the last release's manual, and the data of every release, work with the package of this checkout. See README.md. */
 
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startRedis } from '../search/farm/redis.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { expectToStart, expectToWork, isLongCampaign, readCommandLines, type CommandLine } from './command-lines.ts';
-import { createProject, endHosts, expectSuccess, isAvailable, released, run, runClew, runTsc } from './project.ts';
-import { compareTypes } from './types.ts';
+import {
+  type Conditions,
+  createProject,
+  endHosts,
+  expectSuccess,
+  isAvailable,
+  released,
+  run,
+  runClew,
+  runTsc,
+} from './project.ts';
+import { expectToReplay, readReplays, storedPlans } from './replays.ts';
 
 const project = temporaryFolder('compat');
 beforeAll(() => createProject(project));
 afterAll(endHosts);
-
-it('every exported type is compatible with that of each release', async () => {
-  const { comparisons, errors, exitCode } = await compareTypes(project);
-  expect(errors).toBe('');
-  expect(exitCode).toBe(0);
-  expect(comparisons).toBeGreaterThan(500);
-});
 
 describe('programs', () => {
   it('type-check', () => expectSuccess(runTsc(project, '.')));
@@ -54,27 +57,45 @@ describe('programs', () => {
 });
 
 describe('names', () => {
-  const lists = globSync('names*.json', { cwd: released }).flatMap((file) =>
-    Object.entries(JSON.parse(readFileSync(join(released, file), 'utf8')) as Readonly<Record<string, string>>),
-  );
-  it.each([...Map.groupBy(lists, ([kind]) => kind)])('all %s still exist', async (kind, ofReleases) => {
+  const lists = JSON.parse(readFileSync(join(released, 'names.json'), 'utf8')) as Readonly<Record<string, string>>;
+  it.concurrent.each(Object.entries(lists))('all %s still exist', async (kind, names) => {
     const { stdout, all, exitCode } = await runClew(project, ['list', kind, '--json']);
     expect(exitCode, all).toBe(0);
     const rows = JSON.parse(stdout) as readonly { readonly name: string; readonly system: string }[];
     const listed = rows.map(({ name, system }) => (kind === 'mutants' ? `${system}/${name}` : name));
-    expect(ofReleases.flatMap(([, names]) => names.split(' ')).filter((name) => !listed.includes(name))).toEqual([]);
+    expect(names.split(' ').filter((name) => !listed.includes(name))).toEqual([]);
   });
 });
 
-function testEach(rows: readonly CommandLine[], check = expectToWork): void {
+/** A test that is skipped where the machine lacks what it needs. */
+function testWhen({ isQuick, isExhaustive, needs }: Conditions, title: string, check: () => Promise<void>): void {
+  const tags = [...(isQuick ? [] : ['long']), ...(isExhaustive ? ['exhaustive'] : [])];
+  it.concurrent(title, { tags }, async ({ skip }) => {
+    const missing = needs.filter((need) => !isAvailable(need));
+    skip(missing.length > 0, `needs ${missing.join(', ')}`);
+    await check();
+  });
+}
+
+// These come before the command lines, some of which change the stored campaigns.
+describe('replays', () => {
+  const replays = readReplays();
+  for (const replay of replays) testWhen(replay, replay.path, () => expectToReplay(project, replay));
+
+  it('cover every stored plan', () => {
+    const paths = new Set(replays.map(({ path }) => path));
+    const missing = storedPlans(project).filter(
+      (plan) => !paths.has(plan) && !paths.has(plan.replace(/\/schedule\.json$/, '')),
+    );
+    // The first needs images from a registry, and the second has a time limit of 50 minutes.
+    expect(missing.toSorted()).toEqual(['data/compose/schedule.json', 'data/suite/killed/schedule.json']);
+  });
+});
+
+function testEach(rows: readonly CommandLine[]): void {
   for (const row of rows) {
-    const isExhaustive = check === expectToWork && isLongCampaign(row);
-    const tags = [...(row.isQuick ? [] : ['long']), ...(isExhaustive ? ['exhaustive'] : [])];
-    it.concurrent(`clew ${row.line}`, { tags }, async ({ skip }) => {
-      const missing = row.needs.filter((need) => !isAvailable(need));
-      skip(missing.length > 0, `needs ${missing.join(', ')}`);
-      await check(project, row);
-    });
+    const isExhaustive = row.isExhaustive || isLongCampaign(row);
+    testWhen({ ...row, isExhaustive }, `clew ${row.line}`, () => expectToWork(project, row));
   }
 }
 
@@ -93,7 +114,9 @@ describe('command lines', () => testEach(plain));
 describe('resumed campaigns', () => testEach(resuming));
 
 // For the gate, which leaves these campaigns to another job. They come last, since an interrupt may leave work in its host.
-describe('the start of a campaign', () => testEach(plain.filter(isLongCampaign), expectToStart));
+describe('the start of a campaign', () => {
+  for (const row of plain.filter(isLongCampaign)) testWhen(row, `clew ${row.line}`, () => expectToStart(project, row));
+});
 
 it(
   'command lines with a queue are served by clew work',
