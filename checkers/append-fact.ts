@@ -37,16 +37,13 @@ export type AppendFact =
   /** A read returned a value that is not a list. */
   | { readonly kind: 'malformed'; readonly key: string | null; readonly read: number };
 
-/**
- * Turns a fact into a finding. The fact's own fields stay in it, because programs written for earlier releases read
- * them.
- */
-export function findingOf(fact: AppendFact): Finding & AppendFact {
+export function findingOf(fact: AppendFact): Finding & Pick<AppendFact, 'kind'> {
+  const finding = { kind: fact.kind, reason: sentence(fact), key: fact.key };
   // Nothing was wrong until the later of the two reads.
   if (fact.kind === 'diverged' && fact.other > fact.read)
-    return { ...fact, reason: sentence(fact), operation: fact.other, others: [fact.read] };
+    return { ...finding, operation: fact.other, others: [fact.read] };
   const other = 'append' in fact ? fact.append : 'other' in fact ? fact.other : null;
-  return { ...fact, reason: sentence(fact), operation: fact.read, others: other === null ? [] : [other] };
+  return { ...finding, operation: fact.read, others: other === null ? [] : [other] };
 }
 
 function sentence(fact: AppendFact): string {

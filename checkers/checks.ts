@@ -1,15 +1,30 @@
 /** The account of a run: each claim, assertion, test command and requested fault has passed, failed, or was not checked. */
 
-/**
- * A `claim` is one of the definition's claims, or another of its fields. `checker` is any other verdict. A run also has
- * the kinds `operation`, `method`, `callback`, `setting`, `disk` and `node`, which this type omits so that older code still compiles.
- */
-export type CheckKind = 'checker' | 'claim' | 'assertion' | 'command' | 'fault' | 'workload';
-
-const kindsOfUse = ['workload', 'operation', 'method', 'callback', 'setting', 'disk', 'node'] as const;
+/** A `claim` is one of the definition's claims, or another of its fields. `checker` is any other verdict. */
+export type CheckKind =
+  | 'checker'
+  | 'claim'
+  | 'assertion'
+  | 'command'
+  | 'fault'
+  | 'workload'
+  | 'operation'
+  | 'method'
+  | 'callback'
+  | 'setting'
+  | 'disk'
+  | 'node';
 
 /** A check of these kinds says only whether a run has used something that the user has supplied. */
-export const useKinds = kindsOfUse as readonly string[] as readonly CheckKind[];
+export const useKinds: readonly CheckKind[] = [
+  'workload',
+  'operation',
+  'method',
+  'callback',
+  'setting',
+  'disk',
+  'node',
+];
 
 export const checkKinds: readonly CheckKind[] = ['checker', 'claim', 'assertion', 'command', 'fault', ...useKinds];
 
@@ -33,8 +48,8 @@ export type SkippedCheck = CheckSubject & { readonly reason: string };
 export const checkId = ({ kind, name }: Pick<CheckSubject, 'kind' | 'name'>): string => `${kind} ${name}`;
 
 /** `whyUnused` is null if the run has used it. */
-export function useCheck(kind: CheckKind | (typeof kindsOfUse)[number], name: string, whyUnused: string | null): Check {
-  const subject = { kind: kind as CheckKind, name, isRequired: false };
+export function useCheck(kind: CheckKind, name: string, whyUnused: string | null): Check {
+  const subject = { kind, name, isRequired: false };
   return whyUnused === null
     ? { ...subject, status: 'passed' }
     : { ...subject, status: 'not-checked', reason: whyUnused };

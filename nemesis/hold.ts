@@ -1,15 +1,8 @@
 /** Helpers to start and release several holds together. A hold is a fault's effect that lasts until it is released. */
 
 import type { NodeId } from '../src/definitions/protocol.ts';
-import { UsageError } from '../src/core/errors.ts';
 import { allDone, type Background } from './background.ts';
-import type { AnyHold, NemesisTarget, Release } from './fault.ts';
-
-/** The target's `hold`, for troubles without a method of their own. */
-export function holdOf({ hold }: NemesisTarget): AnyHold {
-  if (hold === undefined) throw new UsageError('this nemesis target has no "hold" method, which the fault needs');
-  return hold as AnyHold;
-}
+import type { Release } from './fault.ts';
 
 /** Calls `hold` for all nodes at once. When one fails, the others are released, and the first error is thrown. */
 export async function holdAll<T extends { readonly release: Release }>(

@@ -28,7 +28,7 @@ export const chapters: readonly Chapter[] = [
 ];
 
 /**
- * The bundled protocols.
+ * The protocols that ship with Clew, each with its mutants and invariants.
  * @see docs/reference/systems.md
  */
 export const systems: readonly System[] = chapters.flatMap((chapter) => chapter.systems);

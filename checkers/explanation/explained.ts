@@ -3,7 +3,7 @@
 import type { Arrow, ConsistencyModel, Pattern } from '../dependencies/patterns.ts';
 import type { Guarantee } from '../sessions/lists.ts';
 import type { SessionMode } from '../sessions/sessions.ts';
-import type { AnomalyName, IsolationLevel } from '../transactions/levels.ts';
+import type { AnomalyName, PredicateAnomaly, IsolationLevel } from '../transactions/levels.ts';
 import type { Legal } from './legal.ts';
 import type { SmallestHistory } from './sub-history.ts';
 
@@ -36,8 +36,7 @@ export interface ViolationExplanation {
   /** The other session guarantees that the violation depends on. */
   readonly together?: readonly Guarantee[];
   /** The name of the pattern or anomaly in the literature. */
-  // The public union, as of 0.3.0: a wider one would cause type errors in existing programs. At run time it may also be a `PredicateAnomaly`.
-  readonly pattern: Pattern | AnomalyName;
+  readonly pattern: Pattern | AnomalyName | PredicateAnomaly;
   readonly key: string | null;
   /** What is wrong, in one sentence without jargon. */
   readonly headline: string;

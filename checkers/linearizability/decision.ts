@@ -1,7 +1,7 @@
 /** Decides one part: the first near-linear method of the model's family that applies, else the general search. */
 
 import type { Stop } from '../budget.ts';
-import type { AnyFamily, CompleteModel } from '../models/model.ts';
+import type { Family, CompleteModel } from '../models/model.ts';
 import type { BoundedAnswer } from './general/bounded-search.ts';
 import { search } from './general/search.ts';
 import { subPart, type Part } from './part.ts';
@@ -183,7 +183,7 @@ export function decidePart(
 
 // The methods for each family of models, the cheapest first.
 
-export const methods: Readonly<Record<AnyFamily, readonly Method[]>> = {
+export const methods: Readonly<Record<Family, readonly Method[]>> = {
   register: [registerZones],
   kv: [kvRegisters, kvAppends],
   'append-list': [appendListPrefixes],

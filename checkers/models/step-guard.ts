@@ -73,7 +73,6 @@ export function guardStep<State>(
   };
   const samples: { readonly state: State; readonly operation: ModelOperation; readonly isPossible: boolean }[] = [];
   let calls = 0;
-  let isSuspended = false;
   let hasRejected = false;
   /** A result that may be meant as a rejection. */
   let suspect: { readonly state: State; readonly operation: ModelOperation; readonly next: unknown } | null = null;
@@ -91,7 +90,6 @@ export function guardStep<State>(
   };
   return {
     step(state, operation) {
-      if (isSuspended) return step(state, operation);
       const next = ++calls <= firstCalls || calls % interval === 0 ? inspect(state, operation) : step(state, operation);
       if (next === impossible) hasRejected = true;
       else if (!hasRejected && suspect === null && looksLikeRejection(next, model.init, operation))
@@ -100,14 +98,6 @@ export function guardStep<State>(
     },
     guard: {
       comparer,
-      suspend(action) {
-        isSuspended = true;
-        try {
-          return action();
-        } finally {
-          isSuspended = false;
-        }
-      },
       verify(beforeStep) {
         const earlier = changedInits.get(Object(model.init) as object);
         if (earlier !== undefined) throw refuse(earlier);

@@ -21,7 +21,7 @@ import {
   type ContainerVocabulary,
   explainContainer,
 } from './container.ts';
-import { bundled, byKey, impossible, type Model, type ModelOperation, type AnyFamily, type Family } from './model.ts';
+import { bundled, byKey, impossible, type Model, type ModelOperation } from './model.ts';
 import { declarations } from './declarations.ts';
 import { queueCalls } from './vocabulary.ts';
 
@@ -87,7 +87,7 @@ function queueFrom(init: Bag): Model<Groups> {
     },
     neededAmong: (operations) => neededInBag(operations, init),
     partition: byKey,
-    family: 'unordered-queue' satisfies AnyFamily as Family,
+    family: 'unordered-queue',
     from: (json) =>
       isList(json) && !json.includes(null)
         ? queueFrom(json.reduce<Bag>((bag, value) => added(bag, elementOf(value)), null))

@@ -19,6 +19,7 @@ import type { IsolationLevel } from '../transactions/levels.ts';
 import type { Valid } from '../verdict.ts';
 import { boundedLevels, type BoundedLevel } from './bounded-levels.ts';
 
+/** The name of a consistency model or an isolation level, as `clew list consistency` prints it. */
 export type SpectrumModel =
   | IsolationLevel
   | BoundedLevel['model']

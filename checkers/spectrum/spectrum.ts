@@ -110,7 +110,7 @@ import { unclearUpdate, withResultsInterpreted } from '../models/results.ts';
 import { objectionTo, objectionToWhole } from '../linearizability/part.ts';
 import { sharedColumnsWithLists, type AnyHistory } from '../../src/history/compact-history.ts';
 
-/** The result for one model. */
+/** Whether a history satisfies one consistency model. */
 export interface SpectrumResult {
   readonly model: SpectrumModel;
   /** Its display name, and what it guarantees. */
@@ -131,6 +131,7 @@ export interface SpectrumResult {
   readonly evidence?: LinearizableVerdict | ReadAfterWriteVerdict | ConvergenceVerdict | StrongEventualVerdict;
 }
 
+/** The result for each consistency model, and the strongest models that hold. */
 export interface SpectrumVerdict extends Verdict {
   /** Whether the operations are transactions or single reads and writes. This selects the lattice. */
   readonly of: 'operations' | 'transactions';
@@ -152,6 +153,7 @@ export interface SpectrumVerdict extends Verdict {
   readonly assumed?: readonly string[];
 }
 
+/** The options of `checkSpectrum`, such as its budgets and the models to check. */
 export interface SpectrumOptions {
   /** The initial value of every key; null means absent. An object gives each key its own value. */
   readonly init?: Json;
@@ -226,8 +228,9 @@ type PlaceOptions = SpectrumOptions & { readonly isBrief?: boolean };
 /** The options, with `init` resolved against the history. */
 type Resolved = Omit<PlaceOptions, 'init'> & { readonly init: Init };
 
-export function checkSpectrum(given: HistoryColumns, options: SpectrumOptions = {}): SpectrumVerdict {
-  const read = withObjectsRead(given, options);
+/** Finds the consistency models or isolation levels that a history satisfies, as `--consistency spectrum` does. */
+export function checkSpectrum(columns: HistoryColumns, options: SpectrumOptions = {}): SpectrumVerdict {
+  const read = withObjectsRead(columns, options);
   const { timeBudgetMs, now = () => performance.now() } = { ...defaults, ...options };
   if (read.clients === undefined && !read.names.some((f) => accessCalls.of(f) === 'cas'))
     return placeAll(read, options);
@@ -240,8 +243,8 @@ export function checkSpectrum(given: HistoryColumns, options: SpectrumOptions = 
   );
   if (passed.length === 0) return verdict;
   const init = initFor(options.init ?? null, read);
-  const columns = of === 'operations' ? interpreted(read, { ...options, init }).columns : read;
-  const confirm = confirmation(columns, init);
+  const plain = of === 'operations' ? interpreted(read, { ...options, init }).columns : read;
+  const confirm = confirmation(plain, init);
   if (confirm === null) return verdict;
 
   // Real time orders a client's calls too, and linearizability checks refusals.
@@ -273,8 +276,8 @@ export function checkSpectrum(given: HistoryColumns, options: SpectrumOptions = 
       const { models } = placeAll(variant, { ...options, ...asked });
       return models.find(({ valid }) => valid !== true) ?? models[0] ?? { valid: 'unknown' };
     });
-    if (result.valid === 'unknown' && !('kind' in accessesOf(columns, init)))
-      result = decideExhaustively(question, columns, init, { now, deadline }) ?? result;
+    if (result.valid === 'unknown' && !('kind' in accessesOf(plain, init)))
+      result = decideExhaustively(question, plain, init, { now, deadline }) ?? result;
     confirmed.set(model, result);
     if (result.valid === true) for (const weaker of implied(entries, model)) confirmed.set(weaker, result);
   }

@@ -11,7 +11,8 @@
  * A level forbids cycles of certain edges, and certain anomalies of single reads.
  */
 
-/** The isolation levels. `checkers/spectrum/lattice.ts` says what they guarantee, and which implies which. */
+// `checkers/spectrum/lattice.ts` says what the levels guarantee, and which implies which.
+/** The name of an isolation level of transactions, such as `snapshot-isolation`. */
 export type IsolationLevel =
   | 'strict-serializable'
   | 'strong-session-serializable'

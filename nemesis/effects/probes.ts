@@ -11,7 +11,7 @@ import {
 import { count } from '../../src/history/format.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { NemesisTarget } from '../fault.ts';
-import { troubleName, type AnyTrouble, type TroubleName, type Troubles } from '../target/troubles.ts';
+import { troubleName, type Trouble, type TroubleName, type Troubles } from '../target/troubles.ts';
 import { durationText } from './measure.ts';
 import { roundTrips } from './round-trips.ts';
 import { silenceMs, silenceNow } from './silence.ts';
@@ -41,7 +41,7 @@ const participles: Readonly<Record<PacketCause, string>> = {
   reorder: 'held back',
 };
 
-export function packetCausesOf(trouble: AnyTrouble): readonly PacketCause[] {
+export function packetCausesOf(trouble: Trouble): readonly PacketCause[] {
   if (!('rules' in trouble)) return [];
   const effects = packetEffectNames.filter((effect) => trouble.rules.some((rule) => (rule[effect] ?? 0) > 0));
   return packetCauses.filter((cause) => effects.some((effect) => packetEffects[effect].capability === cause));
@@ -207,7 +207,7 @@ const probes: { readonly [Name in TroubleName]?: (trouble: Troubles[Name], instr
   };
 
 /** Null if samples can't show this trouble's effect. */
-export function probeOf(trouble: AnyTrouble, instruments: Instruments): Probe | null {
-  const make = probes[troubleName(trouble)] as ((...given: [AnyTrouble, Instruments]) => Probe | null) | undefined;
+export function probeOf(trouble: Trouble, instruments: Instruments): Probe | null {
+  const make = probes[troubleName(trouble)] as ((...given: [Trouble, Instruments]) => Probe | null) | undefined;
   return make?.(trouble, instruments) ?? null;
 }

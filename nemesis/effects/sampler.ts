@@ -4,10 +4,9 @@
  */
 
 import type { FaultControl, PacketCause } from '../../src/cluster/faults.ts';
-import type { AnyHold, Evidence, Holding, NemesisTarget } from '../fault.ts';
-import { holdOf } from '../hold.ts';
+import type { Hold, Evidence, Holding, NemesisTarget } from '../fault.ts';
 import { waysOf } from '../target/target.ts';
-import type { AnyTrouble } from '../target/troubles.ts';
+import type { Trouble } from '../target/troubles.ts';
 import { weigh } from './measure.ts';
 import { packetCausesOf, probeOf, type Instruments, type Probe, type Sample } from './probes.ts';
 import { stretched } from '../../src/cluster/timeouts.ts';
@@ -72,11 +71,11 @@ export function effectSampler(target: NemesisTarget, control: FaultControl, isOv
     const samples: Sample[] = [];
     const active = new Set<Probe>();
     let hasProbe = false;
-    const hold = async (trouble: AnyTrouble): Promise<Holding> => {
+    const hold = async (trouble: Trouble): Promise<Holding> => {
       // For a fault that strikes again and again, the first effect is enough.
       const probe = samples.length === 0 ? probeOf(trouble, instruments) : null;
       const unregister = counters.register(trouble);
-      const held = await holdOf(target)(trouble);
+      const held = await target.hold(trouble);
       hasProbe ||= probe !== null;
       if (probe !== null) active.add(probe);
       const stop = probe && repeat(probe, (sample) => samples.push(sample));
@@ -90,7 +89,7 @@ export function effectSampler(target: NemesisTarget, control: FaultControl, isOv
       };
     };
     return {
-      target: { ...target, ...waysOf(hold as AnyHold) },
+      target: { ...target, ...waysOf(hold as Hold) },
       async evidence() {
         if (samples.length === 0) samples.push(...(await sampleOnce([...active])));
         if (samples.length === 0)
@@ -106,7 +105,7 @@ function packetCounters(control: FaultControl) {
   /** Each change replaces the list, so an identical list means that there was none. */
   const users = new Map<PacketCause, readonly symbol[]>();
   return {
-    register(trouble: AnyTrouble): () => void {
+    register(trouble: Trouble): () => void {
       const user = Symbol();
       const change = (edit: (all: readonly symbol[]) => readonly symbol[]): void => {
         for (const cause of packetCausesOf(trouble)) users.set(cause, edit(users.get(cause) ?? []));

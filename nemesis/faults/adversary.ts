@@ -5,7 +5,6 @@
 
 import { count } from '../../src/history/format.ts';
 import type { Evidence, FaultKind } from '../fault.ts';
-import { holdOf } from '../hold.ts';
 
 export const adversary: FaultKind = {
   name: 'adversary',
@@ -16,7 +15,7 @@ export const adversary: FaultKind = {
   shapes: (_nodes, capabilities) => (capabilities.adversary === true ? ['scheduler'] : []),
   draw: (_random, _nodes, shape) => ({ shape }),
   async apply(_plan, target) {
-    const { release, struck } = await holdOf(target)({ kind: 'adversary' });
+    const { release, struck } = await target.hold({ kind: 'adversary' });
     return {
       done: {},
       async observe(): Promise<Evidence> {

@@ -8,7 +8,7 @@ import { count } from '../../src/history/format.ts';
 import type { FaultKind } from '../fault.ts';
 import { planNumber, unknownShape } from '../fault-plan.ts';
 import { drawGroup, resolveGroup } from '../selection/group.ts';
-import { holdAll, holdOf, releaseAll } from '../hold.ts';
+import { holdAll, releaseAll } from '../hold.ts';
 import { startTimeout } from '../../src/cluster/timeouts.ts';
 
 const shapes = ['primaries', 'all'] as const;
@@ -36,7 +36,7 @@ export const answer: FaultKind = {
     if (!shapes.some((shape) => shape === plan.shape)) throw unknownShape('answer', plan, shapes);
     const nodes = await resolveGroup(plan, target);
     const share = planNumber(plan, 'share');
-    const held = await holdAll(nodes, (node) => holdOf(target)({ kind: 'answer', node, share }));
+    const held = await holdAll(nodes, (node) => target.hold({ kind: 'answer', node, share }));
     return {
       done: { nodes, share },
       async observe() {

@@ -68,7 +68,7 @@ export function boundedClock(maxSkewMs: number): FaultKind {
     apply(plan, target) {
       if (plan.shape === 'timers') return clock.apply(plan, target);
       // Offsets add up, so a clock has one fault at a time.
-      const nodes = planNodes(plan, 'nodes', target.nodes).filter((node) => target.isSkewed?.(node) !== true);
+      const nodes = planNodes(plan, 'nodes', target.nodes).filter((node) => !target.isSkewed(node));
       if (nodes.length === 0) return steady(nodes, { offsetMs: 0, rate: 1 }, target);
       // A plan that was stored before the definition had its bound may have any shape.
       const askedMs =
@@ -171,7 +171,7 @@ async function readSkew(target: NemesisTarget, node: NodeId): Promise<Reading | 
   const observation = await target.observe(node);
   const now = target.state(node);
   if (observation === null || now.status !== 'running' || now.since !== since) return null;
-  const slackMs = toleranceMs + Math.abs(target.skewMs(node) - askedMs) + (target.skewSlackMs?.(node) ?? 0);
+  const slackMs = toleranceMs + Math.abs(target.skewMs(node) - askedMs) + target.skewSlackMs(node);
   return { askedMs, measuredMs: observation.skewMs, slackMs };
 }
 

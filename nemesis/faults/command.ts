@@ -1,12 +1,6 @@
 /** Faults that an administrator causes with commands on a node, such as a compaction, a repair or a leader transfer. */
 
-import {
-  commandsCapability,
-  CommandFailed,
-  type Capability,
-  type NodePlace,
-  type RunningAction,
-} from '../../src/cluster/faults.ts';
+import { CommandFailed, type Capability, type NodePlace, type RunningAction } from '../../src/cluster/faults.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
@@ -68,7 +62,7 @@ export function commandFault(definition: CommandFaultDefinition): FaultKind {
   return actionFault({
     ...definition,
     // Its functions run in this process, where the simulator controls neither time nor the network.
-    needs: ['real', commandsCapability],
+    needs: ['real', 'commands'],
     hasStop: definition.stop !== undefined,
     async begin(target, name, seed) {
       const node = commandNode(target, name, seed);

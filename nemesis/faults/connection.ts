@@ -10,7 +10,7 @@ import { count } from '../../src/history/format.ts';
 import { background } from '../background.ts';
 import type { FaultKind, Holding } from '../fault.ts';
 import { planNodes, planNumber, unknownShape } from '../fault-plan.ts';
-import { endAll, holdOf, releaseAll } from '../hold.ts';
+import { endAll, releaseAll } from '../hold.ts';
 
 /**
  * `handshake`: breaks the open connections, and then hits those that replace them. `message`: hits any message. `both`:
@@ -66,7 +66,7 @@ export function connection(needed: readonly NodeId[]): FaultKind {
         while (await pause(100 + draw.int(700))) {
           const node = draw.pick(nodes);
           const { troubles, forMs } = drawRound(draw, plan.shape);
-          for (const trouble of troubles) held.push(await holdOf(target)({ kind: 'connection', node, ...trouble }));
+          for (const trouble of troubles) held.push(await target.hold({ kind: 'connection', node, ...trouble }));
           await pause(forMs);
           hits += (await held[0]?.struck?.()) ?? 0;
           await releaseAll(held);

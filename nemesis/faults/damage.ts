@@ -3,7 +3,7 @@
  * undone, so a schedule limits it to as many nodes as the system can lose.
  */
 
-import { damageCapability, type FileDamage } from '../../src/cluster/faults.ts';
+import type { FileDamage } from '../../src/cluster/faults.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { andMore } from '../../src/history/format.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
@@ -14,7 +14,6 @@ import { planNode, planNumber, unknownShape } from '../fault-plan.ts';
 import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget } from '../fault.ts';
 import { damageMaxOf } from './membership.ts';
 import { minorityOf } from '../topology.ts';
-import { holdOf } from '../hold.ts';
 
 const shapes = ['bit-flip', 'truncate', 'restore'] as const;
 
@@ -23,7 +22,7 @@ export const damage: FaultKind = {
   description: 'flips bits in the files of a server, truncates them or restores an old copy, and restarts it',
   changesQuorum: true,
   colour: '#6b4226',
-  needs: [damageCapability, 'kill'],
+  needs: ['damage', 'kill'],
   damaging: shapes,
   // A server may write nothing between the copy and the restore.
   notFirst: ['restore'],
@@ -81,7 +80,7 @@ async function damageFiles(target: NemesisTarget, node: NodeId, what: FileDamage
 
 /** Kills the node, and damages its files. `restart` starts it again. */
 async function whileDown(target: NemesisTarget, node: NodeId, what: FileDamage) {
-  const { answer, release } = await holdOf(target)({ kind: 'damage', node, how: what });
+  const { answer, release } = await target.hold({ kind: 'damage', node, how: what });
   return { changes: answer, restart: release };
 }
 

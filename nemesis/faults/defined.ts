@@ -1,10 +1,8 @@
 /** The faults of a definition's `faultCommands`. A schedule stores their names, and the cluster knows what they run. */
 
-import { commandsCapability } from '../../src/cluster/faults.ts';
 import { faultActionsOf, type FaultAction, type HasFaultCommands } from '../../src/definitions/fault-commands.ts';
 import { actionFault } from './command.ts';
 import type { FaultKind } from '../fault.ts';
-import { holdOf } from '../hold.ts';
 
 function definedFault(name: string, action: FaultAction): FaultKind {
   const {
@@ -21,10 +19,10 @@ function definedFault(name: string, action: FaultAction): FaultKind {
     changesQuorum,
     ...(actsAs && { actsAs }),
     ...(shapes === undefined ? {} : { shapes }),
-    needs: request !== undefined && stop === undefined ? [] : [commandsCapability],
+    needs: request !== undefined && stop === undefined ? [] : ['commands'],
     hasStop: stop !== undefined,
     async begin(target, node) {
-      const { answer, release } = await holdOf(target)({ kind: 'command', node, name });
+      const { answer, release } = await target.hold({ kind: 'command', node, name });
       return { started: answer.started, stop: () => release().then(answer.stop) };
     },
   });

@@ -8,7 +8,6 @@ import type { HttpTrouble } from '../../src/cluster/faults.ts';
 import { count } from '../../src/history/format.ts';
 import type { FaultKind, FaultPlan } from '../fault.ts';
 import { planNode, planNumber, unknownShape } from '../fault-plan.ts';
-import { holdOf } from '../hold.ts';
 
 /**
  * `lost`: the request takes effect, but the response is lost. `silent`: the request has no effect and gets no response.
@@ -33,7 +32,7 @@ export const http = (services: readonly NodeId[]): FaultKind => ({
   },
   async apply(plan, target) {
     const node = planNode(plan, 'node', target.nodes);
-    const { release, struck } = await holdOf(target)({ kind: 'http', node, trouble: troubleOf(plan) });
+    const { release, struck } = await target.hold({ kind: 'http', node, trouble: troubleOf(plan) });
     return {
       done: { ...plan, nodes: [node] },
       async observe() {

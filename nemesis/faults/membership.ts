@@ -93,7 +93,7 @@ async function ask(
   const { nodes } = target;
   let [at = nodes[0] ?? ''] = await target.leaders();
   for (let refusals = 0; ;) {
-    const response = (await target.ask?.(at, request)) ?? null;
+    const response = await target.ask(at, request);
     if (response?.type === 'ok') return response.value as readonly NodeId[];
     if (response?.type === 'fail' || response?.type === 'info') onProblem(response);
     // A node that refuses is the leader and may accept later, so it is asked again.
@@ -119,7 +119,7 @@ async function transferLeadership(
       const [leader] = await target.leaders();
       hasMoved = leader === successor;
       // The response comes only after the transfer, which `leaders` shows anyway.
-      if (!hasMoved && leader !== undefined) target.ask?.(leader, lead(successor)).catch(() => undefined);
+      if (!hasMoved && leader !== undefined) target.ask(leader, lead(successor)).catch(() => undefined);
     } while (!hasMoved && (await pause(betweenStepsMs)));
   });
   const evidence = (): Evidence =>

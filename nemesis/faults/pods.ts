@@ -1,6 +1,6 @@
 /** The faults that only a system on Kubernetes has: on its pods, on their link to the API server, and on its operator. */
 
-import { podCapability, type PodFaults, type PodOutage } from '../../src/cluster/faults.ts';
+import type { PodFaults, PodOutage } from '../../src/cluster/faults.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import { allDone, background } from '../background.ts';
@@ -24,7 +24,7 @@ export const deletePod: FaultKind = {
   name: 'delete-pod',
   description: 'deletes pods, which Kubernetes replaces with others at new addresses',
   colour: '#a23b72',
-  needs: [podCapability('podDeletion')],
+  needs: ['podDeletion'],
   aimed: ['primaries'],
   shapes: (nodes, capabilities) => (capabilities.podDeletion === true ? groupShapes(nodes.length) : []),
   draw: (random, nodes, shape) => drawGroup(random, nodes, shape as GroupShape),
@@ -77,7 +77,7 @@ export const apiServer: FaultKind = {
   name: 'api-server',
   description: 'cuts pods off from the API server of Kubernetes, while they still reach their peers and clients',
   colour: '#6a4c93',
-  needs: [podCapability('apiServerCut')],
+  needs: ['apiServerCut'],
   aimed: ['primaries'],
   shapes: (nodes, capabilities) => (capabilities.apiServerCut === true ? groupShapes(nodes.length) : []),
   draw: (random, nodes, shape) => drawGroup(random, nodes, shape as GroupShape),
@@ -94,7 +94,7 @@ export const operator: FaultKind = {
   name: 'operator',
   description: "kills the operator's pods, or cuts them off from everything",
   colour: '#1b998b',
-  needs: [podCapability('operator')],
+  needs: ['operator'],
   shapes: (_nodes, capabilities) => (capabilities.operator === true ? operatorShapes : []),
   draw: (_random, _nodes, shape) => ({ shape }),
   async apply(plan, target) {

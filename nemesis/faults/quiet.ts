@@ -4,7 +4,6 @@
  */
 
 import type { FaultKind } from '../fault.ts';
-import { holdOf } from '../hold.ts';
 import { durationText } from '../effects/measure.ts';
 
 export const quiet: FaultKind = {
@@ -19,7 +18,7 @@ export const quiet: FaultKind = {
   draw: (_random, _nodes, shape) => ({ shape }),
   async apply(_plan, target) {
     const since = target.clock.now();
-    const { release } = await holdOf(target)({ kind: 'quiet' });
+    const { release } = await target.hold({ kind: 'quiet' });
     return {
       done: {},
       observe: () =>

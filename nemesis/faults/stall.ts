@@ -9,7 +9,7 @@ import { count } from '../../src/history/format.ts';
 import { background } from '../background.ts';
 import type { FaultKind, Holding } from '../fault.ts';
 import { planNodes, planNumber, unknownShape } from '../fault-plan.ts';
-import { endAll, holdAll, holdOf, releaseAll } from '../hold.ts';
+import { endAll, holdAll, releaseAll } from '../hold.ts';
 
 /** `all`: the goroutines of all nodes stall. `one`: those of one node. */
 const shapes = ['all', 'one'] as const;
@@ -60,7 +60,7 @@ export const stall = (needed: readonly NodeId[]): FaultKind => ({
     const work = background(target.clock, async (pause) => {
       for (let goesOn = true; goesOn;) {
         const phase = drawLoadedPhase(draw);
-        held.push(...(await holdAll(nodes, (node) => holdOf(target)({ kind: 'stall', node, ...phase }))));
+        held.push(...(await holdAll(nodes, (node) => target.hold({ kind: 'stall', node, ...phase }))));
         goesOn = await pause(phaseMs);
         for (const { struck } of held) stalls += (await struck?.()) ?? 0;
         await releaseAll(held);

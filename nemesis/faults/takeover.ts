@@ -93,7 +93,7 @@ export function takeover({ membership }: Pick<System, 'membership'>): FaultKind 
       const handOver = (leader: NodeId): void => {
         const request: Request = lead(source.pick(target.nodes.filter((node) => node !== leader)));
         // The response comes only after the transfer, which `leaders` shows anyway.
-        target.ask?.(leader, request).catch(() => undefined);
+        target.ask(leader, request).catch(() => undefined);
       };
       let times = 0;
       const work = background(target.clock, async (pause) => {

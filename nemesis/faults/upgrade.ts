@@ -6,7 +6,6 @@
  */
 
 import type { NodeVersions, Version } from '../../src/cluster/faults.ts';
-import { podCapability } from '../../src/cluster/faults.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
@@ -15,7 +14,6 @@ import type { ServerSystem } from '../../src/definitions/server.ts';
 import { background, untilStopped, type Pause } from '../background.ts';
 import type { ActiveFault, FaultKind, NemesisTarget } from '../fault.ts';
 import { planNodes, planNumber, unknownShape } from '../fault-plan.ts';
-import { holdOf } from '../hold.ts';
 import { hitting } from '../selection/host.ts';
 import { durationText, weigh, type Finding } from '../effects/measure.ts';
 import { struckShare } from './strikes.ts';
@@ -77,7 +75,7 @@ async function restart({ target, prng, isClean }: Rollout, node: NodeId, pause: 
 async function changeVersion(rollout: Rollout, node: NodeId, to: Version, pause: Pause): Promise<Step> {
   const { target, versions, timeoutMs } = rollout;
   const { clock } = target;
-  await holdOf(target)({ kind: 'upgrade', node, to });
+  await target.hold({ kind: 'upgrade', node, to });
   const from = (await Promise.race([versions.serving(node), untilStopped(pause)]))?.version ?? null;
   const struck = await restart(rollout, node, pause);
   const step = (isReady: boolean, effect: Finding['effect'], detail: string): Step => ({
@@ -194,7 +192,7 @@ export function upgrade(system: Upgradable): FaultKind {
     description: 'restarts one node after the other with a new version',
     colour: '#3d8f7a',
     // Only Kubernetes lacks that, where a restart would keep the image.
-    needs: [...needs, podCapability('ownStarts')],
+    needs: [...needs, 'ownStarts'],
     shapes: (nodes, capabilities) =>
       needs.every((need) => capabilities[need] === true) && (capabilities.ownStarts ?? true) === true
         ? ['one', ...(nodes.length > 2 ? ['majority'] : []), ...(nodes.length > 1 ? ['all'] : [])]

@@ -4,7 +4,7 @@ import type { OpenSiteHold, HeldSite, SiteWatch } from '../../src/cluster/sites.
 import type { Random } from '../../src/core/random.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultKind, FaultPlan, Release } from '../fault.ts';
-import type { AnyTrouble } from '../target/troubles.ts';
+import type { Trouble } from '../target/troubles.ts';
 import type { Catalog } from './catalog.ts';
 import type { ClusterView } from './view.ts';
 import type { Waits } from './waits.ts';
@@ -35,7 +35,7 @@ export interface Injector {
   readonly mayUpgrade: (node: NodeId) => boolean;
   readonly takeOut: (kind: RemovalKind | 'shutdown', nodes: readonly NodeId[]) => Promise<Release>;
   /** Several troubles have to be of one kind, and count as one fault. */
-  readonly inject: (...troubles: readonly AnyTrouble[]) => Promise<Release>;
+  readonly inject: (...troubles: readonly Trouble[]) => Promise<Release>;
   /** Starts a fault as a schedule would. */
   readonly start: (kind: string, plan: FaultPlan) => Promise<Release>;
   /** The faults that begin during `work` are only sampled. One that waits for its measurement would hold up all others. */

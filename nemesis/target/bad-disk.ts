@@ -6,7 +6,7 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Answered, Holding } from '../fault.ts';
 import { unsupported } from './layer.ts';
 import type { MergedProcesses } from './merged-processes.ts';
-import type { AnyTrouble, Troubles } from './troubles.ts';
+import type { Trouble, Troubles } from './troubles.ts';
 
 export function badDiskTroubles(control: FaultControl, nodes: MergedProcesses) {
   const whileDown = async <Answer>(node: NodeId, action: () => Promise<Answer>): Promise<Answered<Answer>> => {
@@ -23,13 +23,13 @@ export function badDiskTroubles(control: FaultControl, nodes: MergedProcesses) {
       const held = await whileDown(node, () => (control.damageFiles ?? unsupported(control, 'damage'))(node, how));
       // A smaller plan leaves other files, and has to hit one of the same kind.
       const like = held.answer.length > 0 && how.files === 'any' ? control.lastDamaged?.(node) : undefined;
-      const narrowed = (): AnyTrouble => ({
+      const narrowed = (): Trouble => ({
         kind,
         node,
         how: { ...how, ...omitUndefined({ like }) },
         changes: held.answer,
       });
-      return { ...held, narrowed } as Holding;
+      return { ...held, narrowed };
     },
     reboot: ({ node }: Troubles['reboot']): Promise<Holding> =>
       whileDown(node, () => (control.reboot ?? unsupported(control, 'disk'))(node)),

@@ -9,10 +9,10 @@ import { serial } from '../../src/core/serial.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Holding, Shaping } from '../fault.ts';
 import { layer, unsupported, type Layer } from './layer.ts';
-import { troubleName, troubles, type Row, type AnyTrouble, type TroubleName, type Troubles } from './troubles.ts';
+import { troubleName, troubles, type Row, type Trouble, type TroubleName, type Troubles } from './troubles.ts';
 
 export interface MergedTroubles {
-  hold(trouble: AnyTrouble): Promise<Holding>;
+  hold(trouble: Trouble): Promise<Holding>;
   /** The active troubles of this name, on the network or at a node. */
   present<Name extends TroubleName>(name: Name, node?: NodeId): readonly Troubles[Name][];
   /** Ends all troubles on the network or at a node, and heals the cluster there even if none was active. */
@@ -21,7 +21,7 @@ export interface MergedTroubles {
 
 /** One fault's contribution. It is a separate object so that two equal troubles stay distinct in a set. */
 interface Share {
-  readonly trouble: AnyTrouble;
+  readonly trouble: Trouble;
   /** Packets affected while this was the only network trouble, and while there were others. */
   alone: number;
   shared: number;
@@ -41,7 +41,7 @@ export function mergedTroubles(control: FaultControl): MergedTroubles {
 
   /** Applies exactly these troubles to the cluster. */
   const impose = async (name: TroubleName, shares: readonly Share[], node?: NodeId): Promise<unknown> => {
-    const { merged } = troubles[name] as Row<AnyTrouble>;
+    const { merged } = troubles[name] as Row<Trouble>;
     if (merged === undefined) throw new RangeError(`troubles of the name ${name} are not merged`);
     const door = control[merged.door] as ((...given: readonly unknown[]) => Promise<unknown>) | undefined;
     if (door === undefined) unsupported(control, merged.door);
@@ -100,7 +100,7 @@ export function mergedTroubles(control: FaultControl): MergedTroubles {
       [...layerOf(name, node).items].map(({ trouble }) => trouble as Troubles[Name]),
     async clear(node) {
       const here = names.filter((name) => {
-        const { merged } = troubles[name] as Row<AnyTrouble>;
+        const { merged } = troubles[name] as Row<Trouble>;
         if (merged?.on !== (node === undefined ? 'network' : 'node')) return false;
         return control[merged.door] !== undefined && (merged.isRare !== true || layerOf(name, node).items.size > 0);
       });

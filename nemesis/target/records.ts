@@ -7,16 +7,15 @@
 import type { Clock } from '../../src/cluster/clock.ts';
 import type { HeldStep, Skew } from '../../src/cluster/faults.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
-import type { AnyHold, Holding, NemesisTarget, Release, Skewing } from '../fault.ts';
-import { holdOf } from '../hold.ts';
+import type { Hold, Holding, NemesisTarget, Release, Skewing } from '../fault.ts';
 import { waysOf } from './target.ts';
-import { rowOf, type AnyTrouble, type FaultRecord, type Trouble, type Troubles } from './troubles.ts';
+import { rowOf, type FaultRecord, type Trouble, type Troubles } from './troubles.ts';
 
 /** Starts a trouble, unless it is a kill that would exceed the system's budget. Resolves once it is active. */
 export async function begin(trouble: Trouble, target: NemesisTarget): Promise<Release> {
   const isDeadly = trouble.kind === 'kill' || trouble.kind === 'power';
   if (isDeadly && target.mayKill([trouble.node]).length === 0) return () => Promise.resolve();
-  return (await holdOf(target)(trouble)).release;
+  return (await target.hold(trouble)).release;
 }
 
 export interface RecordingTarget extends NemesisTarget {
@@ -33,9 +32,8 @@ interface Open {
 
 /** A hold with the name of the step that it has stopped in this run, in place of any name from an earlier one. */
 function namedHold(trouble: Trouble, held: HeldStep | null): Trouble {
-  const { kind, step } = trouble as AnyTrouble as Troubles['hold'];
-  const named: AnyTrouble = { kind, step, ...omitUndefined({ before: held?.before, at: held?.at }) };
-  return named as AnyTrouble as Trouble;
+  const { kind, step } = trouble as Troubles['hold'];
+  return { kind, step, ...omitUndefined({ before: held?.before, at: held?.at }) };
 }
 
 /**
@@ -64,7 +62,7 @@ export function recordingTarget(
   };
   const hold = async (trouble: Trouble): Promise<Holding> => {
     let record = await note(trouble);
-    const held: Holding & Partial<Pick<Skewing, 'set'>> = await holdOf(target)(trouble);
+    const held: Holding & Partial<Pick<Skewing, 'set'>> = await target.hold(trouble);
     record.narrowed = held.narrowed;
     const { held: heldStep } = held;
     // The run may end before the hold does.
@@ -91,7 +89,7 @@ export function recordingTarget(
   };
   return {
     ...target,
-    ...waysOf(hold as AnyHold),
+    ...waysOf(hold as Hold),
     async losePower(node) {
       const kill = records.findLast(
         ({ trouble, untilMs }) => trouble.kind === 'kill' && trouble.node === node && untilMs === null,
@@ -101,7 +99,7 @@ export function recordingTarget(
     },
     records: () =>
       records.map(({ trouble, narrowed, atMs, untilMs }) => ({
-        ...((narrowed?.() ?? trouble) as Trouble),
+        ...(narrowed?.() ?? trouble),
         atMs,
         untilMs,
       })),

@@ -4,7 +4,7 @@ import type { Edge, FaultControl } from '../../src/cluster/faults.ts';
 import { messageOf } from '../../src/core/errors.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
-import type { Answered, ClientControl, AnyHold, Holding, NemesisTarget, Release } from '../fault.ts';
+import type { Answered, ClientControl, Hold, Holding, NemesisTarget, Release } from '../fault.ts';
 import { unsupported } from './layer.ts';
 import { leadersIn, type Claim } from '../selection/leaders.ts';
 import { untilObserved } from '../effects/measure.ts';
@@ -13,7 +13,7 @@ import { mergedProcesses, type MergedProcesses } from './merged-processes.ts';
 import { mergedTroubles, type MergedTroubles } from './merged-troubles.ts';
 import { mergeRules } from './packet-rules.ts';
 import { edgeKey } from '../topology.ts';
-import { product, troubleName, type AnyTrouble, type TroubleName, type Troubles } from './troubles.ts';
+import { product, troubleName, type Trouble, type TroubleName, type Troubles } from './troubles.ts';
 import { badDiskTroubles } from './bad-disk.ts';
 
 const noClients: ClientControl = { clients: 0, killClient: () => Promise.resolve(null) };
@@ -37,9 +37,9 @@ export function nemesisTarget(
   const nodes = mergedProcesses(control, maxClockSkewMs / 2);
   const { losePower, isOff } = powerSupply(control, nodes);
   const own = ownWays(control, merged, nodes, losePower, clientControl) as Readonly<
-    Partial<Record<TroubleName, (trouble: AnyTrouble) => Promise<Holding>>>
+    Partial<Record<TroubleName, (trouble: Trouble) => Promise<Holding>>>
   >;
-  const hold = ((trouble: AnyTrouble) => (own[troubleName(trouble)] ?? merged.hold)(trouble)) as AnyHold;
+  const hold = ((trouble: Trouble) => (own[troubleName(trouble)] ?? merged.hold)(trouble)) as Hold;
   const isPartitioned = (edge: Edge): boolean => merged.present('partition').some(({ edges }) => hasEdge(edges, edge));
   const target: NemesisTarget = {
     nodes: control.nodes,
@@ -55,7 +55,6 @@ export function nemesisTarget(
       atEnd: control.atEnd,
       pods: control.pods,
       damageFiles: control.damageFiles,
-      isDiskUnused: control.isDiskUnused,
       whyDiskUnused: control.whyDiskUnused,
     }),
     ...waysOf(hold),
@@ -156,9 +155,8 @@ function ownWays(
     async 'hold.site'(trouble) {
       const { release } = await merged.hold(trouble);
       const { reachedMs: _reachedMs, at: _at, ...unreached } = trouble;
-      const narrowed = (): AnyTrouble => ({ kind: 'hold', ...(control.sites?.heldBy(trouble) ?? unreached) });
-      // The public type has only the holds of 0.4.0, so that the targets of existing programs still type-check.
-      return { release, narrowed } as Holding;
+      const narrowed = (): Trouble => ({ kind: 'hold', ...(control.sites?.heldBy(trouble) ?? unreached) });
+      return { release, narrowed };
     },
     pause: async ({ node }) => ({ release: await nodes.holdPaused(node) }),
     'clock.skew': ({ node, skew }) => nodes.addSkew(node, skew),
@@ -183,9 +181,9 @@ function ownWays(
   };
 }
 
-/** One method for each trouble: the interface that user-defined faults of earlier releases call. */
-export function waysOf(hold: AnyHold) {
-  const released = async (trouble: AnyTrouble): Promise<Release> => (await hold(trouble)).release;
+/** The shorthands for `hold`, one for each common trouble. */
+export function waysOf(hold: Hold) {
+  const released = async (trouble: Trouble): Promise<Release> => (await hold(trouble)).release;
   const none = () => Promise.resolve(0);
   return {
     hold,

@@ -108,25 +108,8 @@ export interface Troubles {
 }
 
 export type TroubleName = keyof Troubles;
-/** Every trouble that occurs in plans and runs. Later releases add members, so a `switch` over it needs a default. */
-export type AnyTrouble = Troubles[TroubleName];
-
-type BadDiskName = 'damage' | 'reboot' | 'repair';
-
-/** Added after 0.2.0. */
-type LaterName = 'command' | 'upgrade' | 'answer' | 'quiet' | 'stall' | 'hold' | 'hold.site' | 'connection';
-
-/**
- * The public union, as of 0.2.0: a wider one would cause type errors in existing programs that read plans. At run time
- * the later troubles occur too.
- */
-export type Trouble = Troubles[Exclude<TroubleName, LaterName | BadDiskName>];
-
-/** What `NemesisTarget.hold` takes, as of 0.3.0: targets that existing programs have typed accept no more. */
-export type ReleasedTrouble = Troubles[Exclude<
-  Exclude<TroubleName, BadDiskName>,
-  'command' | 'upgrade' | 'stall' | 'hold' | 'hold.site' | 'connection'
->];
+/** A primitive fault, as it occurs in plans and runs. */
+export type Trouble = Troubles[TroubleName];
 
 /** A trouble from `atMs` to `untilMs` after the test's start. Null: until the next full heal, or permanently. */
 export type FaultRecord = Trouble & { readonly atMs: number; readonly untilMs: number | null };
@@ -391,14 +374,14 @@ export function troubleName(trouble: { readonly kind: string }): TroubleName {
 
 export type SiteRecord = Troubles['hold.site'] & Pick<FaultRecord, 'atMs' | 'untilMs'>;
 
-export const isSiteHold = (trouble: AnyTrouble): boolean => trouble.kind === 'hold' && 'site' in trouble;
+export const isSiteHold = (trouble: Trouble): boolean => trouble.kind === 'hold' && 'site' in trouble;
 
 /** Whether it is a fault of a disk, or damage to its files. */
-export const harmsDisk = (trouble: AnyTrouble): trouble is AnyTrouble & { readonly node: NodeId } =>
+export const harmsDisk = (trouble: Trouble): trouble is Trouble & { readonly node: NodeId } =>
   trouble.kind === 'disk' || trouble.kind === 'damage' || 'fails' in trouble;
 
 /** The same, except for a disk that was only slow, after which its node has to start as usual. */
-export function breaksDisk(trouble: AnyTrouble): trouble is AnyTrouble & { readonly node: NodeId } {
+export function breaksDisk(trouble: Trouble): trouble is Trouble & { readonly node: NodeId } {
   if (trouble.kind !== 'disk' || !('trouble' in trouble)) return harmsDisk(trouble);
   const { trouble: how } = trouble;
   return how.kind !== 'slow' && (how.kind !== 'stall' || how.mayExit === true);
@@ -406,7 +389,7 @@ export function breaksDisk(trouble: AnyTrouble): trouble is AnyTrouble & { reado
 
 /** In the order in which they begin. */
 export const siteHoldsIn = (faults: readonly FaultRecord[]): readonly SiteRecord[] =>
-  faults.filter(isSiteHold).sort((a, b) => a.atMs - b.atMs) as readonly AnyTrouble[] as readonly SiteRecord[];
+  faults.filter(isSiteHold).sort((a, b) => a.atMs - b.atMs) as readonly SiteRecord[];
 
 /** The table row for this trouble. */
 export const rowOf = (trouble: Trouble): Row<Trouble> => troubles[troubleName(trouble)] as unknown as Row<Trouble>;

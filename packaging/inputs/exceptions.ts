@@ -48,8 +48,7 @@ export const fieldSchemas: Readonly<Record<string, Schema>> = {
   'AnyPromises.promise': ['class', 'undefined'],
   'scenario.options': { type: 'ScenarioOptions' },
 
-  // Released types can't be widened, but these take more.
-  ...each(['System.consistency', 'ServerSystem.consistency'], [...names, { returns: names, settingsAt: 1 }]),
+  // These get a better message where they are used, with the names that exist.
   'RedisOptions.appendfsync': 'string',
   'TestOptions.cluster': 'string',
   'consistency.atLeast': ['string', 'null'],
@@ -57,6 +56,8 @@ export const fieldSchemas: Readonly<Record<string, Schema>> = {
   ...each(['SpectrumOptions.also', 'consistency.options.also'], ['string', 'null']),
   'toPass.asked': ['string', { type: 'Checker' }],
   'FaultKind.needs': { list: 'string' },
+  // A protocol may state a list too.
+  ...each(['System.consistency', 'ServerSystem.consistency'], [...names, { returns: names, settingsAt: 1 }]),
   // These are converted to text, and lack the settings when Clew first tries `run`.
   ...each(['Program.command', 'ClientProgram.command'], { list: 'json' }),
   ...each(['Program.env', 'ClientProgram.env'], { record: 'json' }),

@@ -1,6 +1,5 @@
 /** `clew doctor <system>`: prints each step of the check of a definition, and sets the exit code. */
 
-import { kubernetesCluster } from '../cluster/cluster.ts';
 import { count } from '../../reports/format/values.ts';
 import { exitCodes, UsageError } from '../core/errors.ts';
 import { examine, type DoctorHooks } from '../runner/doctor/examine.ts';
@@ -29,7 +28,7 @@ export interface DoctorJson {
 
 export async function checkSystem(system: string, flags: TestFlags): Promise<void> {
   const { cluster = 'auto', json = false, logs = false } = flags;
-  if (isRemote(cluster) && cluster !== kubernetesCluster)
+  if (isRemote(cluster) && cluster !== 'kubernetes')
     throw new UsageError(
       `doctor kills all nodes and wipes their disks, so it only runs on this machine: leave out --cluster ${cluster}`,
     );

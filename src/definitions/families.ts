@@ -12,7 +12,7 @@ export const familyTitles: Readonly<Record<Family, string>> = {
 
 export const families = Object.keys(familyTitles) as readonly Family[];
 
-/** A definition that was written for an earlier release may use the field for something else. */
+/** A value of another type only gets a warning, so it may arrive here. */
 export const familyOf = ({ family }: Pick<SystemFace, 'family'>): Family =>
   families.find((known) => known === family) ?? 'leader';
 

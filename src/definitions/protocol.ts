@@ -258,17 +258,17 @@ export interface ViolationReport extends ViolationSubject {
  * Watches one run. `onEvent` and `onReply` are called after the handler has returned. They return a violation, or null. If they
  * return only its sentence, the report guesses the subject from the words.
  */
-export interface InvariantWatch {
+export interface InvariantWatch<Report extends ViolationReport = ViolationReport> {
   /** `node` is about to handle a request. `onReply` gets the same object. */
   onRequest?(node: NodeId, request: Request): void;
   /** Something happened at `node`, its start included. */
-  onEvent?(node: NodeId): ViolationReport | string | null;
+  onEvent?(node: NodeId): Report | string | null;
   /** `node` has sent its final response. */
-  onReply?(node: NodeId, request: Request, response: Response): ViolationReport | string | null;
+  onReply?(node: NodeId, request: Request, response: Response): Report | string | null;
 }
 
 /** A condition on all nodes together, which no single node can assert. It must hold after every event, under all faults. */
-export interface Invariant<State extends object = object> {
+export interface Invariant<State extends object = object, Report extends ViolationReport = ViolationReport> {
   /** The name under which its violations are reported. */
   readonly name: string;
   /** The condition in one sentence, with its source. */
@@ -276,7 +276,7 @@ export interface Invariant<State extends object = object> {
   /** What clients could see if it did not hold: `an acknowledged write is gone after an election`. */
   readonly otherwise?: string;
   /** Returns the handlers that check one run. */
-  watch(state: ClusterState<State>): InvariantWatch;
+  watch(state: ClusterState<State>): InvariantWatch<Report>;
   /**
    * An optimisation. Returns a function that gives a bit mask of what has changed at a node since its previous event; you choose the bits.
    * `onEvent` is skipped if none of the bits in `reads` is set. Invariants with the same `changes` share one call for each event. Absent:
@@ -644,12 +644,12 @@ export interface MembershipRequests {
 }
 
 /** A protocol under test: its guarantees, how to create a node, and its mutants. */
-export interface System<Message = Json> extends SystemFace {
+export interface System<Message = Json, Report extends ViolationReport = ViolationReport> extends SystemFace {
   /**
    * Conditions on all nodes together, which must hold after every event.
    * @defaultValue none
    */
-  readonly invariants?: readonly Invariant[];
+  readonly invariants?: readonly Invariant<object, Report>[];
   /**
    * Probes that some run of a campaign should reach. The campaign lists those that no run reached, as untested.
    * @defaultValue none
@@ -680,7 +680,7 @@ export interface System<Message = Json> extends SystemFace {
    * idiom for that protocol. It must be idempotent.
    * @defaultValue settings change none of these
    */
-  under?(settings: Settings): System<Message>;
+  under?(settings: Settings): System<Message, Report>;
   /**
    * Requests that move data to other nodes, for the fault `move`. They return `moved`, or `there` if nothing had to
    * move.

@@ -157,7 +157,7 @@ export interface DamagedFiles {
   readonly files: readonly string[];
   /** How many nodes may be damaged in one run; by default a minority of each role. */
   readonly nodes?: number;
-  /** A damaged node may exit, and refuse to start for good. Without this, its exit is a crash. */
+  /** A damaged node may exit, and refuse to start for good. Otherwise its exit is a crash. Default: true if the definition has `badDisk`. */
   readonly mayRefuse?: boolean;
 }
 

@@ -47,16 +47,13 @@ export interface ReadProgress {
   readonly record: Uint8Array;
 }
 
-/** The formats known to programs written for 0.2.0. The others were added later, and can occur at run time. */
-type ReleasedFormat = Exclude<Format, 'sessions' | 'schedule' | 'elle-explanation'>;
-
 /** The result of `readColumns`: the history, and how it was read. */
 export interface ColumnsRead {
   readonly columns: HistoryColumns;
   /** The closest format family: `clew` for everything except EDN and Jepsen logs. */
   readonly format: 'clew' | 'edn' | 'porcupine-log' | 'porcupine-kv';
   /** The exact format. */
-  readonly form: ReleasedFormat;
+  readonly form: Format;
   /** The history's name in error messages. */
   readonly source: string;
   /** The size of the history after decompression. */
@@ -273,7 +270,7 @@ export function concludeRead(scanned: Scanned): ColumnsRead {
   return {
     columns,
     format: form === 'edn' || form === 'porcupine-log' || form === 'porcupine-kv' ? form : 'clew',
-    form: form as ReleasedFormat,
+    form,
     source,
     bytes,
     notes: notes.concat(initNote ?? [], taken.notes(source)),

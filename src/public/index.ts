@@ -10,6 +10,10 @@ import { readColumns as plainReadColumns } from '../history/read-columns.ts';
 import { compose as plainCompose } from '../../checkers/verdict.ts';
 import { linearizable as plainLinearizable } from '../../checkers/linearizability/linearizable.ts';
 import { streaming as plainStreaming } from '../../checkers/linearizability/streaming.ts';
+import {
+  checkSpectrum as plainCheckSpectrum,
+  consistency as plainConsistency,
+} from '../../checkers/spectrum/spectrum.ts';
 import { passes as plainPasses } from '../workloads/promises.ts';
 import { protocolClient as plainProtocolClient } from '../workloads/protocol-client.ts';
 import { limit as plainLimit, mix as plainMix } from '../workloads/generator/index.ts';
@@ -43,7 +47,6 @@ export type {
 export const readColumns = checking('readColumns', plainReadColumns);
 
 export type { Disk, Env, Response } from './env.ts';
-export type { Invariant, InvariantWatch, System } from './invariants.ts';
 export type {
   Adversary,
   ClientOperation,
@@ -58,6 +61,8 @@ export type {
   Holdings,
   HoldingsIdiom,
   Idiom,
+  Invariant,
+  InvariantWatch,
   LogView,
   MessageSummary,
   Mutant,
@@ -69,6 +74,7 @@ export type {
   Request,
   RequestId,
   SyncTicket,
+  System,
   Traitor,
   ViolationReport,
 } from '../definitions/protocol.ts';
@@ -76,7 +82,7 @@ export type { ViolationSubject } from '../history/violation-subject.ts';
 export { invariant, InvariantViolation } from '../definitions/protocol.ts';
 export { isSignedByClient } from '../../systems/parts/signed.ts';
 export { silent, twins } from '../../systems/parts/traitors.ts';
-export { systems } from './systems.ts';
+export { systems } from '../../systems/index.ts';
 
 export type { Composed, Checker, Valid, Verdict } from '../../checkers/verdict.ts';
 export { mergeValid } from '../../checkers/verdict.ts';
@@ -90,10 +96,12 @@ export type { CheckOptions, LinearizableOptions } from '../../checkers/lineariza
 export { checkLinearizable } from './linearizable.ts';
 export const linearizable = checking('linearizable', plainLinearizable);
 export type { Failure, LinearizableVerdict, TimeoutBounds, Undecided } from '../../checkers/linearizability/verdict.ts';
-export type { IsolationLevel, SpectrumModel, SpectrumOptions, SpectrumResult, SpectrumVerdict } from './spectrum.ts';
-export { checkSpectrum, consistency, spectrumModelNamed } from './spectrum.ts';
+export { spectrumModelNamed, type SpectrumModel } from '../../checkers/spectrum/lattice.ts';
+export type { SpectrumOptions, SpectrumResult, SpectrumVerdict } from '../../checkers/spectrum/spectrum.ts';
+export const checkSpectrum = checking('checkSpectrum', plainCheckSpectrum);
+export const consistency = checking('consistency', plainConsistency);
 export type { Assumptions, CommittedVersion, KeyAssumption } from '../../checkers/transactions/assumptions.ts';
-export type { AnomalyFound, AnomalyName, ReadAnomaly } from '../../checkers/transactions/levels.ts';
+export type { AnomalyFound, AnomalyName, IsolationLevel, ReadAnomaly } from '../../checkers/transactions/levels.ts';
 export type { SubHistory } from '../../checkers/explanation/sub-history.ts';
 export type { StreamingCheck, StreamingOptions } from '../../checkers/linearizability/streaming.ts';
 export const streaming = checking('streaming', plainStreaming);

@@ -44,13 +44,6 @@ export type {
   NodeView,
   ObservedNode,
 } from '../definitions/protocol.ts';
-// Earlier names of four of these types, kept as aliases.
-export type {
-  ClientOperation as Wish,
-  MessageSummary as Told,
-  NodeView as View,
-  ObservedNode as Seen,
-} from '../definitions/protocol.ts';
 export { plain as plainIdiom } from '../store/transcript/idiom.ts';
 export type { RaftDisk } from '../search/scenario/raft-disk.ts';
 export const raftDisk = checking('raftDisk', plainRaftDisk);
@@ -77,16 +70,15 @@ export async function scenario<Model = object>(
   options: ServiceScenarioOptions & { readonly system: DefinedSystem<Model> },
   body: (t: ServiceScenario<Model>) => Promise<void>,
 ): Promise<Played>;
-/** Plays a scenario for a server or a service that has no `operations`. */
-export async function scenario(options: ServiceScenarioOptions, body: (t: Scenario) => Promise<void>): Promise<Played>;
 /**
  * Plays a scenario: starts all nodes, runs `body`, and checks the history. The same options and body give the same
  * transcript and hash. Rejects with a ScenarioError if an assertion fails, and with a UsageError for invalid options or
  * calls.
  */
-// `Parameters<typeof scenario>` takes the last overload. It must stay that of protocols, which older programs use.
-// eslint-disable-next-line @typescript-eslint/unified-signatures
-export async function scenario(options: ScenarioOptions, body: (t: Scenario) => Promise<void>): Promise<Played>;
+export async function scenario(
+  options: ScenarioOptions | ServiceScenarioOptions,
+  body: (t: Scenario) => Promise<void>,
+): Promise<Played>;
 export async function scenario(options: AnyScenarioOptions, body: (t: never) => Promise<void>): Promise<Played> {
   const watchSettings = <Settings extends object>(settings: Settings) => settingsWatcher(options.system.name)(settings);
   return play(...checkArguments('scenario', [options, body as (t: Scenario) => Promise<void>], { watchSettings }));

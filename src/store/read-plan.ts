@@ -156,13 +156,7 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   nodes: names,
   needs: optional(names),
   cluster: optional(
-    oneOf(['sim', 'netns', 'docker', 'local', 'ssh', 'existing', 'kubernetes'] satisfies readonly (
-      | ClusterKind
-      | 'local'
-      | 'ssh'
-      | 'existing'
-      | 'kubernetes'
-    )[]),
+    oneOf(['sim', 'netns', 'docker', 'local', 'ssh', 'existing', 'kubernetes'] satisfies readonly ClusterKind[]),
   ),
   concurrency: whole(1, planLimits.concurrency),
   settings: object({}),

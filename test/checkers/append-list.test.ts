@@ -160,6 +160,7 @@ describe('the linear-time append checks', () => {
       { kind: 'lost', operation: 6, others: [4] },
       { kind: 'lost', operation: 10, others: [0] },
     ]);
+    expect(plain(lines).findings[0]).not.toHaveProperty('read');
   });
 
   test('call a read stale only if the last read has the element', () => {

@@ -6,7 +6,6 @@ import { damage } from '../../nemesis/faults/damage.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
 import type { Cluster, ServerOptions } from '../../src/cluster/cluster.ts';
 import { diskFaultsOf } from '../../src/cluster/disks.ts';
-import { damageCapability } from '../../src/cluster/faults.ts';
 import type { Platform, ServerMachines } from '../../src/cluster/machines/platform.ts';
 import { serverCluster } from '../../src/cluster/servers/cluster.ts';
 import { attempt } from '../../src/core/errors.ts';
@@ -42,7 +41,7 @@ export function diskFaults({ system, module, node, platform }: Place): void {
       nodes: ['n1'],
       seed: 1,
       directory: null,
-      faultNeeds: ['disk', damageCapability],
+      faultNeeds: ['disk', 'damage'],
       deployment: { system: fragile, module, mutant: null, settings: {} },
     };
     const crashes: string[] = [];

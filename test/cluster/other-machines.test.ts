@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { faultKinds } from '../../nemesis/index.ts';
 import { whyImpossible } from '../../nemesis/schedule.ts';
-import { sshCluster, type ServerOptions } from '../../src/cluster/cluster.ts';
+import type { ServerOptions } from '../../src/cluster/cluster.ts';
 import { statOf } from '../../src/cluster/process-tree.ts';
 import { executeOn, spawnOn } from '../../src/cluster/ssh/commands.ts';
 import { existingPlatform } from '../../src/cluster/ssh/existing.ts';
@@ -20,7 +20,7 @@ import { formatPlan } from '../../src/store/plan.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const folder = temporaryFolder('other-machines');
-const overSsh = { system: 'raft', cluster: sshCluster, hosts: ['a.invalid', 'b.invalid', 'c.invalid'] };
+const overSsh = { system: 'raft', cluster: 'ssh', hosts: ['a.invalid', 'b.invalid', 'c.invalid'] } as const;
 
 describe('hosts', () => {
   it.each(['-oProxyCommand=x', 'a;b', '$(x)', 'a b', ''])('can not be named %j', (host) => {
@@ -42,7 +42,7 @@ describe('hosts', () => {
     [{ cluster: 'auto' }, '--hosts goes with --cluster ssh'],
     [{ cluster: 'existing' }, 'it is a protocol'],
     [{ cluster: 'existing', system: 'etcd' }, 'it needs "reset"'],
-  ])('are refused with %j', async (options, message) => {
+  ] as const)('are refused with %j', async (options, message) => {
     await expect(resolveOptions({ ...overSsh, ...options })).rejects.toThrow(message);
   });
 
@@ -51,7 +51,7 @@ describe('hosts', () => {
     expect(plan.nodes).toEqual(['n1', 'n2', 'n3']);
     expect(formatPlan(plan)).not.toContain('invalid');
     const run = join(folder, 'sent.json');
-    writeFileSync(run, formatPlan({ ...plan, cluster: sshCluster }));
+    writeFileSync(run, formatPlan({ ...plan, cluster: 'ssh' }));
     await expect(replayPlan({ run }, silentObserver, new AbortController().signal)).rejects.toThrow('needs --hosts');
   });
 

@@ -55,6 +55,7 @@ it.each([
   [{ survives: ['rot'] }, 'is "rot", and has to be one of "corruption"'],
   [{ survives: [], repairs: 'wipe' }, '"repair"'],
   [{ survives: [], repair: 'rejoin' }, 'needs "join" and "leave"'],
+  [{ survives: [], repair: 'rejoin', onRequest: true }, 'needs "join" and "leave"'],
 ])('the declaration %j is refused', (badDisk, message) => {
   expect(() => checkDefinition('x.ts', { ...store, badDisk })).toThrow(message);
 });

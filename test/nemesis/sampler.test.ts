@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { effectSampler } from '../../nemesis/effects/sampler.ts';
-import { holdOf } from '../../nemesis/hold.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
-import type { AnyTrouble } from '../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../nemesis/target/troubles.ts';
 import { allEdges, edgesOf } from '../../nemesis/topology.ts';
 import type { FaultControl } from '../../src/cluster/faults.ts';
 import { simulatedCluster } from '../../src/sim/engine/cluster.ts';
@@ -14,12 +13,12 @@ const edges = allEdges(nodes);
 interface Options {
   /** This method of the cluster does nothing. */
   readonly broken?: keyof FaultControl;
-  readonly beside?: AnyTrouble;
+  readonly beside?: Trouble;
   readonly isSampled?: boolean;
 }
 
 /** The trouble lasts through the first election, which syncs on each node. */
-async function sampled(trouble: AnyTrouble, { broken, beside, isSampled = true }: Options = {}) {
+async function sampled(trouble: Trouble, { broken, beside, isSampled = true }: Options = {}) {
   const deployment = { system, module: '', mutant: null, settings: {} };
   const cluster = simulatedCluster({ deployment, runId: 'test', nodes, seed: 1, directory: null });
   const control = { ...cluster.faults, ...(broken && { [broken]: () => Promise.resolve() }) };
@@ -28,16 +27,16 @@ async function sampled(trouble: AnyTrouble, { broken, beside, isSampled = true }
   const work = async () => {
     await cluster.start();
     await cluster.clock.sleep(150);
-    if (beside !== undefined) await holdOf(sampler().target)(beside);
+    if (beside !== undefined) await sampler().target.hold(beside);
     const sampling = sampler();
-    await holdOf(isSampled ? sampling.target : target)(trouble);
+    await (isSampled ? sampling.target : target).hold(trouble);
     await cluster.clock.sleep(2000);
     return { effect: (await sampling.evidence())?.effect, hash: cluster.hash() };
   };
   return cluster.drive(work).finally(() => cluster.stop());
 }
 
-it.each<readonly [string, keyof FaultControl, AnyTrouble]>([
+it.each<readonly [string, keyof FaultControl, Trouble]>([
   ['a cut', 'cut', { kind: 'partition', edges: edgesOf('n1', nodes) }],
   ['a clog', 'clog', { kind: 'packet', clogged: [['n1', 'n2']] }],
   ['loss', 'shape', { kind: 'packet', rules: [{ edges, loss: 0.3 }] }],
@@ -56,7 +55,7 @@ it.each<readonly [string, keyof FaultControl, AnyTrouble]>([
   expect(await sampled(trouble, { broken })).toMatchObject({ effect: 'unknown' });
 });
 
-it.each<AnyTrouble>([
+it.each<Trouble>([
   { kind: 'partition', edges: edgesOf('n1', nodes) },
   { kind: 'packet', rules: [{ edges, loss: 0.5 }] },
 ])('the packets that another $kind fault drops are no effect of a loss', async (beside) => {

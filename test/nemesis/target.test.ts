@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { mergeRules } from '../../nemesis/target/packet-rules.ts';
 import type { NemesisTarget } from '../../nemesis/fault.ts';
-import { holdOf } from '../../nemesis/hold.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { simulatedCluster, type SimulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { system as chatter } from '../sim/engine/chatter.ts';
@@ -456,13 +455,13 @@ test(
 test('a blackhole may be on each edge from which it can select a connection, while it lasts', async () => {
   const cluster = fakeCluster();
   const target = nemesisTarget({ ...cluster, breakConnections: () => Promise.resolve(0) });
-  const clients = () => ['n1', 'n3'].filter((from) => target.hasBlackhole?.([from, 'n2']) === true);
+  const clients = () => ['n1', 'n3'].filter((from) => target.hasBlackhole([from, 'n2']));
   const one = { kind: 'connection', node: 'n2', hits: 'open', share: 1, times: 1 } as const;
   await cluster.clock.drive(async () => {
-    await holdOf(target)({ ...one, how: 'reset' });
+    await target.hold({ ...one, how: 'reset' });
     expect(clients()).toEqual([]);
-    await holdOf(target)({ ...one, how: 'late', losesPackets: true, from: 'n1' });
-    const { release } = await holdOf(target)({ ...one, how: 'late', losesPackets: true });
+    await target.hold({ ...one, how: 'late', losesPackets: true, from: 'n1' });
+    const { release } = await target.hold({ ...one, how: 'late', losesPackets: true });
     expect(clients()).toEqual(['n1', 'n3']);
     await release();
     expect(clients()).toEqual(['n1']);

@@ -4,6 +4,8 @@ import * as fc from 'fast-check';
 import { expect, expectTypeOf, test } from 'vitest';
 import { register } from '../../checkers/models/register.ts';
 import { checkConcurrent, type ConcurrencyResult, type Schedule, type Wrapped } from '../../src/public/concurrency.ts';
+import type { Capability, NemesisTarget, Trouble } from '../../src/public/fault.ts';
+import { spectrumModelNamed, type Family, type SpectrumModel, type TestOptions } from '../../src/public/index.ts';
 import type { Played, Scenario, ScenarioOptions, ServiceScenarioOptions } from '../../src/public/scenario.ts';
 import '../../src/public/vitest.ts';
 
@@ -146,4 +148,14 @@ test('the type of scenario is compatible with programs from before service opera
   }
   expectTypeOf(scenario).toExtend<Earlier>();
   expect(scenario).toBeTypeOf('function');
+});
+
+test('a union has the values that occur', () => {
+  expectTypeOf<'kubernetes' | 'ssh' | 'existing' | 'local'>().toExtend<TestOptions['cluster']>();
+  expectTypeOf<'commands' | 'podDeletion'>().toExtend<Capability>();
+  expectTypeOf<'hold' | 'reboot'>().toExtend<Trouble['kind']>();
+  expectTypeOf<'unordered-queue'>().toExtend<Family>();
+  expectTypeOf<NemesisTarget['hold']>().toBeCallableWith({ kind: 'reboot', node: 'n1' });
+  const model: SpectrumModel = 'monotonic-atomic-view';
+  expect(spectrumModelNamed(model)).toBe(model);
 });

@@ -8,7 +8,7 @@ import { outcomes } from '../../../src/history/columns.ts';
 import { canonical, equal, listOf } from '../../../src/core/json.ts';
 import type { Json } from '../../../src/history/operation.ts';
 import { casOf } from '../../models/register.ts';
-import { isBundled, type CompleteModel, type TimedOperation, type AnyFamily } from '../../models/model.ts';
+import { isBundled, type CompleteModel, type TimedOperation } from '../../models/model.ts';
 import { inspectionCalls, kvCalls, registerCalls, setCalls } from '../../models/vocabulary.ts';
 import { operationAt, type Part } from '../part.ts';
 import { wasPresent } from '../../models/set.ts';
@@ -72,7 +72,7 @@ function readerOf(
   part: Part,
 ): { kind: DependenceKind; valuesOf: (operation: TimedOperation) => Values } {
   // Under a user's `step`, the names of operations may mean anything.
-  const family = isBundled(model) ? (model.family as AnyFamily | undefined) : undefined;
+  const family = isBundled(model) ? model.family : undefined;
   switch (family) {
     case 'register':
       return { kind: 'cell', valuesOf: (operation) => inCell(registerCalls.known(operation.f), operation) };

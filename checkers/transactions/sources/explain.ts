@@ -12,7 +12,7 @@ import { subHistory, type SmallestHistory } from '../../explanation/sub-history.
 import { describeCondition } from '../../../src/history/conditions.ts';
 import { isTransaction } from '../../models/micro-operations.ts';
 import { resultIndex, resultWith, rowsIn, type Change, type Statement } from '../../../src/history/statements.ts';
-import { describeCycle, type IsolationLevel, type PredicateAnomaly } from '../levels.ts';
+import { describeCycle, type IsolationLevel } from '../levels.ts';
 import { cycleName } from '../list-levels.ts';
 import { arrows, noOrderHeadline } from '../register-explanations.ts';
 import type { WrongRead } from './build-problem.ts';
@@ -24,10 +24,7 @@ import { needsOnlyOrder, rulesFor } from './rules.ts';
 import { historyOfPart, shrink, type Part, type Shrunk } from './shrink.ts';
 
 type Refuted = Extract<Answer, { valid: false }>;
-type Pattern = ViolationExplanation['pattern'] | PredicateAnomaly;
-
-/** The public type lacks the anomalies of predicates. */
-const published = (pattern: Pattern): ViolationExplanation['pattern'] => pattern as ViolationExplanation['pattern'];
+type Pattern = ViolationExplanation['pattern'];
 
 /** Histories that stay larger than the first explain nothing, and those larger than the second get no cycle. */
 const transactionsMax = 64;
@@ -82,7 +79,7 @@ export function explainRefuted(
   const [key = null] = keys.size === 1 ? keys : [];
   return {
     ...found,
-    pattern: published(pattern),
+    pattern,
     key,
     steps,
     headline: withOmitted(headline(transactions.length, what)),
@@ -243,7 +240,7 @@ function explainWrongRead(
   const operations = core.map(describe);
   return {
     model: level,
-    pattern: published(pattern),
+    pattern,
     key,
     headline,
     core: core.map(({ invoked }) => invoked),

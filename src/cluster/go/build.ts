@@ -107,8 +107,6 @@ export async function buildProgram(source: GoSource, target: Target): Promise<st
     GOWORK,
     CGO_ENABLED,
     modulePath(import.meta.url, './build'),
-    // Earlier releases built for this machine without assertions, and no stamp says so.
-    ...(target === 'native' ? ['assertions'] : []),
   ]);
   const home = join(cache, 'programs', hash('sha256', key).slice(0, 16));
   const name = programName(source);

@@ -6,7 +6,7 @@ import type { NodeId } from '../../definitions/protocol.ts';
 import type { ServerSystem } from '../../definitions/server.ts';
 import { RunError } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
-import { kubernetesCluster, type ServerOptions } from '../cluster.ts';
+import type { ServerOptions } from '../cluster.ts';
 import type { Listener, Platform, ServerMachines } from '../machines/platform.ts';
 import type { Driver } from '../servers/calls.ts';
 import { localClients } from '../ssh/clients.ts';
@@ -58,7 +58,7 @@ function holdingLines(listener: Listener): Listener & { release(): void } {
 }
 
 class PodPlatform implements Platform<ServerMachines> {
-  readonly kind = kubernetesCluster;
+  readonly kind = 'kubernetes';
   readonly clock = realClock;
   readonly capabilities;
   readonly faults;

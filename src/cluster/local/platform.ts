@@ -14,7 +14,7 @@ import type { Program } from '../../definitions/server.ts';
 import { attempt, RunError } from '../../core/errors.ts';
 import { assertionFiles } from '../assertion-files.ts';
 import { realClock } from '../clock.ts';
-import { localCluster, type ServerOptions } from '../cluster.ts';
+import type { ServerOptions } from '../cluster.ts';
 import { noDisk } from '../disks.ts';
 import { realProcesses, type Capabilities } from '../faults.ts';
 import type { Listener, Platform, ProgramListener, ServerMachine, ServerMachines } from '../machines/platform.ts';
@@ -170,7 +170,7 @@ export function localPlatform({ runId, nodes, seed, deployment }: ServerOptions)
       },
     };
   };
-  return { kind: localCluster, clock: realClock, capabilities, messages: router.messages, open };
+  return { kind: 'local', clock: realClock, capabilities, messages: router.messages, open };
 }
 
 /** A run reserves its address range by listening on this port, which no program uses. */

@@ -304,7 +304,6 @@ function faultControl<Own extends Machines>(cluster: Breakable<Own>): FaultContr
       await applySkew(state, platform, software);
     },
     losePower: async (node) => stateOf(node).machine.losePower(),
-    isDiskUnused: async (node) => typeof (await stateOf(node).machine.whyDiskUnused?.()) === 'string',
     whyDiskUnused: async (node) => stateOf(node).machine.whyDiskUnused?.() ?? null,
     observe: async (node) => software.observe(stateOf(node).machine),
     // On a busy machine, a live node may not respond in time.

@@ -13,7 +13,7 @@ import {
 } from '../../definitions/server.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { isRefusal } from '../../core/stand-in.ts';
-import { existingCluster, NoAnswer, runsAlready, type Cluster, type ServerOptions } from '../cluster.ts';
+import { NoAnswer, runsAlready, type Cluster, type ServerOptions } from '../cluster.ts';
 import type { FaultControl } from '../faults.ts';
 import { machineCluster } from '../machines/cluster.ts';
 import type { Platform, ServerMachine, ServerMachines } from '../machines/platform.ts';
@@ -245,7 +245,7 @@ function nodeControls(context: ServerContext, { runId, faultNeeds = [], pollsSta
   const needs = neededBy(system);
   const call = (what: 'ready' | 'afterEachStart' | 'status', node: string) =>
     // Clew does not start servers that exist already.
-    what === 'afterEachStart' && platform.kind === existingCluster
+    what === 'afterEachStart' && platform.kind === 'existing'
       ? Promise.resolve(null)
       : driver().call({ what, node }, 1000 * connectsWithinS(system));
   const supervisor = new Supervisor({ needs, site });

@@ -26,7 +26,7 @@ import type {
   ServerMachine,
   ServerMachines,
 } from '../machines/platform.ts';
-import { CommandFailed, damageCapability } from '../faults.ts';
+import { CommandFailed } from '../faults.ts';
 import { observeHost } from '../host-client.ts';
 import { lineReader } from '../node-log.ts';
 import { clockSupport, processClock, type ProcessClock } from '../process-clock.ts';
@@ -83,7 +83,7 @@ function diskCapabilities(
 
 /** True if the nodes get disks of Clew's own, which all faults of disks need; else the reason why not. */
 function dataPower({ losesPower, faultNeeds = [] }: ServerOptions): true | string {
-  const isNeeded = faultNeeds.includes(damageCapability) || faultNeeds.includes('disk');
+  const isNeeded = faultNeeds.includes('damage') || faultNeeds.includes('disk');
   return powerOf(isNeeded || losesPower);
 }
 

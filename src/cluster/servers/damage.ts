@@ -49,9 +49,7 @@ export class ServerDamage {
   /** Whether an exit of the node's programs is no crash. */
   mayExit(node: NodeId): boolean {
     const { damage, badDisk } = this.#options.system;
-    // A released definition may have inherited `badDisk` from a bundled one, and its own `damage` must keep its meaning.
-    const byDefault = badDisk !== undefined && (damage === undefined || badDisk.onRequest !== true);
-    return this.#hung.has(node) || (this.#damaged.has(node) && (damage?.mayRefuse ?? byDefault));
+    return this.#hung.has(node) || (this.#damaged.has(node) && (damage?.mayRefuse ?? badDisk !== undefined));
   }
 
   /** `wrap` adds the outer layers, whose membership changes a repair needs. */

@@ -14,7 +14,7 @@ import {
   type ServerPlace,
 } from '../../definitions/server.ts';
 import { builtForm } from '../go/build.ts';
-import { localCluster, runsAlready, sshCluster, type ServerOptions } from '../cluster.ts';
+import { runsAlready, type ServerOptions } from '../cluster.ts';
 import { pathsVariable, type Platform, type ServerMachine } from '../machines/platform.ts';
 import { placed } from '../nodejs/scripts.ts';
 import { outputVariable } from './assertions.ts';
@@ -32,7 +32,7 @@ const identified = (runs: Runs, identity: Identity): Runs => ({
 
 export function makeParts({ system, settings, module }: ServerOptions['deployment'], kind: Platform['kind']) {
   /** The programs are local binaries, not from an image or in the simulator. */
-  const isHere = kind === 'netns' || kind === localCluster;
+  const isHere = kind === 'netns' || kind === 'local';
   const parts = new Map<ServerMachine, ServerPart>();
   /** The path of the certificate of external services, which programs trust; null if there are none. */
   let trusted: string | null = null;
@@ -41,7 +41,7 @@ export function makeParts({ system, settings, module }: ServerOptions['deploymen
   /** Resolves a program for this platform. Local programs are found by PATH, those of an image by the image's own. */
   const found = (machine: ServerMachine, asked: Program): Program => {
     if (kind === 'docker' || runsAlready(kind)) return asked;
-    if (kind === sshCluster)
+    if (kind === 'ssh')
       return { ...asked, env: { [pathsVariable]: (of(machine).runs.paths ?? []).join('\n'), ...asked.env } };
     const inPackage = system.promises !== undefined && !of(machine).isNeeded;
     const program = placed(kind === 'sim' ? (asked.simulated ?? asked) : asked, module, inPackage);

@@ -8,7 +8,7 @@ import { dirname } from 'node:path';
 import type { NodeId } from '../../definitions/protocol.ts';
 import { UsageError, type RunError } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
-import { existingCluster, type ServerOptions } from '../cluster.ts';
+import type { ServerOptions } from '../cluster.ts';
 import { noDisk } from '../disks.ts';
 import { realProcesses, type Observation } from '../faults.ts';
 import type { Platform, ServerMachine, ServerMachines } from '../machines/platform.ts';
@@ -93,7 +93,7 @@ export function existingPlatform(
   let lost: RunError | null = null;
   const commands = new ControlNodeCommands(cwd, (error) => (lost ??= error));
   return {
-    kind: existingCluster,
+    kind: 'existing',
     clock: realClock,
     capabilities: { ...realProcesses, ...capabilities },
     lost: () => lost,

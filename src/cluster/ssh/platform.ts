@@ -9,7 +9,7 @@ import type { NodeId, SystemFace } from '../../definitions/protocol.ts';
 import { isServerSystem } from '../../definitions/server.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
-import { sshCluster, type ClusterOptions } from '../cluster.ts';
+import type { ClusterOptions } from '../cluster.ts';
 import { realProcesses } from '../faults.ts';
 import type { Platform, ServerMachines } from '../machines/platform.ts';
 import { companionProgram, startCompanions } from '../servers/companions.ts';
@@ -48,7 +48,7 @@ export async function sshPlatform(
   const machines = new Map<NodeId, SshMachine>();
   let lost: RunError | null = null;
   return {
-    kind: sshCluster,
+    kind: 'ssh',
     clock: realClock,
     capabilities: {
       ...realProcesses,

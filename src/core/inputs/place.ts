@@ -31,7 +31,7 @@ export interface InputOptions {
 }
 
 /**
- * What becomes of a wrong value. `usual` refuses it, unless JavaScript gives it a meaning that a released program may
+ * What becomes of a wrong value. `usual` refuses it, unless JavaScript gives it a meaning that a program may
  * rely on, as with 1 for true. For `predicate`, see `Rules.predicates`.
  */
 export type Severity = 'strict' | 'predicate' | 'usual' | 'lenient';

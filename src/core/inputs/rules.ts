@@ -16,7 +16,7 @@ export interface Rules {
   readonly movedNames?: readonly string[];
   /** Fields in which no value stands for one of another type. */
   readonly strict?: readonly string[] | 'all';
-  /** Fields that decide no verdict, or that released programs could use for their own data. A mistake there gets a warning. */
+  /** Fields that decide no verdict, or that programs could use for their own data. A mistake there gets a warning. */
   readonly lenient?: readonly string[] | 'optional' | 'all';
   /** Fields whose callbacks say whether something holds. A sentence or a list of violations must not count as true there. */
   readonly predicates?: readonly string[];

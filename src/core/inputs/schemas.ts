@@ -63,7 +63,7 @@ export const objects = lazyTable<Fields>()({
   }`,
   'Check': `{
     "isRequired": "boolean",
-    "kind": {"oneOf":["assertion","checker","claim","command","fault","workload"]},
+    "kind": {"oneOf":["assertion","callback","checker","claim","command","disk","fault","method","node","operation","setting","workload"]},
     "name": "string",
     "reason": ["string","undefined"],
     "status": {"oneOf":["failed","not-checked","passed"]}
@@ -535,7 +535,7 @@ export const objects = lazyTable<Fields>()({
     "doubt": ["undefined",{"returns":["null","string"]}],
     "equal": ["undefined",{"returns":"boolean"}],
     "explain": ["undefined",{"returns":["null",{"type":"Explanation"}]}],
-    "family": ["undefined",{"oneOf":["append-list","fifo-queue","kv","priority-queue","register","set","stack"]}],
+    "family": ["undefined",{"oneOf":["append-list","fifo-queue","kv","priority-queue","register","set","stack","unordered-queue"]}],
     "from": ["function","undefined"],
     "guard": ["object","undefined"],
     "hash": ["undefined",{"returns":"number"}],
@@ -1011,7 +1011,7 @@ export const objects = lazyTable<Fields>()({
   'SpectrumOptions': `{
     "allowed": ["undefined",{"list":{"oneOf":["G1a","G1b","cyclic-versions","dirty-update","duplicate-elements","future-read","garbage-read","incompatible-order","internal","lost-update"]}}],
     "also": ["null","string","undefined"],
-    "alsoPromised": ["undefined",{"list":{"oneOf":["CC","CCv","CM","MR","MR-graded","MW","MW-graded","PRAM","RYW","RYW-graded","TCC","WFR","WFR-graded","consistent-view","convergence","cursor-stability","forward-consistent-view","linearizable","monotonic-atomic-view","monotonic-snapshot-read","monotonic-view","parallel-snapshot-isolation","prefix","read-after-write","read-atomic","read-committed","read-uncommitted","repeatable-read","sequential","serializable","snapshot-isolation","strict-serializable","strong-eventual","strong-read-committed","strong-read-uncommitted","strong-session-read-committed","strong-session-read-uncommitted","strong-session-serializable","strong-session-snapshot-isolation","strong-snapshot-isolation","update-atomic","update-serializable"]}}],
+    "alsoPromised": ["undefined",{"list":{"oneOf":["CC","CCv","CM","MR","MR-any-order","MR-graded","MW","MW-any-order","MW-graded","PRAM","RYW","RYW-any-order","RYW-graded","TCC","WFR","WFR-any-order","WFR-graded","consistent-view","convergence","cursor-stability","forward-consistent-view","linearizable","monotonic-atomic-view","monotonic-snapshot-read","monotonic-view","parallel-snapshot-isolation","prefix","read-after-write","read-atomic","read-committed","read-uncommitted","repeatable-read","sequential","serializable","snapshot-isolation","strict-serializable","strong-eventual","strong-read-committed","strong-read-uncommitted","strong-session-read-committed","strong-session-read-uncommitted","strong-session-serializable","strong-session-snapshot-isolation","strong-snapshot-isolation","update-atomic","update-serializable"]}}],
     "assumptions": ["undefined",{"type":"Assumptions"}],
     "explains": ["boolean","undefined"],
     "history": "any",
@@ -1301,7 +1301,7 @@ export const objects = lazyTable<Fields>()({
   'consistency.options': `{
     "allowed": ["undefined",{"list":{"oneOf":["G1a","G1b","cyclic-versions","dirty-update","duplicate-elements","future-read","garbage-read","incompatible-order","internal","lost-update"]}}],
     "also": ["null","string","undefined"],
-    "alsoPromised": ["undefined",{"list":{"oneOf":["CC","CCv","CM","MR","MR-graded","MW","MW-graded","PRAM","RYW","RYW-graded","TCC","WFR","WFR-graded","consistent-view","convergence","cursor-stability","forward-consistent-view","linearizable","monotonic-atomic-view","monotonic-snapshot-read","monotonic-view","parallel-snapshot-isolation","prefix","read-after-write","read-atomic","read-committed","read-uncommitted","repeatable-read","sequential","serializable","snapshot-isolation","strict-serializable","strong-eventual","strong-read-committed","strong-read-uncommitted","strong-session-read-committed","strong-session-read-uncommitted","strong-session-serializable","strong-session-snapshot-isolation","strong-snapshot-isolation","update-atomic","update-serializable"]}}],
+    "alsoPromised": ["undefined",{"list":{"oneOf":["CC","CCv","CM","MR","MR-any-order","MR-graded","MW","MW-any-order","MW-graded","PRAM","RYW","RYW-any-order","RYW-graded","TCC","WFR","WFR-any-order","WFR-graded","consistent-view","convergence","cursor-stability","forward-consistent-view","linearizable","monotonic-atomic-view","monotonic-snapshot-read","monotonic-view","parallel-snapshot-isolation","prefix","read-after-write","read-atomic","read-committed","read-uncommitted","repeatable-read","sequential","serializable","snapshot-isolation","strict-serializable","strong-eventual","strong-read-committed","strong-read-uncommitted","strong-session-read-committed","strong-session-read-uncommitted","strong-session-serializable","strong-session-snapshot-isolation","strong-snapshot-isolation","update-atomic","update-serializable"]}}],
     "assumptions": ["undefined",{"type":"Assumptions"}],
     "explains": ["boolean","undefined"],
     "init": ["json","undefined"],

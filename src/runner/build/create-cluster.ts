@@ -1,13 +1,7 @@
 /** Creates the cluster that a plan names. Nothing is started, and only the code for that kind of cluster is loaded. */
 
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import {
-  localCluster,
-  type Cluster,
-  type ClusterKind,
-  type ClusterOptions,
-  sshCluster,
-} from '../../cluster/cluster.ts';
+import type { Cluster, ClusterKind, ClusterOptions } from '../../cluster/cluster.ts';
 import { packetCapabilitiesBy, type Capabilities } from '../../cluster/faults.ts';
 import type { RealFiles } from '../../cluster/real-files/view.ts';
 import type { SimulatedCluster, SimulatedClusterOptions } from '../../sim/engine/cluster.ts';
@@ -76,7 +70,7 @@ export async function clusterOf(
     const platform =
       kind === 'docker'
         ? (await import('../../cluster/servers/containers.ts')).containerPlatform(options, await engineFor(own))
-        : kind === localCluster
+        : kind === 'local'
           ? (await import('../../cluster/local/platform.ts')).localPlatform(options)
           : (await import('../../cluster/netns/platform.ts')).netnsPlatform({ ...options, runsServers: true });
     return serverCluster(options, platform);
@@ -104,7 +98,7 @@ async function remoteCluster(
       return serverCluster(own, (await import('../../cluster/kubernetes/platform.ts')).podPlatform(own, pods));
     return serverCluster(
       own,
-      kind === sshCluster ? await ssh() : (await import('../../cluster/ssh/existing.ts')).existingPlatform(own, named),
+      kind === 'ssh' ? await ssh() : (await import('../../cluster/ssh/existing.ts')).existingPlatform(own, named),
     );
   }
   const [{ machineCluster }, { protocolHosts }] = await Promise.all([

@@ -1,7 +1,7 @@
 /** Finds the factors of a listed run, and removes them from its plan. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { siteHoldsIn, type AnyTrouble, type FaultRecord } from '../../../nemesis/target/troubles.ts';
+import { siteHoldsIn, type Trouble, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { Definition } from '../../definitions/definition.ts';
 import { edgesOf } from '../../../nemesis/topology.ts';
 import { frameSeparator } from '../../cluster/sites.ts';
@@ -39,10 +39,10 @@ export const timingKinds: ReadonlySet<string> = new Set([
   'quiet',
   'adversary',
 ]);
-const isCrash = ({ kind }: AnyTrouble): boolean => ['kill', 'power', 'reboot'].includes(kind);
+const isCrash = ({ kind }: Trouble): boolean => ['kill', 'power', 'reboot'].includes(kind);
 
 /** Null for crashes, and for faults of timing. */
-function factorName(fault: AnyTrouble): string | null {
+function factorName(fault: Trouble): string | null {
   if ('fails' in fault) return 'disk';
   if (fault.kind === 'command') return fault.name;
   if (fault.kind === 'repair') return 'damage';

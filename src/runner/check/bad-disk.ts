@@ -1,6 +1,6 @@
 /** What the checks of a run make of a node with a bad disk: it may stop, but nothing else may go wrong. */
 
-import { formatTrouble, harmsDisk, type AnyTrouble } from '../../../nemesis/target/troubles.ts';
+import { formatTrouble, harmsDisk, type Trouble } from '../../../nemesis/target/troubles.ts';
 import type { DiskFaultClass } from '../../definitions/bad-disk.ts';
 import type { Definition } from '../../definitions/definition.ts';
 import type { NodeId } from '../../definitions/protocol.ts';
@@ -40,6 +40,6 @@ export function withLastHarm({ plan, faults }: FinishedRun, reason: string): str
 /** Whether a shrunk plan still harms one node of as many. */
 export function harmsOneNode({ badDisk, nodes, course }: RunPlan, original: RunPlan): boolean {
   if (badDisk === undefined || course.kind !== 'listed') return true;
-  const faults: readonly AnyTrouble[] = course.faults;
+  const faults: readonly Trouble[] = course.faults;
   return nodes.length === original.nodes.length && new Set(faults.filter(harmsDisk).map(({ node }) => node)).size <= 1;
 }

@@ -3,7 +3,6 @@
 import { neverReturns } from '../../../checkers/hung-calls.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { defaultRecoveryS } from '../../definitions/server.ts';
-import { existingCluster } from '../../cluster/cluster.ts';
 import type { FinishedRun } from './finished-run.ts';
 import type { LimitField } from '../plan/timeouts.ts';
 import { findingsIn } from './final-state.ts';
@@ -56,7 +55,7 @@ function aboutLimit(run: FinishedRun, check: string, verdict: Verdict): Pick<Ver
   const isOfOneNode = check === 'operations-served' && verdict.stuckNodes !== undefined;
   const standby = isOfOneNode && system.everyNodeRecovers === undefined && system.everyNodeUpdates !== true;
   const causes = [
-    ...(run.cluster.kind === existingCluster ? [movedHost] : []),
+    ...(run.cluster.kind === 'existing' ? [movedHost] : []),
     limit,
     ...(standby ? ['If a node may stay on standby, set "everyNodeRecovers: false".'] : []),
   ];

@@ -1,6 +1,6 @@
 /** The history's operations for faults that are injected without the nemesis. */
 
-import type { AnyTrouble, FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { Trouble, FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { unmeasured } from '../../history/nemesis-record.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Run } from './run.ts';
@@ -14,9 +14,9 @@ export const faultRecorder =
   };
 
 /** Only damage knows its effect without a measurement. */
-function evidenceOf({ faults }: Run, trouble: AnyTrouble): Json {
+function evidenceOf({ faults }: Run, trouble: Trouble): Json {
   if (trouble.kind !== 'damage') return unmeasured;
-  const records: readonly AnyTrouble[] = faults.target.records();
+  const records: readonly Trouble[] = faults.target.records();
   const { changes = [] } =
     records.filter((one) => one.kind === 'damage').findLast(({ how }) => how.seed === trouble.how.seed) ?? {};
   if (changes.length > 0) return { effect: 'observed', detail: changes.join(', ') };
@@ -24,7 +24,7 @@ function evidenceOf({ faults }: Run, trouble: AnyTrouble): Json {
 }
 
 /** What several troubles of one kind have done as one fault. */
-export const combinedDone = (troubles: readonly AnyTrouble[]): Json => ({
+export const combinedDone = (troubles: readonly Trouble[]): Json => ({
   nodes: [...new Set(troubles.flatMap((trouble) => ('node' in trouble ? [trouble.node] : [])))],
   parts: troubles.map(({ kind: _kind, ...what }) => what as Json),
 });

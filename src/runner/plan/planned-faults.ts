@@ -1,7 +1,7 @@
 /** Questions about the faults that a plan schedules or lists. */
 
 import { traitorsIn } from '../../../nemesis/faults/byzantine.ts';
-import { isSiteHold, type AnyTrouble, type FaultRecord } from '../../../nemesis/target/troubles.ts';
+import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../definitions/protocol.ts';
 import type { RunPlan } from '../../store/plan.ts';
 
@@ -9,7 +9,7 @@ import type { RunPlan } from '../../store/plan.ts';
 export const isIdleHold = (record: FaultRecord): boolean =>
   isSiteHold(record)
     ? !('reachedMs' in record)
-    : (record as AnyTrouble).kind === 'hold' && record.untilMs !== null && !('before' in record);
+    : record.kind === 'hold' && record.untilMs !== null && !('before' in record);
 
 /** The Byzantine behaviour of each Byzantine node. */
 export function traitorsOf({ course }: RunPlan): Readonly<Record<NodeId, string>> {

@@ -110,7 +110,7 @@ function withVariety(
   return { ...course, mix, schedule };
 }
 
-/** Omits a real protocol's disk faults if they don't fit. Commands written for 0.5.0 may have time only for the other kinds. */
+/** Omits a real protocol's disk faults if they don't fit. A short test may have time only for the other kinds. */
 function withinTimeLimit(options: ResolvedOptions, system: Subject['system'], target: FaultTarget): FaultTarget {
   if (target.kind === 'sim' || options.faultSource === 'user') return target;
   const { length } = faultsFor(options, system, target).filter(({ isInborn }) => isInborn !== true);

@@ -9,7 +9,7 @@ import { diskClassesFor, type DiskFaultClass } from '../../definitions/bad-disk.
 import type { Definition } from '../../definitions/definition.ts';
 import type { System } from '../../definitions/protocol.ts';
 import type { ServerSystem } from '../../definitions/server.ts';
-import { existingCluster, type ClusterKind } from '../../cluster/cluster.ts';
+import type { ClusterKind } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import { isChecked } from './claims.ts';
 import { baseName } from '../../history/nemesis-record.ts';
@@ -44,7 +44,7 @@ const joined = (reasons: readonly (string | null)[]): string | null =>
   [...new Set(reasons)].filter((reason) => reason !== null).join('; ') || null;
 
 const withoutLogs: WhyUnused = ({ cluster }) =>
-  cluster === existingCluster ? 'Clew gets no logs of an existing cluster' : null;
+  cluster === 'existing' ? 'Clew gets no logs of an existing cluster' : null;
 
 const onlyInCampaigns: WhyUnused<unknown> = ({ command }) =>
   command === 'fuzz' ? null : 'only the command "fuzz" uses it';

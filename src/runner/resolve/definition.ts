@@ -160,8 +160,7 @@ function checkRun(system: ServerSystem): void {
 }
 
 function checkRepair(system: ServerSystem, refuse: Refuse): void {
-  // A released definition may copy a bundled one, and drop its `join`.
-  if (system.badDisk?.repair === 'rejoin' && system.badDisk.onRequest !== true && !canChangeMembers(system))
+  if (system.badDisk?.repair === 'rejoin' && !canChangeMembers(system))
     refuse(`"repair: 'rejoin'" of "badDisk" needs "join" and "leave"`);
 }
 

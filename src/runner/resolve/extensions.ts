@@ -12,7 +12,6 @@ import type { Mutant, Settings, System, SystemFace } from '../../definitions/pro
 import { isServerSystem, runsGo, settingsHere, watchSettingsOf, type ServerSystem } from '../../definitions/server.ts';
 import { normalize, type Definition } from '../../definitions/definition.ts';
 import { podFaults } from '../../../nemesis/faults/pods.ts';
-import { kubernetesCluster } from '../../cluster/cluster.ts';
 import type { PodSelection } from '../../cluster/kubernetes/selection.ts';
 import { onPods } from './kubernetes.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
@@ -341,7 +340,7 @@ export interface Subject {
 /** A UsageError where there is no such system, mutant, workload or fault. */
 export async function subjectOf(plan: RunPlan) {
   const { system: defined, module, workload } = await loadSubject(plan);
-  const system = plan.cluster === kubernetesCluster ? onPods(defined, true) : defined;
+  const system = plan.cluster === 'kubernetes' ? onPods(defined, true) : defined;
   // Faults for a single host are loaded only for the runs that schedule them.
   const scheduled = plan.course.kind === 'drawn' ? plan.course.schedule.map(({ kind }) => kind) : [];
   const atHosts = scheduled.filter((kind) => kind.includes(':'));

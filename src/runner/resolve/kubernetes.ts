@@ -2,7 +2,7 @@
 
 import { apiServer, deletePod, operator } from '../../../nemesis/faults/pods.ts';
 import type { Definition } from '../../definitions/definition.ts';
-import { kubernetesCluster, type ClusterKind } from '../../cluster/cluster.ts';
+import type { ClusterKind } from '../../cluster/cluster.ts';
 import type { NamedPods } from '../../cluster/kubernetes/named-pods.ts';
 import type { PodSelection } from '../../cluster/kubernetes/selection.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -34,7 +34,7 @@ export const podOptionsIn = (options: Partial<NamedPods>): Partial<NamedPods> =>
 export function namedPods(kind: ClusterKind | 'auto', options: Partial<NamedPods>): NamedPods | undefined {
   const given = podOptionsIn(options);
   const [first] = podOptionNames.filter((name) => name in given);
-  if (kind !== kubernetesCluster) {
+  if (kind !== 'kubernetes') {
     if (first === undefined) return undefined;
     throw new UsageError(`${flags[first]} goes with --cluster kubernetes`);
   }

@@ -2,7 +2,7 @@
 
 import type { Check } from '../../../checkers/checks.ts';
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import { localCluster, type ClusterKind } from '../../cluster/cluster.ts';
+import type { ClusterKind } from '../../cluster/cluster.ts';
 import { packetCapabilitiesBy, type Capabilities } from '../../cluster/faults.ts';
 
 const effects = [...packetCapabilitiesBy('bridge'), ...packetCapabilitiesBy('node')];
@@ -14,7 +14,7 @@ export function omittedPacketEffects(
   capabilities: Capabilities,
 ): readonly Check[] {
   // What these clusters lack does not depend on the machine.
-  if (kind === 'sim' || kind === localCluster) return [];
+  if (kind === 'sim' || kind === 'local') return [];
   if (!faults.some(({ name }) => name === 'packet')) return [];
   const missing = effects.filter((effect) => capabilities[effect] !== true);
   return Array.from(

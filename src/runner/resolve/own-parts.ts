@@ -1,6 +1,5 @@
 /** Loads the user's own workloads, faults and checkers: from modules, and from the definition that holds them. */
 
-import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Checker } from '../../../checkers/verdict.ts';
 import type { FaultKind } from '../../../nemesis/fault.ts';
@@ -90,12 +89,6 @@ export function checkFault(value: unknown, system: Bearer, where: string): Fault
 export const checkChecker = (value: unknown, where: string): Checker =>
   checkInput('Checker', value as Checker, { subject: `the checker in ${where}`, isExport: true });
 
-/** Up to 0.9.0, a definition's paths were relative to the working directory. */
-function located(path: string, definition: string): string {
-  const own = resolve(dirname(definition), path);
-  return existsSync(own) || !existsSync(path) ? own : resolve(path);
-}
-
 /** `module` exports the system. Null if it has no parts of its own. */
 export async function loadOwnParts(system: Definition, module: string): Promise<OwnParts | null> {
   const { checkers = [] } = system;
@@ -104,7 +97,7 @@ export async function loadOwnParts(system: Definition, module: string): Promise<
   if (paths.length + checkers.length + values.workloads.length + values.faults.length === 0) return null;
   const ownModules: string[] = [];
   const load = async (path: string, name: 'workload' | 'fault' | 'checker') => {
-    const found = await exportOf(located(path, module), name);
+    const found = await exportOf(resolve(dirname(module), path), name);
     ownModules.push(found.module);
     return { ...found, path };
   };

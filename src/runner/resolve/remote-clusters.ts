@@ -2,26 +2,20 @@
 
 import { definitionsOf } from '../../definitions/roles.ts';
 import type { Definition } from '../../definitions/definition.ts';
-import {
-  existingCluster,
-  kubernetesCluster,
-  runsAlready,
-  sshCluster,
-  type ClusterKind,
-} from '../../cluster/cluster.ts';
+import { runsAlready, type ClusterKind } from '../../cluster/cluster.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { UsageError } from '../../core/errors.ts';
 
 export const isRemote = (kind: ClusterKind | 'auto' | undefined): boolean =>
-  kind === sshCluster || kind === existingCluster || kind === kubernetesCluster;
+  kind === 'ssh' || kind === 'existing' || kind === 'kubernetes';
 
 /** Checks that `--hosts` and `--ssh-config` fit the cluster. Undefined for a cluster without hosts. */
 export function namedHosts(
   kind: ClusterKind | 'auto',
   { hosts = [], sshConfig }: Partial<NamedHosts>,
 ): NamedHosts | undefined {
-  if (sshConfig !== undefined && kind !== sshCluster) throw new UsageError('--ssh-config goes with --cluster ssh');
-  if (kind !== sshCluster && kind !== existingCluster) {
+  if (sshConfig !== undefined && kind !== 'ssh') throw new UsageError('--ssh-config goes with --cluster ssh');
+  if (kind !== 'ssh' && kind !== 'existing') {
     if (hosts.length === 0) return undefined;
     throw new UsageError('--hosts goes with --cluster ssh or --cluster existing');
   }
@@ -32,10 +26,10 @@ export function namedHosts(
 
 /** Why the system can't be tested on this cluster; null if it can. */
 function whyNot(system: Definition, kind: ClusterKind): string | null {
-  if (system.systemKind === 'protocol') return kind === sshCluster ? null : 'it is a protocol, which Clew has to start';
+  if (system.systemKind === 'protocol') return kind === 'ssh' ? null : 'it is a protocol, which Clew has to start';
   if (system.needs !== undefined) return 'the servers in its "needs" run only on this machine';
   const definitions = definitionsOf(system);
-  if (kind === kubernetesCluster) {
+  if (kind === 'kubernetes') {
     if ((system.roles ?? system.compose) !== undefined)
       return 'each selected pod is a node, so it can have no roles and no compose project';
   } else if (definitions.some(({ ready, port }) => ready === undefined && port === undefined))

@@ -7,7 +7,6 @@ import type { Mutant } from '../../definitions/protocol.ts';
 import { countOf, rolesOf } from '../../definitions/roles.ts';
 import { machinesWithoutClients, nodeNames } from '../../definitions/server.ts';
 import type { Definition } from '../../definitions/definition.ts';
-import { localCluster } from '../../cluster/cluster.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import { packageVersion } from '../../core/package.ts';
@@ -96,7 +95,7 @@ function nodesOf(system: Definition, { nodes: requested, hosts, settings = {} }:
 async function placeOf(loaded: Parameters<typeof clusterFor>[0], options: TestOptions) {
   const cluster = await clusterFor(loaded, options.cluster ?? 'auto', options.settings);
   const { kind } = cluster;
-  if (kind !== 'auto' && kind !== localCluster && !isRemote(kind) && !clusterKinds.includes(kind))
+  if (kind !== 'auto' && kind !== 'local' && !isRemote(kind) && !clusterKinds.includes(kind))
     throw unknownName('cluster', kind, ['auto', ...clusterKinds, 'ssh', 'existing', 'kubernetes']);
   const hosts = namedHosts(kind, options);
   const named = namedPods(kind, options);

@@ -6,7 +6,7 @@ import type { FaultKind } from '../../../nemesis/fault.ts';
 import type { Settings } from '../../definitions/protocol.ts';
 import { definitionsOf } from '../../definitions/roles.ts';
 import { sampleParts, settingsHere } from '../../definitions/server.ts';
-import { localCluster, type ClusterKind } from '../../cluster/cluster.ts';
+import type { ClusterKind } from '../../cluster/cluster.ts';
 import { checkRemote, isRemote } from './remote-clusters.ts';
 
 export const clusterKinds: readonly ClusterKind[] = ['docker', 'netns', 'sim'];
@@ -22,13 +22,16 @@ export type WantedCluster = { readonly kind: ClusterKind | 'auto'; readonly reas
 
 /** True, or why this machine can't run such a cluster. */
 export async function clusterSupport(kind: ClusterKind): Promise<true | string> {
-  if (kind === localCluster || isRemote(kind)) return true;
   switch (kind) {
     case 'docker':
       return (await import('../../cluster/docker/probe.ts')).dockerSupport();
     case 'netns':
       return (await import('../../cluster/namespaces.ts')).netnsSupport();
     case 'sim':
+    case 'local':
+    case 'ssh':
+    case 'existing':
+    case 'kubernetes':
       return true;
   }
 }
@@ -81,7 +84,7 @@ export async function clusterFor(
     return wanted;
   }
   if (system.systemKind === 'protocol') {
-    if (asked !== localCluster) return wanted;
+    if (asked !== 'local') return wanted;
     throw new UsageError(`${system.name} needs machines with a network: --cluster local is for nodes of Maelstrom`);
   }
   const { name, compose, needs, isCarried = false } = system;
@@ -96,7 +99,7 @@ export async function clusterFor(
     );
   const inContainers = (hasImages || compose !== undefined) && needs === undefined;
   const possible: readonly ClusterKind[] = [
-    ...(isCarried ? [localCluster] : []),
+    ...(isCarried ? (['local'] as const) : []),
     ...(!hasPrograms || compose !== undefined ? [] : (['netns'] as const)),
     ...(inContainers ? (['docker'] as const) : []),
   ];
@@ -105,7 +108,7 @@ export async function clusterFor(
   if (definitions.some(({ ready, port }) => ready === undefined && port === undefined))
     throw new UsageError(`the system ${name} needs "ready" or "port"`);
   if (asked === 'auto') {
-    if (isCarried) return { kind: localCluster, reason: 'plain processes suffice' };
+    if (isCarried) return { kind: 'local', reason: 'plain processes suffice' };
     if (compose !== undefined) return { kind: first, reason: 'it is a compose project' };
     if (possible.length === 1) return { kind: first, reason: `the only place for ${name}` };
     const { missingProgram } = await import('../../cluster/servers/programs.ts');

@@ -6,7 +6,6 @@ import { basename } from 'node:path';
 import { promisify } from 'node:util';
 import { definitionAt } from '../../definitions/roles.ts';
 import { partsOf, programsOf, type Program, type ServerPart, type ServerSystem } from '../../definitions/server.ts';
-import { localCluster } from '../../cluster/cluster.ts';
 import { searchPath } from '../../cluster/servers/programs.ts';
 import { probeEnvironment } from '../../cluster/tools.ts';
 import { attempt } from '../../core/errors.ts';
@@ -79,7 +78,7 @@ async function recordOf(
     .filter(({ command }) => command.length > 0);
   // A definition may have both an image and local programs.
   const image = cluster === 'docker' || programs.length === 0 ? definitionAt(system, server.name).image : undefined;
-  const isInstalledHere = ['sim', 'netns', localCluster].includes(cluster) && image === undefined && pack === undefined;
+  const isInstalledHere = ['sim', 'netns', 'local'].includes(cluster) && image === undefined && pack === undefined;
   const version = isInstalledHere ? await versionOf(system, part, programs) : undefined;
   return {
     node: server.name,

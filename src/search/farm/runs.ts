@@ -1,6 +1,5 @@
 /** `clew test --queue`: other machines execute the runs of a test, each on its own cluster. */
 
-import { kubernetesCluster } from '../../cluster/cluster.ts';
 import { fork, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -54,7 +53,7 @@ export async function runTestElsewhere(
   observer: RunObserver,
   signal: AbortSignal,
 ): Promise<RunResult> {
-  if (asked.cluster === kubernetesCluster)
+  if (asked.cluster === 'kubernetes')
     throw new UsageError('--queue does not go with --cluster kubernetes: workers connect to no cluster of yours');
   if (asked.hosts !== undefined)
     throw new UsageError('--queue does not go with --hosts: workers connect to no hosts of yours');

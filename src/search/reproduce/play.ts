@@ -47,9 +47,7 @@ function scriptFaultsOf(fault: FaultRecord, servers: readonly string[]): readonl
   if (fault.kind === 'pause' && !('perEventMs' in fault))
     return [{ begin: 'pause', end: 'resume', target: fault.node }];
   const what = fault.kind === 'pause' ? 'a slow process' : `the fault "${fault.kind}"`;
-  // The public type of a fault's record lacks the kind `hold`.
-  const kind: string = fault.kind;
-  const advice = kind === 'hold' ? '; to find a failure without it, repeat the campaign with --trials none' : '';
+  const advice = fault.kind === 'hold' ? '; to find a failure without it, repeat the campaign with --trials none' : '';
   throw new CannotForce(
     `the shrunk run has ${what}, and a script can only kill and pause processes, and cut them off from Redis${advice}`,
   );

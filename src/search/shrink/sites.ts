@@ -3,7 +3,7 @@
  * one. So after a change of the plan or the program, a probing run finds that time again.
  */
 
-import { siteHoldsIn, type AnyTrouble, type FaultRecord, type SiteRecord } from '../../../nemesis/target/troubles.ts';
+import { siteHoldsIn, type SiteRecord } from '../../../nemesis/target/troubles.ts';
 import type { OperationRecord } from '../../store/plan.ts';
 import { moved, until, withCourse, type ListedPlan } from './edits.ts';
 import { setUpMs } from './episodes.ts';
@@ -19,9 +19,7 @@ const reachedAtMs = ({ atMs, reachedMs = 0 }: SiteRecord): number => atMs + reac
 
 export const withHold = (plan: ListedPlan, hold: SiteRecord, changes: Partial<SiteRecord>): ListedPlan =>
   withCourse(plan, {
-    faults: plan.course.faults.map((fault) =>
-      (fault as AnyTrouble) === hold ? ({ ...fault, ...changes } as unknown as FaultRecord) : fault,
-    ),
+    faults: plan.course.faults.map((fault) => (fault === hold ? { ...hold, ...changes } : fault)),
   });
 
 /** The plan up to the moment at which the hold was reached, which then goes on waiting. */

@@ -1,9 +1,8 @@
 /** The source lines of `stall` faults, as items that the shrinker can remove. */
 
-import type { AnyTrouble, FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { Trouble, FaultRecord } from '../../../nemesis/target/troubles.ts';
 
-const linesOf = (fault: AnyTrouble): readonly string[] | undefined =>
-  fault.kind === 'stall' ? fault.lines : undefined;
+const linesOf = (fault: Trouble): readonly string[] | undefined => (fault.kind === 'stall' ? fault.lines : undefined);
 
 /** Every line at which one of the faults stalls goroutines. */
 export const stalledLines = (faults: readonly FaultRecord[]): readonly string[] => [

@@ -1,7 +1,6 @@
 /** Records in a full trace what a protocol node's disk loses in a crash, and what the next process reads from it. */
 
 import type { DiskImage, NodeId } from '../../definitions/protocol.ts';
-import { fileEvent, recoveryEvent } from '../../cluster/cluster.ts';
 import type { DiskWrite } from '../../cluster/protocol-host/disk-image.ts';
 import { jsonText } from '../../core/json.ts';
 import type { NodeWorld } from './node-world.ts';
@@ -20,18 +19,18 @@ export function traceLoss(world: NodeWorld, id: NodeId, lost: readonly DiskWrite
       plural(length, `unsynced ${nouns[kind]}`),
     );
     const loss = { verb: 'loses', file: name, lost: amounts.join(' and ') } as const;
-    world.emit(id, fileEvent, describeEvent(loss), loss);
+    world.emit(id, 'file', describeEvent(loss), loss);
   }
 }
 
 export function traceRecovery(world: NodeWorld, id: NodeId, { logs, values }: DiskImage): void {
-  if (logs.size + values.size === 0) world.emit(id, recoveryEvent, 'its disk', 'empty');
+  if (logs.size + values.size === 0) world.emit(id, 'recovery', 'its disk', 'empty');
   for (const [name, { first, records }] of [...logs].slice(0, namesMax)) {
     const from = first === 0 ? '' : ` from position ${first}`;
-    world.emit(id, recoveryEvent, name, plural(records.length, 'record') + from);
+    world.emit(id, 'recovery', name, plural(records.length, 'record') + from);
   }
   for (const [name, value] of [...values].slice(0, namesMax)) {
     const text = jsonText(value);
-    world.emit(id, recoveryEvent, name, text.length > valueMax ? `${text.slice(0, valueMax)}…` : text);
+    world.emit(id, 'recovery', name, text.length > valueMax ? `${text.slice(0, valueMax)}…` : text);
   }
 }

@@ -31,7 +31,7 @@ interface ProgramKind {
 const nodejs: ProgramKind = {
   matches: (program, module) => scriptOf(program, module) !== null,
   whyNot(program, module, { promises }) {
-    // Older definitions, without `promises`, have always been simulated even with options that have no effect.
+    // A server without `promises` is simulated even with options that have no effect.
     const script = promises === undefined ? null : scriptOf(program, module);
     const option = script === null ? null : unsimulatedOption(script.node);
     return option === null ? null : `it starts node with ${option}, which the simulator ignores`;

@@ -1,6 +1,6 @@
 /** Records which files a node has changed last before a restart, and which it reads afterwards. It never affects a run. */
 
-import { lastChangeEvent, recoveryEvent, type NodeEvent } from '../../cluster/cluster.ts';
+import type { NodeEvent } from '../../cluster/cluster.ts';
 import { describeEvent, type ProgramEvent } from '../../core/program-event.ts';
 import { fileName } from '../os/fs/describe.ts';
 import type { Disk } from '../os/fs/disk.ts';
@@ -31,10 +31,10 @@ export function recoveryTracer(record: (event: () => Recorded) => void, nowUs: (
       for (const [name, atUs] of changes.get(node) ?? [])
         record(() => [
           node,
-          { kind: lastChangeEvent, name: name.replaceAll(` ${directory}/`, ' '), detail: { agoUs: nowUs() - atUs } },
+          { kind: 'last-change', name: name.replaceAll(` ${directory}/`, ' '), detail: { agoUs: nowUs() - atUs } },
         ]);
       for (const [path, file] of changes.has(node) ? filesIn(disk.find('/', 'stat'), '/') : [])
-        unread.set(file, [node, { kind: recoveryEvent, name: fileName(directory, path), detail: `${file.size} B` }]);
+        unread.set(file, [node, { kind: 'recovery', name: fileName(directory, path), detail: `${file.size} B` }]);
       changes.set(node, new Map());
     },
     reads(file) {

@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../../definitions/protocol.ts';
-import { fileEvent, spanEvent, type NodeEvent, type Origin } from '../../cluster/cluster.ts';
+import type { NodeEvent, Origin } from '../../cluster/cluster.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { describeEvent, type ProgramEvent } from '../../core/program-event.ts';
 import { makeOrigins, type Origins } from './origins.ts';
@@ -67,7 +67,7 @@ export interface Tracer extends Origins, RecoveryTracer {
   flush(emit: Emit): void;
 }
 
-export const recordOf = (event: ProgramEvent) => ({ kind: fileEvent, name: describeEvent(event), detail: event });
+export const recordOf = (event: ProgramEvent) => ({ kind: 'file', name: describeEvent(event), detail: event }) as const;
 
 export interface TracerOptions {
   /** Whether this is the machine that hosts the clients. */
@@ -167,7 +167,7 @@ function ofClient(
 function ofSpan(host: TracedHost, { name, startNs, endNs, ...span }: Span): Note {
   const agoMs = (host.wallUs() - Number(startNs / 1000n)) / 1000;
   const detail = { ...span, agoMs, durationMs: Number(endNs - startNs) / 1e6 };
-  return () => [host.name, { kind: spanEvent, name, detail }];
+  return () => [host.name, { kind: 'span', name, detail }];
 }
 
 /** One direction of a connection. A message that takes several writes has the origin of the first. */

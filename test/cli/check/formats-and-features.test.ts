@@ -140,7 +140,7 @@ const features: Readonly<Record<string, Feature>> = {
     ...looks,
     options: ['--read', convert],
     isExpressible: hasNames,
-    // Functions that were written for earlier releases get the whole object.
+    // The function gets the whole object.
     refusal: (_, name) => name === 'wrapped JSON' && 'use --transform in place of --read',
   },
   '--read with --key': {

@@ -7,7 +7,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { kubernetesCluster } from '../../../src/cluster/cluster.ts';
 import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../../src/runner/run-test.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
@@ -15,7 +14,7 @@ import { podNamed } from './pods.ts';
 
 const folder = temporaryFolder('kubectl');
 const cluster = join(folder, 'cluster.json');
-const named = { cluster: kubernetesCluster, namespace: 'test', selector: 'app=db', agentImage: 'agent' };
+const named = { cluster: 'kubernetes', namespace: 'test', selector: 'app=db', agentImage: 'agent' };
 const three = ['db-10', 'db-2', 'db-1'].map((name) => podNamed(name));
 afterEach(() => void vi.unstubAllEnvs());
 

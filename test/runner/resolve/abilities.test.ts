@@ -1,7 +1,6 @@
 /** What Clew can do with a definition, which of its fields it uses, and where it can run it. Nothing is probed. */
 
 import { describe, expect, it } from 'vitest';
-import { existingCluster, localCluster, sshCluster } from '../../../src/cluster/cluster.ts';
 import { abilitiesOf, isServerCluster } from '../../../src/runner/resolve/abilities.ts';
 import { checkModels } from '../../../src/runner/resolve/checkable-models.ts';
 import { isChecked, toleratesMinority } from '../../../src/runner/resolve/claims.ts';
@@ -103,7 +102,7 @@ it.each<[object, Partial<Usage>, string]>([
   [{ memoryLimitMb: 1, forbiddenLogs: [/x/] }, {}, ''],
   [
     { memoryLimitMb: 1, forbiddenLogs: [/x/] },
-    { cluster: existingCluster },
+    { cluster: 'existing' },
     'forbiddenLogs: Clew gets no logs of an existing cluster; memoryLimitMb: only the simulator limits memory',
   ],
   [{ logStatus: [/x/], claims: ['monotonic-commits'] }, {}, ''],
@@ -149,8 +148,8 @@ describe('the cluster of a definition', () => {
     [{ isCarried: true }, 'auto', 'local'],
     [{ needs: {}, image: 'server:1' }, 'auto', 'netns'],
     [{ image: 'server:1' }, 'docker', 'docker'],
-    [{}, sshCluster, 'ssh'],
-    [{ reset: run }, existingCluster, 'existing'],
+    [{}, 'ssh', 'ssh'],
+    [{ reset: run }, 'existing', 'existing'],
   ])('follows from what starts its nodes: %j, %s', async (fields, asked, kind) => {
     expect(await choose(fields, asked)).toBe(kind);
   });
@@ -159,20 +158,20 @@ describe('the cluster of a definition', () => {
     [{ run: undefined }, 'auto', 'needs "run", "image" or "compose"'],
     [{ ...image, needs: {} }, 'auto', 'has "needs", which only works with programs'],
     [{ ready: undefined }, 'auto', 'needs "ready" or "port"'],
-    [{}, existingCluster, 'it needs "reset"'],
-    [image, sshCluster, 'it needs "run", since containers do not run over SSH'],
-    [{ isCarried: true }, sshCluster, 'its programs are files of this machine'],
+    [{}, 'existing', 'it needs "reset"'],
+    [image, 'ssh', 'it needs "run", since containers do not run over SSH'],
+    [{ isCarried: true }, 'ssh', 'its programs are files of this machine'],
   ])('is refused with what it lacks: %j, %s', async (fields, asked, problem) => {
     expect(await choose(fields, asked)).toContain(problem);
   });
 
   it('may be any with a network for a protocol', async () => {
-    expect([await choose({}, 'netns', raft), await choose({}, sshCluster, raft)]).toEqual(['netns', 'ssh']);
-    expect(await choose({}, localCluster, raft)).toContain('needs machines with a network');
-    expect(await choose({}, existingCluster, raft)).toContain('it is a protocol, which Clew has to start');
+    expect([await choose({}, 'netns', raft), await choose({}, 'ssh', raft)]).toEqual(['netns', 'ssh']);
+    expect(await choose({}, 'local', raft)).toContain('needs machines with a network');
+    expect(await choose({}, 'existing', raft)).toContain('it is a protocol, which Clew has to start');
   });
 
-  it.each(['sim', localCluster, sshCluster] as const)('needs no probe of this machine if it is %s', async (kind) => {
+  it.each(['sim', 'local', 'ssh'] as const)('needs no probe of this machine if it is %s', async (kind) => {
     expect(await selectCluster({ kind, reason: 'as asked' }, [{ needs: ['cut'] } as never])).toEqual({
       kind,
       reason: 'as asked',
@@ -180,9 +179,9 @@ describe('the cluster of a definition', () => {
   });
 
   it('gets hosts only from the user, and only if it is on other machines', () => {
-    expect([namedHosts('sim', {}), namedHosts(sshCluster, { hosts: ['a'] })]).toEqual([undefined, { hosts: ['a'] }]);
+    expect([namedHosts('sim', {}), namedHosts('ssh', { hosts: ['a'] })]).toEqual([undefined, { hosts: ['a'] }]);
     expect(() => namedHosts('sim', { hosts: ['a'] })).toThrow('--hosts goes with');
-    expect(() => namedHosts(existingCluster, {})).toThrow('needs --hosts');
+    expect(() => namedHosts('existing', {})).toThrow('needs --hosts');
   });
 });
 

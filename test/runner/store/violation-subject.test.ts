@@ -1,6 +1,4 @@
-import { expect, expectTypeOf, it } from 'vitest';
-import type { System as ExportedSystem } from '../../../src/public/system.ts';
-import { systems } from '../../../src/public/systems.ts';
+import { expect, it } from 'vitest';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { traceRecords } from '../../../src/runner/store/trace-record.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
@@ -62,17 +60,4 @@ it.each([
   expect(verdicts[check]).toMatchObject({ valid: false, [list]: [{ subject }] });
   expect(trace.flatMap((record) => record.subject ?? [])).toEqual([subject]);
   expect(failures).toEqual((await outcomeOf(systemWith(reason))).failures);
-});
-
-it('the invariants of the exported systems return sentences, as in earlier releases', () => {
-  const raft: ExportedSystem | undefined = systems.find(({ name }) => name === 'locks')?.under?.({ order: 'raft' });
-  const watch = raft?.invariants
-    ?.find(({ name }) => name === 'election-safety')
-    ?.watch({
-      nodes: plan.nodes,
-      node: () => ({ role: 'leader', term: 1 }),
-      disk: () => ({ values: new Map(), logs: new Map() }),
-    });
-  expect(['n1', 'n2'].map((node) => watch?.onEvent?.(node))).toEqual([null, 'two leaders in term 1: n1 and n2']);
-  expectTypeOf(watch?.onEvent?.('n1')).toEqualTypeOf<string | null | undefined>();
 });

@@ -94,7 +94,6 @@ it('an option that the simulator ignores is refused by name, and a missing file 
   const started = (words: readonly string[]) => startedBy(['node', ...words, 'a.js']);
   const promises = { operations: {}, promise: Object } as never;
   const why = (...words: readonly string[]) => whyNotSimulated({ ...started(words), promises }, '/a/a.clew.ts');
-  // Definitions for earlier releases ran with such options, and still do.
   expect(whyNotSimulated(started(['--expose_gc']), '/a/a.clew.ts')).toBeNull();
   expect(why('--no-warnings', '--max-old-space-size=100', '--inspect', '--enable-source-maps')).toBeNull();
   expect(why('--loader', 'ts-node/esm', '--dns-result-order=ipv4first', '--unhandled-rejections=strict')).toBeNull();

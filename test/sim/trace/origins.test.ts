@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { system as payments } from '../../../examples/services/payments.clew.ts';
 import type { ServerSystem } from '../../../src/definitions/server.ts';
-import { fileEvent, type Cluster, type NodeEvent } from '../../../src/cluster/cluster.ts';
+import type { Cluster, NodeEvent } from '../../../src/cluster/cluster.ts';
 import { simulatedServices } from '../../../src/sim/programs/cluster.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { system as origins } from './origins.clew.ts';
@@ -153,7 +153,7 @@ createServer(async (_request, response) => {
     (cluster) => cluster.connect('n1', 'process 0').request({ f: 'read', key: 'a' }, 5000),
     { settings: { program } },
   );
-  const touched = run.events.filter(({ kind }) => kind === fileEvent);
+  const touched = run.events.filter(({ kind }) => kind === 'file');
   expect(touched.map((event) => [event.name, codeOf(event), event.origin?.client])).toEqual([
     ['writes a.tmp', "await writeFile('a.tmp', '7');", 'process 0'],
     ['renames a.tmp to a', "await rename('a.tmp', 'a');", 'process 0'],
@@ -183,7 +183,7 @@ require('node:http').createServer((_request, response) => fs.open('a', 'a', (_er
         .catch(() => null),
     { settings: { program } },
   );
-  const touched = run.events.filter(({ kind }) => kind === fileEvent).map(({ name }) => name);
+  const touched = run.events.filter(({ kind }) => kind === 'file').map(({ name }) => name);
   expect(touched).toEqual(['appends to a', 'syncs a', 'has an unhandled rejection']);
 });
 
@@ -204,7 +204,7 @@ createServer((_request, response) => {
     await cluster.connect('n1', 'process 0').request({ f: 'read', key: 'a' }, 5000);
   };
   const { events } = await heard([origins, './origins.clew.ts'], work, { settings: { program } });
-  expect(events.filter(({ kind }) => kind === fileEvent).map(({ name }) => name)).toEqual([
+  expect(events.filter(({ kind }) => kind === 'file').map(({ name }) => name)).toEqual([
     'writes a',
     'fails to write a',
   ]);

@@ -1,6 +1,6 @@
 /** Plans that repeat one trial of a run after a fresh start. */
 
-import type { AnyTrouble, FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { ListedCourse, RunPlan } from '../../../store/plan.ts';
 import { startMs, type Trial } from './calls.ts';
 
@@ -46,9 +46,7 @@ export function isolatedPlans(plan: RunPlan, trial: Trial): readonly RunPlan[] {
       },
     };
   };
-  const hold = course.faults.find((fault) => (fault as AnyTrouble).kind === 'hold') as
-    | (FaultRecord & { step: number })
-    | undefined;
+  const hold = course.faults.find((fault) => 'step' in fault);
   if (hold !== undefined) {
     const steps = stepShifts.map((shift) => hold.step + shift).filter((step) => step > 0);
     const faultsWith = (step: number) => course.faults.map((fault) => (fault === hold ? { ...hold, step } : fault));
@@ -63,15 +61,14 @@ export function isolatedPlans(plan: RunPlan, trial: Trial): readonly RunPlan[] {
   // The rivals wait until the first call is held, and the later calls until it has ended.
   const durationMs = lastMs - atMs + holdMs;
   const laterMs = (ms: number): number => (ms < atMs ? 0 : ms <= lastMs ? durationMs : 3 * durationMs);
-  const added = (step: number) =>
-    ({ kind: 'hold', step, atMs: atMs - 2 * earlyMs, untilMs: lastMs }) as unknown as FaultRecord;
+  const added = (step: number): FaultRecord => ({ kind: 'hold', step, atMs: atMs - 2 * earlyMs, untilMs: lastMs });
   return [planOf(course), ...addedSteps.map((step) => planOf({ operations, faults: [added(step)] }, laterMs))];
 }
 
 /** One of the `isolatedPlans`, with only the faults that reorder calls. Null if that leaves no race, or removes nothing. */
 export function withoutFaults(plan: RunPlan, { calls }: Trial): RunPlan | null {
   const course = plan.course as ListedCourse;
-  const faults = course.faults.filter(({ kind }: AnyTrouble) => kind === 'hold' || kind === 'stall');
+  const faults = course.faults.filter(({ kind }) => kind === 'hold' || kind === 'stall');
   const hasOverlap = calls.some((call, i) => (calls[i + 1]?.invocation.index ?? Infinity) < call.end);
   return hasOverlap && faults.length < course.faults.length ? { ...plan, course: { ...course, faults } } : null;
 }

@@ -69,11 +69,11 @@ function timelineOf(
   // If both ends lose power, no connection is left to back off.
   const losesPackets = (a: NodeId, b: NodeId): boolean =>
     outages.isPartitioned([a, b]) ||
-    target.isPartitioned?.([a, b]) === true ||
-    target.isPartitioned?.([b, a]) === true ||
-    target.hasBlackhole?.([a, b]) === true ||
-    target.hasBlackhole?.([b, a]) === true ||
-    target.isOff?.(a) !== target.isOff?.(b);
+    target.isPartitioned([a, b]) ||
+    target.isPartitioned([b, a]) ||
+    target.hasBlackhole([a, b]) ||
+    target.hasBlackhole([b, a]) ||
+    target.isOff(a) !== target.isOff(b);
   return new Timeline(subject.system, {
     tiers,
     faults: subject.faults,

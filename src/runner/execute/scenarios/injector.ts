@@ -17,7 +17,7 @@ import { machinesOf, plannedFaults } from '../../../store/plan.ts';
 import { isClaimed } from '../../resolve/claims.ts';
 import type { Run } from '../run.ts';
 import type { TrialFaults } from '../trials/faults.ts';
-import type { AnyTrouble } from '../../../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../../../nemesis/target/troubles.ts';
 import { shutdownGraceMs } from '../../../../nemesis/faults/victim.ts';
 import { packetEffects } from '../../../cluster/faults.ts';
 import { isInOutage } from '../../check/service/verdicts.ts';
@@ -74,7 +74,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
   const kinds = allowedKinds(run, machines.length > 1);
   const isPrimitive = run.scenarios?.faults === 'primitive';
   const start: Injector['start'] = async (kind, faultPlan) => (await nemesis.inject(kind, faultPlan)).release;
-  const injectAll = async (...troubles: readonly AnyTrouble[]): Promise<Release> => {
+  const injectAll = async (...troubles: readonly Trouble[]): Promise<Release> => {
     const ends = await nemesis.enqueue(() => Promise.all(troubles.map((trouble) => inject(trouble))));
     return async () => {
       await nemesis.enqueue(() => Promise.all(ends.map((end) => end())));
@@ -133,7 +133,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
       const grace = how === 'shutdown' && { graceMs: shutdownGraceMs };
       if (!isPrimitive) return start(kind, { ...planFor(kind, nodes), ...grace });
       if (kind === 'partition') return injectAll({ kind, edges: separate(nodes, machines) });
-      return injectAll(...nodes.map((node) => ({ kind, node, ...grace }) as AnyTrouble));
+      return injectAll(...nodes.map((node) => ({ kind, node, ...grace }) as Trouble));
     },
   };
 }

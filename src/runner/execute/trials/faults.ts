@@ -3,9 +3,8 @@
  */
 
 import type { Evidence } from '../../../../nemesis/fault.ts';
-import { holdOf } from '../../../../nemesis/hold.ts';
 import { begin } from '../../../../nemesis/target/records.ts';
-import type { AnyTrouble, Trouble } from '../../../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import type { CallStep, HeldStep } from '../../../cluster/faults.ts';
 import type { HeldSite, OpenSiteHold } from '../../../cluster/sites.ts';
@@ -41,13 +40,13 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
   const machinesOf = ({ node, peer }: CallStep): readonly NodeId[] => (peer === undefined ? [node] : [node, peer]);
 
   const recorded = async (
-    [trouble, ...others]: readonly AnyTrouble[],
+    [trouble, ...others]: readonly Trouble[],
     start: () => Promise<() => Promise<unknown>>,
     evidence?: () => Evidence | Promise<Evidence | null>,
   ): Promise<End> => {
     if (trouble === undefined || isEnding()) return () => Promise.resolve();
     const id = run.faults.newId();
-    const listed = { ...(trouble as Trouble), atMs: 0, untilMs: null };
+    const listed = { ...trouble, atMs: 0, untilMs: null };
     const head = { id, kind: trouble.kind, shape: 'listed' };
     record(
       `start-${trouble.kind}`,
@@ -88,12 +87,12 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
       for (const kind of slowness[step.kind]) effects.set(kind, { status: 'passed' });
     },
     /** Several troubles have to be of one kind, and are one fault of the history. */
-    inject: (...troubles: readonly AnyTrouble[]): Promise<End> => {
+    inject: (...troubles: readonly Trouble[]): Promise<End> => {
       injected++;
       const sampling = sampler?.();
       const start = async (): Promise<() => Promise<unknown>> => {
         for (const trouble of troubles) if (trouble.kind === 'power') await notePowerCut(trouble.node);
-        const releases = await Promise.all(troubles.map((one) => begin(one as Trouble, sampling?.target ?? target)));
+        const releases = await Promise.all(troubles.map((one) => begin(one, sampling?.target ?? target)));
         return () => Promise.all(releases.map((release) => release()));
       };
       return recorded(troubles, start, sampling?.evidence);
@@ -104,6 +103,7 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
     /** The history gets it from `recordHeldSites`, and the listed plan with the place that it has chosen. */
     holdAtSite: async (open: OpenSiteHold): Promise<{ readonly end: End; readonly held: () => HeldSite | null }> => {
       const trouble = { kind: 'hold', ...open };
+      // It gets its node and its site when a program reaches one.
       const release = await begin(trouble as unknown as Trouble, target);
       await sleep(afterFaultMs);
       return {
@@ -121,7 +121,7 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
       const end = await recorded(
         [trouble],
         async () => {
-          const holding = await holdOf(target)(trouble);
+          const holding = await target.hold(trouble);
           held = () => holding.held?.() ?? null;
           return holding.release;
         },

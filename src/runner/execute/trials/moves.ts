@@ -2,7 +2,7 @@
 
 import { drawRound } from '../../../../nemesis/faults/connection.ts';
 import { defaultOutageS } from '../../../../nemesis/faults/outage.ts';
-import type { AnyTrouble } from '../../../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../../../nemesis/target/troubles.ts';
 import { edgesOf } from '../../../../nemesis/topology.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { isServerSystem } from '../../../definitions/server.ts';
@@ -124,7 +124,7 @@ function serversFor({ faults, run }: Trial, step: CallStep | null, kind: string)
 }
 
 /** What else may keep a node from renewing its lease, whose connection the hold may not block. */
-function isolations(trial: Trial, node: NodeId): readonly AnyTrouble[] {
+function isolations(trial: Trial, node: NodeId): readonly Trouble[] {
   const { faults, run } = trial;
   const others = machinesOf(run.plan).filter((machine) => faults.allows(machine, 'partition'));
   const isCuttable = others.includes(node) && others.length > 1;

@@ -7,7 +7,7 @@ import { describeOrigin } from '../../../../reports/program/origins.ts';
 import { followSessions } from '../../../../reports/space-time/no-sessions.ts';
 import { wholeText as saidIn } from '../../../../reports/space-time/payloads.ts';
 import { count, operation as operationSentence, value as describeValue } from '../../../../reports/format/values.ts';
-import { fileEvent, type NodeEvent } from '../../../cluster/cluster.ts';
+import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { fieldsOf } from '../../../core/json.ts';
 import { isTestCommand } from '../../../core/tests-workload.ts';
@@ -127,7 +127,7 @@ export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: P
 
 /** A write, a sync or a thread switch of a Linux program. Those of other programs come with their source lines. */
 const isOfThread = ({ kind, origin }: NodeEvent): boolean =>
-  kind === fileEvent && origin?.lines.length === 0 && origin.library === undefined;
+  kind === 'file' && origin?.lines.length === 0 && origin.library === undefined;
 
 /** `operation` is the invocation itself, or its completion. */
 function clientText(invocation: Operation, operation: Operation): string {

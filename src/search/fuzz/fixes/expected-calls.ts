@@ -1,6 +1,6 @@
 /** What the calls of a schedule did in its failing runs, and where another run differs from that. */
 
-import type { AnyTrouble } from '../../../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../../../nemesis/target/troubles.ts';
 import { MISMATCH, type History, type Operation } from '../../../history/operation.ts';
 import { pairs } from '../../../history/pairs.ts';
 import type { ExpectedCall } from '../../../store/plan.ts';
@@ -55,7 +55,7 @@ export const deadlineMs = (plan: ListedPlan, { endedBefore = -1 }: ExpectedCall)
   eventTimes(plan)[endedBefore] ?? Infinity;
 
 /** At a step or at a site. */
-export const isHold = ({ kind }: AnyTrouble): boolean => kind === 'hold';
+export const isHold = ({ kind }: Trouble): boolean => kind === 'hold';
 export const hasHolds = ({ course }: ListedPlan): boolean => course.faults.some(isHold);
 
 /** `runs` are the failing variations of `plan`, at least one. Only what all of them have in common is expected. */

@@ -3,7 +3,7 @@
  * pass although the bug is still there.
  */
 
-import type { AnyTrouble, FaultRecord, Troubles } from '../../../../nemesis/target/troubles.ts';
+import type { Trouble, FaultRecord, Troubles } from '../../../../nemesis/target/troubles.ts';
 import { commandsOfRun, type TestSuite } from '../../../definitions/test-suite.ts';
 import { random, type Random } from '../../../core/random.ts';
 import { pairs } from '../../../history/pairs.ts';
@@ -27,17 +27,16 @@ export interface MovedHold {
 
 /** In the order in which they begin. */
 export function holdsIn(faults: readonly FaultRecord[]): readonly Hold[] {
-  const troubles: readonly AnyTrouble[] = faults.toSorted((a, b) => a.atMs - b.atMs);
-  return troubles.filter((trouble) => 'step' in trouble);
+  return faults.toSorted((a, b) => a.atMs - b.atMs).filter((trouble) => 'step' in trouble);
 }
 
 /** The plan with its holds at these steps, and without their names. */
 function holdingAt(plan: ListedPlan, steps: readonly number[]): ListedPlan {
-  const holds: readonly AnyTrouble[] = holdsIn(plan.course.faults);
-  const faults = plan.course.faults.map((fault) => {
-    const { kind, atMs, untilMs } = fault;
+  const holds: readonly Trouble[] = holdsIn(plan.course.faults);
+  const faults = plan.course.faults.map((fault): FaultRecord => {
+    const { atMs, untilMs } = fault;
     const step = steps[holds.indexOf(fault)];
-    return step === undefined ? fault : ({ kind, step, atMs, untilMs } as unknown as FaultRecord);
+    return step === undefined ? fault : { kind: 'hold', step, atMs, untilMs };
   });
   return withCourse(plan, { faults });
 }
@@ -192,12 +191,12 @@ export function withTimes(plan: ListedPlan, timeOf: (atMs: number) => number): L
 
 /** An edit renumbers source lines, so each stall selects its lines again. */
 function withOtherLines(plan: ListedPlan, prng: Random): ListedPlan {
-  const redrawn = (trouble: AnyTrouble): AnyTrouble => {
+  const redrawn = (trouble: FaultRecord): FaultRecord => {
     if (trouble.kind !== 'stall') return trouble;
     const { lines: _, ...anywhere } = trouble;
     return { ...anywhere, seed: prng.int(2 ** 31) };
   };
-  return withCourse(plan, { faults: plan.course.faults.map(redrawn) as FaultRecord[] });
+  return withCourse(plan, { faults: plan.course.faults.map(redrawn) });
 }
 
 /** A check has other seeds than the measurement, and than the runs of a campaign. */

@@ -1,12 +1,12 @@
 /** Names the holds of a plan by what they stop, and where in the program. Only a traced run knows that. */
 
-import { formatTrouble, type AnyTrouble, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import { formatTrouble, type Trouble, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import type { ListedPlan } from '../../shrink/edits.ts';
 import { simulate } from '../execute/simulate.ts';
 
 /** Damage, too, finds its place only in a run. */
-const isHold = (fault: AnyTrouble): boolean => fault.kind === 'hold' || fault.kind === 'damage';
+const isHold = (fault: Trouble): boolean => fault.kind === 'hold' || fault.kind === 'damage';
 
 /** The same plan, whose holds say what they stop. Names have no effect on a run. `injected` saves the traced run. */
 export async function withNamedHolds(

@@ -1,7 +1,7 @@
 /** What judges the trials of a service's own operations, and what it therefore needs of them. */
 
 import { judge } from '../../../../../checkers/verdict.ts';
-import type { AnyTrouble } from '../../../../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../../../../nemesis/target/troubles.ts';
 import type { AnyPromises } from '../../../../definitions/operations/promises.ts';
 import { comparableNeeds, type ServerSystem } from '../../../../definitions/server.ts';
 import { canonical } from '../../../../core/json.ts';
@@ -120,7 +120,7 @@ export function sequentialOracle({ run, promises, clients, trial, corpus, finalR
     if (!hasTables || lastReadKey === key()) return;
     lastReadKey = key();
     const startMs = run.played.trialStartsMs.at(-1) ?? 0;
-    const recent: readonly AnyTrouble[] = run.faults.listed().faults.filter(({ atMs }) => atMs >= startMs);
+    const recent: readonly Trouble[] = run.faults.listed().faults.filter(({ atMs }) => atMs >= startMs);
     if (recent.every(({ kind }) => kind === 'hold' || kind === 'stall'))
       await clients.call(clients.threadAt(0) ?? 0, { f: dataName, key: key(), value: null });
   };
