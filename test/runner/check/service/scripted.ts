@@ -29,7 +29,14 @@ export function scripted({ fields = {}, workload = {}, plan = {}, without = [] }
   const system = { systemKind: 'servers', survives: [], client: () => ({}), ...fields } as never;
   const checks = optionalChecks.filter((name) => !without.includes(name));
   const down = new Set<string>();
-  const target = { isCut: () => false, state: (node: string) => ({ status: down.has(node) ? 'dead' : 'running' }) };
+  const never = () => false;
+  const target = {
+    isCut: never,
+    isPartitioned: never,
+    hasBlackhole: never,
+    isOff: never,
+    state: (node: string) => ({ status: down.has(node) ? 'dead' : 'running' }),
+  };
   const view = new ClusterView(nodes, target as never, ({ f }) => f === 'write');
   const run = {
     plan: { version: 9, workload: 'register', nodes, concurrency: 3, progress: null, course: drawn, ...plan },
