@@ -154,7 +154,8 @@ it('a site that only many updates lead to is reached again after the earlier epi
     const siteMs = operations[99]?.atMs ?? Infinity;
     return faults.map((fault) => {
       const isReached = isSiteHold(fault) && fault.atMs <= siteMs && siteMs <= (fault.untilMs ?? 0);
-      return { ...fault, ...(isReached && { reachedMs: siteMs - fault.atMs }) };
+      const { reachedMs: _, ...unreached }: FaultRecord & { readonly reachedMs?: number } = fault;
+      return { ...unreached, ...(isReached && { reachedMs: siteMs - fault.atMs }) };
     });
   };
   const shrunk = await shrinkPlan(withSite, clusterPasses.slice(0, 3), {
