@@ -11,7 +11,7 @@ const machine: Machine = { self, startTimeOf: (pid) => (pid === 10 ? 500 : null)
 const labels = (owner: Partial<Owner>) => ({ [runLabel]: 'r', [ownerLabel]: formatOwner({ ...self, ...owner }) });
 const dead = labels({ pid: 11 });
 
-/** An engine with objects of a dead and of a living run, and two images of which one is in use. */
+/** An engine with objects of a dead and of a living run, two images of which one is in use, and what a user has made from them. */
 function engine() {
   const removed: string[] = [];
   const removes = (what: string) => (id: string) => ({
@@ -25,6 +25,7 @@ function engine() {
       Promise.resolve([
         { Id: 'c1', Names: ['/clew-r-n1'], Labels: dead, ImageID: 'i1' },
         { Id: 'c2', Names: ['/clew-s-n1'], Labels: labels({}), ImageID: 'i1' },
+        { Id: 'c3', Names: ['/my-copy-of-n1'], Labels: dead, ImageID: 'i4' },
       ]),
     listNetworks: () => Promise.resolve([{ Id: 'w1', Name: 'clew-r', Labels: dead }]),
     listVolumes: () => Promise.resolve({ Volumes: [{ Name: 'clew-r-n1', Labels: dead }] }),
@@ -32,6 +33,7 @@ function engine() {
       Promise.resolve([
         { Id: 'i1', RepoTags: ['clew-node:1'] },
         { Id: 'i2', RepoTags: ['<none>:<none>', 'clew-node:2'] },
+        { Id: 'i3', RepoTags: ['my-store:1'] },
       ]),
     getContainer: removes('container'),
     getNetwork: removes('network'),

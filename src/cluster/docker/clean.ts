@@ -6,7 +6,7 @@ import { messageOf } from '../../core/errors.ts';
 import { features } from '../namespaces.ts';
 import { type Engine, engineDoes, openEngine, unlessStatus, withinSeconds } from './engine.ts';
 import { runCommand } from '../tools.ts';
-import { deadTables, imageLabel, ownerLabel, runLabel } from './owner.ts';
+import { deadTables, imageLabel, nameOfRun, ownerLabel, runLabel } from './owner.ts';
 import { isDead, type Machine, parseOwner, thisMachine } from '../owner.ts';
 
 /** HTTP statuses: already gone, or being removed by another process. */
@@ -72,6 +72,11 @@ async function orphaned({ docker }: Engine, machine: Machine): Promise<readonly 
     return owner !== null && labels[runLabel] !== undefined && isDead(owner, machine);
   });
 }
+
+/** The labels alone don't tell: a user's container inherits them from an image that `docker commit` made of a node. */
+const isNamedByItsRun = ({ Names, Labels }: Docker.ContainerInfo): boolean =>
+  Names.some((name) => name.toLowerCase().startsWith(`/${nameOfRun(Labels[runLabel] ?? '').toLowerCase()}`));
+
 async function inventory(docker: Docker, label: string): Promise<readonly Found[]> {
   const filters = { label: [label] };
   const [containers, networks, volumes] = await engineDoes(
@@ -83,7 +88,7 @@ async function inventory(docker: Docker, label: string): Promise<readonly Found[
     ]),
   );
   return [
-    ...containers.map(({ Id, Names, Labels }) => ({
+    ...containers.filter(isNamedByItsRun).map(({ Id, Names, Labels }) => ({
       isContainer: true,
       description: `container ${Names[0]?.slice(1) ?? Id}`,
       labels: Labels,
@@ -123,7 +128,7 @@ async function remove(found: readonly Found[]): Promise<string[]> {
   return found.map(({ description }) => description);
 }
 
-/** Our images that no container uses. */
+/** Our images that no container uses. An image of the user's that is built on one has its label, but not its name. */
 async function unusedImages({ docker }: Engine): Promise<readonly Found[]> {
   const filters = { label: [imageLabel] };
   const [images, containers] = await engineDoes(
@@ -131,9 +136,10 @@ async function unusedImages({ docker }: Engine): Promise<readonly Found[]> {
     Promise.all([docker.listImages({ filters }), docker.listContainers({ all: true })]),
   );
   const unused = images.filter(({ Id }) => !containers.some(({ ImageID }) => ImageID === Id));
-  return unused.map(({ Id, RepoTags }) => {
-    const name = (RepoTags as readonly string[] | null)?.find((tag) => !tag.startsWith('<none>'));
-    return { description: `image ${name ?? Id}`, labels: {}, remove: () => docker.getImage(Id).remove() };
+  return unused.flatMap(({ Id, RepoTags }) => {
+    const names = ((RepoTags as readonly string[] | null) ?? []).filter((tag) => !tag.startsWith('<none>'));
+    if (!names.every((name) => /(?:^|\/)clew-(?:node|sidecar):/.test(name))) return [];
+    return { description: `image ${names[0] ?? Id}`, labels: {}, remove: () => docker.getImage(Id).remove() };
   });
 }
 

@@ -23,7 +23,7 @@ import { bridgeOf, createNetwork } from './network.ts';
 import { hostNft } from '../nft.ts';
 import { diskDevices } from '../storage/devices.ts';
 import { runCommand, serveCommand } from '../tools.ts';
-import { ownerLabel, runLabel, tableNameFor, type EngineRun } from './owner.ts';
+import { nameOfRun, ownerLabel, runLabel, tableNameFor, type EngineRun } from './owner.ts';
 import { formatOwner, thisMachine } from '../owner.ts';
 import { makeWorkspace, removeWorkspace } from '../workspace.ts';
 import { startPacketHelper } from './packet-helper.ts';
@@ -49,7 +49,7 @@ export async function startMachines(options: MachinesOptions) {
   /** A local folder, which is removed at the end. */
   const home = makeWorkspace(runId);
   const labels = { [runLabel]: runId, [ownerLabel]: formatOwner(thisMachine().self) };
-  const run = { engine, name: `clew-${runId}`, labels };
+  const run = { engine, name: nameOfRun(runId), labels };
   // Leftovers of other runs have other names and addresses, so their removal runs concurrently, and its errors are
   // ignored.
   const cleaning = removeLeftovers(engine, thisMachine()).catch(() => []);

@@ -18,6 +18,8 @@ export interface EngineRun {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+export const nameOfRun = (runId: string): string => `clew-${runId}`;
+
 /** The name of a run's nftables table. Tables have no labels, so the name encodes the owner. */
 export function tableNameFor(runId: string, { pid, startTime, pidNamespace }: Owner): string {
   return `clew_${runId.replaceAll(/[^a-zA-Z0-9]/g, '_')}_${pid}_${startTime}_${pidNamespace || '0'}`;

@@ -29,7 +29,7 @@ import type { EngineFeatures, ProbedEngine, Support } from './features.ts';
 import { startHelper } from './helper.ts';
 import { nodeImage } from './image.ts';
 import { createNetwork } from './network.ts';
-import { ownerLabel, runLabel, type EngineRun } from './owner.ts';
+import { nameOfRun, ownerLabel, runLabel, type EngineRun } from './owner.ts';
 import { probeInContainer, probeRules } from './probe-rules.ts';
 
 const port = 7000;
@@ -104,7 +104,7 @@ export async function dockerSupport(): Promise<Support> {
 function newProbe(engine: Engine): { readonly runId: string; readonly run: EngineRun } {
   const runId = `probe-${randomBytes(6).toString('hex')}`;
   const labels = { [runLabel]: runId, [ownerLabel]: formatOwner(thisMachine().self) };
-  return { runId, run: { engine, name: `clew-${runId}`, labels } };
+  return { runId, run: { engine, name: nameOfRun(runId), labels } };
 }
 
 async function featuresOf(engine: Engine): Promise<EngineFeatures> {

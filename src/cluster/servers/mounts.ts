@@ -1,5 +1,6 @@
 /** Copies the host paths that a compose project mounts, so that containers never change the user's files. */
 
+import { randomUUID } from 'node:crypto';
 import { constants, lstatSync, realpathSync, statSync, type Stats } from 'node:fs';
 import { chmod, copyFile, lchown, lstat, lutimes, mkdir, readdir, readlink, symlink } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
@@ -10,7 +11,7 @@ import { UsageError } from '../../core/errors.ts';
 import { engineDoes } from '../docker/engine.ts';
 import { nodeImage } from '../docker/image.ts';
 import type { Machines } from '../docker/machines.ts';
-import type { EngineRun } from '../docker/owner.ts';
+import { nameOfRun, runLabel, type EngineRun } from '../docker/owner.ts';
 
 type MakingRun = Pick<EngineRun, 'engine' | 'labels'>;
 
@@ -120,7 +121,8 @@ export async function withContainer(
   const { image, node } = await nodeImage(engine);
   // The user's folders must keep their SELinux labels.
   const HostConfig = { Mounts, NetworkMode: 'none', SecurityOpt: ['label=disable'] };
-  const options = { Image: image, Entrypoint: [node, '-e', program], Labels: { ...labels }, HostConfig };
+  const name = `${nameOfRun(labels[runLabel] ?? '')}-files-${randomUUID()}`;
+  const options = { name, Image: image, Entrypoint: [node, '-e', program], Labels: { ...labels }, HostConfig };
   const doing = engine.docker.createContainer(options).then(async (container) => {
     await work(container).finally(() => container.remove({ force: true }));
   });
