@@ -2,6 +2,7 @@
 
 import { isIPv4 } from 'node:net';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
+import { isPrivateAddress } from '../../core/private-networks.ts';
 import { leastNode } from '../../core/require-node.mjs';
 import { queueScript } from '../delay-queue.ts';
 import { findTool, runCommand } from '../tools.ts';
@@ -61,6 +62,11 @@ async function factsOf(host: SshHost): Promise<HostFacts> {
   const address = host.address ?? own.replace(/^::ffff:/, '');
   if (!isIPv4(address))
     throw new UsageError(`${name} was not reached over IPv4: name its address, as in ${name}=10.0.0.5`);
+  if (host.address === null && !isPrivateAddress(address))
+    throw new UsageError(
+      `${name} was reached at the public address ${address}, where anyone could use the servers of a test: ` +
+        `name a private one, as in ${name}=10.0.0.5, or ${name}=${address} if a firewall protects it`,
+    );
   const [, major = '0', path = ''] = /^(\d+) (.*)$/.exec(facts.get('node') ?? '') ?? [];
   const node = Number(major) >= leastNode ? path : null;
   if (node === null && (process.platform !== 'linux' || system !== `Linux ${machines[process.arch] ?? ''}`))

@@ -5,9 +5,9 @@
 
 import { randomUUID } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
-import { BlockList, isIPv6 } from 'node:net';
 import type { Job, Queue, Worker, WorkerOptions } from 'bullmq';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
+import { isLoopback, isPrivateAddress } from '../../core/private-networks.ts';
 import { requirePeers } from '../../core/peer-packages.ts';
 import type { QueueAddress } from './address.ts';
 
@@ -84,20 +84,6 @@ async function reachPostgres({ url }: QueueAddress): Promise<void> {
   await client.connect().finally(() => client.end());
 }
 
-function networks(...subnets: readonly string[]): BlockList {
-  const list = new BlockList();
-  for (const subnet of subnets) {
-    const [net = '', prefix] = subnet.split('/');
-    list.addSubnet(net, Number(prefix), isIPv6(net) ? 'ipv6' : 'ipv4');
-  }
-  return list;
-}
-
-const loopback = ['127.0.0.0/8', '::1/128'];
-const privateIPv4 = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '169.254.0.0/16', '100.64.0.0/10'];
-const thisMachine = networks(...loopback);
-const privateNetworks = networks(...loopback, ...privateIPv4, 'fc00::/7', 'fe80::/10');
-
 const danger = 'and anyone who can write to that queue can run code on all its workers';
 
 /**
@@ -111,10 +97,9 @@ export async function checkTrust(address: QueueAddress): Promise<{ readonly isLo
   const found = await lookup(hostname.replaceAll(/[[\]]/g, ''), { all: true }).catch(() => {
     throw new RunError(`can't reach ${String(address)}: there is no host ${hostname}`);
   });
-  const isIn = (list: BlockList): boolean =>
-    found.every((one) => list.check(one.address, one.family === 6 ? 'ipv6' : 'ipv4'));
-  if (isIn(thisMachine)) return { isLocal: true };
-  if (!isIn(privateNetworks) && !(hasPassword && isEncrypted))
+  const addresses = found.map((one) => one.address);
+  if (addresses.every(isLoopback)) return { isLocal: true };
+  if (!addresses.every(isPrivateAddress) && !(hasPassword && isEncrypted))
     throw new UsageError(
       `${String(address)} is not in a private network, ${danger}: ` +
         'use a password and TLS (rediss://:password@host, or postgres://…?sslmode=verify-full), or a private address',
