@@ -25,7 +25,7 @@ interface TakenOption {
 
 /**
  * Throws a UsageError with the corrected command if npm took an option of `command`. Returns a warning instead if the
- * option may have been meant for another program. `words` are Clew's arguments, and `synonyms` other names of options.
+ * option may come from an `.npmrc`. `words` are Clew's arguments, and `synonyms` other names of options.
  */
 export function checkNpmOptions(
   command: Command,
@@ -45,9 +45,10 @@ export function checkNpmOptions(
   if (taken.length === 0) return null;
   taken.sort((a, b) => command.options.indexOf(a.option) - command.options.indexOf(b.option));
   const problem = `npm took ${taken.map(({ flag }) => flag).join(', ')}, and did not pass ${taken.length > 1 ? 'them' : 'it'} to Clew`;
-  if (!/(?:^|[\s/\\"'])clew(?:\.mjs)?(?:$|[\s"'])/.test(script)) return `${problem}: write -- before Clew's options`;
   const start = name === 'npx' ? 'npx clew' : `npm run ${quote(name)} --`;
-  const message = `${problem}. Run: ${[start, ...corrected(typedWords(words, script), taken)].join(' ')}`;
+  const message = /(?:^|[\s/\\"'])clew(?:\.mjs)?(?:$|[\s"'])/.test(script)
+    ? `${problem}. Run: ${[start, ...corrected(typedWords(words, script), taken)].join(' ')}`
+    : `${problem}: write -- before Clew's options, or unset the variable npm_config_… if it is meant for another program`;
   if (taken.every(({ option }) => sharedNames.includes(option.name()))) return message;
   throw new UsageError(message);
 }

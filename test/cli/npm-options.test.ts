@@ -45,7 +45,10 @@ describe('an option that npm took', () => {
 
   it('gets a warning if it may be meant for another program', () => {
     expect(check('test raft', { json: 'true' })).toContain('npm took --json');
-    expect(check('test raft', { seed: '1' }, './nightly.sh')).toContain('npm took --seed');
+  });
+
+  it('is refused if the script starts Clew through another program', () => {
+    expect(() => check('test raft', { seed: '1' }, './nightly.sh')).toThrow('npm took --seed');
   });
 
   it('is fine if the script passes it on', () => {
