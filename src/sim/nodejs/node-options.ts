@@ -10,7 +10,7 @@ import type { Process } from '../os/process.ts';
  * Options that don't change what a program does: they concern memory, warnings and debugging, or are always in effect.
  */
 const harmless =
-  /^--(?:no-)?(?:warnings|deprecation|disable-warning|redirect-warnings|throw-deprecation|pending-deprecation|trace-[\w-]+|enable-source-maps|stack-trace-limit|inspect(?:-[\w-]+)?|watch(?:-[\w-]+)?|m(?:ax|in)-(?:old|semi)-space-size(?:-percentage)?|optimize-for-size|dns-result-order|network-family-autoselection(?:-attempt-timeout)?|use-(?:openssl|bundled|system)-ca|(?:cpu|heap)-prof(?:-[\w-]+)?|heapsnapshot-[\w-]+|report-[\w-]+|(?:experimental-)?(?:strip|transform)-types|experimental-(?:detect-module|require-module|fetch|websocket|global-\w+|json-modules|top-level-await))$/;
+  /^--(?:no-)?(?:warnings|deprecation|disable-warning|redirect-warnings|throw-deprecation|pending-deprecation|trace-[\w-]+|enable-source-maps|stack-trace-limit|inspect(?:-[\w-]+)?|watch(?:-[\w-]+)?|m(?:ax|in)-(?:old|semi)-space-size(?:-percentage)?|optimize-for-size|dns-result-order|network-family-autoselection(?:-attempt-timeout)?|use-(?:openssl|bundled|system)-ca|(?:cpu|heap)-prof(?:-[\w-]+)?|heapsnapshot-[\w-]+|report-[\w-]+|(?:experimental-)?(?:strip|transform)-types|experimental-(?:detect-module|require-module|fetch|sqlite|websocket|global-\w+|json-modules|top-level-await))$/;
 
 /** The first option that would change the program's behaviour and that the simulator does not support. */
 export const unsimulatedOption = ({ options }: NodeOptions): string | null =>

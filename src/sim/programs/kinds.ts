@@ -30,9 +30,8 @@ interface ProgramKind {
 
 const nodejs: ProgramKind = {
   matches: (program, module) => scriptOf(program, module) !== null,
-  whyNot(program, module, { promises }) {
-    // A server without `promises` is simulated even with options that have no effect.
-    const script = promises === undefined ? null : scriptOf(program, module);
+  whyNot(program, module) {
+    const script = scriptOf(program, module);
     const option = script === null ? null : unsimulatedOption(script.node);
     return option === null ? null : `it starts node with ${option}, which the simulator ignores`;
   },

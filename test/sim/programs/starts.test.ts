@@ -92,9 +92,7 @@ it.each([
 
 it('an option that the simulator ignores is refused by name, and a missing file ends the program', async () => {
   const started = (words: readonly string[]) => startedBy(['node', ...words, 'a.js']);
-  const promises = { operations: {}, promise: Object } as never;
-  const why = (...words: readonly string[]) => whyNotSimulated({ ...started(words), promises }, '/a/a.clew.ts');
-  expect(whyNotSimulated(started(['--expose_gc']), '/a/a.clew.ts')).toBeNull();
+  const why = (...words: readonly string[]) => whyNotSimulated(started(words), '/a/a.clew.ts');
   expect(why('--no-warnings', '--max-old-space-size=100', '--inspect', '--enable-source-maps')).toBeNull();
   expect(why('--loader', 'ts-node/esm', '--dns-result-order=ipv4first', '--unhandled-rejections=strict')).toBeNull();
   expect(why('--loader=./own.mjs')).toBe('it starts node with --loader, which the simulator ignores');
