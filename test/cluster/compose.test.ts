@@ -120,6 +120,27 @@ describe('a compose project that Clew runs', () => {
     );
   });
 
+  it.each<[string, Service]>([
+    ['privileged', { privileged: true }],
+    ['use_api_socket', { use_api_socket: true }],
+    ['provider', { provider: { type: 'cloud' } }],
+    ['network_mode: host', { network_mode: 'host' }],
+    ['network_mode: container:theirs', { network_mode: 'container:theirs' }],
+    ['pid: host', { pid: 'host' }],
+    ['ipc: container:theirs', { ipc: 'container:theirs' }],
+  ])('is refused if a service would get out of it by %s', (field, tests) => {
+    expect(() => adapted({ services: { tests } }, surroundings)).toThrow(`with "${field}", the service tests`);
+  });
+
+  it.each([[['ANTITHESIS_OUTPUT_DIR=/mine']], [{ ANTITHESIS_OUTPUT_DIR: '/mine' }]])(
+    'writes its assertions where Clew reads them, despite %j',
+    (environment) => {
+      const assertionsOf = () => ({ source: '/here', target: '/there' });
+      const { services: copy } = adapted({ services: { db: { environment } } }, { ...surroundings, assertionsOf });
+      expect(JSON.stringify(copy['db']?.['environment'])).toMatch(/^(?!.*\/mine).*OUTPUT_DIR\W+\/there"/);
+    },
+  );
+
   it('reuses the image that the user has built, and gets a disk that can lose power', () => {
     const disk = { source: '/disk', target: '/var/lib/db' };
     const db = adapted(project, { ...surroundings, dataOf: () => disk }).services['db'];

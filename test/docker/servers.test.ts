@@ -31,7 +31,11 @@ beforeAll(async () => {
   const line = JSON.stringify(`${JSON.stringify({ antithesis_assert: assertion })}\n`);
   const asserts = `process.getBuiltinModule('fs').appendFileSync(process.env.ANTITHESIS_SDK_LOCAL_OUTPUT, ${line});`;
   const asserting = `files: () => ({ 'store.mjs': ${JSON.stringify(text + asserts)} })`;
-  writeFileSync(join(folder, 'asserting.ts'), system(`image: ${JSON.stringify(image)}, ${files}, ...{ ${asserting} }`));
+  const redirected = `run: () => ({ command: ['/bin/node', 'store.mjs', 'synced'], env: { ANTITHESIS_SDK_LOCAL_OUTPUT: 'own' } })`;
+  writeFileSync(
+    join(folder, 'asserting.ts'),
+    system(`image: ${JSON.stringify(image)}, ${files}, ...{ ${asserting}, ${redirected} }`),
+  );
 });
 
 /** What these tests have made outside their folder. */

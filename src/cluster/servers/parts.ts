@@ -65,7 +65,7 @@ export function makeParts({ system, settings, module }: ServerOptions['deploymen
         const program = found(machine, one);
         return assertions === undefined
           ? program
-          : { ...program, env: { [outputVariable]: assertions.pathOf(i), ...program.env } };
+          : { ...program, env: { ...program.env, [outputVariable]: assertions.pathOf(i) } };
       });
       await machine.run(isHere ? await Promise.all(programs.map(native)) : programs);
     },

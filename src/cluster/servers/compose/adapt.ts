@@ -114,6 +114,7 @@ function adaptedService(
   const data = dataOf(name);
   const { ports: _, container_name: _name, links: _links, networks: _networks, ...kept } = project.services[name] ?? {};
   checkOwn(kept);
+  checkConfined(name, hosts[name] === undefined ? kept : { ...kept, network_mode: 'none' });
   const service: Service = {
     ...kept,
     // An image that the user has built already is not built again.
@@ -152,11 +153,10 @@ function adaptedService(
   return { ...logged, networks };
 }
 
-/** Adds a variable to a service's list or map of them, unless the project sets it. */
+/** Sets a variable in a service's list or map of them. */
 function withVariable(environment: unknown, name: string, value: string): unknown {
-  if (!Array.isArray(environment)) return { [name]: value, ...(environment as object | undefined) };
-  const all = environment as readonly string[];
-  return all.some((line) => line.split('=')[0] === name) ? all : [...all, `${name}=${value}`];
+  if (!Array.isArray(environment)) return { ...(environment as object | undefined), [name]: value };
+  return [...(environment as readonly string[]).filter((line) => line.split('=')[0] !== name), `${name}=${value}`];
 }
 
 /** A build may write its cache to a folder of the user's. */
@@ -174,6 +174,23 @@ function checkOwn({ volumes_from: from = [], external_links: links = [], devices
     const path = typeof device === 'string' ? (device.split(':')[0] ?? '') : device.source;
     const found = statSync(path, { throwIfNoEntry: false });
     if (found?.isBlockDevice() === true || found?.isDirectory() === true) throw notOwn(`the disk ${path}`);
+  }
+}
+
+/** Rejects the fields that give a service the engine's machine, or another container, in place of its own. */
+function checkConfined(name: string, service: Service): void {
+  const refuse = (field: string, danger: string, remedy: string): never => {
+    throw new UsageError(`with "${field}", the service ${name} ${danger}: ${remedy} in a compose file for tests`);
+  };
+  if (service['privileged'] === true)
+    refuse('privileged', 'could write to the disks of this machine', 'give it only the "cap_add" that it needs');
+  for (const field of ['use_api_socket', 'provider'])
+    if (Boolean(service[field])) refuse(field, 'could change things outside the project', 'leave that out');
+  for (const field of ['network_mode', 'pid', 'ipc']) {
+    const mode = service[field];
+    // The copy publishes no ports, so a test would find at `localhost` the user's own servers, and their data.
+    if (typeof mode === 'string' && /^(?:host$|container:)/.test(mode))
+      refuse(`${field}: ${mode}`, 'would reach servers outside the project', 'leave that out');
   }
 }
 

@@ -7,11 +7,10 @@ import { attempt, UsageError } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { contentPath } from '../../images/store.ts';
 import { childrenAt, nodeAt } from '../../images/tree.ts';
-import { outputFolderVariable, outputVariable } from '../assertions.ts';
 import { isWithin } from '../../../core/paths.ts';
 import { commandOf, wordsOf } from './command.ts';
 import { checkLabels, flagOf, labelOf } from './labels.ts';
-import { isJob, labelsOf, parseMount, type Project } from './project.ts';
+import { isJob, parseMount, type Project } from './project.ts';
 import { replicaNames } from './replicas.ts';
 import { imageOf, type ProjectSource } from './source.ts';
 
@@ -74,20 +73,13 @@ async function templatesOf(source: ProjectSource, service: string) {
   return { service, files, isIdle, filesWith };
 }
 
-function warningsOf({ services }: Project, stoppingFaults: readonly string[]): readonly string[] {
-  const redirected = Object.entries(services).flatMap(([name, service]) =>
-    [outputVariable, outputFolderVariable]
-      .filter((variable) => Boolean(labelsOf(service['environment'])[variable]))
-      .map((variable) => `The service ${name} sets ${variable}, so Clew does not read the assertions that go there.`),
-  );
-  const unsupported = stoppingFaults
+const warningsOf = (stoppingFaults: readonly string[]): readonly string[] =>
+  stoppingFaults
     .slice(0, 1)
     .map(
       (path) =>
         `${path} mentions ${stopFaultsVariable}, which Clew does not provide: faults go on, so a check of recovery may be a false alarm.`,
     );
-  return [...unsupported, ...redirected];
-}
 
 /** An application's image often has its tests too. They then run only in the service that does nothing else. */
 async function templateHosts(source: ProjectSource, services: readonly string[], areNamed: boolean) {
@@ -165,10 +157,7 @@ export async function findTests(source: ProjectSource): Promise<TestSuite> {
   return {
     commands,
     setupSignal: signals.includes(true) ? 'required' : signals.length === 0 && maySignal ? 'possible' : 'none',
-    warnings: warningsOf(
-      project,
-      hosts.flatMap(({ filesWith }) => filesWith(stopFaultsVariable)),
-    ),
+    warnings: warningsOf(hosts.flatMap(({ filesWith }) => filesWith(stopFaultsVariable))),
     sharesVolume: commands.some(({ service }) => sharesVolume(project, service)),
   };
 }

@@ -222,12 +222,9 @@ export class Engine {
       directory = spec.directory,
       argv: [program = ''],
     } = own;
-    const env: LinuxCommand['env'] = {
-      [outputVariable]: assertionsDevice,
-      [outputFolderVariable]: assertionsFolder,
-      ...spec.env,
-      ...own.env,
-    };
+    const asserting = { [outputVariable]: assertionsDevice, [outputFolderVariable]: assertionsFolder };
+    // They come first in the order of the variables, and replace the values of the image and the project.
+    const env: LinuxCommand['env'] = { ...asserting, ...spec.env, ...own.env, ...asserting };
     const candidates = program.includes('/')
       ? []
       : (env['PATH'] ?? '').split(':').map((folder) => posix.resolve(directory, folder, program));
