@@ -8,7 +8,6 @@ import { openEngine } from '../../src/cluster/docker/engine.ts';
 import { nodeImage } from '../../src/cluster/docker/image.ts';
 import { probeEngine } from '../../src/cluster/docker/probe.ts';
 import { containerPlatform } from '../../src/cluster/servers/containers.ts';
-import { warnings } from '../../src/core/inputs/warnings.ts';
 import { clientPaths, expectRow } from '../servers/paths/client-matrix.ts';
 import { starts, startsOfServers } from '../servers/paths/start-matrix.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -31,16 +30,21 @@ describe('in containers', () => {
     expectRow(path, outcome.history, events);
   });
 
-  it('a command that depends on "isRestart" gets a warning', async () => {
+  it('a restart gets the program that "run" returns for it, and the data of the first start', async () => {
     const system = join(folder, 'founder.mjs');
-    const run = '(node, isRestart) => ({ ...base.run(node), env: { FOUNDS: String(!isRestart) } })';
+    // It exits if it founds twice, or finds nothing after a restart.
+    const guard = `const { existsSync, writeFileSync } = process.getBuiltinModule('fs');
+      if (existsSync('founded') === (process.env.FOUNDS === 'true')) process.exit(3);
+      writeFileSync('founded', '');`;
+    const NODE_OPTIONS = `--import=data:text/javascript;base64,${btoa(guard)}`;
+    const env = `{ FOUNDS: String(!isRestart), NODE_OPTIONS: '${NODE_OPTIONS}' }`;
+    const run = `(node, isRestart) => ({ ...base.run(node), env: ${env} })`;
     writeFileSync(
       system,
       `import { system as base } from '${starts}';\nexport const system = { ...base, run: ${run} };`,
     );
-    await runDefinition(system, { cluster: 'docker', faults: ['kill:one'], timeLimitS: 6, rate: 5, nodes: 1 });
-    expect([...warnings.values()]).toContainEqual(
-      expect.stringContaining('a container restarts with its first command'),
-    );
+    const options = { cluster: 'docker', faults: ['kill:one'], timeLimitS: 6, rate: 5, nodes: 1 } as const;
+    const { verdict, reason } = await runDefinition(system, options);
+    expect([verdict, reason]).toEqual(['valid', '']);
   });
 });

@@ -10,7 +10,6 @@ import { once } from 'node:events';
 
 import { definitionAt, definitionsOf } from '../../definitions/roles.ts';
 import type { Program, ServerSystem } from '../../definitions/server.ts';
-import { warnOnce } from '../../core/inputs/warnings.ts';
 import { control, type Container } from '../docker/container.ts';
 import { assertionFiles } from '../assertion-files.ts';
 import { realClock } from '../clock.ts';
@@ -179,9 +178,6 @@ function containerProcesses(first: number): readonly number[] {
   return treeOf([first], (stat) => stat.parent === parent && isInNamespace(stat.pid, 'pid', `/proc/${first}/ns/pid`));
 }
 
-const keepsItsCommand =
-  '"run" returned another program for a restart, but a container restarts with its first command. Let that command look at the data in its directory, in place of "isRestart"';
-
 /** A machine that consists of a node's containers. */
 function serverMachine({
   machines,
@@ -196,7 +192,7 @@ function serverMachine({
   const { name: node, host } = companion;
   let files: Readonly<Record<string, string>> = {};
   let servers: readonly Server[] | null = null;
-  let firstPrograms: readonly Program[] = [];
+  let lastPrograms: readonly Program[] = [];
   const mount = assertionsMount(machines, node);
   const alive = (): readonly Server[] => (servers ?? []).filter(({ container }) => container.runs());
   const each = async (what: (server: Server) => Promise<unknown>): Promise<void> => {
@@ -237,9 +233,10 @@ function serverMachine({
       return Promise.resolve();
     },
     async run(programs) {
+      // The engine can't change the command or the variables of a container.
+      if (servers !== null && remove !== undefined && !isDeepStrictEqual(programs, lastPrograms)) await forget(false);
+      lastPrograms = programs;
       const isFirst = servers === null;
-      if (isFirst) firstPrograms = programs;
-      else if (!isDeepStrictEqual(programs, firstPrograms)) warnOnce(keepsItsCommand);
       servers ??= (await make(node, { files, programs })).map(serverOf);
       await Promise.all(servers.map(({ container, begin }) => container.launch(isFirst ? begin : undefined)));
     },

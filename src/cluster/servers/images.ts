@@ -50,14 +50,15 @@ export interface ImageContainers {
   remove(node: NodeId, withData: boolean): Promise<void>;
 }
 
-/** Pulls the images, and returns the paths that an upgrade has to keep: the node's data, and what images declare as volumes. */
+/** Pulls the images, and returns the paths that a new container of a node has to keep: the node's data, and what images declare as volumes. */
 async function prepareImages(definition: ServerSystem, { engine }: Machines): Promise<readonly string[]> {
   const { name, image, upgrade, prepare } = definition;
   if (image === undefined) throw new UsageError(`${name} names neither an image nor a compose project`);
   if (prepare !== undefined) throw new UsageError('"prepare" is for programs of this machine, not for an image');
   await pull(engine, image);
-  if (upgrade === undefined) return [];
-  if (upgrade.image !== undefined) await pull(engine, upgrade.image);
+  // Only `run` can give a restart another command.
+  if (upgrade === undefined && definition.run === undefined) return [];
+  if (upgrade?.image !== undefined) await pull(engine, upgrade.image);
   const { Config } = await engineDoes(`inspecting ${image}`, engine.docker.getImage(image).inspect());
   const declared = Object.keys((Config as Partial<typeof Config>).Volumes ?? {});
   const paths = new Set([volumeOf(definition) ?? [], declared].flat());
