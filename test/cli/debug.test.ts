@@ -2,6 +2,7 @@
 
 // @module-tag long
 
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { findTool } from '../../src/cluster/tools.ts';
 import { exitCodes } from '../../src/core/errors.ts';
 import { formatPlan } from '../../src/store/plan.ts';
+import { answerToOtherUser, canBeOtherUser } from '../other-user.ts';
 import { canCompile, compile } from '../sim/linux/compile.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { clew, clewAlone, main } from './clew.ts';
@@ -166,8 +168,12 @@ it(
     const system = defineIdCluster(join(folder, 'node'), 'node', script);
     writeFileSync(script, server);
     const { run, same } = await storeRun(requestsPlan(system), join(folder, 'node-run'));
-    const { child, found } = await startWaiting([...run, '--node', 'n2', '--at', '0.95'], /ws:\/\/127\.0\.0\.1:\S+/);
-    const socket = new WebSocket(found);
+    const { child, found } = await startWaiting([...run, '--node', 'n2', '--at', '0.95'], /ws:.*node inspect \S+\n/s);
+    const [own, offered] = found.match(/127\.0\.0\.1:\d+/g) ?? [];
+    if (process.platform === 'linux') expect((await fetch(`http://${own}/json/list`)).ok).toBe(false);
+    if (canBeOtherUser) expect(await answerToOtherUser(offered ?? '', 'GET /json HTTP/1.0\r\n\r\n')).toBe('');
+    const [target] = (await (await fetch(`http://${offered}/json/list`)).json()) as [{ webSocketDebuggerUrl: string }];
+    const socket = new WebSocket(target.webSocketDebuggerUrl);
     const values: unknown[] = [];
     let id = 0;
     const send = (method: string, params = {}): void => socket.send(JSON.stringify({ id: ++id, method, params }));
@@ -190,3 +196,18 @@ it(
     expect(values).toEqual(['92 at 1.0', '102 at 1.1']);
   },
 );
+
+it('clew debug holds a protocol at its moment until the inspector is attached', { tags: ['posix'] }, async () => {
+  const store = join(folder, 'raft');
+  await clew(['test', 'raft', '--cluster', 'sim', '--time-limit', '3', '--faults', 'none', '--store', store]);
+  const { child, found } = await startWaiting(
+    [join(store, 'latest'), '--node', 'n1', '--at', '1'],
+    /ws:.*waiting for/s,
+  );
+  const socket = new WebSocket(found.split('\n')[0] ?? '');
+  await once(socket, 'open');
+  socket.send(JSON.stringify({ id: 1, method: 'Runtime.evaluate', params: { expression: 'clewTime' } }));
+  const [{ data }] = (await once(socket, 'message')) as [{ data: string }];
+  child.kill('SIGKILL');
+  expect((JSON.parse(data) as InspectorMessage).result?.result?.value).toBe('1s');
+});

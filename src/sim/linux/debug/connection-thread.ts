@@ -2,6 +2,7 @@
 
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { parentPort, workerData } from 'node:worker_threads';
+import { isFromOtherUser } from '../../../core/other-users.ts';
 import type { ThreadData } from './connection.ts';
 
 const { port, packets, received } = workerData as ThreadData;
@@ -35,6 +36,7 @@ function serve(socket: Socket): void {
 }
 
 const server = createServer({ noDelay: true }, (socket) => {
+  if (isFromOtherUser(socket)) return void socket.destroy();
   server.close();
   peer = socket;
   serve(socket);
