@@ -54,6 +54,7 @@ export interface FuzzFlags extends Omit<FuzzOptions, 'system' | 'settings' | 'sh
   readonly resume?: string;
   readonly merge?: readonly string[];
   readonly queue?: QueueAddress;
+  readonly allowSecrets?: boolean;
   readonly nights?: string;
   readonly allowKnown?: boolean;
   readonly checkBudget?: number;
@@ -142,6 +143,7 @@ export function fuzzCommand(): Command {
       `distribute the runs to machines that run "${clewCommand()} work <url>": redis://host or postgres://host/database`,
       parseQueue,
     )
+    .option('--allow-secrets', 'with --queue: send the files of a service even if they seem to have a secret')
     .option(
       '--nights <file>',
       'continue the campaigns in this JSON file with new seeds, and say which failures are new, known, fixed or back',
@@ -247,7 +249,15 @@ const renamed = ({ set, shrinkBudget, store }: FuzzFlags) =>
   omitUndefined({ settings: set, shrinkBudgetS: shrinkBudget, storeDirectory: store });
 
 function optionsOf(system: string, { verbose: _verbose, ...flags }: FuzzFlags & Verbosity): FuzzOptions {
-  const { resume: _resume, merge: _merge, queue: _queue, json: _json, checkDeterminism: _twice, ...same } = flags;
+  const {
+    resume: _resume,
+    merge: _merge,
+    queue: _queue,
+    allowSecrets: _allowSecrets,
+    json: _json,
+    checkDeterminism: _twice,
+    ...same
+  } = flags;
   return { ...same, system, ...renamed(flags) };
 }
 
@@ -318,7 +328,9 @@ async function search(
   const files = await import('../store/campaign.ts');
   const { whyAllBroke } = await import('./campaign-text.ts');
   const connection =
-    flags.queue === undefined ? null : await (await import('../search/farm/queue.ts')).connect(flags.queue, shown.say);
+    flags.queue === undefined
+      ? null
+      : await (await import('../search/farm/queue.ts')).connect(flags.queue, shown.say, flags.allowSecrets);
   const options = {
     ...(await begin(resolved, earlier, flags.resume ?? null)),
     triedSites: night?.triedSites ?? [],

@@ -19,7 +19,7 @@ const testGroups = {
   'Clients and faults': 'workload concurrency rate mix fault-interval world mutant no-hints',
   Checks: 'consistency at-least without require-checks',
   Debugging: 'logs watch keep keep-files capture',
-  'Other machines': 'hosts ssh-config queue',
+  'Other machines': 'hosts ssh-config queue allow-secrets',
   ...kubernetes,
   'Nightly runs': 'nights allow-known',
 };
@@ -42,7 +42,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
       'Checks and shrinking':
         'consistency without require-checks check-determinism no-regressions no-shrink shrink-budget',
       'Planted bugs': 'mutant no-hints campaigns kill-budget control write',
-      'Other machines': 'shard merge queue',
+      'Other machines': 'shard merge queue allow-secrets',
       'Nightly runs': 'nights allow-known check-budget bisect-build match-by-name',
     },
     examples: ['./examples/services/seats.clew.ts --fail-fast', 'raft --seeds 1..10000 --budget 10m'],

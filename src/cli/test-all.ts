@@ -49,7 +49,7 @@ const axes = (): Readonly<Record<string, Option>> => ({
 });
 
 /** They apply to a single test. */
-const notOffered: readonly string[] = ['watch', 'queue', 'keep', 'nights', 'allowKnown'];
+const notOffered: readonly string[] = ['watch', 'queue', 'allowSecrets', 'keep', 'nights', 'allowKnown'];
 
 /** @internal The types of the package don't need commander. */
 export function testAllCommand(): Command {

@@ -73,6 +73,7 @@ export function toTestOptions(system: string, flags: TestFlags): TestOptions {
     watch: _watch,
     keep: _keep,
     queue: _queue,
+    allowSecrets: _allowSecrets,
     json: _json,
     nights: _nights,
     allowKnown: _allowKnown,
@@ -140,7 +141,7 @@ export function testCommand(): Command {
     }
     const options = toTestOptions(system, flags);
     const { nights: path, allowKnown: allowsKnown = false, json = false } = flags;
-    const run = await runnerFor(flags.queue);
+    const run = await runnerFor(flags);
     if (path === undefined)
       await runAndReport((observer, signal) => run(options, observer, signal), {
         json,
@@ -151,12 +152,12 @@ export function testCommand(): Command {
   });
 }
 
-async function runnerFor(queue: QueueAddress | undefined): Promise<SeriesRunner> {
+async function runnerFor({ queue, allowSecrets }: TestFlags): Promise<SeriesRunner> {
   if (queue === undefined) return (await import('../runner/run-test.ts')).runTest;
   const [{ connect }, { runTestElsewhere }] = await Promise.all([
     import('../search/farm/queue.ts'),
     import('../search/farm/runs.ts'),
   ]);
-  const connection = await connect(queue, (line) => stderr.write(`${line}\n`));
+  const connection = await connect(queue, (line) => stderr.write(`${line}\n`), allowSecrets);
   return (options, observer, signal) => runTestElsewhere(connection, options, observer, signal);
 }

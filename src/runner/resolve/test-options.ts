@@ -365,6 +365,7 @@ interface CommandOptions {
   readonly queue?: object;
   readonly nights?: string;
   readonly allowKnown?: boolean;
+  readonly allowSecrets?: boolean;
   readonly json?: boolean;
 }
 
@@ -593,6 +594,10 @@ export const testOptions = {
     flag: '--queue <url>',
     help: `distribute the runs to machines that run "${clewCommand()} work <url>": redis://host or postgres://host/database`,
     takes: 'queue',
+  },
+  allowSecrets: {
+    flag: '--allow-secrets',
+    help: 'with --queue: send the files of a service even if they seem to have a secret',
   },
   nights: {
     flag: '--nights <file>',

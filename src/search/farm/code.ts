@@ -5,6 +5,7 @@
  */
 
 import { basename, extname } from 'node:path';
+import { Readable } from 'node:stream';
 import { build, type BuildFailure } from 'esbuild';
 import type { Settings } from '../../definitions/protocol.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
@@ -15,7 +16,7 @@ import { loadAnySystem } from '../../runner/resolve/extensions.ts';
 import { isModulePath } from '../../runner/resolve/modules.ts';
 import { ownPartsOf } from '../../runner/resolve/own-parts.ts';
 import { scriptOf } from '../../cluster/nodejs/scripts.ts';
-import { packProject, unpackProject } from './project.ts';
+import { filesOfProject, packProject, unpackProject } from './project.ts';
 import type { Connection, QueueOf } from './queue.ts';
 import { isComposeFile } from '../../definitions/test-suite.ts';
 
@@ -99,6 +100,21 @@ const jobOf = (hash: string): string => `code-${hash}`;
 /** Code older than this is removed from the queue. */
 const codeAgeMs = 30 * 24 * 3_600_000;
 
+/** The queue and each worker keep a project's files. Masking them would change the runs. */
+async function refuseSecrets(project: string): Promise<void> {
+  const { secretFinder } = await import('../../runner/secrets/secrets.ts');
+  const secretIn = secretFinder({ project: '', entries: {} });
+  const found: string[] = [];
+  for (const [name, content] of await filesOfProject(project)) {
+    const what = await secretIn(`/${name}`, Readable.from(content));
+    if (what !== null) found.push(`${name} (${what})`);
+  }
+  if (found.length === 0) return;
+  throw new UsageError(
+    `--queue would send files that may have secrets: ${found.join(', ')}. If they are only for tests, add --allow-secrets`,
+  );
+}
+
 /** Uploads the user modules among `names` to the queue, from which workers fetch them. */
 export async function sendModules(
   connection: Connection,
@@ -116,6 +132,7 @@ export async function sendModules(
       const isProject = path === service?.name;
       const packed = isProject ? packProject(path, service.scripts, service.folders, service.files) : pack(path);
       const text = await packed.catch((thrown: unknown) => Promise.reject(packingFailed(path, thrown)));
+      if (isProject && !connection.allowsSecrets) await refuseSecrets(text);
       const { hash } = await keepScript(basename(path, extname(path)), isProject ? 'project' : 'mjs', text);
       await queue.add('module', { text, isProject }, { jobId: jobOf(hash) });
       return [path, hash] as const;

@@ -98,6 +98,15 @@ export async function packProject(
   return (await promisify(gzip)(JSON.stringify(project))).toString('base64');
 }
 
+/** The files of a packed project. */
+export async function filesOfProject(text: string): Promise<ReadonlyMap<string, Buffer>> {
+  const { files } = await parseProject(text);
+  return new Map(Object.entries(files).map(([name, content]) => [name, Buffer.from(content, 'base64')]));
+}
+
+const parseProject = async (text: string): Promise<Project> =>
+  JSON.parse((await promisify(gunzip)(Buffer.from(text, 'base64'))).toString()) as Project;
+
 /** The suffix that turns the path of an archive into that of its unpacked folder. */
 const mark = '-files';
 
@@ -110,8 +119,7 @@ export function projectAt(path: string): { readonly root: string; readonly modul
 /** Unpacks the files next to `path`, unless that was done before, and returns the path of the definition. */
 export async function unpackProject(text: string, path: string): Promise<string> {
   const directory = `${path}${mark}`;
-  const packed = await promisify(gunzip)(Buffer.from(text, 'base64'));
-  const { module, files, links } = JSON.parse(packed.toString()) as Project;
+  const { module, files, links } = await parseProject(text);
   const place = join(directory, module);
   if (existsSync(directory)) return place;
   const draft = `${directory}.${process.pid}.tmp`;

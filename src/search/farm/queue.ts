@@ -17,6 +17,8 @@ type Work<Data> = (job: Job<Data>, token: string) => Promise<void>;
 
 export interface Connection {
   readonly address: QueueAddress;
+  /** Whether files that seem to have secrets may go into the queue. */
+  readonly allowsSecrets: boolean;
   queue<Data>(name: string): QueueOf<Data>;
   worker<Data>(name: string, work: Work<Data>, options?: Omit<WorkerOptions, 'connection'>): Worker<Data>;
   /** The error that a job's handler throws after it has put the job back into the queue. */
@@ -27,7 +29,11 @@ export interface Connection {
  * Checks that the database is reachable. Throws a UsageError if a package is missing or the queue is unprotected, and a
  * RunError if it does not respond. `say` gets a line when the connection is lost later and BullMQ reconnects.
  */
-export async function connect(address: QueueAddress, say: (line: string) => void): Promise<Connection> {
+export async function connect(
+  address: QueueAddress,
+  say: (line: string) => void,
+  allowsSecrets = false,
+): Promise<Connection> {
   const { isLocal } = await checkTrust(address);
   const isPostgres = address.url.protocol.startsWith('postgres');
   requirePeers(isPostgres ? 'a queue in PostgreSQL' : 'a queue in Redis');
@@ -51,6 +57,7 @@ export async function connect(address: QueueAddress, say: (line: string) => void
   };
   return {
     address,
+    allowsSecrets,
     // Keep the event stream short: it stores return values, which Clew never reads.
     queue<Data>(name: string): QueueOf<Data> {
       const queue: QueueOf<Data> = new OneQueue(name, { connection, streams: { events: { maxLen: 100 } } });
