@@ -5,7 +5,7 @@
 
 import { checkerOf, indexOf, isOk, processOf, type DataKind } from '../../checkers/data/data-checker.ts';
 import { updates } from '../../checkers/data/updates.ts';
-import { equal, formatValue } from '../core/json.ts';
+import { equal, formatValue, isFields, type Json } from '../core/json.ts';
 import { lift, type Template } from './generator/index.ts';
 import { count } from '../history/format.ts';
 import { counter } from './counter/workload.ts';
@@ -108,6 +108,10 @@ export const singleCounter: Workload = {
   checkers: counter.checkers,
 };
 
+/** Maelstrom records the whole response, where its other workloads record only the result. */
+const echoIn = (result: Json): Json =>
+  isFields(result) && result['type'] === 'echo_ok' ? (result['echo'] ?? null) : result;
+
 export const echoKind: DataKind<'echoes'> = {
   description: 'responses that differ from the request',
   operations: ['echo'],
@@ -117,8 +121,9 @@ export const echoKind: DataKind<'echoes'> = {
     const echoes = operations.filter((pair) => pair.invocation.f === 'echo' && isOk(pair));
     const findings = echoes.flatMap((pair) => {
       const { value: sent } = pair.invocation;
-      const received = pair.completion?.value ?? null;
-      if (equal(received, sent)) return [];
+      const result = pair.completion?.value ?? null;
+      const received = echoIn(result);
+      if (equal(result, sent) || equal(received, sent)) return [];
       const reason = `${processOf(pair)} sent ${formatValue(sent)} and got ${formatValue(received)} back`;
       return [{ kind: 'changed', reason, operation: indexOf(pair), others: [] }];
     });
