@@ -1,4 +1,8 @@
-/** Changes a history as a broken system would, to find out whether a checker notices. Each function returns a copy. */
+/**
+ * Changes a history as a broken system would, to find out whether a checker notices. Each function returns a copy.
+ * What it puts in is a copy too: two calls of a real history never share an object, and a checker that compares by
+ * identity would object only to that.
+ */
 
 import { canonical, isFields, isList } from '../core/json.ts';
 import type { History, Json, Operation } from '../history/operation.ts';
@@ -17,7 +21,7 @@ export const hasOwnResult = ({ invocation, completion }: CompletedPair): boolean
 
 /** Each of the `operations` takes the place of the one with its index. */
 export function withReplaced(history: History, operations: readonly Operation[]): History {
-  const byIndex = new Map(operations.map((one) => [one.index, one]));
+  const byIndex = new Map(operations.map((one) => [one.index, { ...one, value: structuredClone(one.value) }]));
   return history.map((one) => byIndex.get(one.index) ?? one);
 }
 
@@ -64,8 +68,8 @@ export function withUnsentUpdate(
 ): History {
   const time = history[index - 1]?.time ?? 0;
   const pair: readonly Operation[] = [
-    { ...update, type: 'invoke', time, index },
-    { ...update, type: 'ok', time, index, value: result },
+    { ...update, type: 'invoke', time, index, value: structuredClone(update.value) },
+    { ...update, type: 'ok', time, index, value: structuredClone(result) },
   ];
   return history.toSpliced(index, 0, ...pair).map((operation, position) => ({ ...operation, index: position }));
 }

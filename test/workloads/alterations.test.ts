@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import { isFields, isList, type Json } from '../../src/core/json.ts';
+import { wrongHistories } from '../../src/runner/check/wrong-histories.ts';
+import { did, history } from '../checkers/build.ts';
+
+const objectsIn = (value: Json): readonly Json[] =>
+  isList(value) || isFields(value) ? [value, ...Object.values(value).flatMap((part) => objectsIn(part ?? null))] : [];
+
+it('no object is in two operations of an altered history', () => {
+  const calls = [1, 2, 3, 4].flatMap((id) => did(0, 'take', { for: [id] }, { ticket: { id } }));
+  // The last call is a refusal.
+  const given = history(...calls).map((one) => (one.index === 7 ? { ...one, type: 'fail' as const } : one));
+  const all = wrongHistories(given, {
+    includes: () => true,
+    isRead: () => false,
+    isRefusal: ({ completion }) => completion.type === 'fail',
+    resultOf: (value) => value,
+    valueWith: (_value, result) => result,
+  }).toArray();
+  expect(all.map(({ change }) => change).join()).toMatch(/returns.*no effect.*twice.*refused/);
+  const sharing = all.filter((wrong) => {
+    const objects = wrong.history.flatMap(({ value }) => objectsIn(value));
+    return new Set(objects).size < objects.length;
+  });
+  expect(sharing.map(({ change }) => change)).toEqual([]);
+});
