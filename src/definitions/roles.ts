@@ -4,6 +4,7 @@
  */
 
 import type { Json } from './protocol.ts';
+import { withDefaultSettings } from './settings.ts';
 
 type Settings = Readonly<Record<string, Json>>;
 
@@ -39,18 +40,21 @@ export const definitionsOf = <System extends object>(system: System): readonly S
   hasRoles(system) ? Object.keys(rolesOf(system)).map((role) => definitionAt(system, `${role}1`)) : [system];
 
 /** The number of nodes that the role asks for; undefined if `--nodes` decides. */
-export const countOf = ({ count, hasClients = true }: RoleNodes, settings: Settings): number | undefined =>
-  (typeof count === 'function' ? count(settings) : count) ?? (hasClients ? undefined : 1);
+export const countOf = (system: object, { count, hasClients = true }: RoleNodes, given: Settings): number | undefined =>
+  (typeof count === 'function' ? count(withDefaultSettings(system, given)) : count) ?? (hasClients ? undefined : 1);
 
 /** The names of the nodes with clients, or of those without. Roles without a count of their own have `count` nodes. */
 export const roleNodes = (system: object, withClients: boolean, count: number, settings: Settings): readonly string[] =>
   Object.entries(rolesOf(system))
     .filter(([, { hasClients = true }]) => hasClients === withClients)
-    .flatMap(([name, role]) => Array.from({ length: countOf(role, settings) ?? count }, (_, i) => `${name}${i + 1}`));
+    .flatMap(([name, role]) =>
+      Array.from({ length: countOf(system, role, settings) ?? count }, (_, i) => `${name}${i + 1}`),
+    );
 
 /** The value of `--nodes` that gives these nodes; undefined if each role has a count of its own. */
 export function askedCount(system: object, nodes: readonly string[], settings: Settings): number | undefined {
   if (!hasRoles(system)) return nodes.length;
-  const [free] = Object.entries(rolesOf(system)).find(([, role]) => countOf(role, settings) === undefined) ?? [];
+  const [free] =
+    Object.entries(rolesOf(system)).find(([, role]) => countOf(system, role, settings) === undefined) ?? [];
   return free === undefined ? undefined : nodes.filter((node) => roleOf(system, node) === free).length;
 }

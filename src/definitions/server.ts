@@ -11,6 +11,7 @@ import type { AnyPromises } from './operations/promises.ts';
 import type { Json, SystemFace, Settings } from './protocol.ts';
 
 import { definitionAt, hasRoles, roleNodes, roleOf, rolesOf, type RoleNodes } from './roles.ts';
+import { withDefaultSettings } from './settings.ts';
 import type { ServerNode } from './server-node.ts';
 import type { SqlStatement } from './sql-statement.ts';
 import type { TestSuite } from './test-suite.ts';
@@ -662,7 +663,7 @@ export function nodeNames(
 ): readonly string[] {
   if (isServerSystem(system) && system.compose !== undefined) return system.compose.nodes;
   if (hasRoles(system)) return roleNodes(system, true, count, settings);
-  const first = (isServerSystem(system) ? system.firstNode?.(settings) : undefined) ?? 1;
+  const first = (isServerSystem(system) ? system.firstNode?.(withDefaultSettings(system, settings)) : undefined) ?? 1;
   return Array.from({ length: count }, (_, i) => `n${first + i}`);
 }
 
@@ -696,7 +697,8 @@ export const comparableNeeds = (system: ServerSystem): readonly string[] =>
 /** What simulated runs with these settings can't show, as sentences. */
 export function lacksHere(system: SystemFace, settings: Readonly<Record<string, Json>>): readonly string[] {
   const needed = isServerSystem(system) ? Object.values(system.needs ?? {}) : [];
-  const lacks = needed.map((one) => (typeof one === 'function' ? null : (one.simulated?.lacks?.(settings) ?? null)));
+  const all = withDefaultSettings(system, settings);
+  const lacks = needed.map((one) => (typeof one === 'function' ? null : (one.simulated?.lacks?.(all) ?? null)));
   return [...new Set(lacks)].filter((text) => text !== null);
 }
 
@@ -708,21 +710,17 @@ export function settingsHere(
   given: Readonly<Record<string, Json>>,
 ): Readonly<Record<string, Json>> {
   const needed = isServerSystem(system) ? Object.values(system.needs ?? {}) : [];
-  const chosen = needed.map((one) => (typeof one === 'function' ? {} : (one.simulated?.chosen?.(given) ?? {})));
+  const all = withDefaultSettings(system, given);
+  const chosen = needed.map((one) => (typeof one === 'function' ? {} : (one.simulated?.chosen?.(all) ?? {})));
   return Object.assign({}, ...chosen, given) as Readonly<Record<string, Json>>;
 }
 
 /** A node's name, address and directory, as plain data. */
 export type ServerPlace = Pick<ServerNode, 'name' | 'host' | 'directory'>;
 
-/** Adds the first value of each variation that is not given. */
-export const withDefaultSettings = (
-  { variations = {} }: Pick<ServerSystem, 'variations'>,
-  given: Settings,
-): Settings => ({
-  ...Object.fromEntries(Object.entries(variations).map(([name, [first = null]]) => [name, first])),
-  ...given,
-});
+/** The share of calls that have to succeed; undefined if the system demands none. */
+export const availabilityOf = (system: Pick<ServerSystem, 'availability'>, given: Settings): number | undefined =>
+  system.availability?.(withDefaultSettings(system, given));
 
 export function serverNodes(
   places: readonly (ServerPlace & Pick<ServerNode, 'role'>)[],
@@ -785,9 +783,7 @@ export function samplePlaces(
   size = system.sizes?.[0] ?? defaultSize,
 ): readonly ServerPlace[] {
   const names = hasRoles(system)
-    ? [true, false].flatMap((withClients) =>
-        roleNodes(system, withClients, size, withDefaultSettings(system, settings)),
-      )
+    ? [true, false].flatMap((withClients) => roleNodes(system, withClients, size, settings))
     : Array.from({ length: size }, (_, i) => `n${i + 1}`);
   return names.map((name) => ({ name, host: '10.0.0.1', directory: '/' }));
 }

@@ -24,6 +24,7 @@ import { recoveryMs } from '../resolve/recovery-time.ts';
 import { serverInvariants } from './server-invariants.ts';
 import { contentionChecker } from '../../workloads/contention.ts';
 import { finalConflicts } from '../../../checkers/eventual/final-conflicts.ts';
+import { availabilityOf } from '../../definitions/server.ts';
 
 /** What a run has seen, as far as its checkers depend on it. */
 interface Observations extends Pick<Observed, 'crashes' | 'broken'> {
@@ -78,7 +79,7 @@ export function checkersOfRun(
           invariants,
           runsTests: subject.workload.name === testsWorkload,
           restarts,
-          ...omitUndefined({ availability: system.availability?.(plan.settings) }),
+          ...omitUndefined({ availability: availabilityOf(system, plan.settings) }),
         }
       : null,
     measured: rules.requiresCoverage

@@ -4,7 +4,8 @@ import { withDistinctNames } from '../../../checkers/names.ts';
 import { modelFor, type SpectrumModel, spectrumModelNamed, spectrumNames } from '../../../checkers/spectrum/lattice.ts';
 import type { Checker, LesserPromise } from '../../../checkers/verdict.ts';
 import type { SystemFace } from '../../definitions/protocol.ts';
-import { isServerSystem, withDefaultSettings } from '../../definitions/server.ts';
+import { isServerSystem } from '../../definitions/server.ts';
+import { withDefaultSettings } from '../../definitions/settings.ts';
 import type { TestRunner } from '../../cluster/cluster.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
@@ -66,7 +67,7 @@ export function demandsOf(
 
 /** The settings as a workload gets them. */
 export const settingsFor = (system: SystemFace, settings: RunPlan['settings']): RunPlan['settings'] =>
-  settingsWatcher(system.name)(isServerSystem(system) ? withDefaultSettings(system, settings) : settings);
+  settingsWatcher(system.name)(withDefaultSettings(system, settings));
 
 /** The checkers that apply to a system that guarantees less than linearizability. */
 export const checkersOfLess = (all: readonly Checker[], promise: LesserPromise): readonly Checker[] =>
@@ -98,7 +99,8 @@ export function promisedBy(
 ): readonly SpectrumModel[] {
   if (workload.ignoresConsistency === true) return [];
   const { consistency = workload.defaultConsistency ?? 'linearizable' } = system;
-  const names = typeof consistency === 'function' ? consistency(workload.name, settings) : consistency;
+  const names =
+    typeof consistency === 'function' ? consistency(workload.name, withDefaultSettings(system, settings)) : consistency;
   const models = [...new Set([names].flat().map(modelNamed))];
   if (models.length === 0) throw new UsageError(`"consistency" of ${system.name} is an empty list: name a model`);
   return workload.defaultConsistency === undefined && models.every(isLinearizable) ? [] : models;

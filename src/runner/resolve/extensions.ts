@@ -32,6 +32,7 @@ import { isModulePath } from './modules.ts';
 import { isComposeFile } from '../../definitions/test-suite.ts';
 import { checkInput } from '../../core/inputs/check.ts';
 import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
+import { withDefaultSettings } from '../../definitions/settings.ts';
 
 /** Each run loads its modules, and what runs share is kept by the identity of their exports. */
 const checkedExports = new WeakMap<object, unknown>();
@@ -245,7 +246,8 @@ export function systemUnder(system: Definition, settings: Settings): Definition 
       return systemUnder(Object.assign(normalize(system), { runsGo: isGo }), settings);
   }
   // Makes the lost updates of a server violations, so that a campaign finds and shrinks them.
-  if (system.mayLose === true && settings['mayLose'] === false) return { ...system, mayLose: false };
+  if (system.mayLose === true && withDefaultSettings(system, settings)['mayLose'] === false)
+    return { ...system, mayLose: false };
   try {
     return system.systemKind === 'protocol' && system.under !== undefined
       ? withOwnParts(normalize(system.under(settingsWatcher(system.name)(settings))), ownPartsOf(system))

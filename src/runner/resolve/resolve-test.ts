@@ -74,7 +74,9 @@ function nodesOf(system: Definition, { nodes: requested, hosts, settings = {} }:
     if (requested === undefined || requested === services.length) return services;
     throw new UsageError(`${system.name} has ${services.length} nodes, which it names`);
   }
-  const counts = Object.entries(rolesOf(system)).map(([name, role]) => [name, countOf(role, settings)] as const);
+  const counts = Object.entries(rolesOf(system)).map(
+    ([name, role]) => [name, countOf(system, role, settings)] as const,
+  );
   for (const [name, own] of counts) {
     if (own !== undefined && !(Number.isInteger(own) && own >= 1 && own <= planLimits.nodes))
       throw new UsageError(`the role ${name} needs from 1 to ${planLimits.nodes} nodes, not ${own}`);

@@ -10,6 +10,7 @@ import { isClews, scriptOf, type Script } from '../../cluster/nodejs/scripts.ts'
 import { preloadsIn, type NodeOptions } from '../../cluster/nodejs/options.ts';
 import { fileOf } from '../nodejs/loader/names.ts';
 import { simulatedTool } from './tools.ts';
+import { withDefaultSettings } from '../../definitions/settings.ts';
 
 /**
  * The path of the WebAssembly module that a program runs; null for any other program. It is resolved as in `scriptOf`.
@@ -87,8 +88,10 @@ export function nativeStartsOf(
 }
 
 /** Prepares on this machine what the system's needed servers require in simulated runs, such as a template database. */
-export async function loadNeeds({ needs = {} }: ServerSystem, settings: Settings): Promise<void> {
-  for (const needed of Object.values(needs)) if (typeof needed !== 'function') await needed.simulated?.load?.(settings);
+export async function loadNeeds(system: ServerSystem, given: Settings): Promise<void> {
+  const settings = withDefaultSettings(system, given);
+  for (const needed of Object.values(system.needs ?? {}))
+    if (typeof needed !== 'function') await needed.simulated?.load?.(settings);
 }
 
 /**

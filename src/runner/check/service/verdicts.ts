@@ -9,6 +9,7 @@ import { mayBeUnavailable } from '../bad-disk.ts';
 import { isOutage, outageStart } from './outage-start.ts';
 import { progressEndMs, type ProgressFailure } from './progress.ts';
 import type { Results } from '../results.ts';
+import { availabilityOf } from '../../../definitions/server.ts';
 
 /** Trials make calls only now and then. */
 export const isInOutage = ({ can, plan, subject, history }: FinishedRun, fromNs: number, toNs: number): boolean =>
@@ -75,7 +76,7 @@ function reportedElsewhere(
 export function withFinalOutage({ plan, watchers, subject, timeouts, time }: FinishedRun, verdict: Verdict): Verdict {
   const { table, timeline } = watchers.service;
   if (verdict.valid !== true) return { ...verdict, ...outageStart(table, time.nowMs()) };
-  if (subject.workload.updates === undefined || subject.system.availability?.(plan.settings) !== undefined)
+  if (subject.workload.updates === undefined || availabilityOf(subject.system, plan.settings) !== undefined)
     return verdict;
   const endNs = table.updates.attempts.reduce((last, { completion }) => Math.max(last, completion?.time ?? 0), 0);
   const fromMs = (timeline.healings[0]?.time ?? Infinity) / 1e6;

@@ -24,6 +24,7 @@ import { SlowRecoveries } from './slow-recoveries.ts';
 import { StandbyWatch } from './standbys.ts';
 import { ServiceTable } from './table.ts';
 import { Timeline } from './timeline.ts';
+import { availabilityOf } from '../../../definitions/server.ts';
 
 interface Parts extends RunSetup {
   readonly faults: { readonly target: NemesisTarget };
@@ -129,7 +130,7 @@ function calmOf(
   const isWhole = (plan.progress?.quorum ?? plan.nodes).length === plan.nodes.length;
   const hasLasting =
     timeline.healings.length === 1 && (!isWhole || (plan.course.kind === 'drawn' && plan.course.lasting.length > 0));
-  if (sinceMs === Infinity || hasLasting || system.availability?.(plan.settings) !== undefined) return null;
+  if (sinceMs === Infinity || hasLasting || availabilityOf(system, plan.settings) !== undefined) return null;
   const isDamaged =
     timeline.lastingKind() !== undefined || timeline.nodes.some((node) => timeline.isOut(node)) || hasCrashed;
   return calmSince(seen, sinceMs, isDamaged);
