@@ -1,11 +1,17 @@
 /** The fault model of the simulated file system: what may survive a power cut, and what must. */
 
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { OsOptions } from '../../../src/sim/engine/knobs.ts';
 import { random } from '../../../src/core/random.ts';
 import { makeDisk } from '../../../src/sim/os/fs/disk.ts';
 import type { File } from '../../../src/sim/os/fs/entries.ts';
+import { exportDisk } from '../../../src/sim/os/fs/export.ts';
 import { checkPlatform } from '../../../src/sim/programs/scripts.ts';
+import { temporaryFolder } from '../../temporary-folder.ts';
+
+const copies = temporaryFolder('disk');
 
 type Os = Partial<Pick<OsOptions, 'syncScope'>>;
 
@@ -289,4 +295,13 @@ it('a full disk accepts what fits into the last block, and fails the next write'
 it('Windows is refused with advice, because the simulated disk has POSIX paths', () => {
   expect(() => checkPlatform('win32')).toThrow(/can't be simulated on Windows.*WSL 2/);
   expect(() => checkPlatform('darwin')).not.toThrow();
+});
+
+it('a copy of the disk keeps a private folder private', { tags: ['posix'] }, () => {
+  const { disk, save } = machine();
+  disk.mkdir('/keys', 0o700);
+  save('/keys/a', 'secret');
+  const folder = join(copies, 'n1');
+  exportDisk(disk, folder, ({ data, size }) => data.subarray(0, size));
+  expect(statSync(join(folder, 'keys')).mode & 0o777).toBe(0o700);
 });

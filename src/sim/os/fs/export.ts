@@ -33,7 +33,7 @@ export function exportDisk(disk: Disk, folder: string, read: (file: File) => Buf
   };
   const copyDirectory = (path: string, directory: Directory, isVolume: boolean): void => {
     const isData = isVolume || (!isInstalled(directory) && directory !== disk.root);
-    if (isData) mkdirSync(join(folder, path), { recursive: true });
+    if (isData) mkdirSync(join(folder, path), { recursive: true, mode: (directory.mode & 0o755) | 0o700 });
     const own = mounts.filter((mount) => mount.directory === directory);
     // The files of an image have their numbers beforehand.
     for (const [name, entry] of isVolume ? disk.list(directory) : directory.entries)
