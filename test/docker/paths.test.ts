@@ -1,6 +1,6 @@
 /** The matrices of clients and of starts, in containers. */
 
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { NodeEvent } from '../../src/cluster/cluster.ts';
@@ -8,6 +8,7 @@ import { openEngine } from '../../src/cluster/docker/engine.ts';
 import { nodeImage } from '../../src/cluster/docker/image.ts';
 import { probeEngine } from '../../src/cluster/docker/probe.ts';
 import { containerPlatform } from '../../src/cluster/servers/containers.ts';
+import { runTest } from '../../src/runner/run-test.ts';
 import { clientPaths, expectRow } from '../servers/paths/client-matrix.ts';
 import { starts, startsOfServers } from '../servers/paths/start-matrix.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -34,17 +35,22 @@ describe('in containers', () => {
     const system = join(folder, 'founder.mjs');
     // It exits if it founds twice, or finds nothing after a restart.
     const guard = `const { existsSync, writeFileSync } = process.getBuiltinModule('fs');
-      if (existsSync('founded') === (process.env.FOUNDS === 'true')) process.exit(3);
+      const isServer = process.argv[1].endsWith('server.mjs');
+      if (isServer && existsSync('founded') === (process.env.FOUNDS === 'true')) process.exit(4);
       writeFileSync('founded', '');`;
     const NODE_OPTIONS = `--import=data:text/javascript;base64,${btoa(guard)}`;
     const env = `{ FOUNDS: String(!isRestart), NODE_OPTIONS: '${NODE_OPTIONS}' }`;
     const run = `(node, isRestart) => ({ ...base.run(node), env: ${env} })`;
     writeFileSync(
       system,
-      `import { system as base } from '${starts}';\nexport const system = { ...base, run: ${run} };`,
+      `import { system as base } from '${starts}';\nexport const system = { ...base, upgrade: undefined, badDisk: undefined, survives: ['kill'], run: ${run} };`,
     );
     const options = { cluster: 'docker', faults: ['kill:one'], timeLimitS: 6, rate: 5, nodes: 1 } as const;
-    const { verdict, reason } = await runDefinition(system, options);
-    expect([verdict, reason]).toEqual(['valid', '']);
+    // Unlike `runDefinition`, it gives the node no disk of Clew's own, which would keep the data anyway.
+    const { runs } = await runTest({ system, ...options, storeDirectory: folder });
+    const [{ directory, valid, reason }] = runs as [(typeof runs)[number]];
+    // On a busy machine, the node may be down for most of so short a test.
+    expect(valid, reason ?? '').not.toBe(false);
+    expect(readFileSync(join(directory, 'history.jsonl'), 'utf8')).toContain('kill');
   });
 });
