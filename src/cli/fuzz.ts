@@ -68,6 +68,9 @@ export interface FuzzFlags extends Omit<FuzzOptions, 'system' | 'settings' | 'sh
   readonly write?: string;
 }
 
+const queueHelp = (): string =>
+  `distribute the runs to machines that run "${clewCommand()} work <url>": redis://host or postgres://host/database`;
+
 /** @internal The types of the package don't need commander. */
 export function fuzzCommand(): Command {
   return new Command('fuzz')
@@ -138,11 +141,7 @@ export function fuzzCommand(): Command {
       '--merge <campaigns...>',
       'join the campaigns in or below these directories into a new one, and shrink its failures',
     )
-    .option(
-      '--queue <url>',
-      `distribute the runs to machines that run "${clewCommand()} work <url>": redis://host or postgres://host/database`,
-      parseQueue,
-    )
+    .option('--queue <url>', queueHelp(), parseQueue)
     .option('--allow-secrets', 'with --queue: send the files of a service even if they seem to have a secret')
     .option(
       '--nights <file>',
