@@ -6,6 +6,7 @@ const core = '^src/core/';
 const definitions = '^src/definitions/';
 /** All that a bundled protocol sees of the harness. */
 const protocolApi = '^src/definitions/protocol\\.ts$';
+const migrations = '^src/store/migrations/';
 /** The table that says how troubles are written down and told. */
 const troubles = '^nemesis/target/troubles\\.ts$';
 /** What judges and draws one kind of data. What judges a service's own operations calls its developer's class. */
@@ -260,7 +261,7 @@ module.exports = {
         '^src/history/',
         '^src/workloads/index\\.ts$',
         ownCalls,
-        '^checkers/(checks|finding|earlier-findings|picture)\\.ts$',
+        '^checkers/(checks|finding|picture)\\.ts$',
         '^src/cluster/(faults|sites)\\.ts$',
         troubles,
         core,
@@ -309,7 +310,13 @@ module.exports = {
       core,
     ]),
     ...only('core', 'The lowest layer imports no other.', core, [core]),
-    ...only('history', 'Histories are at the bottom.', '^src/history/', ['^src/history/', core], [definitions]),
+    ...only(
+      'history',
+      'Histories are at the bottom.',
+      '^src/history/',
+      ['^src/history/', `${migrations}fault-evidence\\.ts$`, core],
+      [definitions],
+    ),
     ...only('generator', 'Generators are pure values over histories.', '^src/workloads/generator/', [
       '^src/workloads/generator/',
       '^src/history/',
@@ -384,10 +391,31 @@ module.exports = {
     ...only(
       'store',
       'The store knows the formats of what it holds, not the code that produced it.',
-      '^src/store/(?!transcript/)',
+      '^src/store/(?!transcript/|migrations/)',
       ['^src/store/', '^src/history/', '^checkers/checks\\.ts$', troubles, core],
       ['^checkers/', '^nemesis/', '^src/cluster/', sim('engine/'), '^src/workloads/', definitions],
     ),
+    ...only(
+      'migrations',
+      'A migration derives what a file lacks from tables and pure functions, and runs nothing.',
+      migrations,
+      [
+        '^src/store/',
+        '^src/history/',
+        '^checkers/',
+        '^nemesis/scenarios/mixes\\.ts$',
+        sim('engine/draw-knobs\\.ts$'),
+        core,
+      ],
+    ),
+    {
+      name: 'migrations-where-read',
+      comment:
+        'Old data is converted where it is read. Other code needs only to match the classes that files have stored.',
+      severity: 'error',
+      from: { pathNot: ['^src/store/', '^src/history/nemesis-record\\.ts$', '^src/cli/ui/entry\\.ts$', '^test/'] },
+      to: { path: migrations, pathNot: `${migrations}(classes|version)\\.ts$` },
+    },
     ...only(
       'workloads',
       'A workload is a generator, a client and checkers.',
@@ -425,9 +453,9 @@ module.exports = {
         '^src/cluster/(cluster|clock|faults|node-log|sites|steps)\\.ts$',
         '^src/sim/engine/',
         simPrograms,
-        '^src/runner/(resolve/demands|resolve/extensions|check/(crash-classes|failures)|execute/recorder)\\.ts$',
+        '^src/runner/(resolve/demands|resolve/extensions|check/crash-record|execute/recorder)\\.ts$',
         '^src/runner/check/races/',
-        '^src/store/acceptance\\.ts$',
+        '^src/store/(acceptance|failures)\\.ts$',
         '^reports/transactions/(side-by-side|text)\\.ts$',
         '^nemesis/',
         '^src/workloads/',
@@ -495,14 +523,7 @@ module.exports = {
       'ui',
       'Pages of a store see what it holds and the views of reports, and an export masks secrets; they run nothing.',
       '^src/cli/ui/',
-      [
-        '^src/cli/ui/',
-        '^reports/',
-        '^src/store/',
-        '^src/history/',
-        '^src/runner/(check/failures\\.ts$|secrets/)',
-        core,
-      ],
+      ['^src/cli/ui/', '^reports/', '^src/store/', '^src/history/', '^src/runner/secrets/', core],
       ['^checkers/', definitions],
     ),
     {

@@ -22,6 +22,13 @@ const everywhere = [
   },
 ];
 
+const noVersions = {
+  selector:
+    'BinaryExpression[operator=/^[<>!=]/][right.value>=1]:matches([left.name="version"], [left.property.type="Identifier"][left.property.name="version"]), ' +
+    'MemberExpression[object.name=/[pP]lan$/][property.name="version"]',
+  message: 'Only src/store/migrations reads the version of a stored file, and gives other code the current shape.',
+};
+
 const noDefaultExport = {
   selector: 'ExportDefaultDeclaration, ExportSpecifier[exported.name="default"]',
   message: 'Export by name, so that a thing has one name everywhere.',
@@ -145,6 +152,11 @@ export default defineConfig<OxlintConfig>({
       rules: { 'max-lines-per-function': ['error', { max: 100, skipBlankLines: true, skipComments: true }] },
     },
     {
+      files: ['{src,nemesis}/**/*.ts'],
+      excludeFiles: ['src/store/migrations/*.ts'],
+      rules: { 'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, noVersions] },
+    },
+    {
       files: [
         'src/cluster/protocol-host/**/*.ts',
         'src/search/reproduce/parts/*.ts',
@@ -156,11 +168,11 @@ export default defineConfig<OxlintConfig>({
     {
       files: ['src/cli/**/*.ts'],
       excludeFiles: ['src/cli/terminal.ts'],
-      rules: { 'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, terminalOnly] },
+      rules: { 'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, noVersions, terminalOnly] },
     },
     {
       files: ['checkers/**/*.ts', 'reports/**/*.ts', 'src/workloads/**/*.ts'],
-      rules: { 'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, vagueNames] },
+      rules: { 'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, noVersions, vagueNames] },
     },
     {
       files: ['**/*.config.ts'],

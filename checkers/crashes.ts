@@ -17,7 +17,7 @@ export interface Crash {
   readonly message: string;
   /** What it is about, if the failed assertion states that. */
   readonly subject?: ViolationSubject;
-  /** For a program: the parts of `message`. Absent in runs up to release 0.7. */
+  /** For a program: the parts of `message`. */
   readonly program?: ProgramFailure;
   /** The server had not become ready yet. */
   readonly isStarting?: true;

@@ -12,6 +12,7 @@ import type * as threads from '../../src/sim/thread.ts';
 import type { OperationRecord, RunPlan } from '../../src/store/plan.ts';
 import { importFrom } from './checkout.ts';
 import { cpuS } from './stubs-time.ts';
+import { planFrom } from '../../src/store/read-plan.ts';
 
 interface Measurement {
   readonly cpuS: number;
@@ -29,32 +30,36 @@ function operation(index: number): OperationRecord {
 }
 
 /** 30 s with 600 operations, a pause and four restarts, about as many as a run of a default campaign has. */
-const planFor = (system: string): RunPlan => ({
-  format: 'clew-schedule',
-  version: 3,
-  clew: '0.4.0',
-  system,
-  mutant: null,
-  workload: 'register',
-  nodes: ['n1', 'n2', 'n3'],
-  concurrency: clients,
-  seed: 1,
-  settings: system === 'etcd' ? { etcd: 'installed' } : {},
-  simulator: {},
-  progress: null,
-  course: {
-    kind: 'listed',
-    operations: Array.from({ length: 600 }, (_, index) => operation(index)),
-    faults: [
-      { kind: 'kill', node: 'n1', atMs: 3000, untilMs: 4000 },
-      { kind: 'kill', node: 'n2', atMs: 8000, untilMs: 9000 },
-      { kind: 'pause', node: 'n1', atMs: 13_000, untilMs: 15_000 },
-      { kind: 'kill', node: 'n3', atMs: 18_000, untilMs: 19_000 },
-      { kind: 'power', node: 'n2', atMs: 23_000, untilMs: 24_000 },
-    ],
-    healMs: [],
-  },
-});
+const planFor = (system: string): RunPlan =>
+  planFrom(
+    {
+      format: 'clew-schedule',
+      version: 3,
+      clew: '0.4.0',
+      system,
+      mutant: null,
+      workload: 'register',
+      nodes: ['n1', 'n2', 'n3'],
+      concurrency: clients,
+      seed: 1,
+      settings: system === 'etcd' ? { etcd: 'installed' } : {},
+      simulator: {},
+      progress: null,
+      course: {
+        kind: 'listed',
+        operations: Array.from({ length: 600 }, (_, index) => operation(index)),
+        faults: [
+          { kind: 'kill', node: 'n1', atMs: 3000, untilMs: 4000 },
+          { kind: 'kill', node: 'n2', atMs: 8000, untilMs: 9000 },
+          { kind: 'pause', node: 'n1', atMs: 13_000, untilMs: 15_000 },
+          { kind: 'kill', node: 'n3', atMs: 18_000, untilMs: 19_000 },
+          { kind: 'power', node: 'n2', atMs: 23_000, untilMs: 24_000 },
+        ],
+        healMs: [],
+      },
+    },
+    'the plan',
+  );
 
 async function measure(checkout: string, system: string, sharesStart = false): Promise<Measurement> {
   const { subjectOf } = (await importFrom(checkout, 'src/runner/resolve/extensions.ts')) as typeof extensions;

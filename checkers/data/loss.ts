@@ -23,7 +23,7 @@ export interface Loss {
   readonly acknowledged: number;
   /** So many others may be lost too, since no final read covers them. Absent: none. */
   readonly unread?: number;
-  /** Absent in runs of earlier versions. */
+  /** A stored verdict may lack it. */
   readonly when?: LossTimes;
 }
 

@@ -22,7 +22,7 @@ export interface IsolationVerdict extends Verdict {
   readonly unseen?: string;
   /** Absent if no acknowledged append was lost. */
   readonly loss?: Loss;
-  /** The title of the required level. Absent in runs of earlier versions. */
+  /** The title of the required level. A stored verdict may lack it. */
   readonly guarantee?: string;
   /** Why the level does not hold. */
   readonly findings: readonly Finding[];

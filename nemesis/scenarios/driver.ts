@@ -139,7 +139,7 @@ export class ScenarioDriver {
     // Clients that are slow to connect look idle.
     if (plan.ending.mayOverrun === true) await stage.wait.until(() => view.updates > 0);
     // A call may succeed before any status has shown the leader, and scenarios that need one would be left out.
-    if (plan.awaitsLeader === true && !hasSites(stage) && [...plan.first, ...plan.random].some(needsElections))
+    if (!hasSites(stage) && [...plan.first, ...plan.random].some(needsElections))
       await stage.wait.until(() => this.#stages.some((one) => one.view.hasLeaders), durationsMs.firstStatus);
     if (hasSites(stage) && stage.disk === undefined) await surveyFunctions(stage);
     this.#options.onPossible([

@@ -34,8 +34,6 @@ export interface ScenarioPlan {
   readonly firstAreHardest: boolean;
   /** The empty rows of the table of faults follow them. Later, its least filled rows come between the random scenarios. */
   readonly fillsTable?: boolean;
-  /** The first scenario waits briefly for a status that shows a leader. Plans of 0.10.0 replay without that wait. */
-  readonly awaitsLeader?: boolean;
   /** The remaining scenarios are drawn from these. */
   readonly random: readonly string[];
   /** The run ends with these, in order and alone, since a node may stay down after them. */

@@ -22,7 +22,7 @@ function describeBound(passed: number): string {
     : `${number(passed)} passed, so with 95 % confidence a missed failure shows in under 1 in ${number(rarest)} runs`;
 }
 
-/** Null for a campaign of a release up to 0.9.0. */
+/** Null if the campaign has not recorded its discoveries. */
 export function describeLength({ discoveries, runs, failed, unknown, accepted = 0 }: CampaignRecord): string | null {
   if (discoveries === undefined || runs === 0) return null;
   const [failure = 0, point = 0] = [discoveries.failures.at(-1), discoveries.coverage.at(-1)];

@@ -94,7 +94,7 @@ export function warningsSection(record: CampaignObservations): Section | null {
   return warnings.length === 0 ? null : { id: 'warnings', title: 'Warnings', body: html`${warnings}` };
 }
 
-/** Campaigns up to 0.8.0 have only situations. */
+/** A campaign without pairs has only situations. */
 export function pairsSection({ pairs, situations }: Pick<CampaignRecord, 'pairs' | 'situations'>): Section | null {
   if (pairs !== undefined) return { id: 'pairs', title: 'What the faults interrupted', body: pairsTable(pairs) };
   if (situations === undefined) return null;

@@ -57,7 +57,7 @@ function rowReason(cells: PairTable): string | null {
   return unobserved === undefined ? `ruled out: ${cells[0]?.ruledOut}` : `not observed: ${reasonOf(unobserved)}`;
 }
 
-/** Leaves out the names of later releases. */
+/** Leaves out names that it does not know. */
 function layoutOf(table: PairTable) {
   const known = table.filter(
     (cell) => activityNames.includes(cell.activity) && interruptions.includes(cell.interruption),

@@ -1,4 +1,4 @@
-/** Says what a campaign never reached, and what to change: faults, the functions of its programs, and up to 0.8.0 situations. */
+/** Says what a campaign never reached, and what to change: faults, the functions of its programs, and situations. */
 
 import type { CampaignRecord, Unreached } from '../../src/store/campaign.ts';
 import { situations } from '../../src/store/coverage.ts';

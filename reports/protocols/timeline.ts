@@ -59,7 +59,7 @@ export const pollLagNs = 2e9;
 /** How long before a change of role the previous poll may have returned: the usual interval, and a poll's timeout. */
 const pollGapNs = 1.2e9;
 
-/** Adds what polls have confirmed to the timeline of a server. Runs up to release 0.6 have only the changes. */
+/** Adds what polls have confirmed to the timeline of a server. If no polls were recorded, the changes of role stand in for them. */
 export function withPolls(story: NodeStory, polls: readonly PolledRole[] | null): NodeStory {
   const polled =
     polls

@@ -1,6 +1,5 @@
 /** Reads verdicts and findings from `results.json` defensively: any checker, of any version, may have written them. */
 
-import { earlierFindings } from '../../checkers/earlier-findings.ts';
 import type {
   DescribedOperation,
   FailureWindow,
@@ -17,7 +16,6 @@ import { fieldsOf, isObject, listOf } from '../../src/core/json.ts';
 import { CompactHistory, type AnyHistory } from '../../src/history/compact-history.ts';
 import type { ReadOptions } from '../../src/store/read.ts';
 import { callsByIndex } from './operations.ts';
-import { withEarlierBrief } from '../../src/store/earlier-sentences.ts';
 import { countLeading } from './intervals.ts';
 import { validSubject } from '../../src/history/violation-subject.ts';
 
@@ -34,11 +32,13 @@ export function isLinearizable(verdict: Verdict): verdict is LinearizableVerdict
   return isText(model) && Array.isArray(failures) && isListOf(undecided, isObject);
 }
 
-/** The findings of a verdict in one shape for all checkers, including users' checkers and earlier versions. */
+/** The valid findings of a verdict. A user's checker may give no more of one than its `operation`. */
 export function findingsIn(verdict: Verdict): readonly Finding[] {
   const { findings } = verdict as unknown as Fields;
-  const found = Array.isArray(findings) ? findings.flatMap(validFinding) : [];
-  return found.length > 0 ? found : earlierFindings(verdict).flatMap(validFinding);
+  const defaults = { kind: '', reason: verdict.reason ?? '', others: [] };
+  return Array.isArray(findings)
+    ? findings.filter(isObject).flatMap((one) => validFinding({ ...defaults, ...one }))
+    : [];
 }
 
 /** The bounded answers of an unknown verdict on linearizability. They prove no violation. */
@@ -56,7 +56,7 @@ function validFinding(found: unknown): readonly Finding[] {
     const value = found[name] === undefined ? undefined : read(found[name]);
     return value === undefined ? [] : [[name, value] as const];
   });
-  return [withEarlierBrief({ kind, reason, operation, others, ...(Object.fromEntries(more) as Partial<Finding>) })];
+  return [{ kind, reason, operation, others, ...(Object.fromEntries(more) as Partial<Finding>) }];
 }
 
 const only =

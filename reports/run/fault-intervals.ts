@@ -84,8 +84,8 @@ export function faultIntervals(history: History, nodes: readonly string[]): read
     const { nodes: subjects, groups, paused } = fieldsOf(done);
     const named = namesIn(Array.isArray(subjects) ? subjects : done, new Set(nodes), new Set());
     const targets = nodes.filter((node) => named.has(node));
-    // Runs of Clew 0.1.0 do not say which nodes were paused.
-    const isOldPause = baseName(kind) === 'pause' && shape !== 'slow';
+    // A history need not say which nodes were paused.
+    const pausesAll = baseName(kind) === 'pause' && shape !== 'slow';
     return [
       {
         kind,
@@ -93,7 +93,7 @@ export function faultIntervals(history: History, nodes: readonly string[]): read
         done,
         nodes: targets,
         groups: groupsIn(groups),
-        paused: Array.isArray(paused) ? nodes.filter((node) => paused.includes(node)) : isOldPause ? targets : [],
+        paused: Array.isArray(paused) ? nodes.filter((node) => paused.includes(node)) : pausesAll ? targets : [],
         fromNs,
         toNs: Math.min(overNs, endNs),
         ended: stop !== null,

@@ -11,7 +11,6 @@ import { html, type Html } from '../html/html.ts';
 import type { CheckerLine } from './summary.ts';
 import { count, moment, number } from '../format/values.ts';
 import { serverInvariantName } from '../../src/history/server-invariant.ts';
-import { earlierIsStarting } from '../../src/store/earlier-sentences.ts';
 
 interface NodeViolation {
   readonly node: string;
@@ -32,7 +31,7 @@ function nodeViolationsIn(verdict: Verdict): readonly NodeViolation[] {
       if (!isObject(one)) return [];
       const { node, atMs, message, name } = one;
       if (typeof node !== 'string' || typeof atMs !== 'number' || typeof message !== 'string') return [];
-      const isStarting = one['isStarting'] === true || earlierIsStarting(message);
+      const isStarting = one['isStarting'] === true;
       return [{ node, atMs, message, isStarting, name: typeof name === 'string' ? name : null }];
     }),
   );

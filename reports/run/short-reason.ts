@@ -2,7 +2,6 @@
 
 import type { Summary } from './summary.ts';
 import { decisiveLine, describeFailure, type ProgramFailure } from '../../src/core/crash-output.ts';
-import { earlierProgramFailure } from '../../src/store/earlier-sentences.ts';
 
 /** About two lines. */
 const reasonMax = 160;
@@ -20,9 +19,9 @@ function shortList(list: string, named: ReadonlySet<string>): string {
 /** Of a long quotation of a program's last output, it keeps the error that also names the failure's class. */
 export function shortCrash(sentence: string, crashes: readonly ProgramFailure[]): string {
   if (sentence.length <= reasonMax) return sentence;
-  const crash = crashes.find((one) => sentence.includes(describeFailure(one))) ?? earlierProgramFailure(sentence);
+  const crash = crashes.find((one) => sentence.includes(describeFailure(one)));
   const decisive = crash && decisiveLine(crash.output, { withErrorField: true });
-  if (crash === null || decisive?.isError !== true) return sentence;
+  if (crash === undefined || decisive?.isError !== true) return sentence;
   return `${sentence.slice(0, sentence.indexOf(crash.problem))}${crash.problem}: ${decisive.line}`;
 }
 

@@ -10,7 +10,6 @@ import type { NodeLog, RunData } from '../../src/store/read.ts';
 import type { ExplanationRecord } from '../../src/store/explanation.ts';
 import {
   type ResultsRecord,
-  planOfTest,
   type ActivitiesIdiom,
   type Rules,
   type TestRecord,
@@ -78,7 +77,7 @@ export interface ReportSubject extends Pick<Summarised, 'polledRoles' | 'long'> 
   readonly isShrunk: boolean;
   /** The requested fault kinds; null for an imported history, whose faults are unknown. */
   readonly faults: readonly string[] | null;
-  /** Empty if the faults were timed or listed, and for runs up to release 0.6. */
+  /** Empty if the faults were timed or listed, or if no scenarios were recorded. */
   readonly scenarios: readonly ScenarioPeriod[];
   /** Colours of the fault kinds. */
   readonly colours: Readonly<Record<string, string>>;
@@ -193,9 +192,8 @@ export function subjectOfRun(run: ShownRun & { readonly place?: string }): Repor
 }
 
 /** A search records the failure in the schedule that it has shrunk. A drawn plan with a failure is the original run. */
-function isShrunk(test: TestRecord): boolean {
-  const plan = planOfTest(test);
-  return plan?.found !== undefined && plan.course.kind !== 'drawn';
+function isShrunk({ plan }: TestRecord): boolean {
+  return plan.found !== undefined && plan.course.kind !== 'drawn';
 }
 
 const settingsMax = 160;
@@ -268,18 +266,17 @@ function promiseLines({ promise }: TestRecord): readonly Line[] {
 
 /** The rate, time limit and faults, or the size of the schedule if the plan lists them explicitly. */
 function courseOf(test: TestRecord): readonly Line[] {
-  const { rate, timeLimitS, faults, faultIntervalS } = test;
-  const plan = planOfTest(test);
-  if (plan?.course.kind === 'steps') {
+  const { rate, timeLimitS, faults, faultIntervalS, plan } = test;
+  if (plan.course.kind === 'steps') {
     return [['Schedule', `${count(plan.course.steps.length, 'step')} in schedule.json, and nothing else`]];
   }
-  if (plan?.course.kind === 'listed') {
+  if (plan.course.kind === 'listed') {
     const { operations, faults, settles } = plan.course;
     const listed = `${count(operations.length, 'operation')} and ${count(faults.length, 'fault')} in schedule.json`;
     return [['Schedule', settles ? `${listed}; then final reads, until their results stop changing` : listed]];
   }
   const often =
-    plan?.course.reactive !== undefined
+    plan.course.reactive !== undefined
       ? ', each until the system had responded'
       : faultIntervalS > 0
         ? `, one about every ${number(faultIntervalS)} s`

@@ -418,7 +418,7 @@ function plain(fields: readonly (readonly [string, Json])[]): string {
   return listed === '' ? 'Nothing found.' : sentence(listed);
 }
 
-/** The verdict's reason or summary. Runs of earlier versions have no summary, so their evidence is used instead. */
+/** The verdict's reason or summary. Without either, its evidence. */
 function saysOf(verdict: Verdict): string {
   return verdict.reason ?? verdict.summary ?? plain(evidenceOf(verdict));
 }

@@ -24,7 +24,7 @@ export function untestedView({ skipped, coverage, faults, otherChecks }: Summary
     situations('Situations that never occurred', 0),
     situations('The nodes report too little to count', null),
   ].filter((item) => item !== false);
-  // Runs before release 0.6 do not list their checks.
+  // Results that don't list their checks can't show that none was skipped.
   if (items.length === 0 && otherChecks.length === 0) return null;
   if (items.length === 0)
     return html`<p class="untested">

@@ -1,7 +1,7 @@
 /** The faults of a run as short labels with start and end times. */
 
 import { formatTrouble, rowOf } from '../../nemesis/target/troubles.ts';
-import { planOfTest, type TestRecord } from '../../src/store/run.ts';
+import type { TestRecord } from '../../src/store/run.ts';
 import { faultLabel, type FaultInterval } from '../run/fault-intervals.ts';
 
 export interface FaultSpan {
@@ -16,9 +16,8 @@ export interface FaultSpan {
 
 /** The faults listed in the plan, if it lists them; otherwise those that the nemesis recorded. */
 export function faultSpans(test: TestRecord, intervals: readonly FaultInterval[]): readonly FaultSpan[] {
-  const { nodes } = test;
-  const plan = planOfTest(test);
-  if (plan?.course.kind !== 'listed') {
+  const { nodes, plan } = test;
+  if (plan.course.kind !== 'listed') {
     return intervals.map((fault) => {
       const { kind, paused, fromNs, toNs, ended } = fault;
       return { kind, words: faultLabel(fault), fromNs, toNs: ended ? toNs : null, paused };

@@ -67,11 +67,11 @@ export function comparison(sides: readonly [Side, Side], parting: Parting | null
 const nameOf = (place: number): string => `Run ${place === 0 ? 'A' : 'B'}`;
 
 function verdictView({ id, about: { title, verdict } }: Side, place: number, site: Site): Html {
-  const state = verdict === undefined || verdict.answer === 'placed' ? null : verdict.answer;
+  const state = verdict.answer === 'placed' ? null : verdict.answer;
   return html`<section class="failure-card">
     <h3><a href="${pageAt(site, `run/${id}`)}">${nameOf(place)}</a> ${state !== null && stateMark(state)}</h3>
-    <p class="note">${title}${verdict !== undefined && `; ${verdict.faults}`}</p>
-    ${verdict !== undefined && html`<p>${verdict.reason}</p>`}
+    <p class="note">${title}; ${verdict.faults}</p>
+    <p>${verdict.reason}</p>
   </section>`;
 }
 

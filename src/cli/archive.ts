@@ -23,7 +23,7 @@ export function archiveCommand(): Command {
     .option('--output <file>', 'where to write the archive (default: store.tar.gz)')
     .option(
       '--system <path>',
-      'also mask the secrets of this definition in runs that were killed, or are of earlier releases',
+      'also mask the secrets of this definition in runs that have no secret-places.json, such as killed ones',
     )
     .option('--nights <file>', 'add this nights file to the archived folder, as nights.json')
     .option('--artifact <name>', 'on GitHub Actions: say in the job summary how to fetch the artifact with this name')

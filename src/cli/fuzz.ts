@@ -13,7 +13,6 @@ import type { CampaignOptions } from '../search/fuzz/campaign-api.ts';
 import type { FuzzOptions, ResolvedFuzz } from '../search/fuzz/resolve/campaign-options.ts';
 import { withoutConfig } from '../runner/resolve/config-file.ts';
 import { testOptions } from '../runner/resolve/test-options.ts';
-import { nameNow } from '../runner/check/failures.ts';
 import { clewCommand } from '../core/shell.ts';
 import type { CampaignAsked, ReadCampaign } from '../store/campaign.ts';
 import type { Losses } from '../store/recording.ts';
@@ -552,7 +551,7 @@ async function begin(
   if (resumed !== null) {
     const failures = earlier?.record.failures ?? [];
     const found = new Map(
-      failures.flatMap(({ failure, smallest }) => (smallest === null ? [] : [[nameNow(failure), smallest]])),
+      failures.flatMap(({ failure, smallest }) => (smallest === null ? [] : [[failure, smallest]])),
     );
     return { ...how, asked, directory: resumed, earlier: timing, found, lost: losses() };
   }

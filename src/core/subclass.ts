@@ -57,10 +57,6 @@ export function isSameFailure(one: string, other: string): boolean {
 export interface FailureNames {
   /** Its class. */
   readonly failure: string;
-  /** The class that releases up to 0.7 gave it, if that differs. Other failures may have shared it. */
+  /** Another class under which stored files may have it. Other failures may have shared it. */
   readonly earlierName?: string;
 }
-
-/** Whether a failure may be the one that was stored under this name, by any release. */
-export const isStoredAs = (found: FailureNames | undefined, name: string): boolean =>
-  found !== undefined && (isSameFailure(found.failure, name) || found.earlierName === name);

@@ -5,6 +5,7 @@ import { INTERRUPTED, type History, type Json, type Operation } from './operatio
 import type { Pair } from './pairs.ts';
 import { number } from './format.ts';
 import type { AnyHistory } from './compact-history.ts';
+import { migrateFaultEvidence } from '../store/migrations/fault-evidence.ts';
 
 /** `observed`: it was measured. `absent`: it was measured, and there was none. `unknown`: nothing could be measured. */
 export type FaultEffect = 'observed' | 'absent' | 'unknown';
@@ -15,18 +16,8 @@ const effects: ReadonlyMap<Json | undefined, FaultEffect> = new Map([
   ['unknown', 'unknown'],
 ]);
 
-/** The field `bit`, which runs of Clew 0.1.0 have in place of `effect`. */
-const formerly: ReadonlyMap<Json | undefined, FaultEffect> = new Map<Json, FaultEffect>([
-  [true, 'observed'],
-  [false, 'absent'],
-  ['unobserved', 'unknown'],
-]);
-
 /** The evidence of a fault that a plan lists. */
 export const unmeasured = { effect: 'unknown', detail: 'injected as the plan lists it, and not measured' } as const;
-
-/** Up to Clew 0.4.0, listed faults were stored as `observed`. Only these details tell them from measured ones. */
-const assumedEffects: ReadonlySet<string | null> = new Set(['as the plan lists it', 'as the plan says']);
 
 /** Why a fault could not have an effect. */
 export interface Idle {
@@ -184,13 +175,12 @@ function enterStart(fault: Writable<RecordedFault>, { type, time }: Operation, r
 function enterEnd(fault: Writable<RecordedFault>, { index, type, time }: Operation, report: Fields): void {
   fault.toNs = Math.min(fault.toNs, time);
   if (type === 'invoke') return;
-  const evidence = fieldsOf(report['evidence']);
+  const evidence = migrateFaultEvidence(fieldsOf(report['evidence']), unmeasured);
   fault.overNs = time;
   fault.stop = index;
   fault.shape ??= textOf(report['shape']);
-  fault.effect = effects.get(evidence['effect']) ?? formerly.get(evidence['bit']) ?? null;
+  fault.effect = effects.get(evidence['effect']) ?? null;
   fault.detail = textOf(evidence['detail']);
-  if (assumedEffects.has(fault.detail)) Object.assign(fault, unmeasured);
   if (evidence['isMissed'] === true) fault.isMissed = true;
   if (evidence['isRefused'] === true) fault.isRefused = true;
   if (evidence['hasOnlyRun'] === true) fault.hasOnlyRun = true;

@@ -21,8 +21,9 @@ import { capabilitiesOn } from './build/create-cluster.ts';
 import { hasObjection } from './check/altered-results.ts';
 import { planTest, type PlannedRun } from './plan/test-plan.ts';
 import { buildPrograms } from './build/programs.ts';
-import { withoutCheck, reactions, withRules } from './plan/rules.ts';
+import { withoutCheck, withRules } from './plan/rules.ts';
 import { declaredDiskFaults } from './plan/test-disks.ts';
+import { reactions } from '../store/rules.ts';
 
 /** The result of `runTest`: the verdict of all runs together, and a summary of each. */
 export interface RunResult {
@@ -181,7 +182,7 @@ export function sumUp(
     ? []
     : unmatched(
         accept,
-        runs.flatMap(({ failures = [] }) => failures),
+        runs.flatMap(({ failures = [] }) => failures.map(({ failure }) => failure)),
       );
   return {
     valid,

@@ -2,7 +2,7 @@
 
 import { UsageError, unknownName } from '../core/errors.ts';
 import { fieldsOf, isObject, listOf, type Json } from '../core/json.ts';
-import { causeIn, coversCause, withoutCause, withoutSubclass, type FailureNames } from '../core/subclass.ts';
+import { causeIn, coversCause, withoutCause, withoutSubclass } from '../core/subclass.ts';
 
 /** An entry of `accept` in `clew.config.ts`. */
 export interface Acceptance {
@@ -82,35 +82,13 @@ export function mayMatchCheck(pattern: string, check: string): boolean {
 export const acceptedFor = (all: readonly Acceptance[], name: string): readonly Acceptance[] =>
   all.filter(({ system = name }) => system === name);
 
-const namesOf = (one: string | FailureNames): readonly string[] =>
-  typeof one === 'string' ? [one] : [one.failure, one.earlierName ?? []].flat();
-
-/** The first acceptance that matches this class of failure, or else its earlier name. */
-export const acceptanceOf = (all: readonly Acceptance[], failure: string | FailureNames): Acceptance | undefined =>
-  namesOf(failure).flatMap((name) => all.find((one) => matches(one.failure, name)) ?? [])[0];
+/** The first acceptance that matches this class of failure. */
+export const acceptanceOf = (all: readonly Acceptance[], failure: string): Acceptance | undefined =>
+  all.find((one) => matches(one.failure, failure));
 
 /** The acceptances that match none of these classes, whatever their unknown causes are. */
-export function unmatched(
-  all: readonly Acceptance[],
-  failures: readonly (string | FailureNames)[],
-): readonly Acceptance[] {
-  const names = [...new Set(failures.flatMap(namesOf))];
-  return all.filter((one) => !names.some((name) => matches(one.failure, name) || dependsOnCause([one], name)));
-}
-
-/** By class, a warning for each failure that is accepted only under its earlier name. */
-export function broadEntryWarnings(
-  all: readonly Acceptance[],
-  failures: readonly FailureNames[],
-): Readonly<Record<string, string>> {
-  const warnings = failures.flatMap((one) => {
-    const entry = acceptanceOf(all, one);
-    if (entry === undefined || matches(entry.failure, one.failure)) return [];
-    const warning = `The entry ${JSON.stringify(entry.failure)} of "accept" is a class of an earlier release, and may also accept other crashes. If you meant this crash, replace it with ${JSON.stringify(one.failure)}.`;
-    return [[one.failure, warning] as const];
-  });
-  return Object.fromEntries(warnings);
-}
+export const unmatched = (all: readonly Acceptance[], failures: readonly string[]): readonly Acceptance[] =>
+  all.filter((one) => !failures.some((name) => matches(one.failure, name) || dependsOnCause([one], name)));
 
 export const describeUnmatched = ({ failure }: Acceptance): string =>
   `no run had the accepted failure "${failure}": if it is fixed, remove it from "accept"`;

@@ -16,6 +16,9 @@ import type { ProgramCoverage } from './function-coverage.ts';
 import { logsFolder } from './run-logs.ts';
 import type { FailureNames } from '../core/subclass.ts';
 import type { PairTable } from './pairs.ts';
+import type { Fields } from '../core/json.ts';
+import { migrateCampaign } from './migrations/campaign.ts';
+import { unknownVersion } from './migrations/version.ts';
 
 const campaignFiles = {
   campaign: 'campaign.json',
@@ -60,8 +63,7 @@ export interface CampaignAsked {
   /** Absent: a campaign on a server or service has both trials and long runs. */
   readonly trials?: 'only' | 'none';
   /**
-   * The version of the feedback, by which some runs vary earlier ones. Absent, as in all campaigns of releases up to
-   * 0.3.0: each seed draws its own plan.
+   * The version of the feedback, by which some runs vary earlier ones. Absent: each seed draws its own plan.
    */
   readonly feedback?: 1;
   /** Absent: runs note which functions of Linux programs they enter. */
@@ -115,7 +117,7 @@ export interface Reached {
 }
 
 export interface Unreached {
-  /** `optional` are faults that the campaign was not asked for. Only campaigns up to 0.8.0 have `situation`. */
+  /** `optional` are faults that the campaign was not asked for. Only campaigns without `pairs` have `situation`. */
   readonly kind: 'situation' | 'fault' | 'optional';
   /** As in `situations`, or in `--faults`. */
   readonly name: string;
@@ -131,7 +133,7 @@ export interface Smallest {
   readonly directory: string;
   readonly operations: number;
   readonly faults: number;
-  /** Their kinds, each once. Absent in campaigns up to 0.6.0. */
+  /** Their kinds, each once. Absent if not recorded. */
   readonly faultKinds?: readonly string[];
   /** The class with the cause of this run. Present if that is known, and the class itself has none. */
   readonly narrowClass?: string;
@@ -220,7 +222,7 @@ export interface Discoveries {
 export interface CampaignRecord extends CampaignObservations {
   readonly version: 1;
   readonly clew: string;
-  /** Identifies the Clew code that ran last (see `clewCode`). Absent in campaigns of 0.1.0. */
+  /** Identifies the Clew code that ran last (see `clewCode`). Absent if not recorded. */
   readonly code?: string;
   readonly asked: CampaignAsked;
   /** Runs that were made. */
@@ -233,7 +235,7 @@ export interface CampaignRecord extends CampaignObservations {
   readonly unmatched?: readonly Acceptance[];
   /** Runs without a verdict. */
   readonly unknown: number;
-  /** How many of those ended with an error. Absent in campaigns of 0.2.0, like the next fields. */
+  /** How many of those ended with an error. Absent if not recorded, like the next fields. */
   readonly broke?: number;
   /** Runs with a verdict, valid or invalid. */
   readonly judged?: number;
@@ -246,9 +248,9 @@ export interface CampaignRecord extends CampaignObservations {
   readonly failures: readonly FailureClass[];
   /** All probes that were reached or that the system declares, sorted by name. */
   readonly coverage: readonly Reached[];
-  /** Absent in campaigns up to 0.9.0. */
+  /** Absent if not recorded. */
   readonly discoveries?: Discoveries;
-  /** Present for a cluster, except in campaigns up to 0.8.0. */
+  /** Absent for a single node, or if not recorded. */
   readonly pairs?: PairTable;
   /** The faults that never took effect. Absent if there are none. */
   readonly unreached?: readonly Unreached[];
@@ -344,14 +346,14 @@ export async function readCampaign(directory: string): Promise<ReadCampaign> {
   }
   let record: CampaignRecord;
   try {
-    record = JSON.parse(await readFile(path, 'utf8')) as CampaignRecord;
+    record = migrateCampaign(JSON.parse(await readFile(path, 'utf8')) as Fields) as unknown as CampaignRecord;
   } catch (thrown) {
     throw new UsageError(`no campaign in ${directory}: ${messageOf(thrown)}`);
   }
-  const { version }: { readonly version?: number } = record;
-  if (version !== 1) {
+  const version = unknownVersion(record);
+  if (version !== null) {
     throw new UsageError(
-      `cannot resume the campaign in ${directory}: its version is ${String(version)}, and this Clew reads 1`,
+      `cannot resume the campaign in ${directory}: its version is ${version}, and this Clew reads 1`,
     );
   }
   const { feedback = 1 }: { readonly feedback?: number } = record.asked;

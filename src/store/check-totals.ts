@@ -71,7 +71,7 @@ export function sumOfChecks(expected: readonly SkippedCheck[]) {
   };
   for (const check of expected) skip(check, Infinity);
   return {
-    /** Runs that broke, and those of earlier versions, have no checks. */
+    /** A run may have recorded no checks, as when it broke. */
     add(seed: number, checks: RunChecks | undefined): void {
       if (checks === undefined) return;
       runs++;

@@ -3,6 +3,8 @@
 import type { ProgramFailure } from '../core/crash-output.ts';
 import { fieldsOf, listOf, type Fields } from '../core/json.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
+import type { Crash } from '../../checkers/crashes.ts';
+import { causeOfFailure, causeOfMessage } from '../core/cause.ts';
 
 /** `Crash.program`; undefined if the crash has none. */
 export function programFailureIn(crash: Fields): ProgramFailure | undefined {
@@ -27,6 +29,10 @@ export function programFailureIn(crash: Fields): ProgramFailure | undefined {
     },
   };
 }
+
+/** The class of a crash, without its checker and subclass. */
+export const crashKind = ({ message, program }: Pick<Crash, 'message' | 'program'>): string =>
+  program === undefined ? causeOfMessage(message) : causeOfFailure(program);
 
 /** Those of all crashes in the results of a run. */
 export const programFailuresOf = (results: { readonly checkers: object } | null): readonly ProgramFailure[] =>

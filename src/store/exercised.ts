@@ -71,7 +71,7 @@ export function sumOfCalls(declared: readonly DeclaredOperation[]) {
   const sums = new Map(declared.map((one): [string, Exercised] => [one.operation, { ...one, ...none }]));
   let hasCounts = false;
   return {
-    /** Results of earlier versions have no counts. */
+    /** A result may have no counts. */
     add(counts: Readonly<Record<string, CallCounts>> | undefined): void {
       hasCounts ||= counts !== undefined;
       for (const [operation, [calls, succeeded, overlapped, metFault]] of Object.entries(counts ?? {})) {

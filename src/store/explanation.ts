@@ -77,13 +77,13 @@ export interface ExplanationRecord {
   readonly why: string;
   /** By time. Runs that were explained by an earlier Clew have none. */
   readonly faults?: readonly FaultCause[];
-  /** Null if no single step is wrong. Absent in explanations that an earlier version of Clew wrote. */
+  /** Null if no single step is wrong. Absent if it was not searched for. */
   readonly step?: WrongStep | null;
-  /** Null if none was found. Absent in explanations that an earlier version of Clew wrote. */
+  /** Null if none was found. Absent if it was not searched for. */
   readonly good?: GoodRun | null;
   /** The overlapping PostgreSQL transactions behind the failure, as a text table; absent if there are none. */
   readonly transactions?: string;
-  /** The report's "What led to it", as lines. Releases up to 0.8.0 stored lines of the transcript here, or nothing. */
+  /** The report's "What led to it", as lines. A stored explanation may have lines of the transcript instead, or nothing. */
   readonly outline?: readonly string[];
   /** How many runs it took. */
   readonly runs: number;

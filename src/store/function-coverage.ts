@@ -39,7 +39,7 @@ export const topicOf = (name: string): Topic | undefined =>
     : topics.find((topic) => topicNames[topic].test(name.replace(/.*[.:]/, '')));
 
 export interface ProgramCoverage {
-  /** How many functions of each topic ran. Absent in campaigns up to 0.6.0. */
+  /** How many functions of each topic ran. Absent if not recorded. */
   readonly reachedByTopic?: Readonly<Partial<Record<Topic, number>>>;
   readonly program: string;
   /** Sorted by name. Null if the executable has changed since the runs, or is not on this machine. */

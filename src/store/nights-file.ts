@@ -30,6 +30,7 @@ import {
 import { planLimits } from './read-plan.ts';
 import { writeAtomically, writeJson } from './write.ts';
 import { pairTableCheck } from './pairs.ts';
+import { unknownVersion } from './migrations/version.ts';
 
 /** Several times what Clew writes. */
 const bytesMax = 50e6;
@@ -132,7 +133,7 @@ export async function openNights(path: string, subject: NightsSubject): Promise<
   } catch (thrown) {
     const { format, version } = isObject(value) ? value : {};
     if (value !== undefined && format !== 'clew-nights') throw refusal('it is not a nights file: name another file');
-    if (typeof version === 'number' && version > 1)
+    if (typeof version === 'number' && unknownVersion({ version }) !== null)
       throw refusal(`its version is ${version}, and this Clew reads 1: update Clew, or name another file`);
     const problem = `${path} is damaged, so the nights start again, and it goes to ${backupOf(path)} (${messageOf(thrown)})`;
     return { ...fresh, problem, isDamaged: true };

@@ -12,7 +12,7 @@ export const siteIdsIn = (found: unknown): readonly number[] =>
   Array.isArray(found) ? found.filter((id): id is number => Number.isInteger(id)) : [];
 
 export interface RunObservations {
-  /** Absent in results of earlier versions, and if the run broke. */
+  /** Absent if not recorded, as when the run broke. */
   readonly checks?: RunChecks;
   /** Present if the run had trials at sites. */
   readonly sites?: SiteCoverage;

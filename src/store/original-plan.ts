@@ -8,15 +8,12 @@ const isOriginalField = ([name]: readonly [string, unknown]): boolean => origina
 export function withOriginal<Plan extends RunPlan>(plan: Plan, drawn: RunPlan): Plan {
   if (drawn.course.kind !== 'drawn' || (drawn.course.faultModules ?? []).length > 0) return plan;
   const { lastCallMs: _, knownStalls: _known, ...whole } = drawn.course;
-  const { trials, reactive, scenarios } = whole;
+  const { trials, scenarios } = whole;
   // The ids of the sites that a campaign has tried belong to one build.
   const course = {
     ...whole,
     ...(scenarios?.triedSites && { scenarios: { ...scenarios, triedSites: [] } }),
-    ...(trials && {
-      trials: { ...trials, violations: 1, ...(trials.sites && { sites: { ...trials.sites, tried: [] } }) },
-    }),
-    ...(reactive?.sites && { reactive: { ...reactive, sites: { ...reactive.sites, tried: [] } } }),
+    ...(trials && { trials: { ...trials, violations: 1 } }),
   };
   const settings = Object.fromEntries(Object.entries(drawn.settings).filter(([name]) => !(name in plan.settings)));
   const scenario = Object.fromEntries(Object.entries({ ...drawn, settings, course }).filter(isOriginalField));

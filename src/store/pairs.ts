@@ -28,7 +28,7 @@ export interface PairCell {
 /** Row by row. */
 export type PairTable = readonly PairCell[];
 
-/** Later releases may add names. */
+/** A stored file may have further names. */
 export const pairTableCheck = objects(
   'pair',
   object({

@@ -38,6 +38,7 @@ import { originalPlan } from './original-plan.ts';
 import { extensionsOf, machinesOf, limitedResources, trialMoves, type DrawnCourse, type RunPlan } from './plan.ts';
 import { scenarioPlanCheck } from './read-scenario-plan.ts';
 import { rulesCheck } from './rules.ts';
+import { migratePlan } from './migrations/plan.ts';
 
 /** Upper limits for any run, however it is requested. */
 export const planLimits = {
@@ -75,7 +76,7 @@ export async function readPlan(path: string): Promise<RunPlan> {
   return planFrom(value, path);
 }
 
-/** Validates `value` as a plan. `path` names the file or directory that it came from. Throws a UsageError. */
+/** Validates `value` as a plan of any version, and returns it in the current one. `path` names the file or directory that it came from. Throws a UsageError. */
 export function planFrom(value: unknown, path: string): RunPlan {
   const place: Place = { path, name: 'it', before: '' };
   if (isDeeperThan(value, planLimits.depth))
@@ -83,18 +84,20 @@ export function planFrom(value: unknown, path: string): RunPlan {
       `${path} is not a schedule: it has more than ${planLimits.depth} levels of nested lists and objects`,
     );
   if (!isObject(value)) throw wrong(place, 'a JSON object', value);
-  object(head)(value, place);
-  const plan = value as unknown as RunPlan;
+  object({ format: head.format })(value, place);
+  const current = migratePlan(value, place);
+  object(head)(current, place);
+  const plan = current as unknown as RunPlan;
   const { nodes, concurrency, cluster = 'sim' } = plan;
   const all = machinesOf(plan);
   if (new Set(all).size < all.length) throw wrong(fieldOf(place, 'nodes'), 'names that differ', nodes);
   const courses = {
     listed: listedCourse(all, concurrency),
     drawn: drawnCourse(all, concurrency),
-    ...(plan.version === 1 ? {} : { steps: stepsCourse(nodes) }),
+    steps: stepsCourse(nodes),
   };
   const progress = nullable(object({ fromMs: moment, settleMs: moment, quorum: nodesOutOf(nodes) }));
-  object({ progress, course: oneOfKinds('kind', courses) })(value, place);
+  object({ progress, course: oneOfKinds('kind', courses) })(current, place);
   if (plan.course.kind === 'steps' && cluster !== 'sim')
     throw wrong(fieldOf(place, 'cluster'), '"sim", since its "course" has the kind "steps"', cluster);
   const scenario = originalPlan(plan);
@@ -137,11 +140,8 @@ const listings = object({}, (found, place) => {
  * Checks for the fields that don't depend on nodes and clients. The loader checks `modules`, and `clew` may be
  * anything.
  */
-const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew' | 'modules'>, Check>> = {
+const head: Readonly<Record<Exclude<keyof RunPlan, 'version' | 'progress' | 'course' | 'clew' | 'modules'>, Check>> = {
   format: oneOf(['clew-schedule']),
-  version: (found) =>
-    [1, 2, 3, 4, 5, 6, 7, 8, 9, 10].includes(found as number) ||
-    'from 1 to 10, which is what this version of Clew reads',
   system: text,
   workload: text,
   mutant: nullable(text),
@@ -161,10 +161,9 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   concurrency: whole(1, planLimits.concurrency),
   settings: object({}),
   simulator: object({}),
-  rules: optional(rulesCheck),
+  rules: rulesCheck,
   failFast: optional(oneOf([true, false])),
   consistency: optional(object({ atLeast: nullable(text) })),
-  portable: optional(oneOf([true])),
   pack: (found) => found === undefined || 'absent',
   installation: optional(object({ processor: text, features: text, files: object({}), listings: optional(listings) })),
   containers: optional(object({})),
@@ -233,23 +232,14 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     rate: number(planLimits.rate),
     mix: optional(only(mixes)),
     timeLimitS: optional(number(planLimits.timeLimitS, 1)),
-    hasFinalConflicts: optional(oneOf([true])),
     hasConflictingUpdates: optional(oneOf([true])),
-    pairsDifferentKeys: optional(oneOf([true])),
     valueOffset: optional(whole(0, 2 ** 30)),
     lastCallMs: optional(moment),
     cutoff: optional(object({ atMs: moment, resource: oneOf(limitedResources) })),
     knownStalls: optional(texts),
     asked: optional(texts),
     trials: optional(trialsAt(nodes)),
-    reactive: optional(
-      object({
-        untilMs: moment,
-        isShuffled: optional(oneOf([true, false])),
-        sites: siteSearch,
-        outageMs: optional(moment),
-      }),
-    ),
+    reactive: optional(object({ untilMs: moment })),
     scenarios: optional(scenarioPlanCheck(moment)),
     faultModules: optional(texts),
     schedule: objects('fault', schedule),
@@ -258,24 +248,15 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
   return object(fields, (found, place) => {
     const { scenarios, trials, reactive } = found as DrawnCourse;
     const load = trials ? 'directed' : reactive && 'steady';
-    if (scenarios === undefined || scenarios.load === load) return true;
-    throw wrong(fieldOf(place, 'scenarios'), '"directed" with "trials", or "steady" with "reactive"', scenarios.load);
+    if (scenarios === undefined ? load !== 'steady' : scenarios.load === load) return true;
+    throw wrong(fieldOf(place, 'scenarios'), '"directed" with "trials", or "steady" with "reactive"', scenarios?.load);
   });
 }
-
-const siteSearch = optional(
-  object({
-    tried: list('a list of whole numbers', Number.isInteger),
-    failovers: optional(oneOf([true, false])),
-    isPlain: optional(oneOf([true, false])),
-  }),
-);
 
 const trialsAt = (machines: readonly NodeId[]): Check =>
   object({
     count: whole(1, planLimits.trials),
     violations: whole(1, planLimits.trials),
-    sites: siteSearch,
     moves: list(`a list out of ${trialMoves.join(', ')}`, (move) => trialMoves.some((known) => known === move)),
     faults: only(Object.fromEntries(machines.map((machine) => [machine, optional(texts)]))),
   });

@@ -16,7 +16,6 @@ export const scenarioPlanCheck = (moment: Check): Check =>
     firstConditions: texts,
     firstAreHardest: flag,
     fillsTable: optional(flag),
-    awaitsLeader: optional(flag),
     random: texts,
     last: optional(texts),
     hasVersionPhases: optional(flag),

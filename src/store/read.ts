@@ -25,6 +25,8 @@ import {
 } from './trace.ts';
 import { describeGaps, gapKind } from './trace-bound.ts';
 import { valuePathFrom, type ValuePath } from './value-path.ts';
+import { migrateHistory, migrateRun, type StoredTest } from './migrations/run.ts';
+import { unknownVersion } from './migrations/version.ts';
 
 /** Everything that a report is made of. */
 export interface RunData {
@@ -153,10 +155,8 @@ async function readRecord<Kind extends { readonly version: 1 }>(
   }
   const refused = (why: string): RunError => new RunError(`cannot read ${path}: ${why}`);
   if (typeof record !== 'object' || record === null) throw refused('expected a JSON object');
-  const { version }: { readonly version?: unknown } = record;
-  if (version !== 1) {
-    throw refused(`expected version 1, found ${version === undefined ? 'none' : JSON.stringify(version)}`);
-  }
+  const version = unknownVersion(record);
+  if (version !== null) throw refused(`expected version 1, found ${version}`);
   const missing = required.filter((field) => !(field in record));
   if (missing.length > 0) throw refused(`missing ${missing.join(', ')}`);
   return record as Kind;
@@ -171,13 +171,16 @@ export async function readViolations(directory: string): Promise<ViolationsRecor
   throw new RunError(`cannot read ${runFile(directory, 'violations')}: expected only invalid verdicts`);
 }
 
-/** What the run itself has written, given its `current` results. Null if it ended without a verdict. */
-export async function readOriginalResults(
-  directory: string,
-  current: ResultsRecord | null,
-): Promise<ResultsRecord | null> {
+/** What the run itself has written, before any recheck. Null if it ended without a verdict. */
+export async function readOriginalResults({
+  directory,
+  test,
+  history,
+  results: current,
+}: CompactRun): Promise<ResultsRecord | null> {
   if (current !== null && current.rechecked === undefined) return current;
-  const original = await readRecord<ResultsRecord>(directory, 'original', ['checkers']);
+  const results = await readRecord<ResultsRecord>(directory, 'original', ['checkers']);
+  const { results: original } = migrateRun({ test, results }, history, runFile(directory, 'test'));
   if (original !== null || (current?.rechecked?.original ?? null) === null) return original;
   throw new UsageError(
     `cannot judge the run again without its own results: ${runFile(directory, 'original')} is missing`,
@@ -225,7 +228,7 @@ async function readLogs(directory: string, nodes: readonly string[]): Promise<No
  */
 export async function readRun(path: string, options: ReadOptions = {}): Promise<RunData> {
   const run = await readFiles<History>(path, options, readHistoryFile, []);
-  return recordsCalledNodes(run.test) ? { ...run, history: withoutAnsweringNodes(run.history) } : run;
+  return { ...run, history: migrateHistory(run.test, run.history) ?? run.history };
 }
 
 /** Like `readRun`, but without an object for each operation. If `held` is given, the history's file is not parsed. */
@@ -240,20 +243,22 @@ export async function readCompactRun(
     held === undefined ? readCompactHistory : () => held,
     new CompactHistory(),
   );
-  if (!recordsCalledNodes(run.test)) return run;
-  return { ...run, history: compactOf(withoutAnsweringNodes(run.history.toArray())) };
+  return { ...run, history: compactOf(migrateHistory(run.test, run.history) ?? run.history) };
 }
 
-async function readFiles<Form extends AnyHistory>(
+/** Reads a run without its trace, which may be larger than all other files together. */
+export const readCompactRecords = (directory: string) =>
+  readRecords(directory, readCompactHistory, new CompactHistory());
+
+async function readRecords<Form extends AnyHistory>(
   path: string,
-  options: ReadOptions<Form>,
   readHistory: (file: string, options: ReadHistoryOptions) => Form,
   empty: Form,
-): Promise<RunWith<Form>> {
+): Promise<Pick<RunWith<Form>, 'directory' | 'test' | 'history' | 'results' | 'notes'>> {
   const directory = await realpath(followLatest(path)).catch(() => path);
   const notes: string[] = [];
 
-  const test = await readRecord<TestRecord>(directory, 'test', testFields);
+  const test = await readRecord<StoredTest>(directory, 'test', testFields);
   if (test === null) {
     throw new UsageError(`no run in ${path}: expected ${join(path, 'test.json')}; give the directory of a run`);
   }
@@ -269,7 +274,17 @@ async function readFiles<Form extends AnyHistory>(
   const results = await readRecord<ResultsRecord>(directory, 'results', ['checkers']);
   if (results === null) notes.push('results.json is missing: the run ended before there was a verdict.');
   else if (results.rechecked !== undefined) notes.push(describeRecheck(fieldsOf(results.rechecked)));
+  return { directory, history, notes, ...migrateRun({ test, results }, history, runFile(directory, 'test')) };
+}
 
+async function readFiles<Form extends AnyHistory>(
+  path: string,
+  options: ReadOptions<Form>,
+  readHistory: (file: string, options: ReadHistoryOptions) => Form,
+  empty: Form,
+): Promise<RunWith<Form>> {
+  const { directory, test, history, results, ...records } = await readRecords(path, readHistory, empty);
+  const notes = [...records.notes];
   const wrongAt = options.wrongAt?.({ history, results }) ?? null;
   const goesOn = options.goesOn?.({ history, results }) ?? false;
   const keeper = recordKeeper(options.keepTrace ?? isNodeRecord, wrongAt, goesOn);
@@ -306,11 +321,3 @@ async function readFiles<Form extends AnyHistory>(
     notes,
   };
 }
-
-/** The earliest runs, which have no fault descriptions, have the called node in completions, not the responding one. */
-const recordsCalledNodes = ({ descriptions }: TestRecord): boolean => descriptions === undefined;
-
-const withoutAnsweringNodes = (history: History): History =>
-  history.map(({ node, ...operation }) =>
-    operation.type === 'invoke' && node !== undefined ? { ...operation, node } : operation,
-  );

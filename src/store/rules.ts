@@ -11,27 +11,12 @@ export const optionalChecks = [
   'majority-progress',
   // That check also judges an outage with all nodes up, which is otherwise left to the liveness phase.
   'whole-cluster-progress',
-  // After a scenario has changed the members, the nodes agree on them.
-  'same-members',
-  // A service's calls fail or time out only under faults.
-  'server-errors',
-  // With `everyCallReturns`, no call hangs.
-  'hung-calls',
   // Before the first fault, clients get no unexpected errors, and responses don't keep slowing down.
   'without-faults',
   // The last reads show the settled state. A list that lacks the final phase can't have this check.
   'final-state',
-  // Each node, operation, key and consumer group has to be served. Without it, any success counts as service.
-  'service',
   // After the final checks, the nodes are restarted and checked again. A list has that among its faults, and lasts until they end.
   'final-restart',
-  // Clew tries each operation at each server before the faults, retries what has last failed after them, and updates after
-  // the final restart. A server that is starting owes nothing.
-  'asks-nodes',
-  // A server gets three times each limit that its definition does not state, and a warning if it needs more than one.
-  'extended-defaults',
-  // The cluster polls `ready` after every restart of a server.
-  'polls-starts',
   // A run that is invalid already ends, where it would wait long for a restarted server. So does one that serves no call.
   'stops-waiting',
 ] as const;
@@ -67,6 +52,14 @@ export interface RunRules {
    */
   readonly requiresCoverage: boolean;
 }
+
+/** What a run does when it fails. */
+export const reactions = {
+  stop: { onViolation: 'stop', onServerViolation: 'stop', onCrash: 'stop' },
+  continue: { onViolation: 'continue', onServerViolation: 'continue', onCrash: 'leave-down' },
+  // A run of servers is expensive, and a frequent failure would hide the others.
+  search: { onViolation: 'stop', onServerViolation: 'continue', onCrash: 'restart' },
+} as const satisfies Record<string, Partial<RunRules>>;
 
 const flag = oneOf([true, false]);
 const reaction = oneOf(['stop', 'continue']);

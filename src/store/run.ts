@@ -10,7 +10,6 @@ import type { WorldKind } from '../sim/engine/draw-knobs.ts';
 import type { Json } from '../history/operation.ts';
 import type { WorkloadMix } from '../workloads/workload.ts';
 import type { AcceptedFailures } from './acceptance.ts';
-import type { FirstPlan, LaterPlan } from './first-plan.ts';
 import type { DrawnCourse, RunPlan } from './plan.ts';
 import type { Coverage, RoleFaults } from './coverage.ts';
 import type { Check } from '../../checkers/checks.ts';
@@ -52,7 +51,7 @@ export interface Rules {
   /** By the name of each invariant: what must hold. */
   readonly promises: Readonly<Record<string, string>>;
   /**
-   * By the name of each invariant: what clients could observe if it were violated. Absent in runs of earlier versions.
+   * By the name of each invariant: what clients could observe if it were violated. Absent if not recorded.
    */
   readonly otherwise?: Readonly<Record<string, string>>;
 }
@@ -78,7 +77,7 @@ export interface TestRecord extends OfPlan, Pick<DrawnCourse, 'rate' | 'schedule
   /** Present for a workload of the user's, whose name may be that of a bundled one. `updates` is absent if it names none. */
   readonly ownWorkload?: { readonly updates?: readonly string[]; readonly extends?: string };
   readonly timeLimitS: number;
-  /** Absent for real clusters, and for simulated runs of versions that always drew the world. */
+  /** Absent for real clusters, or if not recorded. */
   readonly world?: World;
   readonly faults: readonly string[];
   readonly faultIntervalS: number;
@@ -101,10 +100,10 @@ export interface TestRecord extends OfPlan, Pick<DrawnCourse, 'rate' | 'schedule
   /** How the probe `comes-after` is drawn. */
   readonly dependencies?: ActivitiesIdiom;
   /**
-   * The invariants of a simulated protocol. Absent if the system declares none, or the run is from an earlier version.
+   * The invariants of a simulated protocol. Absent if the system declares none, or if not recorded.
    */
   readonly rules?: Rules;
-  /** What the fault kinds do. Absent in runs of Clew 0.1.0. */
+  /** What the fault kinds do. Absent if not recorded. */
   readonly descriptions?: Readonly<Record<string, string>>;
   /** For each fault that came from a module of the user's: the path of that module, as it was given. */
   readonly faultModules?: Readonly<Record<string, string>>;
@@ -114,22 +113,13 @@ export interface TestRecord extends OfPlan, Pick<DrawnCourse, 'rate' | 'schedule
   readonly consistency?: { readonly atLeast: string | null };
   /** What servers guarantee: a consistency model, its description, and its source. Absent for protocols. */
   readonly promise?: { readonly model: string; readonly words: string | null; readonly source: string | null };
-  /** The run's plan. `schedule.json` has it too, with the outcome. Absent in runs of earlier versions. */
-  readonly plan?: FirstPlan;
-  /** The plan, if programs written for Clew 0.1.0 would not understand it; `plan` is absent then. */
-  readonly laterPlan?: LaterPlan;
-  /** The plan's version where it is newer than `plan` and `laterPlan` can say. */
-  readonly planVersion?: 3;
+  /** The run's plan. `schedule.json` has it too, with the outcome. */
+  readonly plan: RunPlan;
   /** The pack that the run replayed, which alone has its code. Null if the run was shrunk from that of a pack. */
   readonly pack?: string | null;
   /** The command line that repeats the run. */
   readonly command: string;
   readonly host: { readonly node: string; readonly platform: string; readonly cpus: number };
-}
-
-export function planOfTest({ plan, laterPlan, planVersion }: TestRecord): RunPlan | undefined {
-  const stored = plan ?? laterPlan;
-  return stored && { ...stored, version: planVersion ?? stored.version };
 }
 
 /** When a fault scenario was played, with its extra steps and conditions, in ms since the test started. */
@@ -154,7 +144,7 @@ export interface ServerRecord {
 /** `results.json`: the verdicts and, for deterministic runs, the hash of all events. */
 export interface ResultsRecord extends Composed {
   readonly version: 1;
-  /** Each claim, assertion, checker and kind of fault, with its result. Absent in runs of earlier versions. */
+  /** Each claim, assertion, checker and kind of fault, with its result. Absent if not recorded. */
   readonly checks?: readonly Check[];
   /** How long the parts of the run took, ms of real time. */
   readonly tookMs: Readonly<Record<string, number>>;
@@ -166,13 +156,13 @@ export interface ResultsRecord extends Composed {
    * not be inspected.
    */
   readonly agreement?: readonly Measured[];
-  /** The situations that the cluster has been in. Absent for a single node, and in runs of earlier versions. */
+  /** The situations that the cluster has been in. Absent for a single node, or if not recorded. */
   readonly coverage?: Coverage;
-  /** Absent for a system with one role, and in runs of earlier versions. */
+  /** Absent for a system with one role, or if not recorded. */
   readonly roles?: readonly RoleFaults[];
-  /** In ms since the test started. Absent for protocols, which report each change, and in runs of earlier versions. */
+  /** In ms since the test started. Absent for protocols, which report each change, or if not recorded. */
   readonly polledRoles?: readonly PolledRole[];
-  /** Absent if the run played none, and in runs of earlier versions. */
+  /** Absent if the run played none, or if not recorded. */
   readonly scenarios?: readonly ScenarioPeriod[];
   /** The run's failures that the project accepts. Absent if there are none. `valid` does not depend on them. */
   readonly accepted?: AcceptedFailures;
@@ -180,7 +170,7 @@ export interface ResultsRecord extends Composed {
   readonly kept?: KeptFiles;
   /** The first node of each role. Only invalid runs of servers that Clew has started have it. */
   readonly servers?: readonly ServerRecord[];
-  /** The lines of the history, whether the clients made all their calls, and who had stopped on a bad disk. Absent in broken runs, and in those of earlier versions. */
+  /** The lines of the history, whether the clients made all their calls, and who had stopped on a bad disk. Absent in broken runs. */
   readonly end?: {
     readonly historyLength: number;
     readonly isComplete: boolean;

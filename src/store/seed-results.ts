@@ -20,6 +20,8 @@ import { placeInOpening } from './opening.ts';
 import type { ClockOffset } from '../history/nemesis-record.ts';
 import type { FailureNames } from '../core/subclass.ts';
 import type { RunPairs } from './pairs.ts';
+import type { Fields } from '../core/json.ts';
+import { migrateSeedResult } from './migrations/campaign.ts';
 
 /** Something that a run reached: its hash, when it first did, and the index of the machine (-1 if there is none). */
 export type Milestone = readonly [id: number, atMs: number, machine: number];
@@ -74,7 +76,7 @@ export interface SeedResult extends RunObservations {
   readonly pairs?: RunPairs;
   /** Present if the nodes ran Linux programs with names of functions. */
   readonly functions?: readonly EnteredFunctions[];
-  /** By operation. Absent in results of earlier versions, and if the run broke. */
+  /** By operation. Absent if not recorded, as when the run broke. */
   readonly calls?: Readonly<Record<string, CallCounts>>;
   /** Present for a service without a model. */
   readonly compared?: Compared;
@@ -189,7 +191,7 @@ async function* resultsIn(file: FileHandle) {
 /** Null for a line that was cut off. */
 function resultOf(line: Buffer): SeedResult | null {
   try {
-    return JSON.parse(line.toString()) as SeedResult;
+    return migrateSeedResult(JSON.parse(line.toString()) as Fields) as unknown as SeedResult;
   } catch {
     return null;
   }

@@ -33,7 +33,7 @@ export interface TestAllRecord {
   readonly clew: string;
   readonly system: string;
   readonly startedAt: string;
-  /** The checks that none of the tests has made. Absent up to release 0.10.0. */
+  /** The checks that none of the tests has made. */
   readonly notChecked?: readonly SkippedCheck[];
   /** A combination has no runs if the command ended before its turn. */
   readonly tests: readonly (Combination & { readonly runs: readonly CombinationRun[] })[];

@@ -8,7 +8,7 @@ import { isFull } from '../history/writer.ts';
 import { storeError, codeOf, runFile } from './layout.ts';
 import type { TraceRecord } from './run.ts';
 import { fieldsOf } from '../core/json.ts';
-import { earlierVerb } from './earlier-sentences.ts';
+import { migrateTraceRecord } from './migrations/trace.ts';
 import { traceBound, traceLimits, type TraceGap, type TraceLimits } from './trace-bound.ts';
 
 const bufferCharacters = 64 * 1024;
@@ -126,8 +126,8 @@ export const isDecision = ({ kind, name }: TraceRecord): boolean => kind === 'ga
 /** A node's account of a decision, from `env.explain`. */
 export const isExplanation = ({ kind, name }: TraceRecord): boolean => kind === 'gauge' && name === 'explanation';
 /** What a node's disk lost when the node went down. The name says what, as in `loses all 57 unsynced bytes of log`. */
-export const isDiskLoss = ({ kind, name, detail, origin }: TraceRecord): boolean =>
-  kind === 'file' && origin === undefined && (fieldsOf(detail)['verb'] ?? earlierVerb(name)) === 'loses';
+export const isDiskLoss = ({ kind, detail, origin }: TraceRecord): boolean =>
+  kind === 'file' && origin === undefined && fieldsOf(detail)['verb'] === 'loses';
 /** Something that a restarted node has read from its disk. */
 export const isRecovery = isOneOf('recovery');
 /** One of the last changes to its files that a restarting node has made. */
@@ -163,7 +163,7 @@ function parse(line: string): TraceRecord | null {
       typeof record.node === 'string' &&
       typeof record.kind === 'string' &&
       typeof record.name === 'string';
-    return whole ? (record as TraceRecord) : null;
+    return whole ? migrateTraceRecord(record as TraceRecord) : null;
   } catch {
     return null;
   }

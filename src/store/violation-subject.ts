@@ -1,6 +1,6 @@
 /**
  * Gives every violation a subject: the fields that it states, or else those that its sentence names. This is the only
- * reader of such sentences. It serves invariants that return a plain string, and the runs of earlier releases.
+ * reader of such sentences. It serves invariants that return a plain string, and stored runs without those fields.
  */
 
 import type { Finding } from '../../checkers/finding.ts';

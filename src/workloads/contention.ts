@@ -48,8 +48,6 @@ export interface PairOptions {
   readonly contention: Contention;
   /** The number of nodes, to which the threads are bound in turn. */
   readonly nodes: number;
-  /** Some pairs have no key in common. They still share logs, files and buffers, which a lock for each key does not protect. */
-  readonly pairsDifferentKeys?: boolean;
   /** `lastIndex` is where in the history the latest fault was in place, and infinite while one is starting. */
   readonly faults: () => { readonly lastIndex: number; readonly isPartitioned: boolean };
 }
@@ -178,7 +176,8 @@ function secondUpdate(
   const skew = writeSkewWith(first);
   const sharesKey = (call: Call): boolean => contention.keysOf(call).some((key) => keys.includes(key));
   const onOtherKeys = (call: Call) => (contention.keysOf(call).length > 0 && !sharesKey(call) ? call.value : undefined);
-  const wantsOtherKeys = options.pairsDifferentKeys === true && (pairCount + 1) % differentKeysEvery === 0;
+  // Updates of different keys still share logs, files and buffers, which a lock for each key does not protect.
+  const wantsOtherKeys = (pairCount + 1) % differentKeysEvery === 0;
   return (
     (wantsOtherKeys ? search(onOtherKeys) : null) ??
     (skew && search(skew)) ??

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { jsonLines } from '../../bench/known-bugs/campaign.ts';
 import { cachedRunner, campaignPlans, searchWithin, testPlan } from '../../bench/mutants/search.ts';
 import { packageRoot } from '../../src/core/package.ts';
-import { scenariosOf } from '../../src/runner/plan/read-scenarios.ts';
+import { scenariosOf } from '../../src/runner/plan/resolve-scenarios.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

@@ -5,7 +5,7 @@ import { append } from '../../checkers/append.ts';
 import { causal } from '../../checkers/causal/causal.ts';
 import { serverErrors } from '../../checkers/server-errors.ts';
 import type { Checker } from '../../checkers/verdict.ts';
-import { failuresOf } from '../../src/runner/check/failures.ts';
+import { failuresOf } from '../../src/store/failures.ts';
 import { dataChecker } from '../../src/workloads/index.ts';
 import { did, history, type Line } from './build.ts';
 

@@ -10,6 +10,7 @@ import type { CampaignRecord } from '../../src/store/campaign.ts';
 import { formatPlan, type RunPlan } from '../../src/store/plan.ts';
 import type { TestRecord } from '../../src/store/run.ts';
 import { clew } from './clew.ts';
+import { planFrom } from '../../src/store/read-plan.ts';
 
 let folder: string;
 let marker: string;
@@ -27,28 +28,32 @@ beforeAll(() => {
 beforeEach(() => rmSync(marker, { force: true }));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const plan = (): RunPlan => ({
-  format: 'clew-schedule',
-  version: 1,
-  clew: '0.1.0',
-  system: payload,
-  mutant: null,
-  workload: 'register',
-  nodes: ['n1'],
-  concurrency: 1,
-  seed: 1,
-  settings: {},
-  simulator: {},
-  progress: null,
-  course: {
-    kind: 'listed',
-    operations: [{ atMs: 1, thread: 0, f: 'read', key: 'a', value: null }],
-    faults: [],
-    healMs: [],
-  },
-});
+const plan = (): RunPlan =>
+  planFrom(
+    {
+      format: 'clew-schedule',
+      version: 1,
+      clew: '0.1.0',
+      system: payload,
+      mutant: null,
+      workload: 'register',
+      nodes: ['n1'],
+      concurrency: 1,
+      seed: 1,
+      settings: {},
+      simulator: {},
+      progress: null,
+      course: {
+        kind: 'listed',
+        operations: [{ atMs: 1, thread: 0, f: 'read', key: 'a', value: null }],
+        faults: [],
+        healMs: [],
+      },
+    },
+    'the plan',
+  );
 
-const test = (): TestRecord => ({
+const test = (): Omit<TestRecord, 'plan'> => ({
   version: 1,
   clew: '0.1.0',
   runId: 'sent',

@@ -16,6 +16,7 @@ import { afterMicrotasks } from '../../src/sim/engine/timeline.ts';
 import type { CampaignRecord } from '../../src/store/campaign.ts';
 import { formatPlan, type ListedCourse, type RunPlan } from '../../src/store/plan.ts';
 import type { ResultsRecord } from '../../src/store/run.ts';
+import { planFrom } from '../../src/store/read-plan.ts';
 
 let store: string;
 beforeAll(() => (store = mkdtempSync(join(tmpdir(), 'clew-interrupt-'))));
@@ -78,7 +79,10 @@ function plan(count: number, more: Partial<RunPlan> = {}): RunPlan {
     simulator: {},
     progress: null,
   };
-  return { format: 'clew-schedule', version: 1, clew: '0.1.0', system: 'raft', nodes, ...rest, course, ...more };
+  return planFrom(
+    { format: 'clew-schedule', version: 1, clew: '0.1.0', system: 'raft', nodes, ...rest, course, ...more },
+    'the plan',
+  );
 }
 
 describe('an interrupt', { timeout: 180_000 }, () => {

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { crashOutput, describeFailure, isAbnormalExit, withNativeFailure } from '../../src/core/crash-output.ts';
 import { subclassOfOutput } from '../../src/core/first-error.ts';
 import { nothingPrinted, withLine } from '../../src/core/printed.ts';
-import { failuresOf, namedFailure } from '../../src/runner/check/failures.ts';
-import { acceptanceOf } from '../../src/store/acceptance.ts';
+import { failuresOf, namedFailure } from '../../src/store/failures.ts';
 import { printedStack } from '../../reports/stacks/crash.ts';
+import { isStoredAs } from '../../src/store/migrations/classes.ts';
 
 function failureOf(how: string, lines: readonly string[], loggedError?: string) {
   const printed = lines.reduce(withLine, nothingPrinted);
@@ -121,9 +121,10 @@ it.each([
   ['SIGABRT', libunwind, 'no peer', 'SIGABRT: this may fail as well › no peer'],
   ['SIGSEGV', [warning], undefined, `SIGSEGV: ${warning}`],
   ['code 2', goSignal(), undefined, 'code 2: gs     #x#'],
-])('an entry of accept still matches the class of release 0.10.0: %s, case %#', (how, lines, loggedError, earlier) => {
-  const entry = { failure: `crashes: db ended by itself with ${earlier}`, reason: 'known' };
-  expect(acceptanceOf([entry], failureOf(how, lines, loggedError) ?? '')).toBe(entry);
+])('a stored class of release 0.10.0 still matches: %s, case %#', (how, lines, loggedError, earlier) => {
+  expect(
+    isStoredAs(failureOf(how, lines, loggedError) ?? undefined, `crashes: db ended by itself with ${earlier}`),
+  ).toBe(true);
 });
 
 it('the report has the printed frames', () => {

@@ -18,6 +18,7 @@ import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { formatPlan } from '../../src/store/plan.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { testRules } from '../../src/runner/plan/rules.ts';
 
 const folder = temporaryFolder('other-machines');
 const overSsh = { system: 'raft', cluster: 'ssh', hosts: ['a.invalid', 'b.invalid', 'c.invalid'] } as const;
@@ -47,7 +48,7 @@ describe('hosts', () => {
   });
 
   it('are not in a plan, and a stored run does not connect to any', async () => {
-    const { plan } = await resolveOptions(overSsh);
+    const plan = { ...(await resolveOptions(overSsh)).plan, rules: testRules({}) };
     expect(plan.nodes).toEqual(['n1', 'n2', 'n3']);
     expect(formatPlan(plan)).not.toContain('invalid');
     const run = join(folder, 'sent.json');

@@ -7,11 +7,11 @@
 
 import { expect, it } from 'vitest';
 import type { History } from '../../src/history/operation.ts';
-import { classOf, failuresOf } from '../../src/runner/check/failures.ts';
+import { classOf, failuresOf } from '../../src/store/failures.ts';
 import { ranking } from '../../src/runner/check/races/findings.ts';
 import { dataChecker, workloads } from '../../src/workloads/index.ts';
 import { run, trialPlan } from '../runner/check/races/runs.ts';
-import { crashKind } from '../../src/runner/check/crash-classes.ts';
+import { crashKind } from '../../src/store/crashes.ts';
 
 it.each([
   [

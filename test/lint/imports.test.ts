@@ -58,6 +58,8 @@ const forbidden: readonly (readonly [arrow: string, rule: string])[] = [
   ['src/sim/thread -> src/sim/os/z', 'sim-shared'],
   ['reports/html/a -> reports/run/z', 'reports-html'],
   ['src/runner/m -> src/search/scenario/z', 'search-above-runner'],
+  ['reports/e -> src/store/migrations/z', 'migrations-where-read'],
+  ['src/store/migrations/a -> src/runner/z', 'migrations'],
   ['src/store/b -> checkers/z', 'store'],
   ['src/workloads/a -> src/runner/z', 'workloads'],
   ['src/core/errors -> src/history/z', 'core'],

@@ -135,6 +135,12 @@ describe('code anywhere', { tags: ['long'] }, () => {
     expect(await reported('src/core/errors.ts', text)).toContain(rule);
   });
 
+  it.each(['src/runner/a.ts', 'src/cli/a.ts', 'reports/a.ts'])('in %s may not read a version', async (file) => {
+    const text = 'export const isOld = (version: number): boolean => version < 9;';
+    expect(await reported(file, text)).toEqual(['no-restricted-syntax']);
+    expect(await reported('src/store/migrations/a.ts', text)).toEqual([]);
+  });
+
   it('may print in a benchmark, and export a default in a configuration file', async () => {
     expect(await reported('bench/lib/main.ts', 'console.log(1);\nexport {};')).toEqual([]);
     expect(await reported('vitest.config.ts', 'export default 1;')).toEqual([]);

@@ -8,7 +8,7 @@ import { fieldsOf } from '../../src/core/json.ts';
 import { withoutCheck } from '../../src/runner/plan/rules.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 import type { RunObserver, Tick } from '../../src/runner/execute/run-events.ts';
-import { scenariosOf } from '../../src/runner/plan/read-scenarios.ts';
+import { scenariosOf } from '../../src/runner/plan/resolve-scenarios.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import { simulate, type SimulateOptions } from '../../src/search/fuzz/execute/simulate.ts';

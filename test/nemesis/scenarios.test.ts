@@ -15,9 +15,8 @@ import { run } from '../runner/check/races/runs.ts';
 import { loadAnySystem, subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { familyMixes } from '../../src/runner/plan/family-mixes.ts';
-import { scenariosOf } from '../../src/runner/plan/read-scenarios.ts';
-import { extraSteps, scenarioMixes, type ScenarioMix } from '../../src/runner/plan/scenario-mixes.ts';
-import { rulesOf } from '../../src/runner/plan/rules.ts';
+import { scenariosOf } from '../../src/runner/plan/resolve-scenarios.ts';
+import { extraSteps, scenarioMixes, type ScenarioMix } from '../../nemesis/scenarios/mixes.ts';
 
 const ids = {
   system: './test/verdicts/ids.clew.mjs',
@@ -112,7 +111,7 @@ it('a long outage cuts off and then pauses each node in turn, and is listed with
     plan.nodes.flatMap((node) => ['partition', node]),
   );
   expect(outcome.lastedMs).toBeLessThan(100_000);
-  expect(outcome.listed().rules).toEqual(rulesOf(plan));
+  expect(outcome.listed().rules).toEqual(plan.rules);
 });
 
 it('a run whose start has a fault says so in the log of the node, and lists it in its schedule', async () => {

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { ClusterView } from '../../nemesis/scenarios/view.ts';
 import { Waits } from '../../nemesis/scenarios/waits.ts';
-import { classOf } from '../../src/runner/check/failures.ts';
+import { classOf } from '../../src/store/failures.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import { shrinkListed } from '../../src/search/fuzz/shrink/shrink-listed.ts';

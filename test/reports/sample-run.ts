@@ -11,7 +11,9 @@ import type { Json, Operation } from '../../src/history/operation.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import { value } from '../../reports/format/values.ts';
 import type { RunData } from '../../src/store/read.ts';
-import type { TestRecord, TraceRecord } from '../../src/store/run.ts';
+import type { TraceRecord } from '../../src/store/run.ts';
+import type { StoredTest } from '../../src/store/migrations/run.ts';
+import { migrateRun } from '../../src/store/migrations/run.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const threads = 10;
@@ -272,7 +274,7 @@ export function sampleRun({ seed = 7, stale = false, ratePerS = 100 }: SampleOpt
       ],
     },
   };
-  const test: TestRecord = {
+  const stored: StoredTest = {
     version: 1,
     clew: '0.1.0',
     runId: 'mi7k2q-5c4-1',
@@ -298,7 +300,7 @@ export function sampleRun({ seed = 7, stale = false, ratePerS = 100 }: SampleOpt
   };
   return {
     directory: 'store/raft/20261120T215501.123-4102938',
-    test,
+    test: migrateRun({ test: stored, results: null }, history, 'test.json').test,
     history,
     trace: traceOf(random(seed, 'trace'), faults),
     results: { version: 1, ...compose(checkers), tookMs: { run: 63_210, linearizable: 212 }, hash: null },

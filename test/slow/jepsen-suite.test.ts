@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
-import { classOf } from '../../src/runner/check/failures.ts';
+import { classOf } from '../../src/store/failures.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { shrinkListed } from '../../src/search/fuzz/shrink/shrink-listed.ts';
 import { hasFailed, searchSeeds } from '../seeds.ts';

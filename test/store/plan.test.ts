@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { formatPlan, type RunPlan } from '../../src/store/plan.ts';
-import { readPlan } from '../../src/store/read-plan.ts';
+import { planFrom, readPlan } from '../../src/store/read-plan.ts';
 
 let directory: string;
 beforeAll(async () => {
@@ -11,29 +11,32 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-const plan: RunPlan = {
-  format: 'clew-schedule',
-  version: 1,
-  clew: '0.1.0',
-  system: 'raft',
-  mutant: 'stale-read',
-  workload: 'register',
-  nodes: ['n1', 'n2', 'n3'],
-  concurrency: 2,
-  seed: 7,
-  settings: { electionSpreadMs: 50 },
-  simulator: {},
-  progress: null,
-  course: {
-    kind: 'listed',
-    operations: [
-      { atMs: 10, thread: 0, f: 'write', key: 'k1', value: 1 },
-      { atMs: 20, thread: 1, f: 'read', key: 'k1', value: null },
-    ],
-    faults: [{ kind: 'partition', edges: [['n1', 'n2']], atMs: 5, untilMs: null }],
-    healMs: [30],
+const plan: RunPlan = planFrom(
+  {
+    format: 'clew-schedule',
+    version: 1,
+    clew: '0.1.0',
+    system: 'raft',
+    mutant: 'stale-read',
+    workload: 'register',
+    nodes: ['n1', 'n2', 'n3'],
+    concurrency: 2,
+    seed: 7,
+    settings: { electionSpreadMs: 50 },
+    simulator: {},
+    progress: null,
+    course: {
+      kind: 'listed',
+      operations: [
+        { atMs: 10, thread: 0, f: 'write', key: 'k1', value: 1 },
+        { atMs: 20, thread: 1, f: 'read', key: 'k1', value: null },
+      ],
+      faults: [{ kind: 'partition', edges: [['n1', 'n2']], atMs: 5, untilMs: null }],
+      healMs: [30],
+    },
   },
-};
+  'the plan',
+);
 
 async function read(text: string): Promise<RunPlan> {
   const path = join(directory, 'schedule.json');

@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { finalRestartShape, nemesisRecord, nodesHit } from '../../src/history/nemesis-record.ts';
-import { classOf } from '../../src/runner/check/failures.ts';
+import { classOf } from '../../src/store/failures.ts';
 import type { Outcome } from '../../src/runner/execute/outcome.ts';
 import { withoutCheck } from '../../src/runner/plan/rules.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';

@@ -46,8 +46,7 @@ export interface TraceAbout {
   /** A hash for each part. Runs that are identical up to that part have the same hash. */
   readonly marks: readonly string[];
   readonly turns: readonly Turn[];
-  /** Absent in the exports of earlier releases. */
-  readonly verdict?: { readonly answer: VerdictStatus; readonly reason: string; readonly faults: string };
+  readonly verdict: { readonly answer: VerdictStatus; readonly reason: string; readonly faults: string };
   /** Each checker's verdict and reason. */
   readonly checkers: readonly (readonly [name: string, text: string])[];
   /** Excludes settings that differ between any two runs. */

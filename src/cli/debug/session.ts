@@ -11,7 +11,7 @@ import type { History } from '../../history/operation.ts';
 import { formatOperation } from '../../history/writer.ts';
 import type { Outcome } from '../../runner/execute/outcome.ts';
 import { subjectOf } from '../../runner/resolve/extensions.ts';
-import { classOf } from '../../runner/check/failures.ts';
+import { classOf } from '../../store/failures.ts';
 import { openRun, toItsEnd } from '../../runner/replay/replay.ts';
 import { outcomeOf, recordedOf, type Recorded } from '../../runner/replay/replay-outcome.ts';
 import {

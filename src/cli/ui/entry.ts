@@ -7,13 +7,14 @@ import { entryStates, type Cause, type Entry, type EntryState } from '../../../r
 import { attempt, messageOf } from '../../core/errors.ts';
 import { fieldsOf, isObject, type Fields, type Json } from '../../core/json.ts';
 import { generalized } from '../../core/cause.ts';
-import { classOf, failureOf, nameNow } from '../../runner/check/failures.ts';
+import { classOf, failureOf } from '../../store/failures.ts';
 import { campaignFile, seedCount, type CampaignAsked, type Suspect, type Undecided } from '../../store/campaign.ts';
 import { readIfThere, runFile } from '../../store/layout.ts';
 import { readRevision } from '../../store/nights-file.ts';
 import type { Place } from './places.ts';
 import type { CheckTotal } from '../../store/check-totals.ts';
-import { earlierError } from '../../store/earlier-sentences.ts';
+import { migrateCampaign } from '../../store/migrations/campaign.ts';
+import { migrateVerdicts } from '../../store/migrations/results.ts';
 
 /** Never rejects: an unreadable folder gets the state `unreadable`. */
 export async function entryOf(place: Place): Promise<Entry> {
@@ -100,7 +101,7 @@ async function aboutRun({ directory }: Place): Promise<Fields> {
     return { ...about, state: 'unfinished', reason: 'It ended without a verdict, or is still running.' };
   }
   const took = Object.values(fieldsOf(results['tookMs'])).reduce<number>((sum, ms) => sum + Number(ms), 0);
-  return { ...about, ...judged(results), tookMs: took };
+  return { ...about, ...judged(migrateVerdicts(results, test['clew'])), tookMs: took };
 }
 
 /** The state of a finished run, and its failure classes. */
@@ -117,7 +118,7 @@ function judged(results: Fields): Fields {
   if (valid === true) return { state: 'valid' };
   const broke: (Verdict & { readonly error?: unknown }) | undefined = verdicts.find(([name]) => name === 'run')?.[1];
   if (broke?.reason !== undefined) {
-    const why = typeof broke.error === 'string' ? broke.error : earlierError(broke.reason);
+    const why = typeof broke.error === 'string' ? broke.error : broke.reason;
     return { state: 'broke', causes: causedBy(`broke: ${generalized(why)}`), reason: why };
   }
   if (verdicts.some(([name]) => name === 'interrupted')) return { state: 'interrupted', reason };
@@ -126,7 +127,7 @@ function judged(results: Fields): Fields {
 }
 
 async function aboutCampaign({ directory }: Place, isNight: boolean): Promise<Fields> {
-  const record = (await read(directory, campaignFile(directory, 'campaign'))) ?? {};
+  const record = migrateCampaign((await read(directory, campaignFile(directory, 'campaign'))) ?? {});
   const timing = await read(directory, campaignFile(directory, 'timing'));
   const { asked: askedFields, failures } = record;
   const [runs = 0, failed = 0, unknown = 0] = ['runs', 'failed', 'unknown'].map((name) => Number(record[name] ?? 0));
@@ -157,7 +158,7 @@ async function aboutCampaign({ directory }: Place, isNight: boolean): Promise<Fi
     faults: asked.faults,
     causes: [
       ...classes.map(({ failure, count = 1 }) => ({
-        cause: nameNow(typeof failure === 'string' ? failure : '?'),
+        cause: typeof failure === 'string' ? failure : '?',
         times: count,
       })),
       ...(unknown === 0 ? [] : [{ cause: 'undecided', times: unknown }]),

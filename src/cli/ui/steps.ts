@@ -22,29 +22,18 @@ import { readable } from '../../../reports/format/readable.ts';
 import { count } from '../../../reports/format/values.ts';
 import { shortReason } from '../../../reports/run/short-reason.ts';
 import { pairs } from '../../history/pairs.ts';
-import { hasPlainFile, runFile, readIfThere } from '../../store/layout.ts';
+import { hasPlainFile, runFile } from '../../store/layout.ts';
 import { shownRun, type ShownRun } from '../../../reports/run/shown-run.ts';
-import type { TraceRecord, ResultsRecord, TestRecord } from '../../store/run.ts';
+import type { TraceRecord } from '../../store/run.ts';
 import { readTrace } from '../../store/trace.ts';
 import { dataFile } from '../../store/page-data.ts';
 import { processNames } from './process-names.ts';
 import type { Found } from './store-index.ts';
 import { turnsOf } from './turns.ts';
-import { CompactHistory } from '../../history/compact-history.ts';
-import { readCompactHistory } from '../../history/read-compact.ts';
+import { readCompactRecords } from '../../store/read.ts';
 
-/** Reads a run without its trace, which may be larger than all other files together. */
-async function readWithoutTrace(directory: string): Promise<ShownRun> {
-  const test = JSON.parse((await readIfThere(directory, runFile(directory, 'test'))) ?? '{}') as TestRecord;
-  const results = JSON.parse(
-    (await readIfThere(directory, runFile(directory, 'results'))) ?? 'null',
-  ) as ResultsRecord | null;
-  const path = runFile(directory, 'history');
-  const history = (await hasPlainFile(directory, path))
-    ? readCompactHistory(path, { tolerateCut: true })
-    : new CompactHistory();
-  return shownRun({ directory, test, results, history, trace: [], explanation: null, logs: [], notes: [] });
-}
+const readWithoutTrace = async (directory: string): Promise<ShownRun> =>
+  shownRun({ ...(await readCompactRecords(directory)), trace: [], explanation: null, logs: [] });
 
 /** A part with this many steps loads and renders in a few milliseconds. */
 const defaultStepsPerPart = 200;

@@ -33,7 +33,7 @@ const systemFolder = /^\/(?:tmp|usr|etc|var|var\/tmp|root|home|opt|run|nodes)?$/
 export interface RealFilesOptions {
   /** The module that defines the system. */
   readonly module: string;
-  /** Absent: programs see the machine as it is, as in the runs of earlier releases. */
+  /** Absent for a run that is never replayed elsewhere, such as a scripted test: programs see the machine as it is. */
   readonly portable?: {
     /** False where Node.js programs run: their loader resolves real paths. */
     readonly movesProject: boolean;

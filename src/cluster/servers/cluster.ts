@@ -38,7 +38,7 @@ import { Supervisor } from './supervisor.ts';
 import { nodeVersions } from './versions.ts';
 import { watch, type Watch } from './watch.ts';
 import { testRunner } from './test-runner.ts';
-import { countsCrashes, GroupRestarts } from './group-restarts.ts';
+import { GroupRestarts } from './group-restarts.ts';
 import { crashOutput } from '../../core/crash-output.ts';
 import { takeRemarks } from './remarks.ts';
 import { UseRecord } from './use-record.ts';
@@ -240,7 +240,7 @@ interface ServerContext {
 }
 
 /** The parts that start, stop and damage nodes. All of them learn from `starts` whether a node is ready. */
-function nodeControls(context: ServerContext, { runId, faultNeeds = [], pollsStarts = false }: ServerOptions) {
+function nodeControls(context: ServerContext, { runId, faultNeeds = [] }: ServerOptions) {
   const { system, site, driver, parts, own: nodes, platform } = context;
   const needs = neededBy(system);
   const call = (what: 'ready' | 'afterEachStart' | 'status', node: string) =>
@@ -253,7 +253,6 @@ function nodeControls(context: ServerContext, { runId, faultNeeds = [], pollsSta
     site,
     parts,
     call,
-    pollsRestarts: pollsStarts || needs.length > 0 || countsCrashes(system),
     hasNeeds: needs.length > 0,
     mayBeReady: (node) => supervisor.isCalm(node) && !members.awaitsJoin(node),
     onReady: (node) => supervisor.becameReady(node),

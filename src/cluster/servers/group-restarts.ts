@@ -31,7 +31,7 @@ interface GroupRestartOptions {
 }
 
 /** Whether it matters to the definition how many nodes have yet to be ready again. */
-export const countsCrashes = (system: ServerSystem): boolean =>
+const countsCrashes = (system: ServerSystem): boolean =>
   definitionsOf(system).some((one) => (one.crashesAtOnce ?? one.restartGroup) !== undefined);
 
 type Group = readonly NodeId[];

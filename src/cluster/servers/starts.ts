@@ -19,8 +19,6 @@ export interface StartsOptions {
   readonly parts: Parts;
   /** Calls this function of the definition, and rejects with its error. */
   readonly call: (what: 'ready' | 'afterEachStart', node: NodeId) => Promise<unknown>;
-  /** Poll after every restart. Otherwise only a node with steps to run is polled, and the others are asked on demand. */
-  readonly pollsRestarts: boolean;
   readonly hasNeeds: boolean;
   /** False while a restarted node can't count as ready, whatever it responds. */
   readonly mayBeReady: (node: NodeId) => boolean;
@@ -50,12 +48,11 @@ export class Starts implements NodeStarts {
 
   /** Called for every start, before the node's programs run. */
   began(node: NodeId): void {
-    const { site, parts, pollsRestarts } = this.#options;
+    const { site, parts } = this.#options;
     const { runs } = parts.of(this.#machineOf(node));
     const lacksEachStartStep = runs.afterEachStart !== undefined;
-    const hasSteps = lacksEachStartStep || (this.#wiped.has(node) && runs.afterStart !== undefined);
     // The start of the cluster waits for its nodes itself.
-    const isPolled = this.hasServed(node) && (pollsRestarts || hasSteps);
+    const isPolled = this.hasServed(node);
     const start = { sinceMs: site().clock.now(), isPolled, lacksEachStartStep, lastError: null, tookMs: null };
     this.#latest.set(node, start);
     if (isPolled) void this.#poll(node, start);

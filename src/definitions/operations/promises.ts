@@ -247,7 +247,7 @@ export interface Recorded {
   readonly request?: { readonly line: string; readonly body: Json };
   /** It is a GraphQL request whose response had no errors, which the status does not show. */
   readonly isGraphqlSuccess?: boolean;
-  /** Its name in schedules of release 0.4, if that differs. */
+  /** Another name under which stored schedules may have it. */
   readonly formerName?: string;
   /** The fields that tell it from other requests to its route, such as `grant_type=refresh_token`. */
   readonly distinction?: string;

@@ -14,7 +14,7 @@ import { buildPrograms } from './programs.ts';
 
 /** The fields of a plan that describe its cluster. */
 type ClusterPlan = Pick<RunPlan, 'cluster' | 'mutant' | 'settings' | 'nodes' | 'needs' | 'seed' | 'simulator'> &
-  Partial<Pick<RunPlan, 'course' | 'without' | 'startSeed' | 'portable' | 'installation' | 'pack' | 'rules'>>;
+  Partial<Pick<RunPlan, 'course' | 'without' | 'startSeed' | 'installation' | 'pack' | 'rules'>>;
 
 /** Pings are off unless the plan enables them: they only measure whether faults take effect. */
 export const simulatorOf = (
@@ -29,8 +29,6 @@ export const simulatorOf = (
 type LoadedSystem = Pick<Subject, 'system' | 'module' | 'hosts' | 'pods'> & Partial<Pick<Subject, 'workload'>>;
 
 const workloadClientOf = ({ workload }: LoadedSystem) => workload?.ownClient && { workloadClient: workload.ownClient };
-
-const pollsStarts = ({ rules }: ClusterPlan): boolean => rules?.checks.includes('polls-starts') === true;
 
 async function engineFor({ faultNeeds }: Pick<ClusterOptions, 'faultNeeds'>) {
   const inNodes: readonly string[] = packetCapabilitiesBy('node');
@@ -55,7 +53,6 @@ export async function clusterOf(
     ...own,
     nodes: machinesOf(plan),
     seed,
-    pollsStarts: pollsStarts(plan),
     recordsInputs: plan.without?.includes('invariants') !== true,
   };
   if (isRemote(kind))
@@ -131,7 +128,6 @@ export async function exactCluster(
     return simulatedServices({
       ...options,
       startSeed: plan.startSeed,
-      pollsStarts: pollsStarts(plan),
       realFiles: own.realFiles ?? realFilesFor(plan, { system, module, settings }),
       deployment: { system, module, mutant, settings, ...workloadClientOf(subject) },
     });

@@ -43,7 +43,7 @@ export function installationChange(
 ): string | null {
   const [digestsBefore, digestsNow] = [recorded, now].map(({ files }) => new Set(Object.values(files)));
   const unlike = Object.keys(now.files).filter((path) => recorded.files[path] !== now.files[path]);
-  // Runs of earlier releases have the project's real path.
+  // A recorded file may have the project's real path.
   const moved = unlike.filter((path) => !(path in recorded.files) && digestsBefore?.has(now.files[path] ?? ''));
   const isGone = (path: string): boolean =>
     !(path in now.files) && digestsNow?.has(recorded.files[path] ?? '') !== true && !isInstalled(path);

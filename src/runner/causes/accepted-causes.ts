@@ -4,7 +4,7 @@ import type { Acceptance } from '../../store/acceptance.ts';
 import type { Outcome } from '../execute/outcome.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import type { Subject } from '../resolve/extensions.ts';
-import { classOf, type RunFailure } from '../check/failures.ts';
+import { classOf, type RunFailure } from '../../store/failures.ts';
 import { needsProbing, withCauses } from './probe.ts';
 
 /** The failures of the run, with their causes if `accept` depends on them. Says why an entry does not match. */

@@ -12,10 +12,11 @@ import { executePlan } from '../execute/execute-plan.ts';
 import type { Outcome } from '../execute/outcome.ts';
 import { abilitiesOfSystem } from '../resolve/abilities.ts';
 import type { Subject } from '../resolve/extensions.ts';
-import { classOf, timeOfFailure, type RunFailure } from '../check/failures.ts';
+import { classOf, timeOfFailure, type RunFailure } from '../../store/failures.ts';
 import { factorsOf, withoutFactors, type Factor, type Plan } from './factors.ts';
 import { anomalyOf, isWrongData } from './wrong-data.ts';
-import { reactions, withRules } from '../plan/rules.ts';
+import { withRules } from '../plan/rules.ts';
+import { reactions } from '../../store/rules.ts';
 
 type FailingRun = Pick<Outcome, 'failures' | 'history' | 'verdicts' | 'listed'>;
 

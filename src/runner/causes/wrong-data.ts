@@ -7,7 +7,7 @@ import type { History, Json } from '../../history/operation.ts';
 import { pairs } from '../../history/pairs.ts';
 import { register } from '../../workloads/register.ts';
 import type { Subject } from '../resolve/extensions.ts';
-import type { RunFailure } from '../check/failures.ts';
+import type { RunFailure } from '../../store/failures.ts';
 
 export function isWrongData({ check, subclass }: RunFailure, { system, workload }: Subject): boolean {
   if (check === 'replicas-agree') return subclass === 'different data';

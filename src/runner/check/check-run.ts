@@ -12,7 +12,7 @@ import type { RunPlan } from '../../store/plan.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
 import { withLastHarm } from './bad-disk.ts';
 import { applyCheckTable } from './check-table.ts';
-import { failureOf, failuresOf, leadingWith, type RunFailure } from './failures.ts';
+import { failureOf, failuresOf, leadingWith, type RunFailure } from '../../store/failures.ts';
 import type { FinishedRun } from './finished-run.ts';
 import type { Judged } from './races/judge-run.ts';
 import { checkInvariants } from './reexecution.ts';

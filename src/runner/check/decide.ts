@@ -4,7 +4,7 @@ import { compose, type Valid } from '../../../checkers/verdict.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { FailureNames } from '../../core/subclass.ts';
 import { acceptanceOf, type AcceptedFailures, type Acceptance } from '../../store/acceptance.ts';
-import { namedFailure, type RunFailure } from './failures.ts';
+import { classOf, namedFailure, type RunFailure } from '../../store/failures.ts';
 import type { Verdicts } from './results.ts';
 
 export interface Decision {
@@ -18,7 +18,7 @@ export interface Decision {
 
 /** Marks the accepted failures. The run's verdict is the worst of its results, apart from those whose failures are all accepted. */
 export function decide(verdicts: Verdicts, found: readonly RunFailure[], accept: readonly Acceptance[]): Decision {
-  const excuseOf = (one: RunFailure): string | undefined => acceptanceOf(accept, namedFailure(one))?.reason;
+  const excuseOf = (one: RunFailure): string | undefined => acceptanceOf(accept, classOf(one))?.reason;
   const failures = found.map((one) => ({
     ...namedFailure(one),
     ...omitUndefined({ accepted: excuseOf(one) }),

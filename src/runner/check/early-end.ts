@@ -3,7 +3,6 @@
 import { judge } from '../../../checkers/verdict.ts';
 import { mayMatchCheck } from '../../store/acceptance.ts';
 import type { RunPlan } from '../../store/plan.ts';
-import { rulesOf } from '../plan/rules.ts';
 import { isServerCluster } from '../resolve/abilities.ts';
 import type { Demands } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
@@ -17,7 +16,7 @@ interface RunParts {
 
 /** Whether a failure of this check cuts the run short. */
 export function isFatalCheck({ plan, subject }: RunParts, check: string): boolean {
-  const { endsEarly } = rulesOf(plan);
+  const { endsEarly } = plan.rules;
   return (
     endsEarly !== undefined &&
     isServerCluster(subject.system, plan.nodes.length) &&

@@ -130,7 +130,6 @@ const modelsToPlace = ({
 /** Checks the errors and timeouts of servers. */
 export function errorCheckers({
   plan,
-  rules,
   timeouts,
   subject: { system },
   cluster,
@@ -153,8 +152,8 @@ export function errorCheckers({
   });
   const withinMs = timeouts.hungCallMs;
   return [
-    ...(rules.checks.includes('server-errors') && operations !== undefined ? [errors] : []),
-    ...(rules.checks.includes('hung-calls') && system.everyCallReturns === true
+    ...(operations !== undefined ? [errors] : []),
+    ...(system.everyCallReturns === true && plan.course.kind !== 'steps'
       ? [hungCalls({ withinMs, mayFail, untilMs, describe })]
       : []),
   ];

@@ -5,7 +5,7 @@ import type { NodeId } from '../../definitions/protocol.ts';
 import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { restartProbe } from '../../core/roles.ts';
-import { crashOf } from './crash-classes.ts';
+import { crashOf } from './crash-record.ts';
 import type { Watcher } from './watcher.ts';
 
 const logLinesMax = 12;

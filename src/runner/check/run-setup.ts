@@ -4,14 +4,13 @@ import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { RunRules } from '../../store/rules.ts';
-import type { ServiceRules } from '../plan/rules.ts';
 import type { RunKind } from '../plan/run-kind.ts';
 import type { Timeouts } from '../plan/timeouts.ts';
 import type { Abilities } from '../resolve/abilities.ts';
 import type { Demands } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
 
-export interface RunSetup extends ServiceRules {
+export interface RunSetup {
   /** The nodes, the operations and the faults of the run, as `schedule.json` stores them. */
   readonly plan: RunPlan;
   /** The code that the plan names: the system under test, the workload and the kinds of fault. */

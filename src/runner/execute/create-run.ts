@@ -5,10 +5,9 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { RunEnd } from '../check/finished-run.ts';
 import type { RunSetup } from '../check/run-setup.ts';
-import { scenariosOf } from '../plan/read-scenarios.ts';
-import { serviceRulesOf, rulesOf } from '../plan/rules.ts';
+import { scenariosOf } from '../plan/resolve-scenarios.ts';
 import { runKindOf } from '../plan/run-kind.ts';
-import { timeoutsOfPlan } from '../plan/timeouts.ts';
+import { timeoutsOf } from '../plan/timeouts.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
 import { demandsOf } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
@@ -33,11 +32,10 @@ export function createRun(plan: RunPlan, subject: Subject, cluster: Cluster, hoo
     cluster,
     kind: runKindOf(plan),
     can,
-    rules: rulesOf(plan),
-    ...serviceRulesOf(plan),
-    timeouts: timeoutsOfPlan(plan, subject.system),
+    rules: plan.rules,
+    timeouts: timeoutsOf(subject.system),
     demands: demandsOf(plan, subject, hooks.checkBudgetMs ?? defaultBudgetMs, cluster.tests),
-    scenarios: scenariosOf(plan, can),
+    scenarios: scenariosOf(plan),
     time,
   };
   const feed = new WatcherFeed(setup);

@@ -76,7 +76,7 @@ async function withClients(run: Run, work: (course: Course) => Promise<void>): P
   time.stop();
   end.isComplete = !run.abort.signal.aborted;
   await feed.stop('last-operation');
-  // Schedules of protocols that were stored without the later checks keep their hashes.
+  // The hash of a protocol's run ends with its history, so the later checks can't change it.
   if (cluster.runsServers !== true) end.hash ??= cluster.hash();
 }
 

@@ -11,7 +11,7 @@ import { isIdleHold } from '../plan/planned-faults.ts';
 /** The plan with every operation and fault listed as it happened, and with the checks of the run. */
 export function listedPlan(run: Run): RunPlan {
   const { plan, faults, recorder, watchers, end } = run;
-  if (plan.course.kind !== 'drawn') return withRules(plan);
+  if (plan.course.kind !== 'drawn') return plan;
   const operations = operationRecords(recorder, plan);
   const { faults: all, healMs: healed } = faults.listed();
   const progress = watchers.service.progress?.phase() ?? null;

@@ -24,7 +24,6 @@ import type { FaultControl } from '../../cluster/faults.ts';
 import { messageOf } from '../../core/errors.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
 import { baseName, faultStep } from '../../history/nemesis-record.ts';
-import { rulesOf } from '../plan/rules.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
 import { CommandWatch } from '../check/commands.ts';
 import { crashLimit } from '../../../nemesis/selection/crash-limit.ts';
@@ -68,7 +67,7 @@ export function runFaults(run: RunSetup, onViolation: (event: NodeEvent) => void
   const { system, faults: kinds } = run.subject;
   const { course } = plan;
   const { schedule, lasting } = course.kind === 'drawn' ? course : { schedule: [], lasting: [] };
-  const isMeasured = rulesOf(plan).measuresFaults;
+  const isMeasured = plan.rules.measuresFaults;
   const isReactive = reactiveOf(plan) !== undefined;
   const nodeCalls = nodeCallsWatch(run);
   const { target: plain, ...state } = faultTarget(plan, system, cluster, time);
@@ -119,7 +118,7 @@ export function runFaults(run: RunSetup, onViolation: (event: NodeEvent) => void
 /** What every fault goes through: it is recorded, merged with the other active ones, and then applied to the cluster. */
 function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { startMs, nowMs }: RunTime) {
   const { course, nodes, concurrency } = plan;
-  const isMeasured = rulesOf(plan).measuresFaults;
+  const isMeasured = plan.rules.measuresFaults;
   const healMs: number[] = [];
   const memory = memoryBudget(system.budget, nodes.length);
   const clientFaults = new ClientFaults(concurrency);
@@ -134,7 +133,7 @@ function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { star
     clientFaults,
     system.maxClockSkewMs,
   );
-  // The listed plan of a reactive test has to give the same run. Timed tests keep the times of earlier releases.
+  // The listed plan of a reactive test has to give the same run.
   const waits = !isMeasured || (reactiveOf(plan) !== undefined && cluster.faults.capabilities.real !== true);
   const recording = recordingTarget(merging, startMs, { waits });
   const target: RecordingTarget = {

@@ -9,7 +9,7 @@ import { settingsFor } from '../resolve/demands.ts';
 import type { Run } from './run.ts';
 
 export function optionsOf(
-  { plan, subject: { system }, cluster, can, demands, history, watchers, requiresService, timeouts }: Run,
+  { plan, subject: { system }, cluster, can, demands, history, watchers, timeouts }: Run,
   mix: DrawnCourse['mix'],
 ): WorkloadOptions {
   const { isConvergence, isWeakerModel, settling } = demands;
@@ -33,7 +33,6 @@ export function optionsOf(
     hostile,
     settings: settingsFor(system, plan.settings),
     valueOffset: loadOptionsOf(plan)?.valueOffset,
-    drainsGroups: requiresService,
     methods: cluster.clients?.methods,
     ...promised,
     ...failover,

@@ -21,7 +21,7 @@ import { runFiles } from '../../store/run.ts';
 import { executePlan } from '../execute/execute-plan.ts';
 import { subjectOf } from '../resolve/extensions.ts';
 import { ownPartsOf } from '../resolve/own-parts.ts';
-import { classOf } from '../check/failures.ts';
+import { classOf } from '../../store/failures.ts';
 import { isModulePath, type NamedExtensions } from '../resolve/modules.ts';
 import { outcomeOf, recordedOf, type ReplayOutcome } from '../replay/replay-outcome.ts';
 import { openRun, toItsEnd } from '../replay/replay.ts';
@@ -66,8 +66,6 @@ export async function packRun({ run, named, output, codeOf, allowsSecrets, signa
     throw refusal(`it ran on ${plan.cluster}, and only a simulated run can be repeated exactly`);
   if (isServers && system.compose !== undefined)
     throw refusal('packs hold no images: send the run with its compose project');
-  if (isServers && plan.portable !== true)
-    throw refusal('an earlier release has recorded it, so it depends on its path: run the test again');
 
   const recorded = recordedOf(await readCompactRun(directory, { keepTrace: () => false }), plan);
   const realFiles = isServers

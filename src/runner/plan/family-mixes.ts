@@ -2,7 +2,7 @@
 
 import type { ScenarioName } from '../../../nemesis/scenarios/library.ts';
 import type { Family } from '../../definitions/protocol.ts';
-import { scenarioMixes, type ScenarioMix } from './scenario-mixes.ts';
+import { scenarioMixes, type ScenarioMix } from '../../../nemesis/scenarios/mixes.ts';
 
 const { test } = scenarioMixes;
 

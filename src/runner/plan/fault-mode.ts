@@ -12,7 +12,7 @@ import { withDuplicates } from './family-mixes.ts';
 import { mixOf, type SearchPolicy } from './policy.ts';
 import { familyOf } from '../../definitions/families.ts';
 import { resolveScenarios } from './resolve-scenarios.ts';
-import type { ScenarioMix } from './scenario-mixes.ts';
+import type { ScenarioMix } from '../../../nemesis/scenarios/mixes.ts';
 import type { TestDisks } from './test-disks.ts';
 
 export interface FaultContext {

@@ -2,7 +2,7 @@
 
 import type { Family } from '../../definitions/protocol.ts';
 import { singleNodeMix, familyMixes } from './family-mixes.ts';
-import { scenarioMixes, type ScenarioMix } from './scenario-mixes.ts';
+import { scenarioMixes, type ScenarioMix } from '../../../nemesis/scenarios/mixes.ts';
 
 /** The heuristics of the search, each with what happens without it. */
 export const layers = {

@@ -6,7 +6,8 @@ import { omitUndefined } from '../../core/omit-undefined.ts';
 import { random } from '../../core/random.ts';
 import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
 import { hasLayer, type Layer, type SearchPolicy } from './policy.ts';
-import { extraSteps, type ScenarioMix } from './scenario-mixes.ts';
+import { extraSteps, type ScenarioMix } from '../../../nemesis/scenarios/mixes.ts';
+import type { RunPlan } from '../../store/plan.ts';
 
 export interface ScenarioTarget {
   readonly seed: number;
@@ -67,7 +68,6 @@ export function resolveScenarios(
     firstConditions: has('conditions') ? mix.firstConditions : [],
     firstAreHardest: mix.firstAreHardest,
     ...(mix.fillsTable === true && has('table') && { fillsTable: true }),
-    awaitsLeader: true,
     random: [...mix.random, ...lag],
     ...(last.length > 0 && { last }),
     ...(hasVersionPhases && { hasVersionPhases }),
@@ -86,6 +86,16 @@ export function resolveScenarios(
     },
   };
   return withoutNames(plan, [...policy.off, ...(mix.omitted ?? []), ...(hasMovingSessions ? [] : ['laggingReplicas'])]);
+}
+
+/** What the run plays, given its `opening` and `avoid`. Null if it has timed faults, trials or a list. */
+export function scenariosOf({
+  course,
+  opening,
+  avoid = [],
+}: Pick<RunPlan, 'course' | 'opening' | 'avoid'>): ScenarioPlan | null {
+  if (course.kind !== 'drawn' || course.scenarios === undefined) return null;
+  return withoutNames({ ...course.scenarios, ...(opening && { essentials: [], first: opening }) }, avoid);
 }
 
 /** Removes these scenarios, extra steps and conditions. */

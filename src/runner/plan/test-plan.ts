@@ -11,19 +11,18 @@ import { schedule, shortestLimitMs } from '../../../nemesis/schedule.ts';
 import type { Capabilities } from '../../cluster/faults.ts';
 import { lateCopiesUs } from '../../cluster/network-model/network.ts';
 import { simulatedWorld } from '../../sim/capabilities.ts';
-import { simulatorDefaults, type SimulatorKnobs } from '../../sim/engine/knobs.ts';
-import { knobsOf, traitsOf } from '../../sim/engine/draw-knobs.ts';
+import type { SimulatorKnobs } from '../../sim/engine/knobs.ts';
+import { measurable, knobsOf, traitsOf } from '../../sim/engine/draw-knobs.ts';
 import { mixedKind } from '../../core/roles.ts';
 import { random } from '../../core/random.ts';
 import { baseName } from '../../history/nemesis-record.ts';
-import { machinesOf, overlappingUpdates, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
+import { machinesOf, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
 import type { TestRecord } from '../../store/run.ts';
 import { judgedBy, systemUnder, type Subject } from '../resolve/extensions.ts';
 import { faultsFor, omittedFaults, type FaultTarget } from '../resolve/fault-selection.ts';
 import type { ResolvedOptions } from '../resolve/resolve-test.ts';
 import type { Selection } from '../resolve/select-cluster.ts';
 import { planFaults, injectedKinds, type FaultContext, type FaultPlan } from './fault-mode.ts';
-import { portableFor } from './portable.ts';
 import { commandOf } from '../resolve/test-options.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
 import { faultsOfClasses } from '../../definitions/bad-disk.ts';
@@ -207,7 +206,7 @@ export function planTest(
   const hasScenarios = faults.scenarios !== undefined;
   const plan: RunPlan = {
     ...options.plan,
-    ...(kind === 'sim' ? portableFor(system) : { cluster: kind }),
+    ...(kind !== 'sim' && { cluster: kind }),
     seed,
     settings: {
       ...(disks.classes.length > 0 && system.badDisk?.settings),
@@ -239,19 +238,9 @@ function drawCourse(run: ResolvedRun, { intervalS, scenarios, isTimed }: FaultPl
     asked: injectedKinds(options),
     schedule: isTimed ? withRowsFirst(drawn, run) : drawn,
     // The clients of a protocol all go to its leader, where they meet anyway.
-    ...(can.runPrograms && overlappingUpdates),
+    ...(can.runPrograms && { hasConflictingUpdates: true as const }),
     ...valueOffsetFor(options.system),
     ...(scenarios && { reactive: { untilMs: healingTimeMs(options.plan.course.timeLimitS) }, scenarios }),
   };
   return run.mayReact ? withVariety(course, options, capabilities) : course;
 }
-
-/**
- * The simulator settings of a test. Pings measure its faults. Clients are anonymous, as in the stored runs
- * of 0.1.0, which have no plan and are replayed with these settings.
- */
-export const measurable = (knobs: SimulatorKnobs): SimulatorKnobs => ({
-  ...knobs,
-  pingEveryUs: simulatorDefaults.pingEveryUs,
-  client: { ...knobs.client, anonymous: true },
-});

@@ -1,10 +1,8 @@
 /** Resolves the timeouts of a run from the definition's `recoversWithinS` and `settlesWithinS`. */
 
 import { defaultRecoveryS, isServerSystem, type ServerSystem } from '../../definitions/server.ts';
-import type { RunPlan } from '../../store/plan.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import type { SystemFace } from '../../definitions/protocol.ts';
-import { rulesOf } from './rules.ts';
 
 export interface Timeouts {
   /** How long an outage may last while a majority is up and connected. */
@@ -36,18 +34,13 @@ const beyondLeasesS = 35;
 
 type WithLimits = SystemFace & Pick<ServerSystem, LimitField | 'promises'>;
 
-export const timeoutsOfPlan = (plan: RunPlan, system: WithLimits): Timeouts =>
-  timeoutsOf(system, rulesOf(plan).checks.includes('extended-defaults'));
-
-/** `extendsDefaults` is the rule of that name. */
-export function timeoutsOf(system: WithLimits, extendsDefaults = false): Timeouts {
+export function timeoutsOf(system: WithLimits): Timeouts {
   const { recoversWithinS, settlesWithinS } = system;
   const declaredS = recoversWithinS ?? 0;
   const failoverMs = 1000 * (recoversWithinS ?? defaultRecoveryS);
   const ofServersS = Math.max(declaredS, isClaimed(system, 'replicas-agree') ? claimedAgreementS : defaultRecoveryS);
   const leastS = recoversWithinS === undefined || system.promises !== undefined ? beyondLeasesS : 0;
-  const graceUnless = (isStated: boolean): number =>
-    extendsDefaults && isServerSystem(system) && !isStated ? graceOfDefaults : 1;
+  const graceUnless = (isStated: boolean): number => (isServerSystem(system) && !isStated ? graceOfDefaults : 1);
   return {
     failoverMs,
     declaredRecoveryMs: 1000 * declaredS,

@@ -8,10 +8,9 @@ import { judge, notApplicable, notChecked, type Checker, type Verdict } from '..
 import { claimNames } from '../../definitions/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { CompactHistory } from '../../history/compact-history.ts';
-import { healingOf } from '../../history/nemesis-record.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { ResultsRecord, TraceRecord } from '../../store/run.ts';
-import { crashOf } from '../check/crash-classes.ts';
+import { crashOf } from '../check/crash-record.ts';
 import { finalStateExcuse, findingsIn, type WithFindings } from '../check/final-state.ts';
 import { checkersOfRun } from '../check/history-checkers.ts';
 import { withKnownViolation, budgetsFor } from '../check/judge-history.ts';
@@ -21,7 +20,6 @@ import { Results, type Excuse, type Verdicts } from '../check/results.ts';
 import { starvationExcuse } from '../check/starvation.ts';
 import { withStatements } from '../check/statements.ts';
 import type { WatchedViolation } from '../execute/watchers/live-check.ts';
-import { rulesOf } from '../plan/rules.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
 import { isClaimed } from '../resolve/claims.ts';
@@ -44,24 +42,15 @@ type Parts = ReturnType<typeof partsOf>;
 
 const partsOf = (run: StoredRun, budgetMs: number) => ({
   ...run,
-  rules: rulesOf(run.plan),
+  rules: run.plan.rules,
   timeouts: timeoutsOf(run.subject.system),
   can: abilitiesOfPlan(run.plan, run.subject),
   demands: demandsOf(run.plan, run.subject, budgetMs * budgetsFor(run.history.callCount)),
   earlier: run.original?.checkers ?? run.violations,
   /** The run was neither killed nor broken, except by a checker, so it has judged what it saw. */
-  wasJudged: run.original !== null && (run.original.end !== undefined || !('run' in run.original.checkers)),
-  isComplete: isComplete(run),
+  wasJudged: run.original?.end !== undefined,
+  isComplete: run.original?.end?.isComplete === true,
 });
-
-/** Earlier releases did not record this. Their invalid runs may have ended at the violation. */
-function isComplete({ original, plan, history }: StoredRun): boolean {
-  if (original === null) return false;
-  const { end, checkers, valid } = original;
-  if (end !== undefined) return end.isComplete;
-  if ('interrupted' in checkers || 'run' in checkers) return false;
-  return valid !== false || (rulesOf(plan).onViolation === 'continue' && healingOf(history) !== undefined);
-}
 
 /** `budgetMs` is for each checker and million calls, as in a run. */
 export function judgeStored(stored: StoredRun, budgetMs: number) {

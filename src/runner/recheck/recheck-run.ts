@@ -1,7 +1,7 @@
 /** Judges a stored run again, and replaces its results and its report. It starts no node, and builds no program. */
 
 import { existsSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { stats, type StatsVerdict } from '../../../checkers/stats.ts';
 import { checkWith, compose } from '../../../checkers/verdict.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -15,9 +15,9 @@ import { extensionsOf } from '../../store/plan.ts';
 import { readCompactRun, readOriginalResults, readViolations } from '../../store/read.ts';
 import type { ResultsRecord } from '../../store/run.ts';
 import { wentWrong } from '../../store/trace.ts';
-import { writeJson } from '../../store/write.ts';
+import { writeAtomically, writeJson } from '../../store/write.ts';
 import { decide } from '../check/decide.ts';
-import { failuresIn, leadingWith } from '../check/failures.ts';
+import { failuresIn, leadingWith } from '../../store/failures.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import { storedPlan } from '../replay/replay.ts';
 import { judgedBy, loadSubject } from '../resolve/extensions.ts';
@@ -37,8 +37,9 @@ export interface RecheckOptions extends Pick<NamedExtensions, 'system' | 'worklo
 /** Throws a UsageError if `path` has no run, or if the run names a module that may not be loaded. */
 export async function recheckRun(path: string, options: RecheckOptions, observer: RunObserver): Promise<RunSummary> {
   const { plan, subject } = await openTrusted(path, options);
-  const { directory, trace, results: last, history } = await readCompactRun(path, { keepTrace: wentWrong });
-  const original = await readOriginalResults(directory, last);
+  const run = await readCompactRun(path, { keepTrace: wentWrong });
+  const { directory, trace, results: last, history } = run;
+  const original = await readOriginalResults(run);
   const file = runFile(directory, 'history');
   // A full disk may have cut it off, and the violation with it.
   if (!existsSync(file) || isCutOff(history, original))
@@ -74,7 +75,8 @@ export async function recheckRun(path: string, options: RecheckOptions, observer
     rechecked: { at: new Date().toISOString(), clew: packageVersion(), original: original?.valid ?? null },
   };
 
-  if (last !== null && last === original) await writeJson(runFile(directory, 'original'), last);
+  if (last !== null && last === original)
+    await writeAtomically(runFile(directory, 'original'), await readFile(runFile(directory, 'results'), 'utf8'));
   await writeJson(runFile(directory, 'results'), results);
   await rm(runFile(directory, 'failing'), { force: true });
   await writeEvidence(directory, results, null);

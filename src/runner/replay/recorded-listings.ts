@@ -21,9 +21,9 @@ export async function withRecordedListings(
   const { listings, ...installation } = plan.installation;
   const current = { plan: { ...plan, installation }, notes: [] };
   const { system, module } = await subjectOf(plan);
-  if (isCurrent || plan.portable !== true || system.systemKind !== 'servers') return current;
+  if (isCurrent || system.systemKind !== 'servers') return current;
   const { realFilesFor } = await import('../../sim/programs/index.ts');
-  const realFiles = realFilesFor({ portable: true }, { system, module, settings: plan.settings });
+  const realFiles = realFilesFor({}, { system, module, settings: plan.settings });
   const added = Object.entries(listings).flatMap(([folder, names]) =>
     realFiles
       .listing(realFiles.localPath(folder))

@@ -8,7 +8,7 @@ import type { AnyHistory } from '../../history/compact-history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { readCompactRun, type CompactRun, type RunData } from '../../store/read.ts';
-import { planOfTest } from '../../store/run.ts';
+import { earlierNames } from '../../store/migrations/classes.ts';
 import type { RunSummary } from '../store/execute-and-store.ts';
 
 /** From the closest to the farthest. */
@@ -38,15 +38,9 @@ export interface Replayed extends Pick<RunSummary, 'hash' | 'valid'> {
   readonly changes?: string | null;
 }
 
-/**
- * The hash of an old run without a plan included progress events, and an interrupted run is replayed to its end. So
- * neither can be compared, except by its failure.
- */
+/** An interrupted run is replayed to its end, so only its failure can be compared. */
 export function recordedOf(original: RunData | CompactRun | null, { found, clew }: RunPlan): Recorded {
-  const isComparable =
-    original !== null &&
-    planOfTest(original.test) !== undefined &&
-    original.results?.checkers['interrupted'] === undefined;
+  const isComparable = original !== null && original.results?.checkers['interrupted'] === undefined;
   const hash = isComparable ? (original.results?.hash ?? null) : null;
   const history = hash === null ? null : (original?.history ?? null);
   return { hash, history, failure: found?.failure, clew: original?.test.clew ?? clew };
@@ -130,7 +124,7 @@ export async function compareReplay(
   for (const { hash, valid, failures = [], directory, lost } of runs) {
     const needsHistory = recorded.history !== null && hash !== null && hash !== recorded.hash;
     const data = needsHistory ? (lost?.data ?? (await readCompactRun(directory, { keepTrace: () => false }))) : null;
-    const classes = failures.flatMap(({ failure, earlierName = [] }) => [failure, earlierName].flat());
+    const classes = failures.flatMap((one) => [one.failure, ...earlierNames(one)]);
     all.push(outcomeOf(recorded, { hash, valid, failures: classes, history: data?.history ?? [], changes }));
   }
   const closest = kinds.map((kind) => all.filter((one) => one?.kind === kind)).find(({ length }) => length > 0) ?? [];

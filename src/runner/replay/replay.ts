@@ -7,7 +7,6 @@ import type { Settings } from '../../definitions/protocol.ts';
 import { machinesWithoutClients } from '../../definitions/server.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { simulatorDefaults } from '../../sim/engine/knobs.ts';
-import { knobsOf } from '../../sim/engine/draw-knobs.ts';
 import { checkLike } from '../../core/checks.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
@@ -20,7 +19,6 @@ import { readCompactRun, readRun, type CompactRun, type RunData } from '../../st
 import { demandsOf } from '../resolve/demands.ts';
 import { subjectOf } from '../resolve/extensions.ts';
 import { requireInjectable } from '../resolve/fault-selection.ts';
-import { classOf, failureOf } from '../check/failures.ts';
 import { isPack } from '../pack/name.ts';
 import { changedSettings, describeChanges, settingOptions, withChangedSettings } from './changed-settings.ts';
 import { withRecordedListings } from './recorded-listings.ts';
@@ -36,7 +34,7 @@ import { clusterFor, selectCluster } from '../resolve/select-cluster.ts';
 import { buildPrograms } from '../build/programs.ts';
 import { capabilitiesOn } from '../build/create-cluster.ts';
 import { defaults } from '../resolve/test-options.ts';
-import { measurable, type PlannedRun } from '../plan/test-plan.ts';
+import type { PlannedRun } from '../plan/test-plan.ts';
 
 /** How a stored run is opened. Its modules replace those that the run names. */
 export interface OpenOptions extends NamedExtensions {
@@ -206,7 +204,7 @@ export async function storedPlan(path: string): Promise<RunPlan> {
   }
   const file = runFile(path, 'schedule');
   if (found !== null && (await hasPlainFile(path, file))) return readPlan(file);
-  return planFrom(planOfOlderRun(await readRun(path, { keepTrace: () => false })), path);
+  return planFrom((await readCompactRun(path, { keepTrace: () => false })).test.plan, path);
 }
 
 /**
@@ -236,39 +234,4 @@ export async function checkPlan(plan: RunPlan, path: string): Promise<void> {
     (kind) => !known.includes(kind),
   );
   if (unknown !== undefined) throw unknownName('fault', unknown, known);
-}
-
-/** Reconstructs the plan of a run from before plans were stored, using `test.json`, its verdict and its history. */
-function planOfOlderRun({ test, results, history }: RunData): RunPlan {
-  const { clew, system, modules, mutant, workload, cluster, nodes, concurrency, seed, settings } = test;
-  const { rate, mix = {}, timeLimitS, faults, schedule, faultModules, failFast, consistency } = test;
-  const [failure] = Object.entries(results?.checkers ?? {})
-    .filter(([, { valid }]) => valid === false)
-    .map((each) => failureOf(...each));
-  const last = results?.checkers['interrupted'] && history.findLast(({ type }) => type === 'invoke');
-  const drawn = { kind: 'drawn', rate, mix, timeLimitS, asked: faults, schedule, lasting: [] } as const;
-  return {
-    format: 'clew-schedule',
-    version: 1,
-    clew,
-    system,
-    mutant,
-    workload,
-    nodes,
-    concurrency,
-    seed,
-    settings,
-    // Records without a world predate the plain world, so theirs was drawn.
-    simulator: cluster === 'sim' ? measurable(knobsOf(test.world?.kind ?? 'drawn', seed)) : {},
-    progress: null,
-    course: {
-      ...drawn,
-      ...omitUndefined({
-        lastCallMs: last && last.time / 1e6,
-        faultModules: faultModules && Object.values(faultModules),
-      }),
-    },
-    ...omitUndefined({ modules, failFast, consistency, cluster: cluster === 'sim' ? undefined : cluster }),
-    ...omitUndefined({ found: failure && { failure: classOf(failure), reason: failure.reason } }),
-  };
 }

@@ -288,7 +288,7 @@ export interface Tested {
 }
 
 /** What all runs of the test have in common. The seed decides the rest. */
-export interface CommonPlan extends RunPlan {
+export interface CommonPlan extends Omit<RunPlan, 'rules'> {
   readonly course: DrawnCourse & { readonly timeLimitS: number };
 }
 

@@ -13,6 +13,7 @@ import { replaceFile } from '../../core/replace-file.ts';
 import { cannot, hasPlainFile, readIfThere, runFile } from '../../store/layout.ts';
 import type { SecretMasker } from './secret-masker.ts';
 import { windowsOf, windowStep } from './secrets.ts';
+import { unknownVersion } from '../../store/migrations/version.ts';
 
 /** One form of a secret, such as its Base64. */
 interface PlacedSecret {
@@ -72,8 +73,8 @@ export async function readPlacedSecrets(directory: string): Promise<readonly str
   const text = await readIfThere(directory, path);
   if (text === null) return [];
   const { version, secrets } = fieldsOf(attempt(() => JSON.parse(text) as Json, null));
-  if (version !== 1 || !Array.isArray(secrets) || !secrets.every(isPlacedSecret))
-    throw new RunError(`cannot mask the secrets of ${directory}: ${path} is damaged, or from a later release`);
+  if (unknownVersion({ version }) !== null || !Array.isArray(secrets) || !secrets.every(isPlacedSecret))
+    throw new RunError(`cannot mask the secrets of ${directory}: ${path} is damaged, or has an unknown version`);
   const values: string[] = [];
   for (const secret of secrets as readonly PlacedSecret[]) {
     const value = (await find(directory, secret, atOffset)) ?? (await find(directory, secret, anywhere));

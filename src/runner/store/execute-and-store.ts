@@ -15,7 +15,6 @@ import { finalVerdict } from './final-verdict.ts';
 import { writeRun } from './write-run.ts';
 import { failuresToAccept } from '../causes/accepted-causes.ts';
 import type { FailureNames } from '../../core/subclass.ts';
-import { broadEntryWarnings } from '../../store/acceptance.ts';
 
 /** The verdict of one run, and where its files are. */
 export interface RunSummary {
@@ -53,8 +52,6 @@ export async function executeAndStore(
       ? undefined
       : await failuresToAccept(outcome, subject, run.observer, run);
   const final = finalVerdict(run, execution, found);
-  for (const text of Object.values(broadEntryWarnings(run.accept ?? [], final.failures)))
-    observer.onEvent({ kind: 'message', level: 'warning', text });
   const { kept, error } = await releaseCluster(run, execution, final.hasFailed);
   const { results, shown } = await writeRun(run, execution, final, kept);
 

@@ -6,12 +6,11 @@ import { messageWithPlace } from '../../core/user-code.ts';
 import { acceptanceOf } from '../../store/acceptance.ts';
 import { absentChecks, withRequired } from '../../store/required-checks.ts';
 import { decide, type Decision } from '../check/decide.ts';
-import { classOf, failuresIn, leadingWith, type RunFailure, namedFailure } from '../check/failures.ts';
+import { classOf, failuresIn, leadingWith, type RunFailure } from '../../store/failures.ts';
 import type { Check } from '../../../checkers/checks.ts';
 import { missingChecksVerdict } from '../check/run-checks.ts';
 import type { OpenedRun } from './open-run.ts';
 import type { Execution } from './record-run.ts';
-import { rulesOf } from '../plan/rules.ts';
 import { livenessChecks } from '../check/check-run.ts';
 import { Results, type Verdicts } from '../check/results.ts';
 import { adviseOnStarvation, starvationOfBrokenRun } from '../check/starvation.ts';
@@ -37,7 +36,7 @@ export function finalVerdict(
   const { outcome, error } = execution;
   const results = resultsOf(execution);
   const found = probed ?? failuresIn(results.verdicts());
-  const unaccepted = found.find((one) => acceptanceOf(accept, namedFailure(one)) === undefined);
+  const unaccepted = found.find((one) => acceptanceOf(accept, classOf(one)) === undefined);
   const checks = checksAsRequired(run, [...(outcome?.checks ?? []), ...(about.omittedFaults ?? [])]);
   if (unaccepted === undefined) {
     results.add('required-checks', missingChecks(results.verdicts(), checks, run));
@@ -99,6 +98,6 @@ function missingChecks(
   { plan, place, earlierChecks }: OpenedRun,
 ): Verdict | null {
   const isUndecided = Object.values(verdicts).some(({ valid }) => valid === 'unknown');
-  if (isUndecided || !rulesOf(plan).requiresCoverage || place.number !== place.total) return null;
+  if (isUndecided || !plan.rules.requiresCoverage || place.number !== place.total) return null;
   return missingChecksVerdict([...checks, ...(earlierChecks?.() ?? [])]);
 }

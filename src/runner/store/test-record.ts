@@ -7,7 +7,6 @@ import { traitsOf } from '../../sim/engine/draw-knobs.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { packageVersion } from '../../core/package.ts';
 import { runFile } from '../../store/layout.ts';
-import { planFields } from '../../store/first-plan.ts';
 import { extensionsOf, machinesOf, type RunPlan } from '../../store/plan.ts';
 import type { TestRecord, World } from '../../store/run.ts';
 import { runKindOf } from '../plan/run-kind.ts';
@@ -30,6 +29,7 @@ export function recordOf(
   const faults = faultsOf(plan);
   const kinds = subject.faults.filter(({ name }) => faults.includes(name));
   const { faultModules = {} } = subject;
+  const { pack: _, ...stored } = plan;
   return {
     version: 1,
     clew: packageVersion(),
@@ -60,8 +60,8 @@ export function recordOf(
     ...(failFast === true ? { failFast } : {}),
     ...omitUndefined({ consistency }),
     ...promiseOf(plan, subject),
-    ...rulesOf(subject),
-    ...planFields(plan),
+    ...invariantsOf(subject),
+    plan: stored,
     command: `${clewCommand()} replay ${quote(runFile(run.directory, 'schedule'))}${extensionOptions(extensionsOf(plan))}`,
     host: { node: process.version, platform: `${process.platform} ${process.arch}`, cpus: cpus().length },
     ...about,
@@ -131,7 +131,7 @@ function promiseOf({ settings }: RunPlan, { system, workload }: Subject): Pick<T
 }
 
 /** The invariants by which the run is judged. */
-function rulesOf({ system }: Subject): Pick<TestRecord, 'rules'> {
+function invariantsOf({ system }: Subject): Pick<TestRecord, 'rules'> {
   const { promise = null, invariants } = system;
   if (invariants.length === 0) return {};
   const losses = invariants.flatMap(({ name, otherwise }) => (otherwise === undefined ? [] : [[name, otherwise]]));

@@ -15,11 +15,10 @@ import type { ResultsRecord, KeptFiles } from '../../store/run.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
 import { writeAtomically, writeJson, writePieces, writePlan } from '../../store/write.ts';
 import type { Outcome } from '../execute/outcome.ts';
-import { withRules } from '../plan/rules.ts';
 import { mayHaveSecrets } from '../secrets/may-have-secrets.ts';
 import { listedCallsMax } from './limits.ts';
 import { picturesBy } from './render-pictures.ts';
-import { type RunFailure, namedFailure } from '../check/failures.ts';
+import { type RunFailure, namedFailure } from '../../store/failures.ts';
 import { withContainers, withInstallation } from '../build/native-programs.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import type { OpenedRun } from './open-run.ts';
@@ -104,7 +103,7 @@ function resultsOf(
 
 function withCutoff(plan: RunPlan, cutoff: Cutoff | null): RunPlan {
   const { course } = plan;
-  return cutoff === null || course.kind !== 'drawn' ? plan : { ...withRules(plan), course: { ...course, cutoff } };
+  return cutoff === null || course.kind !== 'drawn' ? plan : { ...plan, course: { ...course, cutoff } };
 }
 
 /** Adds to the plan what only the run could show: its failure, and when it was interrupted. */

@@ -119,8 +119,7 @@ export async function runTestElsewhere(
 async function bringHome(directory: string, records: { readonly modules?: ModuleRecords }): Promise<void> {
   const test = JSON.parse(await readFile(runFile(directory, 'test'), 'utf8')) as TestRecord;
   const command = test.command.replace(/^.*? (?=test )/, `${clewCommand()} `);
-  const ofPlan = test.plan === undefined ? {} : { plan: { ...test.plan, ...records } };
-  await writeJson(runFile(directory, 'test'), { ...test, command, ...records, ...ofPlan });
+  await writeJson(runFile(directory, 'test'), { ...test, command, ...records, plan: { ...test.plan, ...records } });
   const schedule = runFile(directory, 'schedule');
   if (existsSync(schedule)) await writePlan(directory, { ...(await readPlan(schedule)), ...records });
 }

@@ -1,7 +1,6 @@
 /** The state that the steps of a campaign share. A resumed campaign restores it from the stored results. */
 
 import { clewCode } from '../../core/code.ts';
-import { nameNow } from '../../runner/check/failures.ts';
 import { campaignFile, hasSeed, seedCount } from '../../store/campaign.ts';
 import type { ProgramCoverage } from '../../store/function-coverage.ts';
 import type { RunPlan } from '../../store/plan.ts';
@@ -117,8 +116,7 @@ async function restoreResults(
   const restore = (stored: SeedResult, source: string): SeedResult => {
     const result = state.proposals.restored(stored, source);
     seeds.add(result.seed);
-    const failures = result.failures.map((one) => ({ ...one, failure: nameNow(one.failure) }));
-    state.tally.add({ ...result, failures });
+    state.tally.add(result);
     state.suspects.add(result);
     return result;
   };

@@ -15,7 +15,7 @@ import { fileName } from '../../store/layout.ts';
 import type { ControlRecord, HuntRecord, Kill, MatrixRecord, MutantRecord, SmallestKill } from '../../store/matrix.ts';
 import type { SeedResult } from '../../store/seed-results.ts';
 import { writeJson } from '../../store/write.ts';
-import { checkOf, mostFrequent } from '../../runner/check/failures.ts';
+import { checkOf, mostFrequent } from '../../store/failures.ts';
 import { learningStrategies } from './plan/learning.ts';
 import { handOut, withPlans } from './execute/hand-out.ts';
 import { pool, type Pool } from './execute/pool.ts';

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { programsOf, serverNodes, type Runs, type ServerSystem } from '../../definitions/server.ts';
 import { modulePath } from '../../core/package.ts';
-import { checkOf } from '../../runner/check/failures.ts';
+import { checkOf } from '../../store/failures.ts';
 import type { ListedCourse, RunPlan } from '../../store/plan.ts';
 import type { HostConfig } from '../../workloads/libraries/adapters.ts';
 import { witness } from '../../workloads/libraries/calls.ts';

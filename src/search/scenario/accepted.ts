@@ -6,12 +6,11 @@ import type { Checker } from '../../../checkers/verdict.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { History } from '../../history/operation.ts';
 import { demandsOf } from '../../runner/resolve/demands.ts';
-import { failuresOf, namedFailure } from '../../runner/check/failures.ts';
+import { classOf, failuresOf } from '../../store/failures.ts';
 import { acceptanceOf, acceptedFor, parseAcceptances, unmatched, type Acceptance } from '../../store/acceptance.ts';
 import { defaultWorkloads } from '../../workloads/index.ts';
 import type { AnyScenarioOptions } from './scenario-options.ts';
-import type { FailureNames } from '../../core/subclass.ts';
-import { crashOf } from '../../runner/check/crash-classes.ts';
+import { crashOf } from '../../runner/check/crash-record.ts';
 
 export interface Accepted {
   /** The classes that occurred. */
@@ -23,17 +22,17 @@ const checkBudgetMs = 10_000;
 
 export function acceptedFailures({ system, settings = {}, promises, accept: asked = [] }: AnyScenarioOptions) {
   const accept = acceptedFor(parseAcceptances(asked, 'accept'), system.name);
-  const seen = new Map<string, string | FailureNames>();
-  const acceptsClasses = (classes: readonly (string | FailureNames)[]): boolean => {
+  const seen = new Set<string>();
+  const acceptsClasses = (classes: readonly string[]): boolean => {
     if (classes.length === 0 || classes.some((failure) => acceptanceOf(accept, failure) === undefined)) return false;
-    for (const failure of classes) seen.set(typeof failure === 'string' ? failure : failure.failure, failure);
+    for (const failure of classes) seen.add(failure);
     return true;
   };
   /** Whether these checkers find failures, and all of them are accepted. */
   const accepts = (checkers: readonly Checker[], history: History = []): boolean => {
     const classes = checkers.flatMap((checker) => {
       const verdict = checker.check(history);
-      return verdict.valid === false ? failuresOf(checker.name, verdict).map(namedFailure) : [];
+      return verdict.valid === false ? failuresOf(checker.name, verdict).map(classOf) : [];
     });
     return acceptsClasses(classes);
   };
@@ -59,6 +58,6 @@ export function acceptedFailures({ system, settings = {}, promises, accept: aske
       });
       return accepts(checkers, history);
     },
-    result: (): Accepted => ({ failures: [...seen.keys()], unmatched: unmatched(accept, [...seen.values()]) }),
+    result: (): Accepted => ({ failures: [...seen], unmatched: unmatched(accept, [...seen]) }),
   };
 }

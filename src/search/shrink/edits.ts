@@ -9,7 +9,8 @@ import type { Edge } from '../../cluster/faults.ts';
 import type { Json } from '../../history/operation.ts';
 import { machinesOf, type RunPlan, type ListedCourse, type OperationRecord } from '../../store/plan.ts';
 import { isOwnCall } from '../../workloads/service/calls.ts';
-import { reactions, rulesOf, withRules } from '../../runner/plan/rules.ts';
+import { withRules } from '../../runner/plan/rules.ts';
+import { reactions } from '../../store/rules.ts';
 
 export type ListedPlan = RunPlan & { readonly course: ListedCourse };
 
@@ -169,7 +170,7 @@ export function simplerWorlds(
     names.map((name) => Object.fromEntries(Object.entries(all).filter(([other]) => other !== name)) as T);
   return [
     // A run that ends at its violation is shorter to read.
-    ...(rulesOf(plan).onViolation === 'continue' ? [withRules(plan, reactions.search)] : []),
+    ...(plan.rules.onViolation === 'continue' ? [withRules(plan, reactions.search)] : []),
     ...(plan.startFault === undefined ? [] : without(plan, ['startFault'])),
     ...(Object.keys(plan.simulator).length > 1 ? [{ ...plan, simulator: {} }] : []),
     ...(left.length > 1 ? [{ ...plan, settings: few }] : []),

@@ -18,7 +18,7 @@ import { chainsOf, focusedPlans, startingEarly } from './focus.ts';
 import { anyFails, repeated, withOtherSeeds, type Pass, type Shrinker } from './shrinker.ts';
 import { reachingHolds } from './sites.ts';
 import { stalledLines, stallingOnly } from './stalls.ts';
-import { checkOf } from '../../runner/check/failures.ts';
+import { checkOf } from '../../store/failures.ts';
 
 /** This many items are removed one by one. */
 const few = 6;

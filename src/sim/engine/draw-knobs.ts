@@ -113,3 +113,10 @@ export function traitsOf(knobs: SimulatorKnobs): readonly string[] {
   ];
   return traits.flatMap(([name, exists]) => (exists ? [name] : []));
 }
+
+/** The settings of a test. Pings measure its faults. */
+export const measurable = (knobs: SimulatorKnobs): SimulatorKnobs => ({
+  ...knobs,
+  pingEveryUs: simulatorDefaults.pingEveryUs,
+  client: { ...knobs.client, anonymous: true },
+});

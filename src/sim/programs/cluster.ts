@@ -19,7 +19,6 @@ import { nodeDirectory } from './machine.ts';
 
 /** The fields of a plan that decide which real files its programs see. */
 interface FileChoices {
-  readonly portable?: boolean;
   readonly installation?: Installation;
   readonly pack?: UnpackedFiles;
 }
@@ -39,12 +38,13 @@ async function stacksAt({ name, processes }: Host, mayRun: boolean): Promise<Nod
 
 /** What the programs of a plan see of the real machine. */
 export function realFilesFor(
-  { portable, installation, pack }: FileChoices,
+  { installation, pack }: FileChoices,
   { system, module, settings }: Omit<ServicePlatformOptions['deployment'], 'mutant'>,
   isRecording = false,
 ): RealFiles {
-  if (portable !== true) return new RealFiles({ module, isRecording });
-  const movesProject = system.compose === undefined && !runsScripts(system, module, settings);
+  // Containers have the files of their images.
+  if (system.compose !== undefined) return new RealFiles({ module, isRecording });
+  const movesProject = !runsScripts(system, module, settings);
   return new RealFiles({ module, isRecording, portable: { movesProject, listings: installation?.listings, pack } });
 }
 

@@ -96,8 +96,7 @@ export const kafkaTransactions: Workload = {
   compoundOperations: { txn: transactionMethods },
   isExcused: ({ error }) => error === intendedFailures.aborted || error === intendedFailures.fenced,
   generator: (options) => unfolded(1, (value) => [drawWithTransactions(options, value), value + sendsMax]),
-  finalGenerator: (options) =>
-    options.drainsGroups === true ? phases(drain(logs, options), groupDrain(options)) : drain(logs, options),
+  finalGenerator: (options) => phases(drain(logs, options), groupDrain(options)),
   open: (cluster, node, process) => transactionalClient(cluster, node, process, logs),
   checkers: () => [checker, transactionCoverage],
 };

@@ -6,34 +6,38 @@ import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { executeAndStore } from '../../../src/runner/store/execute-and-store.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
 
 const folder = temporaryFolder('shrunk-run');
 
 /** A kill loses the write of k1. The proof of that does not need the write of k2. */
-const written: RunPlan = {
-  format: 'clew-schedule',
-  version: 1,
-  clew: '0.1.0',
-  system: './examples/one-copy.ts',
-  mutant: 'answers-early',
-  workload: 'register',
-  nodes: ['n1'],
-  concurrency: 2,
-  seed: 740001,
-  settings: {},
-  simulator: {},
-  progress: null,
-  course: {
-    kind: 'listed',
-    operations: [
-      { atMs: 0, thread: 0, f: 'write', key: 'k1', value: 1 },
-      { atMs: 100, thread: 0, f: 'write', key: 'k2', value: 77 },
-      { atMs: 200, thread: 1, f: 'read', key: 'k1', value: null },
-    ],
-    faults: [{ kind: 'kill', node: 'n1', atMs: 5, untilMs: 5 }],
-    healMs: [],
+const written: RunPlan = planFrom(
+  {
+    format: 'clew-schedule',
+    version: 1,
+    clew: '0.1.0',
+    system: './examples/one-copy.ts',
+    mutant: 'answers-early',
+    workload: 'register',
+    nodes: ['n1'],
+    concurrency: 2,
+    seed: 740001,
+    settings: {},
+    simulator: {},
+    progress: null,
+    course: {
+      kind: 'listed',
+      operations: [
+        { atMs: 0, thread: 0, f: 'write', key: 'k1', value: 1 },
+        { atMs: 100, thread: 0, f: 'write', key: 'k2', value: 77 },
+        { atMs: 200, thread: 1, f: 'read', key: 'k1', value: null },
+      ],
+      faults: [{ kind: 'kill', node: 'n1', atMs: 5, untilMs: 5 }],
+      healMs: [],
+    },
   },
-};
+  'the plan',
+);
 
 async function sectionsOf(plan: RunPlan, name: string) {
   const directory = join(folder, name);

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { failuresToAccept } from '../../../src/runner/causes/accepted-causes.ts';
 import type { Factor } from '../../../src/runner/causes/factors.ts';
 import { causesAmong, withCauses } from '../../../src/runner/causes/probe.ts';
-import { classOf } from '../../../src/runner/check/failures.ts';
+import { classOf } from '../../../src/store/failures.ts';
 import { clusterOf } from '../../../src/runner/build/create-cluster.ts';
 import { executePlan } from '../../../src/runner/execute/execute-plan.ts';
 import type { RunEvent } from '../../../src/runner/execute/run-events.ts';

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { nothingPrinted, withLine } from '../../../src/core/printed.ts';
 import { generalized, causeOfFailure } from '../../../src/core/cause.ts';
-import { nameNow } from '../../../src/runner/check/failures.ts';
 import { crashOutput, type ProgramFailure } from '../../../src/core/crash-output.ts';
-import { earlierCrashClass } from '../../../src/runner/check/crash-classes.ts';
+import { earlierCrashClass, migrateClass } from '../../../src/store/migrations/classes.ts';
 
 /** A program that has printed this, and has ended by itself. */
 const crashed = (text: string, code = 1): ProgramFailure => ({
@@ -68,8 +67,9 @@ describe('one cause', () => {
   it('gets its current name in a campaign of an earlier version', () => {
     const words = 'server.ts ended by itself with code #: its last words: SyntaxError: Unexpected end of JSON input';
     const now = 'crashes: server.ts ended by itself with code #: SyntaxError: invalid JSON at JSONFile.parse';
-    expect(nameNow(`crashes: ${words} at JSONFile.parse (<anonymous>)`)).toBe(now);
-    for (const name of [now, 'linearizable', 'crashes: Error: no leader in term #']) expect(nameNow(name)).toBe(name);
+    expect(migrateClass(`crashes: ${words} at JSONFile.parse (<anonymous>)`)).toBe(now);
+    for (const name of [now, 'linearizable', 'crashes: Error: no leader in term #'])
+      expect(migrateClass(name)).toBe(name);
   });
 });
 

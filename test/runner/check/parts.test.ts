@@ -12,7 +12,7 @@ import {
 import { CommandWatch } from '../../../src/runner/check/commands.ts';
 import { cutoffVerdict } from '../../../src/runner/check/cutoff.ts';
 import { isFatalCheck } from '../../../src/runner/check/early-end.ts';
-import { isOfClass, isOfClassAnywhere, leadingWith, timeOfFailure } from '../../../src/runner/check/failures.ts';
+import { isOfClass, isOfClassAnywhere, leadingWith, timeOfFailure } from '../../../src/store/failures.ts';
 import { finalStateExcuse } from '../../../src/runner/check/final-state.ts';
 import { historyCheckers } from '../../../src/runner/check/history-checkers.ts';
 import { restartSteps } from '../../../src/runner/check/restart-scope.ts';

@@ -3,14 +3,15 @@
 import { describe, expect, it } from 'vitest';
 import { familyMixes } from '../../../src/runner/plan/family-mixes.ts';
 import { isIdleHold, traitorsOf } from '../../../src/runner/plan/planned-faults.ts';
-import { scenariosOf } from '../../../src/runner/plan/read-scenarios.ts';
+import { scenariosOf } from '../../../src/runner/plan/resolve-scenarios.ts';
 import { resolveScenarios } from '../../../src/runner/plan/resolve-scenarios.ts';
-import { campaignRules, reactions, testRules } from '../../../src/runner/plan/rules.ts';
-import { scenarioMixes, withClockSkew, type ScenarioMix } from '../../../src/runner/plan/scenario-mixes.ts';
+import { campaignRules, testRules } from '../../../src/runner/plan/rules.ts';
+import { scenarioMixes, withClockSkew, type ScenarioMix } from '../../../nemesis/scenarios/mixes.ts';
 import { timeoutsOf } from '../../../src/runner/plan/timeouts.ts';
 import { drawVariations } from '../../../src/runner/plan/variations.ts';
 import { scriptedPlan, scriptedSubject } from '../scripted-cluster.ts';
 import { scenarioPlan } from '../scripts.ts';
+import { reactions } from '../../../src/store/rules.ts';
 
 describe('the scenarios of a run', () => {
   const resolve = (mix: ScenarioMix, off: string[] = [], target = {}) =>
@@ -126,14 +127,13 @@ it.each<[object, number[], string]>([
   [{ settlesWithinS: 40 }, [10, 40, 40, 40], 'failover start'],
 ])('servers get the limits of their definition, and three times each default: %j', (fields, seconds, extended) => {
   const { system } = scriptedSubject({ fields });
-  const { failoverMs, afterHealingMs, unservedMs, replicasMs, grace } = timeoutsOf(system, true);
+  const { failoverMs, afterHealingMs, unservedMs, replicasMs, grace } = timeoutsOf(system);
   expect([failoverMs, afterHealingMs, unservedMs, replicasMs].map((ms) => ms / 1000)).toEqual(seconds);
   expect(
     Object.entries(grace)
       .flatMap(([name, factor]) => (factor === 3 ? name : []))
       .join(' '),
   ).toBe(extended);
-  expect(new Set(Object.values(timeoutsOf(system).grace))).toEqual(new Set([1]));
 });
 
 describe('the settings that servers vary', () => {

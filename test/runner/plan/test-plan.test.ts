@@ -163,14 +163,13 @@ it('most power cuts of a simulated test tear a write', async () => {
   expect(plans.map(({ simulator }) => simulator.disk?.tornPerMille)).toEqual([800, undefined]);
 });
 
-it('servers get overlapping updates, the values that they ask for, and in the simulator portable files', async () => {
+it('servers get overlapping updates, and the values that they ask for', async () => {
   const traitsOf = async (test: Test) => {
-    const { portable, cluster, about, course } = await planOf(test);
-    return [portable, cluster, about.world?.kind, course.hasConflictingUpdates, course.valueOffset !== undefined];
+    const { cluster, about, course } = await planOf(test);
+    return [cluster, about.world?.kind, course.hasConflictingUpdates, course.valueOffset !== undefined];
   };
-  expect(await traitsOf({})).toEqual([true, undefined, 'plain', true, true]);
+  expect(await traitsOf({})).toEqual([undefined, 'plain', true, true]);
   expect(await traitsOf({ on: 'netns', fields: { recognizableValues: false } })).toEqual([
-    undefined,
     'netns',
     undefined,
     true,

@@ -7,24 +7,28 @@ import { replayPlan } from '../../../src/runner/replay/replay.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { formatPlan, type RunPlan } from '../../../src/store/plan.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
 
 const folder = temporaryFolder('check-plan');
 
-const plan: RunPlan = {
-  format: 'clew-schedule',
-  version: 1,
-  clew: '0.1.0',
-  system: 'raft',
-  mutant: null,
-  workload: 'register',
-  nodes: ['n1', 'n2', 'n3'],
-  concurrency: 3,
-  seed: 1,
-  settings: {},
-  simulator: {},
-  progress: null,
-  course: { kind: 'drawn', rate: 20, mix: {}, schedule: [], lasting: [], timeLimitS: 2 },
-};
+const plan: RunPlan = planFrom(
+  {
+    format: 'clew-schedule',
+    version: 1,
+    clew: '0.1.0',
+    system: 'raft',
+    mutant: null,
+    workload: 'register',
+    nodes: ['n1', 'n2', 'n3'],
+    concurrency: 3,
+    seed: 1,
+    settings: {},
+    simulator: {},
+    progress: null,
+    course: { kind: 'drawn', rate: 20, mix: {}, schedule: [], lasting: [], timeLimitS: 2 },
+  },
+  'the plan',
+);
 
 async function replayed(more: object): Promise<unknown> {
   const run = join(folder, 'schedule.json');

@@ -86,7 +86,7 @@ it('a replay hides new files from listings, unless they may be a fix', async () 
   const installation = { files: { '/project/db/1.sql': digestOf('one') }, listings: { '/project/db': ['1.sql'] } };
   const course = { kind: 'listed', faults: [] };
   const system = join(root, 'a.clew.mjs');
-  const plan = { system, workload: 'register', mutant: null, settings: {}, course, portable: true, installation };
+  const plan = { system, workload: 'register', mutant: null, settings: {}, course, installation };
   const open = (isCurrent = false) => withRecordedListings(plan as unknown as RunPlan, undefined, isCurrent);
   const isHidden = async (isCurrent?: boolean) => (await open(isCurrent)).plan.installation?.listings !== undefined;
 

@@ -2,9 +2,10 @@
 
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
-import { classOf } from '../../../src/runner/check/failures.ts';
+import { classOf } from '../../../src/store/failures.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
 
 export const several = `${import.meta.dirname}/several.clew.ts`;
 
@@ -14,21 +15,24 @@ export function planOf(bugs: string, calls: string, faults: readonly FaultRecord
     const [f = '', atMs] = call.split('@');
     return { atMs: Number(atMs), thread, f, key: 'all', value: { n: thread + 1, args: [], user: `user${thread + 1}` } };
   });
-  return {
-    format: 'clew-schedule',
-    version: 3,
-    clew: '',
-    system: several,
-    mutant: null,
-    workload: 'promise',
-    nodes: ['n1'],
-    concurrency: operations.length,
-    seed: 1,
-    settings: { bugs },
-    simulator: {},
-    progress: null,
-    course: { kind: 'listed', operations, faults, healMs: [] },
-  };
+  return planFrom(
+    {
+      format: 'clew-schedule',
+      version: 3,
+      clew: '',
+      system: several,
+      mutant: null,
+      workload: 'promise',
+      nodes: ['n1'],
+      concurrency: operations.length,
+      seed: 1,
+      settings: { bugs },
+      simulator: {},
+      progress: null,
+      course: { kind: 'listed', operations, faults, healMs: [] },
+    },
+    'the plan',
+  );
 }
 
 /** Checkers have no time limit, or a busy machine would turn a failure that takes seconds to find into `unknown`. */

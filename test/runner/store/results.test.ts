@@ -9,7 +9,7 @@ import { selectCluster } from '../../../src/runner/resolve/select-cluster.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { finalVerdict } from '../../../src/runner/store/final-verdict.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
-import { reactions, withRules } from '../../../src/runner/plan/rules.ts';
+import { withRules } from '../../../src/runner/plan/rules.ts';
 import { judgeStored } from '../../../src/runner/recheck/judge-stored.ts';
 import type { Subject } from '../../../src/runner/resolve/extensions.ts';
 import { sumUp } from '../../../src/runner/run-test.ts';
@@ -18,11 +18,12 @@ import { recordRun } from '../../../src/runner/store/record-run.ts';
 import { withPromiseChecked } from '../../../src/workloads/promise-checker.ts';
 import { passes } from '../../../src/workloads/promises.ts';
 import { system as oneCopy } from '../../../examples/one-copy.ts';
-import { namedFailure } from '../../../src/runner/check/failures.ts';
+import { namedFailure } from '../../../src/store/failures.ts';
 import { tally } from '../../../src/search/fuzz/check/tally.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { scenario } from '../../../src/public/scenario.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
+import { reactions } from '../../../src/store/rules.ts';
 
 const options = await resolveOptions({
   system: 'raft',

@@ -7,26 +7,30 @@ import type { TraceRecord } from '../../../src/store/run.ts';
 import { normalize } from '../../../src/definitions/definition.ts';
 import { system as paxos } from '../../../systems/agreement/paxos/system.ts';
 import { invariant, type System, type ViolationReport } from '../../../src/definitions/protocol.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
 
 /** A plan of steps, as the model checker writes them. */
-const plan: RunPlan = {
-  format: 'clew-schedule',
-  version: 2,
-  clew: '0.2.0',
-  system: 'paxos',
-  mutant: null,
-  workload: 'decision',
-  nodes: ['n1', 'n2', 'n3'],
-  concurrency: 1,
-  seed: 1,
-  settings: {},
-  simulator: {},
-  progress: null,
-  course: {
-    kind: 'steps',
-    steps: [{ node: 'n1', what: 'request', client: 'c1', request: { f: 'propose', key: 'k', value: 1 } }],
+const plan: RunPlan = planFrom(
+  {
+    format: 'clew-schedule',
+    version: 2,
+    clew: '0.2.0',
+    system: 'paxos',
+    mutant: null,
+    workload: 'decision',
+    nodes: ['n1', 'n2', 'n3'],
+    concurrency: 1,
+    seed: 1,
+    settings: {},
+    simulator: {},
+    progress: null,
+    course: {
+      kind: 'steps',
+      steps: [{ node: 'n1', what: 'request', client: 'c1', request: { f: 'propose', key: 'k', value: 1 } }],
+    },
   },
-};
+  'the plan',
+);
 
 type Violation = ViolationReport | string;
 const correct = paxos as System;

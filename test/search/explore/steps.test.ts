@@ -8,6 +8,7 @@ import { planAt } from '../../../src/runner/replay/replay.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { formatPlan, type RunPlan } from '../../../src/store/plan.ts';
 import { system as paxos } from '../../../systems/agreement/paxos/system.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
 
 let directory: string;
 beforeAll(async () => {
@@ -32,21 +33,24 @@ const steps: readonly Step[] = [
   { node: 'n1', what: 'message', from: 'n2', message: { type: 'accepted', key: 'lunch', ballot: 3, value: 'salad' } },
 ];
 
-const plan: RunPlan = {
-  format: 'clew-schedule',
-  version: 2,
-  clew: '0.2.0',
-  system: 'paxos',
-  mutant: 'ballots-again',
-  workload: 'decision',
-  nodes: ['n1', 'n2', 'n3'],
-  concurrency: 2,
-  seed: 1,
-  settings: {},
-  simulator: {},
-  progress: null,
-  course: { kind: 'steps', steps },
-};
+const plan: RunPlan = planFrom(
+  {
+    format: 'clew-schedule',
+    version: 2,
+    clew: '0.2.0',
+    system: 'paxos',
+    mutant: 'ballots-again',
+    workload: 'decision',
+    nodes: ['n1', 'n2', 'n3'],
+    concurrency: 2,
+    seed: 1,
+    settings: {},
+    simulator: {},
+    progress: null,
+    course: { kind: 'steps', steps },
+  },
+  'the plan',
+);
 
 async function outcomeOf(written: RunPlan) {
   const path = join(directory, 'schedule.json');

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { swarmOptionsOf } from '../../../src/search/fuzz/plan/strategy.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
-import { scenariosOf } from '../../../src/runner/plan/read-scenarios.ts';
+import { scenariosOf } from '../../../src/runner/plan/resolve-scenarios.ts';
 
 async function plansWithout(...off: readonly string[]) {
   const { asked } = await resolveFuzz({ system: './test/servers/scripted/scripted.ts' });

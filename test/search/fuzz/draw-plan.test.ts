@@ -1,7 +1,7 @@
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';
-import { checkOf } from '../../../src/runner/check/failures.ts';
+import { checkOf } from '../../../src/store/failures.ts';
 import { survivedFaults } from '../../../nemesis/index.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { defaultWorkloads } from '../../../src/workloads/index.ts';

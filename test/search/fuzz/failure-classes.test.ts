@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { renderCampaign } from '../../../reports/campaign/page.ts';
 import { campaignText } from '../../../src/cli/campaign-text.ts';
-import { withoutRepeats } from '../../../src/runner/check/failures.ts';
+import { withoutRepeats } from '../../../src/store/failures.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { tally } from '../../../src/search/fuzz/check/tally.ts';
 import { runSeed } from '../../../src/search/fuzz/execute/work.ts';

@@ -2,7 +2,6 @@
 
 import { expect, it } from 'vitest';
 import type { Outcome } from '../../../src/runner/execute/outcome.ts';
-import { rulesOf } from '../../../src/runner/plan/rules.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../../src/search/fuzz/plan/strategy.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
@@ -31,7 +30,7 @@ async function runs(rate: number, schedule: readonly object[] = [], changes: Par
     course: { kind: 'drawn', rate, mix: {}, lasting: [], schedule },
     ...changes,
   } as RunPlan;
-  const { skipsIdleWork: _left, ...earlier } = rulesOf(plan);
+  const { skipsIdleWork: _left, ...earlier } = plan.rules;
   const subject = subjectOf(plan);
   return { now: await simulate(plan, subject), before: await simulate({ ...plan, rules: earlier }, subject) };
 }

@@ -1,7 +1,7 @@
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';
-import { checkOf } from '../../../src/runner/check/failures.ts';
+import { checkOf } from '../../../src/store/failures.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { drawFor, runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import { workloads } from '../../../src/workloads/index.ts';

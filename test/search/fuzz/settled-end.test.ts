@@ -10,7 +10,7 @@ import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { DoesNotFail } from '../../../src/search/shrink/shrinker.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
-import { checkOf, classOf, kindOfClass } from '../../../src/runner/check/failures.ts';
+import { checkOf, classOf, kindOfClass } from '../../../src/store/failures.ts';
 import type { ListedCourse, RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { serviceWorkload } from '../../../src/workloads/service/workload.ts';
@@ -23,22 +23,26 @@ const call = (atMs: number, f: string, args: readonly number[], more: object = {
   key: 'shop0',
   value: { n: atMs, user: 'user1', args, ...more },
 });
-const planOf = (operations: ListedCourse['operations'], faults: ListedCourse['faults'] = []): RunPlan => ({
-  format: 'clew-schedule',
-  version: 1,
-  clew: '0.3.0',
-  mutant: null,
-  workload: 'promise',
-  progress: null,
-  system: fileURLToPath(new URL('../../../examples/services/orders.clew.ts', import.meta.url)),
-  nodes: ['n1'],
-  needs: ['redis'],
-  concurrency: 1,
-  seed: 1,
-  settings: {},
-  simulator: { network: { latencyUs: [10_000] } },
-  course: { kind: 'listed', operations, faults, healMs: [] },
-});
+const planOf = (operations: ListedCourse['operations'], faults: ListedCourse['faults'] = []): RunPlan =>
+  planFrom(
+    {
+      format: 'clew-schedule',
+      version: 1,
+      clew: '0.3.0',
+      mutant: null,
+      workload: 'promise',
+      progress: null,
+      system: fileURLToPath(new URL('../../../examples/services/orders.clew.ts', import.meta.url)),
+      nodes: ['n1'],
+      needs: ['redis'],
+      concurrency: 1,
+      seed: 1,
+      settings: {},
+      simulator: { network: { latencyUs: [10_000] } },
+      course: { kind: 'listed', operations, faults, healMs: [] },
+    },
+    'the plan',
+  );
 const classesOf = async (plan: RunPlan) => (await simulate(plan, await subjectOf(plan))).failures.map(classOf);
 async function shrunk(plan: RunPlan) {
   const subject = await subjectOf(plan);

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../src/history/operation.ts';
-import { classOf } from '../../../src/runner/check/failures.ts';
+import { classOf } from '../../../src/store/failures.ts';
 import type { ListedCourse, RunPlan } from '../../../src/store/plan.ts';
 import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';

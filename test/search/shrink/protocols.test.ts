@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { classOf } from '../../../src/runner/check/failures.ts';
+import { classOf } from '../../../src/store/failures.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { renumberedPlan, rounded, withNodes, type ListedPlan } from '../../../src/search/shrink/edits.ts';

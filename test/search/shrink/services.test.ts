@@ -7,6 +7,7 @@ import { servicePasses } from '../../../src/search/shrink/passes.ts';
 import { DoesNotFail, shrinkPlan } from '../../../src/search/shrink/shrinker.ts';
 import type { ListedCourse, OperationRecord, RunPlan } from '../../../src/store/plan.ts';
 import { parseInvocation } from '../../../src/workloads/service/calls.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
 
 /** Call `n` comes at `100 * n` ms. With `source`, its argument is the response of that call. */
 function call(n: number, f: string, source?: number): OperationRecord {
@@ -23,22 +24,25 @@ const operations = Array.from({ length: 160 }, (_, i) =>
 const faults: ListedCourse['faults'] = Array.from({ length: 8 }, (_, i) => {
   return { kind: 'kill', node: i === 5 ? 'redis' : 'n2', atMs: 2000 * i + 120, untilMs: 2000 * i + 170 };
 });
-const plan: ListedPlan = {
-  format: 'clew-schedule',
-  version: 3,
-  clew: '0.3.0',
-  system: 'sessions',
-  mutant: null,
-  workload: 'promise',
-  nodes: ['n1', 'n2', 'n3'],
-  needs: ['redis'],
-  concurrency: 3,
-  seed: 1,
-  settings: {},
-  progress: null,
-  simulator: { network: { latencyUs: [10_000] } },
-  course: { kind: 'listed', operations, faults, healMs: [17_000] },
-};
+const plan: ListedPlan = planFrom(
+  {
+    format: 'clew-schedule',
+    version: 3,
+    clew: '0.3.0',
+    system: 'sessions',
+    mutant: null,
+    workload: 'promise',
+    nodes: ['n1', 'n2', 'n3'],
+    needs: ['redis'],
+    concurrency: 3,
+    seed: 1,
+    settings: {},
+    progress: null,
+    simulator: { network: { latencyUs: [10_000] } },
+    course: { kind: 'listed', operations, faults, healMs: [17_000] },
+  },
+  'the plan',
+) as ListedPlan;
 
 /** The session of call 101 is lost if Redis is killed before call 103 asks for it. */
 function fails({ course }: RunPlan): boolean {

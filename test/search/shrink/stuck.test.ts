@@ -5,10 +5,11 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
-import { classOf } from '../../../src/runner/check/failures.ts';
+import { classOf } from '../../../src/store/failures.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { run } from '../../runner/check/races/runs.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
 
 const kill = (node: string, atMs: number) => ({ kind: 'kill', node, atMs, untilMs: atMs + 100 }) as const;
 
@@ -21,21 +22,24 @@ function planOf(check: 'progress' | 'replicas-agree'): ListedPlan {
     f: 'generate',
     value: null,
   }));
-  return {
-    format: 'clew-schedule',
-    version: 4,
-    clew: '0.5.0',
-    system: join(import.meta.dirname, 'stuck-cluster.ts'),
-    mutant: null,
-    workload: 'unique-ids',
-    nodes,
-    concurrency: 6,
-    seed: 1,
-    settings: {},
-    simulator: { os: { statusMs: 500 } },
-    progress: hasPhase ? { fromMs: 2000, settleMs: 5000, quorum: nodes } : null,
-    course: { kind: 'listed', operations, faults: [kill('n2', 100), kill('n2', 600)], healMs: [2000] },
-  };
+  return planFrom(
+    {
+      format: 'clew-schedule',
+      version: 4,
+      clew: '0.5.0',
+      system: join(import.meta.dirname, 'stuck-cluster.ts'),
+      mutant: null,
+      workload: 'unique-ids',
+      nodes,
+      concurrency: 6,
+      seed: 1,
+      settings: {},
+      simulator: { os: { statusMs: 500 } },
+      progress: hasPhase ? { fromMs: 2000, settleMs: 5000, quorum: nodes } : null,
+      course: { kind: 'listed', operations, faults: [kill('n2', 100), kill('n2', 600)], healMs: [2000] },
+    },
+    'the plan',
+  ) as ListedPlan;
 }
 
 it.each(['progress', 'replicas-agree'] as const)(

@@ -67,7 +67,7 @@ export function startsOfServers(name: string, platform: (options: ServerOptions)
   async function withCluster(work: (cluster: Cluster) => Promise<void>): Promise<void> {
     const { system } = (await import(starts)) as { system: ServerSystem };
     const deployment = { system, module: starts, mutant: null, settings: {} };
-    const options = { deployment, runId: `starts-${process.pid}`, nodes, seed: 1, directory: null, pollsStarts: true };
+    const options = { deployment, runId: `starts-${process.pid}`, nodes, seed: 1, directory: null };
     const cluster = serverCluster(options, platform(options));
     try {
       await cluster.drive(async () => {

@@ -17,25 +17,30 @@ import { canCompile, compile } from './compile.ts';
 import { sumOfFunctions } from '../../../src/store/function-coverage.ts';
 import { programCoverage } from '../../../src/search/fuzz/check/function-packages.ts';
 import { unreachedLines, unreachedSection } from '../../../reports/campaign/unreached.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
 
 const folder = temporaryFolder('linux-campaign');
 const system = join(folder, 'ids.clew.ts');
 
-const planOf = (mode: string, seed = 1): RunPlan => ({
-  format: 'clew-schedule',
-  version: 3,
-  clew: '0.3.0',
-  system,
-  mutant: null,
-  workload: 'unique-ids',
-  nodes: ['n1'],
-  concurrency: 8,
-  seed,
-  settings: { mode },
-  simulator: {},
-  progress: null,
-  course: { kind: 'drawn', rate: 0, mix: {}, schedule: [], lasting: [], timeLimitS: 0.02 },
-});
+const planOf = (mode: string, seed = 1): RunPlan =>
+  planFrom(
+    {
+      format: 'clew-schedule',
+      version: 3,
+      clew: '0.3.0',
+      system,
+      mutant: null,
+      workload: 'unique-ids',
+      nodes: ['n1'],
+      concurrency: 8,
+      seed,
+      settings: { mode },
+      simulator: {},
+      progress: null,
+      course: { kind: 'drawn', rate: 0, mix: {}, schedule: [], lasting: [], timeLimitS: 0.02 },
+    },
+    'the plan',
+  );
 
 describe.runIf(canCompile)('a server in C', () => {
   beforeAll(() => {

@@ -28,7 +28,7 @@ import { planOfProfile } from '../../search/fuzz/plans.ts';
 import { hasFailed, searchSeeds } from '../../seeds.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, compile } from './compile.ts';
-import { scenariosOf } from '../../../src/runner/plan/read-scenarios.ts';
+import { scenariosOf } from '../../../src/runner/plan/resolve-scenarios.ts';
 
 const folder = temporaryFolder('sites');
 const gap = 'rename log.# in replace_log < compact';

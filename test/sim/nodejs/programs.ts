@@ -69,7 +69,7 @@ export async function simulated(
     seed,
     directory: null,
     simulator,
-    realFiles: portable === true ? realFilesFor({ portable }, deployment) : undefined,
+    realFiles: portable === true ? realFilesFor({}, deployment) : undefined,
   });
   const lines: string[] = [];
   let how: string | null = null;

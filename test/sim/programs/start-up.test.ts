@@ -5,7 +5,7 @@ import type { Cluster } from '../../../src/cluster/cluster.ts';
 import { wordsOf } from '../../../src/cluster/node-log.ts';
 import { simulatedServices } from '../../../src/sim/programs/cluster.ts';
 import { system } from './start-up/start-up.clew.ts';
-import { crashKind } from '../../../src/runner/check/crash-classes.ts';
+import { crashKind } from '../../../src/store/crashes.ts';
 
 const module = `${import.meta.dirname}/start-up/start-up.clew.ts`;
 

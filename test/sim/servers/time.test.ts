@@ -9,26 +9,30 @@ import { random } from '../../../src/core/random.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { chooseFaults, loadSimulated, subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import type { DrawnCourse, RunPlan } from '../../../src/store/plan.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
 
 const path = resolve(import.meta.dirname, 'careless.clew.ts');
 
 async function failuresOf(workload: string, fault: Omit<DrawnCourse['schedule'][number], 'id'>) {
-  const plan: RunPlan = {
-    format: 'clew-schedule',
-    version: 1,
-    clew: '',
-    system: path,
-    mutant: null,
-    workload,
-    nodes: ['n1', 'n2', 'n3'],
-    needs: ['redis'],
-    concurrency: 6,
-    seed: 1,
-    settings: {},
-    simulator: {},
-    progress: null,
-    course: { kind: 'drawn', rate: 20, mix: { activeKeys: 1 }, lasting: [], schedule: [{ id: 0, ...fault }] },
-  };
+  const plan: RunPlan = planFrom(
+    {
+      format: 'clew-schedule',
+      version: 1,
+      clew: '',
+      system: path,
+      mutant: null,
+      workload,
+      nodes: ['n1', 'n2', 'n3'],
+      needs: ['redis'],
+      concurrency: 6,
+      seed: 1,
+      settings: {},
+      simulator: {},
+      progress: null,
+      course: { kind: 'drawn', rate: 20, mix: { activeKeys: 1 }, lasting: [], schedule: [{ id: 0, ...fault }] },
+    },
+    'the plan',
+  );
   const { failures } = await simulate(plan, await subjectOf(plan));
   return failures.map(({ check }) => check);
 }

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { judge } from '../../../checkers/verdict.ts';
 import { fieldsOf } from '../../../src/core/json.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
-import { classOf } from '../../../src/runner/check/failures.ts';
+import { classOf } from '../../../src/store/failures.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { trialsOf, withScenarioChanges, type RunPlan } from '../../../src/store/plan.ts';
 import { searchSeeds } from '../../seeds.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
-import { classOf } from '../../../src/runner/check/failures.ts';
+import { classOf } from '../../../src/store/failures.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { OperationRecord } from '../../../src/store/plan.ts';

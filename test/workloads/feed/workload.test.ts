@@ -5,7 +5,7 @@ import { fieldsOf, listOf } from '../../../src/core/json.ts';
 import { checkDefinition } from '../../../src/runner/resolve/definition.ts';
 import { executePlan } from '../../../src/runner/execute/execute-plan.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
-import { classOf } from '../../../src/runner/check/failures.ts';
+import { classOf } from '../../../src/store/failures.ts';
 import { resolveOptions } from '../../../src/runner/resolve/resolve-test.ts';
 import { capabilitiesOn, clusterOf } from '../../../src/runner/build/create-cluster.ts';
 import { planTest } from '../../../src/runner/plan/test-plan.ts';

@@ -12,7 +12,7 @@ import { count } from '../../../history/format.ts';
 import { describeExcused, describeSuspect, type Compared } from '../../../store/compared.ts';
 import { trialsOf, type RunPlan } from '../../../store/plan.ts';
 import { howOf, resetName } from '../../../workloads/service/resets.ts';
-import { classOf, type RunFailure } from '../failures.ts';
+import { classOf, type RunFailure } from '../../../store/failures.ts';
 import type { FinishedRun } from '../finished-run.ts';
 import { trialsIn, withoutData } from './calls.ts';
 import { missingEvidence, warningsAbout } from './evidence.ts';

@@ -2,7 +2,6 @@
 
 import type { Definition } from '../../../definitions/definition.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
-import type { ServiceRules } from '../../plan/rules.ts';
 import type { Timeouts } from '../../plan/timeouts.ts';
 import type { RestartWatch } from './restart-watch.ts';
 import type { Demand, ServiceTable } from './table.ts';
@@ -22,7 +21,7 @@ export interface Calm extends Demand {
   readonly expectedMs: number;
 }
 
-export interface Observations extends ServiceRules {
+export interface Observations {
   readonly system: Pick<Definition, 'recoversWithinS' | 'startsWithinS'>;
   readonly timeouts: Timeouts;
   /** The servers with clients. */
@@ -41,21 +40,20 @@ const unservingSinceMs = ({ restarts, table }: Observations): readonly number[] 
  * starting only within a declared time.
  */
 export function startedAtMs(seen: Observations, nodes = seen.timeline.nodes): number {
-  const { system, asksNodes, restarts } = seen;
-  if (!asksNodes) return 0;
+  const { system, restarts } = seen;
   return Math.max(restarts.statusAtMs(nodes), system.startsWithinS === undefined ? 0 : restarts.servedAtMs(nodes));
 }
 
 /** `sinceMs` is when the faults ended. With `isDamaged`, an earlier fault or crash may explain an outage. */
 export function calmSince(seen: Observations, sinceMs: number, isDamaged: boolean): Calm {
-  const { system, asksNodes, requiresService, timeouts, servers, timeline, table, restarts } = seen;
+  const { system, timeouts, servers, timeline, table, restarts } = seen;
   // A node that serves some calls may still be starting, but only the definition can ask for time for that.
   const isSlow = system.startsWithinS !== undefined;
   const startsMs = isSlow ? [...restarts.silentSinceMs.values()] : unservingSinceMs(seen);
   const limitMs = timeouts.grace.unserved * timeouts.unservedMs;
   // By default, the limit of a silent node ends together with its time to start.
   const silentUntilMs = Math.max(...startsMs) + restarts.limitMs() - (isSlow ? 0 : limitMs);
-  const ready = asksNodes ? servers.filter((node) => !restarts.silentSinceMs.has(node)) : [];
+  const ready = servers.filter((node) => !restarts.silentSinceMs.has(node));
   return {
     sinceMs,
     fromMs: Math.max(sinceMs + timeline.backoffMs(sinceMs), silentUntilMs, restarts.statusAtMs(ready)),
@@ -67,6 +65,6 @@ export function calmSince(seen: Observations, sinceMs: number, isDamaged: boolea
       (isSlow && startsMs.length > 0) ||
       table.phase.name !== 'old' ||
       table.all.hasServedSince(sinceMs),
-    isStrict: requiresService && !isDamaged,
+    isStrict: !isDamaged,
   };
 }

@@ -34,8 +34,6 @@ export interface SuspectOptions {
 interface OperationsOptions {
   readonly standbys: StandbyWatch;
   readonly slow: SlowRecoveries;
-  /** A replica may refuse a session that is ahead of it. */
-  readonly excusesOldSessions: boolean;
   /** Null while nothing is owed. */
   readonly calm: () => Calm | null;
   readonly isExcused: (completion: Operation) => boolean;
@@ -235,7 +233,8 @@ export class OperationsWatch {
     const isProven =
       outage.late >= (key === undefined ? 1 : 2) &&
       outage.attempts.length >= failuresToReport[operation ? 'operation' : 'other'] &&
-      (node === undefined || !this.#options.excusesOldSessions || outage.attempts.some(isLateAndNew));
+      // A replica may refuse a session that is ahead of it.
+      (node === undefined || outage.attempts.some(isLateAndNew));
     return isProven ? { outage, owes, atMs } : null;
   }
 

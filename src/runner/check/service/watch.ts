@@ -2,14 +2,12 @@
 
 import type { NemesisTarget } from '../../../../nemesis/fault.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
-import { rolesOf } from '../../../definitions/roles.ts';
 import { versionPhases } from '../../../definitions/version-phases.ts';
 import { versionProbe } from '../../../core/roles.ts';
 import { baseName, faultStep } from '../../../history/nemesis-record.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { machinesOf, type RunPlan } from '../../../store/plan.ts';
+import { machinesOf } from '../../../store/plan.ts';
 import { isClaimed, toleratesMinority } from '../../resolve/claims.ts';
-import type { Subject } from '../../resolve/extensions.ts';
 import type { ReplicationWatch } from '../replication/watch.ts';
 import type { RunSetup } from '../run-setup.ts';
 import type { Watcher } from '../watcher.ts';
@@ -64,7 +62,7 @@ export interface ServiceWatch extends Watcher {
 }
 
 function timelineOf(
-  { plan, subject, cluster, requiresService, can, faults: { target } }: Parts,
+  { plan, subject, cluster, can, faults: { target } }: Parts,
   { tiers, groups, outages }: ReplicationWatch,
 ): Timeline {
   // If both ends lose power, no connection is left to back off.
@@ -80,17 +78,10 @@ function timelineOf(
     faults: subject.faults,
     losesPackets: can.runPrograms ? losesPackets : undefined,
     hasBadDisk: plan.badDisk !== undefined,
-    isSkewDeclared: requiresService && subject.system.maxClockSkewMs !== undefined,
+    isSkewDeclared: subject.system.maxClockSkewMs !== undefined,
     awaitsOperator: () => groups.some(({ nodes }) => nodes.every((node) => cluster.faults.isBack?.(node) === false)),
     areAllMembers: () => cluster.faults.areAllMembers?.() === true,
   });
-}
-
-/** Lists of version 8 lack the field, and their failures relied on an inference from the order of updates. */
-function storedRoles({ course, version, found }: RunPlan, system: Subject['system']): readonly string[] | undefined {
-  if (course.kind !== 'listed') return undefined;
-  const isOfOneNode = version < 9 && found?.failure.includes('at one node') === true;
-  return course.rolesWithoutStandbys ?? (isOfOneNode ? ['', ...Object.keys(rolesOf(system))] : undefined);
 }
 
 /** Null for a run without a liveness phase. */
@@ -165,7 +156,7 @@ export function serviceWatch(
   replication: ReplicationWatch,
   lastCrashMs: () => number | undefined,
 ): ServiceWatch {
-  const { plan, subject, timeouts, can, asksNodes, requiresService } = run;
+  const { plan, subject, timeouts, can } = run;
   const { system, workload } = subject;
   const { checks } = run.rules;
   const { view } = replication;
@@ -179,8 +170,12 @@ export function serviceWatch(
     isAvailable: (node) => !hasMajority || view.isAvailable(node),
   });
   const servers = can.runPrograms ? plan.nodes.slice(0, plan.concurrency) : [];
-  const seen = { system, asksNodes, requiresService, timeouts, servers, timeline, table, restarts };
-  const standbys = new StandbyWatch(system, table, storedRoles(plan, system));
+  const seen = { system, timeouts, servers, timeline, table, restarts };
+  const standbys = new StandbyWatch(
+    system,
+    table,
+    plan.course.kind === 'listed' ? plan.course.rolesWithoutStandbys : undefined,
+  );
   const reliability = new ReliabilityWatch();
   const refusals = new UndeclaredRefusals(workload);
   const majority = hasMajority
@@ -197,7 +192,6 @@ export function serviceWatch(
     calm,
     standbys,
     slow,
-    excusesOldSessions: asksNodes,
     isExcused: (one) => workload.isExcused?.(one) === true,
   });
   const timeRecovery = recoveryTimer(run, seen, slow);

@@ -51,7 +51,7 @@ export function steadyCourse(run: Run, course: DrawnCourse): SteadyCourse {
 /** The workload's operations, at the plan's rate. */
 function callerOf(run: Run, course: DrawnCourse, options: WorkloadOptions, reads: ReadBack): SteadyCaller {
   const load = callable(run, reads.withoutRetired(loadOf(run, options)));
-  const overlapping = course.hasConflictingUpdates === true ? withConflicts(run, course, load) : load;
+  const overlapping = course.hasConflictingUpdates === true ? withConflicts(run, load) : load;
   const evidence = new EvidenceKeys(run);
   const operations = withEndingKeys(run, course, overlapping, evidence);
   const caller = new SteadyCaller(run, run.scenarios === null ? operations : reads.within(operations), course.rate);
@@ -112,7 +112,7 @@ function withReaders(run: Run, mix: DrawnCourse['mix']): WorkloadOptions {
   return { ...options, mix: { ...mix, reads: readsOfWriters }, firstReader: concurrency - nodes.length };
 }
 
-function withConflicts({ plan, subject, history }: Run, course: DrawnCourse, operations: Generator): Generator {
+function withConflicts({ plan, subject, history }: Run, operations: Generator): Generator {
   const { contention } = subject.workload;
   if (contention === undefined) return operations;
   let seen = 0;
@@ -128,19 +128,20 @@ function withConflicts({ plan, subject, history }: Run, course: DrawnCourse, ope
     seen = history.nemesis.length;
     return { lastIndex, isPartitioned: partitions > 0 };
   };
-  const pairsDifferentKeys = course.pairsDifferentKeys === true;
-  return withConflictingUpdates({ contention, pairsDifferentKeys, nodes: plan.nodes.length, faults }, operations);
+  return withConflictingUpdates({ contention, nodes: plan.nodes.length, faults }, operations);
 }
 
 /** Ends keys with conflicting updates, or leaves them alone after a fault. */
 function withEndingKeys(run: Run, course: DrawnCourse, operations: Generator, { isRetired }: EvidenceKeys): Generator {
-  const { plan, subject, demands, scenarios, asksNodes } = run;
+  const { plan, subject, demands, scenarios } = run;
   const { finalConflicts } = subject.workload;
   // The phases of an upgrade retire keys by their names.
   if (finalConflicts === undefined || scenarios?.hasVersionPhases === true) return operations;
   // Without a conflict, a key says little about convergence.
   if (demands.isConvergence)
-    return course.hasFinalConflicts ? withFinalConflicts(finalConflicts, plan.nodes.length, operations) : operations;
-  if (!asksNodes || !mayHideLoss(run) || plannedFaults(plan).length === 0) return operations;
+    return course.hasConflictingUpdates
+      ? withFinalConflicts(finalConflicts, plan.nodes.length, operations)
+      : operations;
+  if (!mayHideLoss(run) || plannedFaults(plan).length === 0) return operations;
   return withFinalConflicts({ updates: [] }, plan.nodes.length, operations, isRetired);
 }

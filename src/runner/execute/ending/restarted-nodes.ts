@@ -106,7 +106,7 @@ function failRestart(
 }
 
 function owesReadiness(
-  { requiresService, subject: { system }, can, watchers, cluster, time }: Run,
+  { plan, subject: { system }, can, watchers, cluster, time }: Run,
   node: NodeId,
   sinceMs: number,
 ): boolean {
@@ -119,7 +119,8 @@ function owesReadiness(
     !restarts.withStatus.has(node) &&
     cluster.listens?.(node) !== false &&
     table.nodes.get(node)?.hasServedSince(sinceMs) === true;
-  const isDemanded = requiresService && can.observeService && system.everyNodeRecovers !== false;
+  // The model checker may end with a restart, and gives the node no time.
+  const isDemanded = plan.course.kind !== 'steps' && can.observeService && system.everyNodeRecovers !== false;
   return (
     isDemanded &&
     !hasOtherRole &&

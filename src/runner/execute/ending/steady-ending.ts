@@ -63,7 +63,7 @@ interface Period {
 }
 
 /** The client of a protocol goes from node to node by itself, so its load already asks each of them. */
-const asksAtEnd = ({ can, asksNodes }: Run): boolean => can.runPrograms && asksNodes;
+const asksAtEnd = ({ can }: Run): boolean => can.runPrograms;
 
 function askingEnd(run: Run, caller: SteadyCaller, period: Period): () => boolean {
   const { hasEnoughCalls } = period;
@@ -99,14 +99,14 @@ function passiveEnd(run: Run, period: Period): () => boolean {
 
 /** Clients run for the whole time limit. Faults that end late don't shorten their time without any. */
 function calmPeriod(run: Run, { timeLimitS, healAtMs }: TestKind): Period {
-  const { cutoff, time, rules, asksNodes, subject } = run;
+  const { cutoff, time, subject } = run;
   const calmMs = recoveryMs(timeLimitS);
-  const checksReturns = subject.system.everyCallReturns === true && rules.checks.includes('hung-calls');
+  const checksReturns = subject.system.everyCallReturns === true;
   const endMs = (): number => {
     const plannedMs = Math.min(timeLimitS * 1000, cutoff.atMs + calmMs);
     // Servers may need seconds to restart, while a protocol's nodes are back at once.
     const healedMs = run.can.runPrograms ? healedAtMs(run) : run.faults.healMs[0];
-    return asksNodes ? Math.max(plannedMs, (healedMs ?? Infinity) + calmMs) : plannedMs;
+    return Math.max(plannedMs, (healedMs ?? Infinity) + calmMs);
   };
   return {
     healAtMs,

@@ -105,10 +105,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
     withoutWaiting: nemesis.withoutWaiting,
     transient: isPrimitive ? [] : transientKinds(run, kinds),
     areAllMembers: () => !run.can.changeMembers || run.cluster.faults.areAllMembers?.() !== false,
-    comparesMembers: () =>
-      run.rules.checks.includes('same-members') &&
-      isClaimed(system, 'replicas-agree') &&
-      run.watchers.replication.reportsMembers(),
+    comparesMembers: () => isClaimed(system, 'replicas-agree') && run.watchers.replication.reportsMembers(),
     allows: (kind) => kinds.has(kind),
     // An action with `stop` needs its node alive.
     commands: (shape) =>

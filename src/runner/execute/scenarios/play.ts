@@ -197,7 +197,6 @@ function phaseOptions(
   const { versions } = cluster.faults;
   const { hasStalled } = run.watchers.service;
   const prng = random(plan.seed, 'version phases');
-  const isStrict = run.requiresService;
   const checkService = async (): Promise<void> => {
     // The checks have their own timeouts.
     wait.deadlineMs = Infinity;
@@ -210,14 +209,13 @@ function phaseOptions(
     retireKeys: readBack.retireKeys,
     async readEarlierData({ leavesSome }) {
       await readBack.readRetired(leavesSome, (isDone) => wait.until(isDone, Infinity));
-      if (!isStrict || leavesSome || wait.isOver()) return;
+      if (leavesSome || wait.isOver()) return;
       await checkService();
       const key = readBack.oldKey();
       const atEachNode = key === undefined ? [] : updatingNodes(run).map((node) => ({ node, key }));
       await caller.alone(() => retryKeys(run, caller, atEachNode));
     },
     async checkPhase() {
-      if (!isStrict) return true;
       await checkService();
       if (!hasStalled()) await readBack.readAll((isDone) => wait.until(() => isDone() || hasStalled(), Infinity));
       await caller.alone(() => retryFailedKeys(run, caller));
@@ -253,7 +251,7 @@ function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOpti
       mayHideLeader: can.runPrograms,
       nowMs: time.nowMs,
       backoffMs: () => backoffMs(time.nowMs()),
-      callEveryMs: rate > 0 && run.asksNodes ? 1000 / rate : 0,
+      callEveryMs: rate > 0 ? 1000 / rate : 0,
       needsTime: () => majority?.needsTime(time.nowMs()) === true,
     });
     return {

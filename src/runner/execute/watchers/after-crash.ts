@@ -9,7 +9,6 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { resetName } from '../../../workloads/service/resets.ts';
 import { abilitiesOfSystem } from '../../resolve/abilities.ts';
-import { rulesOf } from '../../plan/rules.ts';
 import { CompactHistory } from '../../../history/compact-history.ts';
 
 /** A node that crashes more often than this is in a crash loop, and the run ends. */
@@ -24,7 +23,7 @@ export function crashHandler(
   cluster: Cluster,
   history = new CompactHistory(),
 ): (node: NodeId) => boolean {
-  const { onCrash } = rulesOf(plan);
+  const { onCrash } = plan.rules;
   if (onCrash === 'leave-down') return () => true;
   const isRestarted = onCrash === 'restart' && abilitiesOfSystem(system).restartAfterCrash;
   const restarts = new Map<string, number>();

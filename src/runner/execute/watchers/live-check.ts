@@ -5,7 +5,7 @@ import { consistency } from '../../../../checkers/spectrum/spectrum.ts';
 import type { Checker, Verdict } from '../../../../checkers/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { isFatalCheck } from '../../check/early-end.ts';
-import { classOf, failuresOf, timeOfFailure } from '../../check/failures.ts';
+import { classOf, failuresOf, timeOfFailure } from '../../../store/failures.ts';
 import type { Verdicts } from '../../check/results.ts';
 import type { RunSetup } from '../../check/run-setup.ts';
 import type { Watcher } from '../../check/watcher.ts';

@@ -63,13 +63,10 @@ export function failureClasses(accept: readonly Acceptance[]): FailureClasses {
   const leads = new Map<string, number>();
   const leadsOf = (failure: string): number => leads.get(failure) ?? 0;
   const failed = (failure: string): readonly Member[] => classes.get(failure) ?? [];
-  /** The runs of a class may have had different names in earlier releases. Then each of those has to be accepted. */
-  const isAccepted = (failure: string | FailureNames): boolean =>
-    acceptanceOf(accept, failure) !== undefined ||
-    (typeof failure === 'string' && classes.get(failure)?.every(isAccepted) === true);
+  const isAccepted = (failure: string): boolean => acceptanceOf(accept, failure) !== undefined;
   /** The first failure that is not accepted, with each of its causes. */
   const firstIn = ({ failures }: SeedResult): SeedResult['failures'] => {
-    const open = failures.filter((one) => !isAccepted(one));
+    const open = failures.filter((one) => !isAccepted(one.failure));
     return open.filter(({ failure }) => withoutCause(failure) === withoutCause(open[0]?.failure ?? ''));
   };
   const exampleOf = (failure: string): Member =>
@@ -111,7 +108,7 @@ export function failureClasses(accept: readonly Acceptance[]): FailureClasses {
       const { seed, reason, syncScope, isWrongData, earlierName } = example;
       const offsets = failed(failure).flatMap((run) => run.clockOffset ?? []);
       const clockOffset = example.clockOffset ?? offsets.sort((a, b) => a.seed - b.seed)[0];
-      const accepted = isAccepted(failure) ? acceptanceOf(accept, example)?.reason : undefined;
+      const accepted = acceptanceOf(accept, failure)?.reason;
       const others = failed(failure).flatMap((run) => (run.seed === seed ? [] : run.seed));
       return {
         failure,

@@ -4,7 +4,7 @@ import { withoutCause } from '../../../core/subclass.ts';
 import { factorsOf } from '../../../runner/causes/factors.ts';
 import { needsProbing, withCauses } from '../../../runner/causes/probe.ts';
 import { anomalyOf, isWrongData } from '../../../runner/causes/wrong-data.ts';
-import { checkOf, classOf } from '../../../runner/check/failures.ts';
+import { checkOf, classOf } from '../../../store/failures.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
 import { subjectOf, type Subject } from '../../../runner/resolve/extensions.ts';
 import { thread } from '../../../sim/thread.ts';
@@ -77,7 +77,7 @@ export async function withTraits(
     ({ atMs = 0, ...other }) =>
       ['crashes', 'invariants'].includes(checkOf(other.failure)) &&
       atMs <= (first.atMs ?? 0) &&
-      acceptanceOf(accept, other) === undefined,
+      acceptanceOf(accept, other.failure) === undefined,
   );
   if (!isUrgent && (isExplained || wrong.every((one) => acceptanceOf(accept, classOf(one)) !== undefined)))
     return result;

@@ -6,7 +6,7 @@ import type { Definition } from '../../../definitions/definition.ts';
 import { faultStep } from '../../../history/nemesis-record.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
 import { abilitiesOfSystem, isServerCluster } from '../../../runner/resolve/abilities.ts';
-import { timeOfFailure, withoutRepeats, namedFailure } from '../../../runner/check/failures.ts';
+import { timeOfFailure, withoutRepeats, namedFailure } from '../../../store/failures.ts';
 import { machinesOf, plannedFaults, type RunPlan } from '../../../store/plan.ts';
 import type { SeedFailure } from '../../../store/seed-results.ts';
 

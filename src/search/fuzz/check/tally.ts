@@ -6,7 +6,7 @@ import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { packageVersion } from '../../../core/package.ts';
 import { generalized } from '../../../core/cause.ts';
 import { doubtAbout, sumOfCompared, withoutAccepted, type Compared } from '../../../store/compared.ts';
-import { unmatched, type Acceptance, broadEntryWarnings } from '../../../store/acceptance.ts';
+import { unmatched, type Acceptance } from '../../../store/acceptance.ts';
 import type { CampaignAsked, CampaignRecord, Reached, Undecided } from '../../../store/campaign.ts';
 import { sumOfCalls, type DeclaredOperation } from '../../../store/exercised.ts';
 import { sumOfFigures } from '../../../store/figures.ts';
@@ -46,7 +46,10 @@ function unmatchedIn(
   accept: readonly Acceptance[],
   failures: readonly FailureNames[],
 ): Pick<CampaignRecord, 'unmatched'> {
-  const unused = unmatched(accept, failures);
+  const unused = unmatched(
+    accept,
+    failures.map(({ failure }) => failure),
+  );
   return unused.length === 0 ? {} : { unmatched: unused };
 }
 
@@ -106,7 +109,7 @@ export function tally(
     functions: functions.all,
     add(result) {
       const { failures, unknown, broke, events, operations, virtualMs, coverage } = result;
-      observations.add({ ...result, warnings: { ...result.warnings, ...broadEntryWarnings(accept, failures) } });
+      observations.add(result);
       pairs.add(result.pairs);
       functions.add(result.functions);
       distributions.add(result.figures);

@@ -2,7 +2,7 @@
 
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { timeOfFailure, classOf } from '../../../runner/check/failures.ts';
+import { timeOfFailure, classOf } from '../../../store/failures.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
 
 /** Most entries are never formatted. */

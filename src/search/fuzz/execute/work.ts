@@ -9,7 +9,7 @@ import type { SeedResult } from '../../../store/seed-results.ts';
 import { callCountsOf } from '../../../store/exercised.ts';
 import { figuresIn } from '../../../store/figures.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
-import { checkOf, isOfClass, classOf } from '../../../runner/check/failures.ts';
+import { checkOf, isOfClass, classOf } from '../../../store/failures.ts';
 import type { RunHooks } from '../../../runner/execute/run-events.ts';
 import { shrinkListed } from '../shrink/shrink-listed.ts';
 import { prefixCheck } from './determinism.ts';

@@ -17,7 +17,7 @@ import { type ExplanationRecord, type Jump, shareOf } from '../../../store/expla
 import type { RunPlan } from '../../../store/plan.ts';
 import type { Line } from '../../../store/transcript/transcript.ts';
 import { demandsOf } from '../../../runner/resolve/demands.ts';
-import { classOf, isOfClass } from '../../../runner/check/failures.ts';
+import { classOf, isOfClass } from '../../../store/failures.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { planAt, type OpenOptions } from '../../../runner/replay/replay.ts';
 import { DoesNotFail, type ShrinkProgress } from '../../shrink/shrinker.ts';

@@ -3,7 +3,7 @@
 import { formatTrouble } from '../../../../nemesis/target/troubles.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
-import { isOfClass } from '../../../runner/check/failures.ts';
+import { isOfClass } from '../../../store/failures.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { simulate } from '../execute/simulate.ts';
 import type { PlacedFault } from './good-run.ts';

@@ -12,7 +12,7 @@ import { fieldsOf } from '../../../core/json.ts';
 import { isTestCommand } from '../../../core/tests-workload.ts';
 import { pairs } from '../../../history/pairs.ts';
 import { generalized } from '../../../core/cause.ts';
-import type { RunFailure } from '../../../runner/check/failures.ts';
+import type { RunFailure } from '../../../store/failures.ts';
 import type { WrongStep } from '../../../store/explanation.ts';
 import type { TraceRecord } from '../../../store/run.ts';
 import { chainTo, stepsOf, type NodeStep } from '../../../../reports/explanation/graph.ts';

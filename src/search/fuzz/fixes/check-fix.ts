@@ -11,12 +11,11 @@ import type { Subject } from '../../../runner/resolve/extensions.ts';
 import {
   checkOf,
   classOf,
-  nameNow,
   isOfClass,
   isOfClassAnywhere,
   type RunFailure,
   namedFailure,
-} from '../../../runner/check/failures.ts';
+} from '../../../store/failures.ts';
 import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
 import { originalPlan } from '../../../store/original-plan.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -123,7 +122,7 @@ export async function checkFix(
     state.isOutOfTime ||= signal?.aborted === true || (state.tried > 0 && usedS() >= budgetS);
     if (state.isOutOfTime) return null;
     const { outcome, doubt } = await judge.run(variation, trace);
-    const { all, counted: failures } = await failuresIn(outcome, subject, nameNow(failure), options);
+    const { all, counted: failures } = await failuresIn(outcome, subject, failure, options);
     options.onRun?.(variation, all.map(classOf));
     const found = failures.find(({ check }) => check === checkOf(failure)) ?? failures[0];
     if (found !== undefined) state.failing = { ...variation, found: namedFailure(found) };
@@ -192,7 +191,7 @@ export async function checkFix(
     ...state,
     passed: state.passed + situation.refusedRuns,
     valid: failing !== null ? false : isEnough && signal?.aborted !== true ? true : 'unknown',
-    failure: nameNow(failure),
+    failure: failure,
     isMeasured,
     evidence,
     undecided: [...undecided],
@@ -226,7 +225,7 @@ async function failuresIn(
     hasCause || needsProbing(outcome, accept) ? await withCauses(outcome, subject, { signal }) : outcome.failures;
   const mayBeStored = (one: RunFailure): boolean =>
     hasCause ? isSameFailure(classOf(one), stored) : (mayHaveMoved ? isOfClassAnywhere : isOfClass)(one, stored);
-  const counted = failures.filter((one) => mayBeStored(one) || acceptanceOf(accept, namedFailure(one)) === undefined);
+  const counted = failures.filter((one) => mayBeStored(one) || acceptanceOf(accept, classOf(one)) === undefined);
   return { all: failures, counted };
 }
 

@@ -3,7 +3,7 @@
 import { count } from '../../../../reports/format/values.ts';
 import type { Settings } from '../../../definitions/protocol.ts';
 import { clewCommand, quote } from '../../../core/shell.ts';
-import { checkOf } from '../../../runner/check/failures.ts';
+import { checkOf } from '../../../store/failures.ts';
 import { settingOptions } from '../../../runner/replay/changed-settings.ts';
 import { extensionOptions, type NamedExtensions } from '../../../runner/resolve/modules.ts';
 import type { FixCheck } from './check-fix.ts';

@@ -1,7 +1,6 @@
 /** How many passing runs it takes to show that a failure with a measured rate is gone. */
 
-import { createHash } from 'node:crypto';
-import { canonical, type Json } from '../../../core/json.ts';
+import { planDigest } from '../../../store/plan-digest.ts';
 import type { ExpectedCall, FailureRate, RunPlan } from '../../../store/plan.ts';
 
 /** That the true rate is below its lower bound. */
@@ -35,24 +34,19 @@ export function lowerBound(measured: Pick<FailureRate, 'failures' | 'runs'>): nu
 export const runsNeeded = (measured: Pick<FailureRate, 'failures' | 'runs'>): number =>
   measured.failures === 0 ? Infinity : Math.ceil(Math.log(missRisk) / Math.log1p(-lowerBound(measured)));
 
-/** Leaves out the seed, which each variation replaces, and the settings and the mutant, which may be the fix. */
-function digestOf({ nodes, concurrency, simulator, progress, course, scenario }: RunPlan): string {
-  const parts = [nodes, concurrency, simulator, progress, course, scenario ?? null];
-  const text = canonical(JSON.parse(JSON.stringify(parts)) as Json);
-  return createHash('sha256').update(text).digest('hex').slice(0, 8);
-}
-
 export function withRates(
   { measured: _, ...plan }: RunPlan,
   rates: readonly FailureRate[],
   calls?: readonly ExpectedCall[],
 ): RunPlan {
-  return rates.length === 0 ? plan : { ...plan, measured: { digest: digestOf(plan), rates, ...(calls && { calls }) } };
+  return rates.length === 0
+    ? plan
+    : { ...plan, measured: { digest: planDigest(plan), rates, ...(calls && { calls }) } };
 }
 
 /** None for a plan that was edited, shrunk or varied after its measurement. */
 export const ratesOf = (plan: RunPlan): readonly FailureRate[] =>
-  plan.measured?.digest === digestOf(plan) ? plan.measured.rates : [];
+  plan.measured?.digest === planDigest(plan) ? plan.measured.rates : [];
 
 export const describeRate = ({ of, failures, runs }: FailureRate): string =>
   `${failures} of ${runs} variations of its ${of === 'scenario' ? 'original run' : of} failed`;

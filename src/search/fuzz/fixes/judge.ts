@@ -3,7 +3,7 @@
 import { neverChecked } from '../../../../checkers/checks.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
-import { checkOf } from '../../../runner/check/failures.ts';
+import { checkOf } from '../../../store/failures.ts';
 import { ReferenceInstance } from '../../../runner/check/races/instance.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { simulate } from '../execute/simulate.ts';

@@ -6,7 +6,7 @@ import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/trouble
 import { timingKinds } from '../../../runner/causes/factors.ts';
 import { isServerCluster } from '../../../runner/resolve/abilities.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
-import { isOfClass, nameNow } from '../../../runner/check/failures.ts';
+import { isOfClass } from '../../../store/failures.ts';
 import { originalPlan, withOriginal } from '../../../store/original-plan.ts';
 import { plannedFaults, type FailureRate, type RunPlan } from '../../../store/plan.ts';
 import { isListed } from '../../shrink/edits.ts';
@@ -18,9 +18,8 @@ import { runsNeeded, withRates } from './failure-rate.ts';
 import { variationJudge } from './judge.ts';
 import { missesSite } from './situation.ts';
 import { holdsIn, perturbations } from './variations.ts';
-import { scenariosOf } from '../../../runner/plan/read-scenarios.ts';
+import { scenariosOf } from '../../../runner/plan/resolve-scenarios.ts';
 import { causeIn, isSameFailure } from '../../../core/subclass.ts';
-import { withRules } from '../../../runner/plan/rules.ts';
 
 export interface MeasureOptions {
   /** CPU time. */
@@ -98,7 +97,7 @@ export async function measureFailure(
   };
   const run = async (plan: RunPlan) => {
     const { outcome, doubt } = await judge.run(plan);
-    const fails = outcome.failures.some((one) => isOfClass(one, nameNow(failure)));
+    const fails = outcome.failures.some((one) => isOfClass(one, failure));
     if (fails && isListed(plan)) failingRuns.push(listedRun(plan, outcome.history));
     return { outcome, fails, counts: fails || (doubt === undefined && !missesSite(plan, outcome.injected())) };
   };
@@ -138,7 +137,7 @@ export async function measureFailure(
     if (scenario !== null && !isDone() && hasTime()) {
       const original =
         scenariosOf(scenario) === null ? [] : seedFailures(scenario, subject.system, (await run(scenario)).outcome);
-      const { after = [] } = original.find((one) => isSameFailure(one.failure, nameNow(failure))) ?? {};
+      const { after = [] } = original.find((one) => isSameFailure(one.failure, failure)) ?? {};
       const plans = [narrowed(scenario, after) ?? [], scenario].flat();
       const isolated = plans
         .flatMap((plan) => withoutOtherFaults(plan, faults, failure) ?? [])
@@ -181,7 +180,7 @@ function withoutOtherFaults(plan: RunPlan, shrunk: readonly FaultRecord[], failu
   const kept = new Set([...timingKinds, ...needs, ...shrunk.map(({ kind }) => kind)]);
   const others = plannedFaults(plan).filter((kind) => !kept.has(kind));
   const isolated = others.length === 0 ? null : avoiding(plan, [...new Set([...(plan.avoid ?? []), ...others])]);
-  return isolated && withRules(isolated);
+  return isolated;
 }
 
 /** The plan begins with the scenario among `names`, and then plays only those. Null if they have none. */
@@ -189,9 +188,5 @@ function narrowed(plan: RunPlan, names: readonly string[]): RunPlan | null {
   const first = names.find(isScenarioName);
   if (first === undefined) return null;
   const others = [...Object.keys(scenarios), ...Object.keys(conditions)].filter((name) => !names.includes(name));
-  return withRules({
-    ...plan,
-    opening: [first],
-    avoid: [...new Set([...(plan.avoid ?? []), ...others])],
-  });
+  return { ...plan, opening: [first], avoid: [...new Set([...(plan.avoid ?? []), ...others])] };
 }

@@ -111,11 +111,11 @@ export async function* regressionsOf(system: string, options: RegressionOptions)
       const plan = { ...stored, mutant, settings: { ...stored.settings, ...settings } };
       const subject = await subjectOf(plan);
       const known = acceptedFor(accept, subject.system.name);
-      if (acceptanceOf(known, found) !== undefined) continue;
+      if (acceptanceOf(known, found.failure) !== undefined) continue;
       const check = await checkFix(plan, subject, found.failure, { ...options, accept: known });
       // The file may have been kept without its cause.
       const again = check.failing?.found;
-      if (again !== undefined && acceptanceOf(known, again) !== undefined) continue;
+      if (again !== undefined && acceptanceOf(known, again.failure) !== undefined) continue;
       yield { ...check, file, modules: { system, workload: plan.workload } };
     } catch (cause) {
       if (!(cause instanceof UsageError)) throw cause;

@@ -2,7 +2,7 @@
 
 import type { Fields } from '../../../core/checks.ts';
 import { withoutCause } from '../../../core/subclass.ts';
-import { isOfClassAnywhere } from '../../../runner/check/failures.ts';
+import { isOfClassAnywhere } from '../../../store/failures.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
 import type { CampaignAsked } from '../../../store/campaign.ts';
 import type { Night } from '../../../store/nights.ts';

@@ -4,7 +4,7 @@
  */
 
 import { hasDependentCalls } from '../../../workloads/declared.ts';
-import { checkOf, isOfClass, leadingWith } from '../../../runner/check/failures.ts';
+import { checkOf, isOfClass, leadingWith } from '../../../store/failures.ts';
 import { findingsIn } from '../../../runner/check/final-state.ts';
 import { withoutFinalState } from '../../../runner/plan/rules.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';

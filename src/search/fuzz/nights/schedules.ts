@@ -20,18 +20,7 @@ import { checkOriginal } from '../fixes/regressions.ts';
 
 const storedFields: readonly string[] = [
   ...originalFields,
-  ...([
-    'format',
-    'clew',
-    'workload',
-    'needs',
-    'consistency',
-    'without',
-    'portable',
-    'found',
-    'scenario',
-    'measured',
-  ] as const),
+  ...(['format', 'clew', 'workload', 'needs', 'consistency', 'without', 'found', 'scenario', 'measured'] as const),
 ] satisfies readonly (keyof RunPlan)[];
 
 const storedPart = (plan: object): Fields =>

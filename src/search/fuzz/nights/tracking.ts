@@ -1,7 +1,8 @@
 /** Compares the failures of a night with those of earlier nights, and adds the night to them. */
 
 import { shorten } from '../../../../reports/format/values.ts';
-import { type FailureNames, isStoredAs } from '../../../core/subclass.ts';
+import type { FailureNames } from '../../../core/subclass.ts';
+import { earlierNames, isStoredAs } from '../../../store/migrations/classes.ts';
 import { acceptanceOf, fitsPattern, type Acceptance } from '../../../store/acceptance.ts';
 import {
   isNews,
@@ -118,7 +119,7 @@ export function addOccurrence(states: FailureState[], occurrence: Occurrence, nu
     (a, b) => rank(a) - rank(b) || b.tracked.id - a.tracked.id,
   );
   // Other crashes that had the same name are then told apart.
-  if (state.tracked.failure === occurrence.earlierName) state.tracked = { ...state.tracked, failure };
+  if (earlierNames(occurrence).includes(state.tracked.failure)) state.tracked = { ...state.tracked, failure };
   state.occurrences.push(occurrence);
   return state;
 }
@@ -161,7 +162,9 @@ export function acceptedReason(
   { tracked, occurrences }: FailureState,
   accept: readonly Acceptance[],
 ): string | undefined {
-  const reasons = (occurrences.length > 0 ? occurrences : [tracked]).map((one) => acceptanceOf(accept, one)?.reason);
+  const reasons = (occurrences.length > 0 ? occurrences : [tracked]).map(
+    (one) => acceptanceOf(accept, one.failure)?.reason,
+  );
   return reasons.includes(undefined) ? undefined : reasons[0];
 }
 

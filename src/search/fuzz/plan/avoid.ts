@@ -2,7 +2,7 @@
 
 import { isScenarioName, scenarios, type Scenario } from '../../../../nemesis/scenarios/library.ts';
 import { isRemoval } from '../../../../nemesis/scenarios/stage.ts';
-import { scenariosOf } from '../../../runner/plan/read-scenarios.ts';
+import { scenariosOf } from '../../../runner/plan/resolve-scenarios.ts';
 import { machinesOf, plannedFaults, type RunPlan } from '../../../store/plan.ts';
 
 /** Null if the plan would lose its last fault, its last scenario, or its last way to take a node out. */

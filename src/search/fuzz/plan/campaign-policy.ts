@@ -4,7 +4,7 @@ import { conditions } from '../../../../nemesis/scenarios/conditions.ts';
 import { scenarios } from '../../../../nemesis/scenarios/library.ts';
 import { demand, list, number, only, optional, type Check } from '../../../core/checks.ts';
 import { layers, type ProfilePolicy, type SearchPolicy } from '../../../runner/plan/policy.ts';
-import { scenarioMixes as mixes } from '../../../runner/plan/scenario-mixes.ts';
+import { scenarioMixes as mixes } from '../../../../nemesis/scenarios/mixes.ts';
 import type { PolicyChanges } from '../../../store/campaign.ts';
 import { openingRunsMax } from '../../../store/opening.ts';
 import { trialMoves } from '../../../store/plan.ts';

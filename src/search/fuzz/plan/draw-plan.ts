@@ -19,16 +19,16 @@ import { simulatedCapabilities, simulatedWorld } from '../../../sim/capabilities
 import type { SimulatorKnobs } from '../../../sim/engine/knobs.ts';
 import { drawKnobs } from '../../../sim/engine/draw-knobs.ts';
 import { packageVersion } from '../../../core/package.ts';
-import { portableFor } from '../../../runner/plan/portable.ts';
 import { concurrencyOf } from '../../../runner/resolve/test-options.ts';
 import type { Random } from '../../../core/random.ts';
-import { overlappingUpdates, type DrawnCourse, type RunPlan } from '../../../store/plan.ts';
+import { type DrawnCourse, type RunPlan } from '../../../store/plan.ts';
 import type { Workload, WorkloadMix } from '../../../workloads/workload.ts';
 import { isEnabled, kindsNamed, type Setup } from './draw-setup.ts';
 import { swarm } from './swarm.ts';
 import { isClaimed } from '../../../runner/resolve/claims.ts';
 import { currentPlanVersion } from '../../../store/plan-version.ts';
 import { valueOffsetFor } from '../../../runner/plan/value-offset.ts';
+import { campaignRules } from '../../../runner/plan/rules.ts';
 
 /** What a profile fixes. The rest is drawn. */
 export interface Choices {
@@ -65,7 +65,7 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
   const { quorum, lasting } = drawProgress(setup, kinds, lost, draw('progress'), choices);
   const needs = setup.machines.slice(nodes.length);
   const faultModules = Object.values(options.faults?.modules ?? {});
-  return {
+  const plan: Omit<RunPlan, 'rules'> & { readonly course: DrawnCourse } = {
     format: 'clew-schedule',
     version: currentPlanVersion,
     clew: packageVersion(),
@@ -77,7 +77,6 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
     concurrency: drawConcurrency(setup, choices),
     seed: setup.seed,
     settings: setup.settings,
-    ...portableFor(system),
     simulator: drawWorld(setup, choices, faultsMs),
     ...(options.without === undefined ? {} : { without: options.without }),
     ...(options.consistency === undefined ? {} : { consistency: { atLeast: options.consistency } }),
@@ -89,11 +88,12 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
       mix: { ...drawMix(workload.workload, draw('mix')), ...choices.mix },
       schedule: faults,
       lasting,
-      ...(setup.can.runPrograms && overlappingUpdates),
+      ...(setup.can.runPrograms && { hasConflictingUpdates: true as const }),
       ...valueOffsetFor(system),
       ...(faultModules.length === 0 ? {} : { faultModules }),
     },
   };
+  return { ...plan, rules: campaignRules(plan) };
 }
 
 function drawConcurrency({ options, can, nodes, workload, draw }: Setup, { clients }: Choices): number {

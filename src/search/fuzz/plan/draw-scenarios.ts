@@ -14,7 +14,7 @@ import { faultKinds } from '../../../../nemesis/index.ts';
 import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
 import { hasLayer } from '../../../runner/plan/policy.ts';
 import { resolveScenarios } from '../../../runner/plan/resolve-scenarios.ts';
-import { withClockSkew, type ScenarioMix } from '../../../runner/plan/scenario-mixes.ts';
+import { withClockSkew, type ScenarioMix } from '../../../../nemesis/scenarios/mixes.ts';
 import { drawKnobs } from '../../../sim/engine/draw-knobs.ts';
 import { simulatedWorld } from '../../../sim/capabilities.ts';
 

@@ -3,7 +3,7 @@
 import { isScenarioName, scenarios } from '../../../../nemesis/scenarios/library.ts';
 import { listOf } from '../../../core/json.ts';
 import { activityNames, interruptions, pairName } from '../../../core/pairs.ts';
-import { scenariosOf } from '../../../runner/plan/read-scenarios.ts';
+import { scenariosOf } from '../../../runner/plan/resolve-scenarios.ts';
 import { withScenarioChanges } from '../../../store/plan.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';
 

@@ -3,7 +3,7 @@
  * would take much of its budget. A short wait only adds a run to a class that already has its examples.
  */
 
-import { checkOf } from '../../../runner/check/failures.ts';
+import { checkOf } from '../../../store/failures.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';
 
 /** A class has to be the first failure of this many runs, each of which has waited in full. */

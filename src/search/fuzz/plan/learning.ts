@@ -14,7 +14,7 @@ import { triedSites } from './tried-sites.ts';
 import { unplayedScenarios } from './unplayed-scenarios.ts';
 import { acceptedFor, type Acceptance } from '../../../store/acceptance.ts';
 import { withRules } from '../../../runner/plan/rules.ts';
-import { checkOf } from '../../../runner/check/failures.ts';
+import { checkOf } from '../../../store/failures.ts';
 import { livenessChecks } from '../../../runner/check/check-run.ts';
 
 type IsAccepted = (failure: string) => boolean;

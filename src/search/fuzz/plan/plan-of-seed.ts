@@ -22,6 +22,7 @@ export function planOfSeed(options: SwarmOptions, seed: number): RunPlan {
     options.isNativeGo === true
       ? { ...drawn, simulator: { ...simulator, os: { ...simulator.os, nativeGo: true } } }
       : drawn;
+  // The profile may have added scenarios or a bad disk, on which the rules depend.
   return withRules(withStart(withCheapEngine(plan, setup), setup, isOpening), campaignRules(plan));
 }
 

@@ -21,7 +21,7 @@ import {
 import { swarm } from './swarm.ts';
 import { drawTests } from './draw-tests.ts';
 import { mixOf } from '../../../runner/plan/policy.ts';
-import { undirected } from '../../../runner/plan/scenario-mixes.ts';
+import { undirected } from '../../../../nemesis/scenarios/mixes.ts';
 import type { ProfileName } from './campaign-policy.ts';
 import { badDiskClasses, drawBadDisk } from './draw-bad-disk.ts';
 

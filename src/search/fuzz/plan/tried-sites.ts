@@ -1,6 +1,6 @@
 /** The strategy that tells each run of trials at sites which sites earlier runs have tried, so that it takes others. */
 
-import { scenariosOf } from '../../../runner/plan/read-scenarios.ts';
+import { scenariosOf } from '../../../runner/plan/resolve-scenarios.ts';
 import { siteIdsIn } from '../../../store/observations.ts';
 import { withScenarioChanges } from '../../../store/plan.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';

@@ -3,7 +3,7 @@
  * next suitable run that is not yet planned begins with the rest.
  */
 
-import { scenariosOf } from '../../../runner/plan/read-scenarios.ts';
+import { scenariosOf } from '../../../runner/plan/resolve-scenarios.ts';
 import { withScenarioChanges, type RunPlan } from '../../../store/plan.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';
 

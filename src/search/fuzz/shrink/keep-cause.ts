@@ -3,7 +3,7 @@
 import { causeIn } from '../../../core/subclass.ts';
 import { factorsOf, withoutFactors } from '../../../runner/causes/factors.ts';
 import { anomalyOf } from '../../../runner/causes/wrong-data.ts';
-import { isOfClass } from '../../../runner/check/failures.ts';
+import { isOfClass } from '../../../store/failures.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import type { ListedPlan } from '../../shrink/edits.ts';

@@ -5,11 +5,10 @@ import { survivesTraitors } from '../../../../nemesis/selection/shares.ts';
 import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
-import { timeoutsOfPlan } from '../../../runner/plan/timeouts.ts';
 import { abilitiesOfPlan, abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 import { harmsOneNode } from '../../../runner/check/bad-disk.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
-import { checkOf, kindOfClass, leadingWith, isOfClass } from '../../../runner/check/failures.ts';
+import { checkOf, kindOfClass, leadingWith, isOfClass } from '../../../store/failures.ts';
 import { ReferenceInstance } from '../../../runner/check/races/instance.ts';
 import { lateAttemptsOf } from '../../../runner/check/service/majority-progress.ts';
 import { thread } from '../../../sim/thread.ts';
@@ -33,10 +32,12 @@ import { withNamedHolds } from './name-holds.ts';
 import { simulate, type SimulateOptions } from '../execute/simulate.ts';
 import { keepsCause, removeOtherFactors } from './keep-cause.ts';
 import { traitorsOf } from '../../../runner/plan/planned-faults.ts';
-import { crashKind, crashOf } from '../../../runner/check/crash-classes.ts';
+import { crashOf } from '../../../runner/check/crash-record.ts';
 import { withoutFinalState } from '../../../runner/plan/rules.ts';
 import { needsFinalState } from '../../../runner/check/final-state.ts';
 import type { Verdict } from '../../../../checkers/verdict.ts';
+import { crashKind } from '../../../store/crashes.ts';
+import { timeoutsOf } from '../../../runner/plan/timeouts.ts';
 
 export interface ShrinkListedOptions {
   /** CPU time, so that a busy machine gets as far as an idle one. */
@@ -135,7 +136,7 @@ const isDisagreement = (failure: string): boolean => checkOf(failure) === 'repli
 function finalWaitMs(plan: RunPlan, { system }: Subject, failure: string): number | null {
   if (!abilitiesOfSystem(system).runPrograms) return null;
   if (isStall(failure)) return plan.progress?.settleMs ?? null;
-  const { replicasMs, grace } = timeoutsOfPlan(plan, system);
+  const { replicasMs, grace } = timeoutsOf(system);
   return isDisagreement(failure) ? grace.settling * replicasMs : null;
 }
 

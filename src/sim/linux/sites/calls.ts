@@ -116,7 +116,7 @@ function reach(thread: Thread, registers: Registers, bare: Site | null): Arrival
   const { owner, host } = thread.kernel;
   const frames = ownFrames(thread, registers);
   const byStack = withStack(bare, frames);
-  // Schedules of 0.5.0 may name the stack of an interpreter.
+  // A stored schedule may name the stack of an interpreter.
   const usesStack =
     frames.length > 0 &&
     (!isInterpreter.getOrInsertComputed(thread.process.program, () => runsInterpreter(thread)) ||

@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { answerOf, describeOutcome } from '../../../../reports/campaign/summary.ts';
 import { dataChanges } from '../../../../src/cluster/servers/data-changes.ts';
 import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
-import { classOf } from '../../../../src/runner/check/failures.ts';
+import { classOf } from '../../../../src/store/failures.ts';
 import { ReferenceInstance } from '../../../../src/runner/check/races/instance.ts';
 import { tally } from '../../../../src/search/fuzz/check/tally.ts';
 import { runCampaign } from '../../../../src/search/fuzz/campaign.ts';

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { classOf } from '../../../../src/runner/check/failures.ts';
+import { classOf } from '../../../../src/store/failures.ts';
 import { rankOf } from '../../../../src/runner/check/races/findings.ts';
 import { resolveOptions } from '../../../../src/runner/resolve/resolve-test.ts';
 import { resolveFuzz } from '../../../../src/search/fuzz/resolve/campaign-options.ts';

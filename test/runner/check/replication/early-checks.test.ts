@@ -6,7 +6,7 @@
 
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { classOf } from '../../../../src/runner/check/failures.ts';
+import { classOf } from '../../../../src/store/failures.ts';
 import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
 import { runSeed } from '../../../../src/search/fuzz/execute/work.ts';
 import { knownStalls } from '../../../../src/search/fuzz/plan/known-stalls.ts';

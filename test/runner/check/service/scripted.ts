@@ -43,9 +43,7 @@ export function scripted({ fields = {}, workload = {}, plan = {}, without = [] }
     subject: { system, workload: { ...register, ...workload }, faults: [] },
     cluster: { faults: {} },
     rules: { checks },
-    asksNodes: checks.includes('asks-nodes'),
-    requiresService: checks.includes('service'),
-    timeouts: timeoutsOf(system, checks.includes('extended-defaults')),
+    timeouts: timeoutsOf(system),
     can: { runPrograms: true, observeService: true },
     faults: { target },
   };

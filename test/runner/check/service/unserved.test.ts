@@ -8,7 +8,7 @@
 import { describe, expect, it } from 'vitest';
 import { testsWorkload } from '../../../../src/core/tests-workload.ts';
 import type { Json } from '../../../../src/history/operation.ts';
-import { classOf } from '../../../../src/runner/check/failures.ts';
+import { classOf } from '../../../../src/store/failures.ts';
 import type { Outcome } from '../../../../src/runner/execute/outcome.ts';
 import type { RunPlan } from '../../../../src/store/plan.ts';
 import { crdt } from '../../../../src/workloads/crdt/workload.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { shortCrash } from '../../../../reports/run/short-reason.ts';
 import { describeFailure } from '../../../../src/core/crash-output.ts';
-import { isOfClass } from '../../../../src/runner/check/failures.ts';
+import { isOfClass } from '../../../../src/store/failures.ts';
 import type { RunEvent } from '../../../../src/runner/execute/run-events.ts';
 import { prepareTest, runTest } from '../../../../src/runner/run-test.ts';
 import { tally } from '../../../../src/search/fuzz/check/tally.ts';

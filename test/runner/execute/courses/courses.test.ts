@@ -12,7 +12,7 @@ const short = { timeLimitS: 4 };
 
 describe('a steady load', () => {
   it('of a test keeps updates in flight at each node when a fault begins, and heals once', async () => {
-    const run = await runScript({ faults: [kill], course: { ...short, rate: 5 }, rules: { checks: ['asks-nodes'] } });
+    const run = await runScript({ faults: [kill], course: { ...short, rate: 5 }, rules: { checks: [] } });
     const killMs = run.injected()[0]?.atMs ?? 0;
     const latest = run.calls.filter(({ s, f }) => f === 'write' && 1000 * s <= killMs && 1000 * s > killMs - 5);
     expect([new Set(latest.map(({ node }) => node)).size, faultSteps(run)]).toEqual([
@@ -25,7 +25,7 @@ describe('a steady load', () => {
     const run = await runScript({
       faults: [{ ...kill, s: 0 }, kill],
       course: { timeLimitS: undefined },
-      rules: { ...rulesOfCampaigns, checks: ['asks-nodes'] },
+      rules: { ...rulesOfCampaigns, checks: [] },
     });
     expect(run.injected().map(({ atMs }) => Math.floor(atMs))).toEqual([0, 1000]);
     expect(faultSteps(run).slice(-3)).toEqual(['stop-kill', 'heal', 'heal']);
@@ -121,7 +121,7 @@ it('the observer hears of the healing once, and of no fault as a healing', async
 
 it('the workload leaves its keys after the healing only in a run that has faults and asks the nodes', async () => {
   const keysOf = async (script: Script) => {
-    const { calls } = await runScript({ course: { timeLimitS: 4 }, rules: { checks: ['asks-nodes'] }, ...script });
+    const { calls } = await runScript({ course: { timeLimitS: 4 }, rules: { checks: [] }, ...script });
     return new Set(calls.map(({ key }) => key)).size;
   };
   const counts = [

@@ -7,7 +7,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { classOf } from '../../../../src/runner/check/failures.ts';
+import { classOf } from '../../../../src/store/failures.ts';
 import type { Outcome } from '../../../../src/runner/execute/outcome.ts';
 import { prepareTest } from '../../../../src/runner/run-test.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';

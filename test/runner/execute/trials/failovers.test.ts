@@ -18,7 +18,7 @@ import { planFrom } from '../../../../src/store/read-plan.ts';
 import { canCompile, compile } from '../../../sim/linux/compile.ts';
 import { temporaryFolder } from '../../../temporary-folder.ts';
 import { run, trialPlan } from '../../check/races/runs.ts';
-import { scenariosOf } from '../../../../src/runner/plan/read-scenarios.ts';
+import { scenariosOf } from '../../../../src/runner/plan/resolve-scenarios.ts';
 
 const folder = temporaryFolder('failovers');
 const linux = join(import.meta.dirname, '../../../sim/linux');

@@ -24,7 +24,7 @@ describe('a run of trials', () => {
   const runTrials = (trials: Partial<Trials>, script: Script = {}) =>
     runScript({
       cluster: holding,
-      rules: { ...rulesOfCampaigns, checks: ['final-state', 'service', 'asks-nodes'] },
+      rules: { ...rulesOfCampaigns, checks: ['final-state'] },
       plan: { progress },
       course: {
         timeLimitS: undefined,

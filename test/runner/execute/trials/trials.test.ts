@@ -5,7 +5,7 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
-import { classOf } from '../../../../src/runner/check/failures.ts';
+import { classOf } from '../../../../src/store/failures.ts';
 import { resolveFuzz, type FuzzOptions } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
 import { describeHolds, withNamedHolds } from '../../../../src/search/fuzz/shrink/name-holds.ts';
 import type { ListedPlan } from '../../../../src/search/shrink/edits.ts';

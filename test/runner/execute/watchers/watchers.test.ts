@@ -3,9 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/cluster/cluster.ts';
 import type { Json } from '../../../../src/definitions/protocol.ts';
-import { reactions } from '../../../../src/runner/plan/rules.ts';
 import type { Tick } from '../../../../src/runner/execute/run-events.ts';
 import { runScript, type Moment, type Script, type ScriptedEvent } from '../../scripted-cluster.ts';
+import { reactions } from '../../../../src/store/rules.ts';
 
 const campaign = {
   ...reactions.search,

@@ -5,7 +5,7 @@
  */
 
 import { expect, it } from 'vitest';
-import { classOf } from '../../../../src/runner/check/failures.ts';
+import { classOf } from '../../../../src/store/failures.ts';
 import { campaignRules, withRules } from '../../../../src/runner/plan/rules.ts';
 import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../../../src/runner/resolve/test-options.ts';

@@ -14,7 +14,7 @@ import { checkFix } from '../../../../src/search/fuzz/fixes/check-fix.ts';
 import { resolveFuzz, type FuzzOptions } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
 import { joinSeedResults } from '../../../../src/store/merge.ts';
 import type { RunPlan } from '../../../../src/store/plan.ts';
-import { readPlan } from '../../../../src/store/read-plan.ts';
+import { planFrom, readPlan } from '../../../../src/store/read-plan.ts';
 import { logFile } from '../../../../src/store/run-logs.ts';
 import { canCompile, compile } from '../../../sim/linux/compile.ts';
 import { temporaryFolder } from '../../../temporary-folder.ts';
@@ -115,26 +115,29 @@ describe('an entry of accept with a cause', () => {
       key: 'k',
       value,
     });
-    const plan: RunPlan = {
-      format: 'clew-schedule',
-      version: 1,
-      clew: '0.6.0',
-      system: protocol,
-      mutant: null,
-      workload: 'register',
-      nodes: ['n1', 'n2', 'n3'],
-      concurrency: 3,
-      seed: 1,
-      settings: {},
-      simulator: {},
-      progress: null,
-      course: {
-        kind: 'listed',
-        operations: [call(1000, 0, 1), call(4000, 2, null), call(12_000, 1, null)],
-        faults: [kill('n3', 100, 3000), kill('n1', 2000, 10_000), kill('n2', 2000, 10_000)],
-        healMs: [],
+    const plan: RunPlan = planFrom(
+      {
+        format: 'clew-schedule',
+        version: 1,
+        clew: '0.6.0',
+        system: protocol,
+        mutant: null,
+        workload: 'register',
+        nodes: ['n1', 'n2', 'n3'],
+        concurrency: 3,
+        seed: 1,
+        settings: {},
+        simulator: {},
+        progress: null,
+        course: {
+          kind: 'listed',
+          operations: [call(1000, 0, 1), call(4000, 2, null), call(12_000, 1, null)],
+          faults: [kill('n3', 100, 3000), kill('n1', 2000, 10_000), kill('n2', 2000, 10_000)],
+          healMs: [],
+        },
       },
-    };
+      'the plan',
+    );
     const subject = await subjectOf(plan);
     const test = (bugs: string) =>
       executeAndStore(withBugs(plan, bugs), subject, { directory: newFolder() }, silentObserver, { accept });

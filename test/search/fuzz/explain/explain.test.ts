@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { explainFailure, planOfRun, toExplain } from '../../../../src/search/fuzz/explain/explain.ts';
 import { runTranscript } from '../../../../src/search/fuzz/explain/run-transcript.ts';
-import { classOf } from '../../../../src/runner/check/failures.ts';
+import { classOf } from '../../../../src/store/failures.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import type { History } from '../../../../src/history/operation.ts';
 import type { RunObserver } from '../../../../src/runner/execute/run-events.ts';

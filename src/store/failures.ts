@@ -1,9 +1,9 @@
 /** Groups the failures of runs into classes, each of which probably is one bug. */
 
-import type { Verdict } from '../../../checkers/verdict.ts';
-import { omitUndefined } from '../../core/omit-undefined.ts';
-import { fieldsOf, listOf, type Fields } from '../../core/json.ts';
-import { generalized, withoutPlace } from '../../core/cause.ts';
+import type { Verdict } from '../../checkers/verdict.ts';
+import { omitUndefined } from '../core/omit-undefined.ts';
+import { fieldsOf, listOf, type Fields } from '../core/json.ts';
+import { generalized, withoutPlace } from '../core/cause.ts';
 import {
   withCause,
   withoutCause,
@@ -11,11 +11,10 @@ import {
   withSubclass,
   type Cause,
   type FailureNames,
-} from '../../core/subclass.ts';
-import type { History } from '../../history/operation.ts';
-import { crashKind, earlierCrashClass } from './crash-classes.ts';
-import { programFailureIn } from '../../store/crashes.ts';
-import { earlierProgramFailure } from '../../store/earlier-sentences.ts';
+} from '../core/subclass.ts';
+import type { History } from '../history/operation.ts';
+import { crashKind, programFailureIn } from './crashes.ts';
+import { earlierCrashClass, earlierNames } from './migrations/classes.ts';
 
 export interface RunFailure {
   /** The checker that found it. */
@@ -25,7 +24,7 @@ export interface RunFailure {
   readonly subclass?: string;
   /** Present once the run has been probed (`withCauses`). */
   readonly cause?: Cause;
-  /** Present if releases up to 0.7 gave it another class. */
+  /** Present if stored files may have it under another class. */
   readonly earlier?: Pick<RunFailure, 'kind' | 'subclass'>;
   readonly reason: string;
 }
@@ -35,31 +34,22 @@ export function classOf({ check, kind, subclass, cause }: Omit<RunFailure, 'reas
   return withCause(withSubclass(kind === '' ? check : `${check}: ${kind}`, subclass), cause);
 }
 
-/** `name` may lack the subclass, as in the files of earlier releases. Its cause is ignored, since one run can't show that. */
+/** `name` may lack the subclass. Its cause is ignored, since one run can't show that. */
 export function isOfClass(failure: Omit<RunFailure, 'reason'>, name: string): boolean {
   const { check, kind, earlier } = failure;
   if (earlier !== undefined && isOfClass({ check, ...earlier }, name)) return true;
-  return [withoutCause(classOf(failure)), classOf({ check, kind })].includes(withoutCause(name));
+  const own = withoutCause(classOf(failure));
+  return [own, classOf({ check, kind }), ...earlierNames({ failure: own })].includes(withoutCause(name));
 }
 
 /** Like `isOfClass`, for another commit: a crash may be raised in another function there. */
 export const isOfClassAnywhere = (failure: Omit<RunFailure, 'reason'>, name: string): boolean =>
   isOfClass(failure, name) || withoutPlace(classOf(failure)) === withoutPlace(name);
 
-/** The failure as files store it, and as `accept` matches it. */
+/** The failure as files store it. */
 export function namedFailure(failure: RunFailure): FailureNames & Pick<RunFailure, 'reason'> {
   const { check, earlier, reason } = failure;
   return { failure: classOf(failure), ...(earlier && { earlierName: classOf({ check, ...earlier }) }), reason };
-}
-
-/**
- * Converts a failure class from an earlier version of Clew, which included a program's full output, to its current
- * name.
- */
-export function nameNow(failure: string): string {
-  const crash = 'crashes: ';
-  const isEarlier = failure.startsWith(crash) && earlierProgramFailure(failure) !== null;
-  return isEarlier ? crash + crashKind({ message: failure.slice(crash.length) }) : failure;
 }
 
 /** The checker that found failures of this class. */

@@ -1,18 +1,14 @@
-/**
- * Extracts findings from verdicts that lack the current `Finding` shape (`finding.ts`): those written by releases up to
- * 0.2.0, and those of third-party checkers that give little more than their operations. `results.json` is untrusted
- * input, so every shape is validated.
- */
+/** Up to 0.2.0, each checker had a shape of its own in place of `findings`. The input is untrusted, so every shape is validated. */
 
-import { findingOf as findingOfFact, type AppendFact } from './append-fact.ts';
-import type { ViolationExplanation } from './explanation/explained.ts';
-import { findingOf as findingOfExplanation } from './explanation/finding.ts';
-import type { Finding } from './finding.ts';
-import { findingOf as findingOfFailure } from './linearizability/finding.ts';
-import type { Failure } from './linearizability/verdict.ts';
-import { findingsOf } from './spectrum/findings.ts';
-import type { Verdict } from './verdict.ts';
-import { isObject } from '../src/core/json.ts';
+import { findingOf as findingOfFact, type AppendFact } from '../../../checkers/append-fact.ts';
+import type { ViolationExplanation } from '../../../checkers/explanation/explained.ts';
+import { findingOf as findingOfExplanation } from '../../../checkers/explanation/finding.ts';
+import type { Finding } from '../../../checkers/finding.ts';
+import { findingOf as findingOfFailure } from '../../../checkers/linearizability/finding.ts';
+import type { Failure } from '../../../checkers/linearizability/verdict.ts';
+import { findingsOf } from '../../../checkers/spectrum/findings.ts';
+import type { Verdict } from '../../../checkers/verdict.ts';
+import { isObject } from '../../core/json.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

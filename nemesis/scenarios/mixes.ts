@@ -1,8 +1,8 @@
 /** The scenarios of each kind of run. A policy refers to these mixes. They have no weights, since tuned ones found no more. */
 
-import type { firstConditions } from '../../../nemesis/scenarios/conditions.ts';
-import type { ScenarioName } from '../../../nemesis/scenarios/library.ts';
-import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
+import type { firstConditions } from './conditions.ts';
+import type { ScenarioName } from './library.ts';
+import type { ScenarioPlan } from './plan.ts';
 
 /** What `resolveScenarios` draws a `ScenarioPlan` from. A list of numbers is drawn from uniformly. */
 export interface ScenarioMix extends Pick<

@@ -1,0 +1,53 @@
+/** Converts the verdicts of `results.json`. Up to 0.7.0, they had some facts only in a sentence. */
+
+import type { Finding } from '../../../checkers/finding.ts';
+import type { Verdict } from '../../../checkers/verdict.ts';
+import { isObject } from '../../core/json.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { earlierFindings } from './findings.ts';
+import { errorOf, programFailureOf } from './sentences.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** `clew` is the version that has written the run. */
+export function migrateVerdicts<Results extends object>(results: Results, clew: unknown): Results {
+  const { checkers } = results as Fields;
+  if (!/^0\.[1-7]\./.test(String(clew)) || !isObject(checkers)) return results;
+  const migrated = Object.entries(checkers).map(([name, one]) => [
+    name,
+    isObject(one) ? migrateVerdict(name, one) : one,
+  ]);
+  return { ...results, checkers: Object.fromEntries(migrated) as Fields };
+}
+
+function migrateVerdict(name: string, verdict: Fields): Fields {
+  const { findings, crashes, reason } = verdict;
+  const hasFindings = Array.isArray(findings) && findings.some(isFinding);
+  const found: readonly unknown[] = hasFindings ? findings : earlierFindings(verdict as unknown as Verdict);
+  return {
+    ...(name === 'run' && omitUndefined({ error: errorOf(reason) })),
+    ...verdict,
+    ...(found.length > 0 && { findings: found.map((one) => (isFinding(one) ? withBrief(one) : one)) }),
+    ...(Array.isArray(crashes) && { crashes: crashes.map(migrateCrash) }),
+  };
+}
+
+const isFinding = (found: unknown): found is Finding =>
+  isObject(found) && typeof found['reason'] === 'string' && 'operation' in found && Array.isArray(found['others']);
+
+function withBrief(finding: Finding): Finding {
+  const { kind, reason, steps } = finding;
+  const hasSteps = Array.isArray(steps) && steps.length > 0;
+  const repeated = kind === 'no-progress' && hasSteps ? /(?<= healed): .*/s : /; possible states?: .*/s;
+  return repeated.test(reason) ? { brief: reason.replace(repeated, ''), ...finding } : finding;
+}
+
+function migrateCrash(crash: unknown): unknown {
+  if (!isObject(crash) || typeof crash['message'] !== 'string') return crash;
+  const { message } = crash;
+  return {
+    ...omitUndefined({ program: programFailureOf(message) ?? undefined }),
+    ...(message.includes(' while it was still starting') && { isStarting: true }),
+    ...crash,
+  };
+}
