@@ -49,11 +49,11 @@ const simLayer = (name, comment, below, types = []) =>
   );
 
 /** The stages of the runner, lowest first. Its other files are commands, which combine the stages. */
-const stages = ['resolve', 'plan', 'build', 'check', 'execute', 'causes', 'secrets', 'store'];
+const stages = ['resolve', 'plan', 'build', 'watch', 'check', 'execute', 'causes', 'secrets', 'store'];
 
 const stageRules = stages.map((stage, i) => ({
   name: `runner-${stage}`,
-  comment: `A stage imports only those before it, types included: ${stages.join(', ')}. Checks come before execution, since some watch the run.`,
+  comment: `A stage imports only those before it, types included: ${stages.join(', ')}. Checks come before execution, since a run ends early at some violations.`,
   severity: 'error',
   from: { path: `^src/runner/${stage}/` },
   to: {
@@ -453,7 +453,7 @@ module.exports = {
         '^src/cluster/(cluster|clock|faults|node-log|sites|steps)\\.ts$',
         '^src/sim/engine/',
         simPrograms,
-        '^src/runner/(resolve/demands|resolve/extensions|check/crash-record|execute/recorder)\\.ts$',
+        '^src/runner/(resolve/demands|resolve/extensions|watch/crash-record|execute/recorder)\\.ts$',
         '^src/runner/check/races/',
         '^src/store/(acceptance|failures)\\.ts$',
         '^reports/transactions/(side-by-side|text)\\.ts$',

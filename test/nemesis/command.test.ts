@@ -7,7 +7,7 @@ import { whyImpossible } from '../../nemesis/schedule.ts';
 import { realClock } from '../../src/cluster/clock.ts';
 import { CommandFailed, realProcesses, type Capabilities } from '../../src/cluster/faults.ts';
 import { simulatorCapabilities } from '../../src/sim/engine/fault-control.ts';
-import { CommandWatch } from '../../src/runner/check/commands.ts';
+import { CommandWatch } from '../../src/runner/watch/commands.ts';
 import { Violation } from '../../src/definitions/fault-commands.ts';
 
 const nodes = ['n1', 'n2', 'n3'];

@@ -11,7 +11,7 @@ import { simulatedCapabilities } from '../../src/sim/capabilities.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
-import { familySituations } from '../../src/runner/check/replication/family-situations.ts';
+import { familySituations } from '../../src/runner/watch/replication/family-situations.ts';
 import { currentPlanVersion } from '../../src/store/plan-version.ts';
 import { plannedFaults, reactiveOf } from '../../src/store/plan.ts';
 import { scenarioAt } from '../../reports/run/fault-lanes.ts';

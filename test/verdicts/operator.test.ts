@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { CommandWatch } from '../../src/runner/check/commands.ts';
+import { CommandWatch } from '../../src/runner/watch/commands.ts';
 import { faultIntervals } from '../../reports/run/fault-intervals.ts';
 import { describeOutageStart } from '../../reports/run/outage-start.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';

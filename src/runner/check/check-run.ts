@@ -18,8 +18,8 @@ import type { Judged } from './races/judge-run.ts';
 import { checkInvariants } from './reexecution.ts';
 import { Results, type Verdicts } from './results.ts';
 import { checksOf } from './run-checks.ts';
-import { notServed } from './service/operations.ts';
-import { progressVerdict } from './service/verdicts.ts';
+import { notServed } from '../watch/service/operations.ts';
+import { progressVerdict } from './service.ts';
 import { withUnsupported } from './unsupported-calls.ts';
 
 export interface CheckedRun {

@@ -13,7 +13,7 @@ import {
 import { plannedFaults } from '../../store/plan.ts';
 import type { FinishedRun } from './finished-run.ts';
 import { faultsOfClasses } from '../../definitions/bad-disk.ts';
-import { isInOutage } from './service/verdicts.ts';
+import { isInOutage } from './service.ts';
 
 /** These may do nothing although they were injected. They know that without a measurement. */
 const selfReporting = ['membership', 'power'];

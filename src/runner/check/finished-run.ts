@@ -7,15 +7,15 @@ import type { NodeId } from '../../definitions/protocol.ts';
 import type { SqlStatement } from '../../definitions/sql-statement.ts';
 import type { CompactHistory } from '../../history/compact-history.ts';
 import type { Cutoff } from '../../store/plan.ts';
-import type { CommandWatch } from './commands.ts';
-import type { FaultStarts } from './fault-starts.ts';
-import type { ExceptionWatch } from './logged-exceptions.ts';
-import type { FailureWatch } from './node-failures.ts';
+import type { CommandWatch } from '../watch/commands.ts';
+import type { FaultStarts } from '../watch/fault-starts.ts';
+import type { ExceptionWatch } from '../watch/logged-exceptions.ts';
+import type { FailureWatch } from '../watch/node-failures.ts';
 import type { ReferenceInstance } from './races/instance.ts';
-import type { ReplicationWatch } from './replication/watch.ts';
-import type { RunSetup } from './run-setup.ts';
-import type { ServiceWatch } from './service/watch.ts';
-import type { DowntimeReads } from './use/nodes.ts';
+import type { ReplicationWatch } from '../watch/replication/watch.ts';
+import type { RunSetup } from '../watch/run-setup.ts';
+import type { ServiceWatch } from '../watch/service/watch.ts';
+import type { DowntimeReads } from '../watch/downtime-reads.ts';
 
 /** A run and its records. The checks that report a violation early get it while those still grow. */
 export interface FinishedRun extends RunSetup {

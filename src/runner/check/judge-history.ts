@@ -7,7 +7,7 @@ import { finalStateExcuse, hasFinalState } from './final-state.ts';
 import type { FinishedRun } from './finished-run.ts';
 import { errorCheckers, historyCheckers } from './history-checkers.ts';
 import type { Results } from './results.ts';
-import { withFinalOutage } from './service/verdicts.ts';
+import { withFinalOutage } from './service.ts';
 import { withStatements } from './statements.ts';
 
 const callsPerBudget = 1e6;

@@ -2,9 +2,9 @@
 
 import { crashes, invariants } from '../../../checkers/crashes.ts';
 import type { FinishedRun } from './finished-run.ts';
-import { claimVerdicts } from './replication/verdicts.ts';
+import { claimVerdicts } from './replication.ts';
 import { Results, type Verdicts } from './results.ts';
-import { addOperationsServed } from './service/verdicts.ts';
+import { addOperationsServed } from './service.ts';
 import { measuredRun, starvationExcuse } from './starvation.ts';
 
 /** Changes nothing in the run, and costs little while there is no violation. */

@@ -10,7 +10,7 @@ import { startFaultChecks, faultChecks } from './fault-checks.ts';
 import { isModulePath } from '../resolve/modules.ts';
 import type { FinishedRun } from './finished-run.ts';
 import { rowChecks } from './fault-table.ts';
-import { phaseChecks } from './service/version-phases.ts';
+import { phaseChecks } from './version-phases.ts';
 import { useChecks } from './use/list.ts';
 import { alteredResultsChecks } from './altered-results.ts';
 import { crashLimitOf } from '../../definitions/operator.ts';

@@ -8,7 +8,7 @@ import type { Clock } from '../../cluster/clock.ts';
 import type { FinishedRun } from './finished-run.ts';
 import { findingsIn, type WithFindings } from './final-state.ts';
 import { nextOfProcess, type AnyHistory } from '../../history/compact-history.ts';
-import { differentData } from './replication/verdicts.ts';
+import { differentData } from './replication.ts';
 import type { Excuse, Results, Verdicts } from './results.ts';
 
 /** Times are in ms after the test started. */

@@ -4,7 +4,7 @@ import { notChecked } from '../../../checkers/verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { RunEnd } from '../check/finished-run.ts';
-import type { RunSetup } from '../check/run-setup.ts';
+import type { RunSetup } from '../watch/run-setup.ts';
 import { scenariosOf } from '../plan/resolve-scenarios.ts';
 import { runKindOf } from '../plan/run-kind.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
@@ -18,7 +18,7 @@ import type { RunHooks, RunEvent } from './run-events.ts';
 import { runFaults } from './run-faults.ts';
 import type { Run } from './run.ts';
 import { stopwatch } from './stopwatch.ts';
-import { WatcherFeed } from './watchers/feed.ts';
+import { WatcherFeed } from '../watch/feed.ts';
 import { watcherList, namedWatchers } from './watchers/list.ts';
 
 const defaultBudgetMs = 20_000;

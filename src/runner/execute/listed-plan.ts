@@ -2,7 +2,7 @@
 
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { RunPlan, OperationRecord } from '../../store/plan.ts';
-import { differentMembers } from '../check/replication/verdicts.ts';
+import { differentMembers } from '../check/replication.ts';
 import type { Recorder } from './recorder.ts';
 import type { Run } from './run.ts';
 import { unmonitored, withRules, withoutCheck, withoutFinalState } from '../plan/rules.ts';

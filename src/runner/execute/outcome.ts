@@ -12,12 +12,12 @@ import { loadOptionsOf, type RunPlan, type ListedCourse, type Cutoff } from '../
 import type { ResultsRecord, ScenarioPeriod } from '../../store/run.ts';
 import { cameTrue } from '../../workloads/service/statements.ts';
 import type { CheckedRun } from '../check/check-run.ts';
-import type { Election } from '../check/replication/watch.ts';
+import type { Election } from '../watch/replication/watch.ts';
 import { faultsByRole } from '../check/fault-table.ts';
 import { listedPlan } from './listed-plan.ts';
 import { longestRemovalMs } from './run-faults.ts';
 import type { Played, Run } from './run.ts';
-import type { LoggedLine } from './watchers/last-lines.ts';
+import type { LoggedLine } from '../watch/last-lines.ts';
 import type { ProbeWatch } from './watchers/probes.ts';
 
 /** Unless a field says otherwise, times are in ms since the test started. */

@@ -17,7 +17,7 @@ import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
 import { type ListedCourse, type RunPlan, reactiveOf } from '../../store/plan.ts';
 import { administered } from '../../workloads/protocol-client.ts';
 import type { InjectedFaults } from '../check/finished-run.ts';
-import type { RunSetup, RunTime } from '../check/run-setup.ts';
+import type { RunSetup, RunTime } from '../watch/run-setup.ts';
 import { ClientFaults } from './interpreter.ts';
 import type { CheckResult } from '../../../checkers/checks.ts';
 import type { FaultControl } from '../../cluster/faults.ts';
@@ -25,14 +25,14 @@ import { messageOf } from '../../core/errors.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
 import { baseName, faultStep } from '../../history/nemesis-record.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
-import { CommandWatch } from '../check/commands.ts';
+import { CommandWatch } from '../watch/commands.ts';
 import { crashLimit } from '../../../nemesis/selection/crash-limit.ts';
 import { isViolation } from '../../definitions/fault-commands.ts';
 import { roleGroups } from '../../definitions/groups.ts';
 import { untilNodesAreBack } from '../../cluster/node-starts.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { withFaultEvents, type FaultListener } from '../../../nemesis/activities/fault-events.ts';
-import { nodeCallsWatch, type NodeCallsWatch } from './watchers/node-calls.ts';
+import { nodeCallsWatch, type NodeCallsWatch } from '../watch/node-calls.ts';
 
 export interface RunFaults extends InjectedFaults {
   /** Injects the faults that the plan schedules by kind. */

@@ -1,7 +1,7 @@
 /** The clock of a run's history. */
 
 import type { Clock } from '../../cluster/clock.ts';
-import type { RunTime } from '../check/run-setup.ts';
+import type { RunTime } from '../watch/run-setup.ts';
 
 export interface Stopwatch extends RunTime {
   /** Returns the time on the cluster's clock. */

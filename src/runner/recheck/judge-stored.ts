@@ -10,7 +10,7 @@ import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { CompactHistory } from '../../history/compact-history.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { ResultsRecord, TraceRecord } from '../../store/run.ts';
-import { crashOf } from '../check/crash-record.ts';
+import { crashOf } from '../watch/crash-record.ts';
 import { finalStateExcuse, findingsIn, type WithFindings } from '../check/final-state.ts';
 import { checkersOfRun } from '../check/history-checkers.ts';
 import { withKnownViolation, budgetsFor } from '../check/judge-history.ts';

@@ -10,7 +10,7 @@ import { classOf, failuresOf } from '../../store/failures.ts';
 import { acceptanceOf, acceptedFor, parseAcceptances, unmatched, type Acceptance } from '../../store/acceptance.ts';
 import { defaultWorkloads } from '../../workloads/index.ts';
 import type { AnyScenarioOptions } from './scenario-options.ts';
-import { crashOf } from '../../runner/check/crash-record.ts';
+import { crashOf } from '../../runner/watch/crash-record.ts';
 
 export interface Accepted {
   /** The classes that occurred. */

@@ -1,8 +1,8 @@
 /** Cuts episodes out of a cluster's plan. An episode is a group of faults that overlap or closely follow each other. */
 
 import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
-import { nodeCallsNeeded } from '../../runner/check/service/progress.ts';
-import type { Election } from '../../runner/check/replication/watch.ts';
+import { nodeCallsNeeded } from '../../runner/watch/service/progress.ts';
+import type { Election } from '../../runner/watch/replication/watch.ts';
 import type { OperationRecord } from '../../store/plan.ts';
 import { moved, recordsOf, until, withCourse, withPauses, type ListedPlan } from './edits.ts';
 import type { Evidence } from './focus.ts';

@@ -7,7 +7,7 @@ import type { Verdict } from '../../../checkers/verdict.ts';
 import { quotedFinding } from '../../../reports/run/evidence.ts';
 import { fieldsOf, isList, isObject, listOf, type Json } from '../../core/json.ts';
 import { pairs } from '../../history/pairs.ts';
-import type { Election } from '../../runner/check/replication/watch.ts';
+import type { Election } from '../../runner/watch/replication/watch.ts';
 import type { Outcome } from '../../runner/execute/outcome.ts';
 import type { OperationRecord } from '../../store/plan.ts';
 import { plainReads, type WorkloadReads } from '../../workloads/reads.ts';

@@ -4,7 +4,7 @@
  * full timeouts, and are shortened only to be run.
  */
 
-import type { Election } from '../../runner/check/replication/watch.ts';
+import type { Election } from '../../runner/watch/replication/watch.ts';
 import type { OperationRecord } from '../../store/plan.ts';
 import { withCourse, type ListedPlan } from './edits.ts';
 

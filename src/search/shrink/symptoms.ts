@@ -7,7 +7,7 @@ import { withoutMarkup } from '../../definitions/operations/error-pages.ts';
 import { causeOfLogLine, generalized } from '../../core/cause.ts';
 import { pairs } from '../../history/pairs.ts';
 import type { Outcome } from '../../runner/execute/outcome.ts';
-import type { LoggedLine } from '../../runner/execute/watchers/last-lines.ts';
+import type { LoggedLine } from '../../runner/watch/last-lines.ts';
 import type { RunPlan } from '../../store/plan.ts';
 
 type StuckRun = Pick<Outcome, 'history'> & Partial<Pick<Outcome, 'lastLines'>>;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { neverChecked } from '../../../checkers/checks.ts';
 import { describeSkipped } from '../../../reports/format/checks.ts';
-import { faultStartsWatch } from '../../../src/runner/check/fault-starts.ts';
+import { faultStartsWatch } from '../../../src/runner/watch/fault-starts.ts';
 import { runScript, type Script } from '../scripted-cluster.ts';
 
 const withLeader: Script = { status: ({ node }) => ({ role: node === 'n1' ? 'leader' : 'follower' }) };

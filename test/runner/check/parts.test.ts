@@ -9,9 +9,9 @@ import {
   possibleClasses,
   withLastHarm,
 } from '../../../src/runner/check/bad-disk.ts';
-import { CommandWatch } from '../../../src/runner/check/commands.ts';
+import { CommandWatch } from '../../../src/runner/watch/commands.ts';
 import { cutoffVerdict } from '../../../src/runner/check/cutoff.ts';
-import { isFatalCheck } from '../../../src/runner/check/early-end.ts';
+import { isFatalCheck } from '../../../src/runner/watch/early-end.ts';
 import { isOfClass, isOfClassAnywhere, leadingWith, timeOfFailure } from '../../../src/store/failures.ts';
 import { finalStateExcuse } from '../../../src/runner/check/final-state.ts';
 import { historyCheckers } from '../../../src/runner/check/history-checkers.ts';

@@ -5,7 +5,7 @@ import { perform } from '../../../../nemesis/target/records.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
 import type { ListedCourse, OperationRecord } from '../../../store/plan.ts';
 import { any, clients, lift, nemesis as onNemesis, phases, sleep } from '../../../workloads/generator/index.ts';
-import { progressEndMs } from '../../check/service/progress.ts';
+import { progressEndMs } from '../../watch/service/progress.ts';
 import { recoveryMs } from '../../resolve/recovery-time.ts';
 import { finalReads } from '../ending/final-phase.ts';
 import { stepPauseMs, replayComparison } from '../ending/final-restart.ts';

@@ -10,7 +10,7 @@ import { isList } from '../../../core/json.ts';
 import { andMore } from '../../../history/format.ts';
 import { machinesOf } from '../../../store/plan.ts';
 import { administered } from '../../../workloads/protocol-client.ts';
-import { differentData, differentMembers } from '../../check/replication/verdicts.ts';
+import { differentData, differentMembers } from '../../check/replication.ts';
 import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';
 import { lastPositions, replicaSources, type ReplicaSource, lastMembers } from './replica-sources.ts';
 import type { Run } from '../run.ts';
@@ -19,7 +19,7 @@ import { exitedNodes, mayStop } from '../../check/bad-disk.ts';
 import { withSubclass } from '../../../core/subclass.ts';
 import { traitorsOf } from '../../plan/planned-faults.ts';
 import { startTimeout } from '../../../cluster/timeouts.ts';
-import { hasFatalHistory } from '../../check/early-end.ts';
+import { hasFatalHistory } from '../../watch/early-end.ts';
 
 const claim = 'replicas-agree';
 const pauseMs = { first: 50, max: 1_000, maxWithLargeValues: 15_000 };

@@ -16,7 +16,7 @@ import { keysOf } from '../../../workloads/reads.ts';
 import type { WorkloadOptions } from '../../../workloads/workload.ts';
 import { missingReads } from '../../check/final-reads.ts';
 import { historyCheckers } from '../../check/history-checkers.ts';
-import { operationOf } from '../../check/service/table.ts';
+import { operationOf } from '../../watch/service/table.ts';
 import type { Run } from '../run.ts';
 import { choosesCalls, readOf } from './caller.ts';
 import { untilJudged } from './recovery.ts';

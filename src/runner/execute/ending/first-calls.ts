@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../../definitions/protocol.ts';
 import type { What } from '../../../workloads/mix.ts';
-import { operationOf } from '../../check/service/table.ts';
+import { operationOf } from '../../watch/service/table.ts';
 import type { Run } from '../run.ts';
 import { choosesCalls, isForeground, isForegroundUpdate, movableUpdates, serversOf, type Caller } from './caller.ts';
 

@@ -10,7 +10,7 @@ import { isUndeclared, isUsersWorkload } from '../../../workloads/declared.ts';
 import type { Workload } from '../../../workloads/workload.ts';
 import { isClaimed } from '../../resolve/claims.ts';
 import type { Run } from '../run.ts';
-import { positionsIn } from '../../check/replication/positions.ts';
+import { positionsIn } from '../../watch/replication/positions.ts';
 import { timeoutsOf } from '../../plan/timeouts.ts';
 
 /** Reads a node's replicas, except those of the `agreed` groups if that saves work. Rejects with a NoAnswer. */

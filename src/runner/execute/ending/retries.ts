@@ -2,8 +2,8 @@
 
 import type { NodeId } from '../../../definitions/protocol.ts';
 import type { What } from '../../../workloads/mix.ts';
-import type { SuspectOptions } from '../../check/service/operations.ts';
-import { operationOf, type Row } from '../../check/service/table.ts';
+import type { SuspectOptions } from '../../watch/service/operations.ts';
+import { operationOf, type Row } from '../../watch/service/table.ts';
 import type { Run } from '../run.ts';
 import { choosesCalls, isForeground, movableUpdates, readOf, serversOf, type Caller } from './caller.ts';
 

@@ -20,7 +20,7 @@ import type { TrialFaults } from '../trials/faults.ts';
 import type { Trouble } from '../../../../nemesis/target/troubles.ts';
 import { shutdownGraceMs } from '../../../../nemesis/faults/victim.ts';
 import { packetEffects } from '../../../cluster/faults.ts';
-import { isInOutage } from '../../check/service/verdicts.ts';
+import { isInOutage } from '../../check/service.ts';
 import { noRelease } from '../../../../nemesis/scenarios/steps.ts';
 
 export const hasVersionPhases = ({ plan, scenarios }: Run): boolean =>

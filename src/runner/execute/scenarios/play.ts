@@ -12,7 +12,7 @@ import { Waits, type WaitOptions } from '../../../../nemesis/scenarios/waits.ts'
 import { random } from '../../../core/random.ts';
 import { thread } from '../../../sim/thread.ts';
 import { machinesOf, reactiveOf, trialsOf, type DrawnCourse } from '../../../store/plan.ts';
-import { toleratesOneWayCuts } from '../../check/service/timeline.ts';
+import { toleratesOneWayCuts } from '../../watch/service/timeline.ts';
 import { statusAgreement } from '../ending/compare-replicas.ts';
 import { within, type Caller } from '../ending/caller.ts';
 import { learnWhoServes } from '../ending/first-calls.ts';

@@ -3,8 +3,8 @@
 import { isPolled } from '../../../../checkers/crashes.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { outOfMemory } from '../../../core/printed.ts';
-import { isFatalCheck } from '../../check/early-end.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import { isFatalCheck } from '../../watch/early-end.ts';
+import type { Watcher } from '../../watch/watcher.ts';
 import { isClaimed } from '../../resolve/claims.ts';
 import type { Run } from '../run.ts';
 import { crashHandler } from './after-crash.ts';

@@ -2,7 +2,7 @@
 
 import { fieldsOf, type Json } from '../../../core/json.ts';
 import { faultStep } from '../../../history/nemesis-record.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import type { Watcher } from '../../watch/watcher.ts';
 import type { RunEvent } from '../run-events.ts';
 
 export interface ActiveFaults extends Watcher {

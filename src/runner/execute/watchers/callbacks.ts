@@ -1,7 +1,7 @@
 /** Passes the events of a run on to the caller's hooks and to the workload. */
 
 import { beginsHealing } from '../../../history/nemesis-record.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import type { Watcher } from '../../watch/watcher.ts';
 import type { Run } from '../run.ts';
 
 export function hookCaller({ hooks, watchers: { service }, time }: Run): Watcher {

@@ -1,7 +1,7 @@
 /** Records holds at sites in the history. Such a hold may wait for seconds, and is a fault only once it stops a thread. */
 
 import { describeFailedCall, describeSite, type HeldSite } from '../../../cluster/sites.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import type { Watcher } from '../../watch/watcher.ts';
 import { faultRecorder } from '../fault-records.ts';
 import type { Run } from '../run.ts';
 

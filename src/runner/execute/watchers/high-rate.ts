@@ -2,7 +2,7 @@
 
 import { optimizeEarly } from '../../../core/optimize-early.ts';
 import { rateVerdict, type HarnessLoad } from '../../check/rate-limit.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import type { Watcher } from '../../watch/watcher.ts';
 import type { Run } from '../run.ts';
 
 /** Operations a second. */

@@ -2,7 +2,7 @@
 
 import { takesCompact } from '../../../../checkers/verdict.ts';
 import { describeCutoff } from '../../check/cutoff.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import type { Watcher } from '../../watch/watcher.ts';
 import type { Run } from '../run.ts';
 
 export function cutoffWatch(run: Run): Watcher | null {

@@ -1,13 +1,13 @@
 /** The watchers of a run. Each event reaches them in the order of this file, so a watcher may read those above it. */
 
-import { faultStartsWatch } from '../../check/fault-starts.ts';
-import { exceptionWatch } from '../../check/logged-exceptions.ts';
-import { failureWatch } from '../../check/node-failures.ts';
-import { pairsWatch } from '../../check/replication/pairs.ts';
-import { replicationWatch } from '../../check/replication/watch.ts';
-import { serviceWatch } from '../../check/service/watch.ts';
-import { downtimeReadsWatch } from '../../check/use/nodes.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import { faultStartsWatch } from '../../watch/fault-starts.ts';
+import { exceptionWatch } from '../../watch/logged-exceptions.ts';
+import { failureWatch } from '../../watch/node-failures.ts';
+import { pairsWatch } from '../../watch/replication/pairs.ts';
+import { replicationWatch } from '../../watch/replication/watch.ts';
+import { serviceWatch } from '../../watch/service/watch.ts';
+import { downtimeReadsWatch } from '../../watch/downtime-reads.ts';
+import type { Watcher } from '../../watch/watcher.ts';
 import type { Run, Watchers } from '../run.ts';
 import {
   neverServedAbort,
@@ -21,8 +21,8 @@ import { activeFaultsWatch } from './active-faults.ts';
 import { healingWatch, hookCaller } from './callbacks.ts';
 import { heldSitesWatch } from './held-sites.ts';
 import { highRateWatch } from './high-rate.ts';
-import { keyWatch } from './keys.ts';
-import { lastLinesWatch } from './last-lines.ts';
+import { keyWatch } from '../../watch/keys.ts';
+import { lastLinesWatch } from '../../watch/last-lines.ts';
 import { cutoffWatch } from './limits.ts';
 import { liveCheck } from './live-check.ts';
 import { probeWatch } from './probes.ts';

@@ -4,11 +4,11 @@ import { freeName } from '../../../../checkers/names.ts';
 import { consistency } from '../../../../checkers/spectrum/spectrum.ts';
 import type { Checker, Verdict } from '../../../../checkers/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { isFatalCheck } from '../../check/early-end.ts';
+import { isFatalCheck } from '../../watch/early-end.ts';
 import { classOf, failuresOf, timeOfFailure } from '../../../store/failures.ts';
 import type { Verdicts } from '../../check/results.ts';
-import type { RunSetup } from '../../check/run-setup.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import type { RunSetup } from '../../watch/run-setup.ts';
+import type { Watcher } from '../../watch/watcher.ts';
 import type { LiveViolation, RunEvent, RunHooks } from '../run-events.ts';
 
 interface RunParts extends RunSetup {

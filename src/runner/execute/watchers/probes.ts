@@ -1,8 +1,8 @@
 /** Counts the probes that nodes report: named points in their code, each with an optional value. */
 
 import { sometimesPrefix } from '../../../cluster/servers/assertions.ts';
-import type { RunSetup } from '../../check/run-setup.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import type { RunSetup } from '../../watch/run-setup.ts';
+import type { Watcher } from '../../watch/watcher.ts';
 import type { RunFaults } from '../run-faults.ts';
 
 export interface ProbeWatch extends Watcher {

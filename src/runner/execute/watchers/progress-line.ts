@@ -3,7 +3,7 @@
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { isLeading } from '../../../core/roles.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import type { Watcher } from '../../watch/watcher.ts';
 import type { LiveViolation, RunHooks, RunEvent } from '../run-events.ts';
 import type { ActiveFaults } from './active-faults.ts';
 

@@ -1,8 +1,8 @@
 /** Looks for violations while the clients run: reports those of a test at once, and aborts a run that need not go on. */
 
-import { hasFatalHistory } from '../../check/early-end.ts';
+import { hasFatalHistory } from '../../watch/early-end.ts';
 import { observedViolations } from '../../check/observed.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import type { Watcher } from '../../watch/watcher.ts';
 import type { Run } from '../run.ts';
 import { delayedAbort } from './aborts.ts';
 

@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { siteHoldsIn } from '../../../../nemesis/target/troubles.ts';
 import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
-import { lateAttemptsOf } from '../../../../src/runner/check/service/majority-progress.ts';
+import { lateAttemptsOf } from '../../../../src/runner/watch/service/majority-progress.ts';
 import type { ScenarioName } from '../../../../nemesis/scenarios/library.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import { shrinkListed } from '../../../../src/search/fuzz/shrink/shrink-listed.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { termsWatch } from '../../../../src/runner/check/replication/terms.ts';
+import { termsWatch } from '../../../../src/runner/watch/replication/terms.ts';
 import type { Claim } from '../../../../src/definitions/protocol.ts';
 
 const all: readonly Claim[] = ['monotonic-terms', 'monotonic-commits', 'one-leader-per-term'];

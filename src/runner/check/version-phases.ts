@@ -1,10 +1,10 @@
 /** Says for each phase of an upgrade whether the run has tested it. It reads what happened, so it holds for timed faults too. */
 
-import type { Check } from '../../../../checkers/checks.ts';
-import { versionPhases, type PhaseName } from '../../../definitions/version-phases.ts';
-import { baseName } from '../../../history/nemesis-record.ts';
-import { machinesOf, plannedFaults } from '../../../store/plan.ts';
-import type { FinishedRun } from '../finished-run.ts';
+import type { Check } from '../../../checkers/checks.ts';
+import { versionPhases, type PhaseName } from '../../definitions/version-phases.ts';
+import { baseName } from '../../history/nemesis-record.ts';
+import { machinesOf, plannedFaults } from '../../store/plan.ts';
+import type { FinishedRun } from './finished-run.ts';
 
 const checkNames: Readonly<Record<PhaseName, string>> = {
   old: 'upgrade (all old)',

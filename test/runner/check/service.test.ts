@@ -1,7 +1,7 @@
 /** The whole verdicts of the checks of service, on scripted events. */
 
 import { describe, expect, it } from 'vitest';
-import { nodes, scripted, type Call, type Script } from './scripted.ts';
+import { nodes, scripted, type Call, type Script } from '../watch/service/scripted.ts';
 
 const promised = { recoversWithinS: 2 };
 const writes = ({ f }: Call): boolean => f === 'write';

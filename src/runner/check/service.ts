@@ -1,15 +1,15 @@
 /** The verdicts on service of a finished run. */
 
-import { recoveryAdvice } from '../../../../checkers/availability.ts';
-import { notChecked, type Verdict } from '../../../../checkers/verdict.ts';
-import { count, duration } from '../../../history/format.ts';
-import { trialsOf } from '../../../store/plan.ts';
-import type { FinishedRun } from '../finished-run.ts';
-import { mayBeUnavailable } from '../bad-disk.ts';
-import { isOutage, outageStart } from './outage-start.ts';
-import { progressEndMs, type ProgressFailure } from './progress.ts';
-import type { Results } from '../results.ts';
-import { availabilityOf } from '../../../definitions/server.ts';
+import { recoveryAdvice } from '../../../checkers/availability.ts';
+import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
+import { count, duration } from '../../history/format.ts';
+import { trialsOf } from '../../store/plan.ts';
+import type { FinishedRun } from './finished-run.ts';
+import { mayBeUnavailable } from './bad-disk.ts';
+import { isOutage, outageStart } from '../watch/service/outage-start.ts';
+import { progressEndMs, type ProgressFailure } from '../watch/service/progress.ts';
+import type { Results } from './results.ts';
+import { availabilityOf } from '../../definitions/server.ts';
 
 /** Trials make calls only now and then. */
 export const isInOutage = ({ can, plan, subject, history }: FinishedRun, fromNs: number, toNs: number): boolean =>

@@ -1,7 +1,7 @@
 /** Feeds scripted events to the checks of service. No run takes place, so a case costs a millisecond. */
 
 import { ClusterView } from '../../../../nemesis/scenarios/view.ts';
-import { serviceWatch } from '../../../../src/runner/check/service/watch.ts';
+import { serviceWatch } from '../../../../src/runner/watch/service/watch.ts';
 import { timeoutsOf } from '../../../../src/runner/plan/timeouts.ts';
 import { optionalChecks } from '../../../../src/store/rules.ts';
 import { register } from '../../../../src/workloads/register.ts';

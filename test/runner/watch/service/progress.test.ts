@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../../src/history/operation.ts';
-import { progressWatch } from '../../../../src/runner/check/service/progress.ts';
-import { ServiceTable } from '../../../../src/runner/check/service/table.ts';
+import { progressWatch } from '../../../../src/runner/watch/service/progress.ts';
+import { ServiceTable } from '../../../../src/runner/watch/service/table.ts';
 
 const phase = { fromMs: 1000, settleMs: 10_000, quorum: ['n1', 'n2'] };
 

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import type { Operation } from '../../../../src/history/operation.ts';
-import { majorityProgress } from '../../../../src/runner/check/service/majority-progress.ts';
-import { SlowRecoveries } from '../../../../src/runner/check/service/slow-recoveries.ts';
-import { ServiceTable } from '../../../../src/runner/check/service/table.ts';
-import { Timeline, type TimelineOptions } from '../../../../src/runner/check/service/timeline.ts';
+import { majorityProgress } from '../../../../src/runner/watch/service/majority-progress.ts';
+import { SlowRecoveries } from '../../../../src/runner/watch/service/slow-recoveries.ts';
+import { ServiceTable } from '../../../../src/runner/watch/service/table.ts';
+import { Timeline, type TimelineOptions } from '../../../../src/runner/watch/service/timeline.ts';
 import type { Definition } from '../../../../src/definitions/definition.ts';
 import { definedFaults } from '../../../../nemesis/faults/defined.ts';
 import { disk } from '../../../../nemesis/faults/disk.ts';

@@ -1,10 +1,10 @@
 /** Passes the events of a run to its watchers, in their order. */
 
-import { isPolled } from '../../../../checkers/crashes.ts';
-import type { NodeEvent } from '../../../cluster/cluster.ts';
-import type { Operation } from '../../../history/operation.ts';
-import type { RunSetup } from '../../check/run-setup.ts';
-import type { Watcher, StopMoment } from '../../check/watcher.ts';
+import { isPolled } from '../../../checkers/crashes.ts';
+import type { NodeEvent } from '../../cluster/cluster.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { RunSetup } from './run-setup.ts';
+import type { Watcher, StopMoment } from './watcher.ts';
 
 export const pollEveryMs = 500;
 

@@ -1,7 +1,7 @@
 /** Collects the keys that the final reads have to cover. */
 
-import { keysOf } from '../../../workloads/reads.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import { keysOf } from '../../workloads/reads.ts';
+import type { Watcher } from './watcher.ts';
 
 export interface KeyWatch extends Watcher {
   /** In the order of their first use. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ExceptionWatch } from '../../../src/runner/check/logged-exceptions.ts';
+import { ExceptionWatch } from '../../../src/runner/watch/logged-exceptions.ts';
 
 function warningsAbout(output: string, exits = false) {
   const watch = new ExceptionWatch(['n1']);

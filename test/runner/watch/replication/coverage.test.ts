@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import type { Operation } from '../../../../src/history/operation.ts';
-import { coverageWatch, snapshotProbe } from '../../../../src/runner/check/replication/coverage.ts';
+import { coverageWatch, snapshotProbe } from '../../../../src/runner/watch/replication/coverage.ts';
 import type { Family } from '../../../../src/definitions/protocol.ts';
 
 /**

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { restartProbe, versionProbe } from '../../../../src/core/roles.ts';
-import { progressVerdict } from '../../../../src/runner/check/service/verdicts.ts';
+import { progressVerdict } from '../../../../src/runner/check/service.ts';
 import { nodes, scripted, type Call } from './scripted.ts';
 
 const writes = ({ f }: Call): boolean => f === 'write';

@@ -1,10 +1,10 @@
 /** Follows the calls at each node, by which a test measures the kills and pauses of the user's own commands. */
 
-import type { NodeCalls } from '../../../../nemesis/fault.ts';
-import type { NodeId } from '../../../definitions/protocol.ts';
-import type { Operation } from '../../../history/operation.ts';
-import type { Watcher } from '../../check/watcher.ts';
-import type { RunSetup } from '../../check/run-setup.ts';
+import type { NodeCalls } from '../../../nemesis/fault.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Watcher } from './watcher.ts';
+import type { RunSetup } from './run-setup.ts';
 
 export interface NodeCallsWatch extends Watcher {
   readonly callsAt: (node: NodeId) => NodeCalls;

@@ -1,9 +1,9 @@
 /** Keeps what the nodes printed last, which tells one way of being stuck from another. */
 
-import type { NodeId } from '../../../definitions/protocol.ts';
-import type { RunSetup } from '../../check/run-setup.ts';
-import type { ServiceWatch } from '../../check/service/watch.ts';
-import type { Watcher } from '../../check/watcher.ts';
+import type { NodeId } from '../../definitions/protocol.ts';
+import type { RunSetup } from './run-setup.ts';
+import type { ServiceWatch } from './service/watch.ts';
+import type { Watcher } from './watcher.ts';
 
 export interface LoggedLine {
   readonly node: NodeId;

@@ -1,4 +1,4 @@
-/** The interface of everything that follows a run while it goes on. `execute/watchers/list.ts` has the list of them. */
+/** The interface of everything that follows a run while it goes on. `../execute/watchers/list.ts` has the list of them. */
 
 import type { NodeId } from '../../definitions/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';

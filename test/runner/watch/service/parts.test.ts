@@ -3,12 +3,12 @@
 import { describe, expect, it } from 'vitest';
 import { begin } from '../../../../nemesis/target/records.ts';
 import type { Operation } from '../../../../src/history/operation.ts';
-import { isOutage } from '../../../../src/runner/check/service/outage-start.ts';
-import { UndeclaredRefusals } from '../../../../src/runner/check/service/refusals.ts';
-import { Row } from '../../../../src/runner/check/service/table.ts';
-import { trackStatuses } from '../../../../src/runner/check/service/statuses.ts';
-import { addOperationsServed, isInOutage } from '../../../../src/runner/check/service/verdicts.ts';
-import { phaseChecks } from '../../../../src/runner/check/service/version-phases.ts';
+import { isOutage } from '../../../../src/runner/watch/service/outage-start.ts';
+import { UndeclaredRefusals } from '../../../../src/runner/watch/service/refusals.ts';
+import { Row } from '../../../../src/runner/watch/service/table.ts';
+import { trackStatuses } from '../../../../src/runner/watch/service/statuses.ts';
+import { addOperationsServed, isInOutage } from '../../../../src/runner/check/service.ts';
+import { phaseChecks } from '../../../../src/runner/check/version-phases.ts';
 import { Results } from '../../../../src/runner/check/results.ts';
 import type { Run } from '../../../../src/runner/execute/run.ts';
 import { versionProbe } from '../../../../src/core/roles.ts';

@@ -1,9 +1,9 @@
 /** The verdicts on a definition's claims, from scripted statuses. */
 
 import { describe, expect, it } from 'vitest';
-import { DigestWatch } from '../../../../src/runner/check/replication/digests.ts';
-import { positionsIn } from '../../../../src/runner/check/replication/positions.ts';
-import { claimVerdicts } from '../../../../src/runner/check/replication/verdicts.ts';
+import { DigestWatch } from '../../../../src/runner/watch/replication/digests.ts';
+import { positionsIn } from '../../../../src/runner/watch/replication/positions.ts';
+import { claimVerdicts } from '../../../../src/runner/check/replication.ts';
 import type { Run } from '../../../../src/runner/execute/run.ts';
 import { runScript, scriptedSubject, type Script } from '../../scripted-cluster.ts';
 import { inRun, newRun, recordCall, replicated, rulesOfCampaigns, scenarioPlan } from '../../scripts.ts';

@@ -1,17 +1,17 @@
 /** The verdicts on a definition's claims. The types demand one for each claim, also where it could not be checked. */
 
-import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
-import { isRemoval, removalKinds } from '../../../../nemesis/scenarios/stage.ts';
-import { actingAs } from '../../../../nemesis/scenarios/declared-outages.ts';
-import type { Claim } from '../../../definitions/protocol.ts';
-import { duration } from '../../../history/format.ts';
-import { baseName } from '../../../history/nemesis-record.ts';
-import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';
-import { plannedFaults } from '../../../store/plan.ts';
-import type { FinishedRun } from '../finished-run.ts';
-import type { Results } from '../results.ts';
-import { progressVerdict } from '../service/verdicts.ts';
-import type { DigestConflict } from './digests.ts';
+import { notApplicable, notChecked, type Verdict } from '../../../checkers/verdict.ts';
+import { isRemoval, removalKinds } from '../../../nemesis/scenarios/stage.ts';
+import { actingAs } from '../../../nemesis/scenarios/declared-outages.ts';
+import type { Claim } from '../../definitions/protocol.ts';
+import { duration } from '../../history/format.ts';
+import { baseName } from '../../history/nemesis-record.ts';
+import { failedClaim, isChecked, isClaimed } from '../resolve/claims.ts';
+import { plannedFaults } from '../../store/plan.ts';
+import type { FinishedRun } from './finished-run.ts';
+import type { Results } from './results.ts';
+import { progressVerdict } from './service.ts';
+import type { DigestConflict } from '../watch/replication/digests.ts';
 
 /** Subclasses of a failure of `replicas-agree`. */
 export const differentData = 'different data';

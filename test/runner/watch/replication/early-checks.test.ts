@@ -15,7 +15,7 @@ import { resolveFuzz } from '../../../../src/search/fuzz/resolve/campaign-option
 import { shrinkListed } from '../../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { withOriginal } from '../../../../src/store/original-plan.ts';
 import { withScenarioChanges, type RunPlan } from '../../../../src/store/plan.ts';
-import { run } from '../races/runs.ts';
+import { run } from '../../check/races/runs.ts';
 
 const system = join(import.meta.dirname, '../../../servers/scripted/scripted.ts');
 type Outcome = Awaited<ReturnType<typeof run>>;
