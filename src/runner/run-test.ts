@@ -44,11 +44,11 @@ export interface RunResult {
  * says so, and after the present run when `signal` aborts. Throws a UsageError or RunError when nothing could start.
  */
 export async function runTest(
-  request: TestOptions,
+  options: TestOptions,
   observer: RunObserver = silentObserver,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<RunResult> {
-  return (await prepareTest(request)).run(observer, signal);
+  return (await prepareTest(options)).run(observer, signal);
 }
 
 /** A test whose options are checked, and whose cluster is chosen. Nothing has been started. */
@@ -60,30 +60,30 @@ export interface PreparedTest {
 }
 
 /** With `leave`, the series ends at its first invalid run, and `leave` gets the last cluster. */
-export async function prepareTest(request: TestOptions, leave?: EvidenceOptions['leave']): Promise<PreparedTest> {
-  const resolved = await resolveOptions(request);
+export async function prepareTest(options: TestOptions, leave?: EvidenceOptions['leave']): Promise<PreparedTest> {
+  const resolved = await resolveOptions(options);
   const selection = await selectCluster(resolved.cluster, resolved.faults);
   const evidence = { keepFilesMb: resolved.keepFilesMb, capture: resolved.capture, ...omitUndefined({ leave }) };
   await checkEvidence(evidence, selection.kind);
 
-  await buildPrograms(resolved, selection.kind, request.settings);
-  const options = selection.kind === 'sim' ? withPrograms(resolved) : resolved;
-  const { plan, runs: total, storeDirectory: store, logs, accept, requiredChecks } = options;
-  const capabilities = await capabilitiesOn({ ...plan, cluster: selection.kind }, options, [
-    ...options.faults,
-    ...declaredDiskFaults(options),
+  await buildPrograms(resolved, selection.kind, options.settings);
+  const onCluster = selection.kind === 'sim' ? withPrograms(resolved) : resolved;
+  const { plan, runs: total, storeDirectory: store, logs, accept, requiredChecks } = onCluster;
+  const capabilities = await capabilitiesOn({ ...plan, cluster: selection.kind }, onCluster, [
+    ...onCluster.faults,
+    ...declaredDiskFaults(onCluster),
   ]);
 
-  const next = (i: number): PlannedRun => planTest(options, selection, capabilities, plan.seed + i);
+  const next = (i: number): PlannedRun => planTest(onCluster, selection, capabilities, plan.seed + i);
   // A fault that can't be injected is a mistake in the options, so it has to show before anything starts.
   next(0);
 
   const series = { total, store, failFast: plan.failFast === true, logs, accept, requiredChecks, evidence };
   return {
-    options,
+    options: onCluster,
     next,
     run(observer, signal) {
-      announce(options, selection, observer);
+      announce(onCluster, selection, observer);
       return runAll(next, series, observer, signal);
     },
   };

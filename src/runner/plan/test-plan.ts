@@ -140,14 +140,14 @@ interface ResolvedRun extends FaultContext {
 
 /** The settings of a run, the system under them, and the faults that its cluster can inject. */
 function resolveRun(
-  test: ResolvedOptions,
+  options: ResolvedOptions,
   cluster: Omit<FaultTarget, 'machines'>,
   seed: number,
   policy: SearchPolicy,
 ): ResolvedRun {
-  const { plan, world, hints } = test;
+  const { plan, world, hints } = options;
   const { kind } = cluster;
-  const can = abilitiesOfPlan({ ...plan, cluster: kind }, test);
+  const can = abilitiesOfPlan({ ...plan, cluster: kind }, options);
   const varied = {
     policy,
     seed,
@@ -155,24 +155,24 @@ function resolveRun(
     fixed: plan.settings,
     mutant: hints ? plan.mutant : null,
   };
-  const settings = kind === 'sim' && world === 'drawn' ? drawVariations(test.system, varied) : plan.settings;
-  const system = systemUnder(test.system, settings);
+  const settings = kind === 'sim' && world === 'drawn' ? drawVariations(options.system, varied) : plan.settings;
+  const system = systemUnder(options.system, settings);
   const capabilities = capabilitiesWithin(cluster.capabilities, system.budget, plan.nodes.length);
   const whole = { kind, machines: machinesOf(plan), capabilities };
-  const target = can.runPrograms ? whole : withinTimeLimit(test, system, whole);
-  const faults = faultsFor(test, system, target);
+  const target = can.runPrograms ? whole : withinTimeLimit(options, system, whole);
+  const faults = faultsFor(options, system, target);
   const mayReact =
-    test.faultIntervalS === null && can.waitForRecovery && faults.every(({ script }) => script === undefined);
-  const disks = planDisks({ ...test, system, faults }, target, mayReact);
-  const hasDefaultFaults = test.faultSource === 'all';
+    options.faultIntervalS === null && can.waitForRecovery && faults.every(({ script }) => script === undefined);
+  const disks = planDisks({ ...options, system, faults }, target, mayReact);
+  const hasDefaultFaults = options.faultSource === 'all';
   const omitted = [
     ...(hasDefaultFaults ? omittedFaults(system, target) : []),
     ...omittedPacketEffects(withScriptedKinds(disks.faults), kind, cluster.capabilities),
     ...unusedDeclarations({ system, command: 'test', cluster: kind, hasDefaultFaults, whyNoDiskFault: disks.whyNot }),
-    ...(test.listsOtherWorkloads ? omittedWorkloads(system, test.workload) : []),
+    ...(options.listsOtherWorkloads ? omittedWorkloads(system, options.workload) : []),
   ];
-  const options = { ...test, system, faults: disks.faults };
-  return { options, seed, policy, cluster: kind, can, mayReact, settings, capabilities, disks, omitted };
+  const ofRun = { ...options, system, faults: disks.faults };
+  return { options: ofRun, seed, policy, cluster: kind, can, mayReact, settings, capabilities, disks, omitted };
 }
 
 /** Facts about a run that its plan does not hold. Whatever the caller leaves out is derived from the plan. */
@@ -193,19 +193,19 @@ export interface PlannedRun {
  * cluster can't inject.
  */
 export function planTest(
-  test: ResolvedOptions,
+  options: ResolvedOptions,
   { kind, reason }: Selection,
   machines: Capabilities,
   seed: number,
   policy = testPolicy,
 ): PlannedRun {
-  const run = resolveRun(test, { kind, capabilities: machines }, seed, policy);
-  const { options, disks } = run;
-  const { system } = options;
+  const run = resolveRun(options, { kind, capabilities: machines }, seed, policy);
+  const { options: ofRun, disks } = run;
+  const { system } = ofRun;
   const faults = planFaults(run);
   const hasScenarios = faults.scenarios !== undefined;
   const plan: RunPlan = {
-    ...options.plan,
+    ...ofRun.plan,
     ...(kind !== 'sim' && { cluster: kind }),
     seed,
     settings: {
@@ -215,18 +215,18 @@ export function planTest(
     },
     simulator: kind === 'sim' ? drawSimulator(run, hasScenarios) : {},
     ...(disks.classes.length > 0 && { badDisk: disks.classes }),
-    rules: testRules(options.plan),
+    rules: testRules(ofRun.plan),
     course: drawCourse(run, faults),
   };
   const about: AboutPlan = {
     clusterReason: reason,
     omittedFaults: run.omitted,
-    command: commandOf({ ...options, cluster: kind, seed, needsDefaultFaults: disks.areLast }),
+    command: commandOf({ ...ofRun, cluster: kind, seed, needsDefaultFaults: disks.areLast }),
     faultIntervalS: faults.isTimed ? faults.intervalS : 0,
-    ...(kind === 'sim' && { world: { kind: options.world, traits: traitsOf(plan.simulator) } }),
+    ...(kind === 'sim' && { world: { kind: ofRun.world, traits: traitsOf(plan.simulator) } }),
   };
-  const faultKinds = [...withScriptedKinds(options.faults), ...(disks.areLast ? declaredDiskFaults(test) : [])];
-  return { plan, subject: judgedBy(plan, { ...options, faults: faultKinds }), about };
+  const faultKinds = [...withScriptedKinds(ofRun.faults), ...(disks.areLast ? declaredDiskFaults(options) : [])];
+  return { plan, subject: judgedBy(plan, { ...ofRun, faults: faultKinds }), about };
 }
 
 function drawCourse(run: ResolvedRun, { intervalS, scenarios, isTimed }: FaultPlan): DrawnCourse {

@@ -202,13 +202,13 @@ type Naming = Pick<CampaignAsked, 'system' | 'mutant' | 'workload'> & Partial<Pi
  * Loads the system with its settings applied, the mutant, and the workload. The default workload is the mutant's, or
  * the system's first.
  */
-export async function loadSubject(asked: Naming & { readonly hints?: boolean }) {
-  const { system: loaded, module } = await loadAnySystem(asked.system);
-  const system = systemUnder(loaded, asked.settings ?? {});
-  const planted = asked.mutant === null ? null : named(`mutant of ${system.name}`, asked.mutant, system.mutants);
-  if (planted === null && asked.hints === false) throw new UsageError('--no-hints has no effect without --mutant');
-  const mutant = planted !== null && asked.hints === false ? withoutHints(planted) : planted;
-  const workloadArgument = asked.workload ?? mutant?.workload ?? system.workloads[0];
+export async function loadSubject(options: Naming & { readonly hints?: boolean }) {
+  const { system: loaded, module } = await loadAnySystem(options.system);
+  const system = systemUnder(loaded, options.settings ?? {});
+  const planted = options.mutant === null ? null : named(`mutant of ${system.name}`, options.mutant, system.mutants);
+  if (planted === null && options.hints === false) throw new UsageError('--no-hints has no effect without --mutant');
+  const mutant = planted !== null && options.hints === false ? withoutHints(planted) : planted;
+  const workloadArgument = options.workload ?? mutant?.workload ?? system.workloads[0];
   if (workloadArgument === undefined)
     throw new UsageError(`${system.name} names no workload: choose one by --workload`);
   return { system, module, mutant, workload: await loadWorkload(workloadArgument, system), workloadArgument };

@@ -107,24 +107,24 @@ async function placeOf(loaded: Parameters<typeof clusterFor>[0], options: TestOp
 }
 
 /** Checks the options and fills in the defaults. Throws a UsageError that names the mistake, and the nearest valid name. */
-export async function resolveOptions(given: TestOptions): Promise<ResolvedOptions> {
-  const loaded = await loadSubject({ mutant: null, workload: null, ...given });
+export async function resolveOptions(options: TestOptions): Promise<ResolvedOptions> {
+  const loaded = await loadSubject({ mutant: null, workload: null, ...options });
   const { module, mutant, workload } = loaded;
-  checkSettingNames(loaded.system, given.settings, workload);
+  checkSettingNames(loaded.system, options.settings, workload);
   if (isModelFree(loaded.system.promises) && workload === ownWorkload(loaded.system)) {
     throw new UsageError(
-      `${loaded.system.name} has no "promise" class, so only the short trials of a campaign can be judged: run "${clewCommand()} fuzz ${quote(given.system)}"`,
+      `${loaded.system.name} has no "promise" class, so only the short trials of a campaign can be judged: run "${clewCommand()} fuzz ${quote(options.system)}"`,
     );
   }
-  const { cluster, hosts, pods } = await placeOf(loaded, given);
+  const { cluster, hosts, pods } = await placeOf(loaded, options);
   const system = pods === undefined ? loaded.system : onPods(loaded.system, pods.operator !== null);
   const needed = mutant?.faults ?? [];
-  const wanted = given.faults ?? (needed.length > 0 ? needed : defaultFaults(loaded.system));
+  const faultNames = options.faults ?? (needed.length > 0 ? needed : defaultFaults(loaded.system));
   const faultSource: FaultRequest['faultSource'] =
-    wanted[0] === 'all' ? 'all' : given.faults === undefined && needed.length > 0 ? 'mutant' : 'user';
-  const { kinds: faults, modules: faultModules } = await chooseFaults(wanted, system, workload);
-  const options = pods === undefined ? given : withPodDefaults(given, pods, isScripted(given, faults));
-  const nodes = nodesOf(system, options);
+    faultNames[0] === 'all' ? 'all' : options.faults === undefined && needed.length > 0 ? 'mutant' : 'user';
+  const { kinds: faults, modules: faultModules } = await chooseFaults(faultNames, system, workload);
+  const withDefaults = pods === undefined ? options : withPodDefaults(options, pods, isScripted(options, faults));
+  const nodes = nodesOf(system, withDefaults);
   const needs = machinesWithoutClients(system, options.settings ?? {});
   const named = { system: options.system, workload: loaded.workloadArgument, faults: Object.values(faultModules) };
   const test = { system, mutant, workload, nodes, cluster: cluster.kind };
@@ -138,12 +138,12 @@ export async function resolveOptions(given: TestOptions): Promise<ResolvedOption
     workload: named.workload,
     nodes,
     ...(needs.length === 0 ? {} : { needs }),
-    ...partsOf('plan', options, test),
+    ...partsOf('plan', withDefaults, test),
     simulator: {},
     progress: null,
     course: {
       kind: 'drawn',
-      ...partsOf('course', withTimeForScript(options, faults), test),
+      ...partsOf('course', withTimeForScript(withDefaults, faults), test),
       asked: [],
       schedule: [],
       lasting: [],
@@ -164,7 +164,7 @@ export async function resolveOptions(given: TestOptions): Promise<ResolvedOption
     hosts,
     pods,
     mutant,
-    ...partsOf('around', options, test),
+    ...partsOf('around', withDefaults, test),
     accept: acceptedFor(parseAcceptances(options.accept ?? [], 'accept'), system.name),
     storeDirectory: resolve(options.storeDirectory ?? defaults.storeDirectory),
   };

@@ -17,24 +17,24 @@ export function defaultFaults(system: Definition): readonly string[] {
 }
 
 /** Whether a script is the schedule of the test. Among the default faults it is left out. */
-export const isScripted = (asked: TestOptions, faults: readonly FaultKind[]): boolean =>
+export const isScripted = (options: TestOptions, faults: readonly FaultKind[]): boolean =>
   faults.some(({ script }) => script !== undefined) &&
-  asked.faults?.[0] !== 'all' &&
-  (asked.faults !== undefined || faults.length === 1);
+  options.faults?.[0] !== 'all' &&
+  (options.faults !== undefined || faults.length === 1);
 
 /** Extends the default time limit to one round. Throws a UsageError for options that contradict the script. */
-export function withTimeForScript(asked: TestOptions, faults: readonly FaultKind[]): TestOptions {
+export function withTimeForScript(options: TestOptions, faults: readonly FaultKind[]): TestOptions {
   const { name = '', takesMs = 0 } = faults.find(({ script }) => script !== undefined) ?? {};
-  if (!isScripted(asked, faults)) return asked;
+  if (!isScripted(options, faults)) return options;
   const refuse = (why: string): never => {
     throw new UsageError(`the script ${name} ${why}`);
   };
   if (faults.length > 1) refuse('is the whole schedule of a test: name it alone, or give it the other faults as steps');
-  if (asked.faultIntervalS !== undefined) refuse('has its own times, so --fault-interval does not apply');
+  if (options.faultIntervalS !== undefined) refuse('has its own times, so --fault-interval does not apply');
   let neededS = Math.ceil(takesMs / 1000);
   while (1000 * neededS - recoveryMs(neededS) < takesMs) neededS++;
-  if (asked.timeLimitS === undefined) return { ...asked, timeLimitS: Math.max(neededS, defaults.timeLimitS) };
-  return asked.timeLimitS >= neededS
-    ? asked
+  if (options.timeLimitS === undefined) return { ...options, timeLimitS: Math.max(neededS, defaults.timeLimitS) };
+  return options.timeLimitS >= neededS
+    ? options
     : refuse(`does not fit into so short a run: ask for --time-limit ${neededS}`);
 }

@@ -345,15 +345,15 @@ interface Repeatable extends Pick<
 /** How the command line parses the flag's value, if it is not a string. */
 export type Reading = 'number' | 'seconds' | 'faults' | 'list' | 'setting' | 'omission' | 'queue';
 
-interface OptionRow<Asked> {
+interface OptionRow<Value> {
   readonly flag: string;
   readonly help: string;
   readonly takes?: Reading;
   readonly defaultValue?: string;
   /** Validate the option, apply its default, and return its contribution to `Parts`. They throw a UsageError. */
-  readonly plan?: (asked: Asked, test: Tested) => Partial<Parts['plan']>;
-  readonly course?: (asked: Asked, test: Tested) => Partial<Parts['course']>;
-  readonly around?: (asked: Asked, test: Tested) => Partial<Parts['around']>;
+  readonly plan?: (value: Value, test: Tested) => Partial<Parts['plan']>;
+  readonly course?: (value: Value, test: Tested) => Partial<Parts['course']>;
+  readonly around?: (value: Value, test: Tested) => Partial<Parts['around']>;
   /** The flag's value in the command that repeats the run. Null omits the flag. */
   readonly again?: (run: Repeatable) => string | number | boolean | null | readonly string[];
 }
@@ -454,10 +454,10 @@ export const testOptions = {
   world: {
     flag: '--world <kind>',
     help: 'world of simulated runs: plain (local network, fast disks, accurate clocks) or drawn from the seed (default: plain, or with --mutant the world that exposes the bug)',
-    around(asked, { mutant, cluster }) {
-      const world = asked ?? mutant?.world ?? 'plain';
+    around(value, { mutant, cluster }) {
+      const world = value ?? mutant?.world ?? 'plain';
       if (!worldKinds.includes(world)) throw unknownName('world', world, worldKinds);
-      if (asked === undefined || cluster === 'sim') return { world, isDefaultWorld: asked === undefined };
+      if (value === undefined || cluster === 'sim') return { world, isDefaultWorld: value === undefined };
       throw new UsageError('only simulated runs have a world to choose: add --cluster sim, or leave out --world');
     },
     // A mutant may choose the world by itself, and its choice may change.
@@ -473,10 +473,10 @@ export const testOptions = {
   concurrency: {
     flag: '--concurrency <n>',
     help: `number of client threads; 2n is two per node (default: ${defaults.concurrency})`,
-    plan(asked, { nodes, workload }) {
+    plan(value, { nodes, workload }) {
       const least = workload.minConcurrency?.(nodes.length) ?? 1;
-      const concurrency = concurrencyOf(asked ?? defaults.concurrency, nodes.length);
-      if (asked !== undefined && concurrency < least)
+      const concurrency = concurrencyOf(value ?? defaults.concurrency, nodes.length);
+      if (value !== undefined && concurrency < least)
         throw new UsageError(`the workload ${workload.name} needs a --concurrency of at least ${least}`);
       return { concurrency: Math.max(least, concurrency) };
     },
@@ -486,28 +486,28 @@ export const testOptions = {
     flag: '--rate <ops/s>',
     help: `operations per second of all clients together; 0 is no limit (default: ${defaults.rate})`,
     takes: 'number',
-    course: (asked = defaults.rate) => ({ rate: within('rate', asked, 0, limits.rate, false) }),
+    course: (value = defaults.rate) => ({ rate: within('rate', value, 0, limits.rate, false) }),
     again: ({ plan }) => unless<number>(defaults.rate, plan.course.rate),
   },
   mix: {
     flag: '--mix <name=value,…>',
     help: 'the mix of operations, such as reads=0.2,activeKeys=3 (default: set by the workload)',
-    course: (asked, { workload }) => ({ mix: mixOf(workload, asked) }),
+    course: (value, { workload }) => ({ mix: mixOf(workload, value) }),
     again: ({ plan }) => Object.entries(plan.course.mix).map(settingArg).join(',') || null,
   },
   timeLimitS: {
     flag: '--time-limit <time>',
     help: `how long clients and faults run (default: ${defaults.timeLimitS}s, and longer for servers with slow failovers or several roles)`,
     takes: 'seconds',
-    course: (asked = defaults.timeLimitS) => ({ timeLimitS: within('time limit', asked, 1, limits.timeLimitS, false) }),
-    around: (asked) => ({ hasTimeLimit: asked !== undefined }),
+    course: (value = defaults.timeLimitS) => ({ timeLimitS: within('time limit', value, 1, limits.timeLimitS, false) }),
+    around: (value) => ({ hasTimeLimit: value !== undefined }),
     again: ({ plan, hasTimeLimit }) => (hasTimeLimit ? plan.course.timeLimitS : null),
   },
   seed: {
     flag: '--seed <number>',
     help: 'seed of all random choices (default: a random one, which is shown)',
     takes: 'number',
-    plan: (asked = randomSeed()) => ({ seed: within('seed', asked, 0, Number.MAX_SAFE_INTEGER, true) }),
+    plan: (value = randomSeed()) => ({ seed: within('seed', value, 0, Number.MAX_SAFE_INTEGER, true) }),
     again: ({ seed }) => seed,
   },
   mutant: {
@@ -532,20 +532,20 @@ export const testOptions = {
     flag: '--runs <count>',
     help: `number of runs, each with the next seed (default: ${defaults.runs})`,
     takes: 'number',
-    around: (asked = defaults.runs) => ({ runs: within('runs', asked, 1, limits.runs, true) }),
+    around: (value = defaults.runs) => ({ runs: within('runs', value, 1, limits.runs, true) }),
   },
   without: {
     flag: '--without <checks>',
     help: 'with "invariants": skip the invariants and check only the client history',
     takes: 'omission',
-    plan: (asked) => omitUndefined({ without: asked && [asked] }),
+    plan: (value) => omitUndefined({ without: value && [value] }),
     again: ({ plan }) => plan.without ?? null,
   },
   requireChecks: {
     flag: '--require-checks <checks>',
     help: 'give no verdict if one of these checks did not run: all, kinds such as method, names such as operation:cas, and exceptions such as -fault:clock',
     takes: 'list',
-    around: (asked) => ({ requiredChecks: checkRequired(asked) }),
+    around: (value) => ({ requiredChecks: checkRequired(value) }),
     again: ({ requiredChecks }) => requiredChecks.join(',') || null,
   },
   failFast: {
@@ -563,7 +563,7 @@ export const testOptions = {
     flag: '--keep-files <MB>',
     help: `how much of the servers' log files and data an invalid run keeps (default: ${defaults.keepFilesMb})`,
     takes: 'number',
-    around: (asked = defaults.keepFilesMb) => ({ keepFilesMb: within('--keep-files', asked, 0, 1e9, false) }),
+    around: (value = defaults.keepFilesMb) => ({ keepFilesMb: within('--keep-files', value, 0, 1e9, false) }),
   },
   capture: {
     flag: '--capture',
@@ -581,13 +581,13 @@ export const testOptions = {
   consistency: {
     flag: '--consistency <model>',
     help: 'spectrum: find the consistency models that the run satisfies; or one model that must hold',
-    plan: (asked) => (asked === true ? { consistency: { atLeast: null } } : {}),
+    plan: (value) => (value === true ? { consistency: { atLeast: null } } : {}),
     again: ({ plan }) => (plan.consistency === undefined ? null : 'spectrum'),
   },
   atLeast: {
     flag: '--at-least <model>',
     help: 'with --consistency spectrum: the model that must hold',
-    plan: (asked) => (asked === undefined ? {} : { consistency: { atLeast: modelNamed(asked) } }),
+    plan: (value) => (value === undefined ? {} : { consistency: { atLeast: modelNamed(value) } }),
     again: ({ plan }) => plan.consistency?.atLeast ?? null,
   },
   queue: {
@@ -632,8 +632,8 @@ export type FlagOf<Name extends keyof Options> = (typeof testOptions)[Name]['fla
       : never;
 
 /** Merges the contributions of all options to one destination. */
-export function partsOf<Place extends keyof Parts>(place: Place, asked: TestOptions, test: Tested): Parts[Place] {
-  const parts = optionRows.map(([name, row]) => row[place]?.((asked as Options)[name], test));
+export function partsOf<Place extends keyof Parts>(place: Place, options: TestOptions, test: Tested): Parts[Place] {
+  const parts = optionRows.map(([name, row]) => row[place]?.((options as Options)[name], test));
   return Object.assign({}, ...parts) as Parts[Place];
 }
 
