@@ -16,6 +16,8 @@ import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { running } from '../../src/sim/os/process.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import { planOf, runOf } from '../runner/several/plans.ts';
+import { withRules } from '../../src/runner/plan/rules.ts';
+import { reactions } from '../../src/store/rules.ts';
 
 const lineOf = (fields: object): string =>
   JSON.stringify({
@@ -198,8 +200,8 @@ describe('a simulated program', () => {
     expect((await runOf({ ...plan, without: ['invariants'] })).failures).toEqual([]);
   });
 
-  it('ends at its first violation under a schedule of an earlier version', async () => {
-    const { failures } = await runOf({ ...plan, version: 1 });
+  it('ends at its first violation if its rules say so', async () => {
+    const { failures } = await runOf(withRules(plan, reactions.stop));
     expect(failures).toMatchObject([{ check: 'invariants', kind: 'the stock is not negative' }]);
   });
 });

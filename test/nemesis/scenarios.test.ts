@@ -93,7 +93,7 @@ it('scenarios about elections wait for the first status, which may come after th
     expect((await run({ ...plan, seed })).played[0]?.name, `seed ${seed}`).toBe('interruptedElection');
 });
 
-it('a plain run has only basic scenarios, and needs version 6', async () => {
+it('a plain run has only basic scenarios', async () => {
   // Restarts would end the run early.
   const faults = Object.fromEntries(Object.keys(allowed).map((node) => [node, ['pause', 'partition']]));
   const course = { trials: { count: 8, violations: 1, moves: [], faults } };

@@ -6,6 +6,7 @@ import type { Operation } from '../../src/history/operation.ts';
 import type { RunData } from '../../src/store/read.ts';
 import type { TestRecord } from '../../src/store/run.ts';
 import { sampleRun } from './sample-run.ts';
+import { findingOf } from '../../checkers/linearizability/finding.ts';
 
 /** `where` shows up beside each, so that a failing test says which text came through. */
 export const hostile = (where: string): string =>
@@ -90,6 +91,7 @@ export function hostileRun(): RunData {
       operations: 3,
       parts: { valid: 0, invalid: 1, unknown: 0 },
       failures: [failure],
+      findings: [findingOf({ ...failure, prefix: { smallest: true } } as never)],
       undecided: [],
     },
     [hostile('checker')]: {

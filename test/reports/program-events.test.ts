@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { eventOf } from '../../reports/program/events.ts';
 import type { ProgramEvent } from '../../src/core/program-event.ts';
+import { migrateTraceRecord } from '../../src/store/migrations/trace.ts';
 
 it.each<[string, ProgramEvent]>([
   ['renames a.tmp to a', { verb: 'renames', from: 'a.tmp', file: 'a' }],
@@ -13,5 +14,5 @@ it.each<[string, ProgramEvent]>([
 ])('"%s" is read from its fields, and in an older trace from its text', (name, detail) => {
   const record = { time: 0, node: 'n1', kind: 'file' };
   expect(eventOf({ ...record, name: 'in other words', detail })).toEqual(detail);
-  expect(eventOf({ ...record, name })).toEqual(detail);
+  expect(eventOf(migrateTraceRecord({ ...record, name }))).toEqual(detail);
 });

@@ -53,8 +53,7 @@ const set = (name: string, value: unknown): string => changed((copy) => (copy[na
 const inCourse = (name: string, value: unknown): string =>
   changed((copy) => ((copy['course'] as Record<string, unknown>)[name] = value));
 
-const inSteps = (step: unknown): string =>
-  JSON.stringify({ ...plan, version: 2, course: { kind: 'steps', steps: [step] } });
+const inSteps = (step: unknown): string => JSON.stringify({ ...plan, course: { kind: 'steps', steps: [step] } });
 
 describe('a schedule file', () => {
   it('is read as it was written, and has a line for each operation and each fault', async () => {
@@ -72,20 +71,19 @@ describe('a schedule file', () => {
     ['[]', 'it should be a JSON object, found []'],
     [changed((copy) => (copy['format'] = 'x')), '"format" should be "clew-schedule", found "x"'],
     [
-      changed((copy) => (copy['version'] = 11)),
-      '"version" should be from 1 to 10, which is what this version of Clew reads, found 11',
+      changed((copy) => (copy['version'] = 12)),
+      '"version" should be from 1 to 11, which is what this version of Clew reads, found 12',
     ],
     [changed((copy) => delete copy['system']), '"system" should be text, found nothing'],
     [changed((copy) => (copy['nodes'] = [])), '"nodes" should be a list of names, found []'],
     [changed((copy) => (copy['concurrency'] = 0)), '"concurrency" should be a whole number from 1 to 1000, found 0'],
     [changed((copy) => (copy['seed'] = '7')), '"seed" should be a number of at least 0, found "7"'],
     [changed((copy) => (copy['settings'] = null)), '"settings" should be an object, found null'],
-    [inCourse('kind', 'steps'), 'course: "kind" should be "listed" or "drawn", found "steps"'],
     [inSteps({ node: 'n9', what: 'crash' }), 'step 1: "node" should be one of n1, n2, n3, found "n9"'],
     [inSteps({ node: 'n1', what: 'x' }), 'step 1: "what" should be "message" or "timer"'],
     [inSteps({ node: 'n1', what: 'message', from: 'n2' }), 'step 1: "message" should be what was sent'],
     [inSteps({ node: 'n1', what: 'request', client: 'c' }), 'step 1: "request" should be an object'],
-    [inCourse('kind', 'other'), 'course: "kind" should be "listed" or "drawn", found "other"'],
+    [inCourse('kind', 'other'), 'course: "kind" should be "listed" or "drawn" or "steps", found "other"'],
     [inCourse('healMs', 3), 'course: "healMs" should be a list, found 3'],
     [
       inCourse('operations', [{ thread: 0, f: 'read' }]),

@@ -121,7 +121,7 @@ async function restoreResults(
     return result;
   };
   const stoppedAtAccepted = ({ compared, failures }: SeedResult): boolean =>
-    compared?.skipped !== undefined && failures.every(state.tally.isAccepted);
+    compared?.skipped !== undefined && failures.every(({ failure }) => state.tally.isAccepted(failure));
   // Broken and incomplete runs are repeated, unless no runs are started at all.
   const isKept = (result: SeedResult): boolean =>
     (result.broke !== true && !stoppedAtAccepted(result)) || budgetMs === 0;

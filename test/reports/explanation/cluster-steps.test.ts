@@ -10,14 +10,17 @@ import type { ExplainedRun } from '../../../reports/explanation/symptom.ts';
 import type { Json, Operation } from '../../../src/history/operation.ts';
 import type { TestRecord, TraceRecord } from '../../../src/store/run.ts';
 import { logExcerpts } from '../../../reports/run/log-excerpts.ts';
+import { migrateTraceRecord } from '../../../src/store/migrations/trace.ts';
+import { describeFailure } from '../../../src/core/crash-output.ts';
 
-const at = (s: number, node: string, kind: string, name = kind, detail: Json = null): TraceRecord => ({
-  time: s * 1e9,
-  node,
-  kind,
-  name,
-  detail,
-});
+const at = (s: number, node: string, kind: string, name = kind, detail: Json = null): TraceRecord =>
+  migrateTraceRecord({
+    time: s * 1e9,
+    node,
+    kind,
+    name,
+    detail,
+  });
 const role = (s: number, node: string, name: string | null) => at(s, node, 'probe', 'role', name);
 const fault = (kind: string, fromS: number, toS: number, done: Json, shape = 'listed') =>
   [fromS, toS].map((s, i) => ({
@@ -45,7 +48,13 @@ function runOf(
     .sort((a, b) => a.time - b.time)
     .map((one, index) => ({ ...one, index }) as Operation);
   const indexOf = (name: string): number => history.findIndex(({ f }) => f === name);
-  const finding = { kind: 'stale', reason, operation: indexOf('read'), others: [indexOf('write')] };
+  const finding = {
+    kind: 'stale',
+    reason,
+    brief: reason.replace(/; possible.*/, ''),
+    operation: indexOf('read'),
+    others: [indexOf('write')],
+  };
   const verdict = { valid: false, reason, findings: [finding] } as const;
   const subject = {
     nodes: ['n1', 'n2'],
@@ -139,8 +148,11 @@ it('a kill during an action shows its name, the last changes to files, and the d
 
 it('the headline of a crash has its error, and not all its last output', () => {
   const error = 'RangeError: no entry at read (log.js:4:1)';
-  const reason = `n1 crashed: db ended by itself with code 1: its last words: ${'loading '.repeat(20)}| ${error} | bye`;
-  expect(shortReason({ reason, briefReason: null })).toBe(`n1 crashed: db ended by itself with code 1: ${error}`);
+  const crash = { problem: 'db ended by itself with code 1', output: { last: ['loading '.repeat(20), error, 'bye'] } };
+  const reason = `n1 crashed: ${describeFailure(crash)}`;
+  expect(shortReason({ reason, briefReason: null, crashes: [crash] })).toBe(
+    `n1 crashed: db ended by itself with code 1: ${error}`,
+  );
 });
 
 it('of too many exits, the list has none and no other fault, and says so', () => {

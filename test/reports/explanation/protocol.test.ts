@@ -12,14 +12,16 @@ import type { History } from '../../../src/history/operation.ts';
 import type { TraceRecord } from '../../../src/store/run.ts';
 import { isNodeRecord } from '../../../src/store/trace.ts';
 import { sampleRun } from '../sample-run.ts';
+import { migrateTraceRecord } from '../../../src/store/migrations/trace.ts';
 
-const at = (ms: number, node: string, kind: string, name = kind, detail: Json = null): TraceRecord => ({
-  time: ms * 1e6,
-  node,
-  kind,
-  name,
-  detail,
-});
+const at = (ms: number, node: string, kind: string, name = kind, detail: Json = null): TraceRecord =>
+  migrateTraceRecord({
+    time: ms * 1e6,
+    node,
+    kind,
+    name,
+    detail,
+  });
 const decides = (ms: number, node: string, about: string, text: string) =>
   at(ms, node, 'gauge', 'explanation', { about, text });
 const holds = (ms: number, node: string, slot: number, what: string) =>

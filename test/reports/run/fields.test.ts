@@ -3,13 +3,17 @@
 import { expect, it } from 'vitest';
 import { renderReport } from '../../../reports/run/page.ts';
 import { sampleRun } from '../sample-run.ts';
+import { migrateVerdicts } from '../../../src/store/migrations/results.ts';
 
 const run = { ...sampleRun(), history: [] };
 
 async function reportOf(reason: string, evidence: object): Promise<string> {
   const verdict = { valid: false, reason } as const;
   const checkers = { own: { ...verdict, ...evidence } };
-  return renderReport({ ...run, results: { version: 1, ...verdict, checkers, tookMs: {}, hash: null } });
+  return renderReport({
+    ...run,
+    results: migrateVerdicts({ version: 1 as const, ...verdict, checkers, tookMs: {}, hash: null }, '0.7.0'),
+  });
 }
 
 it.each([

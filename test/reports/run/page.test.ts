@@ -221,7 +221,7 @@ describe('the report of other runs', () => {
     const append = {
       valid: false as const,
       reason: 'twice',
-      findings: [{ kind: 'duplicate', key: 'r0', element: 5, read }],
+      findings: [{ kind: 'duplicate', key: 'r0', element: 5, operation: read }],
     };
     const results = {
       version: 1 as const,

@@ -16,6 +16,7 @@ import type { TestRecord } from '../../../src/store/run.ts';
 import { did, history, type Line } from '../../checkers/build.ts';
 import { sampleRun } from '../sample-run.ts';
 import { serverRun, viewOfRun, type TestFault } from '../server-run.ts';
+import { migrateVerdicts } from '../../../src/store/migrations/results.ts';
 
 const wordsOf = (markup: string): string =>
   markup
@@ -52,10 +53,11 @@ describe('the evidence', () => {
     expect(words).toContain('13.203 s');
   });
 
-  it('has a separate sentence for each finding about a list', () => {
+  it('has a separate sentence for each finding about a list, also in a run of 0.2.0', () => {
     const lost = (element: number) => ({ kind: 'lost', key: 'x', element, read: 9, append: element });
     const verdict = { valid: false, reason: 'many', findings: [lost(1), lost(2)] } as const;
-    expect(findingsIn(verdict).map(({ reason }) => reason.split(' ')[0])).toEqual(['1', '2']);
+    const { checkers } = migrateVerdicts({ checkers: { verdict } }, '0.2.0');
+    expect(findingsIn(checkers.verdict).map(({ reason }) => reason.split(' ')[0])).toEqual(['1', '2']);
   });
 });
 

@@ -7,6 +7,8 @@ import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import type { ShrinkProgress } from '../../../src/search/shrink/shrinker.ts';
 import { classesOf, planOf, runOf } from '../several/plans.ts';
+import { withRules } from '../../../src/runner/plan/rules.ts';
+import { reactions } from '../../../src/store/rules.ts';
 
 const crash = expect.stringMatching(/^crashes: .*a bug in ping/) as unknown;
 const lostLike = 'promise: wrong answer (like)';
@@ -17,9 +19,8 @@ describe('after a crash', () => {
     expect(await classesOf(afterCrash)).toEqual([crash, lostLike]);
   });
 
-  it('a schedule of an earlier version, or one with failFast, ends', async () => {
-    expect(await classesOf({ ...afterCrash, version: 1 })).toEqual([crash]);
-    expect(await classesOf({ ...afterCrash, failFast: true })).toEqual([crash]);
+  it('a run that is to stop at a crash ends', async () => {
+    expect(await classesOf(withRules(afterCrash, reactions.stop))).toEqual([crash]);
   });
 
   it('a node stays down while a fault holds it', async () => {
@@ -78,9 +79,8 @@ describe('without any fault', () => {
     expect((await runOf(plan)).failures[0]?.reason).toBe(reason);
   });
 
-  it('an operation with mayFail does not, nor does a schedule of an earlier version', async () => {
+  it('an operation with mayFail does not', async () => {
     expect(await classesOf(planOf('500', 'poll@10'))).toEqual([]);
-    expect(await classesOf({ ...planOf('500', 'ping@10'), version: 1 })).toEqual([]);
   });
 });
 

@@ -1,7 +1,7 @@
 // @module-tag long
 /** A failure of a C server in another folder, and from its pack. test/slow/replay has the other languages. */
 
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { clew } from '../../cli/clew.ts';
@@ -26,15 +26,6 @@ describe.runIf(canCompile)('a failure of a native program', () => {
     const said = await at(copy, 'replay', 'store/latest/schedule.json');
     expect(said.stdout).toContain(`the same run, event by event: hash ${hash}`);
     expect(said.stderr).not.toContain('may not be exact');
-  });
-
-  it('sees the real path if an earlier release has stored it', async () => {
-    const copy = copyProject(home, join(folder, 'released'));
-    const file = join(copy, 'store/latest/schedule.json');
-    writeFileSync(file, readFileSync(file, 'utf8').replace('"portable": true,', ''));
-    const said = await at(copy, 'replay', 'store/latest', '--json');
-    expect(parsed(said).outcome).toBe('same-failure');
-    expect(said.stderr).toContain(`the same files at other paths (now ${copy}/server`);
   });
 
   it('replays from its pack without the project, but only with consent', async () => {

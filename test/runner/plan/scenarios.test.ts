@@ -77,25 +77,14 @@ describe('the scenarios of a run', () => {
 
 it.each<[object, object, object | null]>([
   [{}, {}, null],
-  [{ reactive: { untilMs: 1 } }, {}, { load: 'steady', outageMs: 0, ending: { triesEachKind: true } }],
-  [{ reactive: { untilMs: 1, outageMs: 7 }, timeLimitS: undefined }, {}, { first: ['longOutages'], outageMs: 7 }],
-  [{ trials: { sites: { tried: [3] } } }, {}, { load: 'directed', checksReplicas: false, triedSites: [3] }],
-  [
-    { trials: { sites: { tried: [], failovers: true, isPlain: true } } },
-    {},
-    { checksReplicas: true, random: scenarioMixes.plainFailovers.random },
-  ],
   [
     { scenarios: scenarioPlan(['storm'], { random: ['storm', 'restart'] }) },
     { opening: ['muteNode'], avoid: ['storm'] },
     { first: ['muteNode'], random: ['restart'] },
   ],
-])(
-  'a stored plan has the scenarios that its flags meant, in the order that it asks for: %j',
-  (course, plan, expected) => {
-    expect({ scenarios: scenariosOf(scriptedPlan({ course, plan })) }).toMatchObject({ scenarios: expected });
-  },
-);
+])('a plan has its scenarios in the order that it asks for: %j', (course, plan, expected) => {
+  expect({ scenarios: scenariosOf(scriptedPlan({ course, plan })) }).toMatchObject({ scenarios: expected });
+});
 
 it.each<[object, string]>([
   [{ seed: 2 }, ''],

@@ -175,7 +175,7 @@ it('servers get overlapping updates, and the values that they ask for', async ()
     true,
     false,
   ]);
-  expect(await traitsOf({ system: 'raft' })).toEqual([undefined, undefined, 'plain', undefined, false]);
+  expect(await traitsOf({ system: 'raft' })).toEqual([undefined, 'plain', undefined, false]);
 });
 
 it('a short test of a real protocol leaves out its disk faults', async () => {

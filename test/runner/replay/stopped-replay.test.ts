@@ -52,7 +52,6 @@ it('a run without a plan gets one from its record, with its failure, and is repl
   );
   const older = await storedPlan(run);
   expect(older).toMatchObject({
-    version: 1,
     system: 'raft',
     found: { failure: 'linearizable' },
     simulator: { client: { anonymous: true } },

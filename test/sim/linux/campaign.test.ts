@@ -18,6 +18,8 @@ import { sumOfFunctions } from '../../../src/store/function-coverage.ts';
 import { programCoverage } from '../../../src/search/fuzz/check/function-packages.ts';
 import { unreachedLines, unreachedSection } from '../../../reports/campaign/unreached.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
+import { withRules } from '../../../src/runner/plan/rules.ts';
+import { reactions } from '../../../src/store/rules.ts';
 
 const folder = temporaryFolder('linux-campaign');
 const system = join(folder, 'ids.clew.ts');
@@ -102,7 +104,9 @@ describe.runIf(canCompile)('a server in C', () => {
 describe.runIf(canCompile)('a server in C that crashes', () => {
   const crashing = join(folder, 'crashing.clew.ts');
   const run = (mode: string, measuresFunctions = false) =>
-    runSeed(() => ({ ...planOf(mode), system: crashing, concurrency: 1, failFast: true }), 1, { measuresFunctions });
+    runSeed(() => withRules({ ...planOf(mode), system: crashing, concurrency: 1 }, reactions.stop), 1, {
+      measuresFunctions,
+    });
   beforeAll(() => {
     const program = JSON.stringify(compile(join(import.meta.dirname, 'programs/crashing.c'), folder));
     const definition = pathToFileURL(join(import.meta.dirname, 'ids.ts')).href;
@@ -137,7 +141,7 @@ describe.runIf(canCompile)('a server in C that crashes', () => {
     const listed = join(folder, 'listed');
     mkdirSync(listed);
     const subject = await subjectOf({ ...planOf('plain'), system: crashing });
-    const plan = { ...planOf(listed), system: crashing, concurrency: 1, failFast: true };
+    const plan = withRules({ ...planOf(listed), system: crashing, concurrency: 1 }, reactions.stop);
     const { native } = await simulate(plan, subject);
     const before = native?.installation().files[listed];
     writeFileSync(join(listed, 'unrelated'), '');

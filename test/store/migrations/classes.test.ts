@@ -13,7 +13,7 @@ it('a broken promise that was stored without its operation matches that of any o
 
 it('a campaign gets the short classes of its crashes, and the errors of its broken runs', () => {
   const failures = [{ failure: 'crashes: db ended by itself with code 1: its last words: starting | Error: no disk' }];
-  const short = [{ failure: 'crashes: db ended by itself with code 1: Error: no disk' }];
+  const short = [{ failure: 'crashes: db ended by itself with code #: Error: no disk' }];
   const reason = 'the run broke: no port';
   expect(migrateCampaign({ failures, undecided: [{ reason }, { reason: 'too slow' }] })).toEqual({
     failures: short,

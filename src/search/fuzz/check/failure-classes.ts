@@ -43,7 +43,7 @@ export interface FailureClasses {
   /** All classes: the worst and then the most frequent first, and accepted ones last. */
   counts(): readonly ClassCount[];
   /** Whether `accept` lists this failure, or each run of the class with this name. */
-  isAccepted(failure: string | FailureNames): boolean;
+  readonly isAccepted: (failure: string) => boolean;
   /** The present and earlier names of each failure of each run. */
   names(): readonly FailureNames[];
   /** The runs that have a failure of this class. */

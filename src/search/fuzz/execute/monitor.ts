@@ -81,7 +81,7 @@ export function monitorCampaign(state: CampaignState, shrink: (failure: string) 
     reportAdvice(result);
     reportWarnings(result);
     if (tally.runs() === 1 && needsOtherDefinition(result)) hasEnoughRuns = true;
-    for (const found of result.failures.filter((one) => !tally.isAccepted(one))) {
+    for (const found of result.failures.filter((one) => !tally.isAccepted(one.failure))) {
       const runsOfClass = tally.failed(found.failure).length;
       if (runsOfClass === 1) onProgress({ kind: 'failure', seed: result.seed, ...found });
       if (options.failFast) hasEnoughRuns = true;

@@ -7,7 +7,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { shortCrash } from '../../../../reports/run/short-reason.ts';
 import { describeFailure } from '../../../../src/core/crash-output.ts';
 import { isOfClass } from '../../../../src/store/failures.ts';
-import type { RunEvent } from '../../../../src/runner/execute/run-events.ts';
 import { prepareTest, runTest } from '../../../../src/runner/run-test.ts';
 import { tally } from '../../../../src/search/fuzz/check/tally.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
@@ -22,24 +21,20 @@ const lostConnection = `${released} | connection lost`;
 const wrongChecksum = `${released} | wrong checksum`;
 
 it.each([
-  { entry: lostConnection, corrupts: false, isAccepted: true, warns: false },
-  { entry: lostConnection, corrupts: true, isAccepted: false, warns: false },
-  { entry: released, corrupts: false, isAccepted: true, warns: true },
-  { entry: `${released} › wrong checksum`, corrupts: true, isAccepted: true, warns: true },
-  { entry: `${released} › wrong checksum`, corrupts: false, isAccepted: false, warns: false },
-])('a test and a campaign agree on %j', async ({ entry, corrupts, isAccepted, warns }) => {
+  { entry: lostConnection, corrupts: false, isAccepted: true },
+  { entry: lostConnection, corrupts: true, isAccepted: false },
+  // It would also accept the other crash.
+  { entry: released, corrupts: false, isAccepted: false },
+])('a test and a campaign agree on %j', async ({ entry, corrupts, isAccepted }) => {
   const storeDirectory = mkdtempSync(join(tmpdir(), 'clew-accept-'));
   onTestFinished(() => rmSync(storeDirectory, { recursive: true }));
   const accept = [{ failure: entry, reason: 'known' }];
   const failure = corrupts ? wrongChecksum : lostConnection;
-  const advice = `replace it with "${failure}"`;
   const asked = { ...options, settings: { corrupts }, accept, storeDirectory };
 
-  const events: RunEvent[] = [];
-  const test = await runTest(asked, { onEvent: (event) => void events.push(event) });
+  const test = await runTest(asked);
   expect(test.runs[0]?.failures).toMatchObject([{ failure }]);
   expect([test.valid !== false, test.unmatched === undefined]).toEqual([isAccepted, isAccepted]);
-  expect(events.some((event) => event.kind === 'message' && event.text.includes(advice))).toBe(warns);
 
   const { plan } = (await prepareTest(asked)).next(0);
   const sum = tally([], [], accept);
@@ -47,7 +42,6 @@ it.each([
   const record = sum.record((await resolveFuzz({ system })).asked, { smallest: new Map(), problems: new Map() }, '');
   expect(record.failures.map((one) => [one.failure, one.accepted !== undefined])).toEqual([[failure, isAccepted]]);
   expect([record.failed === 0, record.unmatched === undefined]).toEqual([isAccepted, isAccepted]);
-  expect((record.warnings ?? []).some(({ warning }) => warning.includes(advice))).toBe(warns);
 });
 
 it('a schedule that was stored with the earlier class still has its failure', async () => {

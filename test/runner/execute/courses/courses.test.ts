@@ -63,7 +63,9 @@ describe('a steady load', () => {
     async (plan, mix, writers) => {
       const course = { timeLimitS: 1, rate: 0, mix, reactive: { untilMs: 500 }, scenarios: scenarioPlan([]) };
       const { calls } = await runScript({ plan, course: { ...course, rate: 400 }, rules: { checks: [] } });
-      expect(new Set(calls.filter(({ f }) => f === 'write').map(({ process }) => process)).size).toBe(writers);
+      // The calls that Clew itself chooses, before the faults and at the end, come from any client.
+      const ofLoad = calls.filter(({ f, s }) => f === 'write' && s > 0.2 && s < 0.8);
+      expect(new Set(ofLoad.map(({ process }) => process)).size).toBe(writers);
     },
   );
 
@@ -119,15 +121,11 @@ it('the observer hears of the healing once, and of no fault as a healing', async
   expect(steps).toEqual(['start', 'run', 'start', 'stop', 'heal', 'check']);
 });
 
-it('the workload leaves its keys after the healing only in a run that has faults and asks the nodes', async () => {
+it('the workload leaves its keys after the healing only in a run that has faults', async () => {
   const keysOf = async (script: Script) => {
     const { calls } = await runScript({ course: { timeLimitS: 4 }, rules: { checks: [] }, ...script });
     return new Set(calls.map(({ key }) => key)).size;
   };
-  const counts = [
-    await keysOf({ faults: [kill] }),
-    await keysOf({}),
-    await keysOf({ faults: [kill], rules: { checks: [] } }),
-  ];
-  expect(counts.map((count) => count > 5)).toEqual([true, false, false]);
+  const counts = [await keysOf({ faults: [kill] }), await keysOf({})];
+  expect(counts.map((count) => count > 5)).toEqual([true, false]);
 });

@@ -21,7 +21,6 @@ it.each<[string, Script, boolean, boolean]>([
   ['a cluster', {}, true, true],
   ['a single node', { nodes: ['n1'] }, true, false],
   ['a cluster that may have standbys', { fields: { everyNodeRecovers: false } }, true, false],
-  ['a plan of an earlier release', { rules: { checks: [] } }, false, false],
   ['a workload without reads', { workload: { reads: undefined } }, false, false],
   ['a workload whose sessions move', { workload: { reads: undefined, hasMovingSessions: true } }, true, true],
   ['a service', { fields: { promises } }, true, true],
@@ -71,11 +70,6 @@ describe('the time to recover', () => {
       recordCall(run, { type: 'fail' });
     };
     expect(await secondsUntilOver({ fields: { recoversWithinS: 5 } }, onlyReads)).toBe(6);
-  });
-
-  it('of a plan that asks no nodes ends when each of them has served', async () => {
-    const inTurn = (run: Run, s: number) => recordCall(run, { node: `n${s + 1}` });
-    expect(await secondsUntilOver({ rules: { checks: [] }, fields: { recoversWithinS: 5 } }, inTurn)).toBe(2);
   });
 
   it('of a system with stale reads lasts as long as its definition says', async () => {

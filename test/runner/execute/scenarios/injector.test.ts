@@ -81,8 +81,8 @@ it('members are compared only if the definition claims agreement, and a status l
       await run.cluster.clock.sleep(1);
       return injectorFor(run).comparesMembers?.();
     });
-  const scripts = [{}, { fields: {} }, { status: () => ({}) }, { rules: { checks: [] } }];
-  expect(await Promise.all(scripts.map(compares))).toEqual([true, false, false, false]);
+  const scripts = [{}, { fields: {} }, { status: () => ({}) }];
+  expect(await Promise.all(scripts.map(compares))).toEqual([true, false, false]);
 });
 
 it('nodes have to join again only in a run that changes the members', () => {

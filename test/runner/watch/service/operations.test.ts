@@ -58,14 +58,6 @@ describe('an outage that begins with a fault at 5 s', () => {
     script.until(7 + lastsS);
     expect(outcome(script)).toMatch(expected);
   });
-
-  it('is a violation after the default itself in a plan of version 8', () => {
-    const script = scripted({ without: ['extended-defaults'] });
-    script.until(5);
-    script.blip();
-    script.until(41, writesAtN3);
-    expect(outcome(script)).toMatch(/^invalid/);
-  });
 });
 
 describe('a node that stops taking updates', () => {
@@ -144,16 +136,7 @@ describe('a node that stops taking updates', () => {
   it.each<[string, object, RegExp]>([
     ['names its roles', { course: { kind: 'listed', rolesWithoutStandbys: [''] } }, /^invalid/],
     ['names none', { course: { kind: 'listed', rolesWithoutStandbys: [] } }, /standby/],
-    [
-      'has version 8, and such a failure',
-      { version: 8, course: { kind: 'listed' }, found: { failure: 'not served (write at one node)' } },
-      /^invalid/,
-    ],
-    [
-      'has version 9, and lacks the field',
-      { course: { kind: 'listed' }, found: { failure: 'not served (write at one node)' } },
-      /standby/,
-    ],
+    ['lacks the field', { course: { kind: 'listed' } }, /standby/],
   ])('in a shrunk list that %s', (_, plan, expected) => {
     const script = scripted({ fields: promised, plan });
     script.until(0.5);
