@@ -1389,7 +1389,7 @@ export const signatures = lazyTable<Signature>()({
   'recorder': `{"parameters":[["options",["undefined",{"type":"RecorderOptions"}]]]}`,
   'redis': `{"parameters":[["options",["undefined",{"type":"RedisOptions"}]]]}`,
   'replay': `{"parameters":[["options",{"type":"ReplayOptions"}],["observer",{"type":"RunObserver"}],["signal","object"]],"isAsync":true}`,
-  'runTest': `{"parameters":[["request",{"type":"TestOptions"}],["observer",["undefined",{"type":"RunObserver"}]],["signal",["object","undefined"]]],"isAsync":true}`,
+  'runTest': `{"parameters":[["options",{"type":"TestOptions"}],["observer",["undefined",{"type":"RunObserver"}]],["signal",["object","undefined"]]],"isAsync":true}`,
   'scenario': `{"parameters":[["options",{"type":"ScenarioOptions"}],["body","function"]],"isAsync":true}`,
   'sleep': `{"parameters":[["seconds","number"]]}`,
   'sqlClient': `{"parameters":[["connection","object"],["dialect",{"type":"SqlDialect"}],["options",["undefined",{"type":"SqlClientOptions"}]]],"isAsync":true}`,

@@ -120,7 +120,7 @@ export function tally(
       sums.events += events;
       sums.operations += operations;
       sums.virtualMs += virtualMs;
-      const hasFailed = failures.some((one) => !isAccepted(one));
+      const hasFailed = failures.some((one) => !isAccepted(one.failure));
       const doubt = unknown ?? (hasFailed ? undefined : (result.unknownIfAccepted ?? doubtAbout(comparison)));
       if (doubt !== undefined) notJudged(result, doubt);
       if (broke === true) sums.broke++;
@@ -132,7 +132,7 @@ export function tally(
     reclassify(before, after) {
       classes.remove(before);
       classes.add(after);
-      const isExcused = ({ failures }: SeedResult): boolean => failures.every(isAccepted);
+      const isExcused = ({ failures }: SeedResult): boolean => failures.every(({ failure }) => isAccepted(failure));
       if (isExcused(before) || !isExcused(after)) return;
       if (after.unknownIfAccepted !== undefined) notJudged(after, after.unknownIfAccepted);
       sums.failed--;
