@@ -25,8 +25,9 @@ import {
 } from './trace.ts';
 import { describeGaps, gapKind } from './trace-bound.ts';
 import { valuePathFrom, type ValuePath } from './value-path.ts';
-import { migrateHistory, migrateRun, type StoredTest } from './migrations/run.ts';
+import { migrateTest, migrateHistory, type StoredTest } from './migrations/run.ts';
 import { unknownVersion } from './migrations/version.ts';
+import { migrateVerdicts } from './migrations/results.ts';
 
 /** Everything that a report is made of. */
 export interface RunData {
@@ -175,12 +176,11 @@ export async function readViolations(directory: string): Promise<ViolationsRecor
 export async function readOriginalResults({
   directory,
   test,
-  history,
   results: current,
 }: CompactRun): Promise<ResultsRecord | null> {
   if (current !== null && current.rechecked === undefined) return current;
   const results = await readRecord<ResultsRecord>(directory, 'original', ['checkers']);
-  const { results: original } = migrateRun({ test, results }, history, runFile(directory, 'test'));
+  const original = results && migrateVerdicts(results, test.clew);
   if (original !== null || (current?.rechecked?.original ?? null) === null) return original;
   throw new UsageError(
     `cannot judge the run again without its own results: ${runFile(directory, 'original')} is missing`,
@@ -274,7 +274,13 @@ async function readRecords<Form extends AnyHistory>(
   const results = await readRecord<ResultsRecord>(directory, 'results', ['checkers']);
   if (results === null) notes.push('results.json is missing: the run ended before there was a verdict.');
   else if (results.rechecked !== undefined) notes.push(describeRecheck(fieldsOf(results.rechecked)));
-  return { directory, history, notes, ...migrateRun({ test, results }, history, runFile(directory, 'test')) };
+  return {
+    directory,
+    test: migrateTest(test, runFile(directory, 'test')),
+    history,
+    results: results && migrateVerdicts(results, test.clew),
+    notes,
+  };
 }
 
 async function readFiles<Form extends AnyHistory>(

@@ -170,7 +170,7 @@ export interface ResultsRecord extends Composed {
   readonly kept?: KeptFiles;
   /** The first node of each role. Only invalid runs of servers that Clew has started have it. */
   readonly servers?: readonly ServerRecord[];
-  /** The lines of the history, whether the clients made all their calls, and who had stopped on a bad disk. Absent in broken runs. */
+  /** The lines of the history, whether the clients made all their calls, and who had stopped on a bad disk. Absent in broken runs, or if not recorded. */
   readonly end?: {
     readonly historyLength: number;
     readonly isComplete: boolean;

@@ -12,18 +12,19 @@ import { history, type Line } from '../checkers/build.ts';
 import { migrateTraceRecord } from '../../src/store/migrations/trace.ts';
 
 const client = 'process 0';
-const at = (ms: number, kind: string, name: string, more: Partial<TraceRecord> = {}): TraceRecord => ({
-  time: ms * 1e6,
-  node: 'n1',
-  kind,
-  name,
-  ...more,
-});
+const at = (ms: number, kind: string, name: string, more: Partial<TraceRecord> = {}): TraceRecord =>
+  migrateTraceRecord({
+    time: ms * 1e6,
+    node: 'n1',
+    kind,
+    name,
+    ...more,
+  });
 const forClient = { origin: { lines: [], client } };
 const request = (ms: number, body: string) => at(ms, 'request', client, { detail: { body, latencyMs: 0 } });
 const reply = (ms: number, text: string, number = ms) =>
   at(ms, 'reply', client, { detail: { body: { text, about: '' }, latencyMs: 0 }, origin: { lines: [], number } });
-const file = (ms: number, text: string) => migrateTraceRecord(at(ms, 'file', text, forClient));
+const file = (ms: number, text: string) => at(ms, 'file', text, forClient);
 const crash = (ms: number) => [at(ms, 'exit', 'code 1'), at(ms, 'crash', 'ended')];
 
 /** The finding has a call of 10 ms at each of `callsMs`. Without any, it is the crash. */

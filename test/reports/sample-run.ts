@@ -13,7 +13,7 @@ import { value } from '../../reports/format/values.ts';
 import type { RunData } from '../../src/store/read.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import type { StoredTest } from '../../src/store/migrations/run.ts';
-import { migrateRun } from '../../src/store/migrations/run.ts';
+import { migrateTest } from '../../src/store/migrations/run.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const threads = 10;
@@ -300,7 +300,7 @@ export function sampleRun({ seed = 7, stale = false, ratePerS = 100 }: SampleOpt
   };
   return {
     directory: 'store/raft/20261120T215501.123-4102938',
-    test: migrateRun({ test: stored, results: null }, history, 'test.json').test,
+    test: migrateTest(stored, 'test.json'),
     history,
     trace: traceOf(random(seed, 'trace'), faults),
     results: { version: 1, ...compose(checkers), tookMs: { run: 63_210, linearizable: 212 }, hash: null },

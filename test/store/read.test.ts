@@ -37,8 +37,7 @@ describe('reading a run', () => {
     expect(run.test).toEqual(sample.test);
     expect(run.history).toEqual(sample.history.slice(0, 200));
     expect(run.trace).toEqual(sample.trace);
-    // The sample does not say how the run has ended.
-    expect(run.results).toEqual({ ...sample.results, end: expect.objectContaining({ historyLength: 200 }) as unknown });
+    expect(run.results).toEqual(sample.results);
     expect(run.notes).toEqual([]);
     expect(run.directory).toMatch(/raft/);
   });

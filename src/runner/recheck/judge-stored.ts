@@ -25,6 +25,7 @@ import { abilitiesOfPlan } from '../resolve/abilities.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import { checkersOfLess, demandsOf } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
+import { healingOf } from '../../history/nemesis-record.ts';
 
 export interface StoredRun {
   readonly plan: RunPlan;
@@ -48,9 +49,18 @@ const partsOf = (run: StoredRun, budgetMs: number) => ({
   demands: demandsOf(run.plan, run.subject, budgetMs * budgetsFor(run.history.callCount)),
   earlier: run.original?.checkers ?? run.violations,
   /** The run was neither killed nor broken, except by a checker, so it has judged what it saw. */
-  wasJudged: run.original?.end !== undefined,
-  isComplete: run.original?.end?.isComplete === true,
+  wasJudged: run.original !== null && (run.original.end !== undefined || !('run' in run.original.checkers)),
+  isComplete: isComplete(run),
 });
+
+/** If the results don't record the end, an invalid run may have ended at its violation. */
+function isComplete({ original, plan, history }: StoredRun): boolean {
+  if (original === null) return false;
+  const { end, checkers, valid } = original;
+  if (end !== undefined) return end.isComplete;
+  if ('interrupted' in checkers || 'run' in checkers) return false;
+  return valid !== false || (plan.rules.onViolation === 'continue' && healingOf(history) !== undefined);
+}
 
 /** `budgetMs` is for each checker and million calls, as in a run. */
 export function judgeStored(stored: StoredRun, budgetMs: number) {

@@ -95,7 +95,7 @@ export async function recheckRun(path: string, options: RecheckOptions, observer
   return summary;
 }
 
-/** Releases up to 0.8 did not store the length of the history, but they counted its operations. */
+/** Results that don't record the length of the history have counted its operations. */
 function isCutOff(history: CompactHistory, original: ResultsRecord | null): boolean {
   if (original?.end !== undefined) return history.length < original.end.historyLength;
   const counted: Partial<StatsVerdict> = original?.checkers['stats'] ?? {};

@@ -35,6 +35,7 @@ import { buildPrograms } from '../build/programs.ts';
 import { capabilitiesOn } from '../build/create-cluster.ts';
 import { defaults } from '../resolve/test-options.ts';
 import type { PlannedRun } from '../plan/test-plan.ts';
+import { namedFailure, failuresIn } from '../../store/failures.ts';
 
 /** How a stored run is opened. Its modules replace those that the run names. */
 export interface OpenOptions extends NamedExtensions {
@@ -204,7 +205,7 @@ export async function storedPlan(path: string): Promise<RunPlan> {
   }
   const file = runFile(path, 'schedule');
   if (found !== null && (await hasPlainFile(path, file))) return readPlan(file);
-  return planFrom((await readCompactRun(path, { keepTrace: () => false })).test.plan, path);
+  return planFrom(planWithOutcome(await readRun(path, { keepTrace: () => false })), path);
 }
 
 /**
@@ -234,4 +235,16 @@ export async function checkPlan(plan: RunPlan, path: string): Promise<void> {
     (kind) => !known.includes(kind),
   );
   if (unknown !== undefined) throw unknownName('fault', unknown, known);
+}
+
+/** For a run without `schedule.json`: adds its failure, and the time of an interrupt, as that file would have them. */
+function planWithOutcome({ test: { plan }, results, history }: RunData): RunPlan {
+  const [failure] = failuresIn(results?.checkers ?? {});
+  const last = results?.checkers['interrupted'] && history.findLast(({ type }) => type === 'invoke');
+  const { course } = plan;
+  return {
+    ...plan,
+    ...(last && course.kind === 'drawn' && { course: { ...course, lastCallMs: last.time / 1e6 } }),
+    ...(failure && { found: namedFailure(failure) }),
+  };
 }

@@ -237,7 +237,7 @@ describe('the report of other runs', () => {
     expect(wordsOf(page)).toContain('duplicate');
 
     // What proves it is enough: more would push it out of sight.
-    const proven = { ...append, findings: [{ kind: 'duplicate', read, other: 0 }] };
+    const proven = { ...append, findings: [{ kind: 'duplicate', operation: read, others: [0] }] };
     const shown = await renderReport({ ...base, results: { ...results, checkers: { append: proven } } });
     expect(shown.match(/<g class="bar /g)).toHaveLength(2);
   });

@@ -5,7 +5,6 @@ import { compose, type Verdict } from '../../../checkers/verdict.ts';
 import { judgeStored, type StoredRun } from '../../../src/runner/recheck/judge-stored.ts';
 import type { ResultsRecord } from '../../../src/store/run.ts';
 import { runScript, scriptedPlan, scriptedSubject, type Script } from '../scripted-cluster.ts';
-import { migrateRun } from '../../../src/store/migrations/run.ts';
 
 const short: Script = { course: { timeLimitS: 2 } };
 const live = await runScript(short);
@@ -24,15 +23,13 @@ interface Changes {
 }
 
 function judgeAgain({ had = {}, results = {}, stored = {}, script = {} }: Changes = {}) {
-  const written = {
+  const original = {
     ...compose({ ...live.verdicts, ...had }),
     checks: live.checks,
     end: live.end,
     ...results,
   } as ResultsRecord;
   const plan = scriptedPlan({ ...short, ...script });
-  const test = { plan, clew: '0.8.0' } as never;
-  const { results: original } = migrateRun({ test, results: written }, live.compactHistory, 'test.json');
   const judged = judgeStored(
     {
       plan,
