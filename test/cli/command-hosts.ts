@@ -37,7 +37,8 @@ export function commandHosts(launcher: string, timeoutMs: number) {
 
   function newHost(): Host {
     const program = resolve(import.meta.dirname, 'command-host.ts');
-    const host = spawn(process.execPath, [...v8Flags, program, launcher], {
+    // Without this option, the launcher would replace the host with a new process for `clew debug`.
+    const host = spawn(process.execPath, [...v8Flags, '--inspect-publish-uid=stderr', program, launcher], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     }) as Host;
     for (const stream of [host.stdout, host.stderr]) stream.setEncoding('utf8');

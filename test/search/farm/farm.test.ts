@@ -119,7 +119,8 @@ describe.skipIf(!hasRedis)('a campaign on several machines', { tags: ['long'] },
 
       startWorkers(2);
       const shared = { ...alone, directory: await newDirectory() };
-      const connection = await connect(parseQueue(redis.url), () => undefined);
+      // The example's package is this repository, whose tests have made-up secrets.
+      const connection = await connect(parseQueue(redis.url), () => undefined, true);
       const farm = await openFarm(connection, shared.directory, resolved.asked);
       await runCampaign({ ...shared, farm }, () => undefined, quiet);
       expect(await results(shared.directory)).toBe(await results(alone.directory));
