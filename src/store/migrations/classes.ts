@@ -29,7 +29,13 @@ export const withMigratedClass = <Found>(found: Found): Found =>
 export function earlierNames({ failure, earlierName }: FailureNames): readonly string[] {
   // Up to 0.3.0, a broken promise of a service named no operation.
   const withoutOperation = /^(promise: [^(]+) \(.*\)$/.exec(withoutSubclass(failure))?.[1];
-  return [earlierName, withoutOperation].filter((name) => name !== undefined);
+  // Up to 0.11.0, the workload `watch` had fewer kinds of finding.
+  const ofWatch = failure
+    .replace(/^watch: (?:before-start|out-of-order)/, 'watch: repeated')
+    .replace(/^watch: marker-over-gap/, 'watch: missed');
+  return [earlierName, withoutOperation, ofWatch === failure ? undefined : ofWatch].filter(
+    (name) => name !== undefined,
+  );
 }
 
 /** Whether a failure may be the one that was stored under this name. */

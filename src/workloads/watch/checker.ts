@@ -108,23 +108,12 @@ function feedOf(operations: readonly Pair[]): Feed {
   };
 }
 
-/** Stored campaigns and `accept` know the failures of this workload by fewer kinds. */
-const releasedKinds: Readonly<Record<string, string>> = {
-  'before-start': 'repeated',
-  'out-of-order': 'repeated',
-  'marker-over-gap': 'missed',
-};
+/** A poll may return more keys than its own, and at a node that lags an earlier `next`. */
+const isAllowed = ({ kind }: Finding): boolean => kind === 'unwatched-key' || kind === 'marker-before-start';
 
-function withReleasedKind({
-  about: _about,
-  feedStream: _stream,
-  feedPosition: _position,
-  ...finding
-}: Finding): readonly Finding[] {
-  // A poll may return more keys than its own, and at a node that lags an earlier `next`.
-  if (finding.kind === 'unwatched-key' || finding.kind === 'marker-before-start') return [];
-  return [{ ...finding, kind: releasedKinds[finding.kind] ?? finding.kind }];
-}
+/** Its picture shows no streams, and a missed deletion has the class of any missed change. */
+const withoutStream = ({ about: _about, feedStream: _stream, feedPosition: _position, ...finding }: Finding): Finding =>
+  finding;
 
 function* needlessRefusals(log: Log): Iterable<Finding> {
   for (const { by, upTo = [] } of log.feed.responses) {
@@ -214,7 +203,7 @@ export const watchKind: DataKind<'revisions' | 'watchers' | 'watched'> = {
     const { log, findings } = checkFeed(feed, { ...defaultGuarantees, singleKey: true });
     return {
       findings: [
-        ...findings.flatMap(withReleasedKind),
+        ...findings.filter((finding) => !isAllowed(finding)).map(withoutStream),
         ...needlessRefusals(log),
         ...wrongSuccesses(log),
         ...unexplainedRevisions(log),

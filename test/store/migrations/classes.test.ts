@@ -25,3 +25,14 @@ it('a campaign gets the short classes of its crashes, and the errors of its brok
     error: 'no port',
   });
 });
+
+it.each([
+  ['before-start', 'repeated', 'missed'],
+  ['out-of-order', 'repeated', 'missed'],
+  ['marker-over-gap', 'missed', 'repeated'],
+])('a failure of the workload watch of the kind %s matches one that was stored as %s', (kind, stored, other) => {
+  expect(isOfClass({ check: 'watch', kind }, `watch: ${stored}`)).toBe(true);
+  expect(isOfClass({ check: 'watch', kind }, `watch: ${other}`)).toBe(false);
+  const cause = ' › needs only timing';
+  expect(isStoredAs({ failure: `watch: ${kind}${cause}` }, `watch: ${stored}${cause}`)).toBe(true);
+});

@@ -46,7 +46,7 @@ judges('watch', {
           ...put(0, 6, 2),
           ...watched(1, 2, [[1, 'x', 5], [2, 'x', 6]]),
         ], // prettier-ignore
-      kind: 'repeated',
+      kind: 'before-start',
       says: 'process 1 watched from revision 2 and saw that revision 1 set x to 5',
       proof: [6],
     },
