@@ -13,7 +13,7 @@ import { omitUndefined } from '../src/core/omit-undefined.ts';
 import { messageWithPlace } from '../src/core/user-code.ts';
 import { fieldsOf, listOf } from '../src/core/json.ts';
 import { any } from '../src/workloads/generator/choice.ts';
-import { aimedPlan, aimOf } from './scripts/aim.ts';
+import { aimedPlan } from './scripts/aim.ts';
 import { playScript } from './scripts/play.ts';
 import { scheduled } from '../src/workloads/generator/time.ts';
 import { baseName, faultStep } from '../src/history/nemesis-record.ts';
@@ -135,7 +135,7 @@ export function makeNemesis(
     let { plan } = drawn;
     try {
       const known = kindOf(kinds, kind);
-      const at = aimOf(step);
+      const at = step?.at;
       if (at !== undefined) plan = await aimedPlan(at, known, plan, hit, target);
       const fault = { ...drawn, plan };
       byId.set(id, fault);

@@ -2,13 +2,9 @@
 
 import { RunError } from '../../src/core/errors.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
-import type { FaultKind, FaultPlan, NemesisTarget, ScriptedFault, ScriptStep } from '../fault.ts';
+import type { FaultKind, FaultPlan, NemesisTarget, ScriptStep } from '../fault.ts';
 import { followersIn } from '../selection/leaders.ts';
 import { majorityOf } from '../topology.ts';
-
-/** The `at` that the user has written. */
-export const aimOf = ({ at, isAtFollower }: Pick<ScriptedFault, 'at' | 'isAtFollower'> = {}): ScriptStep['at'] =>
-  isAtFollower === true ? 'follower' : at;
 
 /** `plan` was drawn for one node. `hit` are the nodes of the fault before it. Rejects if no node fits. */
 export async function aimedPlan(

@@ -59,8 +59,7 @@ function timelineOf({ name, steps }: FaultScript, find: Parameters<typeof boundS
       // The follower could lack the role that such a name asks for.
       if (at === 'follower' && kind.name.replace(/:one$/, '') !== baseName(kind.name))
         refuse(`aims at a follower, but ${kind.name} names its nodes: write "${baseName(kind.name)}"`);
-      const aim = at === 'follower' ? ({ isAtFollower: true } as const) : at && { at };
-      active.push({ kind, fromMs: nowMs, position: position++, ...aim });
+      active.push({ kind, fromMs: nowMs, position: position++, ...(at && { at }) });
     }
     nowMs += 1000 * (forS ?? waitS ?? 0);
     if (forS !== undefined) end(active.slice(-1));

@@ -8,7 +8,6 @@ import type { Generator } from '../../src/workloads/generator/generator.ts';
 import { lift, sleep, type GeneratorLike } from '../../src/workloads/generator/lift.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { BoundScript, ScheduledFault, ScriptedFault } from '../fault.ts';
-import { aimOf } from './aim.ts';
 
 interface ScriptOptions {
   readonly seed: number;
@@ -27,14 +26,14 @@ export function scriptSchedule(
   const rounds = repeats ? Math.max(1, Math.floor((options.untilMs - options.fromMs) / lengthMs)) : 1;
   return Array.from({ length: rounds }, (_, round) =>
     faults.map((fault, index): ScheduledFault => {
-      const { kind, at, isAtFollower, order, fromMs, toMs } = fault;
+      const { kind, at, order, fromMs, toMs } = fault;
       return {
         id: round * faults.length + index,
         kind: kind.name,
         plan: planOf(fault, options, round),
         atMs: options.fromMs + round * lengthMs + fromMs,
         forMs: toMs - fromMs,
-        step: { script, round, order, ...omitUndefined({ at, isAtFollower }) },
+        step: { script, round, order, ...omitUndefined({ at }) },
       };
     }),
   ).flat();
@@ -48,7 +47,7 @@ function planOf(fault: ScriptedFault, { seed, nodes, capabilities }: ScriptOptio
   const shapes = all.filter((shape) => kind.damaging?.includes(shape) !== true);
   if (shapes.length === 0)
     throw new UsageError(`a script can't have the fault ${kind.name}, which damages data for good`);
-  const plan = kind.draw(prng, nodes, aimOf(fault) === undefined ? prng.pick(shapes) : 'one');
+  const plan = kind.draw(prng, nodes, fault.at === undefined ? prng.pick(shapes) : 'one');
   // An action is otherwise interrupted by a fault that the script does not have.
   return 'isStruck' in plan ? { ...plan, isStruck: false } : plan;
 }

@@ -203,8 +203,7 @@ const scriptStep = object({
   script: text,
   round: whole(0),
   order: list('two whole numbers', Number.isInteger, 2, 2),
-  at: optional(oneOf(['same', 'others'])),
-  isAtFollower: optional(oneOf([true])),
+  at: optional(oneOf(['same', 'others', 'follower'])),
 });
 
 function drawnCourse(nodes: readonly NodeId[], threads: number): Check {

@@ -6,7 +6,7 @@
  * - 4 and 5 (0.5.0, 0.6.0) imply scenarios by flags, and 6 (0.7.0) states them.
  * - 7 (0.8.0) states its rules.
  * - 8 to 10 (0.9.0 to 0.11.0) each have added checks and flags that every new run had.
- * - 11 drops those checks and flags.
+ * - 11 drops those checks and flags, and has a script's `at` as it was written.
  *
  * The input is untrusted. This file validates what it computes with, and leaves the rest to `planFrom`.
  */
@@ -49,7 +49,10 @@ function migrateOwnFields(stored: Fields, found: unknown, place: Place): Fields 
   );
   const version = stored['version'] as number;
   const { pairsDifferentKeys: _, hasFinalConflicts: _final, ...rest } = stored['course'] as Fields;
-  const course = rest['kind'] === 'drawn' ? withScenarios(rest, stored, place) : withStandbyRoles(rest, stored, found);
+  const course =
+    rest['kind'] === 'drawn'
+      ? withScenarios(withFollowerSteps(rest), stored, place)
+      : withStandbyRoles(rest, stored, found);
   const isTest = course['kind'] === 'drawn' && course['timeLimitS'] !== undefined;
   const rules = (stored['rules'] as RunRules | undefined) ?? impliedRules({ ...stored, course }, version, isTest);
   // A list has its final restart among its faults, so only a drawn test gets one.
@@ -97,4 +100,16 @@ function withStandbyRoles(course: Fields, { version, nodes }: Fields, found: unk
   // A node's name is that of its role, and a number.
   const roles = ['', ...new Set([nodes].flat().map((node) => String(node).replace(/\d+$/, '')))];
   return course['kind'] === 'listed' && isOfOneNode ? { rolesWithoutStandbys: roles, ...course } : course;
+}
+
+/** In version 10, a script's step that aims at a follower has a flag in place of `at`. */
+function withFollowerSteps(course: Fields): Fields {
+  const { schedule } = course;
+  if (!Array.isArray(schedule)) return course;
+  const migrate = (fault: unknown): unknown => {
+    if (!isObject(fault) || !isObject(fault['step'])) return fault;
+    const { isAtFollower, ...step } = fault['step'];
+    return isAtFollower === true ? { ...fault, step: { ...step, at: 'follower' } } : fault;
+  };
+  return { ...course, schedule: schedule.map(migrate) };
 }

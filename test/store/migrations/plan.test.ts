@@ -86,3 +86,13 @@ it.each([
 ])('%j is refused with its cause', (fields, cause) => {
   expect(() => read(fields)).toThrow(cause);
 });
+
+it('a step of version 10 still aims at a follower', () => {
+  const step = { script: 'mine', round: 0, order: [0, 1] };
+  const fault = { id: 0, kind: 'kill', plan: { shape: 'one', nodes: ['n1'] }, atMs: 1, forMs: 1 };
+  const schedule = [{ ...fault, step: { ...step, isAtFollower: true } }];
+  expect(read({ version: 10, rules: rulesWith(), course: { ...test, schedule } }).course).toEqual({
+    ...test,
+    schedule: [{ ...fault, step: { ...step, at: 'follower' } }],
+  });
+});
