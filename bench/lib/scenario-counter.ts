@@ -11,11 +11,11 @@ const log = new URL(import.meta.url).searchParams.get('log') ?? '';
 
 export const countPlays =
   (original: typeof playComposed): typeof playComposed =>
-  (stage, name, options) => {
-    const played = original(stage, name, options);
+  (context, name, options) => {
+    const played = original(context, name, options);
     const record = (result: unknown): void => {
       // False: it has waited for a site in vain.
-      if (result !== false && !stage.wait.isOver()) appendFileSync(log, `${JSON.stringify(name)}\n`);
+      if (result !== false && !context.wait.isOver()) appendFileSync(log, `${JSON.stringify(name)}\n`);
     };
     played.then(record, () => undefined);
     return played;

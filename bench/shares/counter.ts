@@ -44,10 +44,10 @@ export const trackProfiles =
 
 export const timeScenarios =
   (original: typeof playComposed): typeof playComposed =>
-  (stage, name, options) => {
+  (context, name, options) => {
     const scenario: (typeof scenarios)[number] = { name, start: cpuSeconds() };
     scenarios.push(scenario);
-    const played = original(stage, name, options);
+    const played = original(context, name, options);
     const end = (): void => void (scenario.end = cpuSeconds());
     played.then(end, end);
     return played;

@@ -5,7 +5,7 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import type { SeenSite } from './catalog.ts';
 import { byLoad, durationsMs, faultWeights, odds } from './odds.ts';
-import type { SiteStage } from './stage.ts';
+import type { SiteContext } from './context.ts';
 import {
   anyCall,
   atFunction,
@@ -23,7 +23,7 @@ const survey = { settleMs: 300, idleMs: 600, rounds: 6 } as const;
 const sparse = 4;
 
 /** Sorts the functions by what leads to them: each breakpoint reports only its first call. */
-export async function surveyFunctions({ view: { nodes }, groups, sites, load, wait }: SiteStage): Promise<void> {
+export async function surveyFunctions({ view: { nodes }, groups, sites, load, wait }: SiteContext): Promise<void> {
   await wait.sleep(survey.settleMs);
   for (const node of new Set(groups.flatMap(({ view }) => view.nodes))) sites.coverFunctions(node);
   if (load.kind === 'directed') {
@@ -39,20 +39,20 @@ export async function surveyFunctions({ view: { nodes }, groups, sites, load, wa
   }
 }
 
-function drawReplicated(stage: SiteStage): SeenSite | undefined {
-  const { view, sites, random } = stage;
+function drawReplicated(context: SiteContext): SeenSite | undefined {
+  const { view, sites, random } = context;
   const isReplicated = (site: SeenSite): boolean =>
     site.activity === 'update' && view.nodes.every((node) => site.nodes.has(node));
   const afterSync = sites.catalog.drawFunction(random, (site) => isReplicated(site) && site.isAfterSync);
-  return afterSync !== undefined && chance(stage, odds.afterSync)
+  return afterSync !== undefined && chance(context, odds.afterSync)
     ? afterSync
     : sites.catalog.drawFunction(random, isReplicated);
 }
 
 /** Like the other scenarios here, it resolves to whether it has reached a site. */
-export async function faultAtFunction(stage: SiteStage): Promise<boolean> {
-  const { view, sites, load, wait, random } = stage;
-  const replicated = chance(stage, odds.replicatedFunction) ? drawReplicated(stage) : undefined;
+export async function faultAtFunction(context: SiteContext): Promise<boolean> {
+  const { view, sites, load, wait, random } = context;
+  const replicated = chance(context, odds.replicatedFunction) ? drawReplicated(context) : undefined;
   const isRoutine = ({ activity, nodes }: SeenSite): boolean =>
     ['idle', 'read', 'update'].includes(activity) && view.nodes.some((node) => nodes.has(node));
   const site = replicated ?? sites.catalog.drawFunction(random, isRoutine);
@@ -60,7 +60,7 @@ export async function faultAtFunction(stage: SiteStage): Promise<boolean> {
   // What this update leaves to be flushed is flushed in the middle of the next one.
   await load.call('update');
   await wait.sleep(random.pick(durationsMs.betweenUpdates));
-  return faultAt(stage, atFunction(site, replicated && random.pick(view.nodes)), (isHeld) => {
+  return faultAt(context, atFunction(site, replicated && random.pick(view.nodes)), (isHeld) => {
     load.start(site.activity === 'read' ? 'read' : 'update');
     return wait.until(
       isHeld,
@@ -70,92 +70,95 @@ export async function faultAtFunction(stage: SiteStage): Promise<boolean> {
 }
 
 /** Rare system calls are those of background work, such as a compaction. */
-export function faultAtCall(stage: SiteStage, which: 'commonCall' | 'rareCall'): Promise<boolean> {
-  const target = anyCall(stage, odds.take, (site) => which === 'commonCall' || stage.sites.catalog.isRare(site));
-  const ms = which === 'rareCall' ? durationsMs.wait.rareCall : 5 * byLoad[stage.load.kind].reachesSiteMs;
-  return faultAt(stage, target, (isDone) => stage.load.run('update', ms, { isDone }));
+export function faultAtCall(context: SiteContext, which: 'commonCall' | 'rareCall'): Promise<boolean> {
+  const target = anyCall(context, odds.take, (site) => which === 'commonCall' || context.sites.catalog.isRare(site));
+  const ms = which === 'rareCall' ? durationsMs.wait.rareCall : 5 * byLoad[context.load.kind].reachesSiteMs;
+  return faultAt(context, target, (isDone) => context.load.run('update', ms, { isDone }));
 }
 
-export async function faultInCommand(stage: SiteStage): Promise<boolean> {
-  const { view, faults, load, random } = stage;
-  const { catalog } = stage.sites;
+export async function faultInCommand(context: SiteContext): Promise<boolean> {
+  const { view, faults, load, random } = context;
+  const { catalog } = context.sites;
   const node = random.pick(view.nodes);
   const name = random.pick(faults.commands('one'));
   const activity = `command:${name}` as const;
   const entry = catalog.drawFunction(random, (site) => site.activity === activity);
   const target =
-    entry !== undefined && chance(stage, odds.rareFunction)
+    entry !== undefined && chance(context, odds.rareFunction)
       ? atFunction(entry)
-      : anyCall(stage, odds.take, (site) => catalog.isRare(site));
+      : anyCall(context, odds.take, (site) => catalog.isRare(site));
   await load.call('update', node);
   catalog.activity = activity;
-  return faultAt(stage, target, async (isDone) => {
-    await runCommand(stage, node, name);
+  return faultAt(context, target, async (isDone) => {
+    await runCommand(context, node, name);
     await load.run('update', durationsMs.wait.command, { isDone });
   });
 }
 
 type SiteFault = keyof typeof faultWeights.call;
 
-function allows(stage: SiteStage, fault: SiteFault): boolean {
-  if (fault === 'crash') return waysToRemove(stage, 'crash').length > 0;
-  return fault === 'stall' || stage.faults.allows(fault === 'partition' ? 'partition' : 'pause');
+function allows(context: SiteContext, fault: SiteFault): boolean {
+  if (fault === 'crash') return waysToRemove(context, 'crash').length > 0;
+  return fault === 'stall' || context.faults.allows(fault === 'partition' ? 'partition' : 'pause');
 }
 
-async function faultAt(stage: SiteStage, { site, matches }: Target, drive: Drive): Promise<boolean> {
+async function faultAt(context: SiteContext, { site, matches }: Target, drive: Drive): Promise<boolean> {
   const possible = Object.entries(faultWeights[site === null ? 'call' : 'function'])
     .map(([fault, weight]) => ({ fault: fault as SiteFault, weight }))
-    .filter(({ fault }) => allows(stage, fault));
-  const fault = pickWeighted(possible, stage.random)?.fault ?? 'stall';
+    .filter(({ fault }) => allows(context, fault));
+  const fault = pickWeighted(possible, context.random)?.fault ?? 'stall';
   const stops = fault === 'stall' || fault === 'longStall' ? 'thread' : 'node';
-  const target: Target = { site, matches: (at, ...place) => stage.view.nodes.includes(at) && matches(at, ...place) };
-  const { node, release } = await holdDuring(stage, target, stops, drive);
-  if (node !== null) await siteFaults[fault](stage, node, release);
+  const target: Target = { site, matches: (at, ...place) => context.view.nodes.includes(at) && matches(at, ...place) };
+  const { node, release } = await holdDuring(context, target, stops, drive);
+  if (node !== null) await siteFaults[fault](context, node, release);
   await release();
   return node !== null;
 }
 
-const siteFaults: Readonly<Record<SiteFault, (stage: SiteStage, node: NodeId, release: Release) => Promise<void>>> = {
-  async crash(stage, node, release) {
-    const restart = await remove(stage, 'crash', [node]);
-    stage.sites.catalog.activity = 'recovery';
-    await release();
-    await recover(stage, node, restart, stage.random.pick(durationsMs.lag));
-  },
-  /** The node crashes only if another thread has synced meanwhile. Any other state of its disk needs no stall. */
-  async stall(stage, node, release) {
-    const { sites, faults, load, wait, random } = stage;
-    let syncs = 0;
-    const unlisten = sites.listen({ onSite: (at, { kind }) => void (syncs += Number(at === node && kind === 'sync')) });
-    const ms = faults.allows('pause') ? random.pick(durationsMs.stall) : durationsMs.briefStall;
-    await wait.sleep(ms / 2);
-    load.start('read', node);
-    await wait.sleep(ms / 2);
-    unlisten();
-    if (syncs > 0 && allows(stage, 'crash')) await siteFaults.crash(stage, node, release);
-  },
-  async longStall({ load, random, struck }, node) {
-    await load.run('any', random.pick(durationsMs.outage), { sparse });
-    struck.add(node);
-  },
-  async partition(stage, node, release) {
-    const heal = await stage.faults.takeOut('partition', [node]);
-    stage.struck.add(node);
-    stage.sites.catalog.activity = 'recovery';
-    await release();
-    await stage.load.run('any', stage.random.pick(durationsMs.outage), { sparse });
-    await recover(stage, node, heal, 0);
-  },
-};
+const siteFaults: Readonly<Record<SiteFault, (context: SiteContext, node: NodeId, release: Release) => Promise<void>>> =
+  {
+    async crash(context, node, release) {
+      const restart = await remove(context, 'crash', [node]);
+      context.sites.catalog.activity = 'recovery';
+      await release();
+      await recover(context, node, restart, context.random.pick(durationsMs.lag));
+    },
+    /** The node crashes only if another thread has synced meanwhile. Any other state of its disk needs no stall. */
+    async stall(context, node, release) {
+      const { sites, faults, load, wait, random } = context;
+      let syncs = 0;
+      const unlisten = sites.listen({
+        onSite: (at, { kind }) => void (syncs += Number(at === node && kind === 'sync')),
+      });
+      const ms = faults.allows('pause') ? random.pick(durationsMs.stall) : durationsMs.briefStall;
+      await wait.sleep(ms / 2);
+      load.start('read', node);
+      await wait.sleep(ms / 2);
+      unlisten();
+      if (syncs > 0 && allows(context, 'crash')) await siteFaults.crash(context, node, release);
+    },
+    async longStall({ load, random, struck }, node) {
+      await load.run('any', random.pick(durationsMs.outage), { sparse });
+      struck.add(node);
+    },
+    async partition(context, node, release) {
+      const heal = await context.faults.takeOut('partition', [node]);
+      context.struck.add(node);
+      context.sites.catalog.activity = 'recovery';
+      await release();
+      await context.load.run('any', context.random.pick(durationsMs.outage), { sparse });
+      await recover(context, node, heal, 0);
+    },
+  };
 
 /** Ends a node's fault. Sometimes the node first misses updates for `lagMs`, and then meets another fault while it recovers. */
-async function recover(stage: SiteStage, node: NodeId, endFault: Release, lagMs: number): Promise<void> {
-  const { sites, load } = stage;
-  if (!chance(stage, odds.recovery[sites.catalog.hasFunctions ? 'withFunctions' : 'without'])) return endFault();
+async function recover(context: SiteContext, node: NodeId, endFault: Release, lagMs: number): Promise<void> {
+  const { sites, load } = context;
+  if (!chance(context, odds.recovery[sites.catalog.hasFunctions ? 'withFunctions' : 'without'])) return endFault();
   await load.run('update', lagMs);
-  await faultAt(stage, inRecovery(stage, node), async (isDone) => {
+  await faultAt(context, inRecovery(context, node), async (isDone) => {
     await endFault();
-    await stage.untilListens(node, isDone);
+    await context.untilListens(node, isDone);
     // Not earlier: a start enters thousands of functions that only initialise something.
     sites.coverFunctions(node);
     await load.run('any', durationsMs.wait.recovery, { isDone, sparse });
@@ -163,14 +166,14 @@ async function recover(stage: SiteStage, node: NodeId, endFault: Release, lagMs:
 }
 
 /** A site of a node that starts and catches up, or one that the others reach only now. */
-function inRecovery(stage: SiteStage, recovering: NodeId): Target {
-  const { catalog } = stage.sites;
-  const entry = catalog.drawFunction(stage.random, ({ activity }) => activity === 'recovery');
-  if (entry !== undefined && chance(stage, odds.rareFunction)) return atFunction(entry);
-  if (stage.view.nodes.length === 1 || !chance(stage, odds.catchingUp))
-    return anyCall(stage, odds.takeAtStart, (_site, node) => node === recovering);
+function inRecovery(context: SiteContext, recovering: NodeId): Target {
+  const { catalog } = context.sites;
+  const entry = catalog.drawFunction(context.random, ({ activity }) => activity === 'recovery');
+  if (entry !== undefined && chance(context, odds.rareFunction)) return atFunction(entry);
+  if (context.view.nodes.length === 1 || !chance(context, odds.catchingUp))
+    return anyCall(context, odds.takeAtStart, (_site, node) => node === recovering);
   let hasSent = false;
-  return anyCall(stage, odds.take, (site, node) => {
+  return anyCall(context, odds.take, (site, node) => {
     hasSent ||= node === recovering && site.kind === 'message';
     return hasSent && catalog.isRare(site);
   });

@@ -8,7 +8,7 @@ import type { CallFailure, Site } from '../../src/cluster/sites.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { durationsMs } from './odds.ts';
-import { hasSites, type HarmedDisk, type Stage } from './stage.ts';
+import { hasSites, type HarmedDisk, type ScenarioContext } from './context.ts';
 import {
   chance,
   holdDuring,
@@ -42,10 +42,10 @@ const odds = {
 
 const updates = { before: [6, 12, 30], untilSite: 40, few: 4, missed: 60 } as const;
 
-export type DiskStage = Stage & { readonly disk: HarmedDisk; readonly node: NodeId };
+export type DiskContext = ScenarioContext & { readonly disk: HarmedDisk; readonly node: NodeId };
 
 /** Finds the nodes that sync while `write` makes updates. If none does, the data is taken to be behind the gateways. */
-async function findWriters({ groups, view }: Stage, { syncsOf }: HarmedDisk, write: () => Promise<unknown>) {
+async function findWriters({ groups, view }: ScenarioContext, { syncsOf }: HarmedDisk, write: () => Promise<unknown>) {
   if (syncsOf === undefined) return write().then(() => view.nodes);
   const nodes = [...new Set(groups.flatMap((group) => group.view.nodes))];
   const before = await Promise.all(nodes.map(syncsOf));
@@ -55,23 +55,25 @@ async function findWriters({ groups, view }: Stage, { syncsOf }: HarmedDisk, wri
   return writers.length > 0 ? writers : (groups.findLast(({ hasClients }) => !hasClients) ?? groups[0]).view.nodes;
 }
 
-/** The stage of the node's group. */
-function stageOf(stage: Stage, node: NodeId): Stage {
-  const group = stage.groups.find(({ view }) => view.nodes.includes(node));
-  return group === undefined || group.view === stage.view ? stage : { ...stage, ...group, faults: stage.faults };
+/** The context of the node's group. */
+function contextOf(context: ScenarioContext, node: NodeId): ScenarioContext {
+  const group = context.groups.find(({ view }) => view.nodes.includes(node));
+  return group === undefined || group.view === context.view
+    ? context
+    : { ...context, ...group, faults: context.faults };
 }
 
-function drawNode(base: Stage, writers: readonly NodeId[]): NodeId {
+function drawNode(base: ScenarioContext, writers: readonly NodeId[]): NodeId {
   const { random, groups } = base;
-  const stage = groups.length > 1 ? stageOf(base, random.pick(writers)) : base;
-  const leader = random.next() < odds.leads ? leaderOf(stage) : null;
+  const context = groups.length > 1 ? contextOf(base, random.pick(writers)) : base;
+  const leader = random.next() < odds.leads ? leaderOf(context) : null;
   return leader !== null && writers.includes(leader) ? leader : random.pick(writers);
 }
 
 /** Gives a scenario its node and some data, and repairs the node afterwards if it has given up. */
 export const onBadDisk =
-  (scenario: (stage: DiskStage) => Promise<unknown>) =>
-  async (base: Stage): Promise<unknown> => {
+  (scenario: (context: DiskContext) => Promise<unknown>) =>
+  async (base: ScenarioContext): Promise<unknown> => {
     const { disk, load, wait, random, faults, struck } = base;
     if (disk === undefined) return false;
     const write = async (): Promise<void> => {
@@ -80,11 +82,11 @@ export const onBadDisk =
     };
     if (disk.node !== null) await write();
     const node = (disk.node ??= drawNode(base, await findWriters(base, disk, write)));
-    const stage = stageOf(base, node);
-    const { view } = stage;
-    const result = await scenario({ ...stage, disk, node });
+    const context = contextOf(base, node);
+    const { view } = context;
+    const result = await scenario({ ...context, disk, node });
     // A repair discards the node's copy, so the others have to be complete first.
-    if (!view.isUp(node) && (await untilReplicated({ ...stage, disk, node })))
+    if (!view.isUp(node) && (await untilReplicated({ ...context, disk, node })))
       await (
         await faults.inject({ kind: 'repair', node })
       )();
@@ -93,12 +95,12 @@ export const onBadDisk =
   };
 
 const isDown =
-  ({ view, node }: DiskStage) =>
+  ({ view, node }: DiskContext) =>
   (): boolean =>
     !view.isUp(node);
 
 /** Updates that overwrite nothing, so that the loss of each shows. */
-async function writeKeys({ load }: Stage, at: readonly NodeId[]): Promise<void> {
+async function writeKeys({ load }: ScenarioContext, at: readonly NodeId[]): Promise<void> {
   for (let i = 0; i < updates.few; i++) {
     load.nextKey();
     await load.write(at, 1);
@@ -107,63 +109,64 @@ async function writeKeys({ load }: Stage, at: readonly NodeId[]): Promise<void> 
 }
 
 /** The healthy nodes first. */
-const allNodes = (stage: DiskStage): readonly NodeId[] => [...othersThan(stage, stage.node), stage.node];
+const allNodes = (context: DiskContext): readonly NodeId[] => [...othersThan(context, context.node), context.node];
 
 /** Call it while the node is down. An update then shows that a majority has all earlier ones without it. */
-const untilReplicated = async (stage: DiskStage): Promise<boolean> =>
-  stage.toleratesMinority && stage.load.untilServed(othersThan(stage, stage.node));
+const untilReplicated = async (context: DiskContext): Promise<boolean> =>
+  context.toleratesMinority && context.load.untilServed(othersThan(context, context.node));
 
-async function untilBack(stage: DiskStage): Promise<void> {
-  await stage.untilListens(stage.node, isDown(stage));
-  await stage.load.untilCaughtUp(stage.node, isDown(stage));
-  stage.load.nextKey();
+async function untilBack(context: DiskContext): Promise<void> {
+  await context.untilListens(context.node, isDown(context));
+  await context.load.untilCaughtUp(context.node, isDown(context));
+  context.load.nextKey();
 }
 
-const kill = ({ faults, node }: DiskStage): Promise<Release> => faults.inject({ kind: 'kill', node });
+const kill = ({ faults, node }: DiskContext): Promise<Release> => faults.inject({ kind: 'kill', node });
 
-const shutDown = ({ faults, node }: DiskStage): Promise<Release> =>
+const shutDown = ({ faults, node }: DiskContext): Promise<Release> =>
   faults.inject({ kind: 'kill', node, graceMs: shutdownGraceMs });
-const killOrShutDown = (stage: DiskStage): Promise<Release> => (chance(stage, odds.shutsDown) ? shutDown : kill)(stage);
+const killOrShutDown = (context: DiskContext): Promise<Release> =>
+  (chance(context, odds.shutsDown) ? shutDown : kill)(context);
 
 /** `stop` takes the node down, and resolves to its start. */
-async function restart(stage: DiskStage, stop = kill): Promise<void> {
+async function restart(context: DiskContext, stop = kill): Promise<void> {
   await (
-    await stop(stage)
+    await stop(context)
   )();
-  await untilBack(stage);
+  await untilBack(context);
 }
 
-const canLag = (stage: DiskStage): boolean =>
-  stage.toleratesMinority && stage.view.isUp(stage.node) && waysToRemove(stage, 'any').length > 0;
+const canLag = (context: DiskContext): boolean =>
+  context.toleratesMinority && context.view.isUp(context.node) && waysToRemove(context, 'any').length > 0;
 
 /** Leaves the node in a majority in which only it has the last updates, so that it has to lead. `stop` comes just before. */
-async function electAgainstLaggards(stage: DiskStage, stop?: typeof kill): Promise<void> {
-  const { view, load, wait, node } = stage;
+async function electAgainstLaggards(context: DiskContext, stop?: typeof kill): Promise<void> {
+  const { view, load, wait, node } = context;
   if (view.hasLeaders) await wait.until(() => view.leaders().length === 1, wait.electionMs());
-  const leader = leaderOf(stage);
-  const behind = minorityAmong(stage, othersThan(stage, node, leader));
+  const leader = leaderOf(context);
+  const behind = minorityAmong(context, othersThan(context, node, leader));
   const ahead = minorityAmong(
-    stage,
-    othersThan(stage, node, ...behind).toSorted((a, b) => Number(b === leader) - Number(a === leader)),
+    context,
+    othersThan(context, node, ...behind).toSorted((a, b) => Number(b === leader) - Number(a === leader)),
   );
-  const [canCrash, canIsolate] = (['crash', 'isolate'] as const).map((how) => waysToRemove(stage, how).length > 0);
+  const [canCrash, canIsolate] = (['crash', 'isolate'] as const).map((how) => waysToRemove(context, how).length > 0);
   const cheaply = canIsolate === true ? 'isolate' : 'any';
   // After a partition, TCP would deliver what the node has sent as the leader.
-  const bringBackBehind = await remove(stage, leader === node && canCrash === true ? 'crash' : cheaply, behind);
-  if (await load.untilServed([leader, ...ahead, node])) await writeKeys(stage, [leader, ...ahead, node]);
-  const start = (await stop?.(stage)) ?? noRelease;
-  const bringBackAhead = await remove(stage, cheaply, ahead);
+  const bringBackBehind = await remove(context, leader === node && canCrash === true ? 'crash' : cheaply, behind);
+  if (await load.untilServed([leader, ...ahead, node])) await writeKeys(context, [leader, ...ahead, node]);
+  const start = (await stop?.(context)) ?? noRelease;
+  const bringBackAhead = await remove(context, cheaply, ahead);
   await bringBackBehind();
   await start();
-  await untilBack(stage);
+  await untilBack(context);
   // The others may repair the node or make it exit, and either would hide what it serves now.
   if (stop !== undefined && view.isUp(node)) await load.readLatest?.(node, 2 * updates.few);
   await bringBackAhead();
   await wait.until(() => ahead.every((one) => view.follows(one)), wait.electionMs());
 }
 
-async function makeLeader(stage: DiskStage): Promise<void> {
-  if (canLag(stage) && !stage.view.leaders().includes(stage.node)) await electAgainstLaggards(stage);
+async function makeLeader(context: DiskContext): Promise<void> {
+  if (canLag(context) && !context.view.leaders().includes(context.node)) await electAgainstLaggards(context);
 }
 
 interface Failure {
@@ -183,23 +186,27 @@ const failedWrites: readonly Failure[] = [
 ];
 
 /** Makes a call fail while the node serves, or after `start`. Resolves to the fault's end, or to null if no call came. */
-async function failCall(stage: DiskStage, { fails, calls, ofDisk }: Failure, start?: Release): Promise<Release | null> {
-  const { disk, node, load, wait, random } = stage;
-  if (!hasSites(stage)) {
+async function failCall(
+  context: DiskContext,
+  { fails, calls, ofDisk }: Failure,
+  start?: Release,
+): Promise<Release | null> {
+  const { disk, node, load, wait, random } = context;
+  if (!hasSites(context)) {
     const heal = await disk.fail(node, ofDisk);
     await start?.();
-    await writeKeys(stage, allNodes(stage));
+    await writeKeys(context, allNodes(context));
     return heal;
   }
   const take = odds.take[start === undefined ? 'serving' : 'starting'];
   const isTaken = (site: Site): boolean =>
     site.onDisk !== undefined &&
     calls.test(site.onDisk.call) &&
-    random.next() < take * Math.sqrt(stage.sites.catalog.novelty(site));
+    random.next() < take * Math.sqrt(context.sites.catalog.novelty(site));
   const target: Target = { site: null, fails, matches: (at, site) => at === node && isTaken(site) };
   const drive: Drive = async (isHit) => {
     await start?.();
-    await stage.untilListens(node, () => isHit() || isDown(stage)());
+    await context.untilListens(node, () => isHit() || isDown(context)());
     for (let i = 0; i < updates.untilSite && !isHit(); i++) {
       load.nextKey();
       await load.call('update');
@@ -207,17 +214,17 @@ async function failCall(stage: DiskStage, { fails, calls, ofDisk }: Failure, sta
     load.nextKey();
     await wait.until(isHit, durationsMs.call);
   };
-  const { node: hit, release } = await holdDuring(stage, target, 'thread', drive);
+  const { node: hit, release } = await holdDuring(context, target, 'thread', drive);
   if (hit !== null && fails === 'hang') return release;
   await release();
   if (hit === null) return null;
-  return chance(stage, odds.lasts) ? disk.fail(node, ofDisk) : noRelease;
+  return chance(context, odds.lasts) ? disk.fail(node, ofDisk) : noRelease;
 }
 
 /** The other nodes have to serve while the fault lasts. */
-async function outlast(stage: DiskStage, heal: Release): Promise<void> {
-  if (!stage.toleratesMinority || (await untilReplicated(stage))) await writeKeys(stage, allNodes(stage));
-  if (stage.toleratesMinority) await stage.load.untilRecovered(othersThan(stage, stage.node));
+async function outlast(context: DiskContext, heal: Release): Promise<void> {
+  if (!context.toleratesMinority || (await untilReplicated(context))) await writeKeys(context, allNodes(context));
+  if (context.toleratesMinority) await context.load.untilRecovered(othersThan(context, context.node));
   await heal();
 }
 
@@ -225,80 +232,80 @@ async function outlast(stage: DiskStage, heal: Release): Promise<void> {
  * The node restarts on its page cache, where it finds data that its disk lacks, and appends to that. Only a later reboot
  * shows the hole.
  */
-async function recoverFromError(stage: DiskStage, failure: Failure, start?: Release): Promise<boolean> {
-  const { view, faults, node } = stage;
-  const heal = await failCall(stage, failure, start);
+async function recoverFromError(context: DiskContext, failure: Failure, start?: Release): Promise<boolean> {
+  const { view, faults, node } = context;
+  const heal = await failCall(context, failure, start);
   if (heal === null) return false;
-  if (chance(stage, odds.restartsAtOnce)) {
-    await stage.wait.sleep(durationsMs.slack);
-    await restart(stage, async () => {
-      const start = await kill(stage);
+  if (chance(context, odds.restartsAtOnce)) {
+    await context.wait.sleep(durationsMs.slack);
+    await restart(context, async () => {
+      const start = await kill(context);
       await heal();
-      await untilReplicated(stage);
+      await untilReplicated(context);
       return start;
     });
   } else {
-    await outlast(stage, heal);
-    if (!view.isUp(node)) await restart(stage);
+    await outlast(context, heal);
+    if (!view.isUp(node)) await restart(context);
   }
   const reboot = (): Promise<Release> => faults.inject({ kind: 'reboot', node });
-  if (canLag(stage) && chance(stage, odds.lag.afterError)) await electAgainstLaggards(stage, reboot);
+  if (canLag(context) && chance(context, odds.lag.afterError)) await electAgainstLaggards(context, reboot);
   else {
-    await writeKeys(stage, allNodes(stage));
-    await restart(stage, reboot);
+    await writeKeys(context, allNodes(context));
+    await restart(context, reboot);
   }
   return true;
 }
 
-export async function syncFails(stage: DiskStage): Promise<boolean> {
-  if (chance(stage, odds.leads)) await makeLeader(stage);
-  return recoverFromError(stage, failedSync);
+export async function syncFails(context: DiskContext): Promise<boolean> {
+  if (chance(context, odds.leads)) await makeLeader(context);
+  return recoverFromError(context, failedSync);
 }
 
-export async function writeFails(stage: DiskStage): Promise<boolean> {
-  const { disk, random } = stage;
+export async function writeFails(context: DiskContext): Promise<boolean> {
+  const { disk, random } = context;
   const possible = failedWrites.filter(({ ofDisk }) => !disk.unsupported.includes(ofDisk));
-  if (!hasSites(stage) || !chance(stage, odds.atStart)) return recoverFromError(stage, random.pick(possible));
-  const start = await kill(stage);
-  if (await untilReplicated(stage)) await writeKeys(stage, allNodes(stage));
-  return recoverFromError(stage, random.pick([failedSync, ...possible]), start);
+  if (!hasSites(context) || !chance(context, odds.atStart)) return recoverFromError(context, random.pick(possible));
+  const start = await kill(context);
+  if (await untilReplicated(context)) await writeKeys(context, allNodes(context));
+  return recoverFromError(context, random.pick([failedSync, ...possible]), start);
 }
 
-export async function diskHangs(stage: DiskStage): Promise<boolean> {
-  if (chance(stage, odds.leads)) await makeLeader(stage);
-  const heal = await failCall(stage, hang);
+export async function diskHangs(context: DiskContext): Promise<boolean> {
+  if (chance(context, odds.leads)) await makeLeader(context);
+  const heal = await failCall(context, hang);
   if (heal === null) return false;
-  await keepCalling(stage, stage.wait.electionMs());
-  await outlast(stage, heal);
-  if (!stage.view.isUp(stage.node)) await restart(stage);
+  await keepCalling(context, context.wait.electionMs());
+  await outlast(context, heal);
+  if (!context.view.isUp(context.node)) await restart(context);
   return true;
 }
 
-async function restartOthers(stage: DiskStage): Promise<void> {
-  const others = othersThan(stage, stage.node);
-  const start = await remove(stage, 'crash', others);
+async function restartOthers(context: DiskContext): Promise<void> {
+  const others = othersThan(context, context.node);
+  const start = await remove(context, 'crash', others);
   await start();
-  for (const node of others) await stage.untilListens(node);
-  await stage.load.untilServed(stage.view.nodes);
+  for (const node of others) await context.untilListens(node);
+  await context.load.untilServed(context.view.nodes);
 }
 
 /** A leader that has restarted remembers little of its log, so it tends to send a snapshot. */
-async function receiveSnapshot(stage: DiskStage): Promise<void> {
-  await restart(stage, async () => {
-    const start = await kill(stage);
-    if (await untilReplicated(stage)) await stage.load.write(othersThan(stage, stage.node), updates.missed);
-    await restartOthers(stage);
+async function receiveSnapshot(context: DiskContext): Promise<void> {
+  await restart(context, async () => {
+    const start = await kill(context);
+    if (await untilReplicated(context)) await context.load.write(othersThan(context, context.node), updates.missed);
+    await restartOthers(context);
     return start;
   });
-  await writeKeys(stage, allNodes(stage));
+  await writeKeys(context, allNodes(context));
 }
 
 /** Many servers take one as they shut down. An election then adds to each log, also to one that clients don't write to. */
-async function takeSnapshot(stage: DiskStage): Promise<void> {
-  await restart(stage, shutDown);
-  await restartOthers(stage);
-  await stage.wait.sleep(stage.wait.electionMs());
-  await writeKeys(stage, allNodes(stage));
+async function takeSnapshot(context: DiskContext): Promise<void> {
+  await restart(context, shutDown);
+  await restartOthers(context);
+  await context.wait.sleep(context.wait.electionMs());
+  await writeKeys(context, allNodes(context));
 }
 
 interface DamageChoice extends Pick<FileDamage, 'prefersSnapshot'> {
@@ -308,11 +315,11 @@ interface DamageChoice extends Pick<FileDamage, 'prefersSnapshot'> {
 
 /** Call it while the node is down. */
 async function damage(
-  stage: DiskStage,
+  context: DiskContext,
   { kinds, prefersSnapshot = false }: DamageChoice,
   sparesTail: boolean,
 ): Promise<void> {
-  const { disk, node, faults, random } = stage;
+  const { disk, node, faults, random } = context;
   const kind = random.pick(kinds.filter((one) => !disk.unsupported.includes(one)));
   const how: FileDamage = { kind, files: 'any', bits: 1, seed: random.int(2 ** 31), sparesTail, prefersSnapshot };
   const release = await faults.inject({ kind: 'damage', node, how });
@@ -320,35 +327,35 @@ async function damage(
 }
 
 /** Damage that a node need not notice, so a majority must have all updates without it. */
-async function damageSpareCopy(stage: DiskStage, choice: DamageChoice): Promise<void> {
-  await restart(stage, async () => {
-    const start = await choice.stop(stage);
-    if (await untilReplicated(stage)) await damage(stage, choice, false);
+async function damageSpareCopy(context: DiskContext, choice: DamageChoice): Promise<void> {
+  await restart(context, async () => {
+    const start = await choice.stop(context);
+    if (await untilReplicated(context)) await damage(context, choice, false);
     return start;
   });
-  await makeLeader(stage);
+  await makeLeader(context);
 }
 
-function corrupt(stage: DiskStage, how: Omit<DamageChoice, 'kinds'>): Promise<void> {
+function corrupt(context: DiskContext, how: Omit<DamageChoice, 'kinds'>): Promise<void> {
   const choice: DamageChoice = { ...how, kinds: ['bit-flip', 'bit-flip', 'bit-flip', 'zero', 'unreadable'] };
   const detectably = async (): Promise<Release> => {
-    const start = await choice.stop(stage);
-    await damage(stage, choice, true);
+    const start = await choice.stop(context);
+    await damage(context, choice, true);
     return start;
   };
-  if (!stage.toleratesMinority) return restart(stage, detectably);
-  if (canLag(stage) && chance(stage, odds.lag.afterDamage)) return electAgainstLaggards(stage, detectably);
-  return damageSpareCopy(stage, choice);
+  if (!context.toleratesMinority) return restart(context, detectably);
+  if (canLag(context) && chance(context, odds.lag.afterDamage)) return electAgainstLaggards(context, detectably);
+  return damageSpareCopy(context, choice);
 }
 
-export const fileIsCorrupted = (stage: DiskStage): Promise<void> => corrupt(stage, { stop: killOrShutDown });
+export const fileIsCorrupted = (context: DiskContext): Promise<void> => corrupt(context, { stop: killOrShutDown });
 
 /** The node needs both its snapshot and the log after it. Crashes exercise only the code for a broken log. */
-export async function snapshotIsCorrupted(stage: DiskStage): Promise<void> {
-  await stage.random.pick([receiveSnapshot, takeSnapshot])(stage);
+export async function snapshotIsCorrupted(context: DiskContext): Promise<void> {
+  await context.random.pick([receiveSnapshot, takeSnapshot])(context);
   // A clean shutdown would replace that snapshot.
-  await corrupt(stage, { stop: kill, prefersSnapshot: true });
+  await corrupt(context, { stop: kill, prefersSnapshot: true });
 }
 
-export const dataIsLost = (stage: DiskStage): Promise<void> =>
-  damageSpareCopy(stage, { kinds: ['truncate', 'delete', 'wipe'], stop: killOrShutDown });
+export const dataIsLost = (context: DiskContext): Promise<void> =>
+  damageSpareCopy(context, { kinds: ['truncate', 'delete', 'wipe'], stop: killOrShutDown });

@@ -5,7 +5,7 @@ import type { Release } from '../fault.ts';
 import { writeUncommitted } from './failovers.ts';
 import { interrupt, type Activity } from './interruptions.ts';
 import { byLoad, catchUpOdds, durationsMs, failoverOdds, updateCounts } from './odds.ts';
-import { hasSites, type SiteStage, type Stage } from './stage.ts';
+import { hasSites, type SiteContext, type ScenarioContext } from './context.ts';
 import {
   bringBackBriefly,
   catchingUp,
@@ -23,77 +23,77 @@ import {
   type Target,
 } from './steps.ts';
 
-export const anyFollower = (stage: Stage): NodeId => othersThan(stage, leaderOf(stage))[0] ?? '';
+export const anyFollower = (context: ScenarioContext): NodeId => othersThan(context, leaderOf(context))[0] ?? '';
 
 /** The node stays up, and misses updates. Without the resets, TCP would deliver the whole backlog. */
 export async function fallBehind(
-  stage: Stage,
+  context: ScenarioContext,
   node: NodeId,
   updates: number = updateCounts.farBehind,
 ): Promise<Release> {
-  const { view, faults, load, wait, random } = stage;
+  const { view, faults, load, wait, random } = context;
   const wasLeader = view.leaders()[0] === node;
   const bringBack = await faults.takeOut('partition', [node]);
-  stage.struck.add(node);
-  if (wasLeader) await writeUncommitted(stage, node);
-  await resetConnections(stage, node);
+  context.struck.add(node);
+  if (wasLeader) await writeUncommitted(context, node);
+  await resetConnections(context, node);
   if (wasLeader) await load.untilReplaced([node]);
-  await load.write(wasLeader ? othersThan(stage, node) : [leaderOf(stage)], updates);
+  await load.write(wasLeader ? othersThan(context, node) : [leaderOf(context)], updates);
   await wait.sleep(random.pick(byLoad[load.kind].upkeepMs));
   load.nextKey();
   return bringBack;
 }
 
-export async function farBehind(stage: Stage): Promise<void> {
-  const follower = anyFollower(stage);
-  const bringBack = await fallBehind(stage, follower);
-  await rejoin(stage, follower, bringBack, chance(stage, failoverOdds.crashInCatchUp.diverged));
+export async function farBehind(context: ScenarioContext): Promise<void> {
+  const follower = anyFollower(context);
+  const bringBack = await fallBehind(context, follower);
+  await rejoin(context, follower, bringBack, chance(context, failoverOdds.crashInCatchUp.diverged));
 }
 
 /** A snapshot that is received into memory shows only in the responses to its chunks. */
-function laterMessage({ random }: SiteStage, follower: NodeId): Target {
+function laterMessage({ random }: SiteContext, follower: NodeId): Target {
   let left: number = random.pick(catchUpOdds.messages);
   return { site: null, matches: (node, { kind }) => node === follower && kind === 'message' && left-- === 0 };
 }
 
 /** Without sites, only the time since its return suggests that the node has not finished. */
-const soonAfter = (stage: Stage, node: NodeId, bringBack: Release): Promise<Held> =>
-  bringBackBriefly(stage, bringBack).then(() => ({ node, release: noRelease }));
+const soonAfter = (context: ScenarioContext, node: NodeId, bringBack: Release): Promise<Held> =>
+  bringBackBriefly(context, bringBack).then(() => ({ node, release: noRelease }));
 
 /** A follower that has not finished still lags, so further turns need no updates. */
-export async function interruptedCatchUp(stage: Stage): Promise<void> {
-  const node = chance(stage, catchUpOdds.wasLeader) ? leaderOf(stage) : anyFollower(stage);
-  const heal = await fallBehind(stage, node, stage.random.pick(catchUpOdds.missedUpdates));
+export async function interruptedCatchUp(context: ScenarioContext): Promise<void> {
+  const node = chance(context, catchUpOdds.wasLeader) ? leaderOf(context) : anyFollower(context);
+  const heal = await fallBehind(context, node, context.random.pick(catchUpOdds.missedUpdates));
   const enter: Activity['enter'] = (stops, endFault) => {
-    if (!hasSites(stage)) return soonAfter(stage, node, endFault ?? heal);
-    const target = (chance(stage, catchUpOdds.atFile) ? catchingUp : laterMessage)(stage, node);
-    return holdDuring(stage, target, stops, driveCatchUp(stage, node, endFault ?? heal));
+    if (!hasSites(context)) return soonAfter(context, node, endFault ?? heal);
+    const target = (chance(context, catchUpOdds.atFile) ? catchingUp : laterMessage)(context, node);
+    return holdDuring(context, target, stops, driveCatchUp(context, node, endFault ?? heal));
   };
-  await interrupt(stage, { name: 'catchUp', enter });
+  await interrupt(context, { name: 'catchUp', enter });
 }
 
 /** A node that has a new version may start with that, so this also interrupts upgrades. */
-export async function interruptedRecovery(stage: Stage): Promise<void> {
-  const { view, load, random } = stage;
-  const [node = '', ...others] = othersThan(stage);
+export async function interruptedRecovery(context: ScenarioContext): Promise<void> {
+  const { view, load, random } = context;
+  const [node = '', ...others] = othersThan(context);
   const crash = async (endFault: Release | null): Promise<Release> => {
     if (endFault !== null && !view.isUp(node)) return endFault;
     await endFault?.();
-    await load.burst('update', leaderOf(stage), updateCounts.racing, random.pick(durationsMs.afterCommand));
-    const restart = await remove(stage, 'crash', [node]);
-    if (endFault === null && chance(stage, catchUpOdds.missesWhileDown) && (await load.untilServed(others)))
+    await load.burst('update', leaderOf(context), updateCounts.racing, random.pick(durationsMs.afterCommand));
+    const restart = await remove(context, 'crash', [node]);
+    if (endFault === null && chance(context, catchUpOdds.missesWhileDown) && (await load.untilServed(others)))
       await load.write(others, updateCounts.whileDown);
     return restart;
   };
   const enter: Activity['enter'] = async (stops, endFault) => {
     const restart = await crash(endFault);
-    if (!hasSites(stage)) return soonAfter(stage, node, restart);
-    const target = someCall(stage, (_site, at) => at === node);
-    return holdDuring(stage, target, stops, async (isHeld) => {
+    if (!hasSites(context)) return soonAfter(context, node, restart);
+    const target = someCall(context, (_site, at) => at === node);
+    return holdDuring(context, target, stops, async (isHeld) => {
       await restart();
-      await stage.untilListens(node, isHeld);
-      await stage.wait.until(isHeld, stage.wait.failoverMs());
+      await context.untilListens(node, isHeld);
+      await context.wait.until(isHeld, context.wait.failoverMs());
     });
   };
-  await interrupt(stage, { name: 'recovery', enter });
+  await interrupt(context, { name: 'recovery', enter });
 }

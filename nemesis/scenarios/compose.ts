@@ -10,7 +10,7 @@ import type { Release } from '../fault.ts';
 import type { Condition } from './conditions.ts';
 import { beforeRemoval, scenarios, type Scenario, type ScenarioName } from './library.ts';
 import { composition } from './odds.ts';
-import type { Injector, Stage } from './stage.ts';
+import type { Injector, ScenarioContext } from './context.ts';
 import { leaderOf, noRelease } from './steps.ts';
 
 export interface Choice {
@@ -34,14 +34,14 @@ export interface ComposeOptions {
 /** `subject` is the node that the situation is about. Returns whether an extra step has begun. */
 type OnSituation = (subject?: NodeId, situation?: 'beforeRemoval') => boolean;
 
-function drawNode(stage: Stage, subject?: NodeId): NodeId {
-  if (subject !== undefined && stage.random.next() < composition.atSubject) return subject;
-  return stage.random.next() < composition.atLeader ? leaderOf(stage) : stage.random.pick(stage.view.nodes);
+function drawNode(context: ScenarioContext, subject?: NodeId): NodeId {
+  if (subject !== undefined && context.random.next() < composition.atSubject) return subject;
+  return context.random.next() < composition.atLeader ? leaderOf(context) : context.random.pick(context.view.nodes);
 }
 
 /** Plays a scenario or an extra step, and then ends the faults that it has left. */
 async function playAlone(
-  stage: Stage,
+  context: ScenarioContext,
   name: ScenarioName,
   node: NodeId,
   { hasTime, onPlay }: ComposeOptions,
@@ -58,25 +58,29 @@ async function playAlone(
     return release;
   };
   const faults: Injector = {
-    ...stage.faults,
+    ...context.faults,
     async takeOut(kind, nodes) {
       // Some updates have to meet the extra step first.
-      if (onSituation?.(nodes[0], 'beforeRemoval') === true) await stage.load.run('update', composition.leadMs);
-      return tracked(() => stage.faults.takeOut(kind, nodes), nodes[0]);
+      if (onSituation?.(nodes[0], 'beforeRemoval') === true) await context.load.run('update', composition.leadMs);
+      return tracked(() => context.faults.takeOut(kind, nodes), nodes[0]);
     },
     inject: (...troubles) =>
-      tracked(() => stage.faults.inject(...troubles), troubles.find((one) => 'node' in one)?.node),
-    start: (kind, plan) => tracked(() => stage.faults.start(kind, plan)),
+      tracked(() => context.faults.inject(...troubles), troubles.find((one) => 'node' in one)?.node),
+    start: (kind, plan) => tracked(() => context.faults.start(kind, plan)),
   };
   onPlay(name);
   const scenario: Scenario = scenarios[name];
-  const result = await scenario.run({ ...stage, faults }, node);
+  const result = await scenario.run({ ...context, faults }, node);
   for (const release of releases) await release();
   return result;
 }
 
 /** An election changes the status of all nodes in turn. Its first change and its result are the situations. */
-async function watchElections({ view, wait }: Stage, isOver: () => boolean, onSituation: OnSituation): Promise<void> {
+async function watchElections(
+  { view, wait }: ScenarioContext,
+  isOver: () => boolean,
+  onSituation: OnSituation,
+): Promise<void> {
   const statuses = () => view.nodes.map((node) => view.statusOf(node));
   while (!isOver() && !wait.isOver()) {
     const before = statuses();
@@ -95,27 +99,31 @@ async function watchElections({ view, wait }: Stage, isOver: () => boolean, onSi
   }
 }
 
-async function beginConditions(stage: Stage, options: ComposeOptions): Promise<readonly Release[]> {
+async function beginConditions(context: ScenarioContext, options: ComposeOptions): Promise<readonly Release[]> {
   const releases: Release[] = [];
   for (const [name, { odds, begin }] of Object.entries(options.conditions)) {
     const prng = random(options.seed, 'condition', name);
     if (prng.next() >= odds) continue;
     options.onPlay(name);
-    releases.push(...(await begin({ ...stage, random: prng })));
+    releases.push(...(await begin({ ...context, random: prng })));
   }
   return releases;
 }
 
 /** Resolves to the scenario's result, when all faults of the scenario and of its extra steps have ended. */
-export async function playComposed(base: Stage, name: ScenarioName, options: ComposeOptions): Promise<unknown> {
+export async function playComposed(
+  base: ScenarioContext,
+  name: ScenarioName,
+  options: ComposeOptions,
+): Promise<unknown> {
   const { seed, extraSteps, odds, hasTime } = options;
-  const stage = { ...base, random: random(seed, 'scenario') };
-  const node = drawNode(stage);
-  const releases = await beginConditions(stage, options);
+  const context = { ...base, random: random(seed, 'scenario') };
+  const node = drawNode(context);
+  const releases = await beginConditions(context, options);
   const endConditions = async (): Promise<void> => {
     for (const release of releases) await release();
   };
-  if (extraSteps.length === 0) return playAlone(stage, name, node, options).finally(endConditions);
+  if (extraSteps.length === 0) return playAlone(context, name, node, options).finally(endConditions);
   const started: Promise<unknown>[] = [];
   let active = 0;
   let situations = 0;
@@ -124,11 +132,11 @@ export async function playComposed(base: Stage, name: ScenarioName, options: Com
     if (active >= composition.concurrentMax || started.length >= composition.perScenarioMax || !hasTime()) return false;
     const fitting = extraSteps.filter((step) => situation === undefined || beforeRemoval.includes(step.name));
     const choice = key(seed, 'extra step', situations++);
-    const own = { ...stage, random: random(choice) };
+    const own = { ...context, random: random(choice) };
     const step = own.random.next() < odds ? pickByName(fitting, choice) : undefined;
     if (step === undefined) return false;
     const target = (situation && subject) ?? drawNode(own, subject);
-    stage.struck.add(target);
+    context.struck.add(target);
     active++;
     const played = playAlone(own, step.name, target, options).finally(() => active--);
     // Its error is thrown when the scenario has ended.
@@ -136,8 +144,8 @@ export async function playComposed(base: Stage, name: ScenarioName, options: Com
     started.push(played);
     return true;
   };
-  const watch = watchElections(stage, () => isOver, onSituation);
-  const result = await playAlone(stage, name, node, options, onSituation).finally(() => (isOver = true));
+  const watch = watchElections(context, () => isOver, onSituation);
+  const result = await playAlone(context, name, node, options, onSituation).finally(() => (isOver = true));
   await allDone([watch, ...started]);
   await endConditions();
   return result;

@@ -5,7 +5,7 @@
 
 import type { Release } from '../fault.ts';
 import { divergeClocks } from './clocks.ts';
-import type { Stage } from './stage.ts';
+import type { ScenarioContext } from './context.ts';
 import { stallSyncs } from './stalled-syncs.ts';
 import { slowDisks, startSampled } from './steps.ts';
 
@@ -14,7 +14,7 @@ export interface Condition {
   readonly needs: string;
   /** That a scenario has it. */
   readonly odds: number;
-  readonly begin: (stage: Stage) => Promise<readonly Release[]>;
+  readonly begin: (context: ScenarioContext) => Promise<readonly Release[]>;
 }
 
 const skewsMs = [300, 3000, 600_000] as const;
@@ -36,9 +36,9 @@ export const conditions = {
   slowDisks: {
     needs: 'slowSync',
     odds: 0.5,
-    begin: async (stage) => [await slowDisks(stage, stage.view.nodes, () => stage.random.pick([3, 15, 50]))],
+    begin: async (context) => [await slowDisks(context, context.view.nodes, () => context.random.pick([3, 15, 50]))],
   },
-  stalledSyncs: { needs: 'slowSync', odds: 0.5, begin: (stage) => Promise.resolve([stallSyncs(stage)]) },
+  stalledSyncs: { needs: 'slowSync', odds: 0.5, begin: (context) => Promise.resolve([stallSyncs(context)]) },
   /** The order of timestamps then differs from that of events. */
   skewedClocks: {
     needs: 'clock.jump',
@@ -54,7 +54,7 @@ export const conditions = {
 } satisfies Record<string, Condition>;
 
 /** An administrator keeps moving data, so that the scenario's faults interrupt some of the moves. */
-async function moveData({ faults, random }: Stage): Promise<readonly Release[]> {
+async function moveData({ faults, random }: ScenarioContext): Promise<readonly Release[]> {
   const move = faults.transient.find(({ kind }) => kind.name === 'move');
   return move?.shapes.includes('many') === true ? [await faults.start('move', move.draw(random, 'many'))] : [];
 }
@@ -67,6 +67,6 @@ export const firstConditions = {
   duplicates: {
     ...conditions.duplicates,
     odds: 1,
-    begin: async (stage) => [await startSampled(stage, 'packet', { shape: 'duplicate-all', ...duplicated })],
+    begin: async (context) => [await startSampled(context, 'packet', { shape: 'duplicate-all', ...duplicated })],
   },
 } satisfies Record<string, Condition>;

@@ -7,7 +7,7 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { separate } from '../topology.ts';
 import { minorityOdds, updateCounts, durationsMs } from './odds.ts';
-import { hasSites, type Stage } from './stage.ts';
+import { hasSites, type ScenarioContext } from './context.ts';
 import {
   chance,
   clog,
@@ -22,45 +22,46 @@ import {
 } from './steps.ts';
 
 /** Unless the connections are reset, the minority may get the whole backlog when the cut ends. */
-async function cutOff(stage: Stage, minority: readonly NodeId[], isOneWay: boolean): Promise<Release> {
-  const edges = separate(minority, stage.faults.machines);
+async function cutOff(context: ScenarioContext, minority: readonly NodeId[], isOneWay: boolean): Promise<Release> {
+  const edges = separate(minority, context.faults.machines);
   const outgoing = edges.filter(([from]) => minority.includes(from));
-  const heal = await (isOneWay ? clog(stage, outgoing) : cutLinks(stage, edges));
+  const heal = await (isOneWay ? clog(context, outgoing) : cutLinks(context, edges));
   return async () => {
-    if (chance(stage, minorityOdds.dropsBacklog)) for (const node of minority) await resetConnections(stage, node);
+    if (chance(context, minorityOdds.dropsBacklog)) for (const node of minority) await resetConnections(context, node);
     await heal();
   };
 }
 
 /** Followers also fall behind if their disks stall, or seem to if their responses are late. */
-async function holdBackFollowers(stage: Stage, followers: readonly NodeId[]): Promise<Release> {
-  const { faults } = stage;
-  if (!faults.allows('pause') || !chance(stage, minorityOdds.stalls))
-    return cutOff(stage, followers, faults.allows('clog') && chance(stage, minorityOdds.oneWay));
+async function holdBackFollowers(context: ScenarioContext, followers: readonly NodeId[]): Promise<Release> {
+  const { faults } = context;
+  if (!faults.allows('pause') || !chance(context, minorityOdds.stalls))
+    return cutOff(context, followers, faults.allows('clog') && chance(context, minorityOdds.oneWay));
   const resumes: Release[] = [];
-  for (const node of followers) resumes.push(await stopAt(stage, node, 'thread', ({ kind }) => kind === 'sync'));
+  for (const node of followers) resumes.push(await stopAt(context, node, 'thread', ({ kind }) => kind === 'sync'));
   return async () => {
     for (const resume of resumes) await resume();
   };
 }
 
 /** A command after the updates, such as a snapshot, saves those up to a threshold. */
-async function advance(stage: Stage, majority: readonly NodeId[]): Promise<void> {
-  const { view, load, faults, random } = stage;
+async function advance(context: ScenarioContext, majority: readonly NodeId[]): Promise<void> {
+  const { view, load, faults, random } = context;
   const node = view.leaders().find((one) => majority.includes(one)) ?? random.pick(majority);
-  await load.write([node], Math.round(logUniform(stage, minorityOdds.missedUpdates)));
+  await load.write([node], Math.round(logUniform(context, minorityOdds.missedUpdates)));
   const commands = faults.commands('one');
-  if (commands.length > 0 && chance(stage, minorityOdds.command)) await runCommand(stage, node, random.pick(commands));
+  if (commands.length > 0 && chance(context, minorityOdds.command))
+    await runCommand(context, node, random.pick(commands));
 }
 
-export async function connectedMinority(stage: Stage): Promise<void> {
-  const { view, faults, load, wait, random } = stage;
-  const leader = leaderOf(stage);
-  const hasLeader = !chance(stage, minorityOdds.onlyFollowers);
-  const minority = minorityAmong(stage, [...(hasLeader ? [leader] : []), ...othersThan(stage, leader)]);
-  const majority = othersThan(stage, ...minority);
-  for (const node of minority) stage.struck.add(node);
-  const bringBack = await (hasLeader ? cutOff(stage, minority, false) : holdBackFollowers(stage, minority));
+export async function connectedMinority(context: ScenarioContext): Promise<void> {
+  const { view, faults, load, wait, random } = context;
+  const leader = leaderOf(context);
+  const hasLeader = !chance(context, minorityOdds.onlyFollowers);
+  const minority = minorityAmong(context, [...(hasLeader ? [leader] : []), ...othersThan(context, leader)]);
+  const majority = othersThan(context, ...minority);
+  for (const node of minority) context.struck.add(node);
+  const bringBack = await (hasLeader ? cutOff(context, minority, false) : holdBackFollowers(context, minority));
   if (hasLeader) {
     await load.burst('update', leader, updateCounts.racing, durationsMs.gap);
     load.nextKey();
@@ -68,12 +69,18 @@ export async function connectedMinority(stage: Stage): Promise<void> {
     // The statuses may not show the successor yet.
     await wait.until(() => !view.hasLeaders || view.leaders().some((one) => majority.includes(one)), wait.failoverMs());
   }
-  for (let round = 0; round < minorityOdds.rounds; round++) await advance(stage, majority);
-  if (!hasSites(stage) || !faults.allows('pause') || !chance(stage, minorityOdds.stallsInReturn)) return bringBack();
+  for (let round = 0; round < minorityOdds.rounds; round++) await advance(context, majority);
+  if (!hasSites(context) || !faults.allows('pause') || !chance(context, minorityOdds.stallsInReturn))
+    return bringBack();
   // A returning node stops at one of its next file operations, perhaps for longer than the leader's timeouts.
   let left = random.int(minorityOdds.fileOperations);
-  const resume = await stopAt(stage, random.pick(minority), 'thread', ({ file }) => file !== undefined && left-- === 0);
+  const resume = await stopAt(
+    context,
+    random.pick(minority),
+    'thread',
+    ({ file }) => file !== undefined && left-- === 0,
+  );
   await bringBack();
-  await wait.sleep(logUniform(stage, minorityOdds.stallLengths) * wait.failoverMs());
+  await wait.sleep(logUniform(context, minorityOdds.stallLengths) * wait.failoverMs());
   await resume();
 }

@@ -1,6 +1,7 @@
 /**
- * Plays the scenarios of a plan on the groups of a stage: the essential and the first ones, then the empty rows of the table
- * of faults and each kind of fault that has had no effect yet, and then random ones with extra steps, some of them under a fault of the schedule.
+ * Plays the scenarios of a plan on the groups of a context: the essential and the first ones, then the empty rows of
+ * the table of faults and each kind of fault that has had no effect yet, and then random ones with extra steps, some of
+ * them under a fault of the schedule.
  */
 
 import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
@@ -29,7 +30,7 @@ import { restoreMembers } from './maintenance.ts';
 import { clockSkews, composition, durationsMs } from './odds.ts';
 import { RowChoice } from './row-choice.ts';
 import type { SkewCoverage } from './skew-coverage.ts';
-import { hasSites, isRemoval, type Stage } from './stage.ts';
+import { hasSites, isRemoval, type ScenarioContext } from './context.ts';
 import { leaderOf } from './steps.ts';
 import { drawAtGroup } from './tiers.ts';
 import type { ScenarioPlan } from './plan.ts';
@@ -68,7 +69,7 @@ export interface DriverOptions {
   /** Checks what would be overwritten when the nodes that have left join again. Resolves to whether the run goes on. */
   readonly beforeRejoin?: () => Promise<boolean>;
   /** Checks the claims, and resolves to whether the run goes on. */
-  readonly afterScenario: (stage: Stage) => Promise<boolean>;
+  readonly afterScenario: (context: ScenarioContext) => Promise<boolean>;
 }
 
 /** The time that is kept for each kind of fault that has yet to have its turn. */
@@ -89,16 +90,16 @@ export const eachKindWithinMs = (kinds: number): number => kinds * attemptsPerKi
 const hasSteps = (kind: string): boolean => isRemoval(kind) || kind === 'packet' || kind === 'clock';
 
 export class ScenarioDriver {
-  readonly #stage: Stage;
-  /** The stage of each group. */
-  readonly #stages: readonly Stage[];
+  readonly #context: ScenarioContext;
+  /** The context of each group. */
+  readonly #contexts: readonly ScenarioContext[];
   readonly #options: DriverOptions;
   readonly #rows: RowChoice;
   readonly #fromMs: number;
   readonly #lengthMs: number;
   #untilMs: number;
   /** The essentials that were played, which the first scenarios do not repeat. */
-  readonly #played: (readonly [ScenarioName, Stage])[] = [];
+  readonly #played: (readonly [ScenarioName, ScenarioContext])[] = [];
   readonly #unused: ScheduledFault[];
   /** How often each scenario has been played. */
   readonly #plays = new Map<ScenarioName, number>();
@@ -110,11 +111,11 @@ export class ScenarioDriver {
   #rowsMs = 0;
   #longestScenarioMs = 0;
 
-  constructor(stage: Stage, options: DriverOptions) {
-    this.#stage = stage;
-    this.#stages = stage.groups.map((group) => ({ ...stage, ...group }));
+  constructor(context: ScenarioContext, options: DriverOptions) {
+    this.#context = context;
+    this.#contexts = context.groups.map((group) => ({ ...context, ...group }));
     this.#options = options;
-    this.#rows = new RowChoice(options.plan.fillsTable === true ? options.table : null, stage, options.seed);
+    this.#rows = new RowChoice(options.plan.fillsTable === true ? options.table : null, context, options.seed);
     const sharesTime = options.plan.last !== undefined && options.plan.ending.mayOverrun !== true;
     this.#fromMs = options.fromMs ?? 0;
     this.#lengthMs = options.untilMs - this.#fromMs;
@@ -124,24 +125,24 @@ export class ScenarioDriver {
 
   /** Resolves when all of its faults have ended, to whether the run may go on with other scenarios. */
   async run(): Promise<boolean> {
-    const stage = this.#stage;
-    const { view, load } = stage;
+    const context = this.#context;
+    const { view, load } = context;
     const { plan, schedule, nowMs } = this.#options;
     const { firstFaultMs = 0 } = plan;
     if (nowMs() < firstFaultMs) {
       this.#setDeadline(firstFaultMs);
-      await stage.wait.until(() => nowMs() >= firstFaultMs, Infinity);
+      await context.wait.until(() => nowMs() >= firstFaultMs, Infinity);
     }
     this.#setDeadline(this.#fromMs + this.#lengthMs / 4);
     // Some faults have to meet the first requests.
     if (schedule[0]?.atMs === 0) await this.#scheduled(this.#unused.shift());
     await load.untilServed(view.nodes);
     // Clients that are slow to connect look idle.
-    if (plan.ending.mayOverrun === true) await stage.wait.until(() => view.updates > 0);
+    if (plan.ending.mayOverrun === true) await context.wait.until(() => view.updates > 0);
     // A call may succeed before any status has shown the leader, and scenarios that need one would be left out.
-    if (!hasSites(stage) && [...plan.first, ...plan.random].some(needsElections))
-      await stage.wait.until(() => this.#stages.some((one) => one.view.hasLeaders), durationsMs.firstStatus);
-    if (hasSites(stage) && stage.disk === undefined) await surveyFunctions(stage);
+    if (!hasSites(context) && [...plan.first, ...plan.random].some(needsElections))
+      await context.wait.until(() => this.#contexts.some((one) => one.view.hasLeaders), durationsMs.firstStatus);
+    if (hasSites(context) && context.disk === undefined) await surveyFunctions(context);
     this.#options.onPossible([
       ...this.#possible([...plan.first, ...plan.random, ...plan.extraSteps]),
       ...Object.keys(this.#allowed(conditions, plan.conditions)),
@@ -158,7 +159,7 @@ export class ScenarioDriver {
   }
 
   #skewsClocks(): boolean {
-    return this.#options.plan.firstConditions.includes('divergingClocks') && this.#stage.faults.allows('clock.jump');
+    return this.#options.plan.firstConditions.includes('divergingClocks') && this.#context.faults.allows('clock.jump');
   }
 
   #missingSkewMs(): number {
@@ -171,8 +172,8 @@ export class ScenarioDriver {
    */
   async #completeSkew(): Promise<void> {
     const { plan, seed, nowMs, skew, watchAgreement } = this.#options;
-    const stage = { ...this.#stage, random: random(seed, 'remaining skew') };
-    const { view, faults, load, wait } = stage;
+    const context = { ...this.#context, random: random(seed, 'remaining skew') };
+    const { view, faults, load, wait } = context;
     const kinds = (['partition', 'kill'] as const).filter((kind) => faults.allows(kind) && !skew.hasOverlapped(kind));
     if (this.#isOver || !this.#skewsClocks() || (this.#missingSkewMs() === 0 && kinds.length === 0)) return;
     // A system that has failed every update gets no verdict anyway, and its user should hear that soon.
@@ -180,11 +181,11 @@ export class ScenarioDriver {
     this.#setDeadline(Infinity);
     // A restart might repair a system that is stuck or has diverged, before the final checks see that.
     const isHealthy = (await this.#extendUntilServing()) && (await wait.until(watchAgreement()));
-    const resets = await divergeClocks(stage);
+    const resets = await divergeClocks(context);
     const endMs = nowMs() + this.#missingSkewMs();
     if (isHealthy) {
       for (const kind of kinds) {
-        const victims = [leaderOf(stage)];
+        const victims = [leaderOf(context)];
         const bringBack = await faults.takeOut(kind, victims);
         await load.untilReplaced(victims);
         await bringBack();
@@ -204,7 +205,7 @@ export class ScenarioDriver {
       // Such a scenario may wait for several elections and restarts.
       else if (await this.#extendUntilServing()) this.#setDeadline(nowMs() + 6 * recoveryMs);
       else return;
-      if (this.#goesOn()) await this.#play(this.#stagesFor(name)[0] ?? this.#stage, name, 'first');
+      if (this.#goesOn()) await this.#play(this.#contextsFor(name)[0] ?? this.#context, name, 'first');
     }
   }
 
@@ -224,14 +225,14 @@ export class ScenarioDriver {
           ? await this.#nextScheduled(row !== undefined)
           : undefined;
       if (row === undefined) continue;
-      const stage = random(choice, 'group').pick(this.#stagesFor(row.name));
-      if (!(await this.#play(stage, row.name, 'random', releaseOther)))
+      const context = random(choice, 'group').pick(this.#contextsFor(row.name));
+      if (!(await this.#play(context, row.name, 'random', releaseOther)))
         row.weight *= (scenarios[row.name] as Scenario).decay ?? 1;
     }
   }
 
   #setDeadline(atMs: number): void {
-    for (const { wait } of this.#stages) wait.deadlineMs = atMs;
+    for (const { wait } of this.#contexts) wait.deadlineMs = atMs;
   }
 
   #firstDeadlineMs(): number {
@@ -248,17 +249,17 @@ export class ScenarioDriver {
   *#essentialSteps(): Generator<() => Promise<unknown>> {
     const { plan } = this.#options;
     for (const [name, isNeeded] of essentials)
-      for (const stage of this.#stagesFor(name)) {
-        if (!plan.essentials.includes(name) || !isNeeded(stage, plan.ending.mayOverrun === true)) continue;
-        this.#played.push([name, stage]);
-        yield () => this.#play(stage, name, 'first');
+      for (const context of this.#contextsFor(name)) {
+        if (!plan.essentials.includes(name) || !isNeeded(context, plan.ending.mayOverrun === true)) continue;
+        this.#played.push([name, context]);
+        yield () => this.#play(context, name, 'first');
       }
     yield* plan.fillsTable === true ? this.#rowsOfRoles() : this.#missingKindsOfRoles();
   }
 
   /** Of several roles, each has to meet each kind of fault alone, however long that takes. */
   *#rowsOfRoles(): Generator<() => Promise<unknown>> {
-    while (this.#stages.length > 1) {
+    while (this.#contexts.length > 1) {
       const row = this.#rows.ofUntestedRole();
       if (row === undefined) return;
       yield () => this.#injectRow(row);
@@ -268,9 +269,9 @@ export class ScenarioDriver {
   /** For plans without the table. A fault counts for each role that it has hit. */
   *#missingKindsOfRoles(): Generator<() => Promise<unknown>> {
     const { missingKinds } = this.#options;
-    for (const stage of this.#stages)
-      for (const kind of missingKinds(stage.name)) {
-        const drawn = drawAtGroup({ ...stage, random: random(this.#options.seed, stage.name, kind) }, kind);
+    for (const context of this.#contexts)
+      for (const kind of missingKinds(context.name)) {
+        const drawn = drawAtGroup({ ...context, random: random(this.#options.seed, context.name, kind) }, kind);
         if (drawn !== undefined) yield () => this.#scheduled({ kind, plan: drawn, forMs: shortestMs }, reserveMs);
       }
   }
@@ -278,7 +279,7 @@ export class ScenarioDriver {
   async #playEssentials(): Promise<void> {
     const { plan, nowMs, untilMs, recoveryMs } = this.#options;
     const { mayOverrun = false } = plan.ending;
-    const { view, wait } = this.#stage;
+    const { view, wait } = this.#context;
     this.#setDeadline(this.#firstDeadlineMs());
     for (const step of this.#essentialSteps()) {
       if (!(mayOverrun ? this.#goesOn() : this.#hasTimeForFirst())) return;
@@ -296,16 +297,16 @@ export class ScenarioDriver {
   async #playFirst(): Promise<void> {
     this.#setDeadline(this.#firstDeadlineMs());
     for (const name of this.#possible(this.#options.plan.first))
-      for (const stage of this.#stagesFor(name)) {
+      for (const context of this.#contextsFor(name)) {
         if (this.#isTimeForRows()) await this.#fillEmptyRows(shareOfRows * this.#lengthMs);
-        const wasPlayed = this.#played.some((one) => one[0] === name && one[1] === stage);
-        if (!wasPlayed && this.#hasTimeForFirst()) await this.#play(stage, name, 'first');
+        const wasPlayed = this.#played.some((one) => one[0] === name && one[1] === context);
+        if (!wasPlayed && this.#hasTimeForFirst()) await this.#play(context, name, 'first');
       }
   }
 
   /** The first scenarios fill many rows, so the others wait until one more scenario might leave them too little time. */
   #isTimeForRows(): boolean {
-    const neededMs = this.#rows.empty().length * (shortestMs + this.#stage.wait.failoverMs());
+    const neededMs = this.#rows.empty().length * (shortestMs + this.#context.wait.failoverMs());
     const leftMs = this.#firstDeadlineMs() - this.#options.nowMs();
     return leftMs < Math.min(neededMs, shareOfRows * this.#lengthMs) + this.#longestScenarioMs;
   }
@@ -330,7 +331,7 @@ export class ScenarioDriver {
     await this.#scheduled({ kind: row.kind.name, plan, forMs }, maxMs);
   }
 
-  #firstConditionsOf(name: ScenarioName, { toleratesMinority }: Stage): readonly string[] {
+  #firstConditionsOf(name: ScenarioName, { toleratesMinority }: ScenarioContext): readonly string[] {
     const { plan } = this.#options;
     const checksProgress = [...checkingProgress, ...(plan.last ?? [])].includes(name);
     const mayBeDisturbed = plan.first.includes(name) && !checksProgress;
@@ -363,7 +364,7 @@ export class ScenarioDriver {
 
   /** A deadline may have ended the last wait for recovery, and a fault tests nothing in an outage. Resolves to whether the system serves. */
   async #extendUntilServing(): Promise<boolean> {
-    const { view, wait } = this.#stage;
+    const { view, wait } = this.#context;
     const { nowMs } = this.#options;
     const startMs = nowMs();
     if (view.isServing(startMs - shortestMs)) return true;
@@ -376,36 +377,36 @@ export class ScenarioDriver {
   /** How long the first fault of a kind lasts. One that strikes again and again needs time, and later other faults disturb it. */
   #aloneMs({ kind, plan, forMs }: ScheduledFault): number {
     if (hasSteps(kind)) return 0;
-    const { repeating } = this.#stage.faults.transient.find((one) => one.kind.name === kind)?.kind ?? {};
+    const { repeating } = this.#context.faults.transient.find((one) => one.kind.name === kind)?.kind ?? {};
     return repeating?.includes(plan.shape) === true ? durationsMs.repeatingAlone : forMs;
   }
 
-  /** The stages on which the scenario may be played. Those with a leader come first, since a short run has time for few. */
-  #stagesFor(name: ScenarioName): readonly Stage[] {
-    return this.#stages
-      .filter((stage) => isPossible(stage, scenarios[name]))
+  /** The contexts in which the scenario may be played. Those with a leader come first, since a short run has time for few. */
+  #contextsFor(name: ScenarioName): readonly ScenarioContext[] {
+    return this.#contexts
+      .filter((context) => isPossible(context, scenarios[name]))
       .sort((a, b) => Number(b.view.hasLeaders) - Number(a.view.hasLeaders));
   }
 
   #possible(names: readonly string[]): readonly ScenarioName[] {
-    return names.filter(isScenarioName).filter((name) => this.#stagesFor(name).length > 0);
+    return names.filter(isScenarioName).filter((name) => this.#contextsFor(name).length > 0);
   }
 
   #allowed(all: Readonly<Record<string, Condition>>, names: readonly string[]): Readonly<Record<string, Condition>> {
     return Object.fromEntries(
-      Object.entries(all).filter(([name, { needs }]) => names.includes(name) && this.#stage.faults.allows(needs)),
+      Object.entries(all).filter(([name, { needs }]) => names.includes(name) && this.#context.faults.allows(needs)),
     );
   }
 
   #choices(names: readonly string[]): readonly Choice[] {
     return this.#possible(names).map((name) => {
       const { interrupts }: Scenario = scenarios[name];
-      return { name, weight: interrupts === undefined ? 1 : weightOfActivity(this.#stage, interrupts) };
+      return { name, weight: interrupts === undefined ? 1 : weightOfActivity(this.#context, interrupts) };
     });
   }
 
   #hasTime(): boolean {
-    const { wait } = this.#stage;
+    const { wait } = this.#context;
     return !wait.isOver() && this.#options.nowMs() + shortestMs < wait.deadlineMs;
   }
 
@@ -420,7 +421,7 @@ export class ScenarioDriver {
 
   /** Bad disks, administrators and the user's own faults do most harm while the leader changes, so those may last. */
   async #nextScheduled(mayLast: boolean): Promise<Release | undefined> {
-    const { wait } = this.#stage;
+    const { wait } = this.#context;
     const isWanted = ({ kind }: ScheduledFault): boolean => !mayLast || !hasSteps(kind);
     const fault =
       this.#take((one) => isWanted(one) && one.atMs + one.forMs >= this.#options.nowMs()) ?? this.#take(isWanted);
@@ -437,11 +438,11 @@ export class ScenarioDriver {
     maxMs = Infinity,
   ): Promise<undefined> {
     if (fault === undefined) return;
-    const leaders = this.#stages.flatMap(({ view }) => view.leaders());
+    const leaders = this.#contexts.flatMap(({ view }) => view.leaders());
     const { done, release } = await this.#options.inject(fault.kind, fault.plan);
     const hit = listOf(fieldsOf(done)['nodes']);
     const { view, load, wait } =
-      this.#stages.find((stage) => stage.view.nodes.some((node) => hit.includes(node))) ?? this.#stage;
+      this.#contexts.find((context) => context.view.nodes.some((node) => hit.includes(node))) ?? this.#context;
     const victims = view.unavailable();
     const isFailover = victims.some((node) => hit.includes(node) && (!view.hasLeaders || leaders.includes(node)));
     if (isFailover && victims.length < majorityOf(view.nodes.length)) await load.untilReplaced(victims);
@@ -451,7 +452,12 @@ export class ScenarioDriver {
   }
 
   /** Resolves to false if the scenario has found no site. `releaseOther` ends a fault that overlaps it. */
-  async #play(base: Stage, name: ScenarioName, phase: 'first' | 'random', releaseOther?: Release): Promise<boolean> {
+  async #play(
+    base: ScenarioContext,
+    name: ScenarioName,
+    phase: 'first' | 'random',
+    releaseOther?: Release,
+  ): Promise<boolean> {
     const { plan, nowMs, beforeScenario, afterScenario, onPlay } = this.#options;
     const isFirst = phase === 'first';
     const isHardest = isFirst && plan.firstAreHardest;
@@ -465,7 +471,7 @@ export class ScenarioDriver {
           ...(this.#missingSkewMs() > 0 && { divergingClocks: firstConditions.divergingClocks }),
         };
     const isAlone = isFirst || (releaseOther === undefined && extraSteps.length + Object.keys(possible).length === 0);
-    const stage: Stage = {
+    const context: ScenarioContext = {
       ...base,
       isHardest,
       hasOptionalSteps: plan.hasOptionalSteps && !isHardest,
@@ -485,13 +491,13 @@ export class ScenarioDriver {
     const startMs = nowMs();
     this.#isOver = !beforeScenario();
     const onEnd = this.#isOver ? undefined : this.#options.onScenario?.(name);
-    const hasMissed = !this.#isOver && (await playComposed(stage, name, options)) === false;
+    const hasMissed = !this.#isOver && (await playComposed(context, name, options)) === false;
     onEnd?.();
     this.#longestScenarioMs = Math.max(this.#longestScenarioMs, nowMs() - startMs);
     if (hasMissed) this.#missedMs += nowMs() - startMs;
     await releaseOther?.();
-    if (!this.#stage.faults.areAllMembers()) this.#isOver ||= (await this.#options.beforeRejoin?.()) === false;
-    this.#isOver ||= !(await restoreMembers(this.#stage)) || !(await afterScenario(stage));
+    if (!this.#context.faults.areAllMembers()) this.#isOver ||= (await this.#options.beforeRejoin?.()) === false;
+    this.#isOver ||= !(await restoreMembers(this.#context)) || !(await afterScenario(context));
     return !hasMissed;
   }
 }

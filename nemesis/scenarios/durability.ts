@@ -5,7 +5,7 @@ import { isSnapshotSite } from '../activities/replicas.ts';
 import { anyFollower, fallBehind } from './catch-up.ts';
 import { interrupt, type Activity } from './interruptions.ts';
 import { durationsMs, odds, renameOdds, updateCounts } from './odds.ts';
-import type { SiteStage, Stage } from './stage.ts';
+import type { SiteContext, ScenarioContext } from './context.ts';
 import {
   chance,
   driveCatchUp,
@@ -25,24 +25,24 @@ import {
  * All nodes lose power right after an update. Other crashes seldom show a missing sync: a killed server keeps its page
  * cache, and one node that has the update restores it. The number of updates varies, since syncs may come in batches.
  */
-export async function powerOutage(stage: Stage): Promise<void> {
-  const { groups, faults, load, random } = stage;
+export async function powerOutage(context: ScenarioContext): Promise<void> {
+  const { groups, faults, load, random } = context;
   const nodes = [...new Set(groups.flatMap(({ view }) => view.nodes))];
-  await load.write([leaderOf(stage), ...stage.view.nodes], 1 + random.int(updateCounts.whileDown));
+  await load.write([leaderOf(context), ...context.view.nodes], 1 + random.int(updateCounts.whileDown));
   const restart = await faults.takeOut('power', nodes);
-  for (const node of nodes) stage.struck.add(node);
+  for (const node of nodes) context.struck.add(node);
   load.nextKey();
   await load.readAfter?.(restart);
 }
 
 /** Each node in turn crashes while it waits for its disk. On a fast disk, a crash seldom meets a write that is not synced. */
-export async function crashesInSyncs(stage: Stage): Promise<void> {
-  const { load, random } = stage;
-  for (const node of othersThan(stage)) {
+export async function crashesInSyncs(context: ScenarioContext): Promise<void> {
+  const { load, random } = context;
+  for (const node of othersThan(context)) {
     const stallMs = random.pick(durationsMs.stall);
-    const speedUp = await slowDisks(stage, [node], () => 2 * stallMs);
-    await keepCalling(stage, stallMs);
-    const restart = await remove(stage, 'crash', [node]);
+    const speedUp = await slowDisks(context, [node], () => 2 * stallMs);
+    await keepCalling(context, stallMs);
+    const restart = await remove(context, 'crash', [node]);
     await speedUp();
     await restart();
     await load.untilServed([node]);
@@ -52,7 +52,7 @@ export async function crashesInSyncs(stage: Stage): Promise<void> {
 const nameChanges: ReadonlySet<string> = new Set(['rename', 'unlink', 'rmdir', 'link']);
 
 /** The second of two consecutive changes of names on a node. A run takes each such pair once. */
-function untriedPair({ view, sites: { catalog }, random }: SiteStage): Target {
+function untriedPair({ view, sites: { catalog }, random }: SiteContext): Target {
   const latest = new Map<NodeId, string>();
   return {
     site: null,
@@ -70,16 +70,16 @@ function untriedPair({ view, sites: { catalog }, random }: SiteStage): Target {
 }
 
 /** Updates and commands lead to snapshots and purges. A follower that catches up installs a snapshot. */
-async function prepareDrive(stage: SiteStage): Promise<Drive> {
-  const { view, faults, load, random } = stage;
-  if (view.nodes.length >= 3 && faults.allows('partition') && chance(stage, renameOdds.inCatchUp)) {
-    const follower = anyFollower(stage);
-    return driveCatchUp(stage, follower, await fallBehind(stage, follower));
+async function prepareDrive(context: SiteContext): Promise<Drive> {
+  const { view, faults, load, random } = context;
+  if (view.nodes.length >= 3 && faults.allows('partition') && chance(context, renameOdds.inCatchUp)) {
+    const follower = anyFollower(context);
+    return driveCatchUp(context, follower, await fallBehind(context, follower));
   }
   const commands = faults.commands('one');
   return async (isDone) => {
     await load.run('update', durationsMs.wait.rareCall / 2, { isDone });
-    if (commands.length > 0 && !isDone()) await runCommand(stage, random.pick(view.nodes), random.pick(commands));
+    if (commands.length > 0 && !isDone()) await runCommand(context, random.pick(view.nodes), random.pick(commands));
     await load.run('update', durationsMs.wait.rareCall / 2, { isDone });
   };
 }
@@ -88,35 +88,35 @@ async function prepareDrive(stage: SiteStage): Promise<Drive> {
  * A node crashes between two renames or unlinks, such as those of one purge. Each is atomic, but their sequence is not.
  * Resolves to whether it has found an untried pair.
  */
-export async function crashBetweenRenames(stage: SiteStage): Promise<boolean> {
-  const { faults } = stage;
-  const { node, release } = await holdDuring(stage, untriedPair(stage), 'node', await prepareDrive(stage));
+export async function crashBetweenRenames(context: SiteContext): Promise<boolean> {
+  const { faults } = context;
+  const { node, release } = await holdDuring(context, untriedPair(context), 'node', await prepareDrive(context));
   if (node !== null) {
     // A power cut might undo the first of the two.
     await faults.takeOut(faults.allows('kill') ? 'kill' : 'power', [node]);
-    stage.struck.add(node);
+    context.struck.add(node);
   }
   await release();
   return node !== null;
 }
 
 /** Other rare calls on files count too, since they belong to background work, such as the purge that follows a snapshot. */
-export function interruptedSnapshot(stage: SiteStage): Promise<boolean> {
-  const { view, sites, random } = stage;
+export function interruptedSnapshot(context: SiteContext): Promise<boolean> {
+  const { view, sites, random } = context;
   const enter: Activity['enter'] = async (stops, endFault) => {
     await endFault?.();
     // The calls of a start or an election are rare too.
-    for (const node of view.nodes) await stage.untilListens(node);
-    await stage.load.untilServed(view.nodes);
+    for (const node of view.nodes) await context.untilListens(node);
+    await context.load.untilServed(view.nodes);
     const snapshotting = new Set<NodeId>();
-    const target = someCall(stage, (site, node) => {
+    const target = someCall(context, (site, node) => {
       if (!view.nodes.includes(node) || site.onDisk === undefined) return false;
       if (!isSnapshotSite(site))
         return sites.catalog.isRare(site) && (snapshotting.has(node) || random.next() < odds.unnamedSnapshot);
       snapshotting.add(node);
       return true;
     });
-    return holdDuring(stage, target, stops, await prepareDrive(stage));
+    return holdDuring(context, target, stops, await prepareDrive(context));
   };
-  return interrupt(stage, { name: 'snapshot', enter, turnsMax: 2 });
+  return interrupt(context, { name: 'snapshot', enter, turnsMax: 2 });
 }

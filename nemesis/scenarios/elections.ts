@@ -9,7 +9,7 @@ import { majorityOf } from '../topology.ts';
 import { electionCalls, writeUncommitted } from './failovers.ts';
 import { interrupt, type Activity } from './interruptions.ts';
 import { durationsMs, electionOdds, updateCounts, type Removal } from './odds.ts';
-import { hasSites, type Stage } from './stage.ts';
+import { hasSites, type ScenarioContext } from './context.ts';
 import {
   chance,
   holdDuring,
@@ -39,11 +39,11 @@ export function callsOfWinner(nodes: number): Target['matches'] {
 }
 
 /** The followers may not know that the last updates are committed, and the leader may have more. */
-async function removeLeader(stage: Stage, how: Removal, leader: NodeId): Promise<Release> {
-  const { load, random } = stage;
+async function removeLeader(context: ScenarioContext, how: Removal, leader: NodeId): Promise<Release> {
+  const { load, random } = context;
   await load.burst('update', leader, 1 + random.int(updateCounts.racing), random.pick(electionOdds.lastUpdatesMs));
-  const bringBack = await remove(stage, how, [leader]);
-  if (chance(stage, electionOdds.uncommitted)) await writeUncommitted(stage, leader);
+  const bringBack = await remove(context, how, [leader]);
+  if (chance(context, electionOdds.uncommitted)) await writeUncommitted(context, leader);
   return bringBack;
 }
 
@@ -53,16 +53,21 @@ interface Recognizer {
   readonly byStatus: () => () => NodeId | undefined;
 }
 
-function failovers(stage: Stage, name: 'election' | 'newLeader', how: Removal, recognizer: Recognizer): Activity {
-  const { view, wait, random } = stage;
-  let absent = { node: leaderOf(stage), bringBack: noRelease };
+function failovers(
+  context: ScenarioContext,
+  name: 'election' | 'newLeader',
+  how: Removal,
+  recognizer: Recognizer,
+): Activity {
+  const { view, wait, random } = context;
+  let absent = { node: leaderOf(context), bringBack: noRelease };
   let latest = absent.node;
   /** The node that was interrupted last stays out, and the one before it returns. */
   const causeElection = async (endFault: Release | null): Promise<void> => {
     const { node, bringBack } = absent;
-    absent = { node: latest, bringBack: endFault ?? (await removeLeader(stage, how, latest)) };
+    absent = { node: latest, bringBack: endFault ?? (await removeLeader(context, how, latest)) };
     await bringBack();
-    if (endFault !== null && node !== latest) await stage.untilListens(node);
+    if (endFault !== null && node !== latest) await context.untilListens(node);
   };
   return {
     name,
@@ -72,7 +77,7 @@ function failovers(stage: Stage, name: 'election' | 'newLeader', how: Removal, r
     },
     async enter(stops, endFault) {
       await causeElection(endFault);
-      if (!hasSites(stage)) {
+      if (!hasSites(context)) {
         const find = recognizer.byStatus();
         // If no status shows elections, a random moment of the failover has to do.
         const limitMs = view.hasLeaders ? wait.electionMs() : wait.failoverMs() * (0.5 + random.next());
@@ -87,21 +92,21 @@ function failovers(stage: Stage, name: 'election' | 'newLeader', how: Removal, r
         site: null,
         matches: (node, ...place) => node !== absent.node && view.nodes.includes(node) && matches(node, ...place),
       };
-      const held = await holdDuring(stage, target, stops, (isHeld) => wait.until(isHeld, wait.electionMs()));
+      const held = await holdDuring(context, target, stops, (isHeld) => wait.until(isHeld, wait.electionMs()));
       latest = held.node ?? latest;
       return held;
     },
   };
 }
 
-async function elections(stage: Stage, how: Removal): Promise<Activity> {
-  const { view } = stage;
-  const isOfElection = hasSites(stage) ? await electionCalls(stage, othersThan(stage, leaderOf(stage))) : null;
-  return failovers(stage, 'election', how, {
+async function elections(context: ScenarioContext, how: Removal): Promise<Activity> {
+  const { view } = context;
+  const isOfElection = hasSites(context) ? await electionCalls(context, othersThan(context, leaderOf(context))) : null;
+  return failovers(context, 'election', how, {
     bySites() {
       let hasBegun = false;
       let left = Math.floor(
-        logUniform(stage, { least: 1, most: electionOdds.callsPerVoter * (view.nodes.length - 1) }),
+        logUniform(context, { least: 1, most: electionOdds.callsPerVoter * (view.nodes.length - 1) }),
       );
       return (node, site) => (hasBegun ||= isOfElection?.(node, site) === true) && --left === 0;
     },
@@ -112,27 +117,27 @@ async function elections(stage: Stage, how: Removal): Promise<Activity> {
   });
 }
 
-export async function interruptedElection(stage: Stage): Promise<void> {
-  await interrupt(stage, await elections(stage, 'any'));
+export async function interruptedElection(context: ScenarioContext): Promise<void> {
+  await interrupt(context, await elections(context, 'any'));
 }
 
 /** The one interruption that a short test has time for: a node restarts when it may have voted and not stored that. */
-export async function crashInElection(stage: Stage): Promise<void> {
-  const voters = othersThan(stage, leaderOf(stage));
-  const { enter } = await elections(stage, 'crash');
+export async function crashInElection(context: ScenarioContext): Promise<void> {
+  const voters = othersThan(context, leaderOf(context));
+  const { enter } = await elections(context, 'crash');
   const { node, release } = await enter('node', null);
-  const restart = await remove(stage, 'crash', [node ?? stage.random.pick(voters)]);
+  const restart = await remove(context, 'crash', [node ?? context.random.pick(voters)]);
   await release();
   await restart();
-  await stage.load.untilServed(voters);
+  await context.load.untilServed(voters);
 }
 
-export async function interruptedNewLeader(stage: Stage): Promise<void> {
-  const { view, faults, wait, random } = stage;
+export async function interruptedNewLeader(context: ScenarioContext): Promise<void> {
+  const { view, faults, wait, random } = context;
   // Otherwise the first commit is over before a status shows the leader.
-  if (!hasSites(stage) && faults.allows('slowSync'))
-    await slowDisks(stage, view.nodes, () => Math.ceil(wait.failoverMs() / 10));
-  const newLeaders = failovers(stage, 'newLeader', 'any', {
+  if (!hasSites(context) && faults.allows('slowSync'))
+    await slowDisks(context, view.nodes, () => Math.ceil(wait.failoverMs() / 10));
+  const newLeaders = failovers(context, 'newLeader', 'any', {
     bySites() {
       const isOfWinner = callsOfWinner(view.nodes.length);
       let left: number = random.pick(electionOdds.callsOfWinner);
@@ -140,5 +145,5 @@ export async function interruptedNewLeader(stage: Stage): Promise<void> {
     },
     byStatus: () => view.watchSuccessor([]),
   });
-  await interrupt(stage, newLeaders);
+  await interrupt(context, newLeaders);
 }

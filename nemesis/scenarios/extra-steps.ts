@@ -6,7 +6,7 @@
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import { someEdges, split } from '../topology.ts';
 import { composition, durationsMs, odds } from './odds.ts';
-import { hasSites, type Stage } from './stage.ts';
+import { hasSites, type ScenarioContext } from './context.ts';
 import {
   anyCall,
   atFunction,
@@ -27,57 +27,58 @@ const eventDelaysMs = [1, 5, 20] as const;
 const awaitedFunctions = 4;
 const flaps = 6;
 
-const lengthMs = ({ random, wait }: Stage): number => Math.round(random.pick(composition.lengths) * wait.failoverMs());
-const linger = (stage: Stage) => keepCalling(stage, lengthMs(stage));
+const lengthMs = ({ random, wait }: ScenarioContext): number =>
+  Math.round(random.pick(composition.lengths) * wait.failoverMs());
+const linger = (context: ScenarioContext) => keepCalling(context, lengthMs(context));
 
-export async function restart(stage: Stage, node: NodeId): Promise<void> {
+export async function restart(context: ScenarioContext, node: NodeId): Promise<void> {
   // Otherwise a crash seldom meets a write that is not synced.
-  if (stage.faults.allows('slowSync') && stage.random.next() < 0.5) {
-    await slowDisks(stage, [node], () => 2 * composition.leadMs);
-    await stage.load.run('update', composition.leadMs);
+  if (context.faults.allows('slowSync') && context.random.next() < 0.5) {
+    await slowDisks(context, [node], () => 2 * composition.leadMs);
+    await context.load.run('update', composition.leadMs);
   }
-  await remove(stage, 'crash', [node]);
-  if (stage.random.next() < 0.5) await linger(stage);
+  await remove(context, 'crash', [node]);
+  if (context.random.next() < 0.5) await linger(context);
 }
 
-export const cleanRestart = (stage: Stage, node: NodeId): Promise<unknown> => shutDown(stage, [node]);
+export const cleanRestart = (context: ScenarioContext, node: NodeId): Promise<unknown> => shutDown(context, [node]);
 
-export async function suspend(stage: Stage, node: NodeId): Promise<void> {
-  await remove(stage, 'suspend', [node]);
-  await linger(stage);
+export async function suspend(context: ScenarioContext, node: NodeId): Promise<void> {
+  await remove(context, 'suspend', [node]);
+  await linger(context);
 }
 
 /** The longer syncs outlast an election. With the shorter ones, writes pile up behind the disk. */
-export async function slowSync(stage: Stage, node: NodeId): Promise<void> {
-  const { load, random, view } = stage;
-  const ms = lengthMs(stage);
+export async function slowSync(context: ScenarioContext, node: NodeId): Promise<void> {
+  const { load, random, view } = context;
+  const ms = lengthMs(context);
   const syncMs = Math.ceil(ms * random.pick([0.03, 0.2, 1, 1]));
-  await slowDisks(stage, random.pick([[node], [node], othersThan(stage, node), view.nodes]), () => syncMs);
+  await slowDisks(context, random.pick([[node], [node], othersThan(context, node), view.nodes]), () => syncMs);
   load.start('update');
-  await keepCalling(stage, ms);
+  await keepCalling(context, ms);
 }
 
-export async function slowNode(stage: Stage, node: NodeId): Promise<void> {
-  await stage.faults.inject({ kind: 'pause', node, perEventMs: stage.random.pick(eventDelaysMs) });
-  await linger(stage);
+export async function slowNode(context: ScenarioContext, node: NodeId): Promise<void> {
+  await context.faults.inject({ kind: 'pause', node, perEventMs: context.random.pick(eventDelaysMs) });
+  await linger(context);
 }
 
 /** The node keeps its links to some of its peers. */
-export async function partialCut(stage: Stage, node: NodeId): Promise<void> {
-  const peers = othersThan(stage, node);
-  const edges = split([[node], peers.slice(1 + stage.random.int(peers.length - 1))]);
-  await stage.faults.start('partition', { shape: 'random', edges });
-  await keepCalling(stage, stage.wait.failoverMs() + lengthMs(stage));
+export async function partialCut(context: ScenarioContext, node: NodeId): Promise<void> {
+  const peers = othersThan(context, node);
+  const edges = split([[node], peers.slice(1 + context.random.int(peers.length - 1))]);
+  await context.faults.start('partition', { shape: 'random', edges });
+  await keepCalling(context, context.wait.failoverMs() + lengthMs(context));
 }
 
-export async function oneWayCut(stage: Stage, node: NodeId): Promise<void> {
-  await stage.faults.start('partition', { shape: stage.random.pick(['one-way-in', 'one-way-out']), node });
-  await linger(stage);
+export async function oneWayCut(context: ScenarioContext, node: NodeId): Promise<void> {
+  await context.faults.start('partition', { shape: context.random.pick(['one-way-in', 'one-way-out']), node });
+  await linger(context);
 }
 
 /** Other links are cut every moment, so that each election and each update reaches other nodes. */
-export async function flappingLinks(stage: Stage): Promise<void> {
-  const { faults, view, wait, random } = stage;
+export async function flappingLinks(context: ScenarioContext): Promise<void> {
+  const { faults, view, wait, random } = context;
   let heal = noRelease;
   for (let i = 0; i < flaps; i++) {
     const nodes = random.shuffle(view.nodes);
@@ -87,75 +88,75 @@ export async function flappingLinks(stage: Stage): Promise<void> {
     const healPrevious = heal;
     heal = await faults.start('partition', { shape: 'random', edges });
     await healPrevious();
-    await keepCalling(stage, random.pick([0.1, 0.3, 1.2]) * wait.failoverMs());
+    await keepCalling(context, random.pick([0.1, 0.3, 1.2]) * wait.failoverMs());
   }
 }
 
 /** The messages of one link, or all from or to the node, arrive late. Unlike a one-way cut, that stalls TCP in only one direction. */
-export async function delayMessages(stage: Stage, node: NodeId): Promise<void> {
-  const { faults, random } = stage;
-  const peers = othersThan(stage, node).slice(0, random.pick([1, Infinity]));
+export async function delayMessages(context: ScenarioContext, node: NodeId): Promise<void> {
+  const { faults, random } = context;
+  const peers = othersThan(context, node).slice(0, random.pick([1, Infinity]));
   const isIncoming = random.next() < 0.5;
   await faults.inject({ kind: 'packet', clogged: peers.map((peer) => (isIncoming ? [peer, node] : [node, peer])) });
-  await linger(stage);
+  await linger(context);
 }
 
 /** One connection to the node is reset or silently dropped. The next one may break or hang as it opens. */
-export async function breakConnection(stage: Stage, node: NodeId): Promise<void> {
-  const { faults, random } = stage;
+export async function breakConnection(context: ScenarioContext, node: NodeId): Promise<void> {
+  const { faults, random } = context;
   const one = { kind: 'connection', node, share: 0.5, times: 1, isSilent: random.next() < 0.5 } as const;
   if (random.next() < 0.5)
     await faults.inject({ ...one, hits: 'handshake', how: random.pick(['reset', 'reset', 'late']) });
   await faults.inject({ ...one, hits: random.pick(['open', 'message']), how: 'reset' });
-  await linger(stage);
+  await linger(context);
 }
 
 /** It outlasts a failover, so the peer may replace the connection, whose old messages then arrive after newer ones. */
-export async function blackholeConnection(stage: Stage, node: NodeId): Promise<void> {
-  await blackhole(stage, node);
-  stage.struck.add(node);
-  await keepCalling(stage, stage.wait.failoverMs() + lengthMs(stage));
+export async function blackholeConnection(context: ScenarioContext, node: NodeId): Promise<void> {
+  await blackhole(context, node);
+  context.struck.add(node);
+  await keepCalling(context, context.wait.failoverMs() + lengthMs(context));
 }
 
-export async function clockJump(stage: Stage, node: NodeId): Promise<void> {
-  const offsetMs = stage.random.pick([-1, 1]) * stage.random.pick(clockJumpsMs);
-  await stage.faults.start('clock', { shape: 'jump', nodes: [node], offsetMs });
-  await linger(stage);
+export async function clockJump(context: ScenarioContext, node: NodeId): Promise<void> {
+  const offsetMs = context.random.pick([-1, 1]) * context.random.pick(clockJumpsMs);
+  await context.faults.start('clock', { shape: 'jump', nodes: [node], offsetMs });
+  await linger(context);
 }
 
 /** A command for the node, or one that only the leader takes. */
-export function anyCommandAt({ faults, view, random }: Stage, node: NodeId) {
+export function anyCommandAt({ faults, view, random }: ScenarioContext, node: NodeId) {
   const [leader = node] = view.leaders();
   const name = random.pick([...new Set([...faults.commands('one'), ...faults.commands('leader')])]);
   return { name, at: faults.commands('one').includes(name) ? node : leader };
 }
 
-export async function command(stage: Stage, node: NodeId): Promise<void> {
-  const { at, name } = anyCommandAt(stage, node);
-  await runCommand(stage, at, name);
-  await stage.wait.sleep(durationsMs.gap);
+export async function command(context: ScenarioContext, node: NodeId): Promise<void> {
+  const { at, name } = anyCommandAt(context, node);
+  await runCommand(context, at, name);
+  await context.wait.sleep(durationsMs.gap);
 }
 
 /** The node leaves, and joins again when the step ends. */
-export async function leaveAndJoin(stage: Stage, node: NodeId): Promise<void> {
-  await stage.faults.start('membership', {
+export async function leaveAndJoin(context: ScenarioContext, node: NodeId): Promise<void> {
+  await context.faults.start('membership', {
     shape: 'remove',
     isUrgent: true,
-    steps: [othersThan(stage, node).toSorted()],
+    steps: [othersThan(context, node).toSorted()],
   });
-  await linger(stage);
+  await linger(context);
 }
 
 /** Reads and updates that meet the node in its present state. */
-export const callBurst = ({ load, random }: Stage, node: NodeId): Promise<unknown> =>
+export const callBurst = ({ load, random }: ScenarioContext, node: NodeId): Promise<unknown> =>
   load.burst(random.pick(['read', 'update', 'any']), node, random.pick([2, 8]), durationsMs.call);
 
 /** A thread stops in code that an undisturbed cluster does not run, as that of elections and snapshots. Its node may then crash. */
-export async function holdThread(stage: Stage, node: NodeId): Promise<void> {
-  if (!hasSites(stage)) return;
-  const { sites, wait, random } = stage;
+export async function holdThread(context: ScenarioContext, node: NodeId): Promise<void> {
+  if (!hasSites(context)) return;
+  const { sites, wait, random } = context;
   const { catalog } = sites;
-  const targets = [anyCall(stage, odds.take, (site, at) => at === node && catalog.isRare(site))];
+  const targets = [anyCall(context, odds.take, (site, at) => at === node && catalog.isRare(site))];
   for (let i = 0; i < awaitedFunctions; i++) {
     const entry = catalog.drawFunction(random, ({ activity }) => !['idle', 'read', 'update'].includes(activity));
     if (entry === undefined) break;
@@ -169,18 +170,18 @@ export async function holdThread(stage: Stage, node: NodeId): Promise<void> {
   for (const { site } of reached()) catalog.noteTrial(site);
   const [first] = reached();
   if (first !== undefined) {
-    await linger(stage);
-    if (waysToRemove(stage, 'crash').length > 0 && random.next() < 0.3) await remove(stage, 'crash', [first.node]);
+    await linger(context);
+    if (waysToRemove(context, 'crash').length > 0 && random.next() < 0.3) await remove(context, 'crash', [first.node]);
   }
   for (const { end } of holds) await end();
 }
 
 /** Any of the run's faults in any shape, also one of the user's. Those that strike again and again come more often. */
-export async function anyFault(stage: Stage): Promise<void> {
-  const { faults, random, wait } = stage;
+export async function anyFault(context: ScenarioContext): Promise<void> {
+  const { faults, random, wait } = context;
   const { kind, shapes, draw } = random.pick(faults.transient);
   const repeating = shapes.filter((shape) => kind.repeating?.includes(shape) === true);
   const shape = random.pick(repeating.length > 0 && random.next() < 0.5 ? repeating : shapes);
   await faults.start(kind.name, draw(random, shape));
-  await keepCalling(stage, wait.failoverMs() + lengthMs(stage));
+  await keepCalling(context, wait.failoverMs() + lengthMs(context));
 }

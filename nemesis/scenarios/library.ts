@@ -16,7 +16,7 @@ import { crashInElection, interruptedElection, interruptedNewLeader } from './el
 import { storm } from './storm.ts';
 import * as failovers from './failovers.ts';
 import * as maintenance from './maintenance.ts';
-import { hasSites, type SiteStage, type Stage } from './stage.ts';
+import { hasSites, type SiteContext, type ScenarioContext } from './context.ts';
 import { waysToRemove } from './steps.ts';
 import type { DiskFaultClass } from '../../src/definitions/bad-disk.ts';
 import { longOutages, outlastLease } from './long-outages.ts';
@@ -25,19 +25,19 @@ import * as tiers from './tiers.ts';
 
 const survives =
   (name: DiskFaultClass) =>
-  ({ disk }: Stage): boolean =>
+  ({ disk }: ScenarioContext): boolean =>
     disk?.classes.includes(name) === true;
 
 const allowing =
   (kind: string) =>
-  (stage: Stage): boolean =>
-    stage.faults.allows(kind);
+  (context: ScenarioContext): boolean =>
+    context.faults.allows(kind);
 
 const capabilities = {
-  remove: (stage) => waysToRemove(stage, 'any').length > 0,
-  crash: (stage) => waysToRemove(stage, 'crash').length > 0,
-  suspend: (stage) => waysToRemove(stage, 'suspend').length > 0,
-  isolate: (stage) => waysToRemove(stage, 'isolate').length > 0,
+  remove: (context) => waysToRemove(context, 'any').length > 0,
+  crash: (context) => waysToRemove(context, 'crash').length > 0,
+  suspend: (context) => waysToRemove(context, 'suspend').length > 0,
+  isolate: (context) => waysToRemove(context, 'isolate').length > 0,
   pause: allowing('pause'),
   power: allowing('power'),
   partition: allowing('partition'),
@@ -60,7 +60,7 @@ const capabilities = {
   maintenance: ({ load }) => load.prepareMaintenance !== undefined,
   sites: hasSites,
   // Sites show an election even if no node reports its role.
-  elections: (stage) => stage.view.hasLeaders || hasSites(stage),
+  elections: (context) => context.view.hasLeaders || hasSites(context),
   errors: survives('errors'),
   hangs: survives('hangs'),
   corruption: survives('corruption'),
@@ -68,13 +68,13 @@ const capabilities = {
   functions: ({ sites }) => sites?.catalog.hasFunctions === true,
   unknownTimeouts: ({ outageMs }) => outageMs > 0,
   roles: ({ groups }) => groups.length > 1,
-  tiers: (stage) => tiers.otherTiers(stage).length > 0,
+  tiers: (context) => tiers.otherTiers(context).length > 0,
   proxies: ({ hasClients }) => !hasClients,
-} satisfies Record<string, (stage: Stage) => boolean>;
+} satisfies Record<string, (context: ScenarioContext) => boolean>;
 
 export interface Scenario {
   /** Resolves to false if it has found no site for its faults. Only extra steps use `node`. */
-  readonly run: (stage: Stage, node: NodeId) => Promise<unknown>;
+  readonly run: (context: ScenarioContext, node: NodeId) => Promise<unknown>;
   readonly needs: readonly (keyof typeof capabilities)[];
   readonly minNodes: number;
   /** Its odds are multiplied by this whenever it finds no site. */
@@ -84,11 +84,11 @@ export interface Scenario {
 }
 
 const atSites = (
-  run: (stage: SiteStage) => Promise<boolean>,
+  run: (context: SiteContext) => Promise<boolean>,
   decay: number,
   ...needs: Scenario['needs']
 ): Scenario => ({
-  run: async (stage) => hasSites(stage) && run(stage),
+  run: async (context) => hasSites(context) && run(context),
   needs: ['sites', ...needs],
   minNodes: 1,
   decay,
@@ -161,8 +161,8 @@ export const scenarios = {
   minorityGrows: { run: maintenance.minorityGrows, needs: ['membership', 'isolate'], minNodes: 5 },
   changeMembers: { run: maintenance.changeMembers, needs: ['membership'], minNodes: 3 },
   atFunction: atSites(faultAtFunction, 1, 'functions'),
-  atCommonCall: atSites((stage) => faultAtCall(stage, 'commonCall'), 0.5),
-  atRareCall: atSites((stage) => faultAtCall(stage, 'rareCall'), 0.5),
+  atCommonCall: atSites((context) => faultAtCall(context, 'commonCall'), 0.5),
+  atRareCall: atSites((context) => faultAtCall(context, 'rareCall'), 0.5),
   crashBetweenRenames: atSites(crashBetweenRenames, 0.2, 'crash'),
   inCommand: atSites(faultInCommand, 0.85, 'command'),
   restart: { run: extra.restart, needs: ['crash'], minNodes: 1 },
@@ -199,14 +199,17 @@ export function needsElections(name: string): boolean {
   return scenario?.needs.includes('elections') === true;
 }
 
-export const isPossible = (stage: Stage, { needs, minNodes }: Scenario): boolean =>
-  stage.view.nodes.length >= minNodes && needs.every((need) => capabilities[need](stage));
+export const isPossible = (context: ScenarioContext, { needs, minNodes }: Scenario): boolean =>
+  context.view.nodes.length >= minNodes && needs.every((need) => capabilities[need](context));
 
 /**
  * The least that a test has to play, in this order, each with the groups that need it. However slow the system is, a run
  * that may overrun its time plays all of them.
  */
-export const essentials: readonly (readonly [ScenarioName, (stage: Stage, mayOverrun: boolean) => boolean])[] = [
+export const essentials: readonly (readonly [
+  ScenarioName,
+  (context: ScenarioContext, mayOverrun: boolean) => boolean,
+])[] = [
   ['mixedMajority', ({ toleratesMinority }) => toleratesMinority],
   // Only the plans of workloads with moving sessions list it.
   ['laggingReplicas', ({ hasClients }) => hasClients],

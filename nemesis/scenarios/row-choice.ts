@@ -3,7 +3,7 @@
 import { key, random } from '../../src/core/random.ts';
 import type { FaultPlan } from '../fault.ts';
 import { drawRow, type FaultRow, type FaultTable } from '../selection/fault-rows.ts';
-import type { Stage } from './stage.ts';
+import type { ScenarioContext } from './context.ts';
 
 /** A row that stays empty after this many faults gets no more, since its effect may be impossible to measure. */
 const attemptsMax = 2;
@@ -15,14 +15,14 @@ const readyWithinMs = 4000;
 export class RowChoice {
   /** Null if the plan does not fill it. */
   readonly #table: FaultTable | null;
-  readonly #stage: Stage;
+  readonly #context: ScenarioContext;
   readonly #seed: number;
   readonly #attempts = new Map<string, number>();
   #draws = 0;
 
-  constructor(table: FaultTable | null, stage: Stage, seed: number) {
+  constructor(table: FaultTable | null, context: ScenarioContext, seed: number) {
     this.#table = table;
-    this.#stage = stage;
+    this.#context = context;
     this.#seed = seed;
   }
 
@@ -49,7 +49,7 @@ export class RowChoice {
 
   /** Undefined if the moment does not come. */
   async drawWhenReady(row: FaultRow): Promise<FaultPlan | undefined> {
-    const { wait, faults, groups } = this.#stage;
+    const { wait, faults, groups } = this.#context;
     const attempt = this.#attemptsAt(row) + 1;
     this.#attempts.set(row.name, attempt);
     this.#draws++;

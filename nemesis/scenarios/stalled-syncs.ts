@@ -4,19 +4,19 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import { allDone } from '../background.ts';
 import type { Release } from '../fault.ts';
 import { stalledSyncOdds } from './odds.ts';
-import { hasSites, type Stage } from './stage.ts';
+import { hasSites, type ScenarioContext } from './context.ts';
 import { noRelease, stopAt } from './steps.ts';
 
 /** Resolves when a stall has begun, or `isOver`. Without sites, the node's whole disk stalls at a random time. */
-async function nextStall(stage: Stage, node: NodeId, isOver: () => boolean): Promise<Release> {
-  const { view, faults, wait, random } = stage;
+async function nextStall(context: ScenarioContext, node: NodeId, isOver: () => boolean): Promise<Release> {
+  const { view, faults, wait, random } = context;
   const { rareSync, commonSync, gap, atChange } = stalledSyncOdds;
-  if (hasSites(stage))
+  if (hasSites(context))
     return stopAt(
-      stage,
+      context,
       node,
       'thread',
-      (site) => site.kind === 'sync' && random.next() < (stage.sites.catalog.isRare(site) ? rareSync : commonSync),
+      (site) => site.kind === 'sync' && random.next() < (context.sites.catalog.isRare(site) ? rareSync : commonSync),
       (isHeld) => wait.until(() => isHeld() || isOver(), Infinity),
     );
   const status = random.next() < atChange ? view.statusOf(node) : null;
@@ -26,14 +26,14 @@ async function nextStall(stage: Stage, node: NodeId, isOver: () => boolean): Pro
 }
 
 /** Goes on until the returned function is called. */
-export function stallSyncs(stage: Stage): Release {
-  const { view, wait, random } = stage;
+export function stallSyncs(context: ScenarioContext): Release {
+  const { view, wait, random } = context;
   let hasEnded = false;
   const isOver = (): boolean => hasEnded || wait.isOver();
   const work = allDone(
     view.nodes.map(async (node) => {
       while (!isOver()) {
-        const resume = await nextStall(stage, node, isOver);
+        const resume = await nextStall(context, node, isOver);
         await wait.until(isOver, random.pick(stalledSyncOdds.lengths) * wait.failoverMs());
         await resume();
       }

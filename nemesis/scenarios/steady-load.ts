@@ -1,6 +1,6 @@
 /** The load of clients that follow their workload's generator. A scenario can only wait for what they do. */
 
-import type { Load } from './stage.ts';
+import type { Load } from './context.ts';
 import type { Waits } from './waits.ts';
 
 const nothing = (): Promise<void> => Promise.resolve();

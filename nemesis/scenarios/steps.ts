@@ -7,40 +7,40 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultPlan, Release } from '../fault.ts';
 import { edgesOf, minorityOf, separate } from '../topology.ts';
 import { byLoad, durationsMs, odds, type Removal } from './odds.ts';
-import { hasSites, type RemovalKind, type SiteStage, type Stage } from './stage.ts';
+import { hasSites, type RemovalKind, type SiteContext, type ScenarioContext } from './context.ts';
 
 export const noRelease: Release = () => Promise.resolve();
 
 /** Whether to take an optional step. */
-export const chance = ({ random, hasOptionalSteps }: Stage, probability: number): boolean =>
+export const chance = ({ random, hasOptionalSteps }: ScenarioContext, probability: number): boolean =>
   hasOptionalSteps && random.next() < probability;
 
 /** Each order of magnitude in the range is equally likely. */
-export const logUniform = ({ random }: Stage, { least, most }: { least: number; most: number }): number =>
+export const logUniform = ({ random }: ScenarioContext, { least, most }: { least: number; most: number }): number =>
   least * (most / least) ** random.next();
 
 /** A leader that can serve, or else any node that can. */
-export function leaderOf({ view, random }: Stage): NodeId {
+export function leaderOf({ view, random }: ScenarioContext): NodeId {
   const available = [view.leaders(), view.nodes].map((nodes) => nodes.filter((node) => view.isAvailable(node)));
   return random.pick(available.find(({ length }) => length > 0) ?? view.nodes);
 }
 
 /** In random order. */
-export const othersThan = ({ view, random }: Stage, ...nodes: readonly NodeId[]): readonly NodeId[] =>
+export const othersThan = ({ view, random }: ScenarioContext, ...nodes: readonly NodeId[]): readonly NodeId[] =>
   random.shuffle(view.nodes.filter((node) => !nodes.includes(node)));
 
 /** The first of these nodes, as many as leave a bare majority. */
-export const minorityAmong = ({ view }: Stage, nodes: readonly NodeId[]): readonly NodeId[] =>
+export const minorityAmong = ({ view }: ScenarioContext, nodes: readonly NodeId[]): readonly NodeId[] =>
   nodes.slice(0, Math.max(1, minorityOf(view.nodes.length)));
 
 /** The faults of the run that remove a node in this way, the hardest first. */
-export const waysToRemove = ({ load, faults }: Stage, how: Removal) =>
+export const waysToRemove = ({ load, faults }: ScenarioContext, how: Removal) =>
   Object.entries(byLoad[load.kind].removals[how]).flatMap(([kind, weight]) =>
     faults.allows(kind) ? [{ kind: kind as RemovalKind, weight }] : [],
   );
 
 /** Starts a fault whose end does not wait for a measurement. */
-export async function startSampled({ faults }: Stage, kind: string, plan: FaultPlan): Promise<Release> {
+export async function startSampled({ faults }: ScenarioContext, kind: string, plan: FaultPlan): Promise<Release> {
   let release = noRelease;
   await faults.withoutWaiting(async () => {
     release = await faults.start(kind, plan);
@@ -49,18 +49,22 @@ export async function startSampled({ faults }: Stage, kind: string, plan: FaultP
 }
 
 /** Queues the messages on these edges. Unlike after a partition, TCP delivers them as soon as the fault ends. */
-export const clog = ({ faults }: Stage, clogged: readonly Edge[]): Promise<Release> =>
+export const clog = ({ faults }: ScenarioContext, clogged: readonly Edge[]): Promise<Release> =>
   faults.inject({ kind: 'packet', clogged });
 
-const queuesMessages = (stage: Stage): boolean =>
-  stage.faults.allows('clog') && chance(stage, byLoad[stage.load.kind].clog);
+const queuesMessages = (context: ScenarioContext): boolean =>
+  context.faults.allows('clog') && chance(context, byLoad[context.load.kind].clog);
 
 /** Drops or queues the messages on these edges. */
-export const cutLinks = (stage: Stage, edges: readonly Edge[]): Promise<Release> =>
-  queuesMessages(stage) ? clog(stage, edges) : stage.faults.inject({ kind: 'partition', edges });
+export const cutLinks = (context: ScenarioContext, edges: readonly Edge[]): Promise<Release> =>
+  queuesMessages(context) ? clog(context, edges) : context.faults.inject({ kind: 'partition', edges });
 
 /** Makes each sync on these nodes take `syncMs()` longer. */
-export const slowDisks = ({ faults }: Stage, nodes: readonly NodeId[], syncMs: () => number): Promise<Release> =>
+export const slowDisks = (
+  { faults }: ScenarioContext,
+  nodes: readonly NodeId[],
+  syncMs: () => number,
+): Promise<Release> =>
   nodes.length === 0
     ? Promise.resolve(noRelease)
     : faults.inject(
@@ -68,29 +72,29 @@ export const slowDisks = ({ faults }: Stage, nodes: readonly NodeId[], syncMs: (
       );
 
 /** If the node has a new version, its next start uses that. */
-export async function upgrade({ faults }: Stage, node: NodeId): Promise<void> {
+export async function upgrade({ faults }: ScenarioContext, node: NodeId): Promise<void> {
   if (!faults.mayUpgrade(node)) return;
   const end = await faults.inject({ kind: 'upgrade', node, to: 'new' });
   await end();
 }
 
-export async function shutDown({ faults, struck }: Stage, nodes: readonly NodeId[]): Promise<Release> {
+export async function shutDown({ faults, struck }: ScenarioContext, nodes: readonly NodeId[]): Promise<Release> {
   for (const node of nodes) struck.add(node);
   return faults.takeOut('shutdown', nodes);
 }
 
 /** Resets all connections between the node and its peers, with whatever they have yet to deliver. Its clients keep their sessions and streams. */
-export async function resetConnections(stage: Stage, node: NodeId): Promise<void> {
-  if (!stage.faults.allows('connection')) return;
+export async function resetConnections(context: ScenarioContext, node: NodeId): Promise<void> {
+  if (!context.faults.allows('connection')) return;
   const all = { kind: 'connection', hits: 'open', how: 'reset', share: 1, times: 1000 } as const;
-  for (const [from, to] of edgesOf(node, stage.view.nodes)) {
-    const end = await stage.faults.inject({ ...all, node: to, from });
+  for (const [from, to] of edgesOf(node, context.view.nodes)) {
+    const end = await context.faults.inject({ ...all, node: to, from });
     await end();
   }
 }
 
 /** One connection to the node loses all packets, while new ones work. A message mostly selects a busy one. */
-export const blackhole = ({ faults, random }: Stage, node: NodeId): Promise<Release> =>
+export const blackhole = ({ faults, random }: ScenarioContext, node: NodeId): Promise<Release> =>
   faults.inject({
     kind: 'connection',
     node,
@@ -102,30 +106,30 @@ export const blackhole = ({ faults, random }: Stage, node: NodeId): Promise<Rele
   });
 
 /** Lets the current faults last, with a few calls. */
-export const keepCalling = ({ load }: Stage, ms: number, isDone?: () => boolean): Promise<unknown> =>
+export const keepCalling = ({ load }: ScenarioContext, ms: number, isDone?: () => boolean): Promise<unknown> =>
   load.run('any', ms, { sparse: 8, ...(isDone && { isDone }) });
 
 /**
  * Takes the nodes out. Behind a partition they still reach each other. One that crashes may restart with its new version,
  * and has to recover what the old one has left.
  */
-export async function remove(stage: Stage, how: Removal, nodes: readonly NodeId[]): Promise<Release> {
-  const { faults, random } = stage;
-  const ways = waysToRemove(stage, how);
-  const kind = (stage.isHardest && how !== 'any' ? ways[0] : pickWeighted(ways, random))?.kind;
+export async function remove(context: ScenarioContext, how: Removal, nodes: readonly NodeId[]): Promise<Release> {
+  const { faults, random } = context;
+  const ways = waysToRemove(context, how);
+  const kind = (context.isHardest && how !== 'any' ? ways[0] : pickWeighted(ways, random))?.kind;
   if (kind === undefined) return noRelease;
-  if (stage.sites?.catalog.activity === 'idle') stage.sites.catalog.activity = 'failover';
+  if (context.sites?.catalog.activity === 'idle') context.sites.catalog.activity = 'failover';
   for (const node of nodes) {
-    stage.struck.add(node);
-    if (['kill', 'power'].includes(kind) && chance(stage, odds.upgrade)) await upgrade(stage, node);
+    context.struck.add(node);
+    if (['kill', 'power'].includes(kind) && chance(context, odds.upgrade)) await upgrade(context, node);
   }
-  return kind === 'partition' && queuesMessages(stage)
-    ? clog(stage, separate(nodes, faults.machines))
+  return kind === 'partition' && queuesMessages(context)
+    ? clog(context, separate(nodes, faults.machines))
     : faults.takeOut(kind, nodes);
 }
 
 /** Does not wait for the action's end. */
-export async function runCommand({ faults }: Stage, node: NodeId, name: string): Promise<void> {
+export async function runCommand({ faults }: ScenarioContext, node: NodeId, name: string): Promise<void> {
   await (
     await faults.inject({ kind: 'command', node, name })
   )();
@@ -143,7 +147,7 @@ export interface Held {
 }
 
 export async function holdDuring(
-  { sites, wait }: SiteStage,
+  { sites, wait }: SiteContext,
   target: Target,
   stops: OpenSiteHold['stops'],
   drive: Drive,
@@ -160,37 +164,41 @@ export async function holdDuring(
 
 /** Stops the node, or one of its threads, at a system call. Without sites it pauses the whole node, once `drive` has ended. */
 export async function stopAt(
-  stage: Stage,
+  context: ScenarioContext,
   node: NodeId,
   stops: OpenSiteHold['stops'],
   isWanted: (site: Site) => boolean,
   drive: Drive = noRelease,
 ): Promise<Release> {
   const target: Target = { site: null, matches: (reached, site) => reached === node && isWanted(site) };
-  if (hasSites(stage)) return (await holdDuring(stage, target, stops, drive)).release;
+  if (hasSites(context)) return (await holdDuring(context, target, stops, drive)).release;
   await drive(() => true);
-  await stage.wait.sleep(stage.random.int(3));
-  return stage.faults.takeOut('pause', [node]);
+  await context.wait.sleep(context.random.int(3));
+  return context.faults.takeOut('pause', [node]);
 }
 
 /** Later arrivals at one site get ever smaller odds. */
-const takes = ({ random }: Stage, probability: number, { isEmpty }: Site, skip: number): boolean =>
+const takes = ({ random }: ScenarioContext, probability: number, { isEmpty }: Site, skip: number): boolean =>
   random.next() < (probability * (isEmpty === true ? odds.emptyFileFactor : 1)) / (1 + skip) ** 2;
 
 /** Any system call that `isWanted`, the untried ones first. */
-export const anyCall = (stage: SiteStage, take: number, isWanted: (site: Site, node: NodeId) => boolean): Target => ({
+export const anyCall = (
+  context: SiteContext,
+  take: number,
+  isWanted: (site: Site, node: NodeId) => boolean,
+): Target => ({
   site: null,
   matches: (node, site, skip) =>
-    isWanted(site, node) && takes(stage, take * stage.sites.catalog.novelty(site), site, skip),
+    isWanted(site, node) && takes(context, take * context.sites.catalog.novelty(site), site, skip),
 });
 
 /** Like `anyCall`, for a procedure that is costly to start again. It seldom misses, also when all its sites have been tried. */
-export function someCall(stage: SiteStage, isWanted: (site: Site, node: NodeId) => boolean): Target {
-  const take = stage.random.pick(odds.takesInProcedure);
+export function someCall(context: SiteContext, isWanted: (site: Site, node: NodeId) => boolean): Target {
+  const take = context.random.pick(odds.takesInProcedure);
   return {
     site: null,
     matches: (node, site, skip) =>
-      isWanted(site, node) && takes(stage, take * Math.sqrt(stage.sites.catalog.novelty(site)), site, skip),
+      isWanted(site, node) && takes(context, take * Math.sqrt(context.sites.catalog.novelty(site)), site, skip),
   };
 }
 
@@ -201,7 +209,7 @@ export const atFunction = ({ name }: Site, node?: NodeId): Target => ({
 });
 
 /** Each file is usually safe by itself, so most crashes come where a node that has rejoined turns from one file to the next. */
-export function catchingUp(stage: SiteStage, recovering: NodeId): Target {
+export function catchingUp(context: SiteContext, recovering: NodeId): Target {
   let hasSent = false;
   let lastFile: string | undefined;
   return {
@@ -212,40 +220,40 @@ export function catchingUp(stage: SiteStage, recovering: NodeId): Target {
       if (!hasSent || site.file === undefined) return false;
       const take = site.file === (lastFile ?? site.file) ? odds.takeWithinFile : odds.takeBetweenFiles;
       lastFile = site.file;
-      return takes(stage, take * Math.sqrt(stage.sites.catalog.novelty(site)), site, skip);
+      return takes(context, take * Math.sqrt(context.sites.catalog.novelty(site)), site, skip);
     },
   };
 }
 
 /** Brings the node back, and resolves at a random moment at which it is likely to be catching up. */
-export async function bringBackBriefly({ wait, random }: Stage, bringBack: Release): Promise<void> {
+export async function bringBackBriefly({ wait, random }: ScenarioContext, bringBack: Release): Promise<void> {
   await bringBack();
   await wait.sleep((random.next() ** 2 * wait.failoverMs()) / 2);
 }
 
 /** Brings the node back, and lets it catch up. */
 export const driveCatchUp =
-  (stage: Stage, node: NodeId, bringBack: Release): Drive =>
+  (context: ScenarioContext, node: NodeId, bringBack: Release): Drive =>
   async (isHeld) => {
     await bringBack();
-    await stage.untilListens(node, isHeld);
-    await stage.load.untilCaughtUp(node, isHeld);
+    await context.untilListens(node, isHeld);
+    await context.load.untilCaughtUp(node, isHeld);
   };
 
 /** Brings the node back. If it `crashes` while it catches up, resolves to its restart. */
 export async function rejoin(
-  stage: Stage,
+  context: ScenarioContext,
   node: NodeId,
   bringBack: Release,
   crashes: boolean,
 ): Promise<Release | null> {
-  if (!crashes || waysToRemove(stage, 'crash').length === 0) return bringBack().then(() => null);
-  if (!hasSites(stage)) {
-    await bringBackBriefly(stage, bringBack);
-    return remove(stage, 'crash', [node]);
+  if (!crashes || waysToRemove(context, 'crash').length === 0) return bringBack().then(() => null);
+  if (!hasSites(context)) {
+    await bringBackBriefly(context, bringBack);
+    return remove(context, 'crash', [node]);
   }
-  const held = await holdDuring(stage, catchingUp(stage, node), 'node', driveCatchUp(stage, node, bringBack));
-  const restart = held.node === null ? null : await remove(stage, 'crash', [node]);
+  const held = await holdDuring(context, catchingUp(context, node), 'node', driveCatchUp(context, node, bringBack));
+  const restart = held.node === null ? null : await remove(context, 'crash', [node]);
   await held.release();
   return restart;
 }

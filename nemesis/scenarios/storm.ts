@@ -11,7 +11,7 @@ import { deaf, edgesOf, mute, separate, split } from '../topology.ts';
 import { anyCommandAt } from './extra-steps.ts';
 import { askForTransfer, canTransfer } from './maintenance.ts';
 import { stormOdds } from './odds.ts';
-import { hasSites, type SiteStage, type Stage } from './stage.ts';
+import { hasSites, type SiteContext, type ScenarioContext } from './context.ts';
 import {
   anyCall,
   blackhole,
@@ -31,9 +31,9 @@ import {
 
 interface Action {
   readonly weight: number;
-  readonly isPossible: (stage: Stage) => boolean;
+  readonly isPossible: (context: ScenarioContext) => boolean;
   /** Resolves to the end of its fault, or to null if nothing lasts. */
-  readonly start: (stage: Stage, node: NodeId) => Promise<Release | null>;
+  readonly start: (context: ScenarioContext, node: NodeId) => Promise<Release | null>;
 }
 
 const ofFault = (kind: string, weight: number, start: Action['start']): Action => ({
@@ -42,61 +42,63 @@ const ofFault = (kind: string, weight: number, start: Action['start']): Action =
   start,
 });
 
-const drawMs = ({ random, wait }: Stage, failovers: readonly number[]): number =>
+const drawMs = ({ random, wait }: ScenarioContext, failovers: readonly number[]): number =>
   Math.ceil(random.pick(failovers) * wait.failoverMs());
 
 const actions = {
-  isolate: ofFault('partition', 3, (stage, node) => cutLinks(stage, edgesOf(node, stage.faults.machines))),
-  cutOneWay: ofFault('partition', 2, (stage, node) =>
-    cutLinks(stage, stage.random.pick([deaf, mute])(node, stage.view.nodes)),
+  isolate: ofFault('partition', 3, (context, node) => cutLinks(context, edgesOf(node, context.faults.machines))),
+  cutOneWay: ofFault('partition', 2, (context, node) =>
+    cutLinks(context, context.random.pick([deaf, mute])(node, context.view.nodes)),
   ),
-  cutOneLink: ofFault('partition', 2, (stage, node) =>
-    cutLinks(stage, split([[node], othersThan(stage, node).slice(0, 1)])),
+  cutOneLink: ofFault('partition', 2, (context, node) =>
+    cutLinks(context, split([[node], othersThan(context, node).slice(0, 1)])),
   ),
   cutMinority: {
     weight: 2,
     isPossible: ({ faults, view }) => faults.allows('partition') && view.nodes.length >= 5,
-    start: (stage, node) =>
-      cutLinks(stage, separate(minorityAmong(stage, [node, ...othersThan(stage, node)]), stage.view.nodes)),
+    start: (context, node) =>
+      cutLinks(context, separate(minorityAmong(context, [node, ...othersThan(context, node)]), context.view.nodes)),
   },
   crash: {
     weight: 2,
-    isPossible: (stage) => waysToRemove(stage, 'crash').length > 0,
-    start: (stage, node) => remove(stage, 'crash', [node]),
+    isPossible: (context) => waysToRemove(context, 'crash').length > 0,
+    start: (context, node) => remove(context, 'crash', [node]),
   },
   pause: ofFault('pause', 1, ({ faults }, node) => faults.takeOut('pause', [node])),
-  slowDisk: ofFault('slowSync', 2, (stage, node) => slowDisks(stage, [node], () => drawMs(stage, stormOdds.delays))),
-  slowLinks: ofFault('packet.delay', 1, (stage, node) =>
-    stage.faults.inject({
+  slowDisk: ofFault('slowSync', 2, (context, node) =>
+    slowDisks(context, [node], () => drawMs(context, stormOdds.delays)),
+  ),
+  slowLinks: ofFault('packet.delay', 1, (context, node) =>
+    context.faults.inject({
       kind: 'packet',
-      rules: [{ edges: edgesOf(node, stage.view.nodes), delayMs: 1, jitterMs: drawMs(stage, stormOdds.delays) }],
+      rules: [{ edges: edgesOf(node, context.view.nodes), delayMs: 1, jitterMs: drawMs(context, stormOdds.delays) }],
     }),
   ),
-  reset: ofFault('connection', 1, (stage, node) => resetConnections(stage, node).then(() => null)),
+  reset: ofFault('connection', 1, (context, node) => resetConnections(context, node).then(() => null)),
   blackhole: ofFault('connection', 1, blackhole),
   command: {
     weight: 3,
     isPossible: ({ faults }) => faults.commands('one').length + faults.commands('leader').length > 0,
-    async start(stage, node) {
-      const { at, name } = anyCommandAt(stage, node);
-      for (let left = stage.random.pick(stormOdds.commandTimes); left > 0; left--) {
-        await runCommand(stage, at, name);
-        await stage.wait.sleep(drawMs(stage, stormOdds.commandGaps));
+    async start(context, node) {
+      const { at, name } = anyCommandAt(context, node);
+      for (let left = context.random.pick(stormOdds.commandTimes); left > 0; left--) {
+        await runCommand(context, at, name);
+        await context.wait.sleep(drawMs(context, stormOdds.commandGaps));
       }
       return null;
     },
   },
-  transfer: { weight: 2, isPossible: canTransfer, start: (stage) => askForTransfer(stage, leaderOf(stage)) },
+  transfer: { weight: 2, isPossible: canTransfer, start: (context) => askForTransfer(context, leaderOf(context)) },
   leave: {
     weight: 2,
     isPossible: ({ faults, view }) => faults.allows('membership') && view.nodes.length >= 3,
-    start: (stage, node) =>
-      stage.faults.start('membership', {
+    start: (context, node) =>
+      context.faults.start('membership', {
         shape: 'remove',
-        steps: [othersThan(stage, node).toSorted()],
+        steps: [othersThan(context, node).toSorted()],
         isUrgent: true,
         keepsRunning: true,
-        staysChanged: stage.faults.comparesMembers?.() === true && stage.random.next() < stormOdds.staysChanged,
+        staysChanged: context.faults.comparesMembers?.() === true && context.random.next() < stormOdds.staysChanged,
       }),
   },
   burst: {
@@ -106,63 +108,63 @@ const actions = {
   },
 } satisfies Record<string, Action>;
 
-const drawNode = (stage: Stage): NodeId =>
-  stage.random.next() < stormOdds.atLeader ? leaderOf(stage) : stage.random.pick(stage.view.nodes);
+const drawNode = (context: ScenarioContext): NodeId =>
+  context.random.next() < stormOdds.atLeader ? leaderOf(context) : context.random.pick(context.view.nodes);
 
 /** In a storm the cluster commits too little for any node to fall far behind. So one may be cut off before it. */
-async function prelude(stage: Stage): Promise<void> {
-  const { view, load, wait, random } = stage;
-  const node = drawNode(stage);
+async function prelude(context: ScenarioContext): Promise<void> {
+  const { view, load, wait, random } = context;
+  const node = drawNode(context);
   const wasLeader = view.leaders().includes(node);
-  const heal = await actions.isolate.start(stage, node);
+  const heal = await actions.isolate.start(context, node);
   for (const { isPossible, start } of random.shuffle<Action>([actions.burst, actions.command, actions.leave]))
-    if (isPossible(stage) && random.next() < 0.5) await start(stage, node);
-  const others = othersThan(stage, node);
+    if (isPossible(context) && random.next() < 0.5) await start(context, node);
+  const others = othersThan(context, node);
   if (await (wasLeader ? load.untilReplaced([node]) : load.untilServed(others)))
     await load.write(others, random.pick(stormOdds.missedUpdates));
-  await wait.sleep(drawMs(stage, stormOdds.afterMissedUpdates));
+  await wait.sleep(drawMs(context, stormOdds.afterMissedUpdates));
   await heal?.();
 }
 
 /** Most calls go to a leader, since those that a node refuses test little. */
-function startCall({ view, load, random }: Stage): void {
+function startCall({ view, load, random }: ScenarioContext): void {
   const mix = random.next() < stormOdds.update ? 'update' : 'read';
   const nodes = !view.hasLeaders || random.next() < stormOdds.callAtAnyNode ? view.nodes : view.leaders();
   if (nodes.length > 0) load.start(mix, random.pick(nodes));
 }
 
 class Storm {
-  readonly #stage: Stage;
+  readonly #context: ScenarioContext;
   readonly #actions: readonly Action[];
   readonly #tasks: Promise<unknown>[] = [];
   #active = 0;
   #hasEnded = false;
 
-  constructor(stage: Stage) {
-    const possible = Object.values<Action>(actions).filter(({ isPossible }) => isPossible(stage));
+  constructor(context: ScenarioContext) {
+    const possible = Object.values<Action>(actions).filter(({ isPossible }) => isPossible(context));
     // One kind of fault may prevent what another needs, so each storm leaves some out.
-    const some = possible.filter(() => stage.random.next() < stormOdds.enabled);
-    this.#stage = stage;
+    const some = possible.filter(() => context.random.next() < stormOdds.enabled);
+    this.#context = context;
     this.#actions = some.length > 1 ? some : possible;
   }
 
   /** Resolves when all of its faults have ended. */
   async run(ms: number): Promise<void> {
-    const stage = this.#stage;
-    const { faults, load, wait, random } = stage;
-    const stalls = hasSites(stage) && faults.allows('pause');
+    const context = this.#context;
+    const { faults, load, wait, random } = context;
+    const stalls = hasSites(context) && faults.allows('pause');
     // Stalls start faults too.
     const rate = random.pick(stormOdds.faultRates) / (stalls ? 2 : 1);
     await allDone<unknown>([
       wait.sleep(ms).then(() => (this.#hasEnded = true)),
-      this.#repeat(rate, () => this.#hasRoom() && this.#spawn(this.#act(drawNode(stage)))),
-      ...(stalls ? [this.#repeat(rate, () => this.#hasRoom() && this.#stallThread(stage))] : []),
-      ...(load.kind === 'directed' ? [this.#repeat(random.pick(stormOdds.callRates), () => startCall(stage))] : []),
+      this.#repeat(rate, () => this.#hasRoom() && this.#spawn(this.#act(drawNode(context)))),
+      ...(stalls ? [this.#repeat(rate, () => this.#hasRoom() && this.#stallThread(context))] : []),
+      ...(load.kind === 'directed' ? [this.#repeat(random.pick(stormOdds.callRates), () => startCall(context))] : []),
     ]);
     await allDone(this.#tasks);
   }
 
-  readonly #isOver = (): boolean => this.#hasEnded || this.#stage.wait.isOver();
+  readonly #isOver = (): boolean => this.#hasEnded || this.#context.wait.isOver();
 
   #hasRoom(): boolean {
     return this.#active < stormOdds.concurrentMax;
@@ -170,7 +172,7 @@ class Storm {
 
   /** Takes the step at random times, on average `rate` times in a failover's duration. */
   async #repeat(rate: number, step: () => unknown): Promise<void> {
-    const { wait, random } = this.#stage;
+    const { wait, random } = this.#context;
     while (!this.#isOver()) {
       await step();
       await wait.until(this.#isOver, 1 - (Math.log(1 - random.next()) * wait.failoverMs()) / rate);
@@ -187,44 +189,44 @@ class Storm {
 
   /** The longer of two draws, so that about half of the faults outlast a failover. */
   async #endLater(release: Release): Promise<void> {
-    const { wait } = this.#stage;
-    const draw = (): number => logUniform(this.#stage, stormOdds.faultLengths);
+    const { wait } = this.#context;
+    const draw = (): number => logUniform(this.#context, stormOdds.faultLengths);
     await wait.until(this.#isOver, Math.max(draw(), draw()) * wait.failoverMs());
     await release();
   }
 
   async #act(node: NodeId, afterStart: Release = noRelease): Promise<void> {
-    const release = await pickWeighted(this.#actions, this.#stage.random)?.start(this.#stage, node);
+    const release = await pickWeighted(this.#actions, this.#context.random)?.start(this.#context, node);
     await afterStart();
     if (release) await this.#endLater(release);
   }
 
   /** Waits until a thread gets to a system call, mostly a rare one. It stays there for a while, or until a fault has begun. */
-  async #stallThread(stage: SiteStage): Promise<void> {
-    const { view, sites, wait, random } = stage;
+  async #stallThread(context: SiteContext): Promise<void> {
+    const { view, sites, wait, random } = context;
     const target = anyCall(
-      stage,
+      context,
       stormOdds.takeRareCall,
       (site, at) => view.nodes.includes(at) && (sites.catalog.isRare(site) || random.next() < stormOdds.commonCall),
     );
-    const { node, release } = await holdDuring(stage, target, 'thread', (isHeld) =>
+    const { node, release } = await holdDuring(context, target, 'thread', (isHeld) =>
       wait.until(() => isHeld() || this.#isOver(), Infinity),
     );
     if (node === null) return release();
-    const victim = random.next() < 0.5 ? node : drawNode(stage);
+    const victim = random.next() < 0.5 ? node : drawNode(context);
     const stays = random.next() < 0.5;
     this.#spawn(stays ? this.#endLater(release) : this.#act(victim, release));
     if (stays && random.next() < stormOdds.faultInStall) this.#spawn(this.#act(victim));
   }
 }
 
-export async function storm(stage: Stage): Promise<void> {
-  const { view, faults, random } = stage;
+export async function storm(context: ScenarioContext): Promise<void> {
+  const { view, faults, random } = context;
   const hasPrelude = faults.allows('partition') && view.nodes.length >= 3 && random.next() < stormOdds.prelude;
   await faults.withoutWaiting(async () => {
-    if (hasPrelude) await prelude(stage);
-    await new Storm(stage).run(drawMs(stage, hasPrelude ? stormOdds.lengthsAfterPrelude : stormOdds.lengths));
+    if (hasPrelude) await prelude(context);
+    await new Storm(context).run(drawMs(context, hasPrelude ? stormOdds.lengthsAfterPrelude : stormOdds.lengths));
   });
   // The cluster is checked only after a scenario that has hit a node.
-  stage.struck.add(leaderOf(stage));
+  context.struck.add(leaderOf(context));
 }

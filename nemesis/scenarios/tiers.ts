@@ -5,13 +5,13 @@ import type { FaultPlan } from '../fault.ts';
 import { atRole } from '../selection/role.ts';
 import { split } from '../topology.ts';
 import { durationsMs } from './odds.ts';
-import type { Stage } from './stage.ts';
+import type { ScenarioContext } from './context.ts';
 import { keepCalling, leaderOf, remove } from './steps.ts';
 
-const clientNodes = ({ groups }: Stage): readonly NodeId[] => groups[0].view.nodes;
+const clientNodes = ({ groups }: ScenarioContext): readonly NodeId[] => groups[0].view.nodes;
 
 /** The other roles, and each dependency. */
-export function otherTiers({ view, groups, faults }: Stage): readonly (readonly NodeId[])[] {
+export function otherTiers({ view, groups, faults }: ScenarioContext): readonly (readonly NodeId[])[] {
   const roles = groups.map((group) => group.view.nodes);
   const dependencies = faults.machines.filter((machine) => !roles.flat().includes(machine));
   return [...roles, ...dependencies.map((machine) => [machine])].filter((tier) =>
@@ -20,62 +20,62 @@ export function otherTiers({ view, groups, faults }: Stage): readonly (readonly 
 }
 
 /** Cuts these links, and waits until another node takes over, or for longer than earlier failovers took. */
-async function cutFrom(stage: Stage, node: NodeId, others: readonly NodeId[]) {
-  const successor = stage.view.watchSuccessor([node]);
-  const heal = await stage.faults.start('partition', { shape: 'random', edges: split([[node], others]) });
-  stage.struck.add(node);
-  stage.load.start('update', node);
-  const timeoutMs = Math.max(durationsMs.crashDetection, 1.5 * stage.wait.failoverMs());
-  await keepCalling(stage, timeoutMs, () => successor() !== undefined);
+async function cutFrom(context: ScenarioContext, node: NodeId, others: readonly NodeId[]) {
+  const successor = context.view.watchSuccessor([node]);
+  const heal = await context.faults.start('partition', { shape: 'random', edges: split([[node], others]) });
+  context.struck.add(node);
+  context.load.start('update', node);
+  const timeoutMs = Math.max(durationsMs.crashDetection, 1.5 * context.wait.failoverMs());
+  await keepCalling(context, timeoutMs, () => successor() !== undefined);
   return { heal, isReplaced: successor() !== undefined };
 }
 
 /** Leaves the node only the nodes that have clients. */
-export function cutFromBackends(stage: Stage, node: NodeId) {
-  const others = stage.faults.machines.filter((other) => other !== node && !clientNodes(stage).includes(other));
-  return cutFrom(stage, node, others);
+export function cutFromBackends(context: ScenarioContext, node: NodeId) {
+  const others = context.faults.machines.filter((other) => other !== node && !clientNodes(context).includes(other));
+  return cutFrom(context, node, others);
 }
 
 /** Where no node reports that it leads, the first one usually does at the start. */
-export const likelyLeader = (stage: Stage): NodeId =>
-  (stage.isHardest && !stage.view.hasLeaders ? stage.view.nodes[0] : undefined) ?? leaderOf(stage);
+export const likelyLeader = (context: ScenarioContext): NodeId =>
+  (context.isHardest && !context.view.hasLeaders ? context.view.nodes[0] : undefined) ?? leaderOf(context);
 
 /** The leader loses another tier, such as its coordinator, and still reaches its replicas. */
-export async function tierCut(stage: Stage): Promise<void> {
-  const { load, random, isHardest } = stage;
-  const leader = leaderOf(stage);
-  const tiers = otherTiers(stage);
-  const backends = tiers.flat().filter((node) => !clientNodes(stage).includes(node));
+export async function tierCut(context: ScenarioContext): Promise<void> {
+  const { load, random, isHardest } = context;
+  const leader = leaderOf(context);
+  const tiers = otherTiers(context);
+  const backends = tiers.flat().filter((node) => !clientNodes(context).includes(node));
   const lost = isHardest && backends.length > 0 ? backends : random.pick(tiers);
-  if (!(await cutFrom(stage, leader, lost)).isReplaced) return;
-  await load.untilServed(stage.view.nodes.filter((node) => node !== leader));
+  if (!(await cutFrom(context, leader, lost)).isReplaced) return;
+  await load.untilServed(context.view.nodes.filter((node) => node !== leader));
   load.start('read', leader);
-  await keepCalling(stage, durationsMs.afterFault);
+  await keepCalling(context, durationsMs.afterFault);
 }
 
 /**
  * A leader behind proxies keeps only those, and so gets updates that it can't replicate. If that starts no failover, it
  * loses the proxies too, since they may be what detects a failure.
  */
-export async function leaderBehindProxies(stage: Stage): Promise<void> {
-  const { view, faults, load } = stage;
-  const leader = likelyLeader(stage);
-  const { isReplaced } = await cutFromBackends(stage, leader);
+export async function leaderBehindProxies(context: ScenarioContext): Promise<void> {
+  const { view, faults, load } = context;
+  const leader = likelyLeader(context);
+  const { isReplaced } = await cutFromBackends(context, leader);
   load.nextKey();
-  if (isReplaced) await keepCalling(stage, durationsMs.crashDetection);
+  if (isReplaced) await keepCalling(context, durationsMs.crashDetection);
   await faults.takeOut('partition', [leader]);
   await (isReplaced ? load.untilServed(view.nodes) : load.untilReplaced([leader]));
 }
 
 /** The nodes of all roles crash at once, so that no tier can hide what another has lost. */
-export async function crashOfAllRoles(stage: Stage): Promise<void> {
-  await stage.load.call('update', leaderOf(stage));
-  const restart = await remove(stage, 'crash', [...new Set(stage.groups.flatMap(({ view }) => view.nodes))]);
-  await stage.load.readAfter?.(restart);
+export async function crashOfAllRoles(context: ScenarioContext): Promise<void> {
+  await context.load.call('update', leaderOf(context));
+  const restart = await remove(context, 'crash', [...new Set(context.groups.flatMap(({ view }) => view.nodes))]);
+  await context.load.readAfter?.(restart);
 }
 
-/** A simple fault of this kind at the stage's group, whose effect can be measured. Undefined if there is none. */
-export function drawAtGroup({ name, view, faults, random }: Stage, kindName: string): FaultPlan | undefined {
+/** A simple fault of this kind at the context's group, whose effect can be measured. Undefined if there is none. */
+export function drawAtGroup({ name, view, faults, random }: ScenarioContext, kindName: string): FaultPlan | undefined {
   const fault = faults.transient.find(({ kind }) => kind.name === kindName);
   if (fault === undefined) return undefined;
   const { aimed = [], repeating = [], notFirst = [] } = fault.kind;

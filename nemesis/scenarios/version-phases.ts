@@ -5,7 +5,7 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { VersionPhase } from '../../src/definitions/version-phases.ts';
 import { eachKindWithinMs, ScenarioDriver, type DriverOptions } from './driver.ts';
 import type { ScenarioPlan } from './plan.ts';
-import type { Stage } from './stage.ts';
+import type { ScenarioContext } from './context.ts';
 
 export interface PhaseOptions {
   readonly phases: readonly VersionPhase[];
@@ -30,7 +30,10 @@ const shareOfPhase = 0.5;
 const assumedRestartMs = 1000;
 
 /** Resolves when all faults have ended. It leaves out the remaining phases if the time is over, or a node stays down. */
-export async function playVersionPhases(stage: Stage, options: DriverOptions & PhaseOptions): Promise<void> {
+export async function playVersionPhases(
+  context: ScenarioContext,
+  options: DriverOptions & PhaseOptions,
+): Promise<void> {
   const { plan, phases, nowMs } = options;
   const { mayOverrun = false } = plan.ending;
   const played = new Set<string>();
@@ -41,15 +44,15 @@ export async function playVersionPhases(stage: Stage, options: DriverOptions & P
     const isLast = later.length === 0;
     const beganMs = nowMs();
     if (index > 0) {
-      if (!(await enter(stage, phase, { ...options, seed }))) return;
+      if (!(await enter(context, phase, { ...options, seed }))) return;
       restartMs = (nowMs() - beganMs) / phase.nodes.length;
-      if (!mayOverrun) stage.wait.deadlineMs = nowMs() + lengthOfPhase(options, later, restartMs) / 2;
+      if (!mayOverrun) context.wait.deadlineMs = nowMs() + lengthOfPhase(options, later, restartMs) / 2;
       await options.readEarlierData({ leavesSome: phase.name === 'mixed' });
     }
     const fromMs = nowMs();
     const lengthMs = lengthOfPhase(options, later, restartMs);
     if (mayOverrun) options.forgetTriedKinds();
-    const goesOn = await new ScenarioDriver(stage, {
+    const goesOn = await new ScenarioDriver(context, {
       ...options,
       seed,
       fromMs,
@@ -63,7 +66,7 @@ export async function playVersionPhases(stage: Stage, options: DriverOptions & P
     }).run();
     if (!goesOn) return;
     // Without other faults there are no scenarios, and clients still have to meet these versions.
-    await stage.load.run('any', fromMs + lengthMs - nowMs());
+    await context.load.run('any', fromMs + lengthMs - nowMs());
     // The checks of the last phase are those of the run.
     if (isLast || !(await options.checkPhase())) return;
   }
@@ -98,19 +101,19 @@ function planOfPhase(
 }
 
 /** Resolves to whether the phase was reached. */
-async function enter(stage: Stage, { nodes, to }: VersionPhase, options: DriverOptions & PhaseOptions) {
+async function enter(context: ScenarioContext, { nodes, to }: VersionPhase, options: DriverOptions & PhaseOptions) {
   const { plan, nowMs, untilMs, recoveryMs } = options;
   const extendDeadline = (): void => {
     const deadlineMs = plan.ending.mayOverrun === true ? nowMs() + 3 * recoveryMs : untilMs;
-    for (const { wait } of stage.groups) wait.deadlineMs = deadlineMs;
+    for (const { wait } of context.groups) wait.deadlineMs = deadlineMs;
   };
   extendDeadline();
   // An operator does not upgrade in an outage, and the new version would get the blame for it.
-  if (!(await stage.wait.recovery())) return false;
+  if (!(await context.wait.recovery())) return false;
   options.retireKeys();
   for (const node of nodes) {
     extendDeadline();
-    if (stage.wait.isOver()) return false;
+    if (context.wait.isOver()) return false;
     const prng = random(options.seed, node);
     const { release } = await options.inject('upgrade', {
       shape: 'one',
@@ -122,7 +125,7 @@ async function enter(stage: Stage, { nodes, to }: VersionPhase, options: DriverO
     });
     await release();
     extendDeadline();
-    const goesOn = await options.afterScenario({ ...stage, struck: new Set([node]) });
+    const goesOn = await options.afterScenario({ ...context, struck: new Set([node]) });
     if (!goesOn || !(await options.hasVersion(node, to))) return false;
   }
   extendDeadline();

@@ -60,7 +60,7 @@ export type { Played } from '../search/scenario/play.ts';
 export type { HeldCall } from '../search/scenario/held-calls.ts';
 export type { InflictedFault, MessageChoice, Scenario } from '../search/scenario/script.ts';
 export type { Step } from '../cluster/steps.ts';
-export type { NodeChoice, NodeChoices } from '../search/scenario/stage.ts';
+export type { NodeChoice, NodeChoices } from '../search/scenario/context.ts';
 
 /** The `t` of a scenario for a service with `operations`: its clients have those operations as methods. */
 export type ServiceScenario<Model> = Omit<Scenario, 'client'> & { client(name: string): OwnClient<Model> };

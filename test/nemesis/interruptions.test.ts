@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { callsOfWinner } from '../../nemesis/scenarios/elections.ts';
 import { weightOfActivity } from '../../nemesis/scenarios/interruptions.ts';
-import type { Stage } from '../../nemesis/scenarios/stage.ts';
+import type { ScenarioContext } from '../../nemesis/scenarios/context.ts';
 import type { Site } from '../../src/cluster/sites.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
@@ -30,8 +30,8 @@ it.each([
   ['catchUp/nodeLoss', false],
 ])('with only kills, the empty cell %s makes elections more likely: %s', (pair, isPreferred) => {
   const faults = { allows: (kind: string) => kind === 'kill', commands: () => [] };
-  const stage = { emptyPairs: [pair], faults, load: { kind: 'directed' }, sites: null } as unknown as Stage;
-  expect(weightOfActivity(stage, 'election') > 1).toBe(isPreferred);
+  const context = { emptyPairs: [pair], faults, load: { kind: 'directed' }, sites: null } as unknown as ScenarioContext;
+  expect(weightOfActivity(context, 'election') > 1).toBe(isPreferred);
 });
 
 it.each([

@@ -1,6 +1,6 @@
 /** A scenario for each planted bug, on three nodes. Faults that a scenario leaves are ended for it. */
 
-import type { Stage } from '../../../nemesis/scenarios/stage.ts';
+import type { ScenarioContext } from '../../../nemesis/scenarios/context.ts';
 import type { OpenSiteHold } from '../../../src/cluster/sites.ts';
 import type { NodeId } from '../../../src/definitions/protocol.ts';
 
@@ -8,7 +8,7 @@ import type { NodeId } from '../../../src/definitions/protocol.ts';
 const manyUpdates = 40;
 
 /** The leader comes first. */
-async function byRole({ view, wait }: Stage): Promise<readonly [NodeId, NodeId, NodeId]> {
+async function byRole({ view, wait }: ScenarioContext): Promise<readonly [NodeId, NodeId, NodeId]> {
   await wait.sleep(1500);
   const [leader] = view.leaders();
   const [first, second] = view.nodes.filter((node) => node !== leader);
@@ -18,7 +18,7 @@ async function byRole({ view, wait }: Stage): Promise<readonly [NodeId, NodeId, 
 
 /** Stops the first of these nodes that gets to a matching system call, after `skip` such calls. */
 async function holdAt(
-  { sites, wait }: Stage,
+  { sites, wait }: ScenarioContext,
   nodes: readonly NodeId[],
   pattern: RegExp,
   { stops = 'node', skip = 0 }: { stops?: OpenSiteHold['stops']; skip?: number } = {},
@@ -39,126 +39,126 @@ async function holdAt(
   return { end, reached };
 }
 
-function strike({ faults, struck }: Stage, kind: 'kill' | 'partition' | 'pause', node: NodeId) {
+function strike({ faults, struck }: ScenarioContext, kind: 'kill' | 'partition' | 'pause', node: NodeId) {
   struck.add(node);
   return faults.takeOut(kind, [node]);
 }
 
-async function writeSnapshot({ load, wait }: Stage, leader: NodeId): Promise<void> {
+async function writeSnapshot({ load, wait }: ScenarioContext, leader: NodeId): Promise<void> {
   await load.write([leader], manyUpdates);
   await wait.sleep(2500);
 }
 
 /** The follower is down, and needs a snapshot when it returns. */
-async function leaveBehind(stage: Stage) {
-  const [leader, follower, other] = await byRole(stage);
-  const restart = await strike(stage, 'kill', follower);
-  await writeSnapshot(stage, leader);
+async function leaveBehind(context: ScenarioContext) {
+  const [leader, follower, other] = await byRole(context);
+  const restart = await strike(context, 'kill', follower);
+  await writeSnapshot(context, leader);
   return { leader, follower, other, restart };
 }
 
-export const directedScenarios: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
+export const directedScenarios: Readonly<Record<string, (context: ScenarioContext) => Promise<void>>> = {
   /** One fault at a time, which shows none of the bugs. */
-  async plain(stage) {
+  async plain(context) {
     for (const kind of ['kill', 'partition', 'pause'] as const)
       for (const role of [0, 1] as const) {
-        const victim = (await byRole(stage))[role];
-        const others = stage.view.nodes.filter((node) => node !== victim);
-        const end = await strike(stage, kind, victim);
-        await stage.load.untilServed(others);
-        await stage.load.write(others, manyUpdates);
-        await stage.wait.sleep(2000);
+        const victim = (await byRole(context))[role];
+        const others = context.view.nodes.filter((node) => node !== victim);
+        const end = await strike(context, kind, victim);
+        await context.load.untilServed(others);
+        await context.load.write(others, manyUpdates);
+        await context.wait.sleep(2000);
         await end();
-        await stage.wait.sleep(6000);
+        await context.wait.sleep(6000);
       }
   },
 
-  async 'planted-1'(stage) {
-    const [leader, ...followers] = await byRole(stage);
-    const hold = await holdAt(stage, followers, /dispatchLogs/);
-    const reconnect = await strike(stage, 'partition', leader);
-    stage.load.start('update', leader);
+  async 'planted-1'(context) {
+    const [leader, ...followers] = await byRole(context);
+    const hold = await holdAt(context, followers, /dispatchLogs/);
+    const reconnect = await strike(context, 'partition', leader);
+    context.load.start('update', leader);
     const successor = await hold.reached();
-    await strike(stage, 'partition', successor);
+    await strike(context, 'partition', successor);
     await hold.end();
     await reconnect();
-    await stage.load.untilReplaced([successor]);
+    await context.load.untilReplaced([successor]);
   },
 
-  async 'planted-2'(stage) {
-    const [leader, follower] = await byRole(stage);
-    const hold = await holdAt(stage, [follower], /^fsync .*state\.bin/, { stops: 'thread' });
-    await stage.load.write([leader], manyUpdates);
+  async 'planted-2'(context) {
+    const [leader, follower] = await byRole(context);
+    const hold = await holdAt(context, [follower], /^fsync .*state\.bin/, { stops: 'thread' });
+    await context.load.write([leader], manyUpdates);
     await hold.reached();
-    await stage.load.write([leader], 12);
-    await stage.wait.sleep(200);
+    await context.load.write([leader], 12);
+    await context.wait.sleep(200);
     await hold.end();
-    await stage.wait.sleep(500);
-    await strike(stage, 'kill', follower);
+    await context.wait.sleep(500);
+    await strike(context, 'kill', follower);
   },
 
-  async 'planted-3'(stage) {
-    const { leader, follower, restart } = await leaveBehind(stage);
-    const hold = await holdAt(stage, [follower], /^fsync .*state\.bin/);
+  async 'planted-3'(context) {
+    const { leader, follower, restart } = await leaveBehind(context);
+    const hold = await holdAt(context, [follower], /^fsync .*state\.bin/);
     await restart();
     await hold.reached();
-    await strike(stage, 'kill', leader);
+    await strike(context, 'kill', leader);
     await hold.end();
-    await stage.load.untilReplaced([leader]);
+    await context.load.untilReplaced([leader]);
   },
 
-  async 'planted-4'(stage) {
-    const [leader, follower] = await byRole(stage);
-    await writeSnapshot(stage, leader);
-    const restart = await strike(stage, 'kill', follower);
-    const hold = await holdAt(stage, [follower], /^fdatasync .*tryRestoreSingleSnapshot/, { skip: 1 });
+  async 'planted-4'(context) {
+    const [leader, follower] = await byRole(context);
+    await writeSnapshot(context, leader);
+    const restart = await strike(context, 'kill', follower);
+    const hold = await holdAt(context, [follower], /^fdatasync .*tryRestoreSingleSnapshot/, { skip: 1 });
     await restart();
     await hold.reached();
-    await strike(stage, 'kill', follower);
+    await strike(context, 'kill', follower);
     await hold.end();
   },
 
-  async 'planted-5'(stage) {
-    const [leader, follower] = await byRole(stage);
-    await strike(stage, 'partition', follower);
-    await stage.load.write([leader], 5);
-    await stage.wait.sleep(2000);
-    await strike(stage, 'kill', follower);
+  async 'planted-5'(context) {
+    const [leader, follower] = await byRole(context);
+    await strike(context, 'partition', follower);
+    await context.load.write([leader], 5);
+    await context.wait.sleep(2000);
+    await strike(context, 'kill', follower);
   },
 
-  async 'planted-6'(stage) {
-    const [leader, leaving, staying] = await byRole(stage);
+  async 'planted-6'(context) {
+    const [leader, leaving, staying] = await byRole(context);
     // The leader's first sync stores the joint configuration, and its second the commit of that.
-    const hold = await holdAt(stage, [leader], /^fdatasync journal/, { skip: 1 });
+    const hold = await holdAt(context, [leader], /^fdatasync journal/, { skip: 1 });
     const change = { shape: 'majority', steps: [[leader, staying].toSorted()], keepsRunning: true, isUrgent: true };
     // If the leaving node had the change, it might crash first, and a leaving node may exit.
-    await stage.faults.inject({ kind: 'partition', edges: [[leader, leaving]] });
-    await stage.faults.start('membership', change);
+    await context.faults.inject({ kind: 'partition', edges: [[leader, leaving]] });
+    await context.faults.start('membership', change);
     await hold.reached();
-    const restart = await strike(stage, 'kill', leader);
+    const restart = await strike(context, 'kill', leader);
     await hold.end();
-    await stage.wait.sleep(3000);
+    await context.wait.sleep(3000);
     await restart();
   },
 
-  async 'planted-7'(stage) {
-    const { leader, follower, restart } = await leaveBehind(stage);
+  async 'planted-7'(context) {
+    const { leader, follower, restart } = await leaveBehind(context);
     // The snapshot then has two chunks, and the follower stops before it acknowledges the first.
-    await writeSnapshot(stage, leader);
-    const hold = await holdAt(stage, [follower], /serve_peer/);
+    await writeSnapshot(context, leader);
+    const hold = await holdAt(context, [follower], /serve_peer/);
     await restart();
     await hold.reached();
-    await stage.faults.inject({ kind: 'partition', edges: [[leader, follower]] });
+    await context.faults.inject({ kind: 'partition', edges: [[leader, follower]] });
     await hold.end();
-    await stage.wait.sleep(4000);
+    await context.wait.sleep(4000);
   },
 
-  async 'planted-8'(stage) {
-    const { follower, restart } = await leaveBehind(stage);
-    const hold = await holdAt(stage, [follower], /^fsync snapshot/);
+  async 'planted-8'(context) {
+    const { follower, restart } = await leaveBehind(context);
+    const hold = await holdAt(context, [follower], /^fsync snapshot/);
     await restart();
     await hold.reached();
-    await strike(stage, 'kill', follower);
+    await strike(context, 'kill', follower);
     await hold.end();
   },
 };

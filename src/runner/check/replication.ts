@@ -1,7 +1,7 @@
 /** The verdicts on a definition's claims. The types demand one for each claim, also where it could not be checked. */
 
 import { notApplicable, notChecked, type Verdict } from '../../../checkers/verdict.ts';
-import { isRemoval, removalKinds } from '../../../nemesis/scenarios/stage.ts';
+import { isRemoval, removalKinds } from '../../../nemesis/scenarios/context.ts';
 import { actingAs } from '../../../nemesis/scenarios/declared-outages.ts';
 import type { Claim } from '../../definitions/protocol.ts';
 import { duration } from '../../history/format.ts';

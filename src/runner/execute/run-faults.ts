@@ -22,7 +22,7 @@ import { ClientFaults } from './interpreter.ts';
 import type { CheckResult } from '../../../checkers/checks.ts';
 import type { FaultControl } from '../../cluster/faults.ts';
 import { messageOf } from '../../core/errors.ts';
-import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
+import { isRemoval } from '../../../nemesis/scenarios/context.ts';
 import { baseName, faultStep } from '../../history/nemesis-record.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
 import { CommandWatch } from '../watch/commands.ts';

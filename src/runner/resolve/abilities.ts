@@ -9,7 +9,7 @@ import type { ClusterKind } from '../../cluster/cluster.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import { plannedFaults, type RunPlan } from '../../store/plan.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
+import { isRemoval } from '../../../nemesis/scenarios/context.ts';
 import { definitionsOf, rolesOf } from '../../definitions/roles.ts';
 import { canUpgrade } from '../../../nemesis/faults/upgrade.ts';
 

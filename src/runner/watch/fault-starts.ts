@@ -1,6 +1,6 @@
 /** Notes how things stood when each fault began. A fault tests little while no call is served, and a clock without a lease. */
 
-import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
+import { isRemoval } from '../../../nemesis/scenarios/context.ts';
 import type { NodeId } from '../../definitions/protocol.ts';
 import { isFields } from '../../core/json.ts';
 import { baseName, faultStep } from '../../history/nemesis-record.ts';

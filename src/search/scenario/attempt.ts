@@ -2,7 +2,7 @@
 
 import type { Json, NodeId, Request } from '../../definitions/protocol.ts';
 import { NoAnswer, type Connection } from '../../cluster/cluster.ts';
-import type { Stage } from './stage.ts';
+import type { ScenarioContext } from './context.ts';
 
 /**
  * How a call of a scripted test has ended. `acknowledged`: it happened. `refused`: it definitely did not, by this
@@ -29,14 +29,14 @@ export interface Route {
 const backoffMs = 40;
 
 export async function attempt(
-  stage: Stage,
+  context: ScenarioContext,
   connect: (node: NodeId) => Connection,
   request: Request,
   { only, first, timeoutMs }: Route,
 ): Promise<SystemOutcome> {
-  const { clock } = stage.cluster;
+  const { clock } = context.cluster;
   const deadline = clock.now() + timeoutMs;
-  const after = (node: NodeId): NodeId => stage.ids[(stage.ids.indexOf(node) + 1) % stage.ids.length] ?? first;
+  const after = (node: NodeId): NodeId => context.ids[(context.ids.indexOf(node) + 1) % context.ids.length] ?? first;
   let target = only ?? first;
   let why = 'no node answered';
   for (let asked = 1; ; asked++) {
@@ -63,6 +63,6 @@ export async function attempt(
     }
     if (only !== null) return { kind: 'refused', error: why };
     target = next;
-    if (asked % stage.ids.length === 0) await clock.sleep(backoffMs);
+    if (asked % context.ids.length === 0) await clock.sleep(backoffMs);
   }
 }

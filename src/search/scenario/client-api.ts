@@ -3,7 +3,7 @@
 import type { Json } from '../../definitions/protocol.ts';
 import type { Duration } from './duration.ts';
 import type { ScenarioOperation } from './scenario-operation.ts';
-import type { NodeChoice } from './stage.ts';
+import type { NodeChoice } from './context.ts';
 
 /** The operations of a client. The request is sent at once; time passes when you await an assertion about the operation. */
 export interface Asking {

@@ -4,7 +4,7 @@ import type { CallHold } from '../../cluster/faults.ts';
 import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { Duration } from './duration.ts';
-import type { Stage } from './stage.ts';
+import type { ScenarioContext } from './context.ts';
 
 /** A hold in force. */
 export interface HeldCall {
@@ -27,24 +27,28 @@ function holdFor(step: number | string | RegExp): CallHold {
   return { matches: (text, { kind }) => (kind === 'request' || kind === 'file') && has(text) };
 }
 
-export function callHolder(stage: Stage): (step: number | string | RegExp) => HeldCall {
-  const { holdCalls, calls } = stage.cluster.faults;
+export function callHolder(context: ScenarioContext): (step: number | string | RegExp) => HeldCall {
+  const { holdCalls, calls } = context.cluster.faults;
   let active: readonly CallHold[] = [];
   return (step) => {
     if (holdCalls === undefined || calls === undefined)
-      throw new UsageError(`t.holdCall is for services, and ${stage.system} is a protocol: use t.hold`);
+      throw new UsageError(`t.holdCall is for services, and ${context.system} is a protocol: use t.hold`);
     const hold = holdFor(step);
     const wanted = typeof step === 'number' ? `the next call at its step ${step}` : `the next ${String(step)}`;
     void holdCalls((active = [...active, hold]));
     return {
       async reached(within = '10s') {
-        const { node, before, at } = await stage.until(`${wanted} is held`, () => calls.heldBy(hold) ?? false, within);
-        stage.write(node, '…', `held before ${before}${at === undefined ? '' : `, ${at}`}`);
+        const { node, before, at } = await context.until(
+          `${wanted} is held`,
+          () => calls.heldBy(hold) ?? false,
+          within,
+        );
+        context.write(node, '…', `held before ${before}${at === undefined ? '' : `, ${at}`}`);
         return { before, ...omitUndefined({ at }) };
       },
       release() {
         const held = calls.heldBy(hold);
-        if (held !== null) stage.write(held.node, '»', `let go: ${held.before}`);
+        if (held !== null) context.write(held.node, '»', `let go: ${held.before}`);
         void holdCalls((active = active.filter((other) => other !== hold)));
       },
     };

@@ -15,7 +15,7 @@ import {
   type ScenarioSettings,
 } from './scenario-options.ts';
 import { script, type Scenario } from './script.ts';
-import { stage as stageFor, type Stage } from './stage.ts';
+import { scenarioContext as newContext, type ScenarioContext } from './context.ts';
 import { settingsWatcher, unreadSettings } from '../../core/inputs/setting-reads.ts';
 import { warnOnce } from '../../core/inputs/warnings.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -49,26 +49,26 @@ export async function play(given: AnyScenarioOptions, body: (t: Scenario) => Pro
   const pictures = runsServices(options) ? await import('./transactions.ts') : null;
   const transactions = (): string => pictures?.transactionsIn(events) ?? '';
   const known = acceptedFailures(options);
-  const stage = stageFor(options, settings, await castOf(options, settings), transactions, known.acceptsEvent);
-  const clients = scenarioClients(stage, runsServices(options) ? options.system.promises : undefined);
-  const { cluster } = stage;
+  const context = newContext(options, settings, await castOf(options, settings), transactions, known.acceptsEvent);
+  const clients = scenarioClients(context, runsServices(options) ? options.system.promises : undefined);
+  const { cluster } = context;
   if (pictures !== null) cluster.onEvent((event) => void events.push(event));
   const comparison =
     runsServices(options) && options.promises === undefined && isModelFree(options.system.promises)
-      ? (await import('./sequential.ts')).sequentialComparison(options, stage)
+      ? (await import('./sequential.ts')).sequentialComparison(options, context)
       : null;
   try {
     await cluster.drive(async () => {
       await cluster.start();
-      stage.checkFindings();
-      await body(script(comparison?.stage ?? stage, clients));
+      context.checkFindings();
+      await body(script(comparison?.context ?? context, clients));
       // Let the immediate effects of the last statement happen.
-      await stage.pass(0);
-      checkEnd(stage);
+      await context.pass(0);
+      checkEnd(context);
       for (const [index, { statement, problem }] of promises.entries()) {
         const found = problem(clients.history.toArray());
         if (found !== null && known.acceptsHistory(clients.history.toArray(), index)) continue;
-        stage.claim(statement, found === null ? null : clients.withNames(found));
+        context.claim(statement, found === null ? null : clients.withNames(found));
       }
     });
   } finally {
@@ -77,9 +77,9 @@ export async function play(given: AnyScenarioOptions, body: (t: Scenario) => Pro
   checkSettingsRead(options);
   const notCompared = await comparison?.check(clients.history.toArray(), known.acceptsClasses);
   if (notCompared !== undefined)
-    process.emitWarning(`a scenario of ${stage.system} was not compared with sequential runs: ${notCompared}`);
+    process.emitWarning(`a scenario of ${context.system} was not compared with sequential runs: ${notCompared}`);
   return {
-    transcript: stage.text(),
+    transcript: context.text(),
     transactions: transactions(),
     history: clients.history.toArray(),
     hash: cluster.hash(),
@@ -95,10 +95,10 @@ async function castOf(options: AnyScenarioOptions, settings: ScenarioSettings): 
   return serviceCast(options, settings);
 }
 
-function checkEnd(stage: Stage): void {
-  const statement = stage.assertions.end();
+function checkEnd(context: ScenarioContext): void {
+  const statement = context.assertions.end();
   if (statement !== undefined) {
-    stage.claim(
+    context.claim(
       statement,
       'the scenario came to its end without waiting for this statement: is there an `await` missing?',
     );

@@ -15,7 +15,7 @@ import type { Asking, ScenarioClient } from './client-api.ts';
 import { callText } from '../../workloads/service/call-text.ts';
 import { millisecondsOf } from './duration.ts';
 import { firstOf, ownAsking, withOwnCalls } from './own-calls.ts';
-import type { NodeChoice, Stage } from './stage.ts';
+import type { NodeChoice, ScenarioContext } from './context.ts';
 import { scenarioOperation, wishText, type ScenarioOperation } from './scenario-operation.ts';
 import type { CompactHistory } from '../../history/compact-history.ts';
 
@@ -53,11 +53,11 @@ function connecting(cluster: Cluster): (name: string) => (node: NodeId) => Conne
 }
 
 /** The first node that an unbound client tries: the current leader, if there is one. */
-function firstAsked(stage: Stage): NodeId {
-  const up = stage.ids.filter((id) => stage.condition(id) !== 'down');
-  const leaders = up.filter((id) => stage.view(id).leads);
-  const [newest] = leaders.sort((a, b) => (stage.view(b).term ?? 0) - (stage.view(a).term ?? 0));
-  return newest ?? up[0] ?? stage.ids[0] ?? '';
+function firstAsked(context: ScenarioContext): NodeId {
+  const up = context.ids.filter((id) => context.condition(id) !== 'down');
+  const leaders = up.filter((id) => context.view(id).leads);
+  const [newest] = leaders.sort((a, b) => (context.view(b).term ?? 0) - (context.view(a).term ?? 0));
+  return newest ?? up[0] ?? context.ids[0] ?? '';
 }
 
 /**
@@ -70,14 +70,14 @@ const signed = (cluster: Cluster, request: Request): Request =>
     : { ...request, signature: cluster.sign(String(request.session), { ...request }) };
 
 /** Finds clients by their names, and makes those that are new. */
-function clientStates(stage: Stage, nextProcess: () => number): (name: string) => ClientState {
+function clientStates(context: ScenarioContext, nextProcess: () => number): (name: string) => ClientState {
   const states = new Map<string, ClientState>();
   return (name) => {
-    if (stage.machines.includes(name)) throw new UsageError(`"${name}" is a node: give the client another name`);
+    if (context.machines.includes(name)) throw new UsageError(`"${name}" is a node: give the client another name`);
     let known = states.get(name);
     if (known === undefined) {
       // Where nodes are not trusted, clients name their sessions themselves.
-      const session = stage.cluster.traitorsMax === null ? null : { id: states.size + 1, sequence: 0 };
+      const session = context.cluster.traitorsMax === null ? null : { id: states.size + 1, sequence: 0 };
       known = { name, process: nextProcess(), context: null, session, open: null, isBusy: false };
       states.set(name, known);
     }
@@ -94,14 +94,18 @@ const storeMethods = (ask: Asking['ask']): Omit<Asking, 'ask'> => ({
 });
 
 /** Opens a session, and returns its id. */
-async function openSession(stage: Stage, connect: (node: NodeId) => Connection, name: string): Promise<number> {
-  stage.protocol('t.session');
-  stage.write(name, '?', 'open-session');
-  const route = { only: null, first: firstAsked(stage), timeoutMs: stage.timeoutMs };
-  const outcome = await attempt(stage, connect, { f: 'open-session' }, route);
+async function openSession(
+  context: ScenarioContext,
+  connect: (node: NodeId) => Connection,
+  name: string,
+): Promise<number> {
+  context.protocol('t.session');
+  context.write(name, '?', 'open-session');
+  const route = { only: null, first: firstAsked(context), timeoutMs: context.timeoutMs };
+  const outcome = await attempt(context, connect, { f: 'open-session' }, route);
   const id = outcome.kind === 'acknowledged' ? Number(outcome.value) : NaN;
   const why = outcome.kind === 'acknowledged' ? 'its number is none' : outcome.error;
-  stage.claim(`${name} opens a session`, Number.isNaN(id) ? why : null);
+  context.claim(`${name} opens a session`, Number.isNaN(id) ? why : null);
   return id;
 }
 
@@ -113,31 +117,35 @@ function completionOf(outcome: Outcome, response: Json, value: Json) {
 }
 
 /** Throws a UsageError unless the client can call `f` now. */
-function checkCall(stage: Stage, who: ClientState, f: string): void {
-  const methods = stage.cluster.clients?.methods;
+function checkCall(context: ScenarioContext, who: ClientState, f: string): void {
+  const methods = context.cluster.clients?.methods;
   if (methods !== undefined && !methods.has(f)) {
-    throw unknownName(`method of the clients of ${stage.system}`, f, [...methods]);
+    throw unknownName(`method of the clients of ${context.system}`, f, [...methods]);
   }
   if (who.isBusy) throw new UsageError(`${who.name} still waits for a response: use another client, or wait for it`);
 }
 
 /** Uses the next number of the client's session, if the request needs one. */
-function protocolRequest({ cluster, idiom }: Stage, { session, context }: ClientState, operation: ClientOperation) {
+function protocolRequest(
+  { cluster, idiom }: ScenarioContext,
+  { session, context }: ClientState,
+  operation: ClientOperation,
+) {
   const isNumbered = session !== null && (operation.f !== 'read' || cluster.traitorsMax !== null);
   const numbered = isNumbered ? { session: session.id, sequence: ++session.sequence } : {};
   return signed(cluster, { ...idiom.dialect.request(operation, context), ...numbered });
 }
 
 /** `promises` is given for a service with its own operations. */
-export function scenarioClients(stage: Stage, promises?: AnyPromises): Clients {
-  const { cluster, idiom, timeoutMs: defaultTimeoutMs } = stage;
+export function scenarioClients(context: ScenarioContext, promises?: AnyPromises): Clients {
+  const { cluster, idiom, timeoutMs: defaultTimeoutMs } = context;
   /** By the number of the process. */
   const names: string[] = [];
   const connectAs = connecting(cluster);
   const log = recorder(() => undefined);
   let processes = 0;
-  const stateOf = clientStates(stage, () => processes++);
-  const nowNs = (): number => Math.round(stage.nowMs() * 1e6);
+  const stateOf = clientStates(context, () => processes++);
+  const nowNs = (): number => Math.round(context.nowMs() * 1e6);
 
   const defaultKey = promises === undefined ? undefined : firstOf(promises);
   let asked = 0;
@@ -148,7 +156,7 @@ export function scenarioClients(stage: Stage, promises?: AnyPromises): Clients {
     bound: NodeId | null,
     timeoutMs: number,
   ): ScenarioOperation => {
-    checkCall(stage, who, wish.f);
+    checkCall(context, who, wish.f);
     if (who.open !== null) {
       const { value } = who.open;
       log.complete(who.open, { type: 'info', value, error: 'no answer' }, nowNs());
@@ -158,7 +166,7 @@ export function scenarioClients(stage: Stage, promises?: AnyPromises): Clients {
     const own = ownAsking(promises, wish, who.name, ++asked);
     const value = own?.value ?? wish.value;
     const isCommand = f !== 'read';
-    const request = own?.request ?? protocolRequest(stage, who, wish);
+    const request = own?.request ?? protocolRequest(context, who, wish);
     names[who.process] = who.name;
     const invocation = {
       type: 'invoke',
@@ -175,18 +183,18 @@ export function scenarioClients(stage: Stage, promises?: AnyPromises): Clients {
     const send = async (node: NodeChoice | null): Promise<Outcome> => {
       who.isBusy = true;
       underWay++;
-      const only = node === null ? bound : stage.idOf(node);
-      const outcome = await attempt(stage, connectAs(who.name), request, {
+      const only = node === null ? bound : context.idOf(node);
+      const outcome = await attempt(context, connectAs(who.name), request, {
         only,
-        first: firstAsked(stage),
+        first: firstAsked(context),
         timeoutMs,
       });
       underWay--;
       who.isBusy = underWay > 0;
       if (own !== null) return own.outcome(outcome);
       if (outcome.kind !== 'acknowledged') return outcome;
-      const { value: result, context } = idiom.dialect.understood(wish, outcome.value, who.context);
-      who.context = context;
+      const { value: result, context: next } = idiom.dialect.understood(wish, outcome.value, who.context);
+      who.context = next;
       return { ...outcome, value: result };
     };
     const known = (outcome: Outcome): void => {
@@ -196,9 +204,9 @@ export function scenarioClients(stage: Stage, promises?: AnyPromises): Clients {
       if (completion !== null) log.complete(invoked, completion, nowNs());
     };
     const displayed = own === null ? wish : { f: callText(f, own.args), value: null };
-    stage.write(who.name, '?', bound === null ? wishText(displayed) : `${wishText(displayed)}, at ${bound}`);
+    context.write(who.name, '?', bound === null ? wishText(displayed) : `${wishText(displayed)}, at ${bound}`);
     const mayRepeat = !isCommand || who.session !== null;
-    return scenarioOperation({ stage, client: who.name, wish: displayed, mayRepeat, send, known }, null);
+    return scenarioOperation({ context, client: who.name, wish: displayed, mayRepeat, send, known }, null);
   };
 
   const apiOf = (who: ClientState, bound: NodeId | null, timeoutMs: number, about = defaultKey): ScenarioClient => {
@@ -206,12 +214,12 @@ export function scenarioClients(stage: Stage, promises?: AnyPromises): Clients {
       begin(who, { f, ...(key === undefined ? {} : { key }), value }, bound, timeoutMs);
     const client: ScenarioClient = {
       name: who.name,
-      at: (node) => apiOf(who, stage.askedOf(node), timeoutMs, about),
+      at: (node) => apiOf(who, context.askedOf(node), timeoutMs, about),
       within: (timeout) => apiOf(who, bound, millisecondsOf(timeout), about),
       ...storeMethods(ask),
       ask,
     };
-    return withOwnCalls(promises, client, (name) => apiOf(who, bound, timeoutMs, name), stage.claim);
+    return withOwnCalls(promises, client, (name) => apiOf(who, bound, timeoutMs, name), context.claim);
   };
   const client = (name: string): ScenarioClient => apiOf(stateOf(name), null, defaultTimeoutMs);
 
@@ -219,7 +227,7 @@ export function scenarioClients(stage: Stage, promises?: AnyPromises): Clients {
     client,
     async session(name) {
       const who = stateOf(name);
-      who.session = { id: await openSession(stage, connectAs(name), name), sequence: 0 };
+      who.session = { id: await openSession(context, connectAs(name), name), sequence: 0 };
       return client(name);
     },
     anyone() {

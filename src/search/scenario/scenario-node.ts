@@ -3,7 +3,7 @@
 import type { LogView, NodeId, NodeView } from '../../definitions/protocol.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { Duration } from './duration.ts';
-import type { Stage } from './stage.ts';
+import type { ScenarioContext } from './context.ts';
 import { logText } from '../../store/transcript/idiom.ts';
 
 /** A node, as a scripted test inspects it. */
@@ -30,28 +30,28 @@ export interface ScenarioNode {
   becomesLeader(within?: Duration): Promise<void>;
 }
 
-export function scenarioNode(stage: Stage, id: NodeId): ScenarioNode {
-  const view = (): NodeView => stage.view(id);
+export function scenarioNode(context: ScenarioContext, id: NodeId): ScenarioNode {
+  const view = (): NodeView => context.view(id);
   const claim = (statement: string, holds: boolean, instead: () => string): void => {
-    stage.claim(`${id} ${statement}`, holds ? null : instead());
+    context.claim(`${id} ${statement}`, holds ? null : instead());
   };
   const logOf = (): LogView => {
-    if (stage.condition(id) === 'down') return { compacted: 0, entries: [] };
-    return view().log ?? unseen('log', stage);
+    if (context.condition(id) === 'down') return { compacted: 0, entries: [] };
+    return view().log ?? unseen('log', context);
   };
   const clean = (text: string): string => text.trim().replace(/\s+/g, ' ');
 
   const node: ScenarioNode = {
     id,
     view,
-    isUp: () => claim('is up', stage.condition(id) !== 'down', () => 'it is down'),
-    isDown: () => claim('is down', stage.condition(id) === 'down', () => 'it is up'),
-    isLeader: () => claim('leads', view().leads, () => toText(stage, id)),
+    isUp: () => claim('is up', context.condition(id) !== 'down', () => 'it is down'),
+    isDown: () => claim('is down', context.condition(id) === 'down', () => 'it is up'),
+    isLeader: () => claim('leads', view().leads, () => toText(context, id)),
     isNotLeader() {
-      claim('does not lead', stage.condition(id) !== 'down' && !view().leads, () => toText(stage, id));
+      claim('does not lead', context.condition(id) !== 'down' && !view().leads, () => toText(context, id));
     },
-    hasRole: (role) => claim(`is ${role}`, view().role === role, () => toText(stage, id)),
-    hasTerm: (term) => claim(`is in term ${term}`, view().term === term, () => toText(stage, id)),
+    hasRole: (role) => claim(`is ${role}`, view().role === role, () => toText(context, id)),
+    hasTerm: (term) => claim(`is in term ${term}`, view().term === term, () => toText(context, id)),
     hasLog(log) {
       const has = logText(logOf());
       claim(`has the log ${clean(log) || 'of nothing'}`, has === clean(log), () => `its log is ${has || 'empty'}`);
@@ -62,7 +62,7 @@ export function scenarioNode(stage: Stage, id: NodeId): ScenarioNode {
       claim(`has a log that ends with ${clean(entries)}`, ends, () => `its log is ${has || 'empty'}`);
     },
     hasCommitted(entries) {
-      const committed = view().committed ?? unseen('commit index', stage);
+      const committed = view().committed ?? unseen('commit index', context);
       claim(
         entries === 0 ? 'has committed nothing' : `has committed ${entries} ${entries === 1 ? 'entry' : 'entries'}`,
         committed === entries,
@@ -71,22 +71,22 @@ export function scenarioNode(stage: Stage, id: NodeId): ScenarioNode {
     },
     becomesLeader(within = '5s') {
       const statement = `${id} becomes leader`;
-      return stage.assertions.track(
+      return context.assertions.track(
         statement,
-        stage.until(statement, () => node.isLeader(), within),
+        context.until(statement, () => node.isLeader(), within),
       );
     },
   };
   return node;
 }
 
-function toText(stage: Stage, id: NodeId): string {
-  if (stage.condition(id) === 'down') return `${id} is down`;
-  const { role, term } = stage.view(id);
+function toText(context: ScenarioContext, id: NodeId): string {
+  if (context.condition(id) === 'down') return `${id} is down`;
+  const { role, term } = context.view(id);
   return `${id} is ${role ?? 'in an unknown role'}${term === null ? '' : ` in term ${term}`}`;
 }
 
-function unseen(what: string, { system }: Stage): never {
+function unseen(what: string, { system }: ScenarioContext): never {
   throw new UsageError(
     `the ${what} of a node can't be inspected: the "idiom" in the definition of ${system} does not expose it`,
   );

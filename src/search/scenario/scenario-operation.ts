@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClientOperation, Json } from '../../definitions/protocol.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { Outcome } from './attempt.ts';
-import type { NodeChoice, Stage } from './stage.ts';
+import type { NodeChoice, ScenarioContext } from './context.ts';
 
 /**
  * A call that a scripted test has made. Each assertion waits until the outcome is known, and fails if the outcome
@@ -29,7 +29,7 @@ export interface ScenarioOperation {
 }
 
 export interface OperationOptions {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly client: string;
   readonly wish: ClientOperation;
   readonly mayRepeat: boolean;
@@ -44,7 +44,7 @@ export function wishText({ f, key, value }: ClientOperation): string {
 
 /** Starts the operation. The first request goes to `first`, or with null to whichever node serves it. */
 export function scenarioOperation(options: OperationOptions, first: NodeChoice | null): ScenarioOperation {
-  const { stage, client, wish, mayRepeat, known } = options;
+  const { context, client, wish, mayRepeat, known } = options;
   const text = `${client}'s ${wishText(wish)}`;
   const waiting: (() => void)[] = [];
   let underWay = 0;
@@ -54,7 +54,7 @@ export function scenarioOperation(options: OperationOptions, first: NodeChoice |
 
   const learn = (latest: Outcome): void => {
     underWay--;
-    stage.write(client, '.', `${wishText(wish)}: ${outcomeText(wish, latest)}`);
+    context.write(client, '.', `${wishText(wish)}: ${outcomeText(wish, latest)}`);
     if (isKnown) return;
     if (latest.kind === 'unknown') doubt = latest;
     // A refusal is not final while another request for the same operation may have taken effect.
@@ -80,9 +80,9 @@ export function scenarioOperation(options: OperationOptions, first: NodeChoice |
   };
   const state = (statement: string, holds: (outcome: Outcome) => boolean): Promise<void> => {
     const name = `${text} ${statement}`;
-    return stage.assertions.track(
+    return context.assertions.track(
       name,
-      settled().then((now) => stage.claim(name, holds(now) ? null : outcomeText(wish, now))),
+      settled().then((now) => context.claim(name, holds(now) ? null : outcomeText(wish, now))),
     );
   };
 
@@ -97,14 +97,14 @@ export function scenarioOperation(options: OperationOptions, first: NodeChoice |
       ),
     outcome: settled,
     again(node) {
-      stage.protocol('again()');
+      context.protocol('again()');
       if (!mayRepeat) {
         throw new UsageError(`${text} was sent without a session, so a retry might apply it twice: see t.session`);
       }
       if (outcome?.kind === 'refused')
         throw new UsageError(`${text} was refused: it did not happen, so send a new request`);
-      const where = node === undefined ? '' : `, at ${stage.idOf(node)}`;
-      stage.write(client, '?', `${wishText(wish)}, again${where}`);
+      const where = node === undefined ? '' : `, at ${context.idOf(node)}`;
+      context.write(client, '?', `${wishText(wish)}, again${where}`);
       send(node ?? null);
       return self;
     },

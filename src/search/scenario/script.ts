@@ -14,7 +14,7 @@ import type { Clients } from './scenario-clients.ts';
 import type { Duration } from './duration.ts';
 import { callHolder, type HeldCall } from './held-calls.ts';
 import { links, type Links } from './links.ts';
-import type { NodeChoice, NodeChoices, Stage } from './stage.ts';
+import type { NodeChoice, NodeChoices, ScenarioContext } from './context.ts';
 import { logText } from '../../store/transcript/idiom.ts';
 import type { Fate, HeldMessages, MessageRule, Messages } from './message-rules.ts';
 import type { ProtocolMethod } from './protocol-only.ts';
@@ -126,10 +126,10 @@ export interface InflictedFault {
 
 const methodOf: Readonly<Record<Fate, ProtocolMethod>> = { drop: 't.drop', double: 't.duplicate', hold: 't.hold' };
 
-const isUp = (stage: Stage, id: NodeId): boolean => stage.condition(id) !== 'down';
+const isUp = (context: ScenarioContext, id: NodeId): boolean => context.condition(id) !== 'down';
 
 function networkMethods(
-  { machines, idsOf, write }: Stage,
+  { machines, idsOf, write }: ScenarioContext,
   network: Links,
 ): Pick<Scenario, 'isolate' | 'cut' | 'partition' | 'heal'> {
   const list = (choices: NodeChoices): string => idsOf(choices).join(', ');
@@ -163,29 +163,32 @@ function networkMethods(
   };
 }
 
-function processMethods(stage: Stage, faults: FaultControl): Pick<Scenario, 'crash' | 'restart' | 'pause' | 'resume'> {
-  const { idsOf, write } = stage;
+function processMethods(
+  context: ScenarioContext,
+  faults: FaultControl,
+): Pick<Scenario, 'crash' | 'restart' | 'pause' | 'resume'> {
+  const { idsOf, write } = context;
   return {
     crash(choices) {
       for (const id of idsOf(choices)) {
-        if (!isUp(stage, id)) throw new UsageError(`${id} is down already`);
+        if (!isUp(context, id)) throw new UsageError(`${id} is down already`);
         void faults.kill(id);
       }
     },
     async restart(choices) {
       await Promise.all(idsOf(choices).map((id) => faults.start(id)));
-      await stage.untilServing(idsOf(choices));
+      await context.untilServing(idsOf(choices));
     },
     pause(choices) {
       for (const id of idsOf(choices)) {
-        stage.setPaused(id, true);
+        context.setPaused(id, true);
         void faults.pause(id);
         write(id, '‖', 'stands still');
       }
     },
     resume(choices) {
       for (const id of idsOf(choices)) {
-        stage.setPaused(id, false);
+        context.setPaused(id, false);
         void faults.resume(id);
         write(id, '▸', 'goes on');
       }
@@ -193,9 +196,9 @@ function processMethods(stage: Stage, faults: FaultControl): Pick<Scenario, 'cra
   };
 }
 
-async function follow(stage: Stage, clients: Clients, steps: readonly Step[]): Promise<void> {
-  stage.protocol('t.follow');
-  const { play } = stage.cluster;
+async function follow(context: ScenarioContext, clients: Clients, steps: readonly Step[]): Promise<void> {
+  context.protocol('t.follow');
+  const { play } = context.cluster;
   if (play === undefined)
     throw new UsageError('only a still scenario can follow steps: give it the option still: true');
   const timeoutMs = (steps.length + 2) * stepMs;
@@ -204,26 +207,27 @@ async function follow(stage: Stage, clients: Clients, steps: readonly Step[]): P
       clients.client(client).within(timeoutMs).at(at).ask(f, key, value);
     },
     crash: () => undefined,
-    missed: (why) => stage.write('', '§', why),
+    missed: (why) => context.write('', '§', why),
   });
-  await stage.pass(stepMs);
+  await context.pass(stepMs);
 }
 
-export function script(stage: Stage, clients: Clients): Scenario {
-  const { cluster, ids, machines, idOf, idsOf, write } = stage;
+export function script(context: ScenarioContext, clients: Clients): Scenario {
+  const { cluster, ids, machines, idOf, idsOf, write } = context;
   const { faults } = cluster;
   const network = links(faults, machines);
   const target = nemesisTarget({ ...administered(cluster), cut: network.cutForFaults });
   let inflicted = 0;
-  const nodes = ids.map((id) => scenarioNode(stage, id));
+  const nodes = ids.map((id) => scenarioNode(context, id));
   const node = (choice: NodeChoice): ScenarioNode => {
     const id = idOf(choice);
-    return nodes.find((each) => each.id === id) ?? scenarioNode(stage, id);
+    return nodes.find((each) => each.id === id) ?? scenarioNode(context, id);
   };
-  const until: Stage['until'] = (what, ...rest) => stage.assertions.track(what, stage.until(what, ...rest));
+  const until: ScenarioContext['until'] = (what, ...rest) =>
+    context.assertions.track(what, context.until(what, ...rest));
   const leaderBesides = (old: readonly NodeId[]): ScenarioNode | false => {
-    const leaders = ids.filter((id) => isUp(stage, id) && !old.includes(id) && stage.view(id).leads);
-    const [newest] = leaders.sort((a, b) => (stage.view(b).term ?? 0) - (stage.view(a).term ?? 0));
+    const leaders = ids.filter((id) => isUp(context, id) && !old.includes(id) && context.view(id).leads);
+    const [newest] = leaders.sort((a, b) => (context.view(b).term ?? 0) - (context.view(a).term ?? 0));
     return newest === undefined ? false : node(newest);
   };
   const rule = (fate: Fate, choice: MessageChoice): HeldMessages => {
@@ -234,14 +238,14 @@ export function script(stage: Stage, clients: Clients): Scenario {
       ...(kind === undefined ? {} : { kind }),
       ...(where === undefined ? {} : { where }),
     };
-    return stage.protocol(methodOf[fate]).rules.add(fate, messages);
+    return context.protocol(methodOf[fate]).rules.add(fate, messages);
   };
   const candidates = (...choices: readonly NodeChoice[]): void => {
-    stage.protocol('t.candidates').candidates = choices.length === 0 ? null : new Set(choices.map(idOf));
+    context.protocol('t.candidates').candidates = choices.length === 0 ? null : new Set(choices.map(idOf));
   };
 
   return {
-    now: stage.nowMs,
+    now: context.nowMs,
     note: (text) => write('', '§', text),
 
     nodes,
@@ -249,14 +253,14 @@ export function script(stage: Stage, clients: Clients): Scenario {
     leader: () => until('there is a leader', () => leaderBesides([]), '10s'),
     leaderOtherThan: (old) =>
       until(`there is a leader other than ${idsOf(old).join(', ')}`, () => leaderBesides(idsOf(old)), '10s'),
-    followers: () => nodes.filter(({ id }) => isUp(stage, id) && !stage.view(id).leads),
+    followers: () => nodes.filter(({ id }) => isUp(context, id) && !context.view(id).leads),
     candidates,
     async elect(choice, within = '5s') {
-      const protocol = stage.protocol('t.elect');
+      const protocol = context.protocol('t.elect');
       const before = protocol.candidates;
-      if (stage.idiom.electionTimer === undefined) {
+      if (context.idiom.electionTimer === undefined) {
         throw new UsageError(
-          `t.elect needs "electionTimer" in the "idiom" of ${stage.system}: the name of the timer that starts an election`,
+          `t.elect needs "electionTimer" in the "idiom" of ${context.system}: the name of the timer that starts an election`,
         );
       }
       candidates(choice);
@@ -266,27 +270,27 @@ export function script(stage: Stage, clients: Clients): Scenario {
       return elected;
     },
     logsAgree() {
-      stage.protocol('t.logsAgree');
-      stage.claim('the logs of all nodes agree', disagreement(stage));
+      context.protocol('t.logsAgree');
+      context.claim('the logs of all nodes agree', disagreement(context));
     },
 
-    ...networkMethods(stage, network),
+    ...networkMethods(context, network),
     drop: (messages) => rule('drop', messages),
     duplicate: (messages) => rule('double', messages),
     hold: (messages) => rule('hold', messages),
-    holdCall: callHolder(stage),
+    holdCall: callHolder(context),
 
-    ...processMethods(stage, faults),
+    ...processMethods(context, faults),
     faults,
     async inflict(fault, plan) {
       const kind =
         typeof fault === 'string'
-          ? bundledFault(fault, stage.faultKinds)
+          ? bundledFault(fault, context.faultKinds)
           : checkInput('FaultKind', fault, { subject: 'the fault of t.inflict' });
       const shapes = kind.shapes(machines, faults.capabilities);
       const shape = typeof plan === 'string' ? plan : plan.shape;
       if (!shapes.includes(shape)) throw unknownName(`shape of ${kind.name}`, shape, shapes);
-      const drawn = random(stage.seed, 'inflict', kind.name, inflicted++);
+      const drawn = random(context.seed, 'inflict', kind.name, inflicted++);
       const chosen = typeof plan === 'string' ? kind.draw(drawn, machines, shape) : plan;
       write('', '≁', `${kind.name} ${shape}`);
       const active = await kind.apply(chosen, target);
@@ -295,7 +299,7 @@ export function script(stage: Stage, clients: Clients): Scenario {
         async end() {
           await active.undo();
           write('', '~', `${kind.name} ${shape}: over`);
-          stage.checkFindings();
+          context.checkFindings();
         },
       };
     },
@@ -307,17 +311,17 @@ export function script(stage: Stage, clients: Clients): Scenario {
     cas: (key, from, to) => clients.anyone().cas(key, from, to),
     append: (key, value) => clients.anyone().append(key, value),
     ask: (f, key, value) => clients.anyone().ask(f, key, value),
-    follow: (steps) => follow(stage, clients, steps),
+    follow: (steps) => follow(context, clients, steps),
 
-    runFor: stage.pass,
+    runFor: context.pass,
     until: (condition, within = '10s') => until('what is waited for', condition, within),
   };
 }
 
 /** Why the logs do not agree; null when they do. */
-function disagreement(stage: Stage): string | null {
-  const logs = stage.ids.flatMap((id) => {
-    const log = stage.condition(id) === 'down' ? null : stage.view(id).log;
+function disagreement(context: ScenarioContext): string | null {
+  const logs = context.ids.flatMap((id) => {
+    const log = context.condition(id) === 'down' ? null : context.view(id).log;
     return log === null ? [] : [{ id, log, end: log.compacted + log.entries.length }];
   });
   const [first, ...others] = logs;

@@ -14,7 +14,7 @@ import { serviceWorkload } from '../../workloads/service/workload.ts';
 import { withInferredReferences } from './inferred-references.ts';
 import type { ServiceScenarioOptions } from './scenario-options.ts';
 import { moduleOf } from './service-cast.ts';
-import type { Stage } from './stage.ts';
+import type { ScenarioContext } from './context.ts';
 
 /** The methods that break nothing. */
 const harmlessMethods: readonly (keyof FaultControl)[] = [
@@ -69,16 +69,16 @@ function mayHaveStaleArgument({ nearest: { order, execution, at } }: Violation):
     .some(({ f, args, response }) => response.kind === 'result' && !succeeded.has(f) && args.some(isLiteral));
 }
 
-export function sequentialComparison(options: ServiceScenarioOptions, stage: Stage) {
+export function sequentialComparison(options: ServiceScenarioOptions, context: ScenarioContext) {
   const { system } = options;
   const promises = system.promises as AnyPromises;
   // Whether a fault may lose data is for the script to say.
   let hasFault = false;
-  stage.cluster.onEvent(({ kind }) => (hasFault ||= kind === 'crash'));
-  const faults = observingFaults(stage.cluster.faults, () => (hasFault = true));
+  context.cluster.onEvent(({ kind }) => (hasFault ||= kind === 'crash'));
+  const faults = observingFaults(context.cluster.faults, () => (hasFault = true));
   return {
-    /** The stage for the script. */
-    stage: { ...stage, cluster: { ...stage.cluster, faults } },
+    /** The context for the script. */
+    context: { ...context, cluster: { ...context.cluster, faults } },
     /** Throws a ScenarioError if no order explains the history. Returns why it can't tell, if it can't. */
     async check(history: History, accepts: (classes: readonly string[]) => boolean): Promise<string | undefined> {
       const trial = trialOf(history, promises);
@@ -86,7 +86,7 @@ export function sequentialComparison(options: ServiceScenarioOptions, stage: Sta
       if (hasFault) return 'it has a fault other than a hold';
       const settings = settingsHere(system, options.settings ?? {});
       const reference = new Reference(
-        { nodes: stage.ids, needs: neededBy(system), mutant: null, settings },
+        { nodes: context.ids, needs: neededBy(system), mutant: null, settings },
         { system: normalize(system), module: await moduleOf(options), workload: serviceWorkload(promises) },
         { startsFresh: true },
       );
@@ -97,7 +97,7 @@ export function sequentialComparison(options: ServiceScenarioOptions, stage: Sta
       const { reason } = findingOf(violation, promises);
       if (mayHaveStaleArgument(violation)) return `${reason}: pass the results of earlier calls on unchanged`;
       const failure = classOfViolation(violation);
-      if (!accepts([failure])) stage.claim('a sequential order explains the responses', `${failure}: ${reason}`);
+      if (!accepts([failure])) context.claim('a sequential order explains the responses', `${failure}: ${reason}`);
       return undefined;
     },
   };

@@ -1,8 +1,8 @@
-/** The crashes of coordinators, on a scripted stage. */
+/** The crashes of coordinators, on a scripted context. */
 
 import { expect, it } from 'vitest';
 import { coordinatorCrash } from '../../../nemesis/scenarios/coordinators.ts';
-import type { Stage } from '../../../nemesis/scenarios/stage.ts';
+import type { ScenarioContext } from '../../../nemesis/scenarios/context.ts';
 import { ClusterView } from '../../../nemesis/scenarios/view.ts';
 import { Waits } from '../../../nemesis/scenarios/waits.ts';
 import type { NodeId } from '../../../src/definitions/protocol.ts';
@@ -69,8 +69,8 @@ async function play(phases: readonly string[], entries: readonly PhaseEntry[]): 
     backoffMs: () => 0,
   });
   const random = { shuffle: (items: readonly string[]) => items, pick: ([first]: readonly string[]) => first };
-  const stage = { view, wait, load, faults, random, struck: new Set(), sites: null, isHardest: true };
-  await coordinatorCrash(stage as unknown as Stage);
+  const context = { view, wait, load, faults, random, struck: new Set(), sites: null, isHardest: true };
+  await coordinatorCrash(context as unknown as ScenarioContext);
   return steps;
 }
 

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { bundledFault } from '../../../nemesis/index.ts';
 import { RowChoice } from '../../../nemesis/scenarios/row-choice.ts';
-import type { Stage } from '../../../nemesis/scenarios/stage.ts';
+import type { ScenarioContext } from '../../../nemesis/scenarios/context.ts';
 import { faultRows, type FaultRow } from '../../../nemesis/selection/fault-rows.ts';
 import { realProcesses, type Capabilities } from '../../../src/cluster/faults.ts';
 
@@ -20,16 +20,16 @@ const namesOf = (some: readonly FaultRow[]) => some.map(({ name }) => name);
 
 /** `counts` has the faults that have filled each row. n2 leads. */
 function choiceWith(counts: Record<string, number>, isReady = true) {
-  const stage = {
+  const context = {
     wait: { until: async (holds: () => boolean) => holds() },
     faults: { capabilities },
     groups: [{ view: { leaders: () => ['n2'] } }],
-  } as unknown as Stage;
+  } as unknown as ScenarioContext;
   const table = {
     rows: () => rows.map((one) => ({ row: one, count: counts[one.name] ?? 0 })),
     isReadyFor: () => isReady,
   };
-  return new RowChoice(table, stage, 1);
+  return new RowChoice(table, context, 1);
 }
 
 it('offers the empty rows, and one that was tried in vain last', async () => {

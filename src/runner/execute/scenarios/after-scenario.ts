@@ -4,7 +4,7 @@
  */
 
 import { durationsMs, odds, updateCounts } from '../../../../nemesis/scenarios/odds.ts';
-import type { Stage } from '../../../../nemesis/scenarios/stage.ts';
+import type { ScenarioContext } from '../../../../nemesis/scenarios/context.ts';
 import { chance, remove, waysToRemove } from '../../../../nemesis/scenarios/steps.ts';
 import { canonical } from '../../../core/json.ts';
 import { keysOf } from '../../../workloads/reads.ts';
@@ -34,7 +34,7 @@ const pausesMs = [1, 200, 800, 3000];
 export async function settle(
   run: Run,
   caller: Caller,
-  { groups, wait, struck, untilListens }: Stage,
+  { groups, wait, struck, untilListens }: ScenarioContext,
 ): Promise<boolean> {
   await wait.sleep(10);
   if (struck.size === 0) return true;
@@ -67,32 +67,32 @@ type Health = 'healthy' | 'suspect' | 'diverged';
  * Under a directed load, reads what the faults have left. A node serves from its memory, so wrong files show only if it restarts
  * before its next snapshot. That restart comes second, since it would erase what is wrong only in memory.
  */
-export async function inspect(directed: Directed, stage: Stage, hasFailovers: boolean): Promise<Health> {
-  const health = await checkNodes(directed, stage, hasFailovers);
-  const mayRestart = hasFailovers && stage.disk === undefined && waysToRemove(stage, 'crash').length > 0;
-  if (health !== 'healthy' || !mayRestart || !chance(stage, odds.restartAfterwards)) return health;
+export async function inspect(directed: Directed, context: ScenarioContext, hasFailovers: boolean): Promise<Health> {
+  const health = await checkNodes(directed, context, hasFailovers);
+  const mayRestart = hasFailovers && context.disk === undefined && waysToRemove(context, 'crash').length > 0;
+  if (health !== 'healthy' || !mayRestart || !chance(context, odds.restartAfterwards)) return health;
   if (directed.source.isInvalid()) return health;
   const restart = await remove(
-    stage,
+    context,
     'crash',
-    stage.view.nodes.filter((node) => stage.struck.has(node)),
+    context.view.nodes.filter((node) => context.struck.has(node)),
   );
   await restart();
-  return checkNodes(directed, stage, hasFailovers);
+  return checkNodes(directed, context, hasFailovers);
 }
 
-async function checkNodes(directed: Directed, stage: Stage, hasFailovers: boolean): Promise<Health> {
+async function checkNodes(directed: Directed, context: ScenarioContext, hasFailovers: boolean): Promise<Health> {
   const { run, load } = directed;
-  const { view, wait, struck } = stage;
-  if (hasGivenUp(stage)) return 'suspect';
+  const { view, wait, struck } = context;
+  if (hasGivenUp(context)) return 'suspect';
   for (const node of struck)
-    await stage.untilListens(node, () => run.watchers.exceptions.sinceStart(node)?.isUncaught === true);
+    await context.untilListens(node, () => run.watchers.exceptions.sinceStart(node)?.isUncaught === true);
   if (!(await areNodesBack(run))) return 'suspect';
   const reads = await Promise.all(view.nodes.filter((node) => struck.has(node)).map((node) => load.readBack(node)));
   if (!hasFailovers) {
     if (!reads.includes(true) && !(await recovers(directed))) return 'suspect';
     await load.run('any', durationsMs.afterFault);
-    return run.watchers.replication.digests.unresolved === null || (await statusesAgree(run, stage))
+    return run.watchers.replication.digests.unresolved === null || (await statusesAgree(run, context))
       ? 'healthy'
       : 'diverged';
   }
@@ -101,21 +101,21 @@ async function checkNodes(directed: Directed, stage: Stage, hasFailovers: boolea
   // A replica that has caught up may still be unable to follow.
   for (const count of [0, updateCounts.afterwards]) {
     await load.write(view.nodes, count);
-    if (!(await statusesAgree(run, stage))) return 'diverged';
+    if (!(await statusesAgree(run, context))) return 'diverged';
   }
   if (!(await areKeysIntact(directed))) return 'suspect';
   await wait.until(() => !view.hasLeaders || view.leaders().length > 0, wait.electionMs());
   return 'healthy';
 }
 
-async function statusesAgree(run: Run, { wait }: Stage): Promise<boolean> {
+async function statusesAgree(run: Run, { wait }: ScenarioContext): Promise<boolean> {
   await wait.sleep(run.plan.simulator.os?.statusMs ?? 0);
   const timeoutMs = run.timeouts.failoverMs + run.watchers.service.backoffMs(run.time.nowMs());
   return wait.until(statusAgreement(run), timeoutMs);
 }
 
 /** Call it before the nodes that have left join again, which would overwrite a wrong configuration. A difference ends the run. */
-export async function haveSameMembers(run: Run, { view, load, wait, faults }: Stage): Promise<boolean> {
+export async function haveSameMembers(run: Run, { view, load, wait, faults }: ScenarioContext): Promise<boolean> {
   const { watchers, end, abort, plan } = run;
   if (faults.comparesMembers?.() !== true) return true;
   const members = view.nodes.filter((node) => run.cluster.faults.membershipOf?.(node) === 'member');

@@ -8,7 +8,7 @@ import type { TrialParts } from '../trials/trial.ts';
 import type { WorkloadSource } from '../trials/workload-source.ts';
 import { durationsMs } from '../../../../nemesis/scenarios/odds.ts';
 import { overrunMs, type Waits } from '../../../../nemesis/scenarios/waits.ts';
-import type { Load, Mix, PreparedMaintenance } from '../../../../nemesis/scenarios/stage.ts';
+import type { Load, Mix, PreparedMaintenance } from '../../../../nemesis/scenarios/context.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 import type { Maintenance } from '../../../workloads/workload.ts';
 

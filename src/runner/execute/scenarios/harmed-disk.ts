@@ -1,6 +1,6 @@
 /** Sets up the scenarios of a run with a bad disk. */
 
-import type { HarmedDisk, Stage } from '../../../../nemesis/scenarios/stage.ts';
+import type { HarmedDisk, ScenarioContext } from '../../../../nemesis/scenarios/context.ts';
 import type { Run } from '../run.ts';
 import type { TrialFaults } from '../trials/faults.ts';
 import type { NemesisOperations } from './injector.ts';
@@ -28,4 +28,5 @@ export function harmedDisk(
 }
 
 /** Whether the harmed node is down for good, so that no scenario is left. */
-export const hasGivenUp = ({ disk, view }: Stage): boolean => typeof disk?.node === 'string' && !view.isUp(disk.node);
+export const hasGivenUp = ({ disk, view }: ScenarioContext): boolean =>
+  typeof disk?.node === 'string' && !view.isUp(disk.node);

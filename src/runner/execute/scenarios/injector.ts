@@ -3,7 +3,7 @@
 import type { FaultPlan, Release } from '../../../../nemesis/fault.ts';
 import { needSurvives } from '../../../../nemesis/index.ts';
 import { SkewCoverage } from '../../../../nemesis/scenarios/skew-coverage.ts';
-import type { Injector, RemovalKind } from '../../../../nemesis/scenarios/stage.ts';
+import type { Injector, RemovalKind } from '../../../../nemesis/scenarios/context.ts';
 import { groupShapes } from '../../../../nemesis/selection/group.ts';
 import { separate } from '../../../../nemesis/topology.ts';
 import { faultActionsOf } from '../../../definitions/fault-commands.ts';

@@ -1,4 +1,4 @@
-/** Sets up the stage for the fault scenarios of a run, and plays them under a steady or a directed load. */
+/** Sets up the context for the fault scenarios of a run, and plays them under a steady or a directed load. */
 
 import { background } from '../../../../nemesis/background.ts';
 import type { Release, ScheduledFault } from '../../../../nemesis/fault.ts';
@@ -6,7 +6,7 @@ import { Catalog } from '../../../../nemesis/scenarios/catalog.ts';
 import { ScenarioDriver, type DriverOptions } from '../../../../nemesis/scenarios/driver.ts';
 import { restartBudget } from '../../../../nemesis/scenarios/odds.ts';
 import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
-import type { Group, Injector, Stage } from '../../../../nemesis/scenarios/stage.ts';
+import type { Group, Injector, ScenarioContext } from '../../../../nemesis/scenarios/context.ts';
 import { steadyLoad } from '../../../../nemesis/scenarios/steady-load.ts';
 import { Waits, type WaitOptions } from '../../../../nemesis/scenarios/waits.ts';
 import { random } from '../../../core/random.ts';
@@ -57,7 +57,7 @@ export function playUnderSteadyLoad(
       primitives,
       caller,
       ...(hasVersionPhases(run) && { earlierData: readBack }),
-      afterScenario: (stage) => settle(run, caller, stage),
+      afterScenario: (context) => settle(run, caller, context),
     }).catch(abort.fail);
     isOver = true;
   });
@@ -78,10 +78,10 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
     primitives: parts.faults,
     caller: trialCaller(parts),
     pause: (ms, isDone = () => false) => clients.until(isDone, ms).then(() => !run.abort.signal.aborted),
-    async afterScenario(stage) {
+    async afterScenario(context) {
       if (hasStalled()) return false;
-      if (stage.struck.size > 0) health = await inspect({ ...parts, load }, stage, scenarios.checksReplicas);
-      if (health !== 'healthy' || (stage.struck.size > 0 && source.isInvalid())) return false;
+      if (context.struck.size > 0) health = await inspect({ ...parts, load }, context, scenarios.checksReplicas);
+      if (health !== 'healthy' || (context.struck.size > 0 && source.isInvalid())) return false;
       return load.started() <= callsMax && !source.isFull() && run.time.nowMs() <= lastStartMs;
     },
   });
@@ -118,7 +118,7 @@ async function play(
   const [{ wait }] = groups;
   const catalog = new Catalog(triedSites ?? []);
   const watch = triedSites !== undefined && (cluster.native?.() ?? null) !== null ? cluster.faults.sites : undefined;
-  const stage: Stage = {
+  const context: ScenarioContext = {
     ...groups[0],
     groups,
     random: random(plan.seed, 'scenarios'),
@@ -167,21 +167,21 @@ async function play(
     inject: nemesis.inject,
     skew: nemesis.skew,
     watchAgreement: () => statusAgreement(run),
-    beforeRejoin: () => haveSameMembers(run, stage),
+    beforeRejoin: () => haveSameMembers(run, context),
     beforeRandom: nemesis.onComposing,
     untried: () => (ending.triesEachKind === true ? kinds.filter((kind) => !nemesis.tested.has(kind)) : []),
     beforeScenario: () =>
       run.cutoff.record === null &&
-      !hasGivenUp(stage) &&
+      !hasGivenUp(context) &&
       (ending.limitsRestarts !== true || beginScenario(run, catalog, primitives)),
   };
   // Some faults have to meet the first requests.
   if (options.schedule[0]?.atMs !== 0) await learnWhoServes(run, caller, options.untilMs / 4);
-  if (earlierData === undefined) await new ScenarioDriver(stage, options).run();
+  if (earlierData === undefined) await new ScenarioDriver(context, options).run();
   else
-    await playVersionPhases(stage, {
+    await playVersionPhases(context, {
       ...options,
-      ...phaseOptions(run, stage, { readBack: earlierData, nemesis, caller }),
+      ...phaseOptions(run, context, { readBack: earlierData, nemesis, caller }),
     });
   for (const release of releases) await release();
   unlisten?.();
@@ -190,7 +190,7 @@ async function play(
 
 function phaseOptions(
   run: Run,
-  { wait, untilAllServed }: Stage,
+  { wait, untilAllServed }: ScenarioContext,
   { readBack, nemesis, caller }: { readBack: ReadBack; nemesis: NemesisOperations; caller: Caller },
 ): PhaseOptions {
   const { plan, subject, cluster } = run;
@@ -238,7 +238,7 @@ interface GroupOptions extends Pick<WaitOptions, 'pause' | 'recoveryMs'> {
   readonly mayStall: boolean;
 }
 
-function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOptions): Stage['groups'] {
+function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOptions): ScenarioContext['groups'] {
   const { subject, time, can } = run;
   const { groups } = run.watchers.replication;
   const { backoffMs, majority } = run.watchers.service;

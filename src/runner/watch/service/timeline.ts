@@ -2,7 +2,7 @@
 
 import type { FaultKind } from '../../../../nemesis/fault.ts';
 import { actingAs, startedKind } from '../../../../nemesis/scenarios/declared-outages.ts';
-import { isRemoval } from '../../../../nemesis/scenarios/stage.ts';
+import { isRemoval } from '../../../../nemesis/scenarios/context.ts';
 import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import { majorityOf } from '../../../../nemesis/topology.ts';
 import type { NodeId, SystemFace } from '../../../definitions/protocol.ts';

@@ -1,7 +1,7 @@
 /** Takes scenarios and kinds of fault out of a plan, as long as its run still has faults. */
 
 import { isScenarioName, scenarios, type Scenario } from '../../../../nemesis/scenarios/library.ts';
-import { isRemoval } from '../../../../nemesis/scenarios/stage.ts';
+import { isRemoval } from '../../../../nemesis/scenarios/context.ts';
 import { scenariosOf } from '../../../runner/plan/resolve-scenarios.ts';
 import { machinesOf, plannedFaults, type RunPlan } from '../../../store/plan.ts';
 

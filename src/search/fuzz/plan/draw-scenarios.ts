@@ -1,7 +1,7 @@
 /** Draws the plans of runs that play fault scenarios (nemesis/scenarios). */
 
 import type { FaultKind } from '../../../../nemesis/fault.ts';
-import { isRemoval } from '../../../../nemesis/scenarios/stage.ts';
+import { isRemoval } from '../../../../nemesis/scenarios/context.ts';
 import { runsGo } from '../../../definitions/server.ts';
 import { isClaimed } from '../../../runner/resolve/claims.ts';
 import type { DrawnCourse, RunPlan } from '../../../store/plan.ts';

@@ -1,7 +1,7 @@
 /** What is checked and read between two scenarios. */
 
 import { expect, it } from 'vitest';
-import type { Stage } from '../../../../nemesis/scenarios/stage.ts';
+import type { ScenarioContext } from '../../../../nemesis/scenarios/context.ts';
 import { haveSameMembers, inspect } from '../../../../src/runner/execute/scenarios/after-scenario.ts';
 import { directedLoad } from '../../../../src/runner/execute/scenarios/directed-load.ts';
 import { readBack, type ReadBack } from '../../../../src/runner/execute/scenarios/read-back.ts';
@@ -26,13 +26,13 @@ it.each<[string, Script['status'], { isServed?: boolean; isLate?: boolean; isCla
   return inRun(
     { ...(status && { status }), cluster, fields: { claims: ['replicas-agree'], settlesWithinS: 1 } },
     async (run) => {
-      const stage = {
+      const context = {
         view: run.watchers.replication.view,
         load: { untilServed: async (nodes: string[]) => isServed && nodes.join() === 'n1,n2' },
         wait: { sleep: (ms: number) => run.cluster.clock.sleep(ms), isOver: () => isLate },
         faults: { comparesMembers: () => isClaimed },
       };
-      expect([await haveSameMembers(run, stage as unknown as Stage), run.abort.signal.aborted]).toEqual([
+      expect([await haveSameMembers(run, context as unknown as ScenarioContext), run.abort.signal.aborted]).toEqual([
         goesOn,
         !goesOn,
       ]);
@@ -91,7 +91,7 @@ it.each<[string, object, boolean, number]>([
         removed.push(nodes);
         return async () => undefined;
       };
-      const stage = {
+      const context = {
         view: parts.run.watchers.replication.view,
         load,
         wait: { sleep: parts.clients.sleep, until: async (holds: () => boolean) => holds(), electionMs: () => 0 },
@@ -102,7 +102,7 @@ it.each<[string, object, boolean, number]>([
         untilListens: async () => undefined,
         ...changes,
       };
-      expect(await inspect({ ...parts, load }, stage as unknown as Stage, hasFailovers)).toBe('healthy');
+      expect(await inspect({ ...parts, load }, context as unknown as ScenarioContext, hasFailovers)).toBe('healthy');
       expect(removed).toEqual(Array.from({ length: restarts }, () => ['n2']));
     }),
 );

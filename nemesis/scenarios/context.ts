@@ -128,7 +128,7 @@ export interface Group {
 }
 
 /** A scenario is played on one group. */
-export interface Stage extends Group {
+export interface ScenarioContext extends Group {
   /** The first has all nodes with clients. */
   readonly groups: readonly [Group, ...Group[]];
   readonly random: Random;
@@ -152,5 +152,5 @@ export interface Stage extends Group {
   readonly outageMs: number;
 }
 
-export type SiteStage = Stage & { readonly sites: Sites };
-export const hasSites = (stage: Stage): stage is SiteStage => stage.sites !== null;
+export type SiteContext = ScenarioContext & { readonly sites: Sites };
+export const hasSites = (context: ScenarioContext): context is SiteContext => context.sites !== null;

@@ -24,7 +24,7 @@ export type NodeChoices = NodeChoice | readonly NodeChoice[];
 
 export type Condition = 'up' | 'paused' | 'down';
 
-export interface Stage extends Statements {
+export interface ScenarioContext extends Statements {
   readonly cluster: Cast['cluster'];
   /** The nodes that clients can call. */
   readonly ids: readonly NodeId[];
@@ -67,13 +67,13 @@ const fates: Readonly<Record<Fate | 'release', { readonly kind: Kind; readonly w
 /** The wait is limited, because a service with unavailable dependencies may never accept requests. */
 const restartMs = 10_000;
 
-export function stage(
+export function scenarioContext(
   options: AnyScenarioOptions,
   { ids, needs, seed }: ScenarioSettings,
   makeCast: MakeCast,
   transactions: () => string,
   isAccepted: (event: NodeEvent) => boolean = () => false,
-): Stage {
+): ScenarioContext {
   const { system } = options;
   const mutant = 'mutant' in options ? (options.mutant ?? null) : null;
   const idiom = idiomOf(options.idiom === undefined ? system : { idiom: options.idiom });
@@ -173,7 +173,7 @@ function nodeLookup(
   system: string,
   ids: readonly NodeId[],
   machines: readonly NodeId[],
-): Pick<Stage, 'idOf' | 'idsOf' | 'askedOf'> {
+): Pick<ScenarioContext, 'idOf' | 'idsOf' | 'askedOf'> {
   const idOf = (choice: NodeChoice): NodeId => {
     const id = typeof choice === 'number' ? `n${choice}` : typeof choice === 'string' ? choice : choice.id;
     if (!machines.includes(id)) throw unknownName('node', id, machines);
