@@ -82,17 +82,17 @@ const settings = Object.fromEntries(
   }),
 );
 const faults = values.faults === undefined ? {} : { faults: values.faults.split(',') };
-const { asked } = await resolveFuzz({
+const { requested } = await resolveFuzz({
   system: positionals[0] ?? 'redis-sentinel',
   seeds: values.seeds,
   settings,
   ...faults,
 });
-const draw = await drawFor(lengthMs === null ? asked : { ...asked, trials: 'none' });
+const draw = await drawFor(lengthMs === null ? requested : { ...requested, trials: 'none' });
 const total = { seeds: 0, same: 0, virtualS: 0, cpuS: 0, operations: 0, faults: 0 };
-for (let seed = asked.firstSeed; total.seeds <= asked.lastSeed - asked.firstSeed; seed++) {
+for (let seed = requested.firstSeed; total.seeds <= requested.lastSeed - requested.firstSeed; seed++) {
   const plan = adjusted(draw(seed));
-  if (seed > 10 * asked.lastSeed + 100) throw new Error(`${asked.system} has no runs with faults`);
+  if (seed > 10 * requested.lastSeed + 100) throw new Error(`${requested.system} has no runs with faults`);
   if (plan === null) continue;
   const subject = await subjectOf(plan);
   const first = values.once ? null : await simulate(plan, subject);

@@ -57,12 +57,12 @@ function repeatsKill(fault: RecordedFault, all: readonly RecordedFault[]): boole
 }
 
 /**
- * Unknown if a requested kind of fault (`asked`) never had a measured effect, if any fault measurably had none, if one
- * could not be started or stopped, or if most faults hit only nodes that were already down. If the run `endsEarly`,
+ * Unknown if a requested kind of fault (`requested`) never had a measured effect, if any fault measurably had none, if
+ * one could not be started or stopped, or if most faults hit only nodes that were already down. If the run `endsEarly`,
  * faults that were still to come are not required.
  */
 export function faults(
-  asked: readonly string[],
+  requested: readonly string[],
   { endsEarly = false }: { readonly endsEarly?: boolean } = {},
 ): DescribedChecker<FaultsVerdict> {
   return {
@@ -72,11 +72,11 @@ export function faults(
       const { faults: recorded, healings } = nemesisRecord(history);
       const all = recorded.map(evidenceOf);
       const healing = healings.flatMap(({ completion }) => completion?.error ?? []);
-      const evidence = { asked: [...asked], faults: all, healing };
+      const evidence = { asked: [...requested], faults: all, healing };
       const problems = [
         ...all.flatMap(problemOf),
         ...healing.map((error) => `healing failed: ${error}`),
-        ...(endsEarly ? [] : asked).flatMap((kind) => {
+        ...(endsEarly ? [] : requested).flatMap((kind) => {
           const ofKind = all.filter((fault) => fault.kind === kind && fault.shape !== finalRestartShape);
           if (ofKind.length === 0) return [`${kind} was requested but never began`];
           if (ofKind.every((fault) => fault.isMissed === true)) {
@@ -100,12 +100,13 @@ export function faults(
     summary({ faults: all }) {
       const early = endsEarly ? 'The run ended early. ' : '';
       if (all.length === 0)
-        return `${early}${asked.length === 0 ? 'No faults were requested.' : 'No fault had begun.'}`;
+        return `${early}${requested.length === 0 ? 'No faults were requested.' : 'No fault had begun.'}`;
       const fates = all.map(fateOf);
       const observed = fates.filter((fate) => fate === 'observed').length;
       const isMeasured = (kind: string): boolean =>
         all.some((fault, i) => fault.kind === kind && fates[i] === 'observed');
-      const every = observed < all.length && !endsEarly && asked.every(isMeasured) ? ', at least one of each kind' : '';
+      const every =
+        observed < all.length && !endsEarly && requested.every(isMeasured) ? ', at least one of each kind' : '';
       const unseen = describeUnseen(fates);
       return `${early}${number(observed)} of ${count(all.length, 'fault')} ${all.length === 1 ? 'was' : 'were'} measured to take effect${every}${unseen === '' ? '' : `; ${unseen}`}.`;
     },

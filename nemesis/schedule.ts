@@ -107,8 +107,8 @@ function inRounds(options: ScheduleOptions, traitors: readonly NodeId[]): readon
     damageable: limited = (candidates: readonly NodeId[]) => candidates.slice(0, options.damageMax ?? 0),
   } = options;
   const { firstAtMs, shortestMs, tailMs } = pace;
-  const asked = options.faults.map((kind) => (surelyMeasured ? kind : { ...kind, notFirst: [] }));
-  const kinds = [...new Map(asked.map((kind) => [kind.name, kind])).values()];
+  const requested = options.faults.map((kind) => (surelyMeasured ? kind : { ...kind, notFirst: [] }));
+  const kinds = [...new Map(requested.map((kind) => [kind.name, kind])).values()];
   if (kinds.length === 0) return [];
   const victims = inOrder(nodes, (node) => (traitors.includes(node) ? -1 : key(seed, 'damageable', node)));
   /** A fault may be limited to some hosts. */

@@ -59,9 +59,13 @@ async function resolveSide({ checkout, flags }: Side, target: Target, firstSeed:
   const path = 'src/search/fuzz/resolve/campaign-options.ts';
   const { resolveFuzz } = (await importFrom(checkout, path)) as typeof CampaignOptions;
   const options = { ...target, hints: false, seeds: `${firstSeed}..${firstSeed + 100_000}` };
-  const { asked } = await resolveFuzz({ ...options, ...(policy && { policy: JSON.parse(policy) as PolicyChanges }) });
-  if (policy !== undefined && asked.policy === undefined) throw new Error(`the Clew in ${checkout} has no --policy`);
-  return asked;
+  const { requested } = await resolveFuzz({
+    ...options,
+    ...(policy && { policy: JSON.parse(policy) as PolicyChanges }),
+  });
+  if (policy !== undefined && requested.policy === undefined)
+    throw new Error(`the Clew in ${checkout} has no --policy`);
+  return requested;
 }
 
 export async function* campaignPlans(side: Side, target: Target, firstSeed: number): AsyncGenerator<RunPlan> {

@@ -58,8 +58,10 @@ export function decideAccesses({ model, mode, together = [] }: Question, accesse
         relations,
       };
     default: {
-      const asked = [...together, model];
-      const all = checkSessions(causal, (one, itsMode) => asked.includes(one) && itsMode === mode, { first: together });
+      const requested = [...together, model];
+      const all = checkSessions(causal, (one, itsMode) => requested.includes(one) && itsMode === mode, {
+        first: together,
+      });
       const verdict = all.find(({ valid }) => valid === false) ?? all.at(-1);
       if (verdict === undefined) throw new RangeError(`${model} is not a model of single operations`);
       return { verdict, relations };

@@ -266,14 +266,14 @@ export function checkSpectrum(columns: HistoryColumns, options: SpectrumOptions 
     const { together = [] } = question;
     let result = confirm((variant, explains) => {
       if (now() >= deadline) return { valid: 'unknown' };
-      const asked = {
+      const overrides = {
         only: [...together, model],
         explains: explains && options.explains !== false,
         isBrief: options.only === undefined,
         // A search among sources must leave time for the other variants.
         timeBudgetMs: timeLeft() / 2,
       };
-      const { models } = placeAll(variant, { ...options, ...asked });
+      const { models } = placeAll(variant, { ...options, ...overrides });
       return models.find(({ valid }) => valid !== true) ?? models[0] ?? { valid: 'unknown' };
     });
     if (result.valid === 'unknown' && !('kind' in accessesOf(plain, init)))
@@ -554,9 +554,9 @@ function placeOperations(
     board.set('read-after-write', evidence, { evidence });
   }
   const budget = { deadline, bytesMax: memoryBudgetBytes, now };
-  const asked = lattice.map(({ model }) => model).filter((model) => isOfSessions(model) && board.isOpen(model));
+  const requested = lattice.map(({ model }) => model).filter((model) => isOfSessions(model) && board.isOpen(model));
   const search = placeCausal(columns, dataType, options, budget, board);
-  const undecided = asked.filter((model) => board.get(model) === 'unknown');
+  const undecided = requested.filter((model) => board.get(model) === 'unknown');
   if (search !== null && undecided.length > 0) {
     // Real time leaves a read few sources, so linearizability is often the quickest proof of a weaker model.
     const evidence = first === null ? realTime(shortcutShare, { ...columns, concurrentTies: false }) : null;

@@ -22,9 +22,9 @@ export function columnsOfPacked(columns: HistoryColumns): TransactionColumns | n
   let [transactions, next] = [0, 0];
   for (let at = 0; at < count; at++) {
     const isOk = outcome[at] === outcomes.ok;
-    const asked = packedAt(input[at] as number);
-    const done = isOk ? packedAt(output[at] as number) : asked;
-    if (asked < 0 || done < 0 || (asked !== done && !agree(packed, asked, done))) return null;
+    const invoked = packedAt(input[at] as number);
+    const done = isOk ? packedAt(output[at] as number) : invoked;
+    if (invoked < 0 || done < 0 || (invoked !== done && !agree(packed, invoked, done))) return null;
     for (let micro = packed.start[done] as number; micro < (packed.start[done + 1] as number); micro++) {
       if (!isOk && packed.isWrite[micro] === 0) continue;
       const held = packed.value[micro] as number;
@@ -48,9 +48,9 @@ export function columnsOfPacked(columns: HistoryColumns): TransactionColumns | n
   };
 }
 
-function agree({ start, isWrite, key, value }: PackedTransactions, asked: number, done: number): boolean {
-  const [first, other] = [start[asked] as number, start[done] as number];
-  const length = (start[asked + 1] as number) - first;
+function agree({ start, isWrite, key, value }: PackedTransactions, invoked: number, done: number): boolean {
+  const [first, other] = [start[invoked] as number, start[done] as number];
+  const length = (start[invoked + 1] as number) - first;
   if ((start[done + 1] as number) - other !== length) return false;
   for (let a = first, b = other; a < first + length; a++, b++) {
     if (isWrite[a] !== isWrite[b] || key[a] !== key[b] || (isWrite[a] === 1 && value[a] !== value[b])) return false;

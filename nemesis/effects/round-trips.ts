@@ -34,7 +34,7 @@ export async function roundTrips(target: NemesisTarget, edges: readonly Edge[]) 
       !isLinkUp(target, [peer, at])
     )
       return [];
-    const askedMs = target.delayOf([at, peer]).delayMs + target.delayOf([peer, at]).delayMs;
-    return [{ link: edgeKey([at, peer]), rttMs, askedMs, late: rttMs >= 0.9 * askedMs }];
+    const expectedMs = target.delayOf([at, peer]).delayMs + target.delayOf([peer, at]).delayMs;
+    return [{ link: edgeKey([at, peer]), rttMs, expectedMs, late: rttMs >= 0.9 * expectedMs }];
   });
 }

@@ -71,9 +71,9 @@ export function boundedClock(maxSkewMs: number): FaultKind {
       const nodes = planNodes(plan, 'nodes', target.nodes).filter((node) => !target.isSkewed(node));
       if (nodes.length === 0) return steady(nodes, { offsetMs: 0, rate: 1 }, target);
       // A plan that was stored before the definition had its bound may have any shape.
-      const askedMs =
+      const expectedMs =
         plan.shape === 'drift' ? Math.sign(planNumber(plan, 'rate') - 1) * maxSkewMs : planNumber(plan, 'offsetMs');
-      const offsetMs = Math.sign(askedMs) * Math.min(Math.abs(askedMs), maxSkewMs / 2);
+      const offsetMs = Math.sign(expectedMs) * Math.min(Math.abs(expectedMs), maxSkewMs / 2);
       return clock.apply(
         { ...plan, shape: omitted.includes(plan.shape) ? 'jump' : plan.shape, nodes, offsetMs },
         target,
@@ -140,12 +140,12 @@ async function findSkew(target: NemesisTarget, node: NodeId): Promise<Finding> {
     const reading = await readSkew(target, node);
     if (reading === null) return noResponse;
     if (target.skewChanges(node) === before) {
-      const { askedMs, measuredMs, slackMs } = reading;
-      return Math.abs(measuredMs - askedMs) <= slackMs
+      const { expectedMs, measuredMs, slackMs } = reading;
+      return Math.abs(measuredMs - expectedMs) <= slackMs
         ? { effect: 'observed', detail: `was off by ${durationText(measuredMs)} as asked` }
         : {
             effect: 'absent',
-            detail: `was off by ${durationText(measuredMs)}, expected ${durationText(askedMs)}`,
+            detail: `was off by ${durationText(measuredMs)}, expected ${durationText(expectedMs)}`,
           };
     }
     // Another fault set the clock in the meantime: the reading may be from before or after that.
@@ -158,7 +158,7 @@ async function findSkew(target: NemesisTarget, node: NodeId): Promise<Finding> {
 const noResponse: Finding = { effect: 'unknown', detail: 'was down or did not answer' };
 
 interface Reading {
-  readonly askedMs: number;
+  readonly expectedMs: number;
   readonly measuredMs: number;
   /** The allowed measurement error: the tolerance, plus the drift during the round trip. */
   readonly slackMs: number;
@@ -167,12 +167,12 @@ interface Reading {
 async function readSkew(target: NemesisTarget, node: NodeId): Promise<Reading | null> {
   const { status, since } = target.state(node);
   if (status !== 'running') return null;
-  const askedMs = target.skewMs(node);
+  const expectedMs = target.skewMs(node);
   const observation = await target.observe(node);
   const now = target.state(node);
   if (observation === null || now.status !== 'running' || now.since !== since) return null;
-  const slackMs = toleranceMs + Math.abs(target.skewMs(node) - askedMs) + target.skewSlackMs(node);
-  return { askedMs, measuredMs: observation.skewMs, slackMs };
+  const slackMs = toleranceMs + Math.abs(target.skewMs(node) - expectedMs) + target.skewSlackMs(node);
+  return { expectedMs, measuredMs: observation.skewMs, slackMs };
 }
 
 /** Flips the clock between the true time and an offset. */
@@ -215,7 +215,7 @@ async function findFlips(
     const reading = await readSkew(target, node);
     // Skip the reading if another fault set the clock meanwhile: that fault's contribution is unknown.
     if (reading !== null && othersChanges() === before) {
-      const ownMs = reading.measuredMs - (reading.askedMs - share);
+      const ownMs = reading.measuredMs - (reading.expectedMs - share);
       // The clock may have flipped during the reading, and `slackMs` would count that as drift. So only the tolerance
       // applies.
       if (Math.abs(ownMs - offsetMs) <= toleranceMs) seen.off++;
@@ -261,7 +261,7 @@ async function timers(nodes: readonly NodeId[], rate: number, target: NemesisTar
  */
 async function ownRate(target: NemesisTarget, node: NodeId): Promise<number | null> {
   const apartMs = 50;
-  const asked = target.timerRate(node);
+  const requested = target.timerRate(node);
   const read = async (): Promise<{ readonly at: number; readonly ms: number } | null> => {
     if (target.state(node).status !== 'running') return null;
     const ms = (await target.observe(node))?.monotonicMs;
@@ -270,8 +270,8 @@ async function ownRate(target: NemesisTarget, node: NodeId): Promise<number | nu
   const first = await read();
   await target.clock.sleep(apartMs);
   const second = await read();
-  if (first === null || second === null || target.timerRate(node) !== asked) return null;
-  return (second.ms - first.ms) / (second.at - first.at) / asked;
+  if (first === null || second === null || target.timerRate(node) !== requested) return null;
+  return (second.ms - first.ms) / (second.at - first.at) / requested;
 }
 
 /**

@@ -205,7 +205,7 @@ async function evidenceOfNoData(held: readonly Troubled[]): Promise<Evidence | u
 function steady(
   target: NemesisTarget,
   nodes: readonly NodeId[],
-  asked: { readonly syncMs?: number },
+  requested: { readonly syncMs?: number },
   held: readonly Troubled[],
   find: (troubled: Troubled, timeoutMs: () => number) => Promise<Finding>,
 ): ActiveFault {
@@ -220,7 +220,7 @@ function steady(
     return why === null ? finding : noData(why);
   };
   return {
-    done: { nodes, ...asked },
+    done: { nodes, ...requested },
     async observe() {
       const findings = await Promise.all(held.map(findOnData));
       return weigh(findings.map((finding, i) => ({ subject: nodes[i] ?? '', finding })));

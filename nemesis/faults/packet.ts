@@ -202,10 +202,10 @@ async function observeDelay(target: NemesisTarget, edges: readonly Edge[]): Prom
       const [least, most] = [Math.min, Math.max].map((extreme) =>
         durationText(extreme(...(late.length > 0 ? late : measured).map((trip) => trip.rttMs))),
       );
-      const asked = durationText(Math.max(...measured.map((trip) => trip.askedMs)));
+      const expected = durationText(Math.max(...measured.map((trip) => trip.expectedMs)));
       return {
         effect: late.length > 0 ? 'observed' : 'absent',
-        detail: `${late.length} of ${measured.length} round trips were late, ${least} to ${most}, expected up to ${asked}`,
+        detail: `${late.length} of ${measured.length} round trips were late, ${least} to ${most}, expected up to ${expected}`,
       };
     }
     if (over) return noLink;

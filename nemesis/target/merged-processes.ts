@@ -104,10 +104,10 @@ function changes(control: FaultControl, limitMs: number) {
     await moveTo(node, process, wantedStatus(process));
     if (process.clockStale && process.status === 'running') {
       countChange(process, cause);
-      const askedAt = clock.now();
-      const skew = totalSkew(process, askedAt, limitMs);
+      const requestedAt = clock.now();
+      const skew = totalSkew(process, requestedAt, limitMs);
       await control.skew(node, skew);
-      process.clockSlackMs = Math.abs(skew.rate - 1) * (clock.now() - askedAt);
+      process.clockSlackMs = Math.abs(skew.rate - 1) * (clock.now() - requestedAt);
       process.clockStale = false;
       countChange(process, cause);
     }

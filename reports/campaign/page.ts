@@ -61,7 +61,7 @@ export function campaignDocument(
   reportAt: (directory: string) => string,
   charts: PageCharts,
 ): Document {
-  const { asked } = record;
+  const { asked: requested } = record;
   const sections = [
     failures(record, reportAt),
     acceptedFailures(record),
@@ -82,7 +82,7 @@ export function campaignDocument(
     settings(record),
   ];
   return {
-    title: `${answerOf(record)}: campaign of ${asked.system}`,
+    title: `${answerOf(record)}: campaign of ${requested.system}`,
     header: header(record, timing),
     sections: sections.filter((section) => section !== null),
     folded: folded.filter((section) => section !== null),
@@ -106,7 +106,7 @@ function headlineOf(record: CampaignRecord): string {
 }
 
 function header(record: CampaignRecord, { startedAt, seconds }: CampaignTiming): Html {
-  const { asked, runs, failed, unknown, events, virtualMs } = record;
+  const { asked: requested, runs, failed, unknown, events, virtualMs } = record;
   const answer = answerOf(record);
   const unchecked = failed > 0 ? [] : describeUnchecked(record);
   const reason =
@@ -118,8 +118,8 @@ function header(record: CampaignRecord, { startedAt, seconds }: CampaignTiming):
   return html`<header class="banner ${answer}">
     <div>
       <p class="subject">
-        Campaign of <strong>${asked.system}</strong>${
-          asked.mutant !== null && html` with the bug <strong>${asked.mutant}</strong> planted in it`
+        Campaign of <strong>${requested.system}</strong>${
+          requested.mutant !== null && html` with the bug <strong>${requested.mutant}</strong> planted in it`
         },
         started ${startedAt.slice(0, 19).replace('T', ' ')} UTC
       </p>
@@ -129,7 +129,7 @@ function header(record: CampaignRecord, { startedAt, seconds }: CampaignTiming):
       <p class="reason">${reason}</p>
       ${unchecked.length > 0 && html`<div class="remarks">${unchecked.map((line) => html`<p>${sentence(line)}</p>`)}</div>`}
       <dl class="facts">
-        ${fact('Runs', number(runs))} ${fact('Seeds', describeSeeds(asked))}
+        ${fact('Runs', number(runs))} ${fact('Seeds', describeSeeds(requested))}
         ${fact('Virtual time', duration(virtualMs * 1e6))} ${fact('Events', number(events))}
         ${fact('Took', duration(seconds * 1e9))}
       </dl>
@@ -168,13 +168,13 @@ function headlineCards(
 }
 
 function acceptedFailures(record: CampaignRecord): Section | null {
-  const { failures: found, unmatched = [], asked } = record;
+  const { failures: found, unmatched = [], asked: requested } = record;
   const all = found.filter(({ accepted }) => accepted !== undefined);
   if (all.length + unmatched.length === 0) return null;
   const item = ({ failure, count: times, seeds, accepted }: FailureClass): Html =>
     html`<li>
       <strong>${failure}</strong>: ${count(times, 'run')}. Accepted: ${accepted ?? ''}
-      <code>${commandToRepeat(seeds[0] ?? asked.firstSeed, record, 'CAMPAIGN-DIRECTORY')}</code>
+      <code>${commandToRepeat(seeds[0] ?? requested.firstSeed, record, 'CAMPAIGN-DIRECTORY')}</code>
     </li>`;
   const body = html`<p class="note">The project's configuration accepts these failures, so they fail no campaign.</p>
     <ul>
@@ -315,23 +315,28 @@ function machines({ farm }: CampaignTiming): Section | null {
   };
 }
 
-function settings({ asked, runs }: CampaignRecord): Section {
+function settings({ asked: requested, runs }: CampaignRecord): Section {
   const body = table([
-    ['System', asked.mutant === null ? asked.system : `${asked.system}, mutant ${asked.mutant}`],
-    ['Workload', asked.workload ?? 'random for each run'],
-    ['Nodes', asked.nodes === null ? 'random for each run, in the system’s range or from 3 to 7' : number(asked.nodes)],
-    ['Clients', String(asked.concurrency ?? 'random for each run')],
+    ['System', requested.mutant === null ? requested.system : `${requested.system}, mutant ${requested.mutant}`],
+    ['Workload', requested.workload ?? 'random for each run'],
+    [
+      'Nodes',
+      requested.nodes === null ? 'random for each run, in the system’s range or from 3 to 7' : number(requested.nodes),
+    ],
+    ['Clients', String(requested.concurrency ?? 'random for each run')],
     [
       'Faults',
-      asked.faults === null ? 'random for each run, among those that the system tolerates' : asked.faults.join(', '),
+      requested.faults === null
+        ? 'random for each run, among those that the system tolerates'
+        : requested.faults.join(', '),
     ],
     [
       'Budget',
-      asked.beyondBudget ? 'more faults than the system claims to tolerate' : 'within what the system tolerates',
+      requested.beyondBudget ? 'more faults than the system claims to tolerate' : 'within what the system tolerates',
     ],
     [
       'Seeds',
-      `${describeSeeds(asked)}${runs < seedCount(asked) ? `; the search ended after ${count(runs, 'run')}` : ''}`,
+      `${describeSeeds(requested)}${runs < seedCount(requested) ? `; the search ended after ${count(runs, 'run')}` : ''}`,
     ],
   ]);
   return { id: 'settings', title: 'Settings', body };

@@ -4,7 +4,7 @@
  */
 
 import { clewCommand, quote, settingArg } from '../../src/core/shell.ts';
-import { proposedFile, type CampaignAsked, type CampaignRecord } from '../../src/store/campaign.ts';
+import { proposedFile, type RequestedCampaign, type CampaignRecord } from '../../src/store/campaign.ts';
 import type { VerdictStatus } from '../run/summary.ts';
 import { count, number, shorten } from '../format/values.ts';
 import { checkedInNoRun } from '../../src/store/check-totals.ts';
@@ -56,7 +56,7 @@ function describeVerdicts({ runs, failed, unknown }: Counts, noFailure: string):
 }
 
 /** `1 to 1000`, or `1 to 1000, shard 3 of 20`. */
-export function describeSeeds({ firstSeed, lastSeed, shard }: CampaignAsked): string {
+export function describeSeeds({ firstSeed, lastSeed, shard }: RequestedCampaign): string {
   return `${firstSeed} to ${lastSeed}${shard === undefined ? '' : `, shard ${shard.index} of ${shard.of}`}`;
 }
 
@@ -87,34 +87,36 @@ export const describeUndecided = ({
  */
 export function commandToRepeat(
   seed: number,
-  { asked, proposed = [] }: Pick<CampaignRecord, 'asked' | 'proposed'>,
+  { asked: requested, proposed = [] }: Pick<CampaignRecord, 'asked' | 'proposed'>,
   directory: string,
   named = '',
 ): string {
-  if (!proposed.includes(seed)) return commandFor(seed, asked);
+  if (!proposed.includes(seed)) return commandFor(seed, requested);
   return `${clewCommand()} replay ${quote(`${directory}/${proposedFile(seed)}`)}${named}`;
 }
 
 /** The command line that runs the plan which one seed draws. */
-export function commandFor(seed: number, asked: CampaignAsked): string {
-  const { system, mutant, workload, nodes, faults, beyondBudget, settings, without = [] } = asked;
+export function commandFor(seed: number, requested: RequestedCampaign): string {
+  const { system, mutant, workload, nodes, faults, beyondBudget, settings, without = [] } = requested;
   return [
     `${clewCommand()} fuzz ${quote(system)}`,
     ...(mutant === null ? [] : [`--mutant ${mutant}`]),
-    ...(asked.hints === false ? ['--no-hints'] : []),
-    ...(asked.functionCoverage === false ? ['--no-function-coverage'] : []),
-    ...(asked.trials === undefined ? [] : [`--trials ${asked.trials}`]),
+    ...(requested.hints === false ? ['--no-hints'] : []),
+    ...(requested.functionCoverage === false ? ['--no-function-coverage'] : []),
+    ...(requested.trials === undefined ? [] : [`--trials ${requested.trials}`]),
     ...(workload === null ? [] : [`--workload ${quote(workload)}`]),
     ...(nodes === null ? [] : [`--nodes ${nodes}`]),
-    ...(asked.concurrency === undefined ? [] : [`--concurrency ${quote(String(asked.concurrency))}`]),
+    ...(requested.concurrency === undefined ? [] : [`--concurrency ${quote(String(requested.concurrency))}`]),
     ...(faults === null
       ? []
-      : [`--faults ${quote(faults.length === 0 ? 'none' : asked.hasAllFaults === true ? 'all' : faults.join(','))}`]),
+      : [
+          `--faults ${quote(faults.length === 0 ? 'none' : requested.hasAllFaults === true ? 'all' : faults.join(','))}`,
+        ]),
     ...Object.entries(settings).map((setting) => `--set ${quote(settingArg(setting))}`),
     ...(beyondBudget ? ['--beyond-budget'] : []),
-    ...(asked.consistency === undefined ? [] : [`--consistency ${quote(asked.consistency)}`]),
+    ...(requested.consistency === undefined ? [] : [`--consistency ${quote(requested.consistency)}`]),
     ...without.map((omitted) => `--without ${omitted}`),
-    ...(asked.policy === undefined ? [] : [`--policy ${quote(JSON.stringify(asked.policy))}`]),
-    flagsForSeed(asked, seed),
+    ...(requested.policy === undefined ? [] : [`--policy ${quote(JSON.stringify(requested.policy))}`]),
+    flagsForSeed(requested, seed),
   ].join(' ');
 }

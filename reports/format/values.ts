@@ -131,7 +131,7 @@ export const absent = 'absent';
 const withoutResult: ReadonlySet<string> = new Set(['acquire', 'release', 'lock', 'unlock']);
 
 /** Labels for the numeric argument and result of these operations. */
-const numbersOf: Readonly<Record<string, readonly [asked: string, got: string]>> = {
+const numbersOf: Readonly<Record<string, readonly [argument: string, got: string]>> = {
   acquire: ['', 'token'],
   renew: ['token', 'token'],
   release: ['token', 'token'],
@@ -145,39 +145,39 @@ const numbersOf: Readonly<Record<string, readonly [asked: string, got: string]>>
  * 4, w y 7`.
  */
 export function operation(invocation: Operation, completion: Operation | null, keyed = false): string {
-  const { f, key, value: asked } = invocation;
-  if (isOwnCall(asked)) return ownCall(invocation, completion, keyed);
+  const { f, key, value: argument } = invocation;
+  if (isOwnCall(argument)) return ownCall(invocation, completion, keyed);
   if (isTestCommand(invocation)) return `run ${value(key)}`;
   const textOf = (json: Json, place: 0 | 1 = 0): string => {
     const what = typeof json === 'number' ? (numbersOf[f]?.[place] ?? '') : '';
     return `${what === '' ? '' : `${what} `}${toText(json, invocation)}`;
   };
   const got = completion?.type === 'ok' ? completion.value : undefined;
-  const done = got ?? asked;
+  const done = got ?? argument;
   if (f === 'txn' && isReadsAndWrites(done)) return done.map((one) => readOrWrite(one, got !== undefined)).join(', ');
   const statements = f === 'txn' ? statementsOf(done) : '';
   if (typeof statements !== 'string' && statements.length > 0)
     return statements.map((one) => statementText(one, got !== undefined)).join(', ');
   const name = keyed && key !== undefined ? `${f} ${value(key)}` : f;
-  if (f === 'watch' && typeof asked === 'string') {
+  if (f === 'watch' && typeof argument === 'string') {
     const from = isFields(got) && typeof got['from'] === 'number' ? ` from ${got['from']}` : '';
-    return `${name}${asked === '' ? '' : ` ${value(asked)}*`}${from}${got === undefined ? '' : ` → ${textOf(got, 1)}`}`;
+    return `${name}${argument === '' ? '' : ` ${value(argument)}*`}${from}${got === undefined ? '' : ` → ${textOf(got, 1)}`}`;
   }
-  if (isPair(asked) && isLevel(asked[1]) && f === 'write')
-    return `${asked[0] === null ? name.replace(f, 'delete') : `${name} ${value(asked[0])}`} at level ${asked[1]}`;
-  if (f === 'cas' && isPair(asked)) return `${name} ${value(asked[0])}→${value(asked[1])}`;
-  if (asked === null && (got ?? null) === null && withoutResult.has(f)) return name;
-  if (asked === null && got === null && f === 'read') return `${name} → ${absent}`;
-  if (asked === null) return got === undefined ? `${name} → ?` : `${name} → ${textOf(got, 1)}`;
-  const isRepeated = got === undefined || got === null || jsonText(got) === jsonText(asked);
-  return isRepeated ? `${name} ${textOf(asked)}` : `${name} ${textOf(asked)} → ${textOf(got, 1)}`;
+  if (isPair(argument) && isLevel(argument[1]) && f === 'write')
+    return `${argument[0] === null ? name.replace(f, 'delete') : `${name} ${value(argument[0])}`} at level ${argument[1]}`;
+  if (f === 'cas' && isPair(argument)) return `${name} ${value(argument[0])}→${value(argument[1])}`;
+  if (argument === null && (got ?? null) === null && withoutResult.has(f)) return name;
+  if (argument === null && got === null && f === 'read') return `${name} → ${absent}`;
+  if (argument === null) return got === undefined ? `${name} → ?` : `${name} → ${textOf(got, 1)}`;
+  const isRepeated = got === undefined || got === null || jsonText(got) === jsonText(argument);
+  return isRepeated ? `${name} ${textOf(argument)}` : `${name} ${textOf(argument)} → ${textOf(got, 1)}`;
 }
 
 /**
  * Formats a service's own operation as a function call: `book("A1", "anna") → "x1"`, `cancel("x1") → refused (404)`.
  */
-function ownCall({ f, key, value: asked }: Operation, completion: Operation | null, keyed: boolean): string {
-  const call = `${keyed && key !== undefined ? `${value(key)}.` : ''}${callText(f, parseInvocation(asked).args)}`;
+function ownCall({ f, key, value: argument }: Operation, completion: Operation | null, keyed: boolean): string {
+  const call = `${keyed && key !== undefined ? `${value(key)}.` : ''}${callText(f, parseInvocation(argument).args)}`;
   return completion?.type === 'ok' ? `${call} → ${formatResponse(parseResponse(completion.value))}` : call;
 }
 

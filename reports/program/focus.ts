@@ -194,10 +194,10 @@ export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused 
     awaited[0]?.at.ns ?? Infinity,
   );
   const isOfKey = shownBy.flatMap(({ invocation: { key } }) => (key === undefined ? [] : [naming(key)]));
-  const hasAsked = own.some(({ kind }) => kind === 'asks');
+  const hasRequest = own.some(({ kind }) => kind === 'asks');
   /** A library may queue requests until it is connected. Then their client is unknown, and only the key shows that they belong here. */
   const isLate = ({ origin, whole }: Action): boolean =>
-    !hasAsked && origin?.library !== undefined && isOfKey.some((isNamed) => isNamed(whole));
+    !hasRequest && origin?.library !== undefined && isOfKey.some((isNamed) => isNamed(whole));
   /** Actions without a known client that ran on the same nodes and touched the same data. */
   const isRelated = (action: Action): boolean =>
     action.client === null &&

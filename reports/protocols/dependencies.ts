@@ -100,7 +100,7 @@ function toText(command: Decision['command'], call: Call | undefined): string {
 /** Maps each command to the client operation that it came from, if that is unambiguous. */
 export function callsOf(decided: readonly Decision[], calls: readonly Call[]): CallOf {
   const textOf = (f: Json, key: Json, sent: Json): string => canonical([f, key, sent]);
-  const asked = Map.groupBy(calls, ({ invocation: { f, key = null, value: sent } }) => textOf(f, key, sent));
+  const byInvocation = Map.groupBy(calls, ({ invocation: { f, key = null, value: sent } }) => textOf(f, key, sent));
   const isOver = ({ completion }: Call, at: number): boolean =>
     completion !== null && completion.type !== 'info' && completion.time < at;
   /** For each distinct request: how many such operations have been invoked, and which are still open. */
@@ -113,7 +113,7 @@ export function callsOf(decided: readonly Decision[], calls: readonly Call[]): C
     if (!isOvertaken) highest.set(decision.leader, decision.number);
     const { f = null, key = null, value: sent = null } = decision.command ?? {};
     const text = textOf(f, key, sent);
-    const same = asked.get(text) ?? [];
+    const same = byInvocation.get(text) ?? [];
     const now = begun.get(text) ?? { count: 0, open: [] };
     begun.set(text, now);
     while ((same[now.count]?.invocation.time ?? Infinity) <= decision.at) now.open.push(same[now.count++] as Call);

@@ -207,8 +207,8 @@ function settingFacts({ settings }: TestRecord): readonly Line[] {
 /** `--consistency` overrides the model that the servers guarantee. */
 function promiseFacts({ promise, consistency }: RunData['test']): readonly (readonly [string, string])[] {
   if (promise === undefined) return [];
-  const asked = consistency?.atLeast ?? null;
-  return [asked === null ? ['Guarantees', promise.model] : ['Checked against', asked]];
+  const requested = consistency?.atLeast ?? null;
+  return [requested === null ? ['Guarantees', promise.model] : ['Checked against', requested]];
 }
 
 /** A slow system may have overrun the default limit. */

@@ -56,11 +56,11 @@ export function cutOf(records: readonly TraceRecord[], nodes: readonly string[],
   if (probes.length === 0) return null;
   const channelMessages = channelMessagesIn(records);
   const answers = answersIn(records);
-  const asked = wrong === null ? null : canonical(wrong.completion?.value ?? null);
+  const wanted = wrong === null ? null : canonical(wrong.completion?.value ?? null);
   const whole = [...Map.groupBy(probes, ({ snapshot }) => snapshot)].flatMap(([snapshot, some]) => {
     const answer = answers.get(snapshot);
-    const isAsked = asked === null || (answer !== undefined && canonical(answer) === asked);
-    return answer === undefined || some.length < nodes.length || !isAsked ? [] : [{ snapshot, answer, some }];
+    const isWanted = wanted === null || (answer !== undefined && canonical(answer) === wanted);
+    return answer === undefined || some.length < nodes.length || !isWanted ? [] : [{ snapshot, answer, some }];
   });
   const cuts = whole.slice(-comparedMax).map(({ snapshot, answer, some }) => {
     const recorded = new Map(

@@ -116,13 +116,13 @@ const seedsMax = 5;
 
 /** A section to append to the summary file, without a last newline. */
 export function renderGithubCampaign(record: CampaignRecord, { seconds }: CampaignTiming, isOfNight = false): string {
-  const { asked, runs, failed, unknown, failures, virtualMs, coverage } = record;
+  const { asked: requested, runs, failed, unknown, failures, virtualMs, coverage } = record;
   const answer = answerOf(record);
   const outcome =
     unknown === 0 && record.accepted === undefined
       ? `${number(failed)} of ${count(runs, 'run')} failed, 0 undecided`
       : describeOutcome(record);
-  const subject = `${asked.system}${asked.mutant === null ? '' : `, mutant ${asked.mutant}`}`;
+  const subject = `${requested.system}${requested.mutant === null ? '' : `, mutant ${requested.mutant}`}`;
   const never = coverage.filter((reached) => reached.runs === 0).map(({ probe }) => probe);
   const row = (...cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   const classRow = (

@@ -82,8 +82,8 @@ ${suite}
  * runs. An accepted class is a skipped test case.
  */
 export function renderCampaignJunit(record: CampaignRecord, { startedAt, seconds: took }: CampaignTiming): string {
-  const { asked, runs, failed, unknown, failures, undecided = [] } = record;
-  const suite = `clew.${asked.system}.campaign`;
+  const { asked: requested, runs, failed, unknown, failures, undecided = [] } = record;
+  const suite = `clew.${requested.system}.campaign`;
   const held = runs - failed - unknown - (record.accepted ?? 0);
   const skipped = failures.filter(({ accepted }) => accepted !== undefined).length;
   const notes = [describeOutcome(record), ...(record.unmatched ?? []).map(describeUnmatched)];
@@ -111,7 +111,7 @@ export function renderCampaignJunit(record: CampaignRecord, { startedAt, seconds
   const optional = unchecked.filter((check) => !isError(check)).length;
   const errors = open.length + (runs === 0 ? 1 : 0) + unchecked.length - optional;
   const tests = wrong.length + errors + optional + (held > 0 ? 1 : 0);
-  return documentOf(xml`<testsuite name="campaign of ${asked.system}, seeds ${describeSeeds(asked)}" tests="${tests}" failures="${wrong.length - skipped}" errors="${errors}" skipped="${skipped + optional}" time="${seconds(1000 * took)}" timestamp="${startedAt}">
+  return documentOf(xml`<testsuite name="campaign of ${requested.system}, seeds ${describeSeeds(requested)}" tests="${tests}" failures="${wrong.length - skipped}" errors="${errors}" skipped="${skipped + optional}" time="${seconds(1000 * took)}" timestamp="${startedAt}">
 ${wrong}${open}${unchecked.map((check) => uncheckedCase(suite, check, isError(check)))}${rest}<system-out>${notes.join('\n')}</system-out>
 </testsuite>`);
 }

@@ -96,7 +96,7 @@ export async function campaignBrief(
 ): Promise<readonly ScreenLine[]> {
   const { red, yellow } = colours;
   const { record, timing, isComplete } = campaign;
-  const { asked } = record;
+  const { asked: requested } = record;
   const { directory } = where;
   const open = record.failures.filter(({ accepted }) => accepted === undefined);
   const accepted = record.failures.filter((one) => !open.includes(one)).map(({ failure }) => failure);
@@ -110,7 +110,7 @@ export async function campaignBrief(
     ),
   );
   const remarks = [...(record.unmatched ?? []).map(describeUnmatched), ...describeWarnings(record)];
-  const named = extensionOptions({ ...asked, faults: asked.faults ?? [] });
+  const named = extensionOptions({ ...requested, faults: requested.faults ?? [] });
   const first = groups[0]?.[0];
   const length = describeLength(record);
   const stored = first === undefined ? null : storedRunOf(first, directory);
@@ -122,7 +122,7 @@ export async function campaignBrief(
         ? commandToRepeat(seed, record, directory, named)
         : isComplete
           ? null
-          : resumeCommand(asked, directory);
+          : resumeCommand(requested, directory);
   return [
     campaignHeading(campaign, where, colours),
     ...(timing.farm === undefined ? [] : farmProblems(timing.farm)).map((problem) => `${red('✗')} ${problem}`),

@@ -28,8 +28,9 @@ export function takesConfig(command: Command, searches: boolean, all: () => Prom
   command.option('--config <file>', `defaults for these options${searches ? ' (default: clew.config.ts)' : ''}`);
   if (searches) command.option('--no-config', 'do not read clew.config.ts');
   command.hook('preAction', async () => {
-    const asked = command.getOptionValue('config') as string | false | undefined;
-    const file = typeof asked === 'string' ? resolve(asked) : searches && asked !== false ? findConfigFile() : null;
+    const requested = command.getOptionValue('config') as string | false | undefined;
+    const file =
+      typeof requested === 'string' ? resolve(requested) : searches && requested !== false ? findConfigFile() : null;
     if (file !== null) await takeDefaults(command, file, await all());
   });
 }

@@ -20,16 +20,16 @@ export async function twice(options: FuzzOptions): Promise<void> {
     import('../runner/resolve/extensions.ts'),
     import('../store/campaign.ts'),
   ]);
-  const { asked, budgetMs, warning } = await resolveFuzz(options);
+  const { requested, budgetMs, warning } = await resolveFuzz(options);
   if (warning !== null) stderr.write(`${warning}\n`);
-  const draw = await drawFor(asked);
+  const draw = await drawFor(requested);
   const began = performance.now();
   await interruptible(
     async (signal) => {
       let done = 0;
       const broke: string[] = [];
       const leaks = new Map<string, Leak>();
-      for (const seed of seedsOf(asked)) {
+      for (const seed of seedsOf(requested)) {
         signal.throwIfAborted();
         if ((budgetMs !== null && performance.now() - began > budgetMs) || broke.length === brokenMost) break;
         const plan = draw(seed);

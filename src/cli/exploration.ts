@@ -13,7 +13,7 @@ import type { Omission, RunPlan } from '../store/plan.ts';
 import { currentPlanVersion } from '../store/plan-version.ts';
 import { explorationRules } from '../runner/plan/rules.ts';
 
-export interface ExplorationAsked {
+export interface ExplorationOptions {
   /** A name or a path. */
   readonly system: string;
   readonly mutant?: string;
@@ -39,19 +39,19 @@ export interface Exploration {
 const checkBudgetMs = 1000;
 
 /** Throws a UsageError for what can't be explored. */
-export async function explorationOf(asked: ExplorationAsked): Promise<Exploration> {
-  const nodes = Array.from({ length: asked.nodes }, (_, i) => `n${i + 1}`);
-  const { mutant = null, set: settings = {}, without } = asked;
-  const { workload, requests, isWhole } = await clientsOf(asked, nodes);
+export async function explorationOf(options: ExplorationOptions): Promise<Exploration> {
+  const nodes = Array.from({ length: options.nodes }, (_, i) => `n${i + 1}`);
+  const { mutant = null, set: settings = {}, without } = options;
+  const { workload, requests, isWhole } = await clientsOf(options, nodes);
   const plan: RunPlan = {
     format: 'clew-schedule',
     version: currentPlanVersion,
     clew: packageVersion(),
-    system: asked.system,
+    system: options.system,
     mutant,
     workload,
     nodes,
-    concurrency: Math.max(1, asked.requests),
+    concurrency: Math.max(1, options.requests),
     seed: 1,
     settings,
     simulator: {},
@@ -74,7 +74,7 @@ export async function explorationOf(asked: ExplorationAsked): Promise<Exploratio
     plan,
     subject,
     space: await spaceOf({ system, module, mutant, settings, nodes, requests, checkers }),
-    bounds: boundsFor(system, asked.bounds),
+    bounds: boundsFor(system, options.bounds),
     judgesClients: isWhole,
   };
 }
@@ -83,13 +83,13 @@ export async function explorationOf(asked: ExplorationAsked): Promise<Exploratio
  * Takes the requests from the mutant's workload. If that can't be explored, the system's default workload may show the
  * bug too.
  */
-async function clientsOf(asked: ExplorationAsked, nodes: readonly NodeId[]) {
-  const { system, mutant = null, workload = null, set: settings = {} } = asked;
+async function clientsOf(options: ExplorationOptions, nodes: readonly NodeId[]) {
+  const { system, mutant = null, workload = null, set: settings = {} } = options;
   const clients = async (planted: string | null) => {
     const loaded = await loadSubject({ system, mutant: planted, workload, settings });
     // Reject an unsuitable system first, so that the error does not blame its workload.
     if (loaded.system.systemKind === 'protocol') checkExplorable(loaded.system, nodes.length);
-    return { workload: loaded.workloadArgument, ...(await requestsOf(loaded.workload, nodes, asked.requests)) };
+    return { workload: loaded.workloadArgument, ...(await requestsOf(loaded.workload, nodes, options.requests)) };
   };
   try {
     return await clients(mutant);

@@ -55,8 +55,8 @@ export async function confirmFinding(exploration: Exploration, { why, events }: 
 export async function confirmSuspicion(exploration: Exploration, { events, after }: Suspicion): Promise<RunPlan> {
   const plan = planWith(exploration, [...events, ...after]);
   const { history } = await simulate(plan, exploration.subject);
-  const asked = requestsIn(planWith(exploration, events));
-  if (history.some(({ type, process }) => type === 'ok' && Number(process) >= asked))
+  const requests = requestsIn(planWith(exploration, events));
+  if (history.some(({ type, process }) => type === 'ok' && Number(process) >= requests))
     throw notConfirmed(exploration, 'that clients get no response', events);
   return plan;
 }

@@ -14,15 +14,15 @@ import { runSearch } from '../search/explore/run-search.ts';
 import { defaultStartMs } from '../search/explore/start.ts';
 import { hostNow } from '../search/fuzz/matrix.ts';
 import { loadSystem } from '../runner/resolve/extensions.ts';
-import { explorationOf, type ExplorationAsked } from './exploration.ts';
+import { explorationOf, type ExplorationOptions } from './exploration.ts';
 import { confirmFinding, confirmSuspicion } from './explore-finding.ts';
 import { interruptible } from './interrupt.ts';
 import { liveLine, onStderr } from './live-line.ts';
 import { stdout } from './terminal.ts';
 import { recordWriter } from './write-record.ts';
 
-export interface MutantsAsked {
-  readonly asked: Omit<ExplorationAsked, 'mutant'>;
+export interface MutantsOptions {
+  readonly options: Omit<ExplorationOptions, 'mutant'>;
   /** For each mutant. */
   readonly budgetMs: number;
   /** The document that gets the table. */
@@ -31,22 +31,22 @@ export interface MutantsAsked {
   readonly command: string;
 }
 
-export async function exploreMutants({ asked, budgetMs, write, command }: MutantsAsked): Promise<void> {
+export async function exploreMutants({ options, budgetMs, write, command }: MutantsOptions): Promise<void> {
   const writeRecord = write === null ? null : await recordWriter(write);
-  const { system } = await loadSystem(asked.system);
+  const { system } = await loadSystem(options.system);
   const startedAt = new Date().toISOString();
   const line = liveLine(onStderr());
   const mutants: ExploredMutant[] = [];
   const control = await interruptible(async (signal) => {
     const explored = (mutant: string | null, set: Settings): Promise<Explored> => {
       line.show(() => mutant ?? 'without a mutant');
-      return exploreOne({ ...asked, set, ...(mutant === null ? {} : { mutant }) }, budgetMs, signal);
+      return exploreOne({ ...options, set, ...(mutant === null ? {} : { mutant }) }, budgetMs, signal);
     };
     for (const { name } of system.mutants) {
       let found: ExploredMutant | null = null;
       // Some bugs are in a feature that is off by default.
-      for (const mode of [null, ...modesOf(system, asked.set)]) {
-        const one = await explored(name, { ...asked.set, ...(mode === null ? {} : { [mode]: true }) });
+      for (const mode of [null, ...modesOf(system, options.set)]) {
+        const one = await explored(name, { ...options.set, ...(mode === null ? {} : { [mode]: true }) });
         signal.throwIfAborted();
         found = { ...one, name, setting: mode === null ? '' : `${mode}=true` };
         if (one.found !== null) break;
@@ -56,7 +56,7 @@ export async function exploreMutants({ asked, budgetMs, write, command }: Mutant
       line.end();
       stdout.write(`${rowOf(found.name, found)}\n`);
     }
-    return explored(null, asked.set ?? {});
+    return explored(null, options.set ?? {});
   }, line.say).finally(line.end);
   stdout.write(`${rowOf('(no mutant)', control)}\n`);
   const alive = mutants.filter(({ found }) => found === null).length;
@@ -88,9 +88,9 @@ function modesOf(
     .map(([name]) => name);
 }
 
-async function exploreOne(asked: ExplorationAsked, budgetMs: number, signal: AbortSignal): Promise<Explored> {
+async function exploreOne(options: ExplorationOptions, budgetMs: number, signal: AbortSignal): Promise<Explored> {
   const began = process.threadCpuUsage();
-  const exploration = await explorationOf(asked);
+  const exploration = await explorationOf(options);
   const { space, bounds } = exploration;
   const { finding, suspicion } = await runSearch(space, bounds, {
     unit: 'deviation',

@@ -22,8 +22,8 @@ export function titleOf({ plan, space, judgesClients }: Exploration, afterMs: nu
 
 function toText({ f, key, value = null }: Request): string {
   const keyed = key === undefined ? {} : { key };
-  const asked = operation({ index: 0, process: 0, type: 'invoke', time: 0, f, value, ...keyed }, null);
-  return `${key === undefined ? '' : `${key}: `}${asked}`;
+  const invocation = operation({ index: 0, process: 0, type: 'invoke', time: 0, f, value, ...keyed }, null);
+  return `${key === undefined ? '' : `${key}: `}${invocation}`;
 }
 
 /** `  and 2 deviations    1,610 states  nothing`. */

@@ -8,7 +8,7 @@ import { omitUndefined } from '../core/omit-undefined.ts';
 import { clewCommand, quote } from '../core/shell.ts';
 import type { SearchResult } from '../search/explore/run-search.ts';
 import type { Omission } from '../store/plan.ts';
-import type { Exploration, ExplorationAsked } from './exploration.ts';
+import type { Exploration, ExplorationOptions } from './exploration.ts';
 import { interruptible } from './interrupt.ts';
 import { liveLine, onStderr } from './live-line.ts';
 import { parseCount, parseOmission, parseSetting } from './option-values.ts';
@@ -93,7 +93,7 @@ function parseAfter(after: string | undefined): number | null {
 }
 
 /** What to explore. `--depth` tries every order, and so has smaller defaults. */
-function requestOf(system: string, flags: Flags): ExplorationAsked {
+function requestOf(system: string, flags: Flags): ExplorationOptions {
   const hasDepth = flags.depth !== undefined;
   const faultsMax = hasDepth ? 1 : Infinity;
   const { crashes = faultsMax, timers = faultsMax, slowSyncs = 1, requests = hasDepth ? 2 : 3 } = flags;
@@ -119,7 +119,7 @@ async function explore(system: string, flags: Flags, command: Command): Promise<
 }
 
 async function exploreAllMutants(
-  request: ExplorationAsked,
+  request: ExplorationOptions,
   flags: Flags,
   budgetMs: number,
   command: Command,
@@ -131,11 +131,11 @@ async function exploreAllMutants(
     import('./config-defaults.ts'),
   ]);
   const line = [clewCommand(), 'explore', ...[request.system, ...optionArgs(command, ['cli'])].map(quote)].join(' ');
-  await exploreMutants({ asked: request, budgetMs, write: flags.write ?? null, command: line });
+  await exploreMutants({ options: request, budgetMs, write: flags.write ?? null, command: line });
 }
 
 async function exploreOnce(
-  request: ExplorationAsked,
+  request: ExplorationOptions,
   flags: Flags,
   budgetMs: number,
   chosenAfterMs: number | null,

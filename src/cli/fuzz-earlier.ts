@@ -36,7 +36,7 @@ function campaignsIn(folder: string): readonly string[] {
 
 /** A sentence if the campaigns are shards, but not all of them. */
 export function missingShards({ records }: Earlier): readonly string[] {
-  const shards = records.map(({ asked }) => asked.shard);
+  const shards = records.map(({ asked: requested }) => requested.shard);
   const total = shards[0]?.of;
   if (total === undefined || shards.some((shard) => shard?.of !== total)) return [];
   const { size } = new Set(shards.map((shard) => shard?.index));

@@ -5,14 +5,14 @@ import type { Command } from 'commander';
 import { UsageError } from '../core/errors.ts';
 import { quote } from '../core/shell.ts';
 import { isModulePath } from '../runner/resolve/module-path.ts';
-import type { CampaignAsked } from '../store/campaign.ts';
+import type { RequestedCampaign } from '../store/campaign.ts';
 import { optionArgs } from './config-defaults.ts';
 
 /** The options that can't be compared in their resolved form. */
 interface Flags {
   readonly workload?: string;
   readonly faults?: readonly string[];
-  readonly set?: CampaignAsked['settings'];
+  readonly set?: RequestedCampaign['settings'];
   readonly nights?: string;
 }
 
@@ -32,7 +32,7 @@ const plainOptions = [
 ] as const;
 
 /** The user may have to name a module again, and it may have moved. */
-function hasSameFaults(given: readonly string[], { faults, hasAllFaults }: CampaignAsked): boolean {
+function hasSameFaults(given: readonly string[], { faults, hasAllFaults }: RequestedCampaign): boolean {
   if (given[0] === 'all') return faults === null || hasAllFaults === true;
   if (faults === null) return false;
   const bundled = (all: readonly string[]) => new Set(all.filter((name) => name !== 'none' && !isModulePath(name)));
@@ -40,7 +40,7 @@ function hasSameFaults(given: readonly string[], { faults, hasAllFaults }: Campa
   return own.isSubsetOf(stored) && (given.some(isModulePath) || own.size === stored.size);
 }
 
-function differingOptions(flags: Flags, now: CampaignAsked, stored: CampaignAsked): readonly string[] {
+function differingOptions(flags: Flags, now: RequestedCampaign, stored: RequestedCampaign): readonly string[] {
   const { workload = '', faults = [], set = {} } = flags;
   // A night shifts its seeds beyond those of earlier nights.
   const shift = flags.nights === undefined ? 0 : stored.firstSeed - now.firstSeed;
@@ -59,7 +59,11 @@ function differingOptions(flags: Flags, now: CampaignAsked, stored: CampaignAske
  * Throws a UsageError if the command line asks for another campaign than the `stored` one, or if the configuration file
  * asks for another check. Returns a line for other defaults that differ, since the campaign's command may have replaced them.
  */
-export function compareWithStored(command: Command, now: CampaignAsked, stored: CampaignAsked): readonly string[] {
+export function compareWithStored(
+  command: Command,
+  now: RequestedCampaign,
+  stored: RequestedCampaign,
+): readonly string[] {
   const differing = differingOptions(command.opts<Flags>(), now, stored);
   const argsOf = (source: 'cli' | 'config', names: readonly string[]): readonly string[] => {
     const others = command.options.map((option) => option.attributeName()).filter((name) => !names.includes(name));

@@ -14,7 +14,7 @@ import type { FuzzOptions, ResolvedFuzz } from '../search/fuzz/resolve/campaign-
 import { withoutConfig } from '../runner/resolve/config-file.ts';
 import { testOptions } from '../runner/resolve/test-options.ts';
 import { clewCommand } from '../core/shell.ts';
-import type { CampaignAsked, ReadCampaign } from '../store/campaign.ts';
+import type { RequestedCampaign, ReadCampaign } from '../store/campaign.ts';
 import type { Losses } from '../store/recording.ts';
 import type { CampaignPlace, campaignProgress } from './campaign-text.ts';
 import { coloursOf } from './colours.ts';
@@ -271,27 +271,27 @@ async function campaign(system: string | undefined, flags: FuzzFlags & Verbosity
   const { nights: path, json = false } = flags;
   const chosen = path === undefined ? given : await (await loadNights()).optionsOfNight(given, path, earlier !== null);
   const resolved = await resolveFuzz(chosen);
-  const asked = askedOf(resolved, earlier);
+  const requested = requestedOf(resolved, earlier);
   const shown = text.campaignProgress(onStderr(), flags.queue, !json && isBrief(flags));
   if (resolved.warning !== null) shown.say(resolved.warning);
   const isMerge = flags.merge !== undefined;
   const missing = earlier !== null && isMerge ? missingShards(earlier) : [];
   if (earlier !== null) {
     const { compareWithStored } = await import('./fuzz-stored-options.ts');
-    const replaced = compareWithStored(command, resolved.asked, earlier.record.asked);
+    const replaced = compareWithStored(command, resolved.requested, earlier.record.asked);
     for (const line of [...replaced, ...(await codeWarnings(earlier)), ...missing]) shown.say(line);
   }
   const parts = { directories: earlier?.directories ?? [], isMerge, missing };
-  const night = path === undefined ? null : await (await loadNights()).startNight(path, asked, parts);
+  const night = path === undefined ? null : await (await loadNights()).startNight(path, requested, parts);
 
   const { printFailingRun, runRegressions, storeFailingRuns } = await import('./fuzz-regressions.ts');
   // A merge runs them too, since it gives the verdict for its shards.
   const needsRegressions =
-    flags.regressions !== false && (night === null ? flags.resume === undefined : asked.shard === undefined);
+    flags.regressions !== false && (night === null ? flags.resume === undefined : requested.shard === undefined);
   const stored = earlier && {
     failFast: false,
-    settings: asked.settings,
-    ...omitUndefined({ mutant: asked.mutant ?? undefined }),
+    settings: requested.settings,
+    ...omitUndefined({ mutant: requested.mutant ?? undefined }),
   };
   const regressions = needsRegressions ? await runRegressions({ ...chosen, ...stored }) : [];
   const failing = regressions.at(-1)?.failing ?? null;
@@ -341,7 +341,7 @@ async function search(
     signal.addEventListener('abort', () => interrupted.abort());
     if (connection === null) return runCampaign(options, shown.onProgress, signal);
     const { openFarm } = await import('../search/farm/farm.ts');
-    const farm = await openFarm(connection, basename(resolve(options.directory)), options.asked);
+    const farm = await openFarm(connection, basename(resolve(options.directory)), options.requested);
     // End the farm even if the campaign can't start. The campaign records errors at its end, so the result is kept.
     return runCampaign({ ...options, farm }, shown.onProgress, signal).finally(() => farm.end().catch(() => undefined));
   }, shown.say).finally(shown.end);
@@ -385,7 +385,7 @@ async function search(
   else stderr.write(`${hopeless}\n`);
   if (flags.json !== true) recorded?.print();
   // The summaries of shards would stand above that of their night.
-  const isShardOfNight = night !== null && options.asked.shard !== undefined;
+  const isShardOfNight = night !== null && options.requested.shard !== undefined;
   if (!isShardOfNight)
     await lost.attempt(() =>
       addToStepSummary(
@@ -395,7 +395,7 @@ async function search(
             timing,
             (recorded ?? null) !== null,
           ),
-        { system: options.asked.system, directories: [options.directory] },
+        { system: options.requested.system, directories: [options.directory] },
       ),
     );
   if (lost.first() !== null) printLoss(lost.first(), options.directory, (line) => stderr.write(`${line}\n`));
@@ -415,7 +415,7 @@ async function search(
   if (isInterrupted || record.runs === 0 || answerOf(record) !== 'unknown') return;
   const { doctorCommandFor } = await import('../runner/doctor/command.ts');
   const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
-  pointToDoctor(doctorCommandFor(options.asked, (await loadAnySystem(options.asked.system)).system));
+  pointToDoctor(doctorCommandFor(options.requested, (await loadAnySystem(options.requested.system)).system));
 }
 
 async function textOf(result: Campaign, where: CampaignPlace, flags: Verbosity): Promise<string> {
@@ -432,11 +432,11 @@ async function writeReports(
   options: CampaignOptions & { readonly lost: Losses },
   parts: readonly string[],
 ): Promise<void> {
-  const { directory, asked } = options;
+  const { directory, requested } = options;
   const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
   const { maskSummary, recordSecrets } = await import('../runner/secrets/project-secrets.ts');
   await options.lost.attempt(async () =>
-    recordSecrets(directory, await loadAnySystem(asked.system), asked.settings, parts),
+    recordSecrets(directory, await loadAnySystem(requested.system), requested.settings, parts),
   );
   const files = await import('../store/campaign.ts');
   const { renderCampaign } = await import('../../reports/campaign/page.ts');
@@ -483,27 +483,31 @@ async function resultOf(run: (signal: AbortSignal) => Promise<Campaign>, say: (l
  * error.
  */
 async function optionsToResume(
-  { record: { asked } }: ReadCampaign,
+  { record: { asked: requested } }: ReadCampaign,
   directory: string,
   named: string | undefined,
   flags: FuzzFlags,
 ): Promise<FuzzOptions> {
   const { isModulePath, trustedExtensions } = await import('../runner/resolve/modules.ts');
-  if (named !== undefined && named !== asked.system && !(isModulePath(named) && isModulePath(asked.system))) {
-    throw new UsageError(`the campaign in ${directory} tests ${asked.system}, not ${named}`);
+  if (named !== undefined && named !== requested.system && !(isModulePath(named) && isModulePath(requested.system))) {
+    throw new UsageError(`the campaign in ${directory} tests ${requested.system}, not ${named}`);
   }
   const modules = flags.faults?.filter(isModulePath) ?? [];
-  const { system, workload, faults } = await trustedExtensions({ ...asked, faults: asked.faults ?? [] }, directory, {
-    ...(named === undefined ? {} : { system: named }),
-    ...(flags.workload === undefined ? {} : { workload: flags.workload }),
-    ...(modules.length === 0 ? {} : { faults: modules }),
-  });
+  const { system, workload, faults } = await trustedExtensions(
+    { ...requested, faults: requested.faults ?? [] },
+    directory,
+    {
+      ...(named === undefined ? {} : { system: named }),
+      ...(flags.workload === undefined ? {} : { workload: flags.workload }),
+      ...(modules.length === 0 ? {} : { faults: modules }),
+    },
+  );
   if (named === undefined) {
     const { refuseChosenCommands } = await import('../runner/build/native-programs.ts');
     const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
     await refuseChosenCommands(
       // Its runs of trials at sites start Go programs as machine code.
-      { system, settings: asked.settings, simulator: { os: { nativeGo: true } } },
+      { system, settings: requested.settings, simulator: { os: { nativeGo: true } } },
       await loadAnySystem(system),
       directory,
       'fuzz',
@@ -514,7 +518,7 @@ async function optionsToResume(
     ...(flags.resume !== undefined && (await storeAround(directory, system))),
     ...rest,
     ...(workload === null ? {} : { workload }),
-    ...(asked.faults === null ? {} : { faults: faults.length === 0 ? ['none'] : faults }),
+    ...(requested.faults === null ? {} : { faults: faults.length === 0 ? ['none'] : faults }),
   };
 }
 
@@ -528,10 +532,10 @@ async function storeAround(campaign: string, system: string): Promise<Pick<FuzzO
 }
 
 /** A campaign keeps its options, but its modules are those that were found to be trusted. */
-function askedOf({ asked }: ResolvedFuzz, earlier: Earlier | null): CampaignAsked {
-  const { system, workload, faults, modules } = asked;
+function requestedOf({ requested }: ResolvedFuzz, earlier: Earlier | null): RequestedCampaign {
+  const { system, workload, faults, modules } = requested;
   return earlier === null
-    ? asked
+    ? requested
     : { ...earlier.record.asked, system, workload, faults, ...omitUndefined({ modules }) };
 }
 
@@ -546,27 +550,27 @@ async function begin(
 ): Promise<CampaignOptions & { readonly lost: Losses }> {
   const { inStoreOrElsewhere, losses } = await import('../store/recording.ts');
   const { storeDirectory, warning: _warning, ...how } = resolved;
-  const asked = askedOf(resolved, earlier);
+  const requested = requestedOf(resolved, earlier);
   const timing = earlier?.timing ?? null;
   if (resumed !== null) {
     const failures = earlier?.record.failures ?? [];
     const found = new Map(
       failures.flatMap(({ failure, smallest }) => (smallest === null ? [] : [[failure, smallest]])),
     );
-    return { ...how, asked, directory: resumed, earlier: timing, found, lost: losses() };
+    return { ...how, requested, directory: resumed, earlier: timing, found, lost: losses() };
   }
 
   const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
   const { createDirectory } = await import('../store/layout.ts');
-  const { name } = (await loadAnySystem(asked.system)).system;
+  const { name } = (await loadAnySystem(requested.system)).system;
   const { directory, problem } = await inStoreOrElsewhere(storeDirectory, (store) =>
     createDirectory(store, name, 'campaign'),
   );
   if (problem !== null) stderr.write(`warning: ${messageOf(problem)}; the data goes to ${directory}\n`);
   const lost = losses(problem);
-  if (earlier === null) return { ...how, asked, directory, earlier: null, lost };
+  if (earlier === null) return { ...how, requested, directory, earlier: null, lost };
   const { joinSeedResults } = await import('../store/merge.ts');
   await joinSeedResults(earlier.directories, directory);
   // A merge starts no new runs.
-  return { ...how, budgetMs: 0, asked, directory, earlier: timing, lost };
+  return { ...how, budgetMs: 0, requested, directory, earlier: timing, lost };
 }

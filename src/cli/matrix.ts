@@ -13,7 +13,7 @@ import { count, number } from '../../reports/format/values.ts';
 import { exitCodes } from '../core/errors.ts';
 import { trackRecord, withTrackRecord } from '../../reports/campaign/track-record.ts';
 import { matrixAnswer, isKilled, killFigures } from '../../reports/campaign/kill-figures.ts';
-import { resolveMatrix, runMatrix, type MatrixAsked, type MatrixProgress } from '../search/fuzz/matrix.ts';
+import { resolveMatrix, runMatrix, type RequestedMatrix, type MatrixProgress } from '../search/fuzz/matrix.ts';
 import { loadSystem } from '../runner/resolve/extensions.ts';
 import { clewCommand, quote } from '../core/shell.ts';
 import { createDirectory } from '../store/layout.ts';
@@ -26,17 +26,17 @@ import { shortPath, addToStepSummary } from './run-output.ts';
 import { stdout, joinLines } from './terminal.ts';
 import { recordWriter } from './write-record.ts';
 
-export interface MatrixFlags extends MatrixAsked {
+export interface MatrixFlags extends RequestedMatrix {
   readonly json: boolean;
   /** The document that gets the result. */
   readonly write: string | null;
 }
 
 /** `args` is the command line to record, without `clew`. */
-export async function killMatrix({ json, write, ...asked }: MatrixFlags, args: readonly string[]): Promise<void> {
-  const { storeDirectory, ...resolved } = await resolveMatrix(asked);
+export async function killMatrix({ json, write, ...requested }: MatrixFlags, args: readonly string[]): Promise<void> {
+  const { storeDirectory, ...resolved } = await resolveMatrix(requested);
   const writeRecord = write === null ? null : await recordWriter(write);
-  const { system } = await loadSystem(asked.system);
+  const { system } = await loadSystem(requested.system);
   const directory = await createDirectory(storeDirectory, system.name, 'matrix');
   const command = [clewCommand(), ...args.map(quote)].join(' ');
   const shown = matrixProgress(onStderr());

@@ -217,14 +217,14 @@ export interface ResultJson extends Partial<RunJson>, Pick<RunResult, 'unmatched
 }
 
 async function resultJson(result: RunResult, worst: ShownRun | null, interrupted: boolean): Promise<ResultJson> {
-  const { exitCode, asked, runs } = result;
+  const { exitCode, asked: total, runs } = result;
   return {
     ...(worst === null ? {} : await runJson(worst)),
     // Without any run, the verdict is unknown.
     valid: runs.length === 0 ? 'unknown' : result.valid,
     exitCode,
     interrupted,
-    asked,
+    asked: total,
     ...omitUndefined({ unmatched: result.unmatched }),
     runs: runs.map(({ broke, directory, isVerdictOnly: _sent, lost, ...run }) => {
       // The history of a long run does not fit into one string.
@@ -234,8 +234,8 @@ async function resultJson(result: RunResult, worst: ShownRun | null, interrupted
   };
 }
 
-/** `200 runs: 199 valid, 1 invalid (seed 17)`; `3 of 200 runs: …` when not all `asked` were done. */
-export function describeSeries(runs: readonly RunSummary[], asked: number = runs.length): string {
+/** `200 runs: 199 valid, 1 invalid (seed 17)`; `3 of 200 runs: …` when fewer than `total` were done. */
+export function describeSeries(runs: readonly RunSummary[], total: number = runs.length): string {
   const which = (label: string, chosen: readonly RunSummary[]): string[] => {
     if (chosen.length === 0) return [];
     const seeds = chosen.slice(0, 10).map(({ seed }) => seed);
@@ -244,8 +244,8 @@ export function describeSeries(runs: readonly RunSummary[], asked: number = runs
     return [`${number(chosen.length)} ${label}${named}`];
   };
   const ended = runs.filter(({ broke }) => broke === null);
-  const done = runs.length === asked ? '' : `${number(runs.length)} of `;
-  return `${done}${count(asked, 'run')}: ${[
+  const done = runs.length === total ? '' : `${number(runs.length)} of `;
+  return `${done}${count(total, 'run')}: ${[
     ...which(
       'valid',
       ended.filter(({ valid, failures }) => valid === true && failures === undefined),

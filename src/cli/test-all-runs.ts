@@ -98,11 +98,11 @@ async function runTests(
   return { folder, record, exitCode: sumUp(all, all.length, signal.aborted).exitCode };
 }
 
-export async function testAll(asked: TestAllOptions, json: boolean): Promise<void> {
-  const planned = await planAll(asked);
+export async function testAll(options: TestAllOptions, json: boolean): Promise<void> {
+  const planned = await planAll(options);
   const shown = runProgress({ ...onStderr(), colours: coloursOf(process.stderr) });
   const { folder, record, exitCode } = await interruptible(
-    (signal) => runTests(planned, asked.failFast === true, shown, signal),
+    (signal) => runTests(planned, options.failFast === true, shown, signal),
     (text) => shown.onEvent({ kind: 'message', level: 'info', text }),
   ).finally(() => shown.end());
   const report = shortPath(join(folder, testAllFiles.report));

@@ -52,7 +52,7 @@ export const roleNodes = (system: object, withClients: boolean, count: number, s
     );
 
 /** The value of `--nodes` that gives these nodes; undefined if each role has a count of its own. */
-export function askedCount(system: object, nodes: readonly string[], settings: Settings): number | undefined {
+export function requestedCount(system: object, nodes: readonly string[], settings: Settings): number | undefined {
   if (!hasRoles(system)) return nodes.length;
   const [free] =
     Object.entries(rolesOf(system)).find(([, role]) => countOf(system, role, settings) === undefined) ?? [];

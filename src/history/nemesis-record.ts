@@ -102,7 +102,7 @@ export function nemesisRecord(history: AnyHistory): NemesisRecord {
     const meant = [...inForce].filter(({ kind, id }) => kind === step?.kind && id === (report['id'] ?? null));
     if (step?.verb === 'start') {
       const begun = type === 'invoke' ? undefined : meant.at(-1);
-      const fault = begun ?? asked(operation, step.kind);
+      const fault = begun ?? invokedFault(operation, step.kind);
       enterStart(fault, operation, report);
       if (begun !== undefined) continue;
       faults.push(fault);
@@ -145,7 +145,7 @@ export function possiblyLostNodes(history: AnyHistory): readonly Json[] {
   return [...lostNodes(history), ...damages.flatMap(({ done }) => listOf(fieldsOf(done)['nodes']))];
 }
 
-const asked = ({ index, value, time }: Operation, kind: string): Writable<RecordedFault> => ({
+const invokedFault = ({ index, value, time }: Operation, kind: string): Writable<RecordedFault> => ({
   kind,
   id: fieldsOf(value)['id'] ?? null,
   shape: null,

@@ -118,8 +118,8 @@ export function toBeLinearizable<State>(
   const read = receivedHistory(received, { written: typeof model !== 'string', ...options });
   const { columns, lineOf, notes, init } =
     typeof model === 'string' || model.from !== undefined ? read : withoutInferredInit(read);
-  const asked = modelOf(model, options.init ?? init);
-  const verdict = checkLinearizable(columns, asked, options);
+  const requested = modelOf(model, options.init ?? init);
+  const verdict = checkLinearizable(columns, requested, options);
   switch (verdict.valid) {
     case true:
       return {
@@ -127,7 +127,7 @@ export function toBeLinearizable<State>(
         message: () => `expected a history that is not linearizable, but it is: ${extent(verdict)}`,
       };
     case false: {
-      const lines = (): readonly string[] => evidenceLines(verdict, columns, asked, lineOf);
+      const lines = (): readonly string[] => evidenceLines(verdict, columns, requested, lineOf);
       return {
         pass: false,
         message: () =>
@@ -138,7 +138,7 @@ export function toBeLinearizable<State>(
       // An unknown verdict fails both the assertion and its negation.
       return {
         pass: this.isNot === true,
-        message: () => undecided(withObjectedLine(verdict, lineOf), evidenceLines(verdict, columns, asked, lineOf)),
+        message: () => undecided(withObjectedLine(verdict, lineOf), evidenceLines(verdict, columns, requested, lineOf)),
       };
   }
 }
@@ -173,9 +173,9 @@ function judgedAs(
   { allow = [], assume = [], order = [], ...options }: ConsistencyOptions,
   isNot: boolean,
 ): MatcherResult {
-  const asked = spectrumModelNamed(model);
-  if (asked === null) throw unknownName('model of consistency', model, spectrumNames);
-  const comparesNodes = asked === 'convergence' || asked === 'strong-eventual';
+  const requested = spectrumModelNamed(model);
+  if (requested === null) throw unknownName('model of consistency', model, spectrumNames);
+  const comparesNodes = requested === 'convergence' || requested === 'strong-eventual';
   const {
     columns,
     lineOf = (position: number) => position,
@@ -189,9 +189,9 @@ function judgedAs(
     ...options,
     allowed: allow,
     assumptions,
-    only: [asked],
+    only: [requested],
   });
-  const { valid, reason = `the history is not ${model}` } = promising(spectrum, asked);
+  const { valid, reason = `the history is not ${model}` } = promising(spectrum, requested);
   switch (valid) {
     case true:
       return { pass: true, message: () => `expected a history that is not ${model}, but it is` };

@@ -38,19 +38,19 @@ const product = (values: NonNullable<TestAllOptions['settings']>): readonly Sett
 /** Replaces `each` with the faults of `all` that this cluster can inject. */
 async function faultSetsOf(
   test: TestOptions,
-  asked: TestAllOptions['faultSets'],
+  requested: TestAllOptions['faultSets'],
 ): Promise<readonly (readonly string[] | null)[]> {
-  if (asked === undefined) return [null];
+  if (requested === undefined) return [null];
   const isEach = (faults: readonly string[]): boolean => faults.includes('each');
-  if (asked.some((faults) => isEach(faults) && faults.length > 1))
+  if (requested.some((faults) => isEach(faults) && faults.length > 1))
     throw new UsageError('--faults: "each" stands alone');
-  if (!asked.some(isEach)) return unique(asked);
+  if (!requested.some(isEach)) return unique(requested);
   const { course } = (await prepareTest({ ...test, faults: ['all'] })).next(0).plan;
   const scripts = scriptsOfSystem((await loadAnySystem(test.system)).system);
   const each = [...(course.kind === 'drawn' ? (course.asked ?? []) : []), ...scripts].map((name) => [name]);
   if (each.length === 0)
     throw new UsageError(`--faults each: this cluster can inject no fault that ${test.system} survives`);
-  return unique(asked.flatMap((faults) => (isEach(faults) ? each : [faults])));
+  return unique(requested.flatMap((faults) => (isEach(faults) ? each : [faults])));
 }
 
 /** Plans every test before the first one starts, so that a mistake in the last does not show hours later. */

@@ -42,7 +42,7 @@ export interface PolicyChanges {
 }
 
 /** The options of a campaign. */
-export interface CampaignAsked {
+export interface RequestedCampaign {
   /** A bundled system's name, or the path of a module that exports `system`. */
   readonly system: string;
   /** The user's modules that the campaign refers to. */
@@ -84,27 +84,27 @@ export interface CampaignAsked {
   readonly shard?: Shard;
 }
 
-type AskedSeeds = Pick<CampaignAsked, 'firstSeed' | 'lastSeed' | 'shard'>;
+type RequestedSeeds = Pick<RequestedCampaign, 'firstSeed' | 'lastSeed' | 'shard'>;
 
 /** The seeds of a campaign in their order, without those that are `done`. */
 export function* seedsOf(
-  { firstSeed, lastSeed, shard = { index: 1, of: 1 } }: AskedSeeds,
+  { firstSeed, lastSeed, shard = { index: 1, of: 1 } }: RequestedSeeds,
   done: ReadonlySet<number> = new Set(),
 ): Generator<number, void> {
   for (let seed = firstSeed + shard.index - 1; seed <= lastSeed; seed += shard.of) if (!done.has(seed)) yield seed;
 }
 
 /** The position of a seed in its campaign, from 0. */
-export const placeOf = ({ firstSeed, shard = { index: 1, of: 1 } }: AskedSeeds, seed: number): number =>
+export const placeOf = ({ firstSeed, shard = { index: 1, of: 1 } }: RequestedSeeds, seed: number): number =>
   (seed - firstSeed - (shard.index - 1)) / shard.of;
 
-export function hasSeed(asked: AskedSeeds, seed: number): boolean {
-  const place = placeOf(asked, seed);
-  return Number.isInteger(place) && place >= 0 && seed <= asked.lastSeed;
+export function hasSeed(requested: RequestedSeeds, seed: number): boolean {
+  const place = placeOf(requested, seed);
+  return Number.isInteger(place) && place >= 0 && seed <= requested.lastSeed;
 }
 
 /** How many seeds a campaign has. */
-export function seedCount({ firstSeed, lastSeed, shard = { index: 1, of: 1 } }: AskedSeeds): number {
+export function seedCount({ firstSeed, lastSeed, shard = { index: 1, of: 1 } }: RequestedSeeds): number {
   return Math.max(0, Math.floor((lastSeed - firstSeed + 1 - shard.index) / shard.of) + 1);
 }
 
@@ -224,7 +224,7 @@ export interface CampaignRecord extends CampaignObservations {
   readonly clew: string;
   /** Identifies the Clew code that ran last (see `clewCode`). Absent if not recorded. */
   readonly code?: string;
-  readonly asked: CampaignAsked;
+  readonly asked: RequestedCampaign;
   /** Runs that were made. */
   readonly runs: number;
   /** Runs with a failure that is not accepted. */

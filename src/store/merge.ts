@@ -6,7 +6,7 @@ import { UsageError } from '../core/errors.ts';
 import {
   campaignFile,
   readCampaign,
-  type CampaignAsked,
+  type RequestedCampaign,
   type CampaignRecord,
   type CampaignTiming,
   type ReadCampaign,
@@ -31,22 +31,25 @@ export async function readToMerge(directories: readonly string[]): Promise<Campa
     const names = `${directories[0] ?? ''} and ${directories[place + 1] ?? ''}`;
     throw new UsageError(`${names} can't be merged: they differ in ${other}`);
   }
-  const { shard: _part, openingSeeds: _starts, openingSeedOf: _moved, ...asked } = first.record.asked;
+  const { shard: _part, openingSeeds: _starts, openingSeedOf: _moved, ...requested } = first.record.asked;
   const firstSeed = Math.min(...all.map(({ record }) => record.asked.firstSeed));
   const lastSeed = Math.max(...all.map(({ record }) => record.asked.lastSeed));
   const timings = all.flatMap(({ timing }) => timing ?? []);
   const records = all.map((one) => one.record);
-  const record = { ...first.record, asked: { ...asked, ...mergedOpenings(records, firstSeed), firstSeed, lastSeed } };
+  const record = {
+    ...first.record,
+    asked: { ...requested, ...mergedOpenings(records, firstSeed), firstSeed, lastSeed },
+  };
   return { record, timing: sumOf(timings), records };
 }
 
 /** The first option in which two campaigns differ, apart from their seeds; null if none does. */
 function differenceOf(one: ReadCampaign['record'], other: ReadCampaign['record']): string | null {
   if (one.clew !== other.clew) return `the version of Clew (${one.clew} and ${other.clew})`;
-  const isSame = (name: keyof CampaignAsked): boolean =>
+  const isSame = (name: keyof RequestedCampaign): boolean =>
     ['firstSeed', 'lastSeed', 'openingSeeds', 'openingSeedOf', 'shard'].includes(name) ||
     JSON.stringify(one.asked[name]) === JSON.stringify(other.asked[name]);
-  const names = Object.keys({ ...one.asked, ...other.asked }) as (keyof CampaignAsked)[];
+  const names = Object.keys({ ...one.asked, ...other.asked }) as (keyof RequestedCampaign)[];
   return names.find((name) => !isSame(name)) ?? null;
 }
 

@@ -138,8 +138,8 @@ export async function openNights(path: string, subject: NightsSubject): Promise<
     const problem = `${path} is damaged, so the nights start again, and it goes to ${backupOf(path)} (${messageOf(thrown)})`;
     return { ...fresh, problem, isDamaged: true };
   }
-  const [stored, asked] = [describeSubject(nights), describeSubject(subject)];
-  if (stored !== asked) throw refusal(`it has the nights of "${stored}", not of "${asked}": name another file`);
+  const [stored, requested] = [describeSubject(nights), describeSubject(subject)];
+  if (stored !== requested) throw refusal(`it has the nights of "${stored}", not of "${requested}": name another file`);
   return { path, nights, problem: null, isDamaged: false };
 }
 

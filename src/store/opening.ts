@@ -1,8 +1,8 @@
 /** Which seeds of a campaign belong to its opening: the first of its range, which shards divide among them. */
 
-import type { CampaignAsked, CampaignRecord } from './campaign.ts';
+import type { RequestedCampaign, CampaignRecord } from './campaign.ts';
 
-export type OpeningSeeds = Partial<Pick<CampaignAsked, 'firstSeed' | 'openingSeeds' | 'openingSeedOf'>>;
+export type OpeningSeeds = Partial<Pick<RequestedCampaign, 'firstSeed' | 'openingSeeds' | 'openingSeedOf'>>;
 
 /** Later runs depend only on their seeds. */
 export const openingRunsMax = 25;
@@ -29,15 +29,19 @@ export function flagsForSeed(campaign: OpeningSeeds, seed: number): string {
 
 /** Lets each run of these campaigns keep its plan in the merged one. Of two runs with one seed, that is the first that failed. */
 export function mergedOpenings(records: readonly CampaignRecord[], firstSeed: number): Omit<OpeningSeeds, 'firstSeed'> {
-  const openingSeeds = [...new Set(records.flatMap(({ asked }) => openingSeedsOf(asked)))].sort((a, b) => a - b);
+  const openingSeeds = [...new Set(records.flatMap(({ asked: requested }) => openingSeedsOf(requested)))].sort(
+    (a, b) => a - b,
+  );
   if (openingSeeds.every((seed) => seed === firstSeed)) return {};
   const failedIn = new Map(
     records
       .toReversed()
-      .flatMap(({ asked, failures }) => failures.flatMap(({ seeds }) => seeds.map((seed) => [seed, asked] as const))),
+      .flatMap(({ asked: requested, failures }) =>
+        failures.flatMap(({ seeds }) => seeds.map((seed) => [seed, requested] as const)),
+      ),
   );
   const moved = [...failedIn]
-    .filter(([seed, asked]) => placeInOpening(asked, seed) !== placeInOpening({ openingSeeds }, seed))
-    .map(([seed, asked]) => [seed, startBefore(asked, seed)] as const);
+    .filter(([seed, requested]) => placeInOpening(requested, seed) !== placeInOpening({ openingSeeds }, seed))
+    .map(([seed, requested]) => [seed, startBefore(requested, seed)] as const);
   return { openingSeeds, ...(moved.length > 0 && { openingSeedOf: Object.fromEntries(moved) }) };
 }

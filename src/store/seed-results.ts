@@ -7,7 +7,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { appendFile, open, type FileHandle } from 'node:fs/promises';
 import { RunError } from '../core/errors.ts';
 import { messageWithPlace } from '../core/user-code.ts';
-import { campaignFile, placeOf, seedCount, type CampaignAsked } from './campaign.ts';
+import { campaignFile, placeOf, seedCount, type RequestedCampaign } from './campaign.ts';
 import type { Compared } from './compared.ts';
 import type { CallCounts } from './exercised.ts';
 import type { RecordedFigure } from './figures.ts';
@@ -120,7 +120,7 @@ const pieceBytes = 1 << 20;
  */
 export async function sortSeedResults(
   directory: string,
-  asked: CampaignAsked,
+  requested: RequestedCampaign,
   onResult?: (result: SeedResult) => void,
   isKept: (result: SeedResult) => boolean = () => true,
 ): Promise<void> {
@@ -130,18 +130,18 @@ export async function sortSeedResults(
     throw storeError('read', path, thrown);
   });
   if (file === null) return;
-  const seeds = seedCount(asked);
+  const seeds = seedCount(requested);
   // For each seed, the byte range of its line; 0 to 0 if it has none.
   const [starts, ends] = [new Float64Array(seeds), new Float64Array(seeds)];
   try {
     for await (const { result, start, end } of resultsIn(file)) {
       if (!isKept(result)) continue;
-      const place = placeOf(asked, result.seed);
+      const place = placeOf(requested, result.seed);
       const [startBefore = 0, endBefore] = [starts[place], ends[place]];
       if (endBefore === undefined) continue;
       if (endBefore > 0) {
         const { buffer } = await file.read(Buffer.alloc(endBefore - startBefore), { position: startBefore });
-        if (!replaces(result, resultOf(buffer), asked, path)) continue;
+        if (!replaces(result, resultOf(buffer), requested, path)) continue;
       }
       starts[place] = start;
       ends[place] = end;
@@ -160,10 +160,11 @@ export async function sortSeedResults(
 }
 
 /** Campaigns whose seeds overlap may have had different plans for one seed. The run that failed is kept, and of equal runs the probed one. */
-function replaces(result: SeedResult, before: SeedResult | null, asked: CampaignAsked, path: string): boolean {
+function replaces(result: SeedResult, before: SeedResult | null, requested: RequestedCampaign, path: string): boolean {
   if (before?.hash === result.hash) return before.probes === undefined && result.probes !== undefined;
   const mayOpenOnlyOne =
-    asked.openingSeeds !== undefined && placeInOpening({ openingSeeds: asked.openingSeeds }, result.seed) < Infinity;
+    requested.openingSeeds !== undefined &&
+    placeInOpening({ openingSeeds: requested.openingSeeds }, result.seed) < Infinity;
   if (mayOpenOnlyOne || result.isProposed === true || before?.isProposed === true) {
     return result.failures.length > 0 && before?.failures.length === 0;
   }

@@ -64,9 +64,9 @@ export function believingClient(
     return promise;
   };
 
-  const command = async (asked: Request): Promise<Answered> => {
-    const { value = null } = asked;
-    const signed = { ...asked, session, sequence: ++sequence };
+  const command = async (request: Request): Promise<Answered> => {
+    const { value = null } = request;
+    const signed = { ...request, session, sequence: ++sequence };
     const answer = await ask({ ...signed, signature: cluster.sign(String(session), signed) });
     if (answer instanceof NoAnswer) return { type: answer.sent ? 'info' : 'fail', value, error: answer.message };
     const { response, node } = answer;

@@ -123,27 +123,27 @@ export function protocolClient(
       const left = deadline - clock.now();
       // Less than a millisecond is too short for a request, and may be a rounding error.
       if (left < 1 || isClosed || (doubts.length > 0 && !repeatable)) return { kind: 'nobody', error: why };
-      const asked = target;
+      const node = target;
       try {
-        const response = await send(asked, Math.min(options.attemptMs, left));
+        const response = await send(node, Math.min(options.attemptMs, left));
         switch (response.type) {
           case 'ok':
           case 'fail':
-            return { kind: 'response', response, node: asked };
+            return { kind: 'response', response, node };
           case 'info':
             doubts.push(response.error);
-            target = after(asked);
+            target = after(node);
             break;
           case 'redirect':
             why = 'no leader';
-            target = response.leader !== null && response.leader !== asked ? response.leader : after(asked);
+            target = response.leader !== null && response.leader !== node ? response.leader : after(node);
             if (response.leader === null) await backOff();
         }
       } catch (thrown) {
         if (!(thrown instanceof NoAnswer)) throw thrown;
         why = thrown.message;
         if (thrown.sent) doubts.push(thrown.message);
-        target = after(asked);
+        target = after(node);
       }
       if (attempt % nodes.length === 0) await backOff();
     }
@@ -170,12 +170,12 @@ export function protocolClient(
   return {
     async query(request) {
       const doubts: string[] = [];
-      const asked = request.value ?? null;
+      const argument = request.value ?? null;
       const answer = await ask(sending(request), clock.now() + stretched(clock, options.operationMs), doubts, true);
-      if (answer.kind === 'nobody') return unanswered(answer.error, doubts, asked);
+      if (answer.kind === 'nobody') return unanswered(answer.error, doubts, argument);
       const { response, node } = answer;
       if (response.type === 'ok') return { type: 'ok', value: response.value ?? null, node };
-      return { type: response.type, value: asked, error: response.error, node };
+      return { type: response.type, value: argument, error: response.error, node };
     },
     async command(request) {
       const deadline = clock.now() + stretched(clock, options.operationMs);

@@ -60,8 +60,8 @@ export function serverClient(
 ): Client {
   const { call, close } = serverCalls(cluster, node, {});
   return {
-    async invoke({ f, key, value: asked, node: meant }) {
-      const value = asked as Json;
+    async invoke({ f, key, value: argument, node: meant }) {
+      const value = argument as Json;
       const { kind, ignoresResult = false, readsOwnCopy = false } = declarationOf(declared, f) ?? {};
       // A read that names a node must show that node's own state, so it uses the method `final`.
       const method = readsOwnCopy && meant !== undefined ? 'final' : f;

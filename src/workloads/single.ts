@@ -75,11 +75,11 @@ export const broadcast: Workload = {
   open(cluster, node, process) {
     const client = broadcasts.open(cluster, node, process);
     // Maelstrom first tells its nodes who their neighbours are. Other systems may ignore it.
-    const asked = { type: 'invoke', process, time: 0, f: 'topology', value: null } as const;
+    const invocation = { type: 'invoke', process, time: 0, f: 'topology', value: null } as const;
     return {
       ...client,
       async setup() {
-        if (cluster.clients?.methods.has('topology') !== false) await client.invoke(asked);
+        if (cluster.clients?.methods.has('topology') !== false) await client.invoke(invocation);
       },
     };
   },

@@ -30,8 +30,8 @@ export function typedClient(
   const client = serviceClient(cluster, home, process, results);
   /** The node that responded last. */
   const answered: { node?: NodeId } = {};
-  const noting = async (asked: Promise<Answered>): Promise<Answer> => {
-    const answer = await asked;
+  const noting = async (pending: Promise<Answered>): Promise<Answer> => {
+    const answer = await pending;
     if (answer.node !== undefined) answered.node = answer.node;
     return answer;
   };

@@ -89,9 +89,9 @@ export const partitionsLedBy = async (node: ServerNode): Promise<readonly number
 /** The status of a controller. */
 export async function quorumAt(node: ServerNode): Promise<Readonly<Record<string, Json>>> {
   const { describeQuorumV2, ResponseError } = await library();
-  const asked = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
+  const request = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
   try {
-    const { topics } = await describeQuorumV2.api.async(await monitors.to(node), asked);
+    const { topics } = await describeQuorumV2.api.async(await monitors.to(node), request);
     return { role: 'leader', term: topics[0]?.partitions[0]?.leaderEpoch ?? null };
   } catch (thrown) {
     // Only the leader describes the quorum.

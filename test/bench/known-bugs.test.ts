@@ -164,9 +164,9 @@ describe('a campaign on a known bug', () => {
 
   it('continues an earlier one with the run that the seed had there', async () => {
     const [, seeds = '', , shard = ''] = seedFlags({ firstSeed: 104, openingSeed: 101 });
-    const { asked } = await resolveFuzz({ system: 'raft', seeds, shard });
-    expect(seedsOf(asked, new Set()).next().value).toBe(104);
-    expect(placeInOpening(asked, 104)).toBe(3);
+    const { requested } = await resolveFuzz({ system: 'raft', seeds, shard });
+    expect(seedsOf(requested, new Set()).next().value).toBe(104);
+    expect(placeInOpening(requested, 104)).toBe(3);
   });
 
   it('is read without the line that is being written', () => {

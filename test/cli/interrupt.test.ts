@@ -149,12 +149,12 @@ describe('an interrupt', { timeout: 180_000 }, () => {
     const options = { system: 'raft', mutant: 'ack-before-sync' };
 
     it('leaves the smallest run so far in a campaign', async () => {
-      const { asked } = await resolveFuzz(options);
+      const { requested } = await resolveFuzz(options);
       const directory = mkdtempSync(join(store, 'campaign-'));
       const interrupt = new AbortController();
       const { record } = await runCampaign(
         {
-          asked,
+          requested,
           directory,
           earlier: null,
           jobs: 1,

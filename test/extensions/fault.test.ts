@@ -90,8 +90,8 @@ describe('a fault that is added to the list in nemesis/index.ts, and nowhere els
   );
 
   it('is used by campaigns', async () => {
-    const { asked } = await resolveFuzz({ system: 'raft', faults: ['all'] });
-    const draw = await drawFor(asked);
+    const { requested } = await resolveFuzz({ system: 'raft', faults: ['all'] });
+    const draw = await drawFor(requested);
     const kinds = Array.from({ length: 20 }, (_, seed) => {
       const { course } = draw(seed);
       return course.kind === 'drawn' ? course.schedule.map(({ kind }) => kind) : [];
@@ -134,8 +134,8 @@ describe('a user-defined fault', () => {
   });
 
   it('is used by campaigns, whose workers load it by its path', async () => {
-    const { asked } = await resolveFuzz({ system: 'raft', faults: [example] });
-    const draw = await drawFor(structuredClone(asked));
+    const { requested } = await resolveFuzz({ system: 'raft', faults: [example] });
+    const draw = await drawFor(structuredClone(requested));
     const seeds = Array.from({ length: 20 }, (_, seed) => seed).filter((seed) => {
       const { course } = draw(seed);
       return course.kind === 'drawn' && course.schedule.some(({ kind }) => kind === 'rolling-restart');

@@ -136,7 +136,7 @@ describe('a workload of defineWorkload', () => {
   });
 
   it('is drawn by campaigns', async () => {
-    const draw = await drawFor((await resolveFuzz({ system, storeDirectory: folder })).asked);
+    const draw = await drawFor((await resolveFuzz({ system, storeDirectory: folder })).requested);
     expect([1, 2, 3, 4].map((seed) => draw(seed).workload)).toEqual(['visible', 'offsets', 'counted', 'set']);
   });
 

@@ -25,7 +25,7 @@ export const goRun = (name: string): readonly string[] => [
 
 /** Runs a seed as a campaign with these options does. */
 export async function seedsOf(options: Parameters<typeof resolveFuzz>[0]) {
-  const draw = await drawFor((await resolveFuzz(options)).asked);
+  const draw = await drawFor((await resolveFuzz(options)).requested);
   return async (seed: number, trace: 'state' | 'full' = 'state') => {
     const plan = draw(seed);
     return simulate(plan, await subjectOf(plan), { trace });

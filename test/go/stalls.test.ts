@@ -19,7 +19,7 @@ const lineOf = (code: string): string => `counter/main.go:${source.findIndex((li
 
 async function drawn(fixed: boolean): Promise<RunPlan> {
   const options = { system: module, faults: ['stall'], settings: { fixed }, concurrency: 4 };
-  const plan = (await drawFor((await resolveFuzz(options)).asked))(1);
+  const plan = (await drawFor((await resolveFuzz(options)).requested))(1);
   const stall = { id: 0, kind: 'stall', plan: { shape: 'all', nodes: ['n1'], seed: 1 }, atMs: 0, forMs: 3000 };
   const progress = { fromMs: 3000, settleMs: 1000, quorum: ['n1'] };
   return { ...plan, progress, course: { kind: 'drawn', rate: 80, mix: {}, schedule: [stall], lasting: [] } };

@@ -21,7 +21,7 @@ const exhaustive = { tags: ['long', 'exhaustive'], timeout: 300_000 };
 
 /** The runs with a bad disk among the first seeds. */
 async function plansOf(options: Partial<FuzzOptions>, seeds: number): Promise<readonly RunPlan[]> {
-  const draw = await drawFor((await resolveFuzz({ system, ...options })).asked);
+  const draw = await drawFor((await resolveFuzz({ system, ...options })).requested);
   return Array.from({ length: seeds }, (_, i) => draw(i + 1)).filter(({ badDisk }) => badDisk !== undefined);
 }
 
@@ -38,7 +38,7 @@ it('a campaign has a bad disk only if its definition declares one, and otherwise
   expect(await plansOf({}, 20)).not.toEqual([]);
   expect(await plansOf({ faults: ['kill'] }, 20)).toEqual([]);
   expect(await plansOf({ ...released, faults: ['disk'] }, 20)).toEqual([]);
-  const unreached = await optionalFaults((await resolveFuzz(released)).asked);
+  const unreached = await optionalFaults((await resolveFuzz(released)).requested);
   expect(unreachedLines({ unreached })[0]).toContain('not tried: one bad disk: add "badDisk: { survives:');
 });
 
@@ -76,7 +76,7 @@ it.each([
   [true, ['consistency']],
 ])('a damaged node need not converge unless it is ready (%s)', { tags: ['long'] }, async (hides, checks) => {
   const options = { system: './test/servers/stale-replica.ts', settings: { hides }, faults: ['kill'] };
-  const plan = (await drawFor((await resolveFuzz(options)).asked))(1);
+  const plan = (await drawFor((await resolveFuzz(options)).requested))(1);
   const reads = [0, 1, 2, 0, 1, 2].map((thread, i) => ({ atMs: 20_000 + 1000 * i, thread, f: 'read', value: null }));
   const operations = [{ atMs: 10, thread: 0, f: 'write', value: 1 }, ...reads].map((one) => ({ ...one, key: 'k1' }));
   const how = { kind: 'delete', files: 'any', bits: 1, seed: 1 };

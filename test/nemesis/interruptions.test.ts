@@ -42,7 +42,7 @@ it.each([
   ['interruptedMemberChange', 'membership'],
 ])('%s alone fills cells of the row %s, and Raft survives it', { tags: ['long'] }, async (name, row) => {
   const policy = { opening: Array<string>(20).fill('interruptions') };
-  const draw = await drawFor((await resolveFuzz({ system: 'raft', policy })).asked);
+  const draw = await drawFor((await resolveFuzz({ system: 'raft', policy })).requested);
   const seen = new Set<string>();
   for (let seed = 1; seed <= policy.opening.length && seen.size < 2; seed++) {
     const plan = withScenarioChanges(draw(seed), { first: [], random: [name] });

@@ -10,7 +10,7 @@ import { random } from '../../src/core/random.ts';
 import { checkDefinition } from '../../src/runner/resolve/definition.ts';
 import { chooseFaults } from '../../src/runner/resolve/extensions.ts';
 import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
-import { askedCount } from '../../src/definitions/roles.ts';
+import { requestedCount } from '../../src/definitions/roles.ts';
 import { system } from '../servers/versions/roles.ts';
 
 const module = resolve(import.meta.dirname, '../servers/versions/roles.ts');
@@ -21,7 +21,7 @@ const load = async (name: string) => (await chooseFaults([name], system)).kinds[
 it('clients are bound only to the roles that have some, and --nodes sizes the roles without a count', async () => {
   const { plan } = await resolveOptions({ system: module, nodes: 3, settings: { controllers: 2 } });
   expect(plan).toMatchObject({ nodes: ['broker1', 'broker2', 'broker3'], needs: ['controller1', 'controller2'] });
-  expect(askedCount(system, plan.nodes, plan.settings)).toBe(3);
+  expect(requestedCount(system, plan.nodes, plan.settings)).toBe(3);
   await expect(resolveOptions({ system: module, settings: { controllers: 0 } })).rejects.toThrow(
     'the role controller needs from 1',
   );

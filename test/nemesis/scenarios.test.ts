@@ -24,7 +24,7 @@ const ids = {
 };
 
 async function planOf(profile: ProfileName, options: FuzzOptions, course: object = {}): Promise<RunPlan> {
-  const setup = drawSetup(await swarmOptionsOf((await resolveFuzz(options)).asked), 1);
+  const setup = drawSetup(await swarmOptionsOf((await resolveFuzz(options)).requested), 1);
   const plan = withScenarioChanges(profiles[profile].draw(setup, true), { firstConditions: [] });
   return planFrom(JSON.parse(formatPlan({ ...plan, course: { ...plan.course, ...course } })), 'the plan');
 }

@@ -107,8 +107,8 @@ describe('a script', () => {
   });
 
   it('is the whole schedule of its runs in a campaign', async () => {
-    const { asked } = await resolveFuzz({ system: 'raft', faults: [scriptOf(island)], storeDirectory: folder });
-    const draw = await drawFor(asked);
+    const { requested } = await resolveFuzz({ system: 'raft', faults: [scriptOf(island)], storeDirectory: folder });
+    const draw = await drawFor(requested);
     const schedules = [1, 2, 3, 4, 5, 6].map((seed) => {
       const { course } = draw(seed);
       return course.kind === 'drawn' ? course.schedule.map(({ kind, forMs }) => `${kind} ${forMs}`).join() : '';

@@ -24,8 +24,8 @@ it("a new pair of an activity and a fault is a coverage point, and a node's stat
   const pairs = { seen: ['catchUp/partition'], uncertain: [], observable: ['catchUp'], hasLeaders: true } as const;
   sum.add({ ...run, seed: 1 });
   for (const seed of [2, 3]) sum.add({ ...run, seed, pairs });
-  const { asked } = await resolveFuzz({ system: 'raft' });
-  expect(sum.record(asked, { smallest: new Map(), problems: new Map() }, '').discoveries?.coverage).toEqual([2]);
+  const { requested } = await resolveFuzz({ system: 'raft' });
+  expect(sum.record(requested, { smallest: new Map(), problems: new Map() }, '').discoveries?.coverage).toEqual([2]);
 });
 
 it.for([

@@ -14,12 +14,12 @@ type Outcome = Awaited<ReturnType<typeof simulate>>;
  * take as long as the run itself.
  */
 export async function simulated(
-  asked: TestOptions,
+  requested: TestOptions,
   onEvent: (event: NodeEvent) => void = () => undefined,
 ): Promise<readonly (Outcome & { readonly seed: number })[]> {
-  const options = await resolveOptions({ ...asked, cluster: 'sim' });
+  const options = await resolveOptions({ ...requested, cluster: 'sim' });
   const selection = await selectCluster(options.cluster);
-  await buildPrograms(options, 'sim', asked.settings);
+  await buildPrograms(options, 'sim', requested.settings);
   const machines = await capabilitiesOn({ ...options.plan, cluster: 'sim' }, options, options.faults);
   const outcomes: (Outcome & { readonly seed: number })[] = [];
   for (let i = 0; i < options.runs; i++) {

@@ -12,7 +12,7 @@ import { scenario } from '../../src/public/scenario.ts';
 import { runTest } from '../../src/runner/run-test.ts';
 import { tally } from '../../src/search/fuzz/check/tally.ts';
 import { acceptanceOf, acceptedFor, parseAcceptances } from '../../src/store/acceptance.ts';
-import type { CampaignAsked } from '../../src/store/campaign.ts';
+import type { RequestedCampaign } from '../../src/store/campaign.ts';
 import { planOf, several } from '../runner/several/plans.ts';
 import { system } from '../runner/several/several.clew.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
@@ -50,7 +50,7 @@ it.each([
 });
 
 describe('a campaign', () => {
-  const asked: CampaignAsked = {
+  const requested: RequestedCampaign = {
     system: 'mine',
     mutant: null,
     workload: null,
@@ -79,7 +79,7 @@ describe('a campaign', () => {
         coverage: {},
       });
     }
-    const record = sum.record(asked, { smallest: new Map(), problems: new Map() }, '');
+    const record = sum.record(requested, { smallest: new Map(), problems: new Map() }, '');
     const plain = { bold: String, dim: String, green: String, red: String, yellow: String };
     const where = { directory: 'here', report: 'there', isInterrupted: false };
     return { sum, record, text: campaignText({ record, timing, isComplete: true }, where, plain) };

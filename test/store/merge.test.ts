@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { tally } from '../../src/search/fuzz/check/tally.ts';
-import { campaignFile, seedsOf, type CampaignAsked } from '../../src/store/campaign.ts';
+import { campaignFile, seedsOf, type RequestedCampaign } from '../../src/store/campaign.ts';
 import { joinSeedResults, readToMerge } from '../../src/store/merge.ts';
 import { addSeedResults, sortSeedResults } from '../../src/store/seed-results.ts';
 import { writeJson } from '../../src/store/write.ts';
@@ -14,7 +14,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(store, { recursive: true, force: true }));
 
-const raft: CampaignAsked = {
+const raft: RequestedCampaign = {
   system: 'raft',
   mutant: null,
   workload: null,
@@ -28,16 +28,16 @@ const raft: CampaignAsked = {
 
 const nothingShrunk = { smallest: new Map(), problems: new Map() };
 
-async function campaign(name: string, asked: CampaignAsked, seconds: number): Promise<string> {
+async function campaign(name: string, requested: RequestedCampaign, seconds: number): Promise<string> {
   const directory = join(store, name);
   await mkdir(directory);
-  await writeJson(campaignFile(directory, 'campaign'), tally([]).record(asked, nothingShrunk, '0.2.0 (abc)'));
+  await writeJson(campaignFile(directory, 'campaign'), tally([]).record(requested, nothingShrunk, '0.2.0 (abc)'));
   const startedAt = '2026-12-20T02:17:00.000Z';
   await writeJson(campaignFile(directory, 'timing'), { startedAt, seconds, jobs: 2, busySeconds: 2 * seconds });
   const sums = { failures: [], unknown: null, hash: 'a', events: 10, operations: 1, virtualMs: 5, coverage: {} };
   await addSeedResults(
     directory,
-    [...seedsOf(asked)].map((seed) => ({ seed, ...sums })),
+    [...seedsOf(requested)].map((seed) => ({ seed, ...sums })),
   );
   return directory;
 }

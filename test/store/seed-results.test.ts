@@ -2,7 +2,7 @@ import { appendFile, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { seedCount, seedsOf, type CampaignAsked } from '../../src/store/campaign.ts';
+import { seedCount, seedsOf, type RequestedCampaign } from '../../src/store/campaign.ts';
 import { addSeedResults, sortSeedResults, type SeedResult } from '../../src/store/seed-results.ts';
 
 let directory: string;
@@ -11,7 +11,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true, force: true }));
 
-const asked = { firstSeed: 1, lastSeed: 3000 } as CampaignAsked;
+const requested = { firstSeed: 1, lastSeed: 3000 } as RequestedCampaign;
 const resultOf = (seed: number, hash = `hash ${seed}`): SeedResult => ({
   seed,
   // Some lines are longer than the pieces in which the file is read, and none begins where a piece does.
@@ -31,7 +31,7 @@ const seeds = async (): Promise<readonly number[]> =>
 
 describe('the results of a campaign', () => {
   it('are sorted by seed, each once, without truncated lines', { tags: ['long'] }, async () => {
-    const all = [...seedsOf(asked)];
+    const all = [...seedsOf(requested)];
     await addSeedResults(
       directory,
       all.filter((seed) => seed % 3 === 2).map((seed) => resultOf(seed)),
@@ -44,17 +44,17 @@ describe('the results of a campaign', () => {
     await addSeedResults(directory, [resultOf(3001)]);
     await appendFile(join(directory, 'results.jsonl'), '{"seed":8,"fai');
     const seen = new Set<number>();
-    await sortSeedResults(directory, asked, ({ seed }) => seen.add(seed));
+    await sortSeedResults(directory, requested, ({ seed }) => seen.add(seed));
     expect(await seeds()).toEqual(all);
     expect(seen.size).toBe(3000);
     const sorted = await readFile(join(directory, 'results.jsonl'));
-    await sortSeedResults(directory, asked);
+    await sortSeedResults(directory, requested);
     expect((await readFile(join(directory, 'results.jsonl'))).equals(sorted)).toBe(true);
   });
 
   it('are rejected if a seed produced two different runs', async () => {
     await addSeedResults(directory, [resultOf(5), resultOf(6), resultOf(5, 'another')]);
-    await expect(sortSeedResults(directory, asked)).rejects.toThrow('seed 5 has two results');
+    await expect(sortSeedResults(directory, requested)).rejects.toThrow('seed 5 has two results');
   });
 });
 

@@ -56,9 +56,15 @@ function wrongRow(transaction: Transaction): WrongRead | null {
     const { condition, rows } = statement;
     const seen = new Set<string>();
     for (const [key, value] of rows ?? []) {
-      const isAsked = isInRange(condition, key) && condition.matches(value);
-      if (!isAsked || seen.has(key))
-        return { transaction, place, key, observed: { is: 'value', value }, because: isAsked ? 'twice' : 'unasked' };
+      const isRequested = isInRange(condition, key) && condition.matches(value);
+      if (!isRequested || seen.has(key))
+        return {
+          transaction,
+          place,
+          key,
+          observed: { is: 'value', value },
+          because: isRequested ? 'twice' : 'unasked',
+        };
       seen.add(key);
     }
   }

@@ -18,14 +18,14 @@ export async function startList(): Promise<void> {
   const entries = await load<readonly Entry[]>('', 'runs');
   const nights = document.querySelector('.tracked') === null ? [] : await load<readonly Nights[]>('', 'nights');
   const grids = document.querySelector('.grid') === null ? [] : await load<readonly TestAllRecord[]>('', 'grids');
-  const asked = new URLSearchParams(location.search);
-  const filter = filterFrom((name) => asked.get(name));
+  const query = new URLSearchParams(location.search);
+  const filter = filterFrom((name) => query.get(name));
   const { header, body } = listPage({
     entries,
     nights,
     grids,
     filter,
-    page: pageFrom(asked.get('page')),
+    page: pageFrom(query.get('page')),
     site: exported(0),
   });
   const [top, main] = [document.querySelector('header'), document.querySelector('main')];

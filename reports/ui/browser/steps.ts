@@ -50,13 +50,13 @@ export async function startSteps(root: string, id: string): Promise<void> {
   };
   const show = async (to: number): Promise<void> => {
     at = Math.min(steps, Math.max(1, Math.trunc(to) || 1));
-    const asked = at;
+    const requested = at;
     const number = Math.floor((at - 1) / perPart);
     const { where, what, nodes, messages, held } = await partAt(number).then((trace) =>
-      stepView(about, trace, (asked - 1) % perPart, asked),
+      stepView(about, trace, (requested - 1) % perPart, requested),
     );
     // The user has moved on to another step in the meantime.
-    if (asked !== at) return;
+    if (requested !== at) return;
     keepPlace();
     part('.controls input').value = String(at);
     part('.where').textContent = where;

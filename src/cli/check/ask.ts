@@ -41,7 +41,7 @@ export async function ask(source: HistorySource, question: Question, asker: Aske
   const unknown =
     answer.verdict.valid === 'unknown' ? / knows .*, not "(.*?)"/.exec(answer.verdict.reason ?? '')?.[1] : undefined;
   const advice =
-    unknown === undefined ? [] : (await import('./fitting.ts')).adviceOnOperation(read.columns, unknown, answer.asked);
+    unknown === undefined ? [] : (await import('./fitting.ts')).adviceOnOperation(read.columns, unknown, answer.title);
   const hints = [...advice, ...answer.hints];
   const alike = answer.verdict.valid === false ? (await import('./look-alikes.ts')).lookAlikes(read.columns) : [];
   return { read: { ...read, doubts, notes: [...alike, ...hints, ...read.notes] }, answer, readMs, checkMs };

@@ -10,8 +10,8 @@ export async function consistencyHints(
   { promised, valid: found, of: kind }: SpectrumVerdict,
   said: ExplicitOptions,
 ): Promise<readonly string[]> {
-  const isAsked = said.init === undefined && found === false && kind === 'operations';
-  const first = isAsked && columns.count <= rowsMax ? readAtFirst(columns) : undefined;
+  const mayHint = said.init === undefined && found === false && kind === 'operations';
+  const first = mayHint && columns.count <= rowsMax ? readAtFirst(columns) : undefined;
   if (first === undefined || promised === null) return [];
   const options = { only: [promised], init: first, explains: false, timeBudgetMs: budgetMs };
   const valid = await answer(() => promising(checkSpectrum(columns, options), promised).valid);

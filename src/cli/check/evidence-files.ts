@@ -31,19 +31,19 @@ export async function checkEvidencePaths({ report, failing }: Written): Promise<
 }
 
 /** Throws a UsageError for a path that can't be written. */
-export async function writeEvidence(answered: Answered, asked: EvidenceFiles): Promise<Written> {
+export async function writeEvidence(answered: Answered, files: EvidenceFiles): Promise<Written> {
   const smallest = answered.answer.verdict.findings.find((finding) => finding.smallest)?.smallest ?? null;
-  const failing = smallest === null ? null : asked.failing;
+  const failing = smallest === null ? null : files.failing;
   if (failing !== null && smallest !== null)
     await write(failing, smallest.operations.map(formatOperation).join(''), failingFile);
-  if (asked.report !== null) await write(asked.report, await reportOf(answered, asked.command), pageFile);
-  return { report: asked.report, failing };
+  if (files.report !== null) await write(files.report, await reportOf(answered, files.command), pageFile);
+  return { report: files.report, failing };
 }
 
 function reportOf({ read, answer, readMs, checkMs }: Answered, command: string): Promise<string> {
-  const { checker, verdict, hasPositions, asked } = answer;
+  const { checker, verdict, hasPositions, title } = answer;
   const tookMs = { reading: readMs, checking: checkMs };
-  return historyPage({ read, verdict, checker, hasPositions, model: asked ?? 'consistency', command, tookMs });
+  return historyPage({ read, verdict, checker, hasPositions, model: title ?? 'consistency', command, tookMs });
 }
 
 async function write(path: string, text: string, kind: OutputKind): Promise<void> {

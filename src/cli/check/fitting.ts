@@ -76,24 +76,32 @@ const dataTypes: readonly DataType[] = [
 ];
 
 /**
- * `unknown` is the operation to which `asked` has objected. `--ignore` is never advised: the operation may be the read
- * that shows a violation, or the write that explains one.
+ * `unknown` is the operation to which `requested` has objected. `--ignore` is never advised: the operation may be the
+ * read that shows a violation, or the write that explains one.
  */
-export function adviceOnOperation(columns: HistoryColumns, unknown: string, asked: string | null): readonly string[] {
+export function adviceOnOperation(
+  columns: HistoryColumns,
+  unknown: string,
+  requested: string | null,
+): readonly string[] {
   const names = [...new Set(columns.f)].map((f) => columns.names[f] ?? '');
   // The consistency checkers infer the data type from all names, so they may object to one that is right.
-  const strange = asked === null ? names.find((f) => !dataTypes.some(({ knows }) => knows(f))) : undefined;
+  const strange = requested === null ? names.find((f) => !dataTypes.some(({ knows }) => knows(f))) : undefined;
   const name = strange ?? unknown;
   const rename = `If "${name}" is another name for a known operation, pass --rename ${quote(`${name}=NAME`)}.`;
-  const other = otherDataType(columns, names, asked);
+  const other = otherDataType(columns, names, requested);
   if (other === undefined) return [rename];
   const written = names.slice(0, 3).map((f) => columns.renamed?.get(f) ?? f);
   return [rename, `For operations such as ${written.join(', ')}, use ${other.question}.`];
 }
 
 /** One that knows all operations, unless the history has an update of the data type that was asked for. */
-function otherDataType(columns: HistoryColumns, names: readonly string[], asked: string | null): DataType | undefined {
-  const chosen = dataTypes.find(({ question }) => question.split(' ').includes(asked ?? ''));
+function otherDataType(
+  columns: HistoryColumns,
+  names: readonly string[],
+  requested: string | null,
+): DataType | undefined {
+  const chosen = dataTypes.find(({ question }) => question.split(' ').includes(requested ?? ''));
   if (names.some((f) => chosen?.knows(f) === true && registerCalls.of(f) !== 'read')) return undefined;
   const found = dataTypes.find(
     ({ typical, knows }) => names.every(knows) && names.some((f) => typical.includes(f.toLowerCase())),

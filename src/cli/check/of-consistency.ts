@@ -59,8 +59,8 @@ export function ofConsistency({ read: how, said = {}, ...options }: ConsistencyO
         throw new UsageError(`${source} has no transactions, which --assume and --order are for`);
       const { init = read.init, timeBudgetMs: total } = options;
       const timeBudgetMs = total === undefined ? undefined : Math.max(1, Math.round(total - spentMs));
-      const asked = { ...options, ...omitUndefined({ init, timeBudgetMs }) };
-      const placed = await placeHistory(read, asked);
+      const placing = { ...options, ...omitUndefined({ init, timeBudgetMs }) };
+      const placed = await placeHistory(read, placing);
       const verdict = withSummary(requireCoverage(withObjectedLine(placed, lineOf), read, model), spectrumSummary);
       const dataType = model && (await prepareChoice(model, columns)).model;
       const { objectedAt } = verdict;
@@ -68,7 +68,7 @@ export function ofConsistency({ read: how, said = {}, ...options }: ConsistencyO
       const { promised, strongest, of: kind, assumed = [] } = verdict;
       return {
         verdict,
-        asked: null,
+        title: null,
         isPromise: promised !== null,
         operations: columns.count,
         hints: [

@@ -52,7 +52,7 @@ export const ofData = ({ read: how, checker, options, init }: DataOptions): Ques
           : { ...judged, ...idle, valid: 'unknown' };
     return {
       verdict,
-      asked: checker,
+      title: checker,
       isPromise: true,
       operations: read.columns.count,
       hints: [],

@@ -26,13 +26,14 @@ export interface ModelOptions {
   readonly said?: ExplicitOptions;
 }
 
-export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOptions): Question => ({
+export const ofModel = ({ model: requested, read: how, check, said = {} }: ModelOptions): Question => ({
   read: how,
-  model: asked,
+  model: requested,
   keepsBudget: true,
   async decide(read, { onProgress, signal, spentMs = 0 }) {
     // Without `--init`, use the initial value that the file declares.
-    const model = asked.init === undefined && read.init !== undefined ? { ...asked, init: read.init } : asked;
+    const model =
+      requested.init === undefined && read.init !== undefined ? { ...requested, init: read.init } : requested;
     const found = await checkInParallel(read.columns, model, {
       ...check,
       spentMs,
@@ -48,7 +49,7 @@ export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOpti
     const proof = hasEvidence && check.evidence !== false ? await proofOf(verdict, read, model) : () => [];
     return {
       verdict,
-      asked: verdict.model,
+      title: verdict.model,
       isPromise: true,
       operations: verdict.operations,
       hints: [

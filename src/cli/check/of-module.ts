@@ -79,7 +79,7 @@ export async function ofModule(options: ModuleOptions): Promise<Question> {
       const verdict = { ...withIndices(found, clientOf), ...doubt };
       return {
         verdict,
-        asked: valid === true ? all.map((one) => one.name).join(', ') : name,
+        title: valid === true ? all.map((one) => one.name).join(', ') : name,
         isPromise: true,
         operations: read.columns.count,
         hints: [],

@@ -17,21 +17,21 @@ const choiceTimeoutMs = 10_000;
 /** The answer, and the history as the model got it, which is what evidence and reports have to show. */
 export async function decideInReading(
   question: Question,
-  asked: ModelChoice,
+  requested: ModelChoice,
   given: ColumnsRead,
   asker: Asker,
 ): Promise<Pick<Answered, 'read' | 'answer'>> {
   const began = performance.now();
   const decide = async (read: ColumnsRead) =>
     question.decide(read, { ...asker, spentMs: (asker.spentMs ?? 0) + performance.now() - began });
-  const whole = (await loadChoice(asked)).from === undefined ? withoutInferredInit(given) : given;
+  const whole = (await loadChoice(requested)).from === undefined ? withoutInferredInit(given) : given;
   if (question.needsBothReadings === true) {
     const answer = await decide(whole);
     const { reading, warning = [] } = answer.verdict;
     const notes = reading === 'translated' ? whole.notes.concat(warning) : whole.notes;
     return { read: { ...whole, columns: inReading(whole.columns, reading), notes }, answer };
   }
-  const model = await initialModel({ ...omitUndefined({ init: whole.init }), ...asked }, whole.columns);
+  const model = await initialModel({ ...omitUndefined({ init: whole.init }), ...requested }, whole.columns);
   const choice = withTimeout(() => chooseReading(model, whole.columns), choiceTimeoutMs);
   if (choice === null)
     throw new UsageError(
@@ -50,5 +50,5 @@ export async function decideInReading(
 
 function refusal(read: ColumnsRead, model: string, reason: string): Pick<Answered, 'read' | 'answer'> {
   const verdict = objected(model, { kind: 'objection', objection: reason });
-  return { read, answer: undecided(verdict, read, { asked: model, checker: 'linearizable' }) };
+  return { read, answer: undecided(verdict, read, { title: model, checker: 'linearizable' }) };
 }

@@ -33,13 +33,13 @@ export async function placeHistory(
   { columns, bytes }: Pick<ColumnsRead, 'columns' | 'bytes'>,
   options: PlaceOptions,
 ): Promise<SpectrumVerdict> {
-  const { model, atLeast, ...asked } = options;
-  const dataType = model && (await initialModel({ ...omitUndefined({ init: asked.init }), ...model }, columns));
+  const { model, atLeast, ...rest } = options;
+  const dataType = model && (await initialModel({ ...omitUndefined({ init: rest.init }), ...model }, columns));
   return withinBudget(() => {
-    const history = asked.only === undefined && bytes > nodesBytesMax ? undefined : historyWithNodes(columns);
+    const history = rest.only === undefined && bytes > nodesBytesMax ? undefined : historyWithNodes(columns);
     const more = omitUndefined({ model: dataType, history });
-    return promising(checkSpectrum(columns, { ...asked, ...more, also: atLeast }), atLeast);
-  }, asked.timeBudgetMs ?? Infinity);
+    return promising(checkSpectrum(columns, { ...rest, ...more, also: atLeast }), atLeast);
+  }, rest.timeBudgetMs ?? Infinity);
 }
 
 /** Undefined if the history does not record which node responded. */

@@ -41,7 +41,7 @@ export interface Question {
 export interface Answer {
   readonly verdict: Verdict & { readonly findings: readonly Finding[] };
   /** The model or checker, for the heading. Null if the answer itself names the models. */
-  readonly asked: string | null;
+  readonly title: string | null;
   /** False if no model was required to hold. */
   readonly isPromise: boolean;
   readonly operations: number;
@@ -98,12 +98,12 @@ export const linesIn = (answered: Pick<Answered, 'read' | 'answer'>): ((operatio
 export function undecided(
   verdict: Answer['verdict'],
   read: ColumnsRead,
-  { asked, checker }: Pick<Answer, 'asked' | 'checker'>,
+  { title, checker }: Pick<Answer, 'title' | 'checker'>,
 ): Answer {
   const says = [verdict.reason, verdict.advice].filter((sentence) => sentence !== undefined);
   return {
     verdict,
-    asked,
+    title,
     checker,
     isPromise: true,
     operations: read.columns.count,

@@ -56,13 +56,13 @@ export async function readWithin(
   let began = now();
   let memoryBefore: number | undefined;
   async function* untimed(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    let asked = now();
+    let startMs = now();
     for await (const chunk of chunks) {
-      began += now() - asked;
+      began += now() - startMs;
       yield chunk;
-      asked = now();
+      startMs = now();
     }
-    began += now() - asked;
+    began += now() - startMs;
   }
   const reading: ReadColumnsOptions = {
     written: false,

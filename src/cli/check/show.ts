@@ -36,16 +36,16 @@ export function shownOperations(
 
 function cellsOf(columns: HistoryColumns, row: number, lineOf: (position: number) => LineLabel): readonly string[] {
   const { process, f, key, outcome, invoked, completed, invokedAt, completedAt, names, keys, errors } = columns;
-  const [asked, answered] = historyOf(columns, [row]);
+  const [invocation, answered] = historyOf(columns, [row]);
   const from = lineOf(invoked[row] as number);
   const to = completed[row] === NEVER ? from : lineOf(completed[row] as number);
   const keyed = (key[row] as number) < 0 ? '' : ` ${keys[key[row] as number] ?? ''}`;
   const request = names[f[row] as number] === REQUEST ? describeRequest(operationReader(columns)(row)) : null;
-  const argument = asked?.value ?? null;
+  const argument = invocation?.value ?? null;
   const input = argument === null ? '' : ` ${formatValue(argument)}`;
   const isOk = outcome[row] === outcomes.ok;
   const output =
-    isOk && answered !== undefined && (columns.output[row] !== ABSENT || asked?.value === null)
+    isOk && answered !== undefined && (columns.output[row] !== ABSENT || invocation?.value === null)
       ? `= ${formatValue(answered.value)}`
       : '';
   const error = errors.get(row);

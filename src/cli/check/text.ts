@@ -70,7 +70,7 @@ export function answerParts(
   const named = (line: string): string => withClients(labelled(line), read.clients);
   const lineOf = linesIn({ read, answer });
   const sources = [read.source, ...(read.files ?? [])];
-  const heading = colours.dim(`${read.source}${answer.asked === null ? '' : `, ${answer.asked}`}`);
+  const heading = colours.dim(`${read.source}${answer.title === null ? '' : `, ${answer.title}`}`);
   return {
     heading: [
       ...read.doubts,

@@ -45,12 +45,13 @@ async function chooseThread(kernel: Kernel, wanted: string | undefined): Promise
 }
 
 function chooseDebugger({ language, path }: Executable, options: DebugOptions): 'gdb' | 'dlv' {
-  const asked = options.debugger;
-  if (asked === 'inspector') throw new UsageError(`${basename(path)} is no Node.js program: use gdb or dlv`);
-  if (asked === 'dlv' && language !== 'go') throw new UsageError(`${basename(path)} is no Go program: use gdb`);
-  if (language === 'go' && asked !== 'gdb') {
+  const requested = options.debugger;
+  if (requested === 'inspector') throw new UsageError(`${basename(path)} is no Node.js program: use gdb or dlv`);
+  if (requested === 'dlv' && language !== 'go') throw new UsageError(`${basename(path)} is no Go program: use gdb`);
+  if (language === 'go' && requested !== 'gdb') {
     if (findTool('dlv') !== null) return 'dlv';
-    if (asked === 'dlv' || findTool('gdb') === null) throw new UsageError(`Delve is not on the PATH: ${installDelve}`);
+    if (requested === 'dlv' || findTool('gdb') === null)
+      throw new UsageError(`Delve is not on the PATH: ${installDelve}`);
     say(`note: using gdb, since Delve is not on the PATH (${installDelve})`);
   }
   if (options.port === undefined && findTool('gdb') === null)

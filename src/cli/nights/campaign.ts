@@ -36,7 +36,7 @@ import {
 import { fuzzDefaults, seedRange, type FuzzOptions } from '../../search/fuzz/resolve/campaign-options.ts';
 import { keepSmallest } from '../../search/fuzz/store/keep-smallest.ts';
 import { acceptedFor } from '../../store/acceptance.ts';
-import type { CampaignAsked, CampaignRecord } from '../../store/campaign.ts';
+import type { RequestedCampaign, CampaignRecord } from '../../store/campaign.ts';
 import { checkedInNoRun } from '../../store/check-totals.ts';
 import { readRevision, writeRevision } from '../../store/nights-file.ts';
 import type { Nights, Revision, TrackedFailure } from '../../store/nights.ts';
@@ -86,10 +86,14 @@ export async function optionsOfNight(given: FuzzOptions, path: string, hasSeeds:
 }
 
 /** Throws a UsageError if a part has tested another commit. */
-export async function startNight(path: string, asked: CampaignAsked, { directories: parts, isMerge, missing }: Parts) {
-  const { nights, problem } = await openNightsOf(path, 'fuzz', asked);
+export async function startNight(
+  path: string,
+  requested: RequestedCampaign,
+  { directories: parts, isMerge, missing }: Parts,
+) {
+  const { nights, problem } = await openNightsOf(path, 'fuzz', requested);
   if (problem !== null) say(`note: ${problem}`);
-  const revision = await currentRevision(asked.system, asked.settings);
+  const revision = await currentRevision(requested.system, requested.settings);
   const records = await Promise.all(parts.map(readRevision));
   for (const [index, record] of records.entries()) {
     const [part, hash] = [parts[index] ?? '', record?.commit?.hash];
@@ -105,7 +109,7 @@ export async function startNight(path: string, asked: CampaignAsked, { directori
   let isInterrupted = false;
   return {
     triedSites: nights.triedSites,
-    isOpenEnded: asked.lastSeed - asked.firstSeed + 1 === openEndedSeeds,
+    isOpenEnded: requested.lastSeed - requested.firstSeed + 1 === openEndedSeeds,
     begin: (directory: string) => writeRevision(directory, { ...revision, isFinished: false }),
     /** Null if the night has no verdict of its own, for a reason that it prints. */
     finish: (result: Campaign, options: Omit<FinishOptions, 'signal'>) =>
@@ -136,7 +140,7 @@ async function finishNight(
 ): Promise<RecordedNight | null> {
   const { path, revision } = started;
   const { campaign, regressions, signal, checkBudgetS = defaultCheckBudgetS } = options;
-  const { asked, directory } = campaign;
+  const { requested, directory } = campaign;
   const skip = (why: string): null => {
     say(`${why}, so ${path} is unchanged`);
     return null;
@@ -144,22 +148,22 @@ async function finishNight(
   const isInterrupted = (): boolean => signal.aborted;
   if (options.isCut || record.runs === (record.broke ?? 0)) return skip('this night did not finish');
   const markFinished = (): Promise<void> => writeRevision(directory, { ...revision, isFinished: true });
-  if (asked.shard !== undefined) {
+  if (requested.shard !== undefined) {
     await markFinished();
     return skip('the merge of the shards gives the verdict and records the night');
   }
   // Another night may have ended meanwhile.
-  const opened = await openNightsOf(path, 'fuzz', asked);
+  const opened = await openNightsOf(path, 'fuzz', requested);
   const laterNights = await countLaterNights(opened.nights.nights, revision);
-  const { before, isLatest } = nightsBefore(opened.nights, asked.firstSeed, revision, laterNights);
+  const { before, isLatest } = nightsBefore(opened.nights, requested.firstSeed, revision, laterNights);
 
   const states = statesAfterSearch(before, revision, record, options);
   const accept = acceptedFor(campaign.accept ?? [], before.system);
   const history = await readHistory();
   const { bisectBuild: build, matchesByName } = options;
-  const baselines = new GitBaselines({ asked, revision, history, build, matchesByName, say, signal });
+  const baselines = new GitBaselines({ requested, revision, history, build, matchesByName, say, signal });
   await checkFailures(states, 1000 * checkBudgetS, {
-    asked,
+    requested,
     before,
     revision,
     accept,
@@ -177,8 +181,8 @@ async function finishNight(
       ...revision,
       startedAt: timing.startedAt,
       workflowRun: currentWorkflowRun(),
-      firstSeed: asked.firstSeed,
-      lastSeed: asked.lastSeed,
+      firstSeed: requested.firstSeed,
+      lastSeed: requested.lastSeed,
       runs: record.runs,
       undecided: record.unknown,
       unattributed: record.failures.reduce((sum, one) => sum + one.count - attributedRuns(one), 0),
@@ -204,7 +208,7 @@ async function finishNight(
     store: options.store,
     // As the next baseline, tonight's commit would make a new bug known for good.
     whyUnrecorded: failedBuild === null ? (isLatest ? null : laterNightsExist) : 'a build has failed',
-    system: asked.system,
+    system: requested.system,
     directories: [directory],
   });
 }
@@ -251,7 +255,7 @@ async function writeEvidence(
     await keepSmallest(await occurrence.plan(0), directory);
   }
   const report = directory === undefined ? {} : { report: describeReport(directory) };
-  const plan = schedule && (await planOfSchedule(schedule, campaign.asked).catch(() => undefined));
+  const plan = schedule && (await planOfSchedule(schedule, campaign.requested).catch(() => undefined));
   if (plan === undefined) return report;
   const file = join(campaign.directory, 'schedules', `${id}.json`);
   await saveRegression(plan, file);

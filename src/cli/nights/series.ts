@@ -39,15 +39,15 @@ interface SeriesFlags {
 }
 
 export async function runSeriesNight(
-  asked: TestOptions,
+  requested: TestOptions,
   { path, allowsKnown, json }: SeriesFlags,
   run: SeriesRunner,
 ): Promise<void> {
-  const { nights, problem } = await openNightsOf(path, 'test', asked);
+  const { nights, problem } = await openNightsOf(path, 'test', requested);
   if (problem !== null) say(`note: ${problem}`);
-  const options = { ...asked, seed: Math.max(asked.seed ?? 0, firstFreeSeed(nights)), failFast: false };
+  const options = { ...requested, seed: Math.max(requested.seed ?? 0, firstFreeSeed(nights)), failFast: false };
   const start = {
-    revision: await currentRevision(asked.system, asked.settings ?? {}),
+    revision: await currentRevision(requested.system, requested.settings ?? {}),
     startedAt: new Date().toISOString(),
   };
   const { night } = await runAndReport(
@@ -63,7 +63,7 @@ export async function runSeriesNight(
         exitCode: exitCode === exitCodes.crash ? exitCode : exitCodes[recorded.answer(allowsKnown)],
       };
     },
-    { json, system: asked.system, isOfNight: true, jsonFields: (result) => ({ night: result.night?.json }) },
+    { json, system: requested.system, isOfNight: true, jsonFields: (result) => ({ night: result.night?.json }) },
   );
   if (night === undefined) say(`this night did not finish, so ${path} is unchanged`);
   else if (!json) night.print();
@@ -72,7 +72,7 @@ export async function runSeriesNight(
 async function recordSeries(
   path: string,
   options: TestOptions & { readonly seed: number },
-  { runs, asked }: RunResult,
+  { runs, asked: requested }: RunResult,
   { revision, startedAt }: { readonly revision: Revision; readonly startedAt: string },
 ): Promise<RecordedNight> {
   // Another night may have ended meanwhile.
@@ -93,11 +93,11 @@ async function recordSeries(
       startedAt,
       workflowRun: currentWorkflowRun(),
       firstSeed: options.seed,
-      lastSeed: options.seed + asked - 1,
+      lastSeed: options.seed + requested - 1,
       runs: runs.length,
       undecided: runs.filter(({ valid }) => valid === 'unknown').length,
       unattributed: 0,
-      gaps: runs.length < asked ? [`the series ended after ${runs.length} of ${asked} runs`] : [],
+      gaps: runs.length < requested ? [`the series ended after ${runs.length} of ${requested} runs`] : [],
     },
     skipped: neverChecked(runs.flatMap(({ checks = [] }) => checks)),
     states,

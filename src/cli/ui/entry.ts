@@ -8,7 +8,7 @@ import { attempt, messageOf } from '../../core/errors.ts';
 import { fieldsOf, isObject, type Fields, type Json } from '../../core/json.ts';
 import { generalized } from '../../core/cause.ts';
 import { classOf, failureOf } from '../../store/failures.ts';
-import { campaignFile, seedCount, type CampaignAsked, type Suspect, type Undecided } from '../../store/campaign.ts';
+import { campaignFile, seedCount, type RequestedCampaign, type Suspect, type Undecided } from '../../store/campaign.ts';
 import { readIfThere, runFile } from '../../store/layout.ts';
 import { readRevision } from '../../store/nights-file.ts';
 import type { Place } from './places.ts';
@@ -129,12 +129,12 @@ function judged(results: Fields): Fields {
 async function aboutCampaign({ directory }: Place, isNight: boolean): Promise<Fields> {
   const record = migrateCampaign((await read(directory, campaignFile(directory, 'campaign'))) ?? {});
   const timing = await read(directory, campaignFile(directory, 'timing'));
-  const { asked: askedFields, failures } = record;
+  const { asked: requestedFields, failures } = record;
   const [runs = 0, failed = 0, unknown = 0] = ['runs', 'failed', 'unknown'].map((name) => Number(record[name] ?? 0));
-  const asked = fieldsOf(askedFields) as unknown as CampaignAsked;
+  const requested = fieldsOf(requestedFields) as unknown as RequestedCampaign;
   const classes = (failures as readonly Fields[]).map(({ failure, count, reason }) => ({ failure, count, reason }));
   // A night's range of seeds is only meant to outlast its budget.
-  const left = isNight ? 0 : seedCount(asked) - runs;
+  const left = isNight ? 0 : seedCount(requested) - runs;
   const pendingSuspects = (record['pendingSuspects'] ?? []) as unknown as readonly Suspect[];
   const checks = (record['checks'] ?? []) as unknown as readonly CheckTotal[];
   const state =
@@ -151,11 +151,11 @@ async function aboutCampaign({ directory }: Place, isNight: boolean): Promise<Fi
         : null;
   return {
     state,
-    system: asked.system,
-    mutant: asked.mutant,
-    workload: asked.workload,
+    system: requested.system,
+    mutant: requested.mutant,
+    workload: requested.workload,
     cluster: 'sim',
-    faults: asked.faults,
+    faults: requested.faults,
     causes: [
       ...classes.map(({ failure, count = 1 }) => ({
         cause: typeof failure === 'string' ? failure : '?',
@@ -166,7 +166,7 @@ async function aboutCampaign({ directory }: Place, isNight: boolean): Promise<Fi
     reason: classes[0]?.reason ?? undecided ?? cut,
     startedAt: timing?.['startedAt'] ?? startOf(directory),
     tookMs: timing === null ? null : Number(timing['seconds']) * 1000,
-    seeds: describeSeeds(asked),
+    seeds: describeSeeds(requested),
     runs,
   };
 }

@@ -4,7 +4,7 @@ import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { SeedCell, SeedGrid } from '../../../reports/ui/seeds.ts';
 import { attempt } from '../../core/errors.ts';
-import { campaignFile, seedCount, type CampaignAsked } from '../../store/campaign.ts';
+import { campaignFile, seedCount, type RequestedCampaign } from '../../store/campaign.ts';
 import { hasPlainFile } from '../../store/layout.ts';
 import type { SeedResult } from '../../store/seed-results.ts';
 
@@ -13,9 +13,9 @@ const cellsMax = 2_000;
 /** Matches the line of a passing seed, which most are. This is much faster than parsing it. */
 const kept = /^\{"seed":(\d+),"failures":\[\],"unknown":null,/;
 
-export async function seedGridOf(directory: string, asked: CampaignAsked): Promise<SeedGrid> {
-  const { firstSeed, shard = { index: 1, of: 1 } } = asked;
-  const total = seedCount(asked);
+export async function seedGridOf(directory: string, requested: RequestedCampaign): Promise<SeedGrid> {
+  const { firstSeed, shard = { index: 1, of: 1 } } = requested;
+  const total = seedCount(requested);
   const perCell = Math.max(1, Math.ceil(total / cellsMax));
   const first = firstSeed + shard.index - 1;
   const cells = Array.from({ length: Math.ceil(total / perCell) }, (_, i) => ({

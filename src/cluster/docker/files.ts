@@ -24,11 +24,11 @@ export async function* nodeFiles(
 /** `base` is where relative names begin in the container. A `root` that does not exist has no entries. */
 async function* containerFiles(container: Docker.Container, base: string, root: string): AsyncIterable<NodeEntry> {
   const path = posix.resolve(base, root);
-  const asked = container.getArchive({ path }).catch((thrown: unknown) => {
+  const request = container.getArchive({ path }).catch((thrown: unknown) => {
     if ((thrown as { readonly statusCode?: number }).statusCode !== 404) throw thrown;
     return null;
   });
-  const archive = await engineDoes(`reading ${path} in a container`, asked);
+  const archive = await engineDoes(`reading ${path} in a container`, request);
   if (archive === null) return;
   const entries = extract();
   pipeline(archive, entries, () => undefined);

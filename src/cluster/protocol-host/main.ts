@@ -15,7 +15,7 @@ import { type Host, type LogLine, startHost } from './host.ts';
 import { inputRecorder, noRecorder } from './recorder.ts';
 import { subjectOfError } from '../../history/violation-subject.ts';
 
-const exitCodes = { asked: 0, protocol: 70, host: 71, disk: 74 } as const;
+const exitCodes = { requested: 0, protocol: 70, host: 71, disk: 74 } as const;
 /** After this long, a graceful stop exits anyway. */
 const stopWithinMs = 2_000;
 
@@ -45,10 +45,10 @@ export function runHost(system: System): void {
     if (stopping) return;
     stopping = true;
     setTimeout(() => {
-      exit('log', `${why}, but it did not finish in time`, exitCodes.asked);
+      exit('log', `${why}, but it did not finish in time`, exitCodes.requested);
     }, stopWithinMs);
     void (host?.stop() ?? Promise.resolve()).then(() => {
-      exit('log', why, exitCodes.asked);
+      exit('log', why, exitCodes.requested);
     });
   };
 
@@ -61,8 +61,8 @@ export function runHost(system: System): void {
     exit('log', 'error in the host', exitCodes.host, error);
   });
   if (process.env['CLEW_EXIT_WITH_STDIN'] === '1') {
-    process.stdin.on('close', () => process.exit(exitCodes.asked));
-    process.stdin.on('error', () => process.exit(exitCodes.asked));
+    process.stdin.on('close', () => process.exit(exitCodes.requested));
+    process.stdin.on('error', () => process.exit(exitCodes.requested));
     process.stdin.resume();
   }
 
@@ -101,7 +101,7 @@ function writeLine(line: string): void {
       written += writeSync(1, bytes, written);
     } catch (thrown) {
       // The process that read the output is gone, so there is no reason to keep running.
-      if ((thrown as NodeJS.ErrnoException).code !== 'EAGAIN') process.exit(exitCodes.asked);
+      if ((thrown as NodeJS.ErrnoException).code !== 'EAGAIN') process.exit(exitCodes.requested);
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
     }
   }

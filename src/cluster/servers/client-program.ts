@@ -134,19 +134,19 @@ async function start(program: ClientProgram): Promise<Running> {
   const take = (line: string): void => {
     const message = attempt(() => parseExact(line, String), null);
     const { methods = null, id, type, value = null, error = '' } = fieldsOf(message);
-    const asked = pending.get(id);
+    const request = pending.get(id);
     if (!isFields(message)) wrongLine(line, 'an object in JSON; print anything else to standard error');
     else if (!isGreeted) {
       isGreeted = isList(methods) && methods.every((name) => typeof name === 'string');
       if (isGreeted) greeting.resolve(methods as readonly string[]);
       else wrongLine(line, 'its methods first, as in {"methods": ["read", "write"]}');
-    } else if (asked === undefined) wrongLine(line, 'the "id" of a request that has no response yet');
+    } else if (request === undefined) wrongLine(line, 'the "id" of a request that has no response yet');
     else {
-      const expected = expectedOf(asked.f, message);
+      const expected = expectedOf(request.f, message);
       const reason = typeof error === 'string' ? error : JSON.stringify(error);
       if (expected !== null) wrongLine(line, expected);
-      else if (type === 'ok') asked.resolve(value);
-      else asked.reject(type === 'fail' ? new Refused(reason) : new Error(reason));
+      else if (type === 'ok') request.resolve(value);
+      else request.reject(type === 'fail' ? new Refused(reason) : new Error(reason));
       pending.delete(id);
     }
   };

@@ -90,8 +90,8 @@ export function lifecycle({
         running.set(name, version);
       }
       const { run, image } = (version === 'new' ? runs.upgrade : undefined) ?? {};
-      const asked = programsOf(run === undefined ? runs : { run }, server, isRestart, members.joined(name));
-      const programs = asked.map((program, i) => ({
+      const declared = programsOf(run === undefined ? runs : { run }, server, isRestart, members.joined(name));
+      const programs = declared.map((program, i) => ({
         ...(i === 0 ? withArguments(program, groups.extraArguments(name)) : program),
         ...omitUndefined({ image }),
       }));

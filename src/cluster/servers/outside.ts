@@ -77,8 +77,8 @@ export function answerOutside(system: ServerSystem) {
   }
   return {
     /** Applies exactly these faults. Returns how many requests faults have affected so far. */
-    disturb(name: string, asked: readonly HttpTrouble[]): number {
-      troubles.set(name, asked);
+    disturb(name: string, next: readonly HttpTrouble[]): number {
+      troubles.set(name, next);
       return troubled.get(name) ?? 0;
     },
   };

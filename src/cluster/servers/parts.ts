@@ -39,12 +39,12 @@ export function makeParts({ system, settings, module }: ServerOptions['deploymen
 
   const of = (machine: ServerMachine): ServerPart => parts.get(machine) as ServerPart;
   /** Resolves a program for this platform. Local programs are found by PATH, those of an image by the image's own. */
-  const found = (machine: ServerMachine, asked: Program): Program => {
-    if (kind === 'docker' || runsAlready(kind)) return asked;
+  const found = (machine: ServerMachine, requested: Program): Program => {
+    if (kind === 'docker' || runsAlready(kind)) return requested;
     if (kind === 'ssh')
-      return { ...asked, env: { [pathsVariable]: (of(machine).runs.paths ?? []).join('\n'), ...asked.env } };
+      return { ...requested, env: { [pathsVariable]: (of(machine).runs.paths ?? []).join('\n'), ...requested.env } };
     const inPackage = system.promises !== undefined && !of(machine).isNeeded;
-    const program = placed(kind === 'sim' ? (asked.simulated ?? asked) : asked, module, inPackage);
+    const program = placed(kind === 'sim' ? (requested.simulated ?? requested) : requested, module, inPackage);
     if (!isHere) return program;
     const trust = trusted === null ? {} : { NODE_EXTRA_CA_CERTS: trusted };
     return { ...program, env: { PATH: searchPath(of(machine).runs), ...trust, ...program.env } };
@@ -58,10 +58,10 @@ export function makeParts({ system, settings, module }: ServerOptions['deploymen
     machine.execute(isHere ? await native(found(machine, program)) : found(machine, program));
   return {
     of,
-    async run(machine: ServerMachine, asked: readonly Program[]): Promise<void> {
+    async run(machine: ServerMachine, requested: readonly Program[]): Promise<void> {
       const assertions = of(machine).isNeeded ? undefined : machine.assertions;
       assertions?.clear?.();
-      const programs = asked.map((one, i) => {
+      const programs = requested.map((one, i) => {
         const program = found(machine, one);
         return assertions === undefined
           ? program

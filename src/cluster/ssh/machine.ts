@@ -47,10 +47,10 @@ export async function sendScript({ orders, directory }: Session, path: string): 
 async function clockOffset({ orders }: Session): Promise<number> {
   let best = { tookMs: Infinity, offsetMs: 0 };
   for (let i = 0; i < 5; i++) {
-    const asked = realClock.now();
+    const startMs = realClock.now();
     const there = await orders.now();
-    const tookMs = realClock.now() - asked;
-    if (tookMs < best.tookMs) best = { tookMs, offsetMs: there - asked - tookMs / 2 };
+    const tookMs = realClock.now() - startMs;
+    if (tookMs < best.tookMs) best = { tookMs, offsetMs: there - startMs - tookMs / 2 };
   }
   return best.offsetMs;
 }

@@ -157,9 +157,9 @@ function take(
     times: readonly [number, number],
   ): void => {
     historyBuilder.order.line = line;
-    const asked = micros.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
-    historyBuilder.client(process, INVOKE, txn, -1, historyBuilder.value(asked, INVOKE), times[0], -1, undefined);
-    const value = historyBuilder.value(type === OK ? micros : asked, type);
+    const invoked = micros.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
+    historyBuilder.client(process, INVOKE, txn, -1, historyBuilder.value(invoked, INVOKE), times[0], -1, undefined);
+    const value = historyBuilder.value(type === OK ? micros : invoked, type);
     historyBuilder.client(process, type, txn, -1, value, times[1], -1, undefined);
   };
   const free = new Map<number, number>();

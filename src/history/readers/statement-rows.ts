@@ -81,8 +81,8 @@ export class Statements {
   #commitsEach(rows: HistoryColumns): boolean {
     const hasInstants =
       rows.isUntimed === true && [...this.#fields.values()].some(({ instant }) => !Number.isNaN(instant));
-    const isAsked = this.#autocommit === 'all' || (this.#autocommit === 'instants' && hasInstants);
-    return (isAsked || rows.names.some((name) => /^select/i.test(name))) && areStatements(rows);
+    const isRequested = this.#autocommit === 'all' || (this.#autocommit === 'instants' && hasInstants);
+    return (isRequested || rows.names.some((name) => /^select/i.test(name))) && areStatements(rows);
   }
 
   #join(rows: HistoryColumns, builder: ColumnsBuilder): Rows {

@@ -5,7 +5,7 @@ import type { Settings } from '../../definitions/protocol.ts';
 import { runsGo } from '../../definitions/server.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import { baseName } from '../../history/nemesis-record.ts';
-import type { CampaignAsked } from '../../store/campaign.ts';
+import type { RequestedCampaign } from '../../store/campaign.ts';
 import { abilitiesOf, isServerCluster } from '../resolve/abilities.ts';
 import { isRemote } from '../resolve/remote-clusters.ts';
 
@@ -30,7 +30,7 @@ export async function buildPrograms(
 /** Builds what the runs of a campaign need, and says how the programs run. */
 export async function buildForCampaign(
   loaded: LoadedSystem,
-  { settings, nodes, faults, trials, hasAllFaults }: CampaignAsked,
+  { settings, nodes, faults, trials, hasAllFaults }: RequestedCampaign,
 ) {
   const { system, module } = loaded;
   if (system.systemKind === 'protocol') return {};

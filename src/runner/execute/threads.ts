@@ -113,12 +113,16 @@ export function threadsAtWork(options: ThreadsOptions, clients: ClientPool, wake
   const prepare = (
     thread: Thread,
     invocation: Invocation,
-  ): { readonly work: () => Promise<Completion>; readonly node?: string | undefined; readonly asked?: Invocation } => {
+  ): {
+    readonly work: () => Promise<Completion>;
+    readonly node?: string | undefined;
+    readonly invoked?: Invocation;
+  } => {
     if (thread === 'nemesis') return { work: () => nemesis.invoke(invocation) };
     try {
       const { client, node } = clients.of(thread, Number(invocation.process));
-      const asked = client.asked?.(invocation) ?? invocation;
-      return { work: () => client.invoke(asked), asked, node };
+      const invoked = client.asked?.(invocation) ?? invocation;
+      return { work: () => client.invoke(invoked), invoked, node };
     } catch (error) {
       if (isInputError(error)) throw error;
       const refused: Completion = { type: 'fail', value: invocation.value, error: `no client: ${messageOf(error)}` };
@@ -135,8 +139,8 @@ export function threadsAtWork(options: ThreadsOptions, clients: ClientPool, wake
     },
     /** Calls `onInvoke` with the recorded invocation before the operation starts. */
     begin(thread: Thread, invocation: Invocation, time: number, onInvoke: (operation: Operation) => void): void {
-      const { work, node, asked = invocation } = prepare(thread, invocation);
-      const operation = record.invoke(asked, time, node);
+      const { work, node, invoked = invocation } = prepare(thread, invocation);
+      const operation = record.invoke(invoked, time, node);
       if (invocation.isNewSession === true) record.newSessions.add(operation.index);
       const task: Task = { thread, operation, cancel: () => undefined };
       const crashed = (thrown: unknown): void => {

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Settings } from '../../definitions/protocol.ts';
-import { askedCount } from '../../definitions/roles.ts';
+import { requestedCount } from '../../definitions/roles.ts';
 import { nodeNames } from '../../definitions/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import { quote, settingArg } from '../../core/shell.ts';
@@ -32,7 +32,7 @@ export async function withChangedSettings(stored: RunPlan, changed: Settings): P
   const { system, workload } = await subjectOf(plan);
   checkSettingNames(system, changed, workload);
   // A shrunk plan may lack nodes, so its own can't be compared with those of the definition.
-  const count = askedCount(system, stored.nodes, stored.settings) ?? stored.nodes.length;
+  const count = requestedCount(system, stored.nodes, stored.settings) ?? stored.nodes.length;
   const [before, after] = [stored, plan].map(({ settings }) => nodeNames(system, count, settings).join(', '));
   if (before !== after)
     throw new UsageError(

@@ -115,8 +115,8 @@ export async function replayPlan(
   const clusterReason = description === undefined ? source : `${source}; ${description}`;
   const { kind } = await selectCluster({ kind: plan.cluster ?? 'sim', reason: clusterReason });
   observer.onEvent({ kind: 'phase', phase: 'cluster', detail: `${kind} (${clusterReason})` });
-  const { asked = [] } = plan.course.kind === 'drawn' ? plan.course : {};
-  const faults = subject.faults.filter(({ name }) => asked.includes(name));
+  const { asked: requested = [] } = plan.course.kind === 'drawn' ? plan.course : {};
+  const faults = subject.faults.filter(({ name }) => requested.includes(name));
   const machines = await capabilitiesOn(plan, subject, faults);
   requireInjectable(faults, { kind, machines: machinesOf(plan), capabilities: machines });
   const about = { clusterReason, ...(plan.pack && aboutPack(run, changed)) };

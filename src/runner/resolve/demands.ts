@@ -87,8 +87,8 @@ export function modelsDemanded(
   system: SystemFace,
   workload: Workload,
 ): readonly SpectrumModel[] {
-  const asked = consistency?.atLeast ?? null;
-  return asked === null ? promisedBy(system, workload, settings) : [modelNamed(asked)];
+  const requested = consistency?.atLeast ?? null;
+  return requested === null ? promisedBy(system, workload, settings) : [modelNamed(requested)];
 }
 
 /** The models that the system guarantees. Empty if that is linearizability, and the workload's own checkers cover it. */

@@ -9,7 +9,7 @@ const textModule = (text: string): string => `data:text/javascript,${encodeURICo
 
 /** No module exports this name. */
 const missing = 'clewWouldRun';
-let asked = 0;
+let probes = 0;
 
 /**
  * Whether the module at `path` exports or re-exports `name`; null if it can't be loaded. Node.js links all modules
@@ -20,7 +20,7 @@ export async function isExported(path: string, name: string): Promise<boolean | 
   provideEntries();
   const address = JSON.stringify(pathToFileURL(path).href);
   // Node caches a failed import, so each probe needs a distinct text.
-  const importing = textModule(`import { ${name} as wanted } from ${address}; // ${asked++}`);
+  const importing = textModule(`import { ${name} as wanted } from ${address}; // ${probes++}`);
   const probe = textModule(
     `import ${JSON.stringify(importing)}; import { ${missing} } from ${JSON.stringify(textModule(''))};`,
   );

@@ -20,7 +20,7 @@ import { unknownSynonym } from '../../core/synonyms.ts';
 import { onceEach } from '../../core/memoize.ts';
 import { isObject } from '../../core/json.ts';
 import { modulePath } from '../../core/package.ts';
-import type { CampaignAsked } from '../../store/campaign.ts';
+import type { RequestedCampaign } from '../../store/campaign.ts';
 import { extensionsOf, type RunPlan } from '../../store/plan.ts';
 import { listedWorkloads, workloadOf, workloads } from '../../workloads/index.ts';
 import { isWorkloadDefinition } from '../../workloads/definition.ts';
@@ -196,7 +196,7 @@ function named<T extends { readonly name: string }>(what: string, name: string, 
   return found;
 }
 
-type Naming = Pick<CampaignAsked, 'system' | 'mutant' | 'workload'> & Partial<Pick<CampaignAsked, 'settings'>>;
+type Naming = Pick<RequestedCampaign, 'system' | 'mutant' | 'workload'> & Partial<Pick<RequestedCampaign, 'settings'>>;
 
 /**
  * Loads the system with its settings applied, the mutant, and the workload. The default workload is the mutant's, or
@@ -305,14 +305,14 @@ export interface ChosenFaults {
 
 /** Loads faults by their names and paths. `['all']`: every fault that the system survives, with this workload. `['none']`: none. */
 export async function chooseFaults(
-  asked: readonly string[],
+  requested: readonly string[],
   system: Bearer,
   workload?: Workload,
 ): Promise<ChosenFaults> {
-  if (asked.length === 1 && asked[0] === 'all') return { kinds: survivedFaults(system, workload), modules: {} };
-  if (asked.length === 1 && asked[0] === 'none') return { kinds: [], modules: {} };
+  if (requested.length === 1 && requested[0] === 'all') return { kinds: survivedFaults(system, workload), modules: {} };
+  if (requested.length === 1 && requested[0] === 'none') return { kinds: [], modules: {} };
   const loaded = await Promise.all(
-    [...new Set(asked)].map(async (argument) => ({ argument, kind: await loadFault(argument, system) })),
+    [...new Set(requested)].map(async (argument) => ({ argument, kind: await loadFault(argument, system) })),
   );
   const twice = loaded.find(({ kind }, i) => loaded.findIndex((other) => other.kind.name === kind.name) < i);
   if (twice !== undefined) throw new UsageError(`two of the faults have the name ${twice.kind.name}`);

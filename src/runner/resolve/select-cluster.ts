@@ -75,16 +75,16 @@ export async function selectCluster(
  */
 export async function clusterFor(
   { system, module }: { readonly system: Definition; readonly module: string },
-  asked: ClusterKind | 'auto',
+  requested: ClusterKind | 'auto',
   settings: Settings = {},
 ): Promise<WantedCluster> {
-  const wanted = { kind: asked, reason: 'as asked' };
-  if (asked !== 'auto' && isRemote(asked)) {
-    checkRemote(system, asked);
+  const wanted = { kind: requested, reason: 'as asked' };
+  if (requested !== 'auto' && isRemote(requested)) {
+    checkRemote(system, requested);
     return wanted;
   }
   if (system.systemKind === 'protocol') {
-    if (asked !== 'local') return wanted;
+    if (requested !== 'local') return wanted;
     throw new UsageError(`${system.name} needs machines with a network: --cluster local is for nodes of Maelstrom`);
   }
   const { name, compose, needs, isCarried = false } = system;
@@ -107,7 +107,7 @@ export async function clusterFor(
   if (first === undefined) throw new UsageError(`the system ${name} needs "run", "image" or "compose"`);
   if (definitions.some(({ ready, port }) => ready === undefined && port === undefined))
     throw new UsageError(`the system ${name} needs "ready" or "port"`);
-  if (asked === 'auto') {
+  if (requested === 'auto') {
     if (isCarried) return { kind: 'local', reason: 'plain processes suffice' };
     if (compose !== undefined) return { kind: first, reason: 'it is a compose project' };
     if (possible.length === 1) return { kind: first, reason: `the only place for ${name}` };
@@ -122,8 +122,8 @@ export async function clusterFor(
     const toInstall = system.install === undefined ? '' : ` (${system.install})`;
     throw new UsageError(`${name} needs the program "${missing}"${toInstall}, or Docker for its image: ${support}`);
   }
-  if (possible.includes(asked)) return wanted;
-  if (asked === 'docker') {
+  if (possible.includes(requested)) return wanted;
+  if (requested === 'docker') {
     const alternative = (await clusterSupport(first)) === true ? `, or use --cluster ${first}` : '';
     throw new UsageError(
       needs === undefined
@@ -132,7 +132,7 @@ export async function clusterFor(
     );
   }
   let why: string | null = null;
-  if (asked === 'sim') {
+  if (requested === 'sim') {
     const { checkPlatform, loadNeeds, whyNotSimulated } = await import('../../sim/programs/index.ts');
     checkPlatform();
     why = whyNotSimulated(system, module, settings);
@@ -147,7 +147,7 @@ export async function clusterFor(
   const working = possible.filter((_, i) => supports[i] === true);
   const kinds = (working.length > 0 ? working : possible).join(' or ');
   const obstacle = working.length > 0 ? '' : `; no ${first} cluster here: ${String(supports[0])}`;
-  throw new UsageError(`${name} runs servers: they need --cluster ${kinds}, not ${asked}${because}${obstacle}`);
+  throw new UsageError(`${name} runs servers: they need --cluster ${kinds}, not ${requested}${because}${obstacle}`);
 }
 
 /** For a server that has both installed programs and an image. */

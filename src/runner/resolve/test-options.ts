@@ -5,7 +5,7 @@
 
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import type { Json, Mutant, SystemFace } from '../../definitions/protocol.ts';
-import { askedCount } from '../../definitions/roles.ts';
+import { requestedCount } from '../../definitions/roles.ts';
 import { defaultSize } from '../../definitions/server.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import type { NamedPods } from '../../cluster/kubernetes/named-pods.ts';
@@ -258,14 +258,15 @@ export function within(what: string, value: number, low: number, high: number, w
   throw new UsageError(`${what} must be a ${whole ? 'whole ' : ''}number from ${low} to ${high}, not ${value}`);
 }
 
-export function concurrencyOf(asked: number | string, nodes: number): number {
-  const match = /^(\d+)(n?)$/.exec(String(asked));
-  if (match === null) throw new UsageError(`concurrency must be a number or a number per node like 2n, not ${asked}`);
+export function concurrencyOf(requested: number | string, nodes: number): number {
+  const match = /^(\d+)(n?)$/.exec(String(requested));
+  if (match === null)
+    throw new UsageError(`concurrency must be a number or a number per node like 2n, not ${requested}`);
   return within('concurrency', Number(match[1]) * (match[2] === 'n' ? nodes : 1), 1, limits.concurrency, true);
 }
 
-function mixOf({ name, mixes = [] }: Workload, asked: WorkloadMix = {}): WorkloadMix {
-  for (const [what, value] of Object.entries(asked)) {
+function mixOf({ name, mixes = [] }: Workload, requested: WorkloadMix = {}): WorkloadMix {
+  for (const [what, value] of Object.entries(requested)) {
     if (!mixes.some((known) => known === what)) {
       if (mixes.length === 0) throw new UsageError(`the workload ${name} does not support --mix`);
       throw unknownName(`part of the mix of ${name}`, what, mixes);
@@ -273,9 +274,9 @@ function mixOf({ name, mixes = [] }: Workload, asked: WorkloadMix = {}): Workloa
     const isShare = what === 'reads' || what === 'readers' || what === 'unusual';
     within(what, value as number, isShare ? 0 : 1, isShare ? 1 : limits.mix, !isShare && what !== 'keySkew');
   }
-  const { transactionLength = Infinity, transactionLengthMin = 1 } = asked;
+  const { transactionLength = Infinity, transactionLengthMin = 1 } = requested;
   if (transactionLengthMin > transactionLength) throw new UsageError('transactionLengthMin is above transactionLength');
-  return asked;
+  return requested;
 }
 
 /** The system, workload and cluster of a test. Some options are checked against them. */
@@ -468,7 +469,7 @@ export const testOptions = {
     help: `number of nodes (default: set by the system, or ${defaults.nodes})`,
     takes: 'number',
     again: ({ system, plan }) =>
-      unless(defaultNodes(system), askedCount(system, plan.nodes, plan.settings) ?? defaultNodes(system)),
+      unless(defaultNodes(system), requestedCount(system, plan.nodes, plan.settings) ?? defaultNodes(system)),
   },
   concurrency: {
     flag: '--concurrency <n>',

@@ -63,7 +63,7 @@ export function promised<Model>(
           const all = known.get(f) ?? ['none'];
           return { answer: all[Math.floor(all.length * pick)] };
         };
-        const args = given.map((value) => withAnswers(value, earlier).asked);
+        const args = given.map((value) => withAnswers(value, earlier).resolved);
         const method = (subject as Readonly<Record<string, (...given: readonly unknown[]) => unknown>>)[name];
         if (typeof method !== 'function') throw new UsageError(`the object has no method "${name}"`);
         try {

@@ -10,7 +10,7 @@ import { completionOf } from '../../workloads/completion.ts';
 import type { Transition } from './node-table.ts';
 import { violationOf, type Violation } from './violation.ts';
 
-interface Asked {
+interface Call {
   readonly request: number;
   /** Null while there is no response. */
   readonly response: Response | null;
@@ -20,7 +20,7 @@ interface Asked {
 
 export class ClientHistories {
   readonly #ids = new Map<string, number>();
-  readonly #all: (readonly Asked[])[] = [];
+  readonly #all: (readonly Call[])[] = [];
   readonly #verdicts: (Violation | null)[] = [];
   readonly #requests: readonly Request[];
   readonly #checkers: readonly Checker[];
@@ -42,12 +42,12 @@ export class ClientHistories {
   }
 
   /** Caches, by history: its successor after a request, and after a list of responses. */
-  readonly #asked: number[][] = [];
+  readonly #afterInvoking: number[][] = [];
   readonly #answered: Map<Transition['replies'], number>[] = [];
 
   /** The history after invoking `request`, by default the next one. */
-  asked(id: number, request = this.made(id)): number {
-    const known = (this.#asked[id] ??= []);
+  afterInvoking(id: number, request = this.made(id)): number {
+    const known = (this.#afterInvoking[id] ??= []);
     return (known[request] ??= this.#afterRequest(id, request));
   }
 
@@ -70,13 +70,13 @@ export class ClientHistories {
     let all = before;
     for (const { request, response } of replies) {
       const place = all.findIndex((each) => each.request === request && each.response === null);
-      const asked = all[place];
-      if (asked !== undefined) all = all.with(place, { ...asked, response });
+      const call = all[place];
+      if (call !== undefined) all = all.with(place, { ...call, response });
     }
     return all === before ? id : this.#enter(all);
   }
 
-  #enter(all: readonly Asked[]): number {
+  #enter(all: readonly Call[]): number {
     const name = JSON.stringify(all);
     let id = this.#ids.get(name);
     if (id === undefined) {
@@ -88,7 +88,7 @@ export class ClientHistories {
   }
 
   /** An unknown verdict is not a violation. */
-  #judge(all: readonly Asked[]): Violation | null {
+  #judge(all: readonly Call[]): Violation | null {
     if (all.every(({ response }) => response === null)) return null;
     const history = historyOf(all, this.#requests);
     for (const checker of this.#checkers) {
@@ -100,9 +100,9 @@ export class ClientHistories {
 }
 
 /** Converts to an ordinary history, with one process per request. */
-function historyOf(all: readonly Asked[], requests: readonly Request[]): History {
+function historyOf(all: readonly Call[], requests: readonly Request[]): History {
   const history: Operation[] = [];
-  const open = new Map(all.map((asked) => [asked.request, asked]));
+  const open = new Map(all.map((call) => [call.request, call]));
   const add = (process: number, type: Operation['type'], value: Operation['value'], error?: string): void => {
     const { f, key } = requests[process] ?? { f: '' };
     const index = history.length;
@@ -111,10 +111,10 @@ function historyOf(all: readonly Asked[], requests: readonly Request[]): History
   };
   const end = (process: number): void => {
     const request = requests[process];
-    const asked = open.get(process);
-    if (request === undefined || asked === undefined) return;
+    const call = open.get(process);
+    if (request === undefined || call === undefined) return;
     open.delete(process);
-    const { response } = asked;
+    const { response } = call;
     if (response === null) return;
     const { type, value, error } = completionOf(request, response);
     add(process, type, value, error);

@@ -96,7 +96,7 @@ function statesFrom(space: Space, bounds: Bounds, start: Run) {
     next[queue] = lists.join(rest, step.sent);
     next[late] = left;
     next[used] = (state[used] ?? 0) + costOf(event, bounds);
-    if (kindOf(event) === kinds.request) next[history] = histories.asked(next[history] ?? 0);
+    if (kindOf(event) === kinds.request) next[history] = histories.afterInvoking(next[history] ?? 0);
     if (step.replies.length > 0) next[history] = histories.answered(next[history] ?? 0, step.replies);
     enter(event, invariants.seen(watched[index] ?? 0, from, step.to, step), step.crash);
   };

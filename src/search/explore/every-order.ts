@@ -40,7 +40,7 @@ export function* everyOrder(space: Space, bounds: Bounds, start = new Run(space)
     next.set(state);
     next[node] = step.to;
     next[network] = withSent(state[network] ?? 0, step.sent);
-    if (kindOf(event) === kinds.request) next[history] = histories.asked(next[history] ?? 0);
+    if (kindOf(event) === kinds.request) next[history] = histories.afterInvoking(next[history] ?? 0);
     if (step.replies.length > 0) next[history] = histories.answered(next[history] ?? 0, step.replies);
     // Skip an event that changes nothing: it would only use up a bound.
     if (next.every((value, i) => value === state[i])) return;

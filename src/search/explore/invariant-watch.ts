@@ -108,11 +108,11 @@ class Life {
       const { requests } = this.#subject;
       const input = table.input(event);
       const turned = input.kind === 'request' ? requests[input.request % requests.length] : undefined;
-      if (turned !== undefined) this.#checks.asked(this.#subject.nodes[position] ?? '', turned);
+      if (turned !== undefined) this.#checks.onRequest(this.#subject.nodes[position] ?? '', turned);
       const { replies } = node.take(input, isLost(event) || isSlow(event));
       for (const { request, response } of replies) {
-        const asked = requests[request % requests.length];
-        if (asked !== undefined) this.#checks.answered(this.#subject.nodes[position] ?? '', asked, response);
+        const sent = requests[request % requests.length];
+        if (sent !== undefined) this.#checks.answered(this.#subject.nodes[position] ?? '', sent, response);
       }
       this.#happened(position);
     }

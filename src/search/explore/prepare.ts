@@ -35,9 +35,9 @@ export function checkExplorable({ name, steadyClocks = false, budget, idiom }: S
 }
 
 /** Disables crashes unless the system claims to survive them with its state. */
-export function boundsFor({ survives, budget }: System, asked: Bounds): Bounds {
+export function boundsFor({ survives, budget }: System, requested: Bounds): Bounds {
   const mayCrash = survives.includes('kill') && budget?.amnesia === undefined;
-  return mayCrash ? asked : { ...asked, crashes: 0 };
+  return mayCrash ? requested : { ...requested, crashes: 0 };
 }
 
 export async function spaceOf(explored: Explored): Promise<Space> {

@@ -13,14 +13,14 @@ import type { Workload, WorkloadMix } from '../../workloads/workload.ts';
 /** Of this many seeds, the one with the most varied operations is used. */
 const seedsMax = 50;
 
-export interface Asked {
+export interface ClientRequests {
   readonly requests: readonly Request[];
   /** Whether each operation is a single request, so that the responses are enough for the workload's checkers. */
   readonly isWhole: boolean;
 }
 
 /** Throws a UsageError if the workload's operations can't be sent as standalone requests. */
-export async function requestsOf(workload: Workload, nodes: readonly string[], count: number): Promise<Asked> {
+export async function requestsOf(workload: Workload, nodes: readonly string[], count: number): Promise<ClientRequests> {
   if (workload.steadyClocks === true) {
     throw new UsageError(
       `can't explore with the workload ${workload.name}: it assumes bounded clock drift, and explore does not bound it`,
@@ -68,14 +68,14 @@ function draw(generator: Generator, count: number, seed: number): readonly Invoc
 /** The first request that the workload's client sends for an operation. `isWhole` if it equals the operation itself. */
 async function requestFor(operation: Invocation, workload: Workload, nodes: readonly string[]) {
   const { f, key, value } = operation;
-  const asked = await firstRequest(operation, workload, nodes);
-  if (asked === null) {
+  const request = await firstRequest(operation, workload, nodes);
+  if (request === null) {
     throw new UsageError(
       `can't explore with the workload ${workload.name}: its clients do more than send "${f}" and wait for the response`,
     );
   }
   const whole = { f, ...(key === undefined ? {} : { key }), value };
-  return { request: asked, isWhole: isDeepStrictEqual(asked, whole) };
+  return { request, isWhole: isDeepStrictEqual(request, whole) };
 }
 
 async function firstRequest(

@@ -66,7 +66,7 @@ export class ClientRun extends Run {
     const step = super.take(event);
     if (step === null) return null;
     const { histories } = this.space;
-    if (kindOf(event) === kinds.request) this.history = histories.asked(this.history, whatOf(event));
+    if (kindOf(event) === kinds.request) this.history = histories.afterInvoking(this.history, whatOf(event));
     if (step.replies.length > 0) this.history = histories.answered(this.history, step.replies);
     return step;
   }

@@ -71,8 +71,8 @@ function isAnswered(space: Space, run: Run, good: Set<string>): boolean {
   const way: string[] = [];
   const count = run.nodes.length;
   const requests = space.subject.requests.length;
-  for (let asked = 0; faultFree.nowMs < livenessTimeoutMs && run.events.length < eventsMost;) {
-    const askMs = Math.floor(asked / count) * roundMs;
+  for (let sent = 0; faultFree.nowMs < livenessTimeoutMs && run.events.length < eventsMost;) {
+    const askMs = Math.floor(sent / count) * roundMs;
     let isReached = false;
     if (faultFree.isQuiet) {
       const here = run.nodes.join();
@@ -81,8 +81,8 @@ function isAnswered(space: Space, run: Run, good: Set<string>): boolean {
     }
     const isTime = faultFree.isQuiet && faultFree.nowMs >= askMs;
     // Requests also take turns. Without the shift, a node might only ever get one that it has to refuse.
-    const node = (asked + Math.floor(asked / (count * requests))) % count;
-    const step = isTime ? faultFree.ask(node, requests + asked++) : faultFree.next(askMs);
+    const node = (sent + Math.floor(sent / (count * requests))) % count;
+    const step = isTime ? faultFree.ask(node, requests + sent++) : faultFree.next(askMs);
     if (step === null) faultFree.wait(askMs);
     if (!isReached && step?.replies.some(({ response }) => response.type === 'ok') !== true) continue;
     for (const each of way) good.add(each);

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import type { CampaignAssignment, CampaignMessage } from '../fuzz/execute/campaign-worker.ts';
 import type { Farm, Outcome } from '../fuzz/execute/pool.ts';
 import { isModulePath } from '../../runner/resolve/modules.ts';
-import type { CampaignAsked, FarmRecord, MachineRecord } from '../../store/campaign.ts';
+import type { RequestedCampaign, FarmRecord, MachineRecord } from '../../store/campaign.ts';
 import { plansOf } from '../../store/proposed-plan.ts';
 import type { SeedResult } from '../../store/seed-results.ts';
 import { clewCode } from '../../core/code.ts';
@@ -16,7 +16,7 @@ import type { Connection } from './queue.ts';
 export const campaignTasks = 'clew-campaigns';
 
 export interface CampaignTask extends Task {
-  readonly asked: CampaignAsked;
+  readonly asked: RequestedCampaign;
   readonly assignment: CampaignAssignment;
 }
 
@@ -30,7 +30,7 @@ const canaryEach = 1000;
 const silentMs = 120_000;
 
 /** The system `canary`, made to forget writes in every run. The run of this seed shows that. */
-export const canary: CampaignAsked = {
+export const canary: RequestedCampaign = {
   system: 'canary',
   mutant: null,
   workload: 'register',
@@ -47,19 +47,19 @@ const canaryMark = 'canary-';
 /**
  * The name of a campaign's result queue. It stays the same when the campaign is resumed, even from another location.
  */
-export function answersOf(campaign: string, asked: CampaignAsked): string {
+export function answersOf(campaign: string, requested: RequestedCampaign): string {
   const hash = createHash('sha256')
-    .update(JSON.stringify([campaign, asked]))
+    .update(JSON.stringify([campaign, requested]))
     .digest('hex');
   return `clew-answers-${hash.slice(0, 16)}`;
 }
 
 /** `campaign` is the name of its directory. Results that an earlier session left in the queue are collected. */
-export async function openFarm(connection: Connection, campaign: string, asked: CampaignAsked): Promise<Farm> {
+export async function openFarm(connection: Connection, campaign: string, requested: RequestedCampaign): Promise<Farm> {
   const code = await clewCode();
-  const names = [asked.system, asked.workload ?? '', ...(asked.faults ?? [])];
-  const modules = await sendModules(connection, names, await serviceOf(asked.system, asked.settings));
-  const queues = { tasks: campaignTasks, answers: answersOf(campaign, asked) };
+  const names = [requested.system, requested.workload ?? '', ...(requested.faults ?? [])];
+  const modules = await sendModules(connection, names, await serviceOf(requested.system, requested.settings));
+  const queues = { tasks: campaignTasks, answers: answersOf(campaign, requested) };
   const left = resultsIn(await takeLeftAnswers(connection, queues));
 
   const machines = new Map<string, MachineRecord>();
@@ -87,7 +87,7 @@ export async function openFarm(connection: Connection, campaign: string, asked: 
     });
   };
   const giver = giveTasks<CampaignTask, CampaignMessage>(connection, queues, see);
-  const base = { code, answers: queues.answers, asked, modules };
+  const base = { code, answers: queues.answers, asked: requested, modules };
 
   /** Runs one seed as a check. If it can't run at all, the campaign's own runs will show that. */
   const prove = (task: CampaignTask, mark: string, onRun: (run: SeedResult, machine: string) => void): void => {
@@ -140,7 +140,7 @@ export async function openFarm(connection: Connection, campaign: string, asked: 
       const done = await giver.give({ ...base, assignment }, { isUrgent, onNews: onReport });
       const message = done?.message;
       if (message?.kind === 'probed') return message;
-      if (message?.kind === 'shrunk') return namedHere(message, asked);
+      if (message?.kind === 'shrunk') return namedHere(message, requested);
       if (done === null || message?.kind !== 'ran') return { kind: 'ran', results: [], tookMs: 0 };
       onRan(message, done.machine);
       return message;
@@ -175,7 +175,7 @@ const resultsIn = (answers: readonly Answer[]): readonly SeedResult[] =>
   });
 
 /** A shrunk plan has the worker's module paths. This restores the local ones. */
-function namedHere(outcome: Extract<Outcome, { kind: 'shrunk' }>, { system, workload }: CampaignAsked): Outcome {
+function namedHere(outcome: Extract<Outcome, { kind: 'shrunk' }>, { system, workload }: RequestedCampaign): Outcome {
   if (outcome.shrunk === null) return outcome;
   const { plan } = outcome.shrunk;
   const named = { system, workload: isModulePath(plan.workload) ? (workload ?? plan.workload) : plan.workload };

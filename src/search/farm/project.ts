@@ -27,10 +27,10 @@ interface Project {
 const asFound: Plugin = {
   name: 'as-found',
   setup({ onResolve, resolve: find }) {
-    const asked = Symbol('asked');
+    const marker = Symbol('asked');
     onResolve({ filter: /./ }, async ({ path, pluginData, ...from }) => {
-      if (pluginData === asked || from.kind === 'entry-point') return null;
-      const { errors, path: found } = await find(path, { ...from, pluginData: asked });
+      if (pluginData === marker || from.kind === 'entry-point') return null;
+      const { errors, path: found } = await find(path, { ...from, pluginData: marker });
       return errors.length > 0 || /\.(?:node|wasm)$/.test(found) ? { path, external: true } : null;
     });
   },

@@ -49,16 +49,16 @@ export interface MadeRun extends Omit<Extract<RunEnd, { kind: 'ran' }>, 'kind' |
 /** Like `runTest`. User modules must be below the working directory, so that they can be sent. */
 export async function runTestElsewhere(
   connection: Connection,
-  asked: TestOptions,
+  requested: TestOptions,
   observer: RunObserver,
   signal: AbortSignal,
 ): Promise<RunResult> {
-  if (asked.cluster === 'kubernetes')
+  if (requested.cluster === 'kubernetes')
     throw new UsageError('--queue does not go with --cluster kubernetes: workers connect to no cluster of yours');
-  if (asked.hosts !== undefined)
+  if (requested.hosts !== undefined)
     throw new UsageError('--queue does not go with --hosts: workers connect to no hosts of yours');
-  const options = await resolveOptions(asked);
-  await buildPrograms(options, options.cluster.kind, asked.settings);
+  const options = await resolveOptions(requested);
+  await buildPrograms(options, options.cluster.kind, requested.settings);
   const { plan, runs: total, storeDirectory } = options;
   const named = extensionsOf(plan);
   const names = [named.system, named.workload, ...named.faults].filter(isModulePath);
@@ -81,7 +81,7 @@ export async function runTestElsewhere(
   observer.onEvent({ kind: 'phase', phase: 'cluster', detail: `machines that work for ${String(connection.address)}` });
   signal.addEventListener('abort', () => giver.drop(() => true), { once: true });
 
-  const { runs: _runs, failFast: _failFast, storeDirectory: _store, ...each } = asked;
+  const { runs: _runs, failFast: _failFast, storeDirectory: _store, ...each } = requested;
   const summaries: RunSummary[] = [];
   const make = async (seed: number, number: number): Promise<void> => {
     const done = await giver.give({ ...base, options: { ...each, seed, runs: 1 } });

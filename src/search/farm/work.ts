@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import type { UsageError } from '../../core/errors.ts';
 import type { CampaignMessage } from '../fuzz/execute/campaign-worker.ts';
 import { threads } from '../fuzz/execute/pool.ts';
-import type { CampaignAsked } from '../../store/campaign.ts';
+import type { RequestedCampaign } from '../../store/campaign.ts';
 import { clewCode } from '../../core/code.ts';
 import { moduleStore } from './code.ts';
 import { takeTasks } from './exchange.ts';
@@ -44,9 +44,9 @@ export async function work(
     connection,
     campaignTasks,
     { ...base, jobs },
-    async ({ asked, assignment, modules: packed }, report) => {
+    async ({ asked: requested, assignment, modules: packed }, report) => {
       let reportedAtMs = 0;
-      const here = withPaths(asked, await modules.pathsOf(packed));
+      const here = withPaths(requested, await modules.pathsOf(packed));
       const message = await workers.assign(here, assignment, (news) => {
         if (news.kind !== 'shrinking' || performance.now() - reportedAtMs < progressIntervalMs) return;
         reportedAtMs = performance.now();
@@ -82,10 +82,10 @@ export async function work(
 }
 
 /** Replaces the paths of user modules with the local ones. */
-function withPaths(asked: CampaignAsked, paths: ReadonlyMap<string, string>): CampaignAsked {
-  if (paths.size === 0) return asked;
+function withPaths(requested: RequestedCampaign, paths: ReadonlyMap<string, string>): RequestedCampaign {
+  if (paths.size === 0) return requested;
   const here = (name: string): string => paths.get(name) ?? name;
-  const { modules: _recorded, system, workload, faults, ...rest } = asked;
+  const { modules: _recorded, system, workload, faults, ...rest } = requested;
   return {
     ...rest,
     system: here(system),

@@ -1,7 +1,7 @@
 /** The options and progress events of a campaign. */
 
 import type { Acceptance } from '../../store/acceptance.ts';
-import type { CampaignAsked, CampaignTiming, FarmRecord, Smallest } from '../../store/campaign.ts';
+import type { RequestedCampaign, CampaignTiming, FarmRecord, Smallest } from '../../store/campaign.ts';
 import type { Losses } from '../../store/recording.ts';
 import type { Farm } from './execute/pool.ts';
 import type { ShrinkProgress } from '../shrink/shrinker.ts';
@@ -9,7 +9,7 @@ import type { LearningStrategy } from './plan/strategy.ts';
 
 export interface CampaignOptions {
   /** The options that decide which runs are made, and that `campaign.json` stores: the system, the seeds, the faults. */
-  readonly asked: CampaignAsked;
+  readonly requested: RequestedCampaign;
   /** Results already in this directory, from an earlier session or merged campaigns, count as results of this one. */
   readonly directory: string;
   /** The timing of those earlier results; null if there are none. */
@@ -18,7 +18,7 @@ export interface CampaignOptions {
   readonly found?: ReadonlyMap<string, Smallest>;
   /** Remote workers for the runs, closed with the campaign. Absent: threads of this process. */
   readonly farm?: Farm;
-  /** They come before the strategies that draw plans from seeds. Absent: those that `asked` names. */
+  /** They come before the strategies that draw plans from seeds. Absent: those that `requested` names. */
   readonly strategies?: readonly LearningStrategy[];
   /** The sites that earlier nights have tried. */
   readonly triedSites?: readonly number[];

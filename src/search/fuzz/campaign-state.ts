@@ -63,9 +63,9 @@ export async function openCampaign(
   const startedAt = new Date().toISOString();
   const code = await clewCode();
   const beganMs = performance.now();
-  const tally = await emptyTally(options.asked, options.accept ?? [], options.requiredChecks);
-  const draw = await drawFor(options.asked);
-  const proposedPlans = proposals(options.asked, draw, await strategiesOf(options, draw, tally));
+  const tally = await emptyTally(options.requested, options.accept ?? [], options.requiredChecks);
+  const draw = await drawFor(options.requested);
+  const proposedPlans = proposals(options.requested, draw, await strategiesOf(options, draw, tally));
   const results = { tally, suspects: suspectList(tally.isAccepted), proposals: proposedPlans };
   const restoredSeeds = await restoreResults(options, results);
   return {
@@ -91,7 +91,7 @@ export const mayContinue = ({ signal, writeErrors }: CampaignState): boolean =>
   !signal.aborted && writeErrors.first() === null;
 
 export const isComplete = ({ options, tally }: CampaignState): boolean =>
-  tally.runs() - tally.broke() === seedCount(options.asked);
+  tally.runs() - tally.broke() === seedCount(options.requested);
 
 /** The plan of a run that has failed or has no verdict: the proposed one, or else the one that its seed draws. */
 export function executedPlan(state: CampaignState, seed: number): RunPlan {
@@ -103,7 +103,7 @@ async function strategiesOf(options: CampaignOptions, draw: Draw, tally: Tally):
   // A budget of 0 only merges results.
   if (options.budgetMs === 0) return [];
   const { strategies, triedSites, accept } = options;
-  return strategies ?? learningStrategies(options.asked, draw, tally.isAccepted, triedSites, accept);
+  return strategies ?? learningStrategies(options.requested, draw, tally.isAccepted, triedSites, accept);
 }
 
 /** Adds the results of earlier sessions, from the directory and from a farm's queue. Returns their seeds. */
@@ -127,9 +127,9 @@ async function restoreResults(
     (result.broke !== true && !stoppedAtAccepted(result)) || budgetMs === 0;
 
   const resultsFile = campaignFile(directory, 'results');
-  await sortSeedResults(directory, options.asked, (result) => restore(result, resultsFile), isKept);
+  await sortSeedResults(directory, options.requested, (result) => restore(result, resultsFile), isKept);
   for (const result of farm?.left.toSorted((a, b) => a.seed - b.seed) ?? []) {
-    if (!hasSeed(options.asked, result.seed) || seeds.has(result.seed) || !isKept(result)) continue;
+    if (!hasSeed(options.requested, result.seed) || seeds.has(result.seed) || !isKept(result)) continue;
     await addSeedResults(directory, [restore(result, 'the queue')]);
   }
   return seeds;
@@ -144,6 +144,6 @@ function workersFor(options: CampaignOptions): Pool {
 
 /** A budget asks for as many runs as fit into it, so all threads start at once. */
 function threadsFor(options: CampaignOptions): Pool {
-  const threads = pool(options.asked, options.jobs);
+  const threads = pool(options.requested, options.jobs);
   return options.failFast && options.budgetMs === null ? oneThreadFirst(threads) : threads;
 }

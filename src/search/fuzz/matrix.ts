@@ -60,10 +60,10 @@ export async function runMatrix(
   onProgress: Running['onProgress'],
   signal: AbortSignal,
 ): Promise<MatrixRecord> {
-  const { asked, directory, jobs, campaigns } = options;
+  const { requested, directory, jobs, campaigns } = options;
   const openingSeeds = controlSeeds(campaigns, campaigns);
-  const running = { ...options, asked: { ...asked, openingSeeds }, onProgress, signal };
-  const { system } = await loadSystem(asked.system);
+  const running = { ...options, requested: { ...requested, openingSeeds }, onProgress, signal };
+  const { system } = await loadSystem(requested.system);
   const startedAt = new Date().toISOString();
   const began = performance.now();
   const mutants: MutantRecord[] = [];
@@ -77,7 +77,7 @@ export async function runMatrix(
     seconds: (performance.now() - began) / 1000,
     command: options.command,
     host: hostNow(),
-    system: asked.system,
+    system: requested.system,
     name: system.name,
     description: system.description,
     jobs,
@@ -120,17 +120,17 @@ async function runMutant(
   const { jobs, campaigns, killBudgetMs: budgetMs, onProgress, signal } = running;
   const { name, broken, source, faults, killedBy, rare } = mutant;
   const mutants = system.mutants.length;
-  const asked = { ...running.asked, mutant: name, hints: false } as const;
+  const requested = { ...running.requested, mutant: name, hints: false } as const;
   const hunts: HuntRecord[] = [];
   const failing: SeedResult[] = [];
-  const draw = await drawFor(asked);
-  const workers = pool(asked, jobs);
+  const draw = await drawFor(requested);
+  const workers = pool(requested, jobs);
   try {
     // Loading what workers run is no part of the search.
     await Promise.all(Array.from({ length: jobs }, () => workers.assign({ kind: 'seeds', seeds: [] })));
     for (let campaign = 0; campaign < campaigns && !signal.aborted; campaign++) {
       const seeds = { firstSeed: campaign * stride + 1, lastSeed: (campaign + 1) * stride };
-      const proposals = proposalsOf({ ...asked, ...seeds }, draw, await learningStrategies(asked, draw));
+      const proposals = proposalsOf({ ...requested, ...seeds }, draw, await learningStrategies(requested, draw));
       const found = await hunt(
         { workers: withPlans(workers, proposals), proposals, ...seeds, budgetMs, cpuMs: processCpuMs },
         (seeds) => onProgress({ kind: 'hunt', mutant: name, place, mutants, campaign, campaigns, seeds }),
@@ -139,7 +139,7 @@ async function runMutant(
       if (found.failing !== null) failing.push(found.failing);
       hunts.push(found.record);
     }
-    const smallest = await smallestOf({ ...running, asked }, failing, withPlansOf(workers, failing));
+    const smallest = await smallestOf({ ...running, requested }, failing, withPlansOf(workers, failing));
     return { record: { name, broken, source, faults, killedBy, ...omitUndefined({ rare }), hunts, smallest }, failing };
   } finally {
     await workers.end();
@@ -215,17 +215,17 @@ function killOf(failing: SeedResult | null): Kill | null {
 
 /** Shrinks the failure class that killed the mutant in the most campaigns. */
 async function smallestOf(
-  { asked, shrinkMs, directory, onProgress, signal }: Running & { readonly asked: { readonly mutant: string } },
+  { requested, shrinkMs, directory, onProgress, signal }: Running & { readonly requested: { readonly mutant: string } },
   failing: readonly SeedResult[],
   workers: Pool,
 ): Promise<SmallestKill | null> {
   const failure = mostFrequent(failing.flatMap(({ failures }) => failures.slice(0, 1).map((first) => first.failure)));
   if (failure === null || shrinkMs === null) return null;
-  const { mutant } = asked;
+  const { mutant } = requested;
   const began = performance.now();
   const { shrunk: best } = await shrinkClass(
     {
-      asked,
+      requested,
       failure,
       runs: failing.filter(({ failures }) => failures[0]?.failure === failure),
       workers,
@@ -257,7 +257,7 @@ export function hostNow(): MatrixRecord['host'] {
 const listedMax = 20;
 
 async function runControl(
-  { asked, jobs, onProgress, signal }: Running,
+  { requested, jobs, onProgress, signal }: Running,
   seeds: readonly number[],
   varied: readonly SeedResult[],
 ): Promise<ControlRecord> {
@@ -265,7 +265,7 @@ async function runControl(
   const failed: { readonly seed: number; readonly failure: string; readonly reason: string }[] = [];
   let runs = 0;
   let unknown = 0;
-  const workers = pool({ ...asked, mutant: null }, jobs);
+  const workers = pool({ ...requested, mutant: null }, jobs);
   const run = (some: readonly number[], on: Pool): Promise<void> =>
     handOut({ workers: on, seeds: some, mayGoOn: () => !signal.aborted }, ({ results }) => {
       for (const { seed, failures, unknown: undecided } of results) {
@@ -287,7 +287,7 @@ async function runControl(
   return { runs, unknown, failed: failed.slice(0, listedMax), failedRuns: failed.length, seconds };
 }
 
-export interface MatrixAsked extends Pick<
+export interface RequestedMatrix extends Pick<
   FuzzOptions,
   | 'system'
   | 'workload'
@@ -318,14 +318,14 @@ export async function resolveMatrix({
   killBudget = matrixDefaults.killBudget,
   control = matrixDefaults.control,
   ...rest
-}: MatrixAsked) {
-  const { asked, jobs, shrinkMs, storeDirectory } = await resolveFuzz(rest);
+}: RequestedMatrix) {
+  const { requested, jobs, shrinkMs, storeDirectory } = await resolveFuzz(rest);
   const { system } = await loadSystem(rest.system);
   if (system.mutants.length === 0) throw new UsageError(`${system.name} has no mutants`);
   if (campaigns > campaignsMax) throw new UsageError(`--campaigns ${campaigns}: at most ${campaignsMax}`);
   return {
     /** What every campaign runs, whatever the mutant; its seeds are not used. */
-    asked,
+    requested,
     jobs,
     campaigns,
     storeDirectory,

@@ -6,12 +6,12 @@ import { buildForCampaign } from '../../runner/build/programs.ts';
 import { loadSimulated } from '../../runner/resolve/extensions.ts';
 import { tryAtBaseline, type BaselineRequest, type BaselineResult } from '../fuzz/nights/baseline.ts';
 import { threadCpuMs } from '../fuzz/shrink/shrink-listed.ts';
-import type { CampaignAsked } from '../../store/campaign.ts';
+import type { RequestedCampaign } from '../../store/campaign.ts';
 import { filesOfPrograms, isProjectFile } from './revision.ts';
 
 export interface BaselineInput {
   readonly request: BaselineRequest;
-  readonly asked: CampaignAsked;
+  readonly requested: RequestedCampaign;
   /** The top of the user's checkout, and that of the earlier commit. */
   readonly roots: readonly [tonight: string, baseline: string];
 }
@@ -20,13 +20,13 @@ export type BaselineOutput =
   | { readonly results: readonly BaselineResult[]; readonly cpuMs: number }
   | { readonly error: string };
 
-async function respond({ request, asked, roots: [tonight, baseline] }: BaselineInput): Promise<BaselineOutput> {
-  const files = await filesOfPrograms(asked.system, asked.settings);
+async function respond({ request, requested, roots: [tonight, baseline] }: BaselineInput): Promise<BaselineOutput> {
+  const files = await filesOfPrograms(requested.system, requested.settings);
   const shared = files.find((path) => isProjectFile(tonight, path) && !isProjectFile(baseline, path));
   if (shared !== undefined) return { error: `its definition names ${shared}, which is tonight's file` };
-  await buildForCampaign(await loadSimulated(asked.system, asked.settings), asked);
+  await buildForCampaign(await loadSimulated(requested.system, requested.settings), requested);
   const startMs = threadCpuMs();
-  return { results: await tryAtBaseline(request, asked), cpuMs: threadCpuMs() - startMs };
+  return { results: await tryAtBaseline(request, requested), cpuMs: threadCpuMs() - startMs };
 }
 
 const input = (await getOneMessage()) as BaselineInput;

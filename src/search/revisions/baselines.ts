@@ -8,7 +8,7 @@ import { modulePath } from '../../core/package.ts';
 import { loadAnySystem } from '../../runner/resolve/extensions.ts';
 import { isModulePath } from '../../runner/resolve/module-path.ts';
 import type { BaselineRequest, BaselineResult, Baselines } from '../fuzz/nights/baseline.ts';
-import type { CampaignAsked } from '../../store/campaign.ts';
+import type { RequestedCampaign } from '../../store/campaign.ts';
 import { isSameCode, type Night, type Revision } from '../../store/nights.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { BaselineInput, BaselineOutput } from './baseline-process.ts';
@@ -17,7 +17,7 @@ import { gitList, type GitHistory } from './git.ts';
 import { filesOfPrograms, filesReadBy, isProjectFile, namedFiles } from './revision.ts';
 
 interface BaselineOptions {
-  readonly asked: CampaignAsked;
+  readonly requested: RequestedCampaign;
   readonly revision: Revision;
   readonly history: GitHistory;
   readonly build: string | undefined;
@@ -49,15 +49,15 @@ export class GitBaselines implements Baselines {
   }
 
   async hasChangedSince(night: Night, plan: RunPlan): Promise<boolean> {
-    const { asked, revision, history, signal } = this.#options;
+    const { requested, revision, history, signal } = this.#options;
     const { root, ancestors } = history;
     if (isSameCode(night, revision)) return false;
     if (root === null) return night.programs !== revision.programs;
-    if ((await loadAnySystem(asked.system)).system.compose !== undefined) return true;
+    if ((await loadAnySystem(requested.system)).system.compose !== undefined) return true;
     for (const path of await filesReadBy(plan, signal)) this.#read.add(path);
     if (night.programs !== revision.programs) return true;
     // The hash misses what programs load by themselves, such as modules of Python and configuration files.
-    const hashed = new Set(await filesOfPrograms(asked.system, asked.settings));
+    const hashed = new Set(await filesOfPrograms(requested.system, requested.settings));
     const others = [...this.#read].filter((path) => isProjectFile(root, path) && !hashed.has(path));
     if (others.length === 0) return false;
     const hash = night.commit?.hash ?? '';
@@ -91,11 +91,11 @@ export class GitBaselines implements Baselines {
     const { history, build, signal } = this.#options;
     const [repository, hash] = [history.root ?? '', night.commit?.hash ?? ''];
     const checkout = await this.#checkoutOf(repository, hash);
-    const asked = await withModulesAt(checkout, repository, hash, this.#options.asked);
+    const requested = await withModulesAt(checkout, repository, hash, this.#options.requested);
     const { ipcOutput, timedOut } = await execaNode(modulePath(import.meta.url, './baseline-process'), {
       cwd: checkout.cwd,
       nodeOptions: [],
-      ipcInput: { request, asked, roots: [repository, checkout.root] } satisfies BaselineInput,
+      ipcInput: { request, requested, roots: [repository, checkout.root] } satisfies BaselineInput,
       stdio: 'ignore',
       reject: false,
       timeout: timeoutMsOf(request),
@@ -128,7 +128,7 @@ export class GitBaselines implements Baselines {
 
   /** Otherwise both commits would run the same programs, and the build might replace tonight's. */
   async #requireOwnPrograms(repository: string): Promise<void> {
-    const { system: reference, settings } = this.#options.asked;
+    const { system: reference, settings } = this.#options.requested;
     const { system, module } = await loadAnySystem(reference);
     if (!isModulePath(reference) || !isProjectFile(repository, realpathSync(module)))
       throw new Error('its definition is not in this repository');
@@ -145,8 +145,8 @@ async function withModulesAt(
   { root }: Checkout,
   repository: string,
   hash: string,
-  asked: CampaignAsked,
-): Promise<CampaignAsked> {
+  requested: RequestedCampaign,
+): Promise<RequestedCampaign> {
   // Each rename has three entries: its status, the old path and the new one.
   const renames = await gitList('-C', repository, 'diff', '-z', '-M', '--name-status', '--diff-filter=R', hash, '--');
   const locate = (reference: string): string => {
@@ -156,9 +156,9 @@ async function withModulesAt(
     const earlier = join(root, renames[at - 1] ?? relative(repository, path));
     return isProjectFile(repository, path) && existsSync(earlier) ? earlier : path;
   };
-  const { system, workload, faults } = asked;
+  const { system, workload, faults } = requested;
   return {
-    ...asked,
+    ...requested,
     system: locate(system),
     workload: workload && locate(workload),
     faults: faults?.map(locate) ?? null,

@@ -20,8 +20,8 @@ export interface Accepted {
 
 const checkBudgetMs = 10_000;
 
-export function acceptedFailures({ system, settings = {}, promises, accept: asked = [] }: AnyScenarioOptions) {
-  const accept = acceptedFor(parseAcceptances(asked, 'accept'), system.name);
+export function acceptedFailures({ system, settings = {}, promises, accept: requested = [] }: AnyScenarioOptions) {
+  const accept = acceptedFor(parseAcceptances(requested, 'accept'), system.name);
   const seen = new Set<string>();
   const acceptsClasses = (classes: readonly string[]): boolean => {
     if (classes.length === 0 || classes.some((failure) => acceptanceOf(accept, failure) === undefined)) return false;

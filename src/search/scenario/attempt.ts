@@ -39,7 +39,7 @@ export async function attempt(
   const after = (node: NodeId): NodeId => context.ids[(context.ids.indexOf(node) + 1) % context.ids.length] ?? first;
   let target = only ?? first;
   let why = 'no node answered';
-  for (let asked = 1; ; asked++) {
+  for (let attempts = 1; ; attempts++) {
     const leftMs = deadline - clock.now();
     if (leftMs < 1) return { kind: 'refused', error: why };
     let next = after(target);
@@ -63,6 +63,6 @@ export async function attempt(
     }
     if (only !== null) return { kind: 'refused', error: why };
     target = next;
-    if (asked % context.ids.length === 0) await clock.sleep(backoffMs);
+    if (attempts % context.ids.length === 0) await clock.sleep(backoffMs);
   }
 }

@@ -44,7 +44,7 @@ export interface ScenarioContext extends Statements {
   idOf(choice: NodeChoice): NodeId;
   idsOf(choices: NodeChoices): readonly NodeId[];
   /** Like `idOf`, but only for nodes that clients can call. */
-  askedOf(choice: NodeChoice): NodeId;
+  callableIdOf(choice: NodeChoice): NodeId;
   condition(node: NodeId): Condition;
   /** The node's observable state; empty while it is down. */
   view(node: NodeId): NodeView;
@@ -173,7 +173,7 @@ function nodeLookup(
   system: string,
   ids: readonly NodeId[],
   machines: readonly NodeId[],
-): Pick<ScenarioContext, 'idOf' | 'idsOf' | 'askedOf'> {
+): Pick<ScenarioContext, 'idOf' | 'idsOf' | 'callableIdOf'> {
   const idOf = (choice: NodeChoice): NodeId => {
     const id = typeof choice === 'number' ? `n${choice}` : typeof choice === 'string' ? choice : choice.id;
     if (!machines.includes(id)) throw unknownName('node', id, machines);
@@ -186,7 +186,7 @@ function nodeLookup(
       const list: readonly NodeChoice[] = Array.isArray(choices) ? choices : [choices as NodeChoice];
       return list.map(idOf);
     },
-    askedOf(choice) {
+    callableIdOf(choice) {
       const id = idOf(choice);
       if (!ids.includes(id)) throw new UsageError(`clients of ${system} ask ${ids.join(', ')}, not ${id}`);
       return id;

@@ -56,12 +56,12 @@ export function ownAsking(
 ): OwnAsking | null {
   if (promises === undefined || !(f in promises.operations)) return null;
   const args = Array.isArray(value) ? (value as readonly Json[]) : value === null ? [] : [value];
-  const asked: CallInvocation = { n, args, user };
+  const invocation: CallInvocation = { n, args, user };
   let heard: CallResponse | null = null;
   return {
     args,
     request: { f: 'call', key, value: { f, args, user } },
-    value: asked as unknown as Json,
+    value: invocation as unknown as Json,
     outcome(outcome) {
       if (outcome.kind !== 'acknowledged') return outcome;
       heard = parseResponse(outcome.value ?? null);

@@ -53,7 +53,7 @@ function connecting(cluster: Cluster): (name: string) => (node: NodeId) => Conne
 }
 
 /** The first node that an unbound client tries: the current leader, if there is one. */
-function firstAsked(context: ScenarioContext): NodeId {
+function firstTarget(context: ScenarioContext): NodeId {
   const up = context.ids.filter((id) => context.condition(id) !== 'down');
   const leaders = up.filter((id) => context.view(id).leads);
   const [newest] = leaders.sort((a, b) => (context.view(b).term ?? 0) - (context.view(a).term ?? 0));
@@ -101,7 +101,7 @@ async function openSession(
 ): Promise<number> {
   context.protocol('t.session');
   context.write(name, '?', 'open-session');
-  const route = { only: null, first: firstAsked(context), timeoutMs: context.timeoutMs };
+  const route = { only: null, first: firstTarget(context), timeoutMs: context.timeoutMs };
   const outcome = await attempt(context, connect, { f: 'open-session' }, route);
   const id = outcome.kind === 'acknowledged' ? Number(outcome.value) : NaN;
   const why = outcome.kind === 'acknowledged' ? 'its number is none' : outcome.error;
@@ -148,7 +148,7 @@ export function scenarioClients(context: ScenarioContext, promises?: AnyPromises
   const nowNs = (): number => Math.round(context.nowMs() * 1e6);
 
   const defaultKey = promises === undefined ? undefined : firstOf(promises);
-  let asked = 0;
+  let callCount = 0;
 
   const begin = (
     who: ClientState,
@@ -163,7 +163,7 @@ export function scenarioClients(context: ScenarioContext, promises?: AnyPromises
       who.process = processes++;
     }
     const { f, key } = wish;
-    const own = ownAsking(promises, wish, who.name, ++asked);
+    const own = ownAsking(promises, wish, who.name, ++callCount);
     const value = own?.value ?? wish.value;
     const isCommand = f !== 'read';
     const request = own?.request ?? protocolRequest(context, who, wish);
@@ -186,7 +186,7 @@ export function scenarioClients(context: ScenarioContext, promises?: AnyPromises
       const only = node === null ? bound : context.idOf(node);
       const outcome = await attempt(context, connectAs(who.name), request, {
         only,
-        first: firstAsked(context),
+        first: firstTarget(context),
         timeoutMs,
       });
       underWay--;
@@ -214,7 +214,7 @@ export function scenarioClients(context: ScenarioContext, promises?: AnyPromises
       begin(who, { f, ...(key === undefined ? {} : { key }), value }, bound, timeoutMs);
     const client: ScenarioClient = {
       name: who.name,
-      at: (node) => apiOf(who, context.askedOf(node), timeoutMs, about),
+      at: (node) => apiOf(who, context.callableIdOf(node), timeoutMs, about),
       within: (timeout) => apiOf(who, bound, millisecondsOf(timeout), about),
       ...storeMethods(ask),
       ask,

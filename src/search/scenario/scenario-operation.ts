@@ -121,10 +121,12 @@ export function scenarioOperation(options: OperationOptions, first: NodeChoice |
   return self;
 }
 
-function outcomeText({ value: asked }: ClientOperation, outcome: Outcome): string {
+function outcomeText({ value: argument }: ClientOperation, outcome: Outcome): string {
   switch (outcome.kind) {
     case 'acknowledged':
-      return isDeepStrictEqual(asked, outcome.value) && asked !== null ? 'ok' : `ok, ${JSON.stringify(outcome.value)}`;
+      return isDeepStrictEqual(argument, outcome.value) && argument !== null
+        ? 'ok'
+        : `ok, ${JSON.stringify(outcome.value)}`;
     case 'refused':
       return `refused (${outcome.error})`;
     case 'unknown':

@@ -37,7 +37,7 @@ export function clientCalls(world: NodeWorld, self: string, position: number): C
       hash.integer(position);
       hash.value(request);
       if (full) note('request', call, request);
-      world.asked(self, request);
+      world.onRequest(self, request);
       return number;
     },
     reply(number, response) {

@@ -205,8 +205,8 @@ const forHonestNodes = (
   happened(node, inspected, disk) {
     if (isHonest(node)) checks().happened(node, inspected, disk);
   },
-  asked(node, request) {
-    if (isHonest(node)) checks().asked(node, request);
+  onRequest(node, request) {
+    if (isHonest(node)) checks().onRequest(node, request);
   },
   answered(node, request, response) {
     if (isHonest(node)) checks().answered(node, request, response);

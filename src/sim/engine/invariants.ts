@@ -17,7 +17,7 @@ import { isFailedAssertion } from '../../core/inputs/values.ts';
 
 export interface InvariantChecks {
   /** Called before `node` handles a request. */
-  asked(node: NodeId, request: Request): void;
+  onRequest(node: NodeId, request: Request): void;
   /** Called after a handler of `node` has returned. */
   happened(node: NodeId, inspected: object | null, disk: DiskImage): void;
   /** Called when `node` responds. The response is checked after the handler has returned. */
@@ -127,7 +127,7 @@ export function invariantChecks(
   };
 
   return {
-    asked(node, request) {
+    onRequest(node, request) {
       if (onRequests.length === 0) return;
       focusOn(node, state.node(node), state.disk(node));
       for (const each of onRequests) each.onRequest(node, request);

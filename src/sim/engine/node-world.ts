@@ -26,6 +26,6 @@ export interface NodeWorld {
   emit(node: NodeId, kind: NodeEvent['kind'], name: string, detail?: Json, subject?: NodeEvent['subject']): void;
   /** Called after a handler of the node has returned. */
   happened(node: NodeId, state: object | null, disk: DiskImage): void;
-  asked(node: NodeId, request: Request): void;
+  onRequest(node: NodeId, request: Request): void;
   answered(node: NodeId, request: Request, response: Response): void;
 }

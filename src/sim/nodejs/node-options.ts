@@ -23,13 +23,13 @@ function isSimulated({ name, value }: Option): boolean {
 }
 
 /** Implements `getOptionValue` of Node's internals for a process. Repeatable options are returned as lists. */
-export function optionOf(process: Process | null, asked: string): unknown {
+export function optionOf(process: Process | null, option: string): unknown {
   const all = process?.own('options of node', (): readonly Option[] => []) ?? [];
-  const values = all.filter(({ name }) => name === asked).map(({ value }) => value);
-  if (/^--(?:disable-warning|test-reporter(?:-destination)?|[\w-]+-(?:pattern|filter))$/.test(asked)) return values;
-  if (asked === '--no-warnings') return values.length > 0 || process?.command.env['NODE_NO_WARNINGS'] === '1';
+  const values = all.filter(({ name }) => name === option).map(({ value }) => value);
+  if (/^--(?:disable-warning|test-reporter(?:-destination)?|[\w-]+-(?:pattern|filter))$/.test(option)) return values;
+  if (option === '--no-warnings') return values.length > 0 || process?.command.env['NODE_NO_WARNINGS'] === '1';
   const value =
-    values.at(-1) ?? (asked === '--redirect-warnings' ? process?.command.env['NODE_REDIRECT_WARNINGS'] : undefined);
+    values.at(-1) ?? (option === '--redirect-warnings' ? process?.command.env['NODE_REDIRECT_WARNINGS'] : undefined);
   return value === '' || value;
 }
 

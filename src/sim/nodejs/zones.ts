@@ -14,8 +14,8 @@ function textAt(ms: number, timeZone: string, timeZoneName: 'long' | 'longOffset
 
 export function zoneNow(): string {
   const process = running();
-  const asked = (process?.self as Partial<NodeJS.Process> | undefined)?.env?.['TZ'] ?? '';
-  const zone = asked.replace(/^:/, '') || 'UTC';
+  const requested = (process?.self as Partial<NodeJS.Process> | undefined)?.env?.['TZ'] ?? '';
+  const zone = requested.replace(/^:/, '') || 'UTC';
   try {
     if (zone !== 'UTC' && !formats.has(`long ${zone}`)) textAt(0, zone, 'long');
     return zone;

@@ -119,7 +119,7 @@ function openRequests({ log, effects, now, emit }: ReexecutedWorld, self: NodeId
       open.set(id, { request, call });
       const { client, sentAt } = callAt(call);
       emit(self, 'request', client, { body: { ...request }, latencyMs: Math.max(0, now() - sentAt) });
-      checks?.asked(self, request);
+      checks?.onRequest(self, request);
     },
     reply(id: RequestId, response: Response): void {
       const pending = open.get(id);

@@ -148,7 +148,7 @@ function makeDialogue() {
   /** For each pair of programs: the recent requests with their responses. */
   const known = new Map<string, Map<string, string>>();
   /** The last request that was omitted. */
-  const unasked = new Map<string, string>();
+  const omitted = new Map<string, string>();
   return {
     /** Null for a repetition. */
     textOf(from: NodeId, to: NodeId, text: string, { about, isAct }: NonNullable<MessageSummary['said']>) {
@@ -157,15 +157,15 @@ function makeDialogue() {
       known.set(pair, answers);
       if (about === null) {
         const isNews = isAct || !answers.has(text);
-        if (isNews) unasked.delete(pair);
-        else unasked.set(pair, text);
+        if (isNews) omitted.delete(pair);
+        else omitted.set(pair, text);
         return isNews ? text : null;
       }
       if (answers.get(about) === text) return null;
       answers.delete(about);
       answers.set(about, text);
       for (const oldest of [...answers.keys()].slice(0, -roundMax)) answers.delete(oldest);
-      return unasked.get(pair) === about ? `${text} (${about})` : text;
+      return omitted.get(pair) === about ? `${text} (${about})` : text;
     },
   };
 }

@@ -57,10 +57,10 @@ interface Shown {
 /** Reports a read whose last transfer can't have that many confirmations yet. */
 function tooSoon(
   { pair, node, transfers, confirmations, blockMs }: Read,
-  asked: ReadonlyMap<Json, Pair>,
+  submitted: ReadonlyMap<Json, Pair>,
 ): readonly Finding[] {
   const id = transfers.at(-1) ?? null;
-  const asking = asked.get(id);
+  const asking = submitted.get(id);
   if (asking === undefined) return [];
   const ns = (pair.completion ?? pair.invocation).time - asking.invocation.time;
   if (!areTooMany(confirmations + 1, ns / 1e6, blockMs)) return [];
@@ -99,7 +99,7 @@ function check(history: History): FinalityVerdict {
   const all = reader.readAll(pairs(history));
   if (reader.objection !== undefined)
     return verdictOn([], { valid: 'unknown', ...reader.objection }, { reads: 0, early: {} });
-  const asked = new Map<Json, Pair>(
+  const submitted = new Map<Json, Pair>(
     all.flatMap((pair) => {
       const { f, value } = pair.invocation;
       return f === 'transfer' ? [[(value as Transfer).id, pair]] : [];
@@ -116,7 +116,7 @@ function check(history: History): FinalityVerdict {
   for (const [key, ofKey] of byKey) {
     const sure = ofKey.filter(({ confirmations, transfers }) => areEnough(confirmations) && transfers.length > 0);
     reads += sure.length;
-    findings.push(...sure.flatMap((read) => tooSoon(read, asked)));
+    findings.push(...sure.flatMap((read) => tooSoon(read, submitted)));
     const different = [...Map.groupBy(sure, ({ transfers }) => canonical(transfers)).values()];
     const best = (alike: readonly Read[]): Shown =>
       alike.map((read) => promiseOf(read, ofKey)).reduce((one, other) => (other.chance < one.chance ? other : one));

@@ -28,7 +28,7 @@ interface Submission {
 }
 
 /** All submitted transfers, by id. */
-type Asked = ReadonlyMap<Id, Submission>;
+type Submissions = ReadonlyMap<Id, Submission>;
 
 const balanceOf = (balances: ReadonlyMap<string, number>, account: string): number => balances.get(account) ?? opening;
 
@@ -48,11 +48,11 @@ const continues = (ledger: Ledger, { transfers, pair }: Read): boolean =>
   ledger.submittedAt < acknowledgedAt(pair) && ledger.transfers.every((id, i) => id === transfers[i]);
 
 /** Applies the transfers of the read that the ledger lacks. False if one is invalid. */
-function replay(ledger: Ledger, { transfers, pair }: Read, asked: Asked, say: Say): boolean {
+function replay(ledger: Ledger, { transfers, pair }: Read, submitted: Submissions, say: Say): boolean {
   const { balances, seen } = ledger;
   for (const listed of transfers.slice(ledger.transfers.length)) {
     const id = idOf(listed);
-    const { pair: asking, transfer } = asked.get(id) ?? {};
+    const { pair: asking, transfer } = submitted.get(id) ?? {};
     if (transfer === undefined || asking === undefined || hasFailed(asking) || indexOf(asking) > acknowledgedAt(pair)) {
       say('from-nowhere', `transfer ${id}, which no client had submitted`, [asking]);
       return false;
@@ -74,13 +74,18 @@ function replay(ledger: Ledger, { transfers, pair }: Read, asked: Asked, say: Sa
 }
 
 /** Finds a transfer that the node accepted but has neither in its chain nor pending, although the account can pay. */
-function forgotten({ pair, waiting }: Read, asked: Asked, accepted: readonly Submission[], { seen, balances }: Ledger) {
+function forgotten(
+  { pair, waiting }: Read,
+  submitted: Submissions,
+  accepted: readonly Submission[],
+  { seen, balances }: Ledger,
+) {
   const missing = accepted.filter((one) => acknowledgedAt(one.pair) < indexOf(pair) && !seen.has(one.transfer.id));
   if (missing.length === 0) return undefined;
   const pending = new Set(waiting.map(idOf));
   const left = new Map(balances);
   for (const id of waiting.map(idOf)) {
-    const { from, amount } = asked.get(id)?.transfer ?? { from: '', amount: 0 };
+    const { from, amount } = submitted.get(id)?.transfer ?? { from: '', amount: 0 };
     left.set(from, balanceOf(left, from) - amount);
   }
   return missing.find(({ transfer: { id, from, amount } }) => !pending.has(id) && balanceOf(left, from) >= amount);
@@ -97,20 +102,20 @@ export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMost
   options: { waitsMostS: null },
   shapes: chainShapes,
   examine(operations, { waitsMostS }, healthyFromNs) {
-    const asked: Asked = new Map(
+    const submitted: Submissions = new Map(
       operations.flatMap((pair) => {
         const value = pair.invocation.value as Transfer;
         return pair.invocation.f === 'transfer' ? [[value.id, { pair, transfer: value }]] : [];
       }),
     );
-    const lastAsked = [...asked.values()].reduce(
+    const lastSubmitted = [...submitted.values()].reduce(
       (last, { pair }) => Math.max(last, (pair.completion ?? pair.invocation).time),
       0,
     );
-    const byNode = Map.groupBy(asked.values(), ({ pair }) => readerOf(pair));
+    const byNode = Map.groupBy(submitted.values(), ({ pair }) => readerOf(pair));
     const ledgers = new Map<string, Ledger>();
     const placed = new Set<Id>();
-    const lateNs = waitsMostS === null ? Infinity : Math.max(lastAsked, healthyFromNs) + waitsMostS * 1e9;
+    const lateNs = waitsMostS === null ? Infinity : Math.max(lastSubmitted, healthyFromNs) + waitsMostS * 1e9;
     const reads = operations.flatMap((pair) => readIn(pair) ?? []);
     const findings = reads.flatMap((read): readonly Finding[] => {
       const { pair, node, balances, confirmations, waiting } = read;
@@ -129,7 +134,7 @@ export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMost
       let ledger = ledgers.get(view);
       if (ledger === undefined || !continues(ledger, read)) ledgers.set(view, (ledger = emptyLedger()));
       for (const id of read.transfers.slice(ledger.transfers.length)) placed.add(idOf(id));
-      if (!replay(ledger, read, asked, say)) return found;
+      if (!replay(ledger, read, submitted, say)) return found;
       const after = ledger.balances;
       const wrong = Object.entries(balances).find(([account, balance]) => balance !== balanceOf(after, account));
       if (wrong !== undefined) {
@@ -138,7 +143,7 @@ export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMost
         say('wrong-balance', `a balance of ${formatValue(balance)} for ${account}, where its transfers leave ${right}`);
       }
       if (confirmations > 0) return found;
-      const lost = forgotten(read, asked, byNode.get(node) ?? [], ledger);
+      const lost = forgotten(read, submitted, byNode.get(node) ?? [], ledger);
       if (lost !== undefined) {
         const { id, from } = lost.transfer;
         say(
@@ -152,7 +157,7 @@ export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMost
         say(
           'stuck',
           `that transfer ${formatValue(late)} still waits, ${waitsMostS ?? 0} s after the last transfer and the last fault`,
-          [asked.get(idOf(late))?.pair],
+          [submitted.get(idOf(late))?.pair],
         );
       }
       return found;

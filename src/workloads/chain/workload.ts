@@ -44,11 +44,11 @@ const untilPlaced = (nodes: readonly NodeId[]): FinalWork<NodeId | null> => ({
   first: null,
   timeoutS: waitsMostS + 3,
   next: (node) => ({ f: 'read', value: 0, ...(node === null ? {} : { node }) }),
-  after(asked, { type, value, node = '', error }) {
+  after(peer, { type, value, node = '', error }) {
     const { waiting = null } = fieldsOf(value);
     const isPlaced = type === 'ok' && isList(waiting) && waiting.length === 0;
     const next = nodes[(nodes.indexOf(node) + 1) % nodes.length] ?? null;
-    return isPlaced ? null : { state: error === sentElsewhere ? next : asked, isProgress: false, restS: 0.5 };
+    return isPlaced ? null : { state: error === sentElsewhere ? next : peer, isProgress: false, restS: 0.5 };
   },
 });
 

@@ -65,9 +65,9 @@ export abstract class Leased extends Face {
 
   /** The lease starts at some point between request and response. */
   async #lease(f: string, value: Json): Promise<Json> {
-    const askedAt = this.#now();
+    const requestedAt = this.#now();
     const answer = await this.command(f, value);
-    this.#sureUntil = askedAt + this.#leaseMs / 2;
+    this.#sureUntil = requestedAt + this.#leaseMs / 2;
     return answer;
   }
 }

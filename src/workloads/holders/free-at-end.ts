@@ -34,13 +34,13 @@ const stuckAfterMs = 5000;
  * succeeds.
  */
 function stuckFinding(operations: readonly Pair[], healthyFromNs: number): readonly Finding[] {
-  const asked = operations.filter(({ invocation: { f } }) => f === 'acquire' || f === 'renew');
-  const longestNs = Math.max(0, ...asked.map(leaseNsOf));
+  const requests = operations.filter(({ invocation: { f } }) => f === 'acquire' || f === 'renew');
+  const longestNs = Math.max(0, ...requests.map(leaseNsOf));
   let heldUntilNs = healthyFromNs;
   let freeFromNs = healthyFromNs;
   let waitedNs = 0;
   let failed: readonly Pair[] = [];
-  for (const [i, pair] of asked.entries()) {
+  for (const [i, pair] of requests.entries()) {
     const { invocation, completion } = pair;
     const endNs = completion?.time ?? invocation.time;
     const isAcquire = invocation.f === 'acquire';
@@ -51,7 +51,7 @@ function stuckFinding(operations: readonly Pair[], healthyFromNs: number): reado
       if (isAcquire) [failed, waitedNs] = [[], 0];
       continue;
     }
-    const isAlone = (asked[i + 1]?.invocation.time ?? Infinity) >= endNs;
+    const isAlone = (requests[i + 1]?.invocation.time ?? Infinity) >= endNs;
     if (isAcquire) failed = [...failed, pair];
     if (isAcquire && isAlone) waitedNs += Math.max(0, endNs - Math.max(invocation.time, freeFromNs));
     freeFromNs = Math.max(freeFromNs, endNs) + (hasFailed(pair) ? 0 : leaseNs);

@@ -53,10 +53,10 @@ const isOk = ({ completion }: Pair): boolean => completion?.type === 'ok';
  * could have been first, the largest of their sizes counts.
  */
 export function sizeOf(operations: readonly Pair[], most: number): number {
-  const asked = operations.filter(({ invocation: { f } }) => f === 'acquire');
-  const ends = asked.map((pair) => (isOk(pair) ? (pair.completion?.index ?? Infinity) : Infinity));
+  const requests = operations.filter(({ invocation: { f } }) => f === 'acquire');
+  const ends = requests.map((pair) => (isOk(pair) ? (pair.completion?.index ?? Infinity) : Infinity));
   const served = ends.reduce((least, end) => Math.min(least, end), Infinity);
-  const first = asked.filter(({ invocation }) => invocation.index < served);
+  const first = requests.filter(({ invocation }) => invocation.index < served);
   return first.reduce((size, { invocation }) => Math.max(size, wishOf(invocation).of ?? most), 0) || most;
 }
 

@@ -58,7 +58,7 @@ interface Holder {
 interface State extends Progress {
   readonly holders: ReadonlyMap<Process, Holder>;
   /** The leases that clients wait for, in ms. */
-  readonly asked: ReadonlyMap<Process, number>;
+  readonly awaited: ReadonlyMap<Process, number>;
 }
 
 /** An infinite generator of operations on this kind of resource. */
@@ -83,15 +83,15 @@ export function holdings(thing: Holdable, { seed, mix }: WorkloadOptions): Gener
       { ...state, ordinal: ordinal + 1, used: useSlot(used, slot, keys.active) },
     ];
   };
-  return unfolded<State>({ ordinal: 1, used: [], holders: new Map(), asked: new Map() }, next, {
+  return unfolded<State>({ ordinal: 1, used: [], holders: new Map(), awaited: new Map() }, next, {
     /** A client that is free and not silent. */
     choose: ({ free, processOf, time }, { holders }) =>
       free.find((thread) => thread !== 'nemesis' && (holders.get(processOf(thread))?.silentUntil ?? 0) <= time),
     onEvent(state, { type, process, f, key = '', value, time }) {
-      const { ordinal, holders, asked } = state;
+      const { ordinal, holders, awaited } = state;
       const heldAs = (holder: Holder): State => ({ ...state, holders: new Map(holders).set(process, holder) });
       if (f === 'acquire' && type === 'invoke') {
-        return { ...state, asked: new Map(asked).set(process, leaseOf(value)) };
+        return { ...state, awaited: new Map(awaited).set(process, leaseOf(value)) };
       }
       const held = holders.get(process);
       if (f === 'renew' && type === 'invoke' && held !== undefined) return heldAs({ ...held, isRenewing: false });
@@ -103,7 +103,7 @@ export function holdings(thing: Holdable, { seed, mix }: WorkloadOptions): Gener
       }
       if (f !== 'acquire' || type !== 'ok') return state;
       const { leases, isRenewing } = silence(uniform(sleeps(seed), ordinal));
-      return heldAs({ key, token: value, silentUntil: time + leases * (asked.get(process) ?? 0) * 1e6, isRenewing });
+      return heldAs({ key, token: value, silentUntil: time + leases * (awaited.get(process) ?? 0) * 1e6, isRenewing });
     },
   });
 }
@@ -173,13 +173,13 @@ export function byHolders(doing: Doing): Doing {
       if (f === 'acquire' && result !== undefined) tokens.set(key, result);
       return result;
     };
-    const asked = (operation: Invocation): Invocation => {
+    const invocationOf = (operation: Invocation): Invocation => {
       const { f, key = '', value } = operation;
       const token = tokens.get(key);
       if (token === undefined) return operation;
       if (f === 'write') return { ...operation, value: { ...fieldsOf(value), token } };
       return f === 'renew' || f === 'release' ? { ...operation, value: token } : operation;
     };
-    return Object.assign(act, { asked });
+    return Object.assign(act, { asked: invocationOf });
   };
 }

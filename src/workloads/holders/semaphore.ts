@@ -45,9 +45,9 @@ const doing =
     return async ({ f, key = '', value }) => {
       if (f === 'acquire') {
         const wish = value as unknown as Wish;
-        const asked = new Semaphore(client, key, wish.of ?? size, { leaseMs: wish.leaseMs, now });
-        own.set(key, asked);
-        return asked.acquire(wish.permits);
+        const handle = new Semaphore(client, key, wish.of ?? size, { leaseMs: wish.leaseMs, now });
+        own.set(key, handle);
+        return handle.acquire(wish.permits);
       }
       // The typed client only counts the holders, and the checker needs their tokens.
       if (f === 'observe') return resultOf(await client.query({ f, key, value: null }));

@@ -54,10 +54,10 @@ function levelsClient(cluster: Cluster, home: NodeId): Client {
       const { f, key = '', value, node } = operation;
       const isRead = f === 'read';
       const [written = null, level = null] = isRead ? [null, value as Json] : (value as readonly Json[]);
-      const asked: Json = isRead ? { level } : { value: written, level };
-      const request: Request = { f, key, value: asked };
+      const argument: Json = isRead ? { level } : { value: written, level };
+      const request: Request = { f, key, value: argument };
       const answer = await (isRead && node !== undefined
-        ? there.invoke({ ...operation, value: asked })
+        ? there.invoke({ ...operation, value: argument })
         : isRead
           ? anywhere.query(request)
           : anywhere.command(request));

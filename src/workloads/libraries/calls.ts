@@ -16,14 +16,16 @@ const refusedStatus = 503;
 
 /** Serves these functions on `port`. Their errors are passed to the caller. */
 export function offer(functions: object, port: number): void {
-  const answer = async (asked: IncomingMessage): Promise<unknown> => {
-    const called = (functions as Readonly<Record<string, (...given: unknown[]) => unknown>>)[asked.url?.slice(1) ?? ''];
-    if (called === undefined) throw new Error(`there is no ${asked.url ?? ''}`);
-    return called(...((await json(asked)) as unknown[]));
+  const answer = async (request: IncomingMessage): Promise<unknown> => {
+    const called = (functions as Readonly<Record<string, (...given: unknown[]) => unknown>>)[
+      request.url?.slice(1) ?? ''
+    ];
+    if (called === undefined) throw new Error(`there is no ${request.url ?? ''}`);
+    return called(...((await json(request)) as unknown[]));
   };
   http
-    .createServer((asked, response) => {
-      answer(asked).then(
+    .createServer((request, response) => {
+      answer(request).then(
         (value) => response.end(JSON.stringify(value ?? null)),
         (thrown: unknown) => response.writeHead(thrown instanceof Refused ? refusedStatus : 500).end(String(thrown)),
       );
@@ -44,10 +46,12 @@ export async function call<Answer = unknown>(
   ...given: readonly unknown[]
 ): Promise<Answer> {
   // One connection per call: the server may close a kept-alive one just as the next call starts.
-  const asked = http.request({ ...address, method: 'POST', path: `/${name}`, agent: false }).end(JSON.stringify(given));
-  asked.on('timeout', () => asked.destroy(new Error('no answer')));
-  const [response] = (await once(asked, 'response')) as [IncomingMessage];
-  asked.on('error', () => undefined);
+  const request = http
+    .request({ ...address, method: 'POST', path: `/${name}`, agent: false })
+    .end(JSON.stringify(given));
+  request.on('timeout', () => request.destroy(new Error('no answer')));
+  const [response] = (await once(request, 'response')) as [IncomingMessage];
+  request.on('error', () => undefined);
   if (response.statusCode === 200) return (await json(response)) as Answer;
   const why = await text(response);
   throw response.statusCode === refusedStatus ? new Refused(why) : new Error(why);

@@ -33,11 +33,11 @@ const place = port === firstPort ? context.name : `${context.name}/${port - firs
 const stepMs = 100;
 
 /** Holds the lock long enough that it must be extended twice. `askedMs` is when the lock was requested. */
-async function work(isHeld: () => boolean, askedMs: number): Promise<string> {
+async function work(isHeld: () => boolean, requestedAtMs: number): Promise<string> {
   const holder = `${place} ${randomUUID()}`;
   const both = (other: string): string => `${place} and ${other.split(' ')[0] ?? ''} both`;
   for (let step = 0; step * stepMs < 2.5 * context.leaseMs && isHeld(); step++) {
-    const isFresh = performance.now() - askedMs < freshShare * context.leaseMs;
+    const isFresh = performance.now() - requestedAtMs < freshShare * context.leaseMs;
     const { any, fresh } = await call<Shared>(witness, 'claim', holder, isFresh);
     // The grace period `toldWithinMs` applies only to a holder whose lease may have expired.
     if (fresh !== null) return `${both(fresh.other)} got the lock, and no lease had ended`;
@@ -100,8 +100,10 @@ const offers: { readonly [Kind in PromiseKind]: (adapter: Adapters[Kind]) => unk
     hold: () =>
       new Promise((answer, fail) => {
         const refuse = (why: unknown): void => fail(new Refused(`no lock: ${String(why)}`));
-        const askedMs = performance.now();
-        adapter.hold((isHeld) => work(isHeld, askedMs).then(answer, fail)).then(() => refuse('it is taken'), refuse);
+        const requestedAtMs = performance.now();
+        adapter
+          .hold((isHeld) => work(isHeld, requestedAtMs).then(answer, fail))
+          .then(() => refuse('it is taken'), refuse);
       }),
   }),
   caches: (adapter) => ({

@@ -17,11 +17,12 @@ import { protocolClient } from '../protocol-client.ts';
 const own = { name: 'read-levels', keys: { active: 3, operations: 100 }, reads: 0.6 };
 
 /** Leases go wrong more easily than the others. */
-const asked = ['linearizable', 'lease', 'lease', 'lease', 'follower', 'stale'] as const;
+const drawnLevels = ['linearizable', 'lease', 'lease', 'lease', 'follower', 'stale'] as const;
 
 const operations = (options: WorkloadOptions): Generator =>
   underKeys(own, options, ({ ordinal, isRead }) => {
-    const level = asked[Math.floor(uniform(key(options.seed, 'level'), ordinal) * asked.length)] ?? 'linearizable';
+    const level =
+      drawnLevels[Math.floor(uniform(key(options.seed, 'level'), ordinal) * drawnLevels.length)] ?? 'linearizable';
     return isRead ? { f: 'read', value: level } : { f: 'write', value: ordinal };
   });
 
@@ -33,11 +34,11 @@ function readLevelsClient(cluster: Cluster, home: NodeId): Client {
   const [leader, own] = [protocolClient(cluster, home), protocolClient(cluster, home)];
   return {
     async invoke({ f, key = '', value }) {
-      const asked = (value ?? null) as Json;
-      if (f === 'write') return { ...(await leader.command({ f, key, value: asked })), value: asked };
-      const level = asked ?? 'linearizable';
+      const requested = (value ?? null) as Json;
+      if (f === 'write') return { ...(await leader.command({ f, key, value: requested })), value: requested };
+      const level = requested ?? 'linearizable';
       const answer = await (anywhere.includes(level) ? own : leader).query({ f, key, value: { level } });
-      if (answer.type !== 'ok') return { ...answer, value: asked };
+      if (answer.type !== 'ok') return { ...answer, value: requested };
       const { value: held = null, level: kept = null } = answer.value as Readonly<Record<string, Json>>;
       return { ...answer, value: [held, kept] };
     },

@@ -44,14 +44,14 @@ export function callingClient(
       const find = (wanted: ResultOf) => latest(answers.get(`${key} ${wanted.$resultOf}`) ?? [], wanted);
       const all = drawn.map((argument) => withAnswers(argument, find));
       const named = all.map((one) => one.drawn as Json);
-      if (all.some((one) => one.asked === absent))
+      if (all.some((one) => one.resolved === absent))
         return { ...operation, value: { ...others, args: named, isOpen: true } };
-      const isPlain = all.every((one) => one.asked === one.drawn);
-      const resolved = all.map((one) => one.asked as Json);
+      const isPlain = all.every((one) => one.resolved === one.drawn);
+      const resolved = all.map((one) => one.resolved as Json);
       return { ...operation, value: { ...others, args: resolved, ...(isPlain ? {} : { drawn: named }) } };
     },
-    async invoke({ f, key = '', value: asked, node = home }) {
-      const value = asked;
+    async invoke({ f, key = '', value: argument, node = home }) {
+      const value = argument;
       if (isObject(value) && value['isOpen'] === true) return { type: 'fail', value, error: nothing };
       const { n, args, user } = parseInvocation(value);
       const numbers = isNumbered

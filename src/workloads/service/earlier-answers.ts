@@ -13,40 +13,40 @@ export interface EarlierAnswer {
 export const absent = Symbol('absent');
 
 /**
- * A resolved argument. `asked` is what the service gets; `drawn` is the generated form, with the numbers of the calls
- * that it refers to.
+ * A resolved argument. `resolved` is what the service gets; `drawn` is the generated form, with the numbers of the
+ * calls that it refers to.
  */
 export interface Given {
-  readonly asked: unknown;
+  readonly resolved: unknown;
   readonly drawn: unknown;
 }
 
 /** Replaces all references to answers in `value`, at any depth. `find` chooses the answer. */
 export function withAnswers(value: unknown, find: (wanted: ResultOf) => EarlierAnswer | undefined): Given {
-  const same = { asked: value, drawn: value };
+  const same = { resolved: value, drawn: value };
   if (Array.isArray(value)) {
     const parts = value.map((part) => withAnswers(part, find));
-    if (parts.every(({ asked, drawn }) => asked === drawn)) return same;
-    const asked = parts.map((part) => part.asked);
-    return { asked: asked.includes(absent) ? absent : asked, drawn: parts.map((part) => part.drawn) };
+    if (parts.every(({ resolved, drawn }) => resolved === drawn)) return same;
+    const resolved = parts.map((part) => part.resolved);
+    return { resolved: resolved.includes(absent) ? absent : resolved, drawn: parts.map((part) => part.drawn) };
   }
   if (!isObject(value)) return same;
   if (typeof value['$resultOf'] === 'string') return answerTo(value as unknown as ResultOf, find);
-  const { asked, drawn } = withAnswers(Object.values(value), find);
-  if (asked === drawn) return same;
+  const { resolved, drawn } = withAnswers(Object.values(value), find);
+  if (resolved === drawn) return same;
   const names = Object.keys(value);
   const named = (parts: unknown): unknown =>
     Object.fromEntries((parts as readonly unknown[]).map((part, i) => [names[i], part]));
-  return { asked: asked === absent ? absent : named(asked), drawn: named(drawn) };
+  return { resolved: resolved === absent ? absent : named(resolved), drawn: named(drawn) };
 }
 
 function answerTo(wanted: ResultOf, find: (wanted: ResultOf) => EarlierAnswer | undefined): Given {
   const found = find(wanted);
-  if (found === undefined) return { asked: absent, drawn: { ...wanted } };
+  if (found === undefined) return { resolved: absent, drawn: { ...wanted } };
   const { n, answer } = found;
   const { part } = wanted;
-  const asked = part === '' ? answer : partOf(answer, part);
-  return { asked, drawn: n === undefined ? { ...wanted } : { ...wanted, n } };
+  const resolved = part === '' ? answer : partOf(answer, part);
+  return { resolved, drawn: n === undefined ? { ...wanted } : { ...wanted, n } };
 }
 
 /** A field of a result, or a path such as `user.roles.0`. Null if there is none. */

@@ -163,7 +163,7 @@ function possibleOf(
 ): Possible {
   const stop = stopAfter(stepsMax.possible);
   const found = new Set<string>();
-  const any = search([...before, { ...wrong, response: undefined, isAsked: true }]);
+  const any = search([...before, { ...wrong, response: undefined, needsAnswer: true }]);
   while (found.size <= shownMax && any.advance(stop) === 'found') {
     const answer = any.answer() ?? noAnswer;
     found.add(answer === noAnswer && isRefusal(wrong.response) ? 'success' : answer);

@@ -23,7 +23,7 @@ interface Question {
 /** The length of the random walk that finds out which operations change the model. */
 const stepsMax = 300;
 /** An operation with arguments is called with this many sets of arguments. */
-const askedMax = 3;
+const argumentSetsMax = 3;
 
 interface Walked {
   readonly observers: readonly string[];
@@ -80,7 +80,7 @@ function walk(promises: AnyPromises): Walked {
     const f = draw(1, step);
     const operation = operations[f];
     if (operation === undefined) continue;
-    const args = drawArguments(operation, 1, step).map((value) => withAnswers(value, earlier).asked);
+    const args = drawArguments(operation, 1, step).map((value) => withAnswers(value, earlier).resolved);
     const before = structuredClone({ ...object });
     try {
       const answer = whileChoosing(choosing, () => object[f]?.(...args));
@@ -122,12 +122,12 @@ export function lastQuestions(promises: AnyPromises, options: WorkloadOptions, k
   const { seed, nodes, settlesWithinS: timeoutS = 30 } = options;
   const settles = inTheEnd !== undefined || holds === 'in the end';
   const observers = observersOf(promises);
-  const asked = Object.entries(operations).flatMap(([f, operation]): readonly Question[] => {
+  const calls = Object.entries(operations).flatMap(([f, operation]): readonly Question[] => {
     if (!(operation.atTheEnd ?? observers.includes(f))) return [];
-    const count = (operation.arguments ?? []).length === 0 ? 1 : askedMax;
+    const count = (operation.arguments ?? []).length === 0 ? 1 : argumentSetsMax;
     return Array.from({ length: count }, (_, i) => ({ f, args: drawArguments(operation, key(seed, 'end', f), i) }));
   });
-  const questions = settles ? nodes.flatMap((node) => asked.map((question) => ({ ...question, node }))) : asked;
+  const questions = settles ? nodes.flatMap((node) => calls.map((question) => ({ ...question, node }))) : calls;
   // The highest round counts as the final state.
   const earlier = options.isAfterRestart === true ? [...lastRoundsOf(options.history ?? []).values()] : [];
   const firstRound = 1 + earlier.reduce((most, round) => Math.max(most, round), 0);

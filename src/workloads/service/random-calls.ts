@@ -37,14 +37,14 @@ type CallDrawer = (
 export function callDrawer(promises: AnyPromises): CallDrawer {
   const draw = operationDrawer(promises);
   return (seed, ordinal, isAnswered) => {
-    const asked = new Set<string>();
+    const tried = new Set<string>();
     let f = draw(seed, ordinal);
     for (;;) {
       const operation = promises.operations[f];
       const args = operation === undefined ? [] : drawArguments(operation, seed, ordinal);
       const missing = args.flatMap(namedIn).find((name) => !isAnswered(name));
-      asked.add(f);
-      if (missing === undefined || asked.has(missing) || !(missing in promises.operations)) return { f, args };
+      tried.add(f);
+      if (missing === undefined || tried.has(missing) || !(missing in promises.operations)) return { f, args };
       f = missing;
     }
   };

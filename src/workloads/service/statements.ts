@@ -22,7 +22,7 @@ export interface StatementsVerdict extends Verdict {
 }
 
 /** Calls the user's predicate. A failed assertion counts as false. Any other error becomes a UsageError that names the statement. */
-function asked<Answer>(sentence: string, holds: () => Answer): Answer | false {
+function evaluate<Answer>(sentence: string, holds: () => Answer): Answer | false {
   try {
     return holds();
   } catch (thrown) {
@@ -51,7 +51,7 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
           for (const [sentence, { [name]: holds }] of Object.entries(always)) {
             if (holds === undefined) continue;
             evaluated.add(sentence);
-            if (asked(sentence, () => holds(answer, ...args))) continue;
+            if (evaluate(sentence, () => holds(answer, ...args))) continue;
             const reason = `${callText(name, args)} returned ${valueText(answer)}, which breaks "${sentence}"`;
             findings.push({ kind: sentence, reason, operation: call.at, others: [] });
             // Later statements may rely on this one, and throw.
@@ -64,7 +64,7 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
         for (const [sentence, holds] of Object.entries(inTheEnd)) {
           looked++;
           evaluated.add(sentence);
-          const answer = asked(sentence, () => holds(seen));
+          const answer = evaluate(sentence, () => holds(seen));
           if (answer === true) continue;
           const where = each === undefined ? '' : `${key}: `;
           const reason =
@@ -128,6 +128,6 @@ function sometimesChecks(promises: AnyPromises, history: History): readonly Chec
 export function cameTrue({ sometimes = {} }: AnyPromises, history: History): readonly string[] {
   const all = [...seenIn(history).values()];
   return Object.entries(sometimes).flatMap(([sentence, holds]) =>
-    all.some((seen) => asked(sentence, () => holds(seen))) ? [sentence] : [],
+    all.some((seen) => evaluate(sentence, () => holds(seen))) ? [sentence] : [],
   );
 }

@@ -26,7 +26,7 @@ export interface Call {
   /** Ids among the arguments that may come from responses which the check ignores. */
   readonly names?: readonly Id[] | undefined;
   /** Whether to record what the model returned. */
-  readonly isAsked?: boolean | undefined;
+  readonly needsAnswer?: boolean | undefined;
 }
 
 /** A reachable state of the model. States are interned: equal states are one object. */
@@ -133,7 +133,7 @@ export function transitionTable(object: object, loose: boolean, checks = new Map
       const { answer, isRefused } = called(state, call, path);
       paths.push(...choices.others());
       const ways = waysOf(call, answer, isRefused);
-      const text = call.isAsked === true ? { answer: answerText(answer) } : {};
+      const text = call.needsAnswer === true ? { answer: answerText(answer) } : {};
       const after = objects.settled(state.root, ways.length > 0);
       for (const ids of ways) {
         const named = ids.size > 0 ? objects.withIds(after, ids) : after;
@@ -189,8 +189,8 @@ export function transitionTable(object: object, loose: boolean, checks = new Map
 /** Numbers calls so that those identical to the model get the same number. */
 function kindsOfCalls(): TransitionTable['kindOf'] {
   const kinds = new Map<string, number>();
-  return ({ f, args, response, ids, names, isAsked = false }) => {
-    const text = canonical([f, args, response ?? null, ids ?? null, names ?? null, isAsked] as Json);
+  return ({ f, args, response, ids, names, needsAnswer = false }) => {
+    const text = canonical([f, args, response ?? null, ids ?? null, names ?? null, needsAnswer] as Json);
     const kind = kinds.get(text) ?? kinds.size;
     kinds.set(text, kind);
     return kind;

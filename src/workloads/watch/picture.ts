@@ -50,9 +50,9 @@ function changesOf(calls: readonly Pair[]): ReadonlyMap<number, Change> {
     known.set(revision, { key, text: to === null ? `${key} deleted` : `${key} = ${formatValue(to)}` });
   };
   for (const call of calls) {
-    const { key, value: asked } = call.invocation;
+    const { key, value: argument } = call.invocation;
     const answer = answerOf(call) ?? {};
-    if (answer['isDone'] === true && key !== undefined) add(Number(answer['revision']), key, asked);
+    if (answer['isDone'] === true && key !== undefined) add(Number(answer['revision']), key, argument);
     for (const change of listed(answer)) add(...change);
   }
   return known;

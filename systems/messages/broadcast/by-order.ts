@@ -33,7 +33,7 @@ export class BroadcastByOrder extends Nest {
   #isHandingOver = false;
   /** The number of letters that the cluster had delivered when this node started; null until it is known. */
   #before: number | null = null;
-  #hasAsked = false;
+  #hasRequested = false;
   #reads: { readonly client: RequestId; readonly topic: string }[] = [];
 
   constructor(env: Env<Nested>, { order = 'raft', ...others }: Settings, Kind: typeof Letters) {
@@ -73,8 +73,8 @@ export class BroadcastByOrder extends Nest {
   }
 
   protected override act(): void {
-    if (!this.#hasAsked) {
-      this.#hasAsked = true;
+    if (!this.#hasRequested) {
+      this.#hasRequested = true;
       this.ask('order', { f: 'count' }, (response) => {
         if (response.type === 'ok') this.#before = Number(response.value);
       });

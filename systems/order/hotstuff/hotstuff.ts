@@ -349,10 +349,10 @@ export class HotStuff extends TrustlessOrder<HotStuffMessage, HotStuffSettings> 
   }
 
   #fetch(from: readonly NodeId[]): void {
-    const asked = from[Math.floor(this.env.random() * from.length)];
-    if (asked === undefined || !this.#fetchFlow.mayAsk(asked)) return;
+    const peer = from[Math.floor(this.env.random() * from.length)];
+    if (peer === undefined || !this.#fetchFlow.mayAsk(peer)) return;
     const [wanted, known, executed] = [this.#wanted, this.#qcHigh.height, this.#bExec.height];
-    this.env.send(asked, { type: 'fetch', wanted, known, executed });
+    this.env.send(peer, { type: 'fetch', wanted, known, executed });
   }
 
   #onFetch(from: NodeId, { wanted, known, executed }: Omit<Fetch, 'type'>): void {

@@ -35,10 +35,10 @@ class VoteBeforeSync extends QuorumLock {
 class WritesAgain extends QuorumLock {
   protected override once<Reply extends Answer | Result>(
     from: NodeId,
-    asked: Question | Access,
+    request: Question | Access,
     act: () => Reply,
   ): Reply {
-    return asked.type === 'write' ? act() : super.once(from, asked, act);
+    return request.type === 'write' ? act() : super.once(from, request, act);
   }
 
   protected override isOvertaken(): boolean {

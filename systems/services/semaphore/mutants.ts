@@ -34,7 +34,7 @@ class NewcomersFirst extends Semaphores {
   }
 }
 
-class SizeAsAsked extends Semaphores {
+class SizeAsRequested extends Semaphores {
   protected override sizeOf(_state: SemaphoreState, requested: number): number {
     return requested;
   }
@@ -95,7 +95,7 @@ export const mutants: readonly MachineMutant[] = [
     source: 'a sketch that compares the permits that are out with the size in the request',
     faults: [],
     killedBy: 'holders',
-    machine: SizeAsAsked,
+    machine: SizeAsRequested,
   },
   {
     name: 'places-kept',

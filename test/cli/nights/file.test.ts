@@ -54,20 +54,22 @@ it.each([
 });
 
 it('a schedule can choose neither a module nor a setting that the definition lacks', async () => {
-  const { asked } = await resolveFuzz({ system: 'raft', workload: 'register' });
-  const plan = (await drawFor(asked))(1);
-  const schedule = scheduleOf(plan, asked);
+  const { requested } = await resolveFuzz({ system: 'raft', workload: 'register' });
+  const plan = (await drawFor(requested))(1);
+  const schedule = scheduleOf(plan, requested);
   const other = './other.ts';
   const naming = { system: other, workload: other, cluster: 'ssh', course: { ...plan.course, faultModules: [other] } };
-  expect(await planOfSchedule({ ...schedule, ...naming }, asked)).toEqual(plan);
-  await expect(planOfSchedule({ ...schedule, settings: { bin: other } }, asked)).rejects.toThrow('no variation bin');
+  expect(await planOfSchedule({ ...schedule, ...naming }, requested)).toEqual(plan);
+  await expect(planOfSchedule({ ...schedule, settings: { bin: other } }, requested)).rejects.toThrow(
+    'no variation bin',
+  );
 });
 
 it('each declared value takes the place of one that was renamed', async () => {
-  const { asked } = await resolveFuzz({ system: 'raft', workload: 'register' });
-  const schedule = scheduleOf((await drawFor(asked))(1), asked);
+  const { requested } = await resolveFuzz({ system: 'raft', workload: 'register' });
+  const schedule = scheduleOf((await drawFor(requested))(1), requested);
   const [name = '', values] = Object.entries((await loadAnySystem('raft')).system.variations)[0] ?? [];
-  const plans = await plansOfSchedule({ ...schedule, settings: { [name]: 'renamed' } }, asked);
+  const plans = await plansOfSchedule({ ...schedule, settings: { [name]: 'renamed' } }, requested);
   expect(plans.map(({ settings }) => settings[name])).toEqual(values);
 });
 

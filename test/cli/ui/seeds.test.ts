@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { CampaignAsked } from '../../../src/store/campaign.ts';
+import type { RequestedCampaign } from '../../../src/store/campaign.ts';
 import { seedGridOf } from '../../../src/cli/ui/seeds.ts';
 import { temporaryFolders } from './stores.ts';
 
@@ -10,10 +10,10 @@ const newFolder = temporaryFolders();
 const line = (seed: number, failure: string | null = null, unknown: string | null = null): string =>
   `${JSON.stringify({ seed, failures: failure === null ? [] : [{ failure, reason: 'why' }], unknown, hash: '' })}\n`;
 
-async function gridOf(text: string, asked: Partial<CampaignAsked>) {
+async function gridOf(text: string, asked: Partial<RequestedCampaign>) {
   const folder = await newFolder();
   await writeFile(join(folder, 'results.jsonl'), text);
-  return seedGridOf(folder, asked as CampaignAsked);
+  return seedGridOf(folder, asked as RequestedCampaign);
 }
 
 it('the grid has a square for each seed, including those that were not run', async () => {

@@ -27,7 +27,7 @@ async function longTest(options: Partial<TestOptions>): Promise<RunPlan> {
 const trials = async (): Promise<RunPlan> =>
   (
     await drawFor(
-      (await resolveFuzz({ system: resolve(import.meta.dirname, '../execute/trials/parcels.clew.ts') })).asked,
+      (await resolveFuzz({ system: resolve(import.meta.dirname, '../execute/trials/parcels.clew.ts') })).requested,
     )
   )(1);
 

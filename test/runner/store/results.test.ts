@@ -136,8 +136,8 @@ describe('a run that fails', () => {
     const { unknown, unknownIfAccepted = '' } = outcome;
     const sizes = { events: 0, operations: 0, virtualMs: 0, coverage: {} };
     sum.add({ seed: 1, hash: '', failures: outcome.failures.map(namedFailure), unknown, unknownIfAccepted, ...sizes });
-    const { asked } = await resolveFuzz({ system: 'raft' });
-    expect(sum.record(asked, { smallest: new Map(), problems: new Map() }, '')).toMatchObject({
+    const { requested } = await resolveFuzz({ system: 'raft' });
+    expect(sum.record(requested, { smallest: new Map(), problems: new Map() }, '')).toMatchObject({
       failed: 0,
       undecided: [{ reason: 'out of time' }],
     });

@@ -44,9 +44,9 @@ describe.skipIf(!hasRedis)('a campaign on several machines', { tags: ['long'] },
   const results = (directory: string): Promise<string> => readFile(join(directory, 'results.jsonl'), 'utf8');
 
   it('resumes with the results that workers sent while it was down', async () => {
-    const { asked } = await resolveFuzz({ system: 'raft', seeds: '1..10' });
+    const { requested } = await resolveFuzz({ system: 'raft', seeds: '1..10' });
     const connection = await connect(parseQueue(redis.url), () => undefined);
-    const answers = connection.queue<Answer>(answersOf('campaign-1', asked));
+    const answers = connection.queue<Answer>(answersOf('campaign-1', requested));
     const result = {
       seed: 7,
       failures: [],
@@ -62,7 +62,7 @@ describe.skipIf(!hasRedis)('a campaign on several machines', { tags: ['long'] },
     await answers.add('answer', { ...answer, task: 'an-earlier-sitting-3' });
     await answers.add('answer', { ...answer, task: 'an-earlier-sitting-canary-4' });
     await answers.close();
-    const farm = await openFarm(connection, 'campaign-1', asked);
+    const farm = await openFarm(connection, 'campaign-1', requested);
     expect(farm.left).toEqual([result]);
     await farm.end();
   });
@@ -88,7 +88,7 @@ describe.skipIf(!hasRedis)('a campaign on several machines', { tags: ['long'] },
       startWorkers(3);
       const shared = { ...alone, directory: await newDirectory() };
       const connection = await connect(parseQueue(redis.url), () => undefined);
-      const farm = await openFarm(connection, shared.directory, resolved.asked);
+      const farm = await openFarm(connection, shared.directory, resolved.requested);
       let killed: ChildProcess | undefined;
       const killOne = (progress: CampaignProgress): void => {
         if (progress.kind !== 'runs' || killed !== undefined) return;
@@ -121,7 +121,7 @@ describe.skipIf(!hasRedis)('a campaign on several machines', { tags: ['long'] },
       const shared = { ...alone, directory: await newDirectory() };
       // The example's package is this repository, whose tests have made-up secrets.
       const connection = await connect(parseQueue(redis.url), () => undefined, true);
-      const farm = await openFarm(connection, shared.directory, resolved.asked);
+      const farm = await openFarm(connection, shared.directory, resolved.requested);
       await runCampaign({ ...shared, farm }, () => undefined, quiet);
       expect(await results(shared.directory)).toBe(await results(alone.directory));
     },

@@ -30,8 +30,8 @@ it.each([true, false])('a suspect stays pending only if its run is cut short: %s
 });
 
 it('a campaign with a pending suspect does not pass, and shows it', async () => {
-  const { asked } = await resolveFuzz({ system: 'raft' });
-  const empty = tally([], [], []).record(asked, { smallest: new Map(), problems: new Map() }, '');
+  const { requested } = await resolveFuzz({ system: 'raft' });
+  const empty = tally([], [], []).record(requested, { smallest: new Map(), problems: new Map() }, '');
   const record = { ...empty, pendingSuspects: [{ seed: 1, ...suspect }] };
   const text = campaignText(
     { record, timing: { startedAt: '', seconds: 1, jobs: 1, busySeconds: 1 }, isComplete: false },

@@ -24,9 +24,9 @@ it(
     const resolved = await searchSeeds(
       { count: 2000 },
       (seed) => resolveFuzz({ system, seeds: `${seed}..${seed + sizes.length - 1}`, jobs: 1, shrinkBudgetS: 1 }),
-      async ({ asked }) => {
-        const draw = await drawFor(asked);
-        return sizes.every((size, i) => draw(asked.firstSeed + i).nodes.length === size);
+      async ({ requested }) => {
+        const draw = await drawFor(requested);
+        return sizes.every((size, i) => draw(requested.firstSeed + i).nodes.length === size);
       },
     );
     const told: CampaignProgress[] = [];
@@ -36,7 +36,7 @@ it(
       new AbortController().signal,
     );
     expect(record).toMatchObject({ runs: 4, failed: 2, unknown: 2, broke: 2, judged: 2 });
-    expect(record.undecided).toMatchObject([{ seed: resolved.asked.firstSeed, count: 2 }]);
+    expect(record.undecided).toMatchObject([{ seed: resolved.requested.firstSeed, count: 2 }]);
     expect(record.undecided?.[0]?.reason).toContain('it ended its thread (exit code 3)');
     expect(isComplete).toBe(false);
     const [once, small] = record.failures;

@@ -111,7 +111,7 @@ describe('a campaign', () => {
 
   it('drops a run that outlasts the budget, and leaves it to be resumed', { tags: ['long'] }, async () => {
     const system = './test/search/fuzz/endless.ts';
-    const draw = await drawFor((await options({ system })).asked);
+    const draw = await drawFor((await options({ system })).requested);
     const isEndless = (seed: number): boolean => draw(seed).nodes.length === 5;
     let seed = 1;
     while (!isEndless(seed) || isEndless(seed + 1)) seed++;
@@ -151,7 +151,7 @@ describe('a failing run whose plan a strategy proposed', () => {
   it('can be replayed from its file, and shrunk by a later session', { tags: ['long', 'exhaustive'] }, async () => {
     const forgetful = { system: 'canary', settings: { forgetfulPerMille: 1000 }, workload: 'register', nodes: 3 };
     const first = await options({ ...forgetful, faults: ['none'], seeds: '500' });
-    const draw = await drawFor(first.asked);
+    const draw = await drawFor(first.requested);
     const strategies = [{ next: () => draw(1), observe: () => undefined }];
     const { record } = await runCampaign({ ...first, strategies }, () => undefined, quiet);
     expect(record).toMatchObject({ failures: [{ seeds: [500] }], proposed: [500] });

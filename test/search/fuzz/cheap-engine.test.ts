@@ -5,8 +5,12 @@ import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.t
 import { scenariosOf } from '../../../src/runner/plan/resolve-scenarios.ts';
 
 async function plansWithout(...off: readonly string[]) {
-  const { asked } = await resolveFuzz({ system: './test/servers/scripted/scripted.ts' });
-  const options = { ...(await swarmOptionsOf({ ...asked, policy: { off } })), hasLinuxPrograms: true, hasSites: true };
+  const { requested } = await resolveFuzz({ system: './test/servers/scripted/scripted.ts' });
+  const options = {
+    ...(await swarmOptionsOf({ ...requested, policy: { off } })),
+    hasLinuxPrograms: true,
+    hasSites: true,
+  };
   return Array.from({ length: 100 }, (_, index) => planOfSeed(options, 1 + index)).filter(
     ({ course }) => course.kind === 'drawn' && course.scenarios !== undefined,
   );

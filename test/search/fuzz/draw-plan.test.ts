@@ -99,7 +99,7 @@ describe('plans drawn for many seeds', () => {
 
   it('record which checks are disabled', async () => {
     const draw = await drawFor(
-      (await resolveFuzz({ system: 'raft', mutant: 'ack-before-sync', without: 'invariants' })).asked,
+      (await resolveFuzz({ system: 'raft', mutant: 'ack-before-sync', without: 'invariants' })).requested,
     );
     const checksOf = async (plan: RunPlan) =>
       (await runSeed(() => plan, plan.seed)).failures.map(({ failure }) => checkOf(failure));

@@ -22,8 +22,8 @@ import { completePlan, proposedPart } from '../../../src/store/proposed-plan.ts'
 import { runOf } from '../../runner/several/plans.ts';
 
 async function campaignWith(bug: string, system = './test/verdicts/ids.clew.mjs') {
-  const { asked } = await resolveFuzz({ system, settings: { bug }, faults: ['kill'] });
-  return { asked, draw: await drawFor(asked) };
+  const { requested } = await resolveFuzz({ system, settings: { bug }, faults: ['kill'] });
+  return { requested, draw: await drawFor(requested) };
 }
 
 const operations = [1, 2].map((atMs) => ({ atMs, thread: 0, f: 'generate', key: 'ids', value: null }));
@@ -44,8 +44,8 @@ it.each([
   ['crashes: *', true],
   ['monotonic-terms', false],
 ])('with "%s" accepted, a run ends when a term falls: %s', async (failure, ends) => {
-  const { asked, draw } = await campaignWith('term-falls');
-  const strategies = await learningStrategies(asked, draw, undefined, [], [{ failure, reason: 'known' }]);
+  const { requested, draw } = await campaignWith('term-falls');
+  const strategies = await learningStrategies(requested, draw, undefined, [], [{ failure, reason: 'known' }]);
   const plan = completePlan(proposedPart(applyStrategies(strategies, 1) ?? draw(1), draw), draw, 'the plan');
   const { verdicts, lastedMs } = await runOf({ ...plan, ...twoCalls, course: { ...twoCalls.course, healMs: [5000] } });
   expect(verdicts['monotonic-terms']?.valid).toBe(false);
@@ -69,8 +69,8 @@ it.each([
   ['crashes: *', true],
   ['invariants: *', false],
 ])('with "%s" accepted, a run ends when the invariant breaks: %s', async (failure, ends) => {
-  const { asked, draw } = await campaignWith('none', './test/search/fuzz/broken-invariant.clew.mjs');
-  const strategies = await learningStrategies(asked, draw, undefined, [], [{ failure, reason: 'known' }]);
+  const { requested, draw } = await campaignWith('none', './test/search/fuzz/broken-invariant.clew.mjs');
+  const strategies = await learningStrategies(requested, draw, undefined, [], [{ failure, reason: 'known' }]);
   const plan = {
     ...(applyStrategies(strategies, 1) ?? draw(1)),
     ...twoCalls,
@@ -115,7 +115,7 @@ it('summaries have one headline for wrong data, and the name of each variant', a
     const course = { ...twoCalls.course, healMs: [2000] };
     sum.add(await runSeed(() => ({ ...draw(1), ...twoCalls, course }), seed));
   }
-  const record = sum.record((await campaignWith('none')).asked, { smallest: new Map(), problems: new Map() }, '');
+  const record = sum.record((await campaignWith('none')).requested, { smallest: new Map(), problems: new Map() }, '');
   const timing = { startedAt: '2026-01-01T00:00:00Z', seconds: 1, jobs: 1, busySeconds: 1 };
   const text = campaignText(
     { record, timing, isComplete: true },

@@ -23,8 +23,8 @@ it.each([
     const plan = { ...planOf(bugs, 'ping@2000 ping@4000', [fault]), simulator: { os: { syncScope } } };
     const sum = tally([]);
     sum.add(await runSeed(() => plan, 1));
-    const { asked } = await resolveFuzz({ system: several });
-    const record = sum.record(asked, { smallest: new Map(), problems: new Map() }, '');
+    const { requested } = await resolveFuzz({ system: several });
+    const record = sum.record(requested, { smallest: new Map(), problems: new Map() }, '');
     expect(record.failed).toBe(1);
     const timing = { startedAt: '2026-01-01T00:00:00Z', seconds: 1, jobs: 1, busySeconds: 1 };
     const text = campaignText(

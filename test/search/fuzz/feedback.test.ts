@@ -12,9 +12,9 @@ const scheduleOf = ({ course }: RunPlan) => (course.kind === 'drawn' ? course.sc
 const passed = { failures: [], unknown: null, hash: '', events: 1000, operations: 0, virtualMs: 5000, coverage: {} };
 
 async function campaign(options: FuzzOptions) {
-  const { asked } = await resolveFuzz({ ...options, feedback: true });
-  const draw = await drawFor(asked);
-  const strategy = feedback(await swarmOptionsOf(asked), draw, 1);
+  const { requested } = await resolveFuzz({ ...options, feedback: true });
+  const draw = await drawFor(requested);
+  const strategy = feedback(await swarmOptionsOf(requested), draw, 1);
   const proposed = (count: number): readonly RunPlan[] =>
     Array.from({ length: count }, (_, i) => strategy.next(1000 + i) ?? []).flat();
   return { draw, strategy, proposed };
@@ -84,8 +84,8 @@ describe('feedback', () => {
   });
 
   it('is off by default', async () => {
-    expect((await resolveFuzz({ system: 'raft', feedback: true })).asked.feedback).toBe(1);
-    expect((await resolveFuzz({ system: 'raft' })).asked).not.toHaveProperty('feedback');
+    expect((await resolveFuzz({ system: 'raft', feedback: true })).requested.feedback).toBe(1);
+    expect((await resolveFuzz({ system: 'raft' })).requested).not.toHaveProperty('feedback');
   });
 });
 

@@ -8,8 +8,8 @@ import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.t
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { subjectOf } from './plans.ts';
 
-const { asked } = await resolveFuzz({ system: 'raft' });
-const { rules } = (await drawFor(asked))(1);
+const { requested } = await resolveFuzz({ system: 'raft' });
+const { rules } = (await drawFor(requested))(1);
 
 /** Executes a plan with the rule and without it. Its liveness phase begins at 4 s. */
 async function runs(rate: number, schedule: readonly object[] = [], changes: Partial<RunPlan> = {}) {

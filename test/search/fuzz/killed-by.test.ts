@@ -88,8 +88,8 @@ describe('the check that a mutant names', () => {
   });
 
   const isFound = async ({ system, mutant, killedBy }: (typeof cases)[number]): Promise<void> => {
-    const { asked } = await resolveFuzz({ system, mutant });
-    const draw = await drawFor(asked);
+    const { requested } = await resolveFuzz({ system, mutant });
+    const draw = await drawFor(requested);
     const found = new Set<string>();
     for (const seed of [...(knownSeeds[mutant] ?? []), ...Array.from({ length: seedsMax }, (_, i) => i + 1)]) {
       if (found.has(killedBy)) break;
@@ -110,7 +110,7 @@ describe('the check that a mutant names', () => {
     'finds $mutant of $system for the bug, not for its settings',
     { tags: ['exhaustive'], timeout: 240_000 },
     async (options) => {
-      const draw = await drawFor((await resolveFuzz(options)).asked);
+      const draw = await drawFor((await resolveFuzz(options)).requested);
       // A campaign of a minute makes some hundred runs.
       const seeds = Array.from({ length: 5 * seedsMax }, (_, i) => i + 1);
       for (const seed of [...(knownSeeds[options.mutant] ?? []), ...seeds]) {

@@ -13,8 +13,8 @@ import { nightsFrom } from '../../../src/store/nights-file.ts';
 import { emptyNights, type Nights } from '../../../src/store/nights.ts';
 import { sumOfPairs } from '../../../src/store/pairs.ts';
 
-const { asked } = await resolveFuzz({ system: 'raft', nodes: 3, faults: ['kill'] });
-const sum = sumOfPairs(await expectedPairs(asked));
+const { requested } = await resolveFuzz({ system: 'raft', nodes: 3, faults: ['kill'] });
+const sum = sumOfPairs(await expectedPairs(requested));
 sum.add({
   seen: ['recovery/nodeLoss'],
   uncertain: ['election/nodeLoss'],
@@ -24,7 +24,7 @@ sum.add({
 const { pairs = [] } = sum.all();
 
 it('counting leaves runs unchanged, and kills alone give only losses', async () => {
-  const draw = await drawFor(asked);
+  const draw = await drawFor(requested);
   const seen: string[] = [];
   for (let seed = 1; seed <= 20 && seen.length === 0; seed++) {
     const result = await runSeed(draw, seed);

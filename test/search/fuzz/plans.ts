@@ -50,6 +50,6 @@ export const mixedPlanOf: typeof planOf = (system, mutant, seed, fixed) =>
 
 /** The plan of this profile as in an opening, whichever profile a campaign would give to the seed. */
 export async function planOfProfile(name: ProfileName, options: FuzzOptions, seed = 1): Promise<RunPlan> {
-  const { asked } = await resolveFuzz(options);
-  return profiles[name].draw(drawSetup(await swarmOptionsOf(asked), seed), true);
+  const { requested } = await resolveFuzz(options);
+  return profiles[name].draw(drawSetup(await swarmOptionsOf(requested), seed), true);
 }

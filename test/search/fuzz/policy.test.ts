@@ -15,7 +15,7 @@ import { profiles } from '../../../src/search/fuzz/plan/profiles.ts';
 import { proposals } from '../../../src/search/fuzz/plan/proposals.ts';
 import { drawFor } from '../../../src/search/fuzz/plan/strategy.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
-import { seedsOf, type CampaignAsked, type CampaignRecord } from '../../../src/store/campaign.ts';
+import { seedsOf, type RequestedCampaign, type CampaignRecord } from '../../../src/store/campaign.ts';
 import { sumOfObservations } from '../../../src/store/observations.ts';
 import { flagsForSeed, mergedOpenings, placeInOpening } from '../../../src/store/opening.ts';
 import { formatPlan, plannedFaults, withScenarioChanges, type RunPlan } from '../../../src/store/plan.ts';
@@ -32,7 +32,7 @@ const namesIn = (plan: RunPlan): string => JSON.stringify([scenariosOf(plan), pl
 /** The plans of a campaign whose runs have these results. */
 function campaign(options: typeof etcd, runs: number, resultOf: (plan: RunPlan) => Partial<SeedResult>): RunPlan[] {
   const draw = (seed: number): RunPlan => planOfSeed(options, seed);
-  const all = proposals({ firstSeed: 1, lastSeed: runs } as CampaignAsked, draw, strategiesFor(options, draw));
+  const all = proposals({ firstSeed: 1, lastSeed: runs } as RequestedCampaign, draw, strategiesFor(options, draw));
   return range(1, runs).map((seed) => {
     all.propose(seed);
     const plan = { ...draw(seed), ...all.planOf(seed) };
@@ -134,11 +134,11 @@ describe('the opening', () => {
     [1001, 1090],
     [0, 25],
   ])('from seed %i, the printed flags repeat seed %i alone', async (first, seed) => {
-    const { asked } = await resolveFuzz({ system: 'raft', seeds: `${first}..2000` });
-    const [, seeds = '', , shard] = flagsForSeed(asked, seed).split(' ');
+    const { requested } = await resolveFuzz({ system: 'raft', seeds: `${first}..2000` });
+    const [, seeds = '', , shard] = flagsForSeed(requested, seed).split(' ');
     const alone = await resolveFuzz({ system: 'raft', seeds, ...(shard !== undefined && { shard }) });
-    expect([...seedsOf(alone.asked)]).toEqual([seed]);
-    expect((await drawFor(alone.asked))(seed)).toEqual((await drawFor(asked))(seed));
+    expect([...seedsOf(alone.requested)]).toEqual([seed]);
+    expect((await drawFor(alone.requested))(seed)).toEqual((await drawFor(requested))(seed));
   });
 
   it('stays with the runs of each merged range, and with the failing run where ranges overlap', () => {

@@ -3,11 +3,11 @@ import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.t
 import { oneThreadFirst, threads, type Pool } from '../../../src/search/fuzz/execute/pool.ts';
 
 it('if shrinking kills its thread, the smallest schedule so far is kept', { timeout: 240_000 }, async () => {
-  const { asked } = await resolveFuzz({ system: './test/search/fuzz/short-lived.ts' });
+  const { requested } = await resolveFuzz({ system: './test/search/fuzz/short-lived.ts' });
   const workers = threads(1);
   try {
     const shrink = { kind: 'shrink', seed: 1, failure: 'invariants: never', budgetMs: 30_000 } as const;
-    const done = await workers.assign(asked, shrink);
+    const done = await workers.assign(requested, shrink);
     expect(done).toMatchObject({
       kind: 'shrunk',
       shrunk: {
@@ -18,21 +18,21 @@ it('if shrinking kills its thread, the smallest schedule so far is kept', { time
     });
     expect(done.kind === 'shrunk' ? done.shrunk?.plan.course.operations : []).toHaveLength(1);
     // Another thread goes on.
-    expect(await workers.assign(asked, { kind: 'seeds', seeds: [2] })).toMatchObject({ results: [{ seed: 2 }] });
+    expect(await workers.assign(requested, { kind: 'seeds', seeds: [2] })).toMatchObject({ results: [{ seed: 2 }] });
   } finally {
     await workers.end();
   }
 });
 
 it('a thread whose assignment is abandoned makes room for the next one', async () => {
-  const { asked } = await resolveFuzz({ system: './test/search/fuzz/endless.ts', nodes: 5 });
+  const { requested } = await resolveFuzz({ system: './test/search/fuzz/endless.ts', nodes: 5 });
   const workers = threads(1);
   try {
-    const endless = workers.assign(asked, { kind: 'seeds', seeds: [1] });
+    const endless = workers.assign(requested, { kind: 'seeds', seeds: [1] });
     await new Promise((resolve) => setImmediate(resolve));
     workers.abandon();
     await expect(endless).rejects.toThrow('it ended its thread');
-    const next = await workers.assign({ ...asked, nodes: 3 }, { kind: 'seeds', seeds: [2] });
+    const next = await workers.assign({ ...requested, nodes: 3 }, { kind: 'seeds', seeds: [2] });
     expect(next).toMatchObject({ results: [{ seed: 2 }] });
   } finally {
     await workers.end();

@@ -10,8 +10,8 @@ import { seedsOf } from '../../../src/store/campaign.ts';
 import { completePlan, proposedPart } from '../../../src/store/proposed-plan.ts';
 import type { SeedResult } from '../../../src/store/seed-results.ts';
 
-const { asked } = await resolveFuzz({ system: 'raft', seeds: '1..200', nodes: 3, faults: ['kill'] });
-const draw = await drawFor(asked);
+const { requested } = await resolveFuzz({ system: 'raft', seeds: '1..200', nodes: 3, faults: ['kill'] });
+const draw = await drawFor(requested);
 
 /** Its plans depend on every result that it has seen, and on their order. */
 function summing(): LearningStrategy {
@@ -40,9 +40,9 @@ const workersOf = (jobs: number): Pool => ({
 });
 
 async function resultsWith(jobs: number, earlier: readonly SeedResult[] = []): Promise<readonly SeedResult[]> {
-  const proposed = proposals(asked, draw, [summing()]);
+  const proposed = proposals(requested, draw, [summing()]);
   const results = earlier.map((result) => proposed.restored(result, 'a file'));
-  const seeds = seedsOf(asked, new Set(earlier.map(({ seed }) => seed)));
+  const seeds = seedsOf(requested, new Set(earlier.map(({ seed }) => seed)));
   await handOut(
     { workers: withPlans(workersOf(jobs), proposed), seeds, proposals: proposed, mayGoOn: () => true },
     (ran) => void results.push(...ran.results),
@@ -92,7 +92,7 @@ describe('a plan from a file or a queue', () => {
 
   it('must be there if its run failed', () => {
     const failed = { seed: 8, ...passed, events: 0, failures: [{ failure: 'crashes', reason: '' }] };
-    expect(() => proposals(asked, draw, []).restored({ ...failed, isProposed: true }, 'results.jsonl')).toThrow(
+    expect(() => proposals(requested, draw, []).restored({ ...failed, isProposed: true }, 'results.jsonl')).toThrow(
       'the plan of seed 8 in results.jsonl is missing',
     );
   });

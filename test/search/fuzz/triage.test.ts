@@ -26,8 +26,8 @@ import { unreachedLines } from '../../../reports/campaign/unreached.ts';
 
 const store = temporaryFolder('triage');
 const system = resolve(import.meta.dirname, '../../servers/forgetful/forgetful.ts');
-const { asked } = await resolveFuzz({ system });
-const draw = await drawFor(asked);
+const { requested } = await resolveFuzz({ system });
+const draw = await drawFor(requested);
 const seeds = (length: number): readonly number[] => Array.from({ length }, (_, i) => i + 1);
 const resultOf = (seed: number, ...failures: readonly Omit<SeedFailure, 'reason'>[]): SeedResult => ({
   ...brokenRun(seed, ''),
@@ -140,7 +140,7 @@ describe('steering', () => {
   });
 
   it('changes a setting that the failures share, and then keeps the faults', { tags: ['long'] }, async () => {
-    const strategy = (await learningStrategies(asked, draw)).at(-1);
+    const strategy = (await learningStrategies(requested, draw)).at(-1);
     const affected = seeds(300).filter((seed) => draw(seed).settings['range'] === 1e7);
     for (const seed of affected.slice(0, 10)) strategy?.observe(resultOf(seed, { failure: 'a', after: ['kill'] }));
     const plans = affected
@@ -160,7 +160,7 @@ describe('steering', () => {
         completePlan({ ...proposedPart(plan, draw), variations }, from, 'it');
     for (const variations of [{ range: 5 }, { program: 'other' }, { constructor: 1 }, 'range'])
       expect(complete(variations)).toThrow('"variations"');
-    expect(complete({ range: 1e7 }, await drawFor({ ...asked, settings: { range: 5 } }))).toThrow('"variations"');
+    expect(complete({ range: 1e7 }, await drawFor({ ...requested, settings: { range: 5 } }))).toThrow('"variations"');
   });
 
   it('leaves most runs alone if the class is rare', () => {
@@ -171,7 +171,7 @@ describe('steering', () => {
 it("a server's variations have each value in ten seeds, and the first by default", async () => {
   expect(new Set(seeds(10).map((seed) => draw(seed).settings['range']))).toEqual(new Set([1e6, 1e7, 1e8]));
   expect(sampleParts(forgetful)[0]?.server.settings).toEqual({ range: 1e6 });
-  expect((await drawFor({ ...asked, settings: { range: 5 } }))(9).settings).toEqual({ range: 5 });
+  expect((await drawFor({ ...requested, settings: { range: 5 } }))(9).settings).toEqual({ range: 5 });
 });
 
 it('unused options, and the rest of a topic that has mostly run, get no advice', () => {

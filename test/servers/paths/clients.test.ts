@@ -26,8 +26,8 @@ describe('in a simulated test', () => {
 describe('in a run of a campaign', () => {
   it.each(clientPaths)('$path gets every hook', async (path) => {
     const { system, workload } = path;
-    const { asked } = await resolveFuzz({ system, workload, faults: ['pause'], storeDirectory: folder });
-    const plan = (await drawFor(asked))(1);
+    const { requested } = await resolveFuzz({ system, workload, faults: ['pause'], storeDirectory: folder });
+    const plan = (await drawFor(requested))(1);
     const events: NodeEvent[] = [];
     const outcome = await simulate(plan, await subjectOf(plan), { onEvent: (event) => void events.push(event) });
     expect(outcome.failures).toEqual([]);

@@ -52,7 +52,7 @@ describe('a server that is locked after each start', () => {
   it('passes the runs of a campaign', async () => {
     const system = changed(`${plain}, afterEachStart: undefined, ready: base.afterEachStart`);
     const draw = await drawFor(
-      (await resolveFuzz({ system, workload: 'unique-ids', faults: ['kill'], storeDirectory: folder })).asked,
+      (await resolveFuzz({ system, workload: 'unique-ids', faults: ['kill'], storeDirectory: folder })).requested,
     );
     const restartsIn = async (seed: number): Promise<number> => {
       const plan = draw(seed);

@@ -12,8 +12,8 @@ import { simulated } from './programs.ts';
 
 async function twice(module: string): Promise<Twice> {
   const system = fileURLToPath(new URL(module, import.meta.url));
-  const { asked } = await resolveFuzz({ system, faults: ['none'] });
-  const plan = (await drawFor(asked))(1);
+  const { requested } = await resolveFuzz({ system, faults: ['none'] });
+  const plan = (await drawFor(requested))(1);
   return runTwice(plan, await subjectOf(plan));
 }
 

@@ -24,8 +24,8 @@ const course: RunPlan['course'] = {
 
 async function staysFlat(node: string): Promise<void> {
   const bin = inRepository(`examples/maelstrom/${node}`);
-  const { asked } = await resolveFuzz({ system: 'maelstrom', workload: 'broadcast', nodes: 2, settings: { bin } });
-  const draw = await drawFor(asked);
+  const { requested } = await resolveFuzz({ system: 'maelstrom', workload: 'broadcast', nodes: 2, settings: { bin } });
+  const draw = await drawFor(requested);
   const at = new Map<number, number>();
   const resident = new Map<number, number>();
   let answered = 0;

@@ -14,7 +14,7 @@ import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { drawTrials } from '../../../src/search/fuzz/plan/draw-trials.ts';
 import { swarmOptionsOf } from '../../../src/search/fuzz/plan/strategy.ts';
 import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
-import type { CampaignAsked } from '../../../src/store/campaign.ts';
+import type { RequestedCampaign } from '../../../src/store/campaign.ts';
 import { checkedInNoRun, sumOfChecks } from '../../../src/store/check-totals.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { dataChecker } from '../../../src/workloads/index.ts';
@@ -98,7 +98,7 @@ it('a misspelt guarantee is refused', () => {
   );
 });
 
-const asked: CampaignAsked = {
+const requested: RequestedCampaign = {
   system,
   mutant: null,
   workload: null,
@@ -111,14 +111,14 @@ const asked: CampaignAsked = {
 };
 
 it('a campaign begins with each workload in turn, polls streams beside its trials, and names the workloads that it left out', async () => {
-  const options = await swarmOptionsOf(asked);
+  const options = await swarmOptionsOf(requested);
   expect([1, 2].map((one) => drawSetup(options, one).workload.argument)).toEqual(['feed', 'register']);
   const seed = seeds.first;
-  const setup = drawSetup(await swarmOptionsOf({ ...asked, workload: 'feed' }), seed);
+  const setup = drawSetup(await swarmOptionsOf({ ...requested, workload: 'feed' }), seed);
   const { checks, failures } = await runSeed(() => drawTrials(setup, true, { moves: ['together'], count: 3 }), seed);
   expect(failures).toEqual([]);
   expect(checks?.passed.checker).toContain('feed');
-  const sum = sumOfChecks(await expectedChecks(asked));
+  const sum = sumOfChecks(await expectedChecks(requested));
   sum.add(seed, checks);
   expect(checkedInNoRun(sum.all().checks).filter(({ kind }) => kind === 'workload')).toMatchObject([
     { name: 'its-own', reason: 'not drawn by default; name it with --workload' },

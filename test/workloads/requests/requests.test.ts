@@ -35,12 +35,12 @@ async function requestsOf(
   };
   const without = (path: string, options: RequestOptions) => withBody(path, undefined, options);
   for (const [name, operation] of Object.entries(all as Record<string, AnyOperation>)) {
-    const { asked } = withAnswers(drawArguments(operation, 1, 1), ({ $resultOf }) => ({
+    const { resolved } = withAnswers(drawArguments(operation, 1, 1), ({ $resultOf }) => ({
       answer: results.get($resultOf),
     }));
     results.set(
       name,
-      await operation.call({ get: without, del: without, post: withBody } as never, ...(asked as unknown[])),
+      await operation.call({ get: without, del: without, post: withBody } as never, ...(resolved as unknown[])),
     );
   }
   return sent;

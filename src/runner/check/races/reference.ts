@@ -74,7 +74,7 @@ async function perform(
     // An open transaction may block this. Then no column counts as a counter, and all are compared.
     if (skippedIds !== undefined) await cluster.advanceCounters?.(skippedIds).catch(() => undefined);
     await cluster.clock.sleep(pauseMs);
-    const args = withAnswers(drawn, resultOf).asked;
+    const args = withAnswers(drawn, resultOf).resolved;
     const value = {
       n: responses.length + 1,
       user,

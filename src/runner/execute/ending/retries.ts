@@ -55,8 +55,8 @@ export async function retryUnserved(run: Run, caller: Caller, { key, ...options 
     const dueMs = time.nowMs() + ms;
     await caller.load(() => suspects.isDecided() || time.nowMs() >= dueMs, key);
     if (suspects.isDecided()) return;
-    let hasAsked = false;
-    await Promise.all([askAll().then(() => (hasAsked = true)), caller.load(() => hasAsked, key)]);
+    let isDone = false;
+    await Promise.all([askAll().then(() => (isDone = true)), caller.load(() => isDone, key)]);
   }
 }
 

@@ -147,13 +147,13 @@ export class OperationsWatch {
     const failures = row.attempts.filter((one) => one.atMs >= fromMs && (this.#hasFailed(one) || hangs(one)));
     const { node, acceptsRefusals, partition } = row.scope;
     const hasServed = row.hasServedSince(calm.sinceMs);
-    const isAsked = isAsking && acceptsRefusals === true && partition === undefined && row.served > 0;
-    const isEnough = failures.length >= (hasServed && !isAsked ? failuresToSuspect : 1) || failures.some(hangs);
-    const isUntried = isAsked && !hasServed && failingMs === 0;
+    const isProbed = isAsking && acceptsRefusals === true && partition === undefined && row.served > 0;
+    const isEnough = failures.length >= (hasServed && !isProbed ? failuresToSuspect : 1) || failures.some(hangs);
+    const isUntried = isProbed && !hasServed && failingMs === 0;
     const sinceMs = failures[0]?.atMs ?? 0;
     if (!isUntried && (!isEnough || nowMs - sinceMs < failingMs)) return false;
     if (node === undefined) return this.#table.all.hasServedSince(calm.isStrict ? 0 : calm.sinceMs);
-    if (isAsked && isOwed(this.#standbys.owes(row, calm.sinceMs))) return true;
+    if (isProbed && isOwed(this.#standbys.owes(row, calm.sinceMs))) return true;
     const owes = isEnough && this.#owes(row, calm, Math.max(sinceMs, calm.sinceMs));
     // No wait can show more of a node that has never served, and need not.
     if (isAsking && owes === 'possibly' && row.served === 0 && failures.length >= failuresToReport.other) {

@@ -7,7 +7,7 @@ import { faultsOfClasses } from '../../../definitions/bad-disk.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { omittedFaults } from '../../../runner/resolve/fault-selection.ts';
 import { simulatedCapabilities } from '../../../sim/capabilities.ts';
-import type { CampaignAsked, Unreached } from '../../../store/campaign.ts';
+import type { RequestedCampaign, Unreached } from '../../../store/campaign.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
 import type { OnProgress } from '../campaign-api.ts';
 import { drawSetup, withMostNodes, type Setup } from '../plan/draw-setup.ts';
@@ -16,7 +16,7 @@ import { expectedWorkloads } from '../../../runner/resolve/workload-checks.ts';
 import { badDiskClasses, expectedDiskFaults, untriedDiskFaults } from '../plan/draw-bad-disk.ts';
 import { unusedDeclarations } from '../../../runner/resolve/declarations.ts';
 
-const namesFaults = ({ faults, hasAllFaults }: CampaignAsked): boolean => faults !== null && hasAllFaults !== true;
+const namesFaults = ({ faults, hasAllFaults }: RequestedCampaign): boolean => faults !== null && hasAllFaults !== true;
 
 /** Null if further seeds may draw the fault. */
 function whyNeverDrawn(fault: FaultKind, setup: Setup): string | null {
@@ -30,10 +30,10 @@ function whyNeverDrawn(fault: FaultKind, setup: Setup): string | null {
 }
 
 /** Each with the reason that holds if no run mentions it. */
-export async function expectedChecks(asked: CampaignAsked): Promise<readonly SkippedCheck[]> {
-  const setup = drawSetup(await swarmOptionsOf(asked), asked.firstSeed);
+export async function expectedChecks(campaign: RequestedCampaign): Promise<readonly SkippedCheck[]> {
+  const setup = drawSetup(await swarmOptionsOf(campaign), campaign.firstSeed);
   const { system, machines, kinds, allowedKinds } = setup;
-  const isRequired = namesFaults(asked);
+  const isRequired = namesFaults(campaign);
   const requested = isRequired ? allowedKinds : kinds.filter(({ name }) => system.survives.includes(name));
   const target = { kind: 'sim', machines, capabilities: simulatedCapabilities(system) } as const;
   return [
@@ -47,15 +47,15 @@ export async function expectedChecks(asked: CampaignAsked): Promise<readonly Ski
     })),
     ...(isRequired ? [] : [...neverChecked(omittedFaults(system, target)), ...expectedDiskFaults(setup)]),
     ...neverChecked(unusedDeclarations({ system, command: 'fuzz', cluster: 'sim', hasDefaultFaults: !isRequired })),
-    ...(asked.workload === null ? expectedWorkloads(system) : []),
+    ...(campaign.workload === null ? expectedWorkloads(system) : []),
   ];
 }
 
-export const optionalFaults = async (asked: CampaignAsked): Promise<readonly Unreached[]> =>
-  untriedDiskFaults(drawSetup(await swarmOptionsOf(asked), asked.firstSeed));
+export const optionalFaults = async (requested: RequestedCampaign): Promise<readonly Unreached[]> =>
+  untriedDiskFaults(drawSetup(await swarmOptionsOf(requested), requested.firstSeed));
 
 /** Reports each warning, and each check that did not run, with the first run that has it. */
-export function firstWarnings(asked: CampaignAsked, onProgress: OnProgress): (result: SeedResult) => void {
+export function firstWarnings(requested: RequestedCampaign, onProgress: OnProgress): (result: SeedResult) => void {
   const seen = new Set<string>();
   return ({ seed, failures, warnings = {}, checks }) => {
     const warn = (id: string, text: string): void => {
@@ -69,7 +69,7 @@ export function firstWarnings(asked: CampaignAsked, onProgress: OnProgress): (re
       // Most runs lack some of the default faults, test commands and optional assertions, and a short one uses few operations.
       const isRoutine =
         check.kind === 'fault'
-          ? !namesFaults(asked)
+          ? !namesFaults(requested)
           : ['assertion', 'command', 'operation', 'method', 'callback', 'disk'].includes(check.kind) &&
             !check.isRequired;
       if (!isRoutine)

@@ -5,7 +5,7 @@ import { testsWorkload } from '../../../core/tests-workload.ts';
 import { isExpectedRefusal } from '../../../runner/check/races/evidence.ts';
 import { loadSimulated } from '../../../runner/resolve/extensions.ts';
 import { acceptedFor, type Acceptance } from '../../../store/acceptance.ts';
-import type { CampaignAsked, CampaignRecord } from '../../../store/campaign.ts';
+import type { RequestedCampaign, CampaignRecord } from '../../../store/campaign.ts';
 import type { DeclaredOperation } from '../../../store/exercised.ts';
 import { absentChecks, withRequired } from '../../../store/required-checks.ts';
 import { expectedChecks, optionalFaults } from './campaign-checks.ts';
@@ -13,7 +13,7 @@ import { expectedPairs } from './expected-pairs.ts';
 import { tally, type Tally } from './tally.ts';
 
 export async function emptyTally(
-  options: CampaignAsked,
+  options: RequestedCampaign,
   accept: readonly Acceptance[],
   requiredChecks: readonly string[] = [],
 ): Promise<Tally> {

@@ -7,7 +7,7 @@ import { familyOf } from '../../../definitions/families.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { interruptions, type ActivityName, type Interruption } from '../../../core/pairs.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
-import type { CampaignAsked } from '../../../store/campaign.ts';
+import type { RequestedCampaign } from '../../../store/campaign.ts';
 import type { ExpectedPair } from '../../../store/pairs.ts';
 import { drawSetup, groupsOf, withMostNodes, type Setup } from '../plan/draw-setup.ts';
 import { swarmOptionsOf } from '../plan/strategy.ts';
@@ -79,8 +79,8 @@ function whyNoPair(setup: Setup, activity: ActivityName, interruption: Interrupt
   return missingFault(setup, interruption);
 }
 
-export async function expectedPairs(asked: CampaignAsked): Promise<readonly ExpectedPair[]> {
-  const setup = withMostNodes(drawSetup(await swarmOptionsOf(asked), asked.firstSeed));
+export async function expectedPairs(requested: RequestedCampaign): Promise<readonly ExpectedPair[]> {
+  const setup = withMostNodes(drawSetup(await swarmOptionsOf(requested), requested.firstSeed));
   const { runPrograms } = setup.can;
   // A protocol has only one version.
   const rows = familyActivities[familyOf(setup.system)].filter((name) => runPrograms || name !== 'upgrade');

@@ -44,7 +44,7 @@ export async function probeRuns({ options, tally, workers, onProgress, signal }:
     tally.reclassify(run, result);
     await addSeedResults(directory, [result]);
   }
-  if (probed.length > probedBefore) await sortSeedResults(directory, options.asked);
+  if (probed.length > probedBefore) await sortSeedResults(directory, options.requested);
 }
 
 interface RunsToProbe {
@@ -57,10 +57,10 @@ interface RunsToProbe {
 }
 
 async function readRuns(options: CampaignOptions): Promise<RunsToProbe> {
-  const { system } = await loadSimulated(options.asked.system, options.asked.settings);
+  const { system } = await loadSimulated(options.requested.system, options.requested.settings);
   const accept = acceptedFor(options.accept ?? [], system.name);
   const runs: RunsToProbe = { required: [], candidates: new Set(), probed: [] };
-  await sortSeedResults(options.directory, options.asked, (result) => {
+  await sortSeedResults(options.directory, options.requested, (result) => {
     const { probes, traits, failures } = result;
     if (probes !== undefined) {
       if (probes > 0 && runs.probed.length < candidatesMax) runs.probed.push(result);

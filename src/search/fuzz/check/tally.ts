@@ -7,7 +7,7 @@ import { packageVersion } from '../../../core/package.ts';
 import { generalized } from '../../../core/cause.ts';
 import { doubtAbout, sumOfCompared, withoutAccepted, type Compared } from '../../../store/compared.ts';
 import { unmatched, type Acceptance } from '../../../store/acceptance.ts';
-import type { CampaignAsked, CampaignRecord, Reached, Undecided } from '../../../store/campaign.ts';
+import type { RequestedCampaign, CampaignRecord, Reached, Undecided } from '../../../store/campaign.ts';
 import { sumOfCalls, type DeclaredOperation } from '../../../store/exercised.ts';
 import { sumOfFigures } from '../../../store/figures.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
@@ -34,7 +34,7 @@ export interface Tally extends Pick<FailureClasses, 'counts' | 'isAccepted' | 'f
   /** For each Linux program, the functions that some run has entered. */
   functions(): readonly FunctionEntries[];
   /** The record does not depend on the order in which results arrived. `code` identifies the running Clew. */
-  record(options: CampaignAsked, shrunk: Shrunk, code: string): CampaignRecord;
+  record(options: RequestedCampaign, shrunk: Shrunk, code: string): CampaignRecord;
 }
 
 const undecidedMax = 20;

@@ -5,7 +5,7 @@ import type { Activity } from '../../../runner/check/finished-run.ts';
 import { thread } from '../../../sim/thread.ts';
 import { messageOf } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import { placeOf, seedCount, type CampaignAsked } from '../../../store/campaign.ts';
+import { placeOf, seedCount, type RequestedCampaign } from '../../../store/campaign.ts';
 import { placeInOpening } from '../../../store/opening.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { ProposedPlans } from '../../../store/proposed-plan.ts';
@@ -34,7 +34,7 @@ export type CampaignAssignment = {
 
 /** What a worker is sent. */
 export interface CampaignWork {
-  readonly asked: CampaignAsked;
+  readonly requested: RequestedCampaign;
   readonly assignment: CampaignAssignment;
 }
 
@@ -91,7 +91,7 @@ parentPort?.on('message', (sent: CampaignWork) => {
   });
 });
 
-async function work({ asked, assignment }: CampaignWork): Promise<void> {
+async function work({ requested, assignment }: CampaignWork): Promise<void> {
   if (assignment.kind === 'keep') {
     const { keepSmallest } = await import('../store/keep-smallest.ts');
     const { problem, failures, lost } = await keepSmallest(assignment.plan, assignment.directory);
@@ -99,8 +99,8 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
     else post({ kind: 'broke', message: problem ?? messageOf(lost?.problem) });
     return;
   }
-  const campaign = JSON.stringify(asked);
-  const drawing = draws.get(campaign) ?? drawFor(asked);
+  const campaign = JSON.stringify(requested);
+  const drawing = draws.get(campaign) ?? drawFor(requested);
   draws.set(campaign, drawing);
   const draw = withProposed(await drawing, assignment.plans);
   if (assignment.kind === 'probe') {
@@ -125,17 +125,17 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
   const logs: Record<number, string> = {};
   const { seeds, sliceMs, accept } = assignment;
   const options = {
-    hasFeedback: asked.feedback !== undefined,
-    measuresFunctions: asked.functionCoverage !== false,
-    isOfLongCampaign: seedCount(asked) >= longCampaignSeeds,
+    hasFeedback: requested.feedback !== undefined,
+    measuresFunctions: requested.functionCoverage !== false,
+    isOfLongCampaign: seedCount(requested) >= longCampaignSeeds,
   };
   for (const seed of seeds) {
-    const isFirst = placeOf(asked, seed) === 0;
+    const isFirst = placeOf(requested, seed) === 0;
     const onActivity = (activity: Activity): void => post({ kind: 'activity', seed, ...activity });
     const stopsAtFirstRace = isFirst ? ('always' as const) : ('if-costly' as const);
     const first = {
       checksExactness: isFirst,
-      openingPlace: placeInOpening(asked, seed),
+      openingPlace: placeInOpening(requested, seed),
       ...(accept?.length === 0 && { stopsAtFirstRace }),
     };
     // A result that waits in a queue for a resumed campaign must bring its plan along.

@@ -22,7 +22,7 @@ export async function drawAndRunPlans(
   monitor.reportProgress();
   const search: HandOutOptions = {
     workers,
-    seeds: seedsOf(options.asked, state.restoredSeeds),
+    seeds: seedsOf(options.requested, state.restoredSeeds),
     proposals,
     mayGoOn: monitor.mayStartRuns,
     hurry: monitor.stopWaiting,
@@ -37,7 +37,7 @@ export async function drawAndRunPlans(
   });
   suspects.setPending(workers.pendingSuspects());
   if (monitor.stopWaiting.aborted) workers.abandon?.();
-  await writeErrors.attempt(() => sortSeedResults(options.directory, options.asked));
+  await writeErrors.attempt(() => sortSeedResults(options.directory, options.requested));
   state.functions = await Promise.all(tally.functions().map(programCoverage));
 }
 
@@ -45,7 +45,7 @@ export async function drawAndRunPlans(
 function batchSize({ options, tally }: CampaignState): Pick<HandOutOptions, 'batch' | 'sliceMs'> {
   const { farm } = options;
   if (farm === undefined) return { sliceMs };
-  const seedsToRun = seedCount(options.asked) - tally.runs();
+  const seedsToRun = seedCount(options.requested) - tally.runs();
   return { batch: (handedOut) => farm.batch(seedsToRun - handedOut) };
 }
 

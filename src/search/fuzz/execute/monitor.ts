@@ -35,10 +35,10 @@ export interface Monitor {
 export function monitorCampaign(state: CampaignState, shrink: (failure: string) => Promise<void>): Monitor {
   const { options, tally, workers, onProgress, signal } = state;
   const { farm } = options;
-  const total = seedCount(options.asked);
+  const total = seedCount(options.requested);
   const isHopeless = brokenRunWatch(state);
   const reportAdvice = firstAdvice(onProgress);
-  const reportWarnings = firstWarnings(options.asked, onProgress);
+  const reportWarnings = firstWarnings(options.requested, onProgress);
   const simulated = { events: 0, virtualMs: 0 };
   let hasEnoughRuns = false;
 

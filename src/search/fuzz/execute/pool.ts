@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import { messageOf, RunError } from '../../../core/errors.ts';
 import { modulePath } from '../../../core/package.ts';
 import { isRealMemoryShort, MiB } from '../../../core/real-memory.ts';
-import type { CampaignAsked, FarmRecord } from '../../../store/campaign.ts';
+import type { RequestedCampaign, FarmRecord } from '../../../store/campaign.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
 import type { CampaignAssignment, CampaignMessage, CampaignWork } from './campaign-worker.ts';
 import type { ShrunkSeed } from './work.ts';
@@ -28,9 +28,14 @@ export interface Pool {
 export const resourceLimits = { maxYoungGenerationSizeMb: 128 };
 const workerFile = modulePath(import.meta.url, './campaign-thread');
 
-export function pool(asked: CampaignAsked, jobs: number): Pool {
+export function pool(requested: RequestedCampaign, jobs: number): Pool {
   const { assign, abandon, end } = threads(jobs);
-  return { assign: (assignment, onReport) => assign(asked, assignment, onReport), places: () => jobs, abandon, end };
+  return {
+    assign: (assignment, onReport) => assign(requested, assignment, onReport),
+    places: () => jobs,
+    abandon,
+    end,
+  };
 }
 
 /** The most CPU time that one thread works alone. */
@@ -135,7 +140,10 @@ export function threads(jobs: number, timeoutMs = defaultTimeoutMs) {
   };
 
   return {
-    async assign(asked: CampaignAsked, ...[assignment, onReport]: Parameters<Pool['assign']>): Promise<Outcome> {
+    async assign(
+      requested: RequestedCampaign,
+      ...[assignment, onReport]: Parameters<Pool['assign']>
+    ): Promise<Outcome> {
       const worker = await take();
       const { promise, resolve, reject } = Promise.withResolvers<Outcome>();
       const silentMs = timeoutMs + (assignment.kind === 'shrink' ? assignment.budgetMs : 0);
@@ -163,7 +171,7 @@ export function threads(jobs: number, timeoutMs = defaultTimeoutMs) {
       const onExit = (code: number): void =>
         fail(new RunError(ended ? 'the campaign was ended' : `it ended its thread (exit code ${code})`));
       worker.on('message', onMessage).on('error', onError).on('exit', onExit);
-      worker.postMessage({ asked, assignment } satisfies CampaignWork);
+      worker.postMessage({ requested, assignment } satisfies CampaignWork);
       try {
         return await promise;
       } finally {

@@ -61,11 +61,11 @@ export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: P
   };
 
   const answers = makeAnswers(stamp);
-  const asked = new Map<Operation['process'], Operation>();
+  const calls = new Map<Operation['process'], Operation>();
   const onClient = (operation: Operation): void => {
     const { process, type } = operation;
-    if (type === 'invoke') asked.set(process, operation);
-    writeLine(`p${process}`, type === 'invoke' ? '?' : '.', clientText(asked.get(process) ?? operation, operation));
+    if (type === 'invoke') calls.set(process, operation);
+    writeLine(`p${process}`, type === 'invoke' ? '?' : '.', clientText(calls.get(process) ?? operation, operation));
   };
   const onFault = ({ f, value }: Operation): void => {
     if (f === 'heal') {
@@ -186,14 +186,14 @@ function makeQuotes() {
 /** Collects each response as a line at the time of its request, when its latency is drawn. */
 function makeAnswers(stamp: (who: NodeId) => Stamp) {
   const questions: Line[] = [];
-  const askedAtMs = new Map<string, number>();
+  const invokedAtMs = new Map<string, number>();
   return {
     questions,
     event({ node, kind, name, detail }: NodeEvent, nowMs: number): void {
       const line = `${name} ${node}`;
-      if (kind === 'request') askedAtMs.set(line, nowMs - Number(fieldsOf(detail)['latencyMs'] ?? 0));
+      if (kind === 'request') invokedAtMs.set(line, nowMs - Number(fieldsOf(detail)['latencyMs'] ?? 0));
       const text = kind === 'reply' ? answerText(name, detail) : null;
-      const atMs = askedAtMs.get(line);
+      const atMs = invokedAtMs.get(line);
       if (text !== null && atMs !== undefined) questions.push({ who: node, ...stamp(node), atMs, kind: '.', text });
     },
   };

@@ -4,7 +4,7 @@ import type { Fields } from '../../../core/checks.ts';
 import { withoutCause } from '../../../core/subclass.ts';
 import { isOfClassAnywhere } from '../../../store/failures.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
-import type { CampaignAsked } from '../../../store/campaign.ts';
+import type { RequestedCampaign } from '../../../store/campaign.ts';
 import type { Night } from '../../../store/nights.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { simulate } from '../execute/simulate.ts';
@@ -47,13 +47,13 @@ export const variations = 20;
 /** Runs in a process of its own, in the checkout of the baseline. */
 export async function tryAtBaseline(
   request: BaselineRequest,
-  asked: CampaignAsked,
+  requested: RequestedCampaign,
 ): Promise<readonly BaselineResult[]> {
   const endMs = threadCpuMs() + request.budgetMs;
   const results: BaselineResult[] = [];
   for (const schedule of request.schedules) {
     const each: BaselineResult[] = [];
-    for (const plan of await plansOfSchedule(schedule, asked))
+    for (const plan of await plansOfSchedule(schedule, requested))
       if (each.at(-1)?.kind !== 'fails') each.push(await tryPlan(plan, request, endMs - threadCpuMs()));
     results.push(each.findLast(({ kind }) => kind !== 'passes') ?? (each[0] as BaselineResult));
   }

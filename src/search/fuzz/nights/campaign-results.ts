@@ -112,18 +112,21 @@ async function shrink(
 
 async function storedPlanOf(
   seed: number,
-  { asked, proposed = [] }: CampaignRecord,
+  { asked: requested, proposed = [] }: CampaignRecord,
   directory: string,
 ): Promise<RunPlan> {
-  const draw = await drawFor(asked);
+  const draw = await drawFor(requested);
   const file = join(directory, proposedFile(seed));
   return proposed.includes(seed) ? completePlan(await readPlan(file), draw, file) : draw(seed);
 }
 
-export async function triedSitesOf({ asked, sites }: CampaignRecord, directory: string): Promise<readonly number[]> {
+export async function triedSitesOf(
+  { asked: requested, sites }: CampaignRecord,
+  directory: string,
+): Promise<readonly number[]> {
   if (sites === undefined) return [];
   const tried = new Set<number>();
-  await sortSeedResults(directory, asked, (result) => {
+  await sortSeedResults(directory, requested, (result) => {
     for (const id of siteIdsIn(result.sites?.tried)) tried.add(id);
   });
   return [...tried];

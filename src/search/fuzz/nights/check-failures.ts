@@ -104,7 +104,7 @@ export const occurrenceIn = (plan: RunPlan): Occurrence => ({
 });
 
 async function check(state: FailureState, options: CheckOptions, states: FailureState[]): Promise<void> {
-  const { asked, before, revision } = options;
+  const { requested, before, revision } = options;
   const { id, failure, schedule } = state.tracked;
   const hasOccurred = state.occurrences.length > 0;
   const lastSeen = lastSeenIn(before.nights, id);
@@ -119,8 +119,8 @@ async function check(state: FailureState, options: CheckOptions, states: Failure
     ({ tracked, occurrences }) => occurrences.length > 0 && isSameFailure(tracked.failure, failure),
   );
   const results: FixCheck[] = [];
-  for (const plan of await plansOfSchedule(schedule, asked)) {
-    const current = scheduleOf(plan, asked);
+  for (const plan of await plansOfSchedule(schedule, requested)) {
+    const current = scheduleOf(plan, requested);
     const hasOtherSettings = !isDeepStrictEqual(current['settings'], schedule['settings']);
     // A class that names the former setting can't recur, so more variations would show nothing.
     const isRenamed = ({ tracked }: FailureState): boolean =>
@@ -243,22 +243,22 @@ function whyNotFixed({ valid, isMeasured, isOutOfTime, failing, misses, undecide
   return `${counts}, which does not show a fix: ${why}`;
 }
 
-async function measure(state: FailureState, { asked, leftMs, signal, onProgress }: CheckOptions): Promise<void> {
+async function measure(state: FailureState, { requested, leftMs, signal, onProgress }: CheckOptions): Promise<void> {
   const [occurrence] = state.occurrences;
   if (occurrence?.plan === undefined) return;
   const { failure, reason } = occurrence;
   onProgress(`measuring how often variations of "${failure}" fail`);
-  const schedule = scheduleOf({ ...(await occurrence.plan(leftMs() / 2)), found: { failure, reason } }, asked);
+  const schedule = scheduleOf({ ...(await occurrence.plan(leftMs() / 2)), found: { failure, reason } }, requested);
   if (scheduleBytes(schedule) > nightsLimits.scheduleBytes) {
     addEvidence(state, 'its schedule is too long to store: raise --shrink-budget');
     return;
   }
   // The rate has to be that of the plan which later nights restore.
-  const plan = await planOfSchedule(schedule, asked);
+  const plan = await planOfSchedule(schedule, requested);
   const subject = await subjectOf(plan);
   const budgetMs = Math.min(leftMs(), defaultMeasureMs(plan, subject));
   const measured = await measureFailure(plan, subject, failure, { budgetMs, signal });
-  state.tracked = { ...state.tracked, failure, schedule: scheduleOf(measured.plan, asked) };
+  state.tracked = { ...state.tracked, failure, schedule: scheduleOf(measured.plan, requested) };
   if (ratesOf(measured.plan).length === 0)
     addEvidence(state, `none of ${measured.runs} variations failed, so it can't be bisected or shown to be fixed yet`);
 }

@@ -5,7 +5,7 @@
 
 import { shortHash } from '../../../../reports/nights/summary.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
-import type { CampaignAsked } from '../../../store/campaign.ts';
+import type { RequestedCampaign } from '../../../store/campaign.ts';
 import { isNews, isPresent, resultIn, type Night, type Nights } from '../../../store/nights.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { isListed, recordsOf } from '../../shrink/edits.ts';
@@ -25,7 +25,7 @@ import {
 } from './tracking.ts';
 
 export interface CompareOptions {
-  readonly asked: CampaignAsked;
+  readonly requested: RequestedCampaign;
   readonly before: Nights;
   readonly baselines: Baselines;
   /** The CPU time that is left for this failure. */
@@ -93,10 +93,10 @@ export async function compareWithBaseline(
 }
 
 async function trySamples(samples: readonly Sample[], failure: string, night: Night, options: CompareOptions) {
-  const { asked, baselines, leftMs, signal } = options;
+  const { requested, baselines, leftMs, signal } = options;
   const run = (plans: readonly RunPlan[], hasVariations: boolean) =>
     baselines.run(night, {
-      schedules: plans.map((plan) => scheduleOf(plan, asked)),
+      schedules: plans.map((plan) => scheduleOf(plan, requested)),
       failure,
       hasVariations,
       budgetMs: hasVariations ? leftMs() : leftMs() / 3,
@@ -113,7 +113,7 @@ async function trySamples(samples: readonly Sample[], failure: string, night: Ni
   const unexplained = new Set(suspects);
   let doubt: Extract<BaselineResult, { kind: 'unknown' }> | null = null;
   for (const suspect of suspects.slice(0, suspectsMax)) {
-    const shrunk = await planOfSchedule(scheduleOf(await suspect.shrink(leftMs() / 4), asked), asked);
+    const shrunk = await planOfSchedule(scheduleOf(await suspect.shrink(leftMs() / 4), requested), requested);
     const measured = await measureFailure(shrunk, await subjectOf(shrunk), shrunk.found?.failure ?? failure, {
       budgetMs: leftMs() / 3,
       signal,
@@ -158,14 +158,14 @@ function splitOff(
   occurrence: Occurrence,
   measured: RunPlan,
   states: FailureState[],
-  { asked, before }: CompareOptions,
+  { requested, before }: CompareOptions,
 ): FailureState {
   const { failure, reason } = occurrence;
   const plan = { ...measured, found: { failure, reason: measured.found?.reason ?? reason } };
   const added = state.was === 'unknown' ? state : addFailure(states, occurrence, nextNumber(before));
   state.occurrences = state.occurrences.filter((one) => one !== occurrence);
   added.occurrences.unshift({ ...occurrence, ...plan.found, directory: undefined, plan: () => Promise.resolve(plan) });
-  const schedule = scheduleOf(plan, asked);
+  const schedule = scheduleOf(plan, requested);
   if (scheduleBytes(schedule) <= nightsLimits.scheduleBytes) added.tracked = { ...added.tracked, schedule };
   if (state.occurrences.length === 0 && state.recurrence !== undefined) {
     state.occurrences.push(state.recurrence);
@@ -178,7 +178,7 @@ function splitOff(
 export async function whereFailsAs(
   state: FailureState,
   successor: FailureState,
-  { asked, before, baselines, leftMs }: CompareOptions,
+  { requested, before, baselines, leftMs }: CompareOptions,
 ): Promise<string | null> {
   const plan = await successor.occurrences[0]?.plan?.(leftMs() / 2);
   const nights = nightsWith(state, before);
@@ -188,7 +188,7 @@ export async function whereFailsAs(
   if (!(await baselines.hasChangedSince(last, plan))) return null;
   const night = baselines.choose(nights);
   const [result] = await baselines.run(night, {
-    schedules: [scheduleOf(withoutOriginal(plan), asked)],
+    schedules: [scheduleOf(withoutOriginal(plan), requested)],
     failure: state.tracked.failure,
     hasVariations: true,
     budgetMs: leftMs(),

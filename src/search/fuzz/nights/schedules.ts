@@ -11,7 +11,7 @@ import { canonical } from '../../../core/json.ts';
 import { checkPlan } from '../../../runner/replay/replay.ts';
 import { loadAnySystem } from '../../../runner/resolve/extensions.ts';
 import { isModulePath } from '../../../runner/resolve/module-path.ts';
-import type { CampaignAsked } from '../../../store/campaign.ts';
+import type { RequestedCampaign } from '../../../store/campaign.ts';
 import { originalFields, type RunPlan } from '../../../store/plan.ts';
 import { withFaultModules } from '../../../store/proposed-plan.ts';
 import { planFrom } from '../../../store/read-plan.ts';
@@ -26,12 +26,12 @@ const storedFields: readonly string[] = [
 const storedPart = (plan: object): Fields =>
   Object.fromEntries(Object.entries(plan).filter(([name]) => storedFields.includes(name)));
 
-export function scheduleOf(plan: RunPlan, asked: CampaignAsked): Fields {
+export function scheduleOf(plan: RunPlan, requested: RequestedCampaign): Fields {
   return storedPart({
     ...plan,
     workload: isModulePath(plan.workload) ? null : plan.workload,
     settings: Object.fromEntries(
-      Object.entries(plan.settings).filter(([name]) => !Object.hasOwn(asked.settings, name)),
+      Object.entries(plan.settings).filter(([name]) => !Object.hasOwn(requested.settings, name)),
     ),
     course: withFaultModules(plan.course, []),
   });
@@ -39,27 +39,27 @@ export function scheduleOf(plan: RunPlan, asked: CampaignAsked): Fields {
 
 const source = 'its schedule';
 
-function readSchedule(schedule: Fields, asked: CampaignAsked): RunPlan {
-  const { system, mutant } = asked;
+function readSchedule(schedule: Fields, requested: RequestedCampaign): RunPlan {
+  const { system, mutant } = requested;
   const { workload: name } = schedule;
-  const workload = typeof name === 'string' && !isModulePath(name) ? name : asked.workload;
+  const workload = typeof name === 'string' && !isModulePath(name) ? name : requested.workload;
   return planFrom({ ...storedPart(schedule), system, mutant, workload }, source);
 }
 
 /** Throws a UsageError if the schedule is invalid, or no longer fits the system. */
-export async function planOfSchedule(schedule: Fields, asked: CampaignAsked): Promise<RunPlan> {
-  const { system } = asked;
-  const stored = readSchedule(schedule, asked);
+export async function planOfSchedule(schedule: Fields, requested: RequestedCampaign): Promise<RunPlan> {
+  const { system } = requested;
+  const stored = readSchedule(schedule, requested);
   const definition = (await loadAnySystem(system)).system;
   const drawn: Settings = { ...stored.scenario?.settings, ...stored.settings };
   for (const [setting, value] of Object.entries(drawn)) {
-    if (!Object.hasOwn(asked.settings, setting) && !isDeclared(definition, setting, value))
+    if (!Object.hasOwn(requested.settings, setting) && !isDeclared(definition, setting, value))
       throw new UsageError(`the definition has no variation ${setting}=${JSON.stringify(value)}`);
   }
   const plan = {
     ...stored,
-    settings: { ...stored.settings, ...asked.settings },
-    course: withFaultModules(stored.course, asked.faults?.filter(isModulePath) ?? []),
+    settings: { ...stored.settings, ...requested.settings },
+    course: withFaultModules(stored.course, requested.faults?.filter(isModulePath) ?? []),
   };
   await checkPlan(plan, source);
   await checkOriginal(plan, source, { system });
@@ -73,14 +73,14 @@ const replacementsMax = 24;
  * The plans that a schedule of another commit may stand for, at least one. A setting or value that the definition lacks may
  * have been renamed, so each declared one takes its place in turn. Throws as `planOfSchedule` does.
  */
-export async function plansOfSchedule(schedule: Fields, asked: CampaignAsked): Promise<readonly RunPlan[]> {
-  const stored = readSchedule(schedule, asked);
-  const { system } = await loadAnySystem(asked.system);
+export async function plansOfSchedule(schedule: Fields, requested: RequestedCampaign): Promise<readonly RunPlan[]> {
+  const stored = readSchedule(schedule, requested);
+  const { system } = await loadAnySystem(requested.system);
   const isValid = ([name, value]: readonly [string, Json]): boolean =>
-    Object.hasOwn(asked.settings, name) || isDeclared(system, name, value);
+    Object.hasOwn(requested.settings, name) || isDeclared(system, name, value);
   const validPart = (settings: Settings): Settings => Object.fromEntries(Object.entries(settings).filter(isValid));
   const { scenario } = stored;
-  const used = { ...scenario?.settings, ...stored.settings, ...asked.settings };
+  const used = { ...scenario?.settings, ...stored.settings, ...requested.settings };
   const unused = Object.keys(system.variations).filter((name) => !Object.hasOwn(used, name));
   let candidates: readonly Settings[] = [validPart(stored.settings)];
   for (const [name, value] of Object.entries(stored.settings).filter((entry) => !isValid(entry))) {
@@ -97,7 +97,7 @@ export async function plansOfSchedule(schedule: Fields, asked: CampaignAsked): P
   const measured = withRates(edited, ratesOf(stored), stored.measured?.calls);
   const plans: RunPlan[] = [];
   for (const settings of candidates)
-    plans.push(await planOfSchedule(scheduleOf({ ...measured, settings }, asked), asked));
+    plans.push(await planOfSchedule(scheduleOf({ ...measured, settings }, requested), requested));
   return plans;
 }
 

@@ -2,7 +2,7 @@
 
 import { hasLayer } from '../../../runner/plan/policy.ts';
 import { isServerCluster } from '../../../runner/resolve/abilities.ts';
-import type { CampaignAsked } from '../../../store/campaign.ts';
+import type { RequestedCampaign } from '../../../store/campaign.ts';
 import { drawSetup, type SwarmOptions } from './draw-setup.ts';
 import { emptyPairs } from './empty-pairs.ts';
 import { feedback } from './feedback.ts';
@@ -20,15 +20,17 @@ import { livenessChecks } from '../../../runner/check/check-run.ts';
 type IsAccepted = (failure: string) => boolean;
 
 export async function learningStrategies(
-  asked: CampaignAsked,
+  requested: RequestedCampaign,
   draw: Draw,
   isAccepted?: IsAccepted,
   earlierSites?: readonly number[],
   accept: readonly Acceptance[] = [],
 ): Promise<readonly LearningStrategy[]> {
-  const options = await swarmOptionsOf(asked);
+  const options = await swarmOptionsOf(requested);
   const strategies =
-    asked.feedback === undefined ? strategiesFor(options, draw, isAccepted, earlierSites) : [feedback(options, draw)];
+    requested.feedback === undefined
+      ? strategiesFor(options, draw, isAccepted, earlierSites)
+      : [feedback(options, draw)];
   return [...strategies, ...pastAccepted(options, draw, accept)];
 }
 

@@ -6,7 +6,7 @@
 
 import { UsageError } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import { placeOf, type CampaignAsked } from '../../../store/campaign.ts';
+import { placeOf, type RequestedCampaign } from '../../../store/campaign.ts';
 import { avoidedBy, completePlan, proposedPart, type ProposedPlan } from '../../../store/proposed-plan.ts';
 import type { Milestone, SeedResult } from '../../../store/seed-results.ts';
 import { applyStrategies, type Draw, type LearningStrategy } from './strategy.ts';
@@ -34,7 +34,11 @@ export interface Proposals {
 }
 
 /** Without strategies, every seed is ready at once and keeps the plan that it draws. */
-export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly LearningStrategy[]): Proposals {
+export function proposals(
+  requested: RequestedCampaign,
+  draw: Draw,
+  strategies: readonly LearningStrategy[],
+): Proposals {
   const windowAt = strategies.some(({ isUrgent }) => isUrgent === true) ? urgentWindow : usualWindow;
   const seenBy = (place: number): number => Math.max(0, place + 1 - windowAt(place));
   /** Results that are not observed yet, by place. */
@@ -50,10 +54,10 @@ export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly
   const seedsThatSee =
     ({ seed }: SeedResult) =>
     (count: number): readonly number[] => {
-      const place = placeOf(asked, seed);
+      const place = placeOf(requested, seed);
       let lag = 1;
       while (seenBy(place + lag) <= place) lag++;
-      return Array.from({ length: count }, (_, i) => seed + (lag + i) * (asked.shard?.of ?? 1));
+      return Array.from({ length: count }, (_, i) => seed + (lag + i) * (requested.shard?.of ?? 1));
     };
 
   /** Returns whether all results that the next proposal depends on are observed. */
@@ -69,7 +73,7 @@ export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly
   /** Keeps only what is needed later: the milestones that may be new, and the plan if it may be varied or shrunk. */
   const add = (arrived: SeedResult, proposed: ProposedPlan | undefined): SeedResult => {
     const { plan: _plan, milestones: all = [], ...rest } = arrived;
-    const place = placeOf(asked, arrived.seed);
+    const place = placeOf(requested, arrived.seed);
     const fresh = all.filter(([id]) => (firstAt.get(id) ?? place) >= seenBy(place));
     for (const [id] of fresh) firstAt.set(id, Math.min(place, firstAt.get(id) ?? place));
     const isNotable = arrived.failures.length > 0 || arrived.unknown !== null;

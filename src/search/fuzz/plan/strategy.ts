@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Json, Settings } from '../../../definitions/protocol.ts';
 import { UsageError } from '../../../core/errors.ts';
-import type { CampaignAsked } from '../../../store/campaign.ts';
+import type { RequestedCampaign } from '../../../store/campaign.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { completePlan, type ProposedPlans } from '../../../store/proposed-plan.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
@@ -38,15 +38,15 @@ export const openVariations = ({ system, settings = {} }: SwarmOptions): Variati
   Object.fromEntries(Object.entries(system.variations).filter(([name]) => !Object.hasOwn(settings, name)));
 
 /** Loads the modules that the options of a campaign name. */
-export async function swarmOptionsOf(asked: CampaignAsked): Promise<SwarmOptions> {
-  const { system, module } = await loadSimulated(asked.system, asked.settings);
-  const { workload, faults } = asked;
+export async function swarmOptionsOf(requested: RequestedCampaign): Promise<SwarmOptions> {
+  const { system, module } = await loadSimulated(requested.system, requested.settings);
+  const { workload, faults } = requested;
   return {
-    ...asked,
-    policy: withChanges(campaignPolicy, asked.policy ?? {}),
-    systemArgument: asked.system,
+    ...requested,
+    policy: withChanges(campaignPolicy, requested.policy ?? {}),
+    systemArgument: requested.system,
     system,
-    ...(await buildForCampaign({ system, module }, asked)),
+    ...(await buildForCampaign({ system, module }, requested)),
     workload: workload === null ? null : { argument: workload, workload: await loadWorkload(workload, system) },
     faults: faults === null ? null : await chooseFaults(faults, system),
   };
@@ -57,8 +57,8 @@ export const applyStrategies = (strategies: readonly LearningStrategy[], seed: n
   strategies.reduce<RunPlan | undefined>((plan, strategy) => strategy.next(seed, plan) ?? plan, undefined);
 
 /** The plans that the seed alone determines. */
-export async function drawFor(asked: CampaignAsked): Promise<Draw> {
-  const options = await swarmOptionsOf(asked);
+export async function drawFor(requested: RequestedCampaign): Promise<Draw> {
+  const options = await swarmOptionsOf(requested);
   const open = new Map(Object.entries(openVariations(options)));
   return (seed, variations = {}) => {
     // A setting may name a program, and a proposed plan may come from anywhere.

@@ -21,7 +21,7 @@ import { requireInjectable } from '../../../runner/resolve/fault-selection.ts';
 import { checkRequired } from '../../../store/required-checks.ts';
 import type { Acceptance } from '../../../store/acceptance.ts';
 import type { Omission } from '../../../store/plan.ts';
-import { seedCount, type CampaignAsked, type PolicyChanges, type Shard } from '../../../store/campaign.ts';
+import { seedCount, type RequestedCampaign, type PolicyChanges, type Shard } from '../../../store/campaign.ts';
 import type { Workload } from '../../../workloads/workload.ts';
 import { testsWorkload } from '../../../core/tests-workload.ts';
 import { isServerCluster, abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
@@ -117,7 +117,7 @@ export async function resolveFuzz(options: FuzzOptions) {
   const here = settingsHere(system, settings);
   const few = nodes === null ? null : tooFewNodes(system, nodes);
   const warnings = [...(few === null ? [] : [few]), ...lacksHere(system, here), ...ineffectiveOptions(options, system)];
-  const asked: CampaignAsked = {
+  const requested: RequestedCampaign = {
     system: options.system,
     ...(await moduleRecords({ system: options.system, workload, faults: chosen ?? [] })),
     mutant,
@@ -139,10 +139,10 @@ export async function resolveFuzz(options: FuzzOptions) {
     lastSeed,
     ...shard,
   };
-  await buildForCampaign(loaded, asked);
+  await buildForCampaign(loaded, requested);
   const shrinkBudgetS = fuzzDefaults[isServerCluster(system, nodes) ? 'clusterShrinkBudgetS' : 'shrinkBudgetS'];
   return {
-    asked,
+    requested,
     jobs: options.jobs ?? availableParallelism(),
     budgetMs: options.budget === undefined ? null : parseDuration(options.budget),
     failFast: options.failFast ?? false,
@@ -166,15 +166,15 @@ function* ineffectiveOptions({ feedback, trials }: FuzzOptions, system: Definiti
 
 /** Names and paths for the record. Throws a UsageError for a fault that the simulator can't do. */
 async function faultsOf(
-  asked: readonly string[],
+  requested: readonly string[],
   system: Definition,
   workload: Workload,
   nodes: number | null,
 ): Promise<readonly string[]> {
-  const { kinds, modules } = await chooseFaults(asked, system, workload);
+  const { kinds, modules } = await chooseFaults(requested, system, workload);
   const most = nodeNames(system, nodes ?? Math.max(nodesMost, ...(system.sizes ?? [])));
   const machines = [...most, ...machinesWithoutClients(system, {})];
-  if (asked[0] !== 'all')
+  if (requested[0] !== 'all')
     requireInjectable(kinds, { kind: 'sim', machines, capabilities: simulatedCapabilities(system) });
   return kinds.map(({ name }) => modules[name] ?? name);
 }

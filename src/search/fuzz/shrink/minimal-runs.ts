@@ -47,7 +47,7 @@ export function minimalRuns(state: CampaignState): (failure: string) => Promise<
   /** Returns the problem, or null on success. */
   async function shrinkAndStore(failure: string, budgetMs: number): Promise<string | null> {
     const runs = tally.failed(failure);
-    const failing = { asked: options.asked, failure, runs, workers, budgetMs };
+    const failing = { requested: options.requested, failure, runs, workers, budgetMs };
     const onShrinking = (seed: number, progress: ShrinkProgress): void =>
       onProgress({ kind: 'shrinking', failure, seed, progress });
     const known = shared.get(failure);

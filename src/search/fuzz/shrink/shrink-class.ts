@@ -4,7 +4,7 @@ import { messageOf } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { loadSimulated } from '../../../runner/resolve/extensions.ts';
 import { isServerCluster } from '../../../runner/resolve/abilities.ts';
-import type { CampaignAsked, Smallest } from '../../../store/campaign.ts';
+import type { RequestedCampaign, Smallest } from '../../../store/campaign.ts';
 import { describeHolds } from './name-holds.ts';
 import type { Outcome, Pool } from '../execute/pool.ts';
 import type { ShrinkProgress } from '../../shrink/shrinker.ts';
@@ -26,7 +26,7 @@ const fewFaults = 5;
 const worthwhileMs = 500;
 
 export interface ShrinkClassOptions {
-  readonly asked: CampaignAsked;
+  readonly requested: RequestedCampaign;
   readonly failure: string;
   /** The runs with this failure. */
   readonly runs: readonly FailedRun[];
@@ -40,8 +40,11 @@ export interface ShrinkClassOptions {
 export async function shrinkClass(options: ShrinkClassOptions, signal: AbortSignal): Promise<Shrinking> {
   const { failure, workers, budgetMs, onProgress } = options;
   const seeds = await chosen(options);
-  const { asked } = options;
-  const isCluster = isServerCluster((await loadSimulated(asked.system, asked.settings)).system, asked.nodes);
+  const { requested } = options;
+  const isCluster = isServerCluster(
+    (await loadSimulated(requested.system, requested.settings)).system,
+    requested.nodes,
+  );
   let leftMs = budgetMs;
   let soFar: Outcome | null = null;
   const aborted = new Promise<Outcome | null>((resolve) =>
@@ -82,8 +85,8 @@ export async function shrinkClass(options: ShrinkClassOptions, signal: AbortSign
   return best === null ? { shrunk: null, why } : { shrunk: best };
 }
 
-async function chosen({ asked, runs }: ShrinkClassOptions): Promise<readonly number[]> {
-  const draw = await drawFor(asked);
+async function chosen({ requested, runs }: ShrinkClassOptions): Promise<readonly number[]> {
+  const draw = await drawFor(requested);
   const isUnusual = (seed: number): number => ((draw(seed).simulator.buggify?.live ?? 0) > 0 ? 1 : 0);
   return runs
     .map((run) => ({ ...run, unusual: isUnusual(run.plan?.seed ?? run.seed) }))

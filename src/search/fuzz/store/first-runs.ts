@@ -22,7 +22,7 @@ export async function storeFirstRuns(state: CampaignState): Promise<void> {
   const classes = await classesToStore(state);
   const aborted = new Promise<null>((resolve) => signal.addEventListener('abort', () => resolve(null), { once: true }));
   for (const { failure, reason, seeds } of classes) {
-    const [seed = options.asked.firstSeed] = seeds;
+    const [seed = options.requested.firstSeed] = seeds;
     const folder = `failures/seed-${seed}`;
     const isStored = (): boolean => existsSync(runFile(join(options.directory, folder), 'report'));
     // A run from an earlier session stays, since the program may have changed.
@@ -51,7 +51,7 @@ async function storeSchedule(plan: RunPlan, directory: string): Promise<void> {
 /** A shrunk run stands for its class, except for a cluster of servers, whose shrinking may arrive at another bug. */
 async function classesToStore(state: CampaignState): Promise<readonly FailureClass[]> {
   const unaccepted = recordOf(state).failures.filter(({ accepted }) => accepted === undefined);
-  const { system, settings, nodes } = state.options.asked;
+  const { system, settings, nodes } = state.options.requested;
   if (isServerCluster((await loadSimulated(system, settings)).system, nodes)) return unaccepted;
   // With `--fail-fast`, the user waits for one report.
   if (state.options.failFast && unaccepted.some(({ smallest }) => smallest !== null)) return [];

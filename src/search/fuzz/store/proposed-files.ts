@@ -12,7 +12,7 @@ import { recordOf } from './record.ts';
 
 export async function writeProposed(state: CampaignState): Promise<void> {
   const { directory } = state.options;
-  const { modules } = state.options.asked;
+  const { modules } = state.options.requested;
   const { proposed: seeds = [] } = recordOf(state);
   if (seeds.length === 0) return;
   const folder = dirname(join(directory, proposedFile(0)));

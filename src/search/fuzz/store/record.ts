@@ -16,7 +16,7 @@ export function recordOf({
   suspects,
   proposals,
 }: CampaignState): CampaignRecord {
-  const record = { ...tally.record(options.asked, shrunk, code), ...(functions.length > 0 && { functions }) };
+  const record = { ...tally.record(options.requested, shrunk, code), ...(functions.length > 0 && { functions }) };
   const failures = options.probesCauses ? record.failures : record.failures.map((one) => notingProbes(one, tally));
   return withProposedSeeds(suspects.addTo({ ...record, failures }), proposals);
 }

@@ -92,10 +92,10 @@ class Channel {
       address.startsWith('127.') ? port !== 53 : process.find(address),
     );
     if (isReverse && own.length > 0 && isIP(name) === 6) process.refuse('asking a name server for an address of IPv6');
-    const [type, asked] = isReverse
+    const [type, queried] = isReverse
       ? ['PTR', `${name.split('.').toReversed().join('.')}.in-addr.arpa`]
       : [call.slice('query'.length).toUpperCase(), name];
-    this.#open.set(request, own.length === 0 ? done : askServers(own, type, asked, this.#retryOptions, done));
+    this.#open.set(request, own.length === 0 ? done : askServers(own, type, queried, this.#retryOptions, done));
     if (own.length === 0) process.awaits(takesUs, 'lookup', () => done(defaultResult(process, call, name)));
     return 0;
   }

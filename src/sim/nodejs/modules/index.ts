@@ -178,8 +178,8 @@ function make(name: string, process: Process): object {
 }
 
 /** One of Node's modules, by its name with or without `node:`. */
-export function builtinOf(process: Process, asked: string): unknown {
-  const name = asked.replace(/^node:/, '');
+export function builtinOf(process: Process, specifier: string): unknown {
+  const name = specifier.replace(/^node:/, '');
   if (name === 'process') return process.self;
   if (name === 'console') return consoleOf(process);
   return process.own(`node:${name}`, () => make(name, process));

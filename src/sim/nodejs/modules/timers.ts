@@ -24,8 +24,8 @@ const oddities = [
   { is: (ms: number) => Number.isNaN(ms), problem: 'is not a number', name: 'NaN', isOnce: true },
 ] as const;
 
-function milliseconds(process: Process, asked: unknown): number {
-  const ms = asked === undefined ? 1 : Number(asked);
+function milliseconds(process: Process, delay: unknown): number {
+  const ms = delay === undefined ? 1 : Number(delay);
   if (ms >= 1 && ms <= longestMs) return ms;
   const oddity = oddities.find(({ is }) => is(ms));
   if (oddity === undefined) return 1;

@@ -82,7 +82,7 @@ export class TcpSocket implements Connection {
   readonly #faults: ConnectionFaults | null;
   /** How often this end has begun to respond, and whether it has received anything since. */
   #responses = 0;
-  #isAsked = true;
+  #hasRequest = true;
   /** How many faults at this end drop the packets of both directions. */
   #blackholes = 0;
   #handler: SocketHandler | null = null;
@@ -298,8 +298,8 @@ export class TcpSocket implements Connection {
       return true;
     }
     this.#countStep(messages);
-    if (this.#isAsked) this.#responses++;
-    this.#isAsked = false;
+    if (this.#hasRequest) this.#responses++;
+    this.#hasRequest = false;
     // Bytes that wait for room must go first, so a write behind them is spared.
     const fault =
       this.#overflow.length > 0 ? null : this.#faults?.atWrite(chunk.length, this.#isServer ? this.#responses : null);
@@ -528,7 +528,7 @@ export class TcpSocket implements Connection {
 
   #receive(chunk: Buffer, messages: readonly TracedMessage[]): void {
     this.#traceArrival(messages);
-    this.#isAsked = true;
+    this.#hasRequest = true;
     if (this.#isClosed || this.#isAborted) this.#sendReset();
     else if (this.#error === null) this.#receiveQueue.push(chunk);
   }

@@ -89,7 +89,7 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
       // A merge repeats nothing, so that run has no verdict.
       const merged = tally([], [], accept);
       merged.add(JSON.parse(readFileSync(join(directory, 'results.jsonl'), 'utf8')) as SeedResult);
-      expect(merged.record(resolved.asked, { smallest: new Map(), problems: new Map() }, '')).toMatchObject({
+      expect(merged.record(resolved.requested, { smallest: new Map(), problems: new Map() }, '')).toMatchObject({
         judged: 0,
         undecided: [{ reason: expect.stringContaining('accepted since') as string }],
       });
@@ -137,11 +137,11 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     async () => {
       const plan = await planFor('late', 7);
       const result = await runSeed(() => plan, 1);
-      const { asked } = await resolveFuzz({ system: secret });
+      const { requested } = await resolveFuzz({ system: secret });
       const recordWith = (accept: readonly Acceptance[]) => {
         const sum = tally([], [], accept);
         sum.add({ ...result, unknown: null });
-        return sum.record(asked, { smallest: new Map(), problems: new Map() }, '');
+        return sum.record(requested, { smallest: new Map(), problems: new Map() }, '');
       };
       const record = recordWith([]);
       expect(answerOf(record)).toBe('unknown');

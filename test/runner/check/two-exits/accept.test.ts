@@ -39,7 +39,11 @@ it.each([
   const { plan } = (await prepareTest(asked)).next(0);
   const sum = tally([], [], accept);
   sum.add(await runSeed(() => plan, 1));
-  const record = sum.record((await resolveFuzz({ system })).asked, { smallest: new Map(), problems: new Map() }, '');
+  const record = sum.record(
+    (await resolveFuzz({ system })).requested,
+    { smallest: new Map(), problems: new Map() },
+    '',
+  );
   expect(record.failures.map((one) => [one.failure, one.accepted !== undefined])).toEqual([[failure, isAccepted]]);
   expect([record.failed === 0, record.unmatched === undefined]).toEqual([isAccepted, isAccepted]);
 });

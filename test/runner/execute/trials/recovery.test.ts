@@ -11,7 +11,7 @@ import { drawFor } from '../../../../src/search/fuzz/execute/work.ts';
 import { trialsOf, type RunPlan, type Trials } from '../../../../src/store/plan.ts';
 
 const system = resolve(import.meta.dirname, 'greeter.clew.ts');
-const drawOf = async (options: Partial<FuzzOptions>) => drawFor((await resolveFuzz({ system, ...options })).asked);
+const drawOf = async (options: Partial<FuzzOptions>) => drawFor((await resolveFuzz({ system, ...options })).requested);
 const run = async (plan: RunPlan) => simulate(plan, await subjectOf(plan));
 const long = { timeout: 600_000 };
 

@@ -16,7 +16,8 @@ import { planFrom } from '../../../../src/store/read-plan.ts';
 import { planOfProfile } from '../../../search/fuzz/plans.ts';
 
 const system = resolve(import.meta.dirname, 'parcels.clew.ts');
-const drawOf = async (options: Partial<FuzzOptions> = {}) => drawFor((await resolveFuzz({ system, ...options })).asked);
+const drawOf = async (options: Partial<FuzzOptions> = {}) =>
+  drawFor((await resolveFuzz({ system, ...options })).requested);
 const run = async (plan: RunPlan) => simulate(plan, await subjectOf(plan));
 const stored = (plan: RunPlan): RunPlan => planFrom(JSON.parse(JSON.stringify(plan)), 'schedule.json');
 const seeds = [1, 2, 3, 4, 5];

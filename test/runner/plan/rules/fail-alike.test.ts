@@ -30,7 +30,7 @@ const testPlan = async (options: TestOptions): Promise<RunPlan> =>
 
 /** Three kinds of test, and each run profile that applies. */
 async function plansOfEachKind(target: Target): Promise<Readonly<Record<string, RunPlan>>> {
-  const setup = drawSetup(await swarmOptionsOf((await resolveFuzz(target)).asked), 1);
+  const setup = drawSetup(await swarmOptionsOf((await resolveFuzz(target)).requested), 1);
   const drawn = Object.entries(profiles)
     .filter(([, profile]) => profile.appliesTo(setup))
     .map(([name, profile]) => [name, profile.draw(setup, true)] as const);

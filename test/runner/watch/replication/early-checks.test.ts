@@ -24,8 +24,8 @@ const classesOf = ({ failures }: Outcome) => failures.map(classOf);
 /** A run that plays only this scenario, twice. */
 async function planOf(scenario: string, settings: RunPlan['settings'], profile = 'plainFailovers'): Promise<RunPlan> {
   const policy = { opening: [profile], off: ['swarm', 'network', 'extraSteps', 'conditions'] };
-  const { asked } = await resolveFuzz({ system, settings, faults: ['kill', 'partition', 'membership'] });
-  const plan = (await drawFor({ ...asked, policy }))(1);
+  const { requested } = await resolveFuzz({ system, settings, faults: ['kill', 'partition', 'membership'] });
+  const plan = (await drawFor({ ...requested, policy }))(1);
   const { course } = plan;
   if (course.kind !== 'drawn' || course.scenarios === undefined) throw new Error('the run has no scenarios');
   const scenarios = {

@@ -3,7 +3,12 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { runMatrix, type MatrixProgress, resolveMatrix, type MatrixAsked } from '../../../../src/search/fuzz/matrix.ts';
+import {
+  runMatrix,
+  type MatrixProgress,
+  resolveMatrix,
+  type RequestedMatrix,
+} from '../../../../src/search/fuzz/matrix.ts';
 import type { MatrixRecord } from '../../../../src/store/matrix.ts';
 import { matrixAnswer } from '../../../../reports/campaign/kill-figures.ts';
 
@@ -17,7 +22,7 @@ const file = (name: string): string => resolve(import.meta.dirname, `${name}.ts`
 
 async function matrix(
   name: string,
-  more: Partial<MatrixAsked> = {},
+  more: Partial<RequestedMatrix> = {},
   onProgress: (progress: MatrixProgress) => void = () => undefined,
   signal = new AbortController().signal,
 ): Promise<MatrixRecord> {
@@ -91,7 +96,7 @@ describe('the options of a kill matrix', () => {
     [{ system: 'raft', killBudget: 'soon' }, '--kill-budget soon: expected a time, such as 90s, 10m or 8h'],
     [{ system: 'raft', campaigns: 1001 }, '--campaigns 1001: at most 1000'],
     [{ system: 'rafd' }, 'unknown system "rafd"'],
-  ] satisfies [MatrixAsked, string][])('are rejected if invalid: %o', async (asked, why) => {
+  ] satisfies [RequestedMatrix, string][])('are rejected if invalid: %o', async (asked, why) => {
     await expect(resolveMatrix(asked)).rejects.toThrow(why);
   });
 });

@@ -9,7 +9,7 @@ import { searchSeeds } from '../../../seeds.ts';
 
 async function campaign(seeds: string, forgetfulPerMille?: number): Promise<Campaign> {
   const shrink = forgetfulPerMille === undefined;
-  const { asked, ...how } = await resolveFuzz({
+  const { requested, ...how } = await resolveFuzz({
     system: 'canary',
     seeds,
     nodes: 3,
@@ -19,7 +19,7 @@ async function campaign(seeds: string, forgetfulPerMille?: number): Promise<Camp
   });
   const settings = forgetfulPerMille === undefined ? {} : { forgetfulPerMille };
   const directory = await mkdtemp(join(tmpdir(), 'clew-canary-'));
-  const options = { ...how, asked: { ...asked, settings }, directory, earlier: null };
+  const options = { ...how, requested: { ...requested, settings }, directory, earlier: null };
   return runCampaign(options, () => undefined, new AbortController().signal).finally(() =>
     rm(directory, { recursive: true }),
   );

@@ -14,8 +14,8 @@ interface Judged {
 }
 
 async function run(options: Partial<TestOptions>): Promise<Judged> {
-  const asked: TestOptions = { system: system.name, faults: [], timeLimitS: 10, seed: 1, ...options };
-  const [{ verdicts, history } = { verdicts: {}, history: [] }] = await simulated(asked);
+  const requested: TestOptions = { system: system.name, faults: [], timeLimitS: 10, seed: 1, ...options };
+  const [{ verdicts, history } = { verdicts: {}, history: [] }] = await simulated(requested);
   const valid = Object.values(verdicts).every((verdict) => verdict.valid === true);
   return { valid, judged: (level) => isolation(level).check(history) };
 }

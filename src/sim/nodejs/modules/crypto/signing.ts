@@ -28,10 +28,10 @@ const isSame = (hash: string, other: string): boolean => hashOf(hash).equals(has
 function pss(key: KeyObject, { algorithm, digest }: Signing, { padding, saltLength }: Options): Buffer | null {
   const { hashAlgorithm, mgf1HashAlgorithm, saltLength: least } = key.asymmetricKeyDetails ?? {};
   const hash = algorithm ?? hashAlgorithm ?? 'sha256';
-  const isAsked = padding === constants.RSA_PKCS1_PSS_PADDING;
-  if (padding !== undefined && !isAsked) return null;
+  const isRequested = padding === constants.RSA_PKCS1_PSS_PADDING;
+  if (padding !== undefined && !isRequested) return null;
   if (hashAlgorithm !== undefined && !isSame(hash, hashAlgorithm)) return null;
-  const defaultSalt = isAsked ? constants.RSA_PSS_SALTLEN_MAX_SIGN : (least ?? constants.RSA_PSS_SALTLEN_DIGEST);
+  const defaultSalt = isRequested ? constants.RSA_PSS_SALTLEN_MAX_SIGN : (least ?? constants.RSA_PSS_SALTLEN_DIGEST);
   const salt = saltLength ?? defaultSalt;
   if (least !== undefined && salt !== constants.RSA_PSS_SALTLEN_DIGEST && salt < least) return null;
   return signPss(key, { digest: digest(hash), hash, maskHash: mgf1HashAlgorithm ?? hash, saltLength: salt });

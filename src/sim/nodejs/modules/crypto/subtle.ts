@@ -61,8 +61,8 @@ function madeOr(name: string, given: readonly unknown[], make: () => Uint8Array 
 }
 
 function sign(given: readonly unknown[]): Work {
-  const [asked, key, data] = given;
-  const algorithm = algorithmOf(asked);
+  const [identifier, key, data] = given;
+  const algorithm = algorithmOf(identifier);
   const { name, saltLength } = algorithm;
   return madeOr('sign', given, () => {
     if (!allows(key, algorithm, 'sign', data)) return null;
@@ -74,8 +74,8 @@ function sign(given: readonly unknown[]): Work {
 }
 
 function encrypt(given: readonly unknown[]): Work {
-  const [asked, key, data] = given;
-  const algorithm = algorithmOf(asked);
+  const [identifier, key, data] = given;
+  const algorithm = algorithmOf(identifier);
   return madeOr('encrypt', given, () => {
     if (!allows(key, algorithm, 'encrypt', data)) return null;
     const options = { key: keyObjectOf(key), oaepHash: hashOf(key.algorithm), oaepLabel: algorithm.label };
@@ -87,14 +87,14 @@ function encrypt(given: readonly unknown[]): Work {
 const seedSize = 64;
 
 function wrapKey(given: readonly unknown[]): Work {
-  const [format, key, wrapping, asked] = given as [string, WebKey, WebKey, unknown];
+  const [format, key, wrapping, identifier] = given as [string, WebKey, WebKey, unknown];
   const seed = drawBytes(seedSize);
   return async () => {
     await real('wrapKey', given);
     const exported = await real('exportKey', [format, key]);
     const bytes = format === 'jwk' ? Buffer.from(JSON.stringify(exported)) : Buffer.from(exported as ArrayBuffer);
     const hash = hashOf(wrapping.algorithm);
-    const { label = new Uint8Array() } = algorithmOf(asked);
+    const { label = new Uint8Array() } = algorithmOf(identifier);
     const size = realCrypto.createHash(hash).digest().length;
     const how = { hash, label: new Uint8Array(label), seed: seed.subarray(0, size) };
     return new Uint8Array(encryptOaep(keyObjectOf(wrapping), bytes, how) as Buffer).buffer;
@@ -113,13 +113,13 @@ function pairOf(algorithm: Algorithm): ReturnType<typeof generateKeyPairSync> | 
 
 /** The real method generates a template, whose algorithm and usages the seeded key copies. */
 function generateKey(given: readonly unknown[]): Work {
-  const [asked, ...more] = given;
+  const [identifier, ...more] = given;
   const process = caller();
-  const algorithm = algorithmOf(asked);
+  const algorithm = algorithmOf(identifier);
   const pair = attempt(() => pairOf(algorithm), null);
   const seed = drawBytes(seedSize);
   const { modulusLength = 0 } = algorithm;
-  const quick = modulusLength > 512 ? { ...algorithm, modulusLength: 512 } : asked;
+  const quick = modulusLength > 512 ? { ...algorithm, modulusLength: 512 } : identifier;
   const convert = (own: KeyObject, key: WebKey): WebKey => own.toCryptoKey(key.algorithm, key.extractable, key.usages);
   return async () => {
     const like = await real('generateKey', [quick, ...more]);

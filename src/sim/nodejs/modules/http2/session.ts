@@ -104,8 +104,8 @@ export class Session {
   readonly #carrier: Carrier = {
     send: (frame, sent) => this.#send([frame], sent),
     sendHeaders: (stream, fields, isEnd) => this.#sendHeaders(stream, fields, isEnd),
-    promise: (parent, fields, asked) => {
-      const stream = this.#open(asked);
+    promise: (parent, fields, requested) => {
+      const stream = this.#open(requested);
       if (typeof stream === 'number') return stream;
       stream.hasReceivedEnd = true;
       this.#send(this.#split(types.promise, 0, parent.id(), Buffer.concat([uint32s(stream.id()), encode(fields)])));
@@ -117,21 +117,21 @@ export class Session {
     wantsTrailers: (stream) => void this.#callbacks.trailers.call(stream),
     ownWindow: () => this.#setting(this.#own, 'window'),
   };
-  #add(id: number, asked = 0): Stream {
-    const stream = new Stream(this.#carrier, id, this.#setting(this.#other, 'window'), asked);
+  #add(id: number, requested = 0): Stream {
+    const stream = new Stream(this.#carrier, id, this.#setting(this.#other, 'window'), requested);
     stream.headerBytesMax = this.#setting(this.#own, 'headers');
     this.#streams.set(id, stream);
     return stream;
   }
-  #open(asked: number): Stream | number {
-    return this.#nextId >= 2 ** 31 ? failures.noId : this.#add((this.#nextId += 2) - 2, asked);
+  #open(requested: number): Stream | number {
+    return this.#nextId >= 2 ** 31 ? failures.noId : this.#add((this.#nextId += 2) - 2, requested);
   }
-  request(headers: Packed, asked: number): Stream | number {
-    const stream = this.#open(asked);
+  request(headers: Packed, requested: number): Stream | number {
+    const stream = this.#open(requested);
     if (typeof stream === 'number') return stream;
     const fields = fieldsIn(headers);
     stream.isHead = valueOf(fields, ':method') === 'HEAD';
-    this.#held.set(stream, () => this.#sendHeaders(stream, fields, (asked & options.isEmpty) !== 0));
+    this.#held.set(stream, () => this.#sendHeaders(stream, fields, (requested & options.isEmpty) !== 0));
     this.#release();
     return stream;
   }

@@ -59,16 +59,16 @@ export class Stream extends StreamHandle {
   /** The send window. */
   window: number;
 
-  constructor(carrier: Carrier, id: number, window: number, asked = 0) {
+  constructor(carrier: Carrier, id: number, window: number, requested = 0) {
     super();
     this.#carrier = carrier;
     this.#id = id;
     this.window = window;
-    this.#take(asked);
+    this.#take(requested);
   }
-  #take(asked: number): void {
-    if (asked & options.isEmpty) this.#isWritable = false;
-    if (asked & options.hasTrailers) this.#hasTrailers = true;
+  #take(requested: number): void {
+    if (requested & options.isEmpty) this.#isWritable = false;
+    if (requested & options.hasTrailers) this.#hasTrailers = true;
   }
   /** Runs `action` in the async context of the code that made the request. */
   inContext<Value>(action: () => Value): Value {
@@ -78,8 +78,8 @@ export class Stream extends StreamHandle {
     return this.#id;
   }
 
-  respond(headers: Packed, asked: number): number {
-    this.#take(asked);
+  respond(headers: Packed, requested: number): number {
+    this.#take(requested);
     this.#carrier.sendHeaders(this, fieldsIn(headers), !this.#isWritable);
     return 0;
   }
@@ -92,8 +92,8 @@ export class Stream extends StreamHandle {
     else this.#carrier.send(this.#data(Buffer.alloc(0), true), () => this.ended());
     return 0;
   }
-  pushPromise(headers: Packed, asked: number): Stream | number {
-    return this.isClosed ? failures.closed : this.#carrier.promise(this, fieldsIn(headers), asked);
+  pushPromise(headers: Packed, requested: number): Stream | number {
+    return this.isClosed ? failures.closed : this.#carrier.promise(this, fieldsIn(headers), requested);
   }
   rstStream(code: number): void {
     this.#carrier.flush();

@@ -210,8 +210,8 @@ function noteShared(one: object): undefined {
 
 export function pack(message: unknown, transferred?: Transferred): Parcel {
   if (typeof (transferred ?? {}) !== 'object') throw wrongType('Optional transferList argument must be an iterable');
-  const asked = transferred ?? [];
-  const all = [...(Symbol.iterator in asked ? asked : (asked.transfer ?? []))];
+  const list = transferred ?? [];
+  const all = [...(Symbol.iterator in list ? list : (list.transfer ?? []))];
   if (all.some((one) => (one as { constructor?: { name: string } } | null)?.constructor?.name === 'FileHandle'))
     caller().refuse('sending a FileHandle to another thread');
   const ports = all.filter((one) => one instanceof Port);

@@ -47,16 +47,16 @@ const environmentOf = (process: Process): Map<unknown, unknown> => process.own('
 const counterOf = (process: Process): { last: number } => process.own('last thread', () => ({ last: 0 }));
 
 /** The thread's `argv[1]`, and its main function. */
-function scriptOf(asked: unknown, isText: boolean): readonly [string, Offspring['main']] {
+function scriptOf(script: unknown, isText: boolean): readonly [string, Offspring['main']] {
   const { directory } = caller();
-  if (isText && typeof asked === 'string') return ['[worker eval]', (loader) => runText(loader, directory, asked)];
+  if (isText && typeof script === 'string') return ['[worker eval]', (loader) => runText(loader, directory, script)];
   if (isText)
     throw errorOf('ERR_INVALID_ARG_VALUE', 'options.eval', true, "must be false when 'filename' is not a string");
-  if (asked instanceof URL && asked.protocol === 'data:') {
-    return [asked.href, (loader) => loader.importFrom(join(directory, 'worker.mjs'))(asked.href)];
+  if (script instanceof URL && script.protocol === 'data:') {
+    return [script.href, (loader) => loader.importFrom(join(directory, 'worker.mjs'))(script.href)];
   }
-  const name = asked instanceof URL ? fileURLToPath(asked) : asked;
-  if (typeof name !== 'string') throw errorOf('ERR_INVALID_ARG_TYPE', 'filename', ['string', 'URL'], asked);
+  const name = script instanceof URL ? fileURLToPath(script) : script;
+  if (typeof name !== 'string') throw errorOf('ERR_INVALID_ARG_TYPE', 'filename', ['string', 'URL'], script);
   if (!isAbsolute(name) && !/^\.\.?\//.test(name)) throw errorOf('ERR_WORKER_PATH', name);
   const path = resolve(directory, name);
   return [path, (loader) => loader.runFile(path)];

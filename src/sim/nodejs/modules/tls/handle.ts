@@ -290,8 +290,8 @@ export class TlsHandle extends StreamHandle {
   getALPNNegotiatedProtocol(): string | false {
     return this.#protocol;
   }
-  setVerifyMode(isAsked: boolean, isNeeded: boolean): void {
-    if (isAsked) this.#asks = isNeeded ? 'must have' : 'if there is one';
+  setVerifyMode(isRequested: boolean, isNeeded: boolean): void {
+    if (isRequested) this.#asks = isNeeded ? 'must have' : 'if there is one';
   }
   enableCertCb(): void {
     this.#isChoosing = true;
