@@ -65,11 +65,11 @@ export interface NamespaceTools extends Pick<NodeTablesOptions, 'run' | 'serve'>
 export const faultsOf = (
   table: ReturnType<typeof bridgeTable>,
   inNodes: ReturnType<typeof nodeTables>,
-  can: Pick<Capabilities, PacketCapability>,
+  capabilities: Pick<Capabilities, PacketCapability>,
 ): NetworkFaults => ({
   cut: table.cut,
   async shape(rules) {
-    checkRules(rules, can);
+    checkRules(rules, capabilities);
     await Promise.all([table.shape(rules), inNodes.shape(rules)]);
   },
   async dropped(cause, edges) {

@@ -80,8 +80,8 @@ it('a restore puts back the files that have changed since the copy', async () =>
 
 async function scheduled(asked: Partial<TestOptions>) {
   const options = await resolveOptions({ system: 'etcd', cluster: 'docker', timeLimitS: 200, ...asked });
-  const can = { ...simulatorCapabilities, real: true, damage: true } as const;
-  const { course } = planTest(options, { kind: 'docker', reason: '' }, can, 1).plan;
+  const capabilities = { ...simulatorCapabilities, real: true, damage: true } as const;
+  const { course } = planTest(options, { kind: 'docker', reason: '' }, capabilities, 1).plan;
   return course.kind === 'drawn' ? course.schedule : [];
 }
 

@@ -101,11 +101,11 @@ export async function programProbe({ all, network, stop }: ServerMachines, node:
 }
 
 /** On network namespaces with these features; `home` is where their programs are at home. */
-export async function netnsProbe(can: Features): Promise<PacketProbe & { readonly home: string }> {
+export async function netnsProbe(features: Features): Promise<PacketProbe & { readonly home: string }> {
   let home = '';
   const probe = await packetProbe(async (listener) => {
     const options = { runId: `packets-${process.pid}`, nodes: ['n1', 'n2'], losesPower: false };
-    const machines = await netnsPlatform(options, () => can).open(listener);
+    const machines = await netnsPlatform(options, () => features).open(listener);
     home = dirname(machines.all[0]?.directory ?? '');
     return programProbe(machines, process.execPath);
   });

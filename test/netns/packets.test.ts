@@ -18,9 +18,9 @@ const means: readonly (readonly [string, Features])[] = [
   ['the queue', { ...here, netem: 'left out' }],
 ];
 
-describe.each(means)('packets delayed by %s', (name, can) => {
+describe.each(means)('packets delayed by %s', (name, supported) => {
   const isDelaying = (name === 'netem' ? here.netem : here.queue) === true;
-  packetTests(() => netnsProbe(can), { isDelaying, isQuiet: true });
+  packetTests(() => netnsProbe(supported), { isDelaying, isQuiet: true });
 });
 
 function isQueueOf(home: string, pid: string): boolean {

@@ -45,7 +45,7 @@ export interface MachinesOptions extends Pick<ClusterOptions, 'runId' | 'nodes'>
 /** Leaves nothing behind when it fails. */
 export async function startMachines(options: MachinesOptions) {
   const { engine, runId, nodes, power, isInternal } = options;
-  const can = dockerCapabilities(engine);
+  const capabilities = dockerCapabilities(engine);
   /** A local folder, which is removed at the end. */
   const home = makeWorkspace(runId);
   const labels = { [runLabel]: runId, [ownerLabel]: formatOwner(thisMachine().self) };
@@ -89,7 +89,7 @@ export async function startMachines(options: MachinesOptions) {
     const subnet = await createNetwork(run, isInternal);
     const addresses = addressesIn(subnet, nodes);
     if (engine.features.addresses !== true) relay = await startRelay(run, await imaging, lastOf(subnet));
-    if (can.cut === true) table = await openTable(run, runId, engine.features.nft, addresses);
+    if (capabilities.cut === true) table = await openTable(run, runId, engine.features.nft, addresses);
     await cleaning;
     const [image, disks] = [await imaging, await disking];
     let helpers = 0;
@@ -99,7 +99,7 @@ export async function startMachines(options: MachinesOptions) {
         : making(startPacketHelper(run, `packets-${++helpers}`, `container:${container}`));
     const { inNodes, joined, left } = tablesInNodes(addresses, engine.features, startHelperIn);
     endPrograms = inNodes.close;
-    const network = table === null ? noFaults(String(can.cut)) : faultsOf(table, inNodes, can);
+    const network = table === null ? noFaults(String(capabilities.cut)) : faultsOf(table, inNodes, capabilities);
     return {
       ...run,
       home,

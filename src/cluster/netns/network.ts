@@ -25,7 +25,11 @@ export const addressesOf = (nodes: readonly NodeId[]): Addresses => addressesIn(
 export const namespaceOf = (node: NodeId): string => `/run/netns/${node}`;
 
 /** Makes a bridge, and for each node a namespace with an interface `eth0` on it. */
-export async function buildNetwork(agent: AgentClient, addresses: Addresses, can: Features): Promise<NetworkFaults> {
+export async function buildNetwork(
+  agent: AgentClient,
+  addresses: Addresses,
+  features: Features,
+): Promise<NetworkFaults> {
   const nodes = Object.keys(addresses);
   const bits = subnet.split('/')[1];
   const bridge = [
@@ -46,7 +50,7 @@ export async function buildNetwork(agent: AgentClient, addresses: Addresses, can
         ip(agent, ['link set lo up', `addr add ${addresses[node]}/${bits} dev eth0`, 'link set eth0 up'], node),
       ),
     );
-    return await installFaults(agent, addresses, can);
+    return await installFaults(agent, addresses, features);
   } catch (error) {
     throw new RunError(`can't build the network: ${messageOf(error)}`);
   }
@@ -60,13 +64,13 @@ const ip = ({ orders }: AgentClient, commands: readonly string[], node?: NodeId)
   });
 
 /** Implements network faults with nftables where that works, and otherwise with static neighbour entries. */
-async function installFaults(agent: AgentClient, addresses: Addresses, can: Features): Promise<NetworkFaults> {
+async function installFaults(agent: AgentClient, addresses: Addresses, features: Features): Promise<NetworkFaults> {
   const { orders } = agent;
-  if (can.nft === true) {
+  if (features.nft === true) {
     const table = bridgeTable({ name: 'clew_netns', addresses, run: orders.nft });
     const inNodes = nodeTables({
       addresses,
-      delayedBy: can.netem === true ? 'netem' : 'queue',
+      delayedBy: features.netem === true ? 'netem' : 'queue',
       namespaceOf: (node) => Promise.resolve(namespaceOf(node)),
       run: orders.run,
       async serve(argv) {
@@ -76,12 +80,12 @@ async function installFaults(agent: AgentClient, addresses: Addresses, can: Feat
       },
     });
     await table.install();
-    return faultsOf(table, inNodes, can);
+    return faultsOf(table, inNodes, features);
   }
   return {
     cut: neighbourCuts(agent, addresses),
     shape(rules) {
-      checkRules(rules, can);
+      checkRules(rules, features);
       return Promise.resolve();
     },
     dropped: () => Promise.resolve(null),

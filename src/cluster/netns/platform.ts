@@ -48,28 +48,31 @@ export interface NetnsOptions extends Pick<ClusterOptions, 'runId' | 'nodes' | '
 const noProcNotice =
   "the namespaces can't have their own /proc here, so faults reach only a node's first processes, and not those that they start";
 
-/** `can` returns what the kernel and the tools support, probed on first use. A test may restrict it. */
+/** `supported` returns what the kernel and the tools support, probed on first use. A test may restrict it. */
 export function netnsPlatform(
   { runId, nodes, losesPower, faultNeeds, runsServers = false, deployment }: NetnsOptions,
-  can: () => Features = features,
+  supported: () => Features = features,
 ): Platform<NetnsMachines> {
   const disk = (): true | string => (runsServers ? diskFaultsOf(faultNeeds) : realProcesses.disk);
-  const power = (): true | string => (can().network === true ? powerOf(disk() === true || losesPower) : can().network);
+  const power = (): true | string =>
+    supported().network === true ? powerOf(disk() === true || losesPower) : supported().network;
   return {
     kind: 'netns',
     clock: realClock,
     get capabilities() {
       const clock = runsServers ? { clock: clockSupportInNamespace() } : {};
       return {
-        ...machineCapabilities(can()),
+        ...machineCapabilities(supported()),
         power: power(),
         disk: disk(),
-        ...(runsServers ? { anew: can().network, damage: can().network, shutdown: can().network } : {}),
+        ...(runsServers
+          ? { anew: supported().network, damage: supported().network, shutdown: supported().network }
+          : {}),
         ...clock,
       };
     },
     async open(listener) {
-      if (can().network !== true) throw new UsageError(`cluster "netns" can't run here: ${can().network}`);
+      if (supported().network !== true) throw new UsageError(`cluster "netns" can't run here: ${supported().network}`);
       const addresses = addressesOf(nodes);
       const home = makeWorkspace(runId);
       let agent: AgentClient | null = null;
@@ -84,7 +87,7 @@ export function netnsPlatform(
         const module = modulePath(import.meta.url, './agent');
         const program = await bundleCall('netns-agent', module, 'runAgent(process.argv[2])');
         const started = (agent = await startAgent(program.path, home));
-        const network = await buildNetwork(started, addresses, can());
+        const network = await buildNetwork(started, addresses, supported());
         const hostNames = runsServers ? await nameHosts(started, home, addresses) : {};
         if (deployment !== undefined) await redirectLocalhost(started, deployment.system, addresses);
         const enter = enterNamespaces(started.pid);
@@ -150,12 +153,12 @@ function userFoldersOf(deployment: NetnsOptions['deployment'], home: string): Pi
 }
 
 /** Protocols as processes on such machines. */
-export const netnsCluster = (options: ClusterOptions, can?: () => Features): Cluster =>
-  machineCluster(options, netnsPlatform(options, can), protocolHosts(options));
+export const netnsCluster = (options: ClusterOptions, supported?: () => Features): Cluster =>
+  machineCluster(options, netnsPlatform(options, supported), protocolHosts(options));
 
 /** What machines of this kind can do, as far as the kernel and the tools allow. */
-export function machineCapabilities(can: Features): Capabilities {
-  const { network, loss, bandwidth, delay, reorder, duplicate } = can;
+export function machineCapabilities(supported: Features): Capabilities {
+  const { network, loss, bandwidth, delay, reorder, duplicate } = supported;
   const packets = { loss, bandwidth, delay, reorder, duplicate };
   return { ...realProcesses, ...packets, cut: network, kill: network, pause: network, clock: network };
 }

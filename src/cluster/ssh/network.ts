@@ -19,12 +19,12 @@ export interface NetworkHost {
   readonly session: Session;
 }
 
-type Able = Pick<Capabilities, PacketCapability | 'cut'>;
+type NetworkCapabilities = Pick<Capabilities, PacketCapability | 'cut'>;
 
 /** What all hosts can do, or why the first of them can't. */
-export function networkCapabilities(hosts: readonly HostFacts[]): Able {
-  const ofAll = (ability: 'filter' | 'duplicate' | 'delay'): true | string =>
-    hosts.map((host) => host[ability]).find((answer) => answer !== true) ?? true;
+export function networkCapabilities(hosts: readonly HostFacts[]): NetworkCapabilities {
+  const ofAll = (capability: 'filter' | 'duplicate' | 'delay'): true | string =>
+    hosts.map((host) => host[capability]).find((answer) => answer !== true) ?? true;
   const [cut, delay] = [ofAll('filter'), ofAll('delay')];
   return { cut, loss: cut, bandwidth: cut, duplicate: ofAll('duplicate'), delay, reorder: delay };
 }
@@ -53,7 +53,7 @@ const name = 'clew_ssh';
 function hostFaults(
   { name: self, facts, session }: NetworkHost,
   all: readonly NetworkHost[],
-  can: Able,
+  capabilities: NetworkCapabilities,
 ): NetworkFaults {
   const addresses = Object.fromEntries(all.map((host) => [host.name, host.facts.address]));
   const asRoot = (argv: readonly string[]) => [...facts.asRoot, ...argv] as unknown as Command['argv'];
@@ -81,7 +81,7 @@ function hostFaults(
       return () => undefined;
     },
   });
-  const faults = faultsOf(bridgeTable({ name, family: 'ip', addresses, run: nft }), inNode, can);
+  const faults = faultsOf(bridgeTable({ name, family: 'ip', addresses, run: nft }), inNode, capabilities);
   // A run without network faults leaves the host's firewall alone.
   let installed: Promise<void> | null = null;
   const isNeeded = async (changes: readonly unknown[]): Promise<boolean> => {
@@ -97,8 +97,8 @@ function hostFaults(
 }
 
 export function sshNetwork(hosts: readonly NetworkHost[]): NetworkFaults {
-  const can = networkCapabilities(hosts.map(({ facts }) => facts));
-  const all = hosts.map((host) => hostFaults(host, hosts, can));
+  const capabilities = networkCapabilities(hosts.map(({ facts }) => facts));
+  const all = hosts.map((host) => hostFaults(host, hosts, capabilities));
   return {
     async cut(edges) {
       await Promise.all(all.map((host) => host.cut(edges)));

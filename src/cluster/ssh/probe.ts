@@ -9,7 +9,7 @@ import { findTool, runCommand } from '../tools.ts';
 import { reaperFunction } from './guard.ts';
 import type { SshHost } from './hosts.ts';
 
-/** Each ability is true, or the reason why the host lacks it. */
+/** Each capability is true, or the reason why the host lacks it. */
 export interface HostFacts extends Readonly<Record<'filter' | 'duplicate' | 'delay' | 'clock', true | string>> {
   readonly host: SshHost;
   /** Its IPv4 address for nodes and clients. */

@@ -6,7 +6,7 @@ import { runsGo } from '../../definitions/server.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import type { RequestedCampaign } from '../../store/campaign.ts';
-import { abilitiesOf, isServerCluster } from '../resolve/abilities.ts';
+import { featuresOf, isServerCluster } from '../resolve/features.ts';
 import { isRemote } from '../resolve/remote-clusters.ts';
 
 interface LoadedSystem {
@@ -42,7 +42,7 @@ export async function buildForCampaign(
   await buildPrograms(loaded, 'sim', settings, { isNativeGo });
   // A single node needs both builds, and a worker can't make one after its first run.
   const target = { system, workload: { name: '' }, nodes: 1, cluster: 'sim', isNative: hasSites } as const;
-  if (trials !== 'none' && abilitiesOf(target).stopAtSites)
+  if (trials !== 'none' && featuresOf(target).stopAtSites)
     await buildPrograms(loaded, 'sim', settings, { isNativeGo: true });
   return { hasSites, isNativeGo, hasLinuxPrograms: programs.hasLinuxPrograms(system, module, settings) };
 }

@@ -6,7 +6,7 @@ import type { Definition } from '../../definitions/definition.ts';
 import { edgesOf } from '../../../nemesis/topology.ts';
 import { frameSeparator } from '../../cluster/sites.ts';
 import { machinesOf, type ListedCourse, type RunPlan } from '../../store/plan.ts';
-import { abilitiesOfSystem } from '../resolve/abilities.ts';
+import { featuresOfSystem } from '../resolve/features.ts';
 
 export type Plan = RunPlan & { readonly course: ListedCourse };
 
@@ -122,7 +122,7 @@ function settingFactors({ settings }: Plan, system: Definition): readonly Factor
   return Object.entries(system.variations).flatMap(([name, [first]]) => {
     const value = settings[name];
     // A protocol has its defaults in its code.
-    const isDefault = abilitiesOfSystem(system).runPrograms && isDeepStrictEqual(value, first);
+    const isDefault = featuresOfSystem(system).runPrograms && isDeepStrictEqual(value, first);
     if (value === undefined || isDefault) return [];
     const remove = (plan: Plan): Plan => {
       const { [name]: _removed, ...rest } = plan.settings;

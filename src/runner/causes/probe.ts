@@ -10,7 +10,7 @@ import type { RunPlan } from '../../store/plan.ts';
 import { exactCluster, simulatorOf } from '../build/create-cluster.ts';
 import { executePlan } from '../execute/execute-plan.ts';
 import type { Outcome } from '../execute/outcome.ts';
-import { abilitiesOfSystem } from '../resolve/abilities.ts';
+import { featuresOfSystem } from '../resolve/features.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { classOf, timeOfFailure, type RunFailure } from '../../store/failures.ts';
 import { factorsOf, withoutFactors, type Factor, type Plan } from './factors.ts';
@@ -64,7 +64,7 @@ export async function withCauses(
   const { course, cluster = 'sim', ...rest } = run.listed();
   if (course.kind !== 'listed' || cluster !== 'sim') return failures;
   // A protocol's invariant would end the run before its clients see anything.
-  const plan = withRules({ ...rest, course }, abilitiesOfSystem(subject.system).runPrograms ? {} : reactions.continue);
+  const plan = withRules({ ...rest, course }, featuresOfSystem(subject.system).runPrograms ? {} : reactions.continue);
   const whole = await causesOfPlan(plan, run, subject, options);
   // A frequent bug that needs no factor fails every probe at some time, and would hide the bug that came first.
   const start = whole[0]?.length === 0 ? untilFirstViolation(plan, run, wrong) : null;

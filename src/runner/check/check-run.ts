@@ -118,7 +118,7 @@ function failuresOfRun(run: FinishedRun, verdicts: Verdicts): RunFailure[] {
       if (verdict.valid !== false) return [];
       if (name === 'progress' && stallKind !== undefined) return [{ ...failureOf(name, verdict), kind: stallKind }];
       // If the run of a protocol ends at its first violation, the others of the same checker have the same cause.
-      return run.can.runPrograms || run.rules.onViolation === 'continue' || mayBeAccepted(run, name)
+      return run.supports.runPrograms || run.rules.onViolation === 'continue' || mayBeAccepted(run, name)
         ? failuresOf(name, verdict)
         : [failureOf(name, verdict)];
     })

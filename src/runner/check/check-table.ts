@@ -45,7 +45,7 @@ const checkTable: readonly (SingleCheck | ResultsUpdate)[] = [
   // The workload's checkers, the consistency model, crashes, invariants, and the effects of the faults.
   { name: 'history', update: addHistoryCheckers },
   { name: 'progress', judge: progressVerdict },
-  { name: 'errors', applies: ({ can }) => can.runPrograms, update: addErrorCheckers },
+  { name: 'errors', applies: ({ supports }) => supports.runPrograms, update: addErrorCheckers },
   { name: 'without-faults', update: addChecksWithoutFaults },
   { name: 'claims', update: addClaims },
   { name: 'final-reads', judge: finalReadsVerdict, isQuiet: true },

@@ -99,7 +99,7 @@ export function faultTable(run: FinishedRun): FaultTable {
 /** One check for each row. All empty rows have one reason, so that they share a line. */
 export function rowChecks(run: FinishedRun, ofKinds: readonly Check[]): readonly Check[] {
   // The results of test commands don't show whether calls are served.
-  if (run.plan.course.kind !== 'drawn' || !run.can.observeService) return [];
+  if (run.plan.course.kind !== 'drawn' || !run.supports.observeService) return [];
   const rows = faultTable(run).rows();
   const unchecked = neverChecked(ofKinds).map(({ name }) => name);
   return rows.flatMap(({ row: { name, kind }, count }): readonly Check[] => {

@@ -48,7 +48,7 @@ export function finalReadsVerdict(run: FinishedRun): FinalReadsVerdict | null {
   if (mayBeUnavailable(run)) return { ...notChecked(reason), unreadKeys: keys };
   const { concurrency, nodes } = run.plan;
   const advice =
-    run.can.runPrograms && concurrency < nodes.length
+    run.supports.runPrograms && concurrency < nodes.length
       ? `Some nodes have no client. Raise --concurrency to ${nodes.length}.`
       : 'The reads were retried at every node. If the system needs longer to recover, raise "recoversWithinS". If these keys stay unreadable, it has a bug.';
   return { valid: 'unknown', reason, advice, unreadKeys: keys };

@@ -43,7 +43,7 @@ export function historyCheckers(run: FinishedRun): readonly Checker[] {
   const messages = cluster.messages?.();
   const timeLimitS = kind.name === 'test' ? kind.timeLimitS : run.time.nowMs() / 1000;
   const invariants = serverInvariants(run);
-  const hasAssertions = run.can.runPrograms && broken.length + invariants.assertions.length > 0;
+  const hasAssertions = run.supports.runPrograms && broken.length + invariants.assertions.length > 0;
   const loadS = Math.min(timeLimitS, (cutoff.atMs + recoveryMs(timeLimitS)) / 1000);
   return checkersOfRun(run, {
     history,
@@ -59,12 +59,12 @@ export function historyCheckers(run: FinishedRun): readonly Checker[] {
 
 /** The same without a cluster, so also for a stored run. */
 export function checkersOfRun(
-  run: Pick<FinishedRun, 'plan' | 'rules' | 'subject' | 'demands' | 'timeouts' | 'can'>,
+  run: Pick<FinishedRun, 'plan' | 'rules' | 'subject' | 'demands' | 'timeouts' | 'supports'>,
   { history, crashes, broken, invariants, restarts, hasStatements, stoppedNodes, traffic }: Observations,
 ): readonly Checker[] {
   const { plan, rules, subject, demands } = run;
   const { system } = subject;
-  const isServer = run.can.runPrograms;
+  const isServer = run.supports.runPrograms;
   const { isPlaced, atLeast, alsoPromised, budgetMs, settling } = demands;
   const { asked: requestedFaults = [] } = plan.course.kind === 'drawn' ? plan.course : {};
   const { contention } = subject.workload;

@@ -57,17 +57,17 @@ export function restartSteps(run: FinishedRun): readonly RestartStep[] {
 export function whyNoRestart(run: FinishedRun): string | null {
   const {
     subject: { system },
-    can,
+    supports,
     cluster,
     faults,
   } = run;
   if (!system.survives.some((name) => crashKinds.some((kind) => kind === baseName(name))))
     return 'the system does not claim to survive a crash';
   if (system.budget?.amnesia !== undefined) return 'the nodes keep no files';
-  if (!can.observeService) return 'the final test commands run only once';
-  if (!can.judgeLongRuns) return 'a service without a model has no final state to compare';
+  if (!supports.observeService) return 'the final test commands run only once';
+  if (!supports.judgeLongRuns) return 'a service without a model has no final state to compare';
   if (restartSteps(run).length === 0) return 'the chosen faults crash only leaders or dependencies';
-  if (!can.runPrograms) return null;
+  if (!supports.runPrograms) return null;
   if (faults.target.records().some(breaksDisk)) return 'a node has had a bad disk, and need not start again';
   return cluster.faults.areAllMembers?.() === false ? 'a node is not known to be a member' : null;
 }

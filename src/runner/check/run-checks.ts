@@ -23,7 +23,7 @@ const resultOf = ({ valid, reason = 'no reason was given' }: Verdict): CheckResu
   valid === true ? { status: 'passed' } : { status: valid === false ? 'failed' : 'not-checked', reason };
 
 export function checksOfVerdicts(
-  run: Pick<FinishedRun, 'plan' | 'subject' | 'demands' | 'can'>,
+  run: Pick<FinishedRun, 'plan' | 'subject' | 'demands' | 'supports'>,
   verdicts: Readonly<Record<string, Verdict>>,
 ): readonly Check[] {
   const { plan, subject, demands } = run;
@@ -34,7 +34,7 @@ export function checksOfVerdicts(
     const isNamed =
       claim === undefined ? demanded.includes(name) : isClaimed(subject.system, claim) && isModulePath(plan.system);
     // Only the final reads of servers wait for as long as this checker needs.
-    const isIncidental = name === 'updates' && !run.can.runPrograms;
+    const isIncidental = name === 'updates' && !run.supports.runPrograms;
     const isRequired = isNamed && !isIncidental && verdict.isApplicable !== false;
     return [
       { kind: claim === undefined ? 'checker' : 'claim', name, isRequired, ...resultOf(verdict) },

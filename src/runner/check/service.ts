@@ -12,8 +12,8 @@ import type { Results } from './results.ts';
 import { availabilityOf } from '../../definitions/server.ts';
 
 /** Trials make calls only now and then. */
-export const isInOutage = ({ can, plan, subject, history }: FinishedRun, fromNs: number, toNs: number): boolean =>
-  can.observeService &&
+export const isInOutage = ({ supports, plan, subject, history }: FinishedRun, fromNs: number, toNs: number): boolean =>
+  supports.observeService &&
   trialsOf(plan) === undefined &&
   isOutage(history, subject.workload.background ?? [], fromNs, toNs);
 
@@ -51,14 +51,14 @@ export function addOperationsServed(
 const outlivedMs = 1000;
 
 function reportedElsewhere(
-  { watchers, rules, can }: FinishedRun,
+  { watchers, rules, supports }: FinishedRun,
   outage: Verdict,
   progress: Verdict | null,
 ): string | undefined {
   const { failures, service } = watchers;
   const { atMs = Infinity, outageStart: start, stuckNodes = [] } = outage;
   const isOutlived = (crashMs: number): boolean =>
-    rules.requiresCoverage && can.restartAfterCrash && start !== undefined && start.fromMs > crashMs + outlivedMs;
+    rules.requiresCoverage && supports.restartAfterCrash && start !== undefined && start.fromMs > crashMs + outlivedMs;
   // A restart that fails is noticed late, and has the time at which it began.
   if (failures.crashes.some((crash) => crash.atMs <= atMs && !isOutlived(crash.atMs)))
     return 'an earlier crash explains its outage';

@@ -25,8 +25,8 @@ function looksAlive(field: Observer, before: CallResult | undefined, after: Call
 }
 
 async function checkClient(session: Session, node: NodeId): Promise<readonly Step[]> {
-  const { plan, subject, can } = session.run;
-  if (!can.observeService || !plan.nodes.includes(node)) return [];
+  const { plan, subject, supports } = session.run;
+  if (!supports.observeService || !plan.nodes.includes(node)) return [];
   const calls = await session.load(loadMs, () => false);
   // Other methods, such as `assign`, may need no server. A client with `host` says where it went.
   const served = calls.find(

@@ -8,7 +8,7 @@ import type { RunSetup } from '../watch/run-setup.ts';
 import { scenariosOf } from '../plan/resolve-scenarios.ts';
 import { runKindOf } from '../plan/run-kind.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
-import { abilitiesOfPlan } from '../resolve/abilities.ts';
+import { featuresOfPlan } from '../resolve/features.ts';
 import { demandsOf } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { createAbort } from './abort.ts';
@@ -25,13 +25,13 @@ const defaultBudgetMs = 20_000;
 
 export function createRun(plan: RunPlan, subject: Subject, cluster: Cluster, hooks: RunHooks): Run {
   const time = stopwatch(cluster.clock);
-  const can = abilitiesOfPlan(plan, subject);
+  const supports = featuresOfPlan(plan, subject);
   const setup: RunSetup = {
     plan,
     subject,
     cluster,
     kind: runKindOf(plan),
-    can,
+    supports,
     rules: plan.rules,
     timeouts: timeoutsOf(subject.system),
     demands: demandsOf(plan, subject, hooks.checkBudgetMs ?? defaultBudgetMs, cluster.tests),

@@ -20,8 +20,8 @@ const writeWait = { pollMs: 0.125, forEachCountMs: 30 } as const;
 const servingWithinMs = 1000;
 
 /** Whether an update can hide the loss of an earlier one. The invariants of a protocol show such a loss anyway. */
-export const mayHideLoss = ({ can, subject: { workload } }: Run): boolean =>
-  can.runPrograms && workload.reads !== undefined && workload.reads.showsAllUpdates !== true;
+export const mayHideLoss = ({ supports, subject: { workload } }: Run): boolean =>
+  supports.runPrograms && workload.reads !== undefined && workload.reads.showsAllUpdates !== true;
 
 export class EvidenceKeys {
   readonly #run: Run;

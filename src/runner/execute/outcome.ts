@@ -99,7 +99,7 @@ export function outcomeOf(run: Run, ranMs: number, checked: CheckedRun): Outcome
     cutoff: run.cutoff.record,
     end: { historyLength: history.length, isComplete: end.isComplete, stoppedNodes: end.stopped },
     injected: () => faults.listed().faults,
-    longestOutageMs: run.can.outlastTimeouts ? longestRemovalMs(faults.listed().faults) : null,
+    longestOutageMs: run.supports.outlastTimeouts ? longestRemovalMs(faults.listed().faults) : null,
     replicaReads: end.replicaReads,
     trialStartsMs: played.trialStartsMs,
     playable: played.possible,

@@ -9,18 +9,18 @@ import { settingsFor } from '../resolve/demands.ts';
 import type { Run } from './run.ts';
 
 export function optionsOf(
-  { plan, subject: { system }, cluster, can, demands, history, watchers, timeouts }: Run,
+  { plan, subject: { system }, cluster, supports, demands, history, watchers, timeouts }: Run,
   mix: DrawnCourse['mix'],
 ): WorkloadOptions {
   const { isConvergence, isWeakerModel, settling } = demands;
   const { seed, concurrency, nodes } = plan;
   const hostile = shareOf(Object.keys(traitorsOf(plan)), nodes, system.budget?.power?.(nodes.length));
-  const promised = { isConvergence, isLess: isWeakerModel && can.runPrograms, ...settling };
+  const promised = { isConvergence, isLess: isWeakerModel && supports.runPrograms, ...settling };
   const tests = cluster.tests && {
     tests: cluster.tests.commands,
     isHealed: () => history.nemesis.some(beginsHealing),
   };
-  const failover = { isServer: can.runPrograms, recoversWithinS: system.recoversWithinS ?? 0 };
+  const failover = { isServer: supports.runPrograms, recoversWithinS: system.recoversWithinS ?? 0 };
   const onWait = (tookS: number, defaultS: number): void => {
     const times = { tookMs: 1000 * tookS, defaultMs: 1000 * defaultS };
     watchers.service.slow.add({ field: 'settlesWithinS', what: 'The final reads had to wait', ...times });

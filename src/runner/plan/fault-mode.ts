@@ -5,7 +5,7 @@ import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
 import { withScriptedKinds } from '../../../nemesis/scripts/bind.ts';
 import { scenarioGroups } from '../../definitions/groups.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
-import type { Abilities } from '../resolve/abilities.ts';
+import type { Features } from '../resolve/features.ts';
 import type { ResolvedOptions } from '../resolve/resolve-test.ts';
 import { defaults } from '../resolve/test-options.ts';
 import { withDuplicates } from './family-mixes.ts';
@@ -21,7 +21,7 @@ export interface FaultContext {
   readonly seed: number;
   readonly policy: SearchPolicy;
   readonly cluster: ClusterKind;
-  readonly can: Omit<Abilities, 'stopAtSites'>;
+  readonly supports: Omit<Features, 'stopAtSites'>;
   readonly disks: TestDisks;
   /** Scenarios can wait for the system, and the user has given neither a script nor `--fault-interval`. */
   readonly mayReact: boolean;
@@ -54,12 +54,12 @@ const reactiveIntervalS = 1.5;
 export const injectedKinds = ({ faults }: ResolvedOptions): readonly string[] =>
   withScriptedKinds(faults).map(({ name }) => name);
 
-export function chooseFaultMode({ options, can, disks, mayReact }: FaultContext): FaultMode {
+export function chooseFaultMode({ options, supports, disks, mayReact }: FaultContext): FaultMode {
   const { faults, faultIntervalS } = options;
   if (faults.some(({ script }) => script !== undefined)) return 'scripted';
   if (faultIntervalS !== null) return 'timed';
   const hasOnlyBadDisk = disks.classes.length > 0 && !disks.areLast;
-  if (can.playVersionPhases && injectedKinds(options).includes('upgrade') && !hasOnlyBadDisk) return 'upgrade';
+  if (supports.playVersionPhases && injectedKinds(options).includes('upgrade') && !hasOnlyBadDisk) return 'upgrade';
   // A Byzantine node is faulty from the start, which needs no scenario.
   const hasLaterFaults = disks.areLast || faults.some(({ isInborn }) => isInborn !== true);
   if (!mayReact || !hasLaterFaults) return 'timed';
@@ -67,7 +67,7 @@ export function chooseFaultMode({ options, can, disks, mayReact }: FaultContext)
 }
 
 export function planFaults(context: FaultContext): FaultPlan {
-  const { options, policy, can, mayReact } = context;
+  const { options, policy, supports, mayReact } = context;
   const intervalS = options.faultIntervalS ?? (mayReact ? reactiveIntervalS : defaults.faultIntervalS);
   const ofFamily = mixOf(policy, familyOf(options.system));
   switch (chooseFaultMode(context)) {
@@ -76,7 +76,9 @@ export function planFaults(context: FaultContext): FaultPlan {
     case 'timed':
       return { intervalS, isTimed: true };
     case 'reactive':
-      return planScenarios(context, can.failOver ? ofFamily : mixOf(policy, 'singleNode'), { hasVersionPhases: false });
+      return planScenarios(context, supports.failOver ? ofFamily : mixOf(policy, 'singleNode'), {
+        hasVersionPhases: false,
+      });
     case 'upgrade':
       return planScenarios(context, ofFamily, { hasVersionPhases: true });
     case 'bad-disk':
@@ -85,12 +87,12 @@ export function planFaults(context: FaultContext): FaultPlan {
 }
 
 function planScenarios(
-  { options, seed, policy, cluster, can, disks }: FaultContext,
+  { options, seed, policy, cluster, supports, disks }: FaultContext,
   mix: ScenarioMix,
   { hasVersionPhases }: { readonly hasVersionPhases: boolean },
 ): FaultPlan {
   const { plan, system, workload, hasTimeLimit } = options;
-  const scenarios = resolveScenarios(policy, cluster === 'sim' && !can.runPrograms ? withDuplicates(mix) : mix, {
+  const scenarios = resolveScenarios(policy, cluster === 'sim' && !supports.runPrograms ? withDuplicates(mix) : mix, {
     seed,
     canDirectLoad: false,
     last: disks.areLast ? mixOf(policy, 'badDisk').first : [],
@@ -98,9 +100,9 @@ function planScenarios(
     hasMovingSessions: workload.hasMovingSessions,
     firstFaultMs: hasTimeLimit ? 0 : timeWithoutFaultsMs(system),
     hasRoles: scenarioGroups(system, plan).length > 1,
-    showsFailovers: !can.outlastTimeouts,
+    showsFailovers: !supports.outlastTimeouts,
     // No default suits both a failover of a second and one of a minute.
-    mayOverrun: can.runPrograms && !hasTimeLimit && (can.failOver || hasVersionPhases),
+    mayOverrun: supports.runPrograms && !hasTimeLimit && (supports.failOver || hasVersionPhases),
     // A limit that is too short to try each kind would leave the test without a verdict.
     ...(hasTimeLimit && {
       lastStartMs: Math.max(1000 * plan.course.timeLimitS, eachKindWithinMs(injectedKinds(options).length)),

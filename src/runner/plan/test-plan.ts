@@ -24,7 +24,7 @@ import type { ResolvedOptions } from '../resolve/resolve-test.ts';
 import type { Selection } from '../resolve/select-cluster.ts';
 import { planFaults, injectedKinds, type FaultContext, type FaultPlan } from './fault-mode.ts';
 import { commandOf } from '../resolve/test-options.ts';
-import { abilitiesOfPlan } from '../resolve/abilities.ts';
+import { featuresOfPlan } from '../resolve/features.ts';
 import { faultsOfClasses } from '../../definitions/bad-disk.ts';
 import { placeInOpening } from '../../store/opening.ts';
 import { hasLayer, testPolicy, type SearchPolicy } from './policy.ts';
@@ -73,9 +73,9 @@ function drawSchedule(
 
 /** Keeps the kinds and the times of a schedule. The first faults of each kind fill its rows of the table, in random order. */
 function withRowsFirst(drawn: readonly ScheduledFault[], run: ResolvedRun): readonly ScheduledFault[] {
-  const { options, seed, policy, can, capabilities } = run;
+  const { options, seed, policy, supports, capabilities } = run;
   if (!hasLayer(policy, 'table')) return drawn;
-  const rows = rowsFor({ ...options, capabilities, hasLeader: () => can.readStatus });
+  const rows = rowsFor({ ...options, capabilities, hasLeader: () => supports.readStatus });
   const unused = random(seed, 'rows')
     .shuffle(rows)
     .flatMap((row) => {
@@ -120,12 +120,12 @@ function withinTimeLimit(options: ResolvedOptions, system: Subject['system'], ta
 /** Few of a test's power cuts come between a write and its sync. */
 const tearingDisk = { disk: { tornPerMille: 800 } } as const;
 
-function drawSimulator({ options, seed, can }: ResolvedRun, hasScenarios: boolean): SimulatorKnobs {
+function drawSimulator({ options, seed, supports }: ResolvedRun, hasScenarios: boolean): SimulatorKnobs {
   const { system, world, faults } = options;
   const tears = world === 'plain' && faults.some(({ name }) => baseName(name) === 'power');
   const knobs = measurable(simulatedWorld(system, tears ? tearingDisk : knobsOf(world, seed)));
   // For servers, TCP discards duplicates.
-  const hasLateCopies = hasScenarios && !can.runPrograms && injectedKinds(options).includes('packet');
+  const hasLateCopies = hasScenarios && !supports.runPrograms && injectedKinds(options).includes('packet');
   return hasLateCopies ? { ...knobs, network: { ...knobs.network, copyDelayUs: lateCopiesUs } } : knobs;
 }
 
@@ -147,7 +147,7 @@ function resolveRun(
 ): ResolvedRun {
   const { plan, world, hints } = options;
   const { kind } = cluster;
-  const can = abilitiesOfPlan({ ...plan, cluster: kind }, options);
+  const supports = featuresOfPlan({ ...plan, cluster: kind }, options);
   const varied = {
     policy,
     seed,
@@ -159,10 +159,10 @@ function resolveRun(
   const system = systemUnder(options.system, settings);
   const capabilities = capabilitiesWithin(cluster.capabilities, system.budget, plan.nodes.length);
   const whole = { kind, machines: machinesOf(plan), capabilities };
-  const target = can.runPrograms ? whole : withinTimeLimit(options, system, whole);
+  const target = supports.runPrograms ? whole : withinTimeLimit(options, system, whole);
   const faults = faultsFor(options, system, target);
   const mayReact =
-    options.faultIntervalS === null && can.waitForRecovery && faults.every(({ script }) => script === undefined);
+    options.faultIntervalS === null && supports.waitForRecovery && faults.every(({ script }) => script === undefined);
   const disks = planDisks({ ...options, system, faults }, target, mayReact);
   const hasDefaultFaults = options.faultSource === 'all';
   const omitted = [
@@ -172,7 +172,7 @@ function resolveRun(
     ...(options.listsOtherWorkloads ? omittedWorkloads(system, options.workload) : []),
   ];
   const ofRun = { ...options, system, faults: disks.faults };
-  return { options: ofRun, seed, policy, cluster: kind, can, mayReact, settings, capabilities, disks, omitted };
+  return { options: ofRun, seed, policy, cluster: kind, supports, mayReact, settings, capabilities, disks, omitted };
 }
 
 /** Facts about a run that its plan does not hold. Whatever the caller leaves out is derived from the plan. */
@@ -230,7 +230,7 @@ export function planTest(
 }
 
 function drawCourse(run: ResolvedRun, { intervalS, scenarios, isTimed }: FaultPlan): DrawnCourse {
-  const { options, seed, can, capabilities, disks } = run;
+  const { options, seed, supports, capabilities, disks } = run;
   const scheduled = options.faults.filter(({ name }) => !faultsOfClasses(disks.classes).includes(name));
   const drawn = drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS);
   const course = {
@@ -238,7 +238,7 @@ function drawCourse(run: ResolvedRun, { intervalS, scenarios, isTimed }: FaultPl
     asked: injectedKinds(options),
     schedule: isTimed ? withRowsFirst(drawn, run) : drawn,
     // The clients of a protocol all go to its leader, where they meet anyway.
-    ...(can.runPrograms && { hasConflictingUpdates: true as const }),
+    ...(supports.runPrograms && { hasConflictingUpdates: true as const }),
     ...valueOffsetFor(options.system),
     ...(scenarios && { reactive: { untilMs: healingTimeMs(options.plan.course.timeLimitS) }, scenarios }),
   };

@@ -3,7 +3,7 @@
 import type { Definition } from '../../definitions/definition.ts';
 import type { Json, Settings } from '../../definitions/protocol.ts';
 import { random } from '../../core/random.ts';
-import { abilitiesOfSystem } from '../resolve/abilities.ts';
+import { featuresOfSystem } from '../resolve/features.ts';
 import { systemUnder } from '../resolve/extensions.ts';
 import { hasLayer, type SearchPolicy } from './policy.ts';
 
@@ -30,7 +30,7 @@ const smallOdds = 0.6;
  */
 export function drawVariations(system: Definition, run: VariedRun): Settings {
   const needed = system.mutants.find(({ name }) => name === run.mutant)?.variations;
-  const { runPrograms } = abilitiesOfSystem(system);
+  const { runPrograms } = featuresOfSystem(system);
   const drawn = ({ variations }: Definition): Settings => ({
     ...Object.fromEntries(
       Object.entries({ ...variations, ...needed }).map(([name, values]) => [

@@ -21,7 +21,7 @@ import { starvationExcuse } from '../check/starvation.ts';
 import { withStatements } from '../check/statements.ts';
 import type { WatchedViolation } from '../execute/watchers/live-check.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
-import { abilitiesOfPlan } from '../resolve/abilities.ts';
+import { featuresOfPlan } from '../resolve/features.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import { checkersOfLess, demandsOf } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
@@ -45,7 +45,7 @@ const partsOf = (run: StoredRun, budgetMs: number) => ({
   ...run,
   rules: run.plan.rules,
   timeouts: timeoutsOf(run.subject.system),
-  can: abilitiesOfPlan(run.plan, run.subject),
+  supports: featuresOfPlan(run.plan, run.subject),
   demands: demandsOf(run.plan, run.subject, budgetMs * budgetsFor(run.history.callCount)),
   earlier: run.original?.checkers ?? run.violations,
   /** The run was neither killed nor broken, except by a checker, so it has judged what it saw. */

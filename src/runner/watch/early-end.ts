@@ -3,7 +3,7 @@
 import { judge } from '../../../checkers/verdict.ts';
 import { mayMatchCheck } from '../../store/acceptance.ts';
 import type { RunPlan } from '../../store/plan.ts';
-import { isServerCluster } from '../resolve/abilities.ts';
+import { isServerCluster } from '../resolve/features.ts';
 import type { Demands } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import type { AnyHistory } from '../../history/compact-history.ts';

@@ -89,9 +89,12 @@ export class WatcherFeed {
 
   /** `--without invariants` also turns off the assertions inside servers, which report them anyway. */
   #isIgnored(event: NodeEvent): boolean {
-    const { plan, can } = this.#run;
+    const { plan, supports } = this.#run;
     return (
-      event.kind === 'violation' && can.runPrograms && plan.without?.includes('invariants') === true && !isPolled(event)
+      event.kind === 'violation' &&
+      supports.runPrograms &&
+      plan.without?.includes('invariants') === true &&
+      !isPolled(event)
     );
   }
 }

@@ -31,8 +31,8 @@ interface Entry {
 }
 
 /** Watches the user's own servers. A protocol's exception is a crash. */
-export const exceptionWatch = ({ subject: { system }, cluster, can }: RunSetup): ExceptionWatch =>
-  new ExceptionWatch(can.runPrograms ? cluster.nodes.filter((node) => !neededBy(system).includes(node)) : []);
+export const exceptionWatch = ({ subject: { system }, cluster, supports }: RunSetup): ExceptionWatch =>
+  new ExceptionWatch(supports.runPrograms ? cluster.nodes.filter((node) => !neededBy(system).includes(node)) : []);
 
 export class ExceptionWatch implements Watcher {
   readonly stopsAt = 'removal';

@@ -13,8 +13,8 @@ export interface NodeCallsWatch extends Watcher {
 const none: NodeCalls = { invokedMs: -Infinity, servedMs: -Infinity, failedMs: -Infinity };
 
 /** Null if the run has no such fault, or does not measure it. */
-export function nodeCallsWatch({ subject, rules, can, cluster }: RunSetup): NodeCallsWatch | null {
-  if (!rules.measuresFaults || !can.observeService || subject.faults.every(({ actsAs }) => actsAs === undefined))
+export function nodeCallsWatch({ subject, rules, supports, cluster }: RunSetup): NodeCallsWatch | null {
+  if (!rules.measuresFaults || !supports.observeService || subject.faults.every(({ actsAs }) => actsAs === undefined))
     return null;
   const { refusals = [] } = subject.workload;
   const byNode = new Map<NodeId, NodeCalls>();

@@ -6,7 +6,7 @@ import type { RunPlan } from '../../store/plan.ts';
 import type { RunRules } from '../../store/rules.ts';
 import type { RunKind } from '../plan/run-kind.ts';
 import type { Timeouts } from '../plan/timeouts.ts';
-import type { Abilities } from '../resolve/abilities.ts';
+import type { Features } from '../resolve/features.ts';
 import type { Demands } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
 
@@ -20,7 +20,7 @@ export interface RunSetup {
   /** Whether this is a test, a run of a campaign, or the replay of a list. */
   readonly kind: RunKind;
   /** What Clew can do with this system, workload and cluster. */
-  readonly can: Omit<Abilities, 'stopAtSites'>;
+  readonly supports: Omit<Features, 'stopAtSites'>;
   /** The optional checks of the run, and what happens at a violation or a crash. */
   readonly rules: RunRules;
   /** How long the system may take to fail over, to recover and to agree. */

@@ -56,7 +56,7 @@ function callerOf(run: Run, course: DrawnCourse, options: WorkloadOptions, reads
   const operations = withEndingKeys(run, course, overlapping, evidence);
   const caller = new SteadyCaller(run, run.scenarios === null ? operations : reads.within(operations), course.rate);
   // A campaign makes up for its misses by the number of its faults.
-  if (run.kind.name === 'test' && run.can.runPrograms && choosesCalls(run))
+  if (run.kind.name === 'test' && run.supports.runPrograms && choosesCalls(run))
     run.faults.removals.around = (kind, begin) => evidence.writeAround(caller, kind, begin);
   return caller;
 }

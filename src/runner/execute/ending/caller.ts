@@ -32,8 +32,8 @@ export interface Caller {
 export const drawsMax = 64;
 
 /** Whether Clew chooses calls in this run. It then leaves others out, so no call may depend on an earlier one. */
-export const choosesCalls = ({ can, plan, subject: { system, workload } }: Run): boolean =>
-  can.observeService &&
+export const choosesCalls = ({ supports, plan, subject: { system, workload } }: Run): boolean =>
+  supports.observeService &&
   (workload.reads !== undefined || workload.hasMovingSessions === true) &&
   // The calls of a service's trials refer to the data of their trial.
   (system.promises === undefined || trialsOf(plan) === undefined);

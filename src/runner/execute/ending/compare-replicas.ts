@@ -72,7 +72,7 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
     };
   if (system.replicaDigest !== undefined)
     return notChecked('"replicaDigest" returned a value for no two nodes of a role or shard');
-  const remedy = run.can.runPrograms
+  const remedy = run.supports.runPrograms
     ? 'add "replicaDigest" to the definition, or a method "final" that reads a node\'s own copy'
     : 'report the probe "applied"';
   return notChecked(`the replicas could not be compared: ${remedy}`);
@@ -139,7 +139,7 @@ function aboutOmitted({ subject: { system } }: Run, nodes: readonly NodeId[]): P
 async function untilAgreedAtRest(run: Run, nodes: readonly NodeId[], timeoutMs: number) {
   const statuses: ReplicaSource[] = [(node) => Promise.resolve(lastPositions(run, node))];
   const result = await untilAgreed(run, nodes, statuses, timeoutMs, { compare: divergences });
-  if (result.problems.length > 0 || !run.can.runPrograms) return result;
+  if (result.problems.length > 0 || !run.supports.runPrograms) return result;
   if ((await untilAgreed(run, nodes, statuses, 0)).problems.length === 0) return result;
   // One key is read, because a follower may learn of a commit only with the next entry.
   return untilAgreed(run, nodes, replicaSources(run, 1), timeoutMs - Math.min(idleMs(run), timeoutMs / 2));

@@ -61,10 +61,10 @@ function comparesByRead({ subject: { workload }, demands, cluster }: Run): boole
 /** A standby would refuse each key in turn. */
 function withoutStandbys(run: Run, reads: Generator, keys: readonly string[]): Generator {
   const [key] = keys;
-  const { plan, subject, demands, watchers, can } = run;
+  const { plan, subject, demands, watchers, supports } = run;
   const { standbys, calm } = watchers.service;
   // A workload's own final phase may need the client of each node.
-  const mayChoose = choosesCalls(run) && can.runPrograms && !demands.isConvergence;
+  const mayChoose = choosesCalls(run) && supports.runPrograms && !demands.isConvergence;
   const isPlain = subject.system.promises === undefined && subject.workload.background === undefined;
   const read = mayChoose && isPlain && key !== undefined ? readOf(run, key) : null;
   if (read === null) return reads;

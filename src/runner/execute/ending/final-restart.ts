@@ -45,7 +45,7 @@ export async function finalRestart(run: Run, clients: FinalClients): Promise<boo
   const untilServed = () => clients.call(retryReads(untilJudged(run, clients.options), oneRead));
   for (const step of restartSteps(run)) await restartAll(run, step, untilServed);
   // The first call of each client may only find that its connection is gone.
-  if (run.can.runPrograms) await clients.call(eachThread(lift(oneRead)));
+  if (run.supports.runPrograms) await clients.call(eachThread(lift(oneRead)));
   if (isRepeatable) await clients.readAgain([...watchers.keys.used]);
   else {
     end.finalPhaseIndex = history.length;

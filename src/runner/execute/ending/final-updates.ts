@@ -19,10 +19,10 @@ export async function updateFailedKeys(run: Run, clients: FinalClients): Promise
 
 /** A log may reopen read-only. */
 export function updateAfterRestart(run: Run, clients: FinalClients): Promise<void> {
-  const { plan, can, watchers } = run;
+  const { plan, supports, watchers } = run;
   return updateAndRead(run, clients, async (caller) => {
     // The client of a protocol goes from node to node by itself.
-    if (!can.runPrograms) await caller.call({ node: plan.nodes[0] ?? '', call: watchers.service.table.isUpdate });
+    if (!supports.runPrograms) await caller.call({ node: plan.nodes[0] ?? '', call: watchers.service.table.isUpdate });
     await retryUnserved(run, caller);
   });
 }

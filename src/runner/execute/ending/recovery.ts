@@ -25,7 +25,7 @@ function isServing(run: Run, healedMs: number): boolean {
   const lost = lostNodes(timeline.healings);
   const haveServed = (node: string) => lost.includes(node) || table.nodes.get(node)?.hasServedSince(healedMs);
   const areNodesServing =
-    choosesCalls(run) && run.can.runPrograms
+    choosesCalls(run) && run.supports.runPrograms
       ? table.all.hasServedSince(healedMs)
       : plan.nodes.slice(0, plan.concurrency).every(haveServed);
   return (

@@ -106,7 +106,7 @@ function failRestart(
 }
 
 function owesReadiness(
-  { plan, subject: { system }, can, watchers, cluster, time }: Run,
+  { plan, subject: { system }, supports, watchers, cluster, time }: Run,
   node: NodeId,
   sinceMs: number,
 ): boolean {
@@ -120,7 +120,7 @@ function owesReadiness(
     cluster.listens?.(node) !== false &&
     table.nodes.get(node)?.hasServedSince(sinceMs) === true;
   // The model checker may end with a restart, and gives the node no time.
-  const isDemanded = plan.course.kind !== 'steps' && can.observeService && system.everyNodeRecovers !== false;
+  const isDemanded = plan.course.kind !== 'steps' && supports.observeService && system.everyNodeRecovers !== false;
   return (
     isDemanded &&
     !hasOtherRole &&

@@ -39,7 +39,7 @@ export function steadyEnding(run: Run, course: DrawnCourse, caller: SteadyCaller
   // A call that hangs now and then shows only among many.
   const maySlowDown = asksAtEnd(run) && run.subject.system.everyCallReturns !== true;
   const { progress } = run.watchers.service;
-  const slowsForRoles = run.rules.skipsIdleWork === true && !run.can.runPrograms && progress !== null;
+  const slowsForRoles = run.rules.skipsIdleWork === true && !run.supports.runPrograms && progress !== null;
   return {
     healAtMs: period.healAtMs,
     gate(): 'open' | 'shut' | 'over' {
@@ -63,7 +63,7 @@ interface Period {
 }
 
 /** The client of a protocol goes from node to node by itself, so its load already asks each of them. */
-const asksAtEnd = ({ can }: Run): boolean => can.runPrograms;
+const asksAtEnd = ({ supports }: Run): boolean => supports.runPrograms;
 
 function askingEnd(run: Run, caller: SteadyCaller, period: Period): () => boolean {
   const { hasEnoughCalls } = period;
@@ -105,7 +105,7 @@ function calmPeriod(run: Run, { timeLimitS, healAtMs }: TestKind): Period {
   const endMs = (): number => {
     const plannedMs = Math.min(timeLimitS * 1000, cutoff.atMs + calmMs);
     // Servers may need seconds to restart, while a protocol's nodes are back at once.
-    const healedMs = run.can.runPrograms ? healedAtMs(run) : run.faults.healMs[0];
+    const healedMs = run.supports.runPrograms ? healedAtMs(run) : run.faults.healMs[0];
     return Math.max(plannedMs, (healedMs ?? Infinity) + calmMs);
   };
   return {

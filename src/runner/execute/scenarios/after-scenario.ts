@@ -43,7 +43,7 @@ export async function settle(
   if (!(await areNodesBack(run))) return false;
   const { operations } = run.watchers.service;
   // The next restart might repair what has been failing for long.
-  if (run.can.runPrograms) {
+  if (run.supports.runPrograms) {
     const untilDeadline = within(caller, wait);
     await retryUnserved(run, untilDeadline, { failingMs: run.timeouts.failoverMs });
     if (run.rules.requiresCoverage && !wait.isOver())

@@ -27,7 +27,10 @@ export const hasVersionPhases = ({ plan, scenarios }: Run): boolean =>
   scenarios?.hasVersionPhases === true && plan.avoid?.includes('upgrade') !== true;
 
 /** The run's faults, and the variants of them that its cluster has. */
-function allowedKinds({ plan, subject, rules, can, faults, scenarios }: Run, hasLinks: boolean): ReadonlySet<string> {
+function allowedKinds(
+  { plan, subject, rules, supports, faults, scenarios }: Run,
+  hasLinks: boolean,
+): ReadonlySet<string> {
   const { capabilities } = faults.target;
   const { clog, disk, slow, real } = capabilities;
   const planned = plannedFaults(plan).filter((kind) => plan.avoid?.includes(kind) !== true);
@@ -43,11 +46,11 @@ function allowedKinds({ plan, subject, rules, can, faults, scenarios }: Run, has
   if (scenarios?.faults === 'primitive') kinds.delete('packet.loss');
   if (kinds.has('clock') && capabilities.clock === true) kinds.add('clock.jump');
   if (kinds.has('clock.jump')) kinds.add(subject.system.maxClockSkewMs === undefined ? 'clock.drift' : 'clock.bounded');
-  if (kinds.has('kill') && can.runPrograms) kinds.add('shutdown');
+  if (kinds.has('kill') && supports.runPrograms) kinds.add('shutdown');
   if (kinds.has('pause') && slow === true) kinds.add('slowNode');
   // A slow sync only pauses a thread. But a test reports on exactly the faults that it has named.
   const maySlowDisks = kinds.has('disk') || (kinds.has('pause') && !rules.measuresFaults);
-  if (maySlowDisks && disk === true && (real !== true || !can.runPrograms)) kinds.add('slowSync');
+  if (maySlowDisks && disk === true && (real !== true || !supports.runPrograms)) kinds.add('slowSync');
   return kinds;
 }
 
@@ -104,7 +107,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
     start,
     withoutWaiting: nemesis.withoutWaiting,
     transient: isPrimitive ? [] : transientKinds(run, kinds),
-    areAllMembers: () => !run.can.changeMembers || run.cluster.faults.areAllMembers?.() !== false,
+    areAllMembers: () => !run.supports.changeMembers || run.cluster.faults.areAllMembers?.() !== false,
     comparesMembers: () => isClaimed(system, 'replicas-agree') && run.watchers.replication.reportsMembers(),
     allows: (kind) => kinds.has(kind),
     // An action with `stop` needs its node alive.
@@ -125,7 +128,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
       const kind = how === 'shutdown' ? 'kill' : how;
       // The history must not name a node that `crashesAtOnce` has spared.
       const nodes =
-        run.can.runPrograms && (kind === 'kill' || kind === 'power') ? faults.target.mayKill(wanted) : wanted;
+        run.supports.runPrograms && (kind === 'kill' || kind === 'power') ? faults.target.mayKill(wanted) : wanted;
       if (nodes.length === 0 && wanted.length > 0) return Promise.resolve(noRelease);
       const grace = how === 'shutdown' && { graceMs: shutdownGraceMs };
       if (!isPrimitive) return start(kind, { ...planFor(kind, nodes), ...grace });

@@ -105,7 +105,7 @@ async function play(
   scenarios: ScenarioPlan,
   { schedule, pause, primitives, caller, loadOf, earlierData, ...forDriver }: PlayOptions,
 ): Promise<void> {
-  const { plan, subject, cluster, time, played, can } = run;
+  const { plan, subject, cluster, time, played, supports } = run;
   const { triedSites, ending } = scenarios;
   const nemesis = nemesisOperations(run);
   const isInitial = ({ kind }: ScheduledFault): boolean =>
@@ -113,7 +113,7 @@ async function play(
   const later = schedule.filter((fault) => !isInitial(fault));
   // With a Byzantine node, one more fault may rightly stop the system. Waiting for it would use up the run.
   const mayStall = later.length < schedule.length;
-  const recoveryMs = can.observeService && !mayStall ? timeoutsOf(subject.system).failoverMs : blindWaitMs;
+  const recoveryMs = supports.observeService && !mayStall ? timeoutsOf(subject.system).failoverMs : blindWaitMs;
   const groups = groupsOf(run, { pause, loadOf, recoveryMs, mayStall, faults: injectorOf(run, primitives, nemesis) });
   const [{ wait }] = groups;
   const catalog = new Catalog(triedSites ?? []);
@@ -135,7 +135,7 @@ async function play(
     untilListens: (node, isDone) =>
       wait.until(
         () => scenarios.faults === 'bundled' || isDone?.() === true || cluster.listens?.(node) !== false,
-        can.observeService ? startsWithinMs : blindWaitMs,
+        supports.observeService ? startsWithinMs : blindWaitMs,
       ),
     untilAllServed: () => retryUnserved(run, within(caller, wait)),
     struck: new Set(),
@@ -239,7 +239,7 @@ interface GroupOptions extends Pick<WaitOptions, 'pause' | 'recoveryMs'> {
 }
 
 function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOptions): ScenarioContext['groups'] {
-  const { subject, time, can } = run;
+  const { subject, time, supports } = run;
   const { groups } = run.watchers.replication;
   const { backoffMs, majority } = run.watchers.service;
   const [first, ...others] = groups;
@@ -248,7 +248,7 @@ function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOpti
     const wait = new Waits({
       ...forWaits,
       view,
-      mayHideLeader: can.runPrograms,
+      mayHideLeader: supports.runPrograms,
       nowMs: time.nowMs,
       backoffMs: () => backoffMs(time.nowMs()),
       callEveryMs: rate > 0 ? 1000 / rate : 0,

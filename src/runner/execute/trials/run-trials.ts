@@ -115,7 +115,7 @@ async function makeTrials(parts: TrialParts): Promise<EndOfTrials> {
   const busyEvents = await warmUp(parts);
   // Each replica repeats the work of an update, and native threads take an event for each short sleep on the way.
   const isNative = (cluster.native?.() ?? null) !== null;
-  const replicas = isNative && run.can.failOver ? plan.nodes.length : 1;
+  const replicas = isNative && run.supports.failOver ? plan.nodes.length : 1;
   const isOver = (): boolean =>
     abort.signal.aborted ||
     run.cutoff.record !== null ||

@@ -129,7 +129,7 @@ export function workloadSource(
     isIsolated: false,
     mayBeHeld: () => true,
     isFull: () =>
-      !run.can.checkByKey &&
+      !run.supports.checkByKey &&
       history.filter((one) => one.type === 'info' && one.process !== 'nemesis' && !isRead(one)).length >=
         unknownUpdatesMax,
     async begin(home) {

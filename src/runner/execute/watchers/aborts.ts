@@ -23,10 +23,10 @@ export function lastCallWatch({ plan: { course }, cluster, abort }: Run): Watche
 
 /** Aborts at a crash, a broken invariant or a broken claim, if the rules of the run say so. */
 export function nodeFailureAbort(run: Run): Watcher {
-  const { plan, subject, cluster, can, rules, history, abort } = run;
+  const { plan, subject, cluster, supports, rules, history, abort } = run;
   const { replication } = run.watchers;
   const survivesCrash = crashHandler(plan, subject.system, cluster, history);
-  const onViolation = can.runPrograms ? rules.onServerViolation : rules.onViolation;
+  const onViolation = supports.runPrograms ? rules.onServerViolation : rules.onViolation;
   const isFatal = (event: NodeEvent): boolean => {
     if (event.kind === 'crash') return event.name === outOfMemory || !survivesCrash(event.node);
     if (event.kind !== 'violation') return false;
@@ -35,7 +35,8 @@ export function nodeFailureAbort(run: Run): Watcher {
   const stopsAtDivergence = rules.onViolation === 'stop' && isClaimed(subject.system, 'replicas-agree');
   return {
     onNodeEvent(event) {
-      if (can.runPrograms && replication.brokenTermClaims().some((claim) => isFatalCheck(run, claim))) abort.request();
+      if (supports.runPrograms && replication.brokenTermClaims().some((claim) => isFatalCheck(run, claim)))
+        abort.request();
       if (isFatal(event)) abort.request();
     },
     onStatus() {
@@ -66,8 +67,8 @@ export function delayedAbort({ cluster, abort }: Run, isSuspect: () => boolean, 
 }
 
 /** Ends a test of servers in which no call has succeeded in the time that a recovery may take. Its faults would test nothing. */
-export function neverServedAbort({ rules, can, watchers, timeouts, time, abort, say }: Run): Watcher | null {
-  if (!rules.checks.includes('stops-waiting') || !can.runPrograms || !can.observeService) return null;
+export function neverServedAbort({ rules, supports, watchers, timeouts, time, abort, say }: Run): Watcher | null {
+  if (!rules.checks.includes('stops-waiting') || !supports.runPrograms || !supports.observeService) return null;
   const limitMs = Math.max(neverServedMs, timeouts.grace.failover * timeouts.failoverMs);
   const { all } = watchers.service.table;
   return {

@@ -8,7 +8,7 @@ import type { Definition } from '../../../definitions/definition.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { resetName } from '../../../workloads/service/resets.ts';
-import { abilitiesOfSystem } from '../../resolve/abilities.ts';
+import { featuresOfSystem } from '../../resolve/features.ts';
 import { CompactHistory } from '../../../history/compact-history.ts';
 
 /** A node that crashes more often than this is in a crash loop, and the run ends. */
@@ -25,7 +25,7 @@ export function crashHandler(
 ): (node: NodeId) => boolean {
   const { onCrash } = plan.rules;
   if (onCrash === 'leave-down') return () => true;
-  const isRestarted = onCrash === 'restart' && abilitiesOfSystem(system).restartAfterCrash;
+  const isRestarted = onCrash === 'restart' && featuresOfSystem(system).restartAfterCrash;
   const restarts = new Map<string, number>();
   return (node) => {
     // Crashes in different trials are no crash loop if the service was reset between them.

@@ -8,14 +8,14 @@ import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
 import { familyOf } from '../../../definitions/families.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { RunPairs } from '../../../store/pairs.ts';
-import type { Abilities } from '../../resolve/abilities.ts';
+import type { Features } from '../../resolve/features.ts';
 import type { Subject } from '../../resolve/extensions.ts';
 import type { Watcher } from '../watcher.ts';
 
 interface WatchedRun {
   readonly subject: Subject;
   readonly cluster: Cluster;
-  readonly can: Pick<Abilities, 'runPrograms' | 'failOver' | 'observeService'>;
+  readonly supports: Pick<Features, 'runPrograms' | 'failOver' | 'observeService'>;
   readonly scenarios: Pick<ScenarioPlan, 'triedSites'> | null;
   readonly faults: { readonly listeners: FaultListener[] };
 }
@@ -29,16 +29,16 @@ const distinct = <Name extends string>(names: readonly Name[]): readonly Name[] 
 
 /** Null unless the system is a cluster. Call it before the nodes start. */
 export function pairsWatch(
-  { subject, cluster, can, scenarios, faults }: WatchedRun,
+  { subject, cluster, supports, scenarios, faults }: WatchedRun,
   tiers: readonly ClusterView[],
 ): PairsWatch | null {
   const groups = tiers.filter(({ nodes }) => nodes.length > 1);
   const [first] = groups;
-  if (first === undefined || !can.failOver) return null;
+  if (first === undefined || !supports.failOver) return null;
   const family = familyOf(subject.system);
   const readings = { ...cluster.faults, listens: (node: string) => cluster.listens?.(node) };
   const watches = groups.map(
-    ({ nodes }) => new ActivityWatch(new GroupState(nodes, readings, can.runPrograms), family),
+    ({ nodes }) => new ActivityWatch(new GroupState(nodes, readings, supports.runPrograms), family),
   );
   let pairs: RunPairs | null = null;
   const each = (action: (watch: ActivityWatch) => void): void => {
@@ -61,7 +61,7 @@ export function pairsWatch(
     },
     onOperation(operation) {
       if (operation.f === 'heal' && operation.process === 'nemesis') stopListening?.();
-      if (can.observeService) for (const watch of watches) watch.onOperation(operation, first.isUpdate);
+      if (supports.observeService) for (const watch of watches) watch.onOperation(operation, first.isUpdate);
     },
     stop: () => void self.result(),
     result() {

@@ -56,7 +56,7 @@ type TermsWatch = ReturnType<typeof termsWatch>;
 export function replicationWatch(
   run: RunSetup & { readonly faults: { readonly target: NemesisTarget } },
 ): ReplicationWatch {
-  const { plan, cluster, can, rules, scenarios } = run;
+  const { plan, cluster, supports, rules, scenarios } = run;
   const { system, workload, faults } = run.subject;
   const { updates } = workload;
   const outages = new DeclaredOutages(run.faults.target, faults);
@@ -77,10 +77,11 @@ export function replicationWatch(
   const nodes = tiers.flatMap((tier) => tier.nodes);
   const terms = termsWatch(system, ...tiers.map((tier) => tier.nodes));
   // A campaign of servers has few runs, so its summary would deny what happened in those that don't count.
-  const alwaysCounts = can.runPrograms && can.readStatus && plan.course.kind === 'drawn';
+  const alwaysCounts = supports.runPrograms && supports.readStatus && plan.course.kind === 'drawn';
   const isCovered = nodes.length > 1 && (alwaysCounts || rules.requiresCoverage || scenarios?.load === 'steady');
   const reportsSnapshots = system.systemKind === 'protocol' && system.coverage?.includes(snapshotProbe) === true;
-  const coverage = isCovered && can.observeService ? coverageWatch(tiers, reportsSnapshots, familyOf(system)) : null;
+  const coverage =
+    isCovered && supports.observeService ? coverageWatch(tiers, reportsSnapshots, familyOf(system)) : null;
   const probes = new Map<NodeId, Fields>();
   const elections: Election[] = [];
   const digests = new DigestWatch(system);
@@ -99,7 +100,7 @@ export function replicationWatch(
     onNodeEvent(event, atMs) {
       // As a text, `members` comes from Clew's own changes of membership, and not from the server.
       const isStatus = event.kind === 'probe' && !(event.name === 'members' && typeof event.detail === 'string');
-      if (can.runPrograms && isStatus)
+      if (supports.runPrograms && isStatus)
         probes.set(event.node, { ...probes.get(event.node), [event.name]: event.detail ?? null });
       if (isOver) return;
       if (event.kind === 'probe' && event.name === 'role' && isLeading(event.detail) && plan.nodes.includes(event.node))
@@ -112,7 +113,7 @@ export function replicationWatch(
     onOperation(operation) {
       if (operation.process === 'nemesis') outages.onNemesis(operation);
       if (!needsView) return;
-      const seen = can.observeService ? operation : { ...operation, node: '' };
+      const seen = supports.observeService ? operation : { ...operation, node: '' };
       const [update = null] = groups.map((group) => group.view.onOperation(seen));
       coverage?.onOperation(operation, update);
     },

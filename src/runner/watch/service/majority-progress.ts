@@ -7,7 +7,7 @@ import type { NodeId } from '../../../definitions/protocol.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { count, duration } from '../../../history/format.ts';
 import { timeoutsOf } from '../../plan/timeouts.ts';
-import { abilitiesOfSystem } from '../../resolve/abilities.ts';
+import { featuresOfSystem } from '../../resolve/features.ts';
 import { failedClaim, isClaimed } from '../../resolve/claims.ts';
 import { outageStart } from './outage-start.ts';
 import type { SlowRecoveries } from './slow-recoveries.ts';
@@ -70,7 +70,7 @@ export function majorityProgress(
     Math.max(fromMs + delayMs, startedAtMs(majority));
   const outageOf = ({ majority, ...period }: Period, nowMs: number, fromMs = period.fromMs, withinMs = expectedMs) => {
     // The client of a protocol goes from node to node by itself.
-    const tried = abilitiesOfSystem(system).runPrograms ? view.nodes.filter((node) => majority.includes(node)) : [];
+    const tried = featuresOfSystem(system).runPrograms ? view.nodes.filter((node) => majority.includes(node)) : [];
     const counts = ({ call }: Attempt): boolean => majority.includes(call.node ?? '');
     const outage = updates.outage({ fromMs, limitMs: withinMs, tried, counts }, nowMs);
     const text = `none of ${count(outage.attempts.length, 'update')} succeeded in ${duration(outage.lengthMs * 1e6)}, while ${majority.join(', ')} were up and connected`;

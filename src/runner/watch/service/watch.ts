@@ -62,7 +62,7 @@ export interface ServiceWatch extends Watcher {
 }
 
 function timelineOf(
-  { plan, subject, cluster, can, faults: { target } }: Parts,
+  { plan, subject, cluster, supports, faults: { target } }: Parts,
   { tiers, groups, outages }: ReplicationWatch,
 ): Timeline {
   // If both ends lose power, no connection is left to back off.
@@ -76,7 +76,7 @@ function timelineOf(
   return new Timeline(subject.system, {
     tiers,
     faults: subject.faults,
-    losesPackets: can.runPrograms ? losesPackets : undefined,
+    losesPackets: supports.runPrograms ? losesPackets : undefined,
     hasBadDisk: plan.badDisk !== undefined,
     isSkewDeclared: subject.system.maxClockSkewMs !== undefined,
     awaitsOperator: () => groups.some(({ nodes }) => nodes.every((node) => cluster.faults.isBack?.(node) === false)),
@@ -85,11 +85,11 @@ function timelineOf(
 }
 
 /** Null for a run without a liveness phase. */
-function livenessOf({ plan, subject: { system }, can }: Parts, table: ServiceTable) {
+function livenessOf({ plan, subject: { system }, supports }: Parts, table: ServiceTable) {
   const { progress: phase } = plan;
   if (phase === null) return null;
   const progress = progressWatch(table, phase, {
-    isServers: can.runPrograms,
+    isServers: supports.runPrograms,
     isEveryNode: (system.everyNodeUpdates === true || system.everyNodeRecovers === true) && plan.badDisk === undefined,
     // While a node stays faulty, a system may serve only reads, unless it claims more.
     mustUpdate: phase.quorum.length === plan.nodes.length || isClaimed(system, 'majority-progress'),
@@ -127,19 +127,20 @@ function calmOf(
   return calmSince(seen, sinceMs, isDamaged);
 }
 
-const judgesMajority = ({ rules, can, subject: { system } }: Parts, { tiers }: ReplicationWatch): boolean =>
+const judgesMajority = ({ rules, supports, subject: { system } }: Parts, { tiers }: ReplicationWatch): boolean =>
   rules.checks.includes('majority-progress') &&
-  can.observeService &&
+  supports.observeService &&
   tiers.some(({ nodes }) => toleratesMinority(system, nodes.length));
 
 /** A crash that the cluster has outlived is like a kill. It may be an accepted one, which must not hide a later outage of a test. */
-const mayExplainOutage = ({ rules, can }: Parts, table: ServiceTable, crashMs: number | undefined): boolean =>
-  crashMs !== undefined && !(rules.requiresCoverage && can.restartAfterCrash && table.updates.hasServedSince(crashMs));
+const mayExplainOutage = ({ rules, supports }: Parts, table: ServiceTable, crashMs: number | undefined): boolean =>
+  crashMs !== undefined &&
+  !(rules.requiresCoverage && supports.restartAfterCrash && table.updates.hasServedSince(crashMs));
 
 /** Returns a function for each completion, which measures the time from the healing to the first update. */
-function recoveryTimer({ plan, timeouts, can }: Parts, seen: Observations, slow: SlowRecoveries) {
+function recoveryTimer({ plan, timeouts, supports }: Parts, seen: Observations, slow: SlowRecoveries) {
   const { timeline, table } = seen;
-  let isOver = timeouts.grace.afterHealing === 1 || !can.observeService;
+  let isOver = timeouts.grace.afterHealing === 1 || !supports.observeService;
   return (nowMs: number): void => {
     const healedMs = (timeline.healings[0]?.time ?? Infinity) / 1e6;
     if (isOver || !timeline.hadFaults || !table.updates.hasServedSince(healedMs)) return;
@@ -156,7 +157,7 @@ export function serviceWatch(
   replication: ReplicationWatch,
   lastCrashMs: () => number | undefined,
 ): ServiceWatch {
-  const { plan, subject, timeouts, can } = run;
+  const { plan, subject, timeouts, supports } = run;
   const { system, workload } = subject;
   const { checks } = run.rules;
   const { view } = replication;
@@ -169,7 +170,7 @@ export function serviceWatch(
     isUpdate: view.isUpdate,
     isAvailable: (node) => !hasMajority || view.isAvailable(node),
   });
-  const servers = can.runPrograms ? plan.nodes.slice(0, plan.concurrency) : [];
+  const servers = supports.runPrograms ? plan.nodes.slice(0, plan.concurrency) : [];
   const seen = { system, timeouts, servers, timeline, table, restarts };
   const standbys = new StandbyWatch(
     system,
@@ -217,7 +218,7 @@ export function serviceWatch(
     if (table.nodes.get(node)?.last === attempt) restarts.onServed(node, attempt.atMs, nowMs);
     operations.onCompletion(attempt, nowMs);
     refusals.onCompletion(attempt.completion, attempt.isServed === true);
-    if (can.runPrograms) reliability.onCompletion(attempt);
+    if (supports.runPrograms) reliability.onCompletion(attempt);
     timeRecovery(nowMs);
   };
   return {
@@ -245,7 +246,7 @@ export function serviceWatch(
     onNodeEvent(event, atMs) {
       timeline.onNodeEvent(event, atMs);
       progress?.onNodeEvent(event, atMs);
-      if (!can.runPrograms) return;
+      if (!supports.runPrograms) return;
       restarts.onNodeEvent(event, atMs);
       if (event.kind === 'probe' && event.name === versionProbe)
         table.enterPhase(restarts.phaseAmong(versionPhases(system, machinesOf(plan)), table.phases.has('new')), atMs);

@@ -62,10 +62,10 @@ function missingFault({ kinds, allowedKinds, options }: Setup, name: ActivityNam
 }
 
 function whyNoActivity(setup: Setup, activity: ActivityName): string | undefined {
-  const { system, can } = setup;
+  const { system, supports } = setup;
   if (activity === 'upgrade' && !canUpgrade(system)) return 'needs "upgrade" in the definition';
   if (activity === 'membership' && membershipRequests(system) === undefined)
-    return `needs ${can.runPrograms ? '"join" and "leave"' : '"membership"'} in the definition`;
+    return `needs ${supports.runPrograms ? '"join" and "leave"' : '"membership"'} in the definition`;
   return missingFault(setup, activity);
 }
 
@@ -81,7 +81,7 @@ function whyNoPair(setup: Setup, activity: ActivityName, interruption: Interrupt
 
 export async function expectedPairs(requested: RequestedCampaign): Promise<readonly ExpectedPair[]> {
   const setup = withMostNodes(drawSetup(await swarmOptionsOf(requested), requested.firstSeed));
-  const { runPrograms } = setup.can;
+  const { runPrograms } = setup.supports;
   // A protocol has only one version.
   const rows = familyActivities[familyOf(setup.system)].filter((name) => runPrograms || name !== 'upgrade');
   const columns = interruptions.filter((name) => name !== 'leaderLoss' || rows.includes('election'));

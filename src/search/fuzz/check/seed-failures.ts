@@ -5,7 +5,7 @@ import { faultIntervals } from '../../../../reports/run/fault-intervals.ts';
 import type { Definition } from '../../../definitions/definition.ts';
 import { faultStep } from '../../../history/nemesis-record.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
-import { abilitiesOfSystem, isServerCluster } from '../../../runner/resolve/abilities.ts';
+import { featuresOfSystem, isServerCluster } from '../../../runner/resolve/features.ts';
 import { timeOfFailure, withoutRepeats, namedFailure } from '../../../store/failures.ts';
 import { machinesOf, plannedFaults, type RunPlan } from '../../../store/plan.ts';
 import type { SeedFailure } from '../../../store/seed-results.ts';
@@ -24,7 +24,7 @@ export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome
     const atMs = Math.min(lastedMs, timeOfFailure(one, verdict, history));
     const clockOffset = largestOffset(faults, one.check, atMs * 1e6);
     const plain = { ...namedFailure(one), ...(clockOffset && { clockOffset }) };
-    if (abilitiesOfSystem(system).affordManyRuns) return plain;
+    if (featuresOfSystem(system).affordManyRuns) return plain;
     // Scenarios may have gone on long after a cluster got stuck.
     const lastSuccess =
       one.check === 'progress' ? history.findLast(({ type, time }) => type === 'ok' && time <= atMs * 1e6) : undefined;

@@ -6,7 +6,7 @@ import type { Operation } from '../../../history/operation.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { simulate, type SimulateOptions } from './simulate.ts';
-import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
+import { featuresOfSystem } from '../../../runner/resolve/features.ts';
 
 export interface Divergence {
   /** How many events were the same. */
@@ -25,7 +25,7 @@ export type Twice = Awaited<ReturnType<typeof runTwice>>;
 export async function runTwice(plan: RunPlan, subject: Subject) {
   /** One entry per call site. Protocols have none, since they can't reach the real machine. */
   const leaks: Leak[] = [];
-  const { runPrograms } = abilitiesOfSystem(subject.system);
+  const { runPrograms } = featuresOfSystem(subject.system);
   const programs = runPrograms ? await import('../../../sim/programs/index.ts') : null;
   const stop = programs?.watchLeaks((leak) => leaks.push(leak));
   try {
@@ -87,7 +87,7 @@ async function eventLogOf(plan: RunPlan, subject: Subject) {
     onEvent: (event, atMs) => lines.push(formatEvent(event, atMs)),
     onOperation: (operation) => lines.push(operationSentence(operation)),
   };
-  const { hash } = await simulate(plan, subject, abilitiesOfSystem(subject.system).runPrograms ? ofPrograms : ofNodes);
+  const { hash } = await simulate(plan, subject, featuresOfSystem(subject.system).runPrograms ? ofPrograms : ofNodes);
   return { lines, marks, hash };
 }
 

@@ -28,7 +28,7 @@ import { goodRun } from './good-run.ts';
 import { wrongStep } from './wrong-step.ts';
 import type { Likelihoods } from './likelihood.ts';
 import { runTranscript } from './run-transcript.ts';
-import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
+import { featuresOfSystem } from '../../../runner/resolve/features.ts';
 import { causeIn, withCause } from '../../../core/subclass.ts';
 
 /** Runs with more operations and faults than this are shrunk first. For services, each one adds many messages. */
@@ -70,7 +70,7 @@ export async function toExplain(
     throw new UsageError(`the run does not fail, so there is nothing to explain.${was}`);
   }
   const { course } = plan;
-  const most = abilitiesOfSystem(subject.system).runPrograms ? readable.services : readable.protocols;
+  const most = featuresOfSystem(subject.system).runPrograms ? readable.services : readable.protocols;
   const isShort = course.kind === 'listed' && course.operations.length + course.faults.length <= most;
   if (isShort || budgetMs === null || course.kind === 'steps') return { plan, failure, isShrunk: false, run };
   const shrunk = await shrinkListed(run, subject, failure, { budgetMs, onProgress, signal }).catch(
@@ -98,7 +98,7 @@ export interface ExplainFailureOptions {
 }
 
 /** A run of a service takes many times as long as one of a protocol. */
-export const defaultFutures = ({ system }: Subject): number => (abilitiesOfSystem(system).affordManyRuns ? 40 : 16);
+export const defaultFutures = ({ system }: Subject): number => (featuresOfSystem(system).affordManyRuns ? 40 : 16);
 
 /** A smaller rise in the failure probability is not reported. */
 const leastRise = 0.2;
@@ -155,7 +155,7 @@ export async function explainFailure(
     wrongAtMs,
     likelihoods: result.points,
     // Messages of protocols are about many keys at once.
-    key: abilitiesOfSystem(subject.system).runPrograms ? (answer?.invocation.key ?? null) : null,
+    key: featuresOfSystem(subject.system).runPrograms ? (answer?.invocation.key ?? null) : null,
     faults: faults.toSorted((a, b) => shareOf(a) - shareOf(b)),
     async tryRun({ plan: variant, anew }) {
       const other = await runTranscript(variant, subject, omitUndefined({ anew })).catch(() => null);

@@ -8,7 +8,7 @@ import type { RunPlan } from '../../../store/plan.ts';
 import { simulate } from '../execute/simulate.ts';
 import type { PlacedFault } from './good-run.ts';
 import { likelihoods, type LikelihoodOptions, type Likelihoods } from './likelihood.ts';
-import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
+import { featuresOfSystem } from '../../../runner/resolve/features.ts';
 
 interface Sampling extends Pick<LikelihoodOptions, 'futures' | 'onProgress'> {
   readonly subject: Subject;
@@ -40,7 +40,7 @@ export async function sampleFutures(
     onProgress?.({ runs: whole.length, moments: 1 });
   }
   const isCertain = whole.length === enough && whole.every(Boolean);
-  const isFrugal = !abilitiesOfSystem(subject.system).affordManyRuns;
+  const isFrugal = !featuresOfSystem(subject.system).affordManyRuns;
   // Against a certain failure, a few futures that all pass are a clear difference.
   const stopsEarly = isCertain && isFrugal;
   // If no future of the unchanged plan fails, removing a fault can't make a difference.

@@ -6,7 +6,7 @@
 import type { Valid } from '../../../../checkers/verdict.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
-import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
+import { featuresOfSystem } from '../../../runner/resolve/features.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import {
   checkOf,
@@ -104,7 +104,7 @@ export async function checkFix(
 ): Promise<FixCheck> {
   const rates = ratesOf(stored);
   const isMeasured = rates.length > 0;
-  const { variations = abilitiesOfSystem(subject.system).affordManyRuns ? 200 : 20 } = options;
+  const { variations = featuresOfSystem(subject.system).affordManyRuns ? 200 : 20 } = options;
   const { budgetS = isMeasured ? 600 : 120, signal } = options;
   const suite = subject.system.compose?.tests;
   const plan = withOpenEnd(withRates(stored, []), subject, failure);

@@ -4,7 +4,7 @@ import { conditions } from '../../../../nemesis/scenarios/conditions.ts';
 import { isScenarioName, scenarios } from '../../../../nemesis/scenarios/library.ts';
 import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import { timingKinds } from '../../../runner/causes/factors.ts';
-import { isServerCluster } from '../../../runner/resolve/abilities.ts';
+import { isServerCluster } from '../../../runner/resolve/features.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { isOfClass } from '../../../store/failures.ts';
 import { originalPlan, withOriginal } from '../../../store/original-plan.ts';

@@ -9,10 +9,10 @@ import type { ScenarioName } from '../../../../nemesis/scenarios/library.ts';
 /** These hold one thread at a function while the others go on. With one processor, that would pause the whole program. */
 const holdingFunctions: readonly ScenarioName[] = ['atFunction', 'deposedLeader'];
 
-export function withCheapEngine(plan: RunPlan, { options, policy, can, draw }: Setup): RunPlan {
+export function withCheapEngine(plan: RunPlan, { options, policy, supports, draw }: Setup): RunPlan {
   const { simulator, course } = plan;
   const isNative = options.hasLinuxPrograms === true || simulator.os?.nativeGo === true;
-  const applies = isNative && can.failOver && course.kind === 'drawn' && course.scenarios !== undefined;
+  const applies = isNative && supports.failOver && course.kind === 'drawn' && course.scenarios !== undefined;
   const { odds, oneGoProcessorOdds } = swarm.cheapEngine;
   const prng = draw('cheap engine');
   if (!applies || !hasLayer(policy, 'cheapEngine') || prng.next() >= odds) return plan;

@@ -88,7 +88,7 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
       mix: { ...drawMix(workload.workload, draw('mix')), ...choices.mix },
       schedule: faults,
       lasting,
-      ...(setup.can.runPrograms && { hasConflictingUpdates: true as const }),
+      ...(setup.supports.runPrograms && { hasConflictingUpdates: true as const }),
       ...valueOffsetFor(system),
       ...(faultModules.length === 0 ? {} : { faultModules }),
     },
@@ -96,13 +96,13 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
   return { ...plan, rules: campaignRules(plan) };
 }
 
-function drawConcurrency({ options, can, nodes, workload, draw }: Setup, { clients }: Choices): number {
+function drawConcurrency({ options, supports, nodes, workload, draw }: Setup, { clients }: Choices): number {
   // Clients of servers only talk to their own node, so every node needs one: any of them may be the leader.
   const { comparesNodes = false, hasMovingSessions = false } = workload.workload;
-  const forNodes = comparesNodes || hasMovingSessions || can.runPrograms ? nodes.length : 1;
+  const forNodes = comparesNodes || hasMovingSessions || supports.runPrograms ? nodes.length : 1;
   const least = Math.max(forNodes, workload.workload.minConcurrency?.(nodes.length) ?? 1);
   if (options.concurrency !== undefined) return Math.max(least, concurrencyOf(options.concurrency, nodes.length));
-  const crowd = clients ?? (can.runPrograms ? draw('crowd').pick(swarm.serviceClients) : 1);
+  const crowd = clients ?? (supports.runPrograms ? draw('crowd').pick(swarm.serviceClients) : 1);
   return Math.max(least, crowd, draw('load').pick(swarm.clientsPerNode) * nodes.length - draw('odd').int(2));
 }
 
@@ -120,8 +120,8 @@ function drawWorld({ system, seed, draw }: Setup, { network }: Choices, faultsMs
 }
 
 /** How long after the faults clients may have to wait. */
-const settlesWithinS = ({ system, can }: Setup): number =>
-  can.runPrograms
+const settlesWithinS = ({ system, supports }: Setup): number =>
+  supports.runPrograms
     ? (system.recoversWithinS ?? graceOfDefaults * defaultRecoveryS)
     : (system.settlesWithinS ?? defaultRecoveryS);
 

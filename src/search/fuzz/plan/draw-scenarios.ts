@@ -23,7 +23,7 @@ const { rates, lengthsMs } = swarm.scenarios;
 const mayOverlap = ({ isSolitary, takesMs }: FaultKind): boolean => isSolitary !== true && takesMs === undefined;
 
 function drawSteady(setup: Setup, choices: Choices, pace: keyof typeof rates.calls) {
-  if (!setup.can.observeService) return drawTests(setup, { ...choices, rate: rates.commands[pace] });
+  if (!setup.supports.observeService) return drawTests(setup, { ...choices, rate: rates.commands[pace] });
   const plan = drawPlan(setup, { ...choices, rate: rates.calls[pace], clients: 2 * setup.nodes.length });
   // Without a share of readers, each node gets one.
   const { reads: _reads, readers: _readers, ...mix } = plan.course.mix;
@@ -32,17 +32,17 @@ function drawSteady(setup: Setup, choices: Choices, pace: keyof typeof rates.cal
 
 const skewsClocks = (setup: Setup, { maySkewClocks = false }: ScenarioMix): boolean =>
   maySkewClocks &&
-  setup.can.runPrograms &&
-  setup.can.inject('clock') &&
+  setup.supports.runPrograms &&
+  setup.supports.inject('clock') &&
   isEnabled(setup, swarm.scenarios.clockSkewOdds, 'clock skew');
 
 const drawScenarios = (setup: Setup, mix: ScenarioMix): ScenarioPlan =>
   resolveScenarios(setup.policy, skewsClocks(setup, mix) ? withClockSkew(mix) : mix, {
     seed: setup.seed,
-    canDirectLoad: setup.can.directLoad,
+    canDirectLoad: setup.supports.directLoad,
     hasMovingSessions: setup.workload.workload.hasMovingSessions,
     hasRoles: groupsOf(setup).length > 1,
-    mayOverrun: setup.can.runPrograms,
+    mayOverrun: setup.supports.runPrograms,
   });
 
 const underSteadyLoad = (
@@ -63,7 +63,7 @@ export function drawFailovers(setup: Setup, mix: ScenarioMix, odds: number): Run
   const kinds = setup.kinds.filter((kind) => mayOverlap(kind) && isWanted(kind.name));
   // A run has to be longer than one failover.
   const ofProgramsMs = Math.max(lengthsMs.programs, 1500 * (setup.system.recoversWithinS ?? 0));
-  const lengthMs = setup.can.runPrograms ? ofProgramsMs : lengthsMs.protocols;
+  const lengthMs = setup.supports.runPrograms ? ofProgramsMs : lengthsMs.protocols;
   // So that the first run of a campaign checks this claim.
   const hasBareQuorum = mix.hasEssentials && isClaimed(setup.system, 'majority-progress');
   const plan = drawSteady(setup, { kinds, hasBareQuorum, lengthMs, intervalMs: 1500 }, 'usual');
@@ -108,7 +108,7 @@ interface SiteChoices {
 }
 
 export function drawSiteSearch(setup: Setup, mix: ScenarioMix, choices: SiteChoices = {}): RunPlan {
-  const { can, system, settings, seed, policy } = setup;
+  const { supports, system, settings, seed, policy } = setup;
   const { count = swarm.trials.siteCount, drawsNetwork = false } = choices;
   const scenarios = drawScenarios(setup, mix);
   const plan =
@@ -117,12 +117,12 @@ export function drawSiteSearch(setup: Setup, mix: ScenarioMix, choices: SiteChoi
       : drawOnlyScenarios(setup, scenarios, lengthsMs.programs, 'usual');
   const os = {
     ...plan.simulator.os,
-    ...(can.stopAtSites && runsGo(system, settings) && { nativeGo: true }),
+    ...(supports.stopAtSites && runsGo(system, settings) && { nativeGo: true }),
     ...(scenarios.checksReplicas && { rareGoCollections: true }),
-    ...(drawsNetwork && can.observeService && hasLayer(policy, 'cheapEngine') && { slowBusyLinks: true }),
+    ...(drawsNetwork && supports.observeService && hasLayer(policy, 'cheapEngine') && { slowBusyLinks: true }),
   };
   // A slow network would fail an ordinary test command even after healing.
-  const hasNetwork = drawsNetwork && can.observeService && hasLayer(policy, 'network');
+  const hasNetwork = drawsNetwork && supports.observeService && hasLayer(policy, 'network');
   const network = hasNetwork ? simulatedWorld(system, drawKnobs(seed)).network : undefined;
   return { ...plan, simulator: { ...plan.simulator, ...(network && { network }), os } };
 }
@@ -135,11 +135,16 @@ export function drawEveryFault(setup: Setup): RunPlan {
 }
 
 /** Only for replicated servers with a status. Others may well exit if a peer is away as they start. */
-export function withStartFault(plan: RunPlan, { can, system, draw }: Setup, isOpening: boolean): RunPlan {
+export function withStartFault(plan: RunPlan, { supports, system, draw }: Setup, isOpening: boolean): RunPlan {
   const { odds, afterMs, forMs } = swarm.starts.fault;
   const prng = draw('start fault');
-  const kinds = (['partition', 'pause'] as const).filter(can.inject);
-  const applies = can.runPrograms && can.failOver && can.readStatus && can.chooseSize && system.needs === undefined;
+  const kinds = (['partition', 'pause'] as const).filter(supports.inject);
+  const applies =
+    supports.runPrograms &&
+    supports.failOver &&
+    supports.readStatus &&
+    supports.chooseSize &&
+    system.needs === undefined;
   if (!applies || kinds.length === 0 || (!isOpening && prng.next() >= odds)) return plan;
   const times = { atMs: prng.pick(afterMs), forMs: prng.pick(forMs) };
   return {

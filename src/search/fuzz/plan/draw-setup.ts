@@ -14,7 +14,7 @@ import type { Omission, RunPlan } from '../../../store/plan.ts';
 import { campaignWorkloads, workloadOf } from '../../../workloads/index.ts';
 import type { Workload } from '../../../workloads/workload.ts';
 import { swarm } from './swarm.ts';
-import { abilitiesOf, type Abilities } from '../../../runner/resolve/abilities.ts';
+import { featuresOf, type Features } from '../../../runner/resolve/features.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { scenarioGroups } from '../../../definitions/groups.ts';
 import { hasLayer } from '../../../runner/plan/policy.ts';
@@ -75,7 +75,7 @@ export interface Setup {
   /** The nodes, and then the servers that they need. */
   readonly machines: readonly NodeId[];
   readonly workload: ChosenWorkload;
-  readonly can: Abilities;
+  readonly supports: Features;
   /** The kinds of fault that the campaign allows. */
   readonly allowedKinds: readonly FaultKind[];
   /** Those that have a shape on these machines. */
@@ -124,7 +124,7 @@ export function drawSetup(options: SwarmOptions, seed: number): Setup {
     nodes,
     machines,
     workload,
-    can: abilitiesOf({
+    supports: featuresOf({
       system,
       workload: workload.workload,
       nodes: nodes.length,

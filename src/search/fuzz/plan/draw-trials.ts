@@ -51,7 +51,7 @@ export function drawTrials(setup: Setup, isOpening: boolean, choices: TrialChoic
   };
   const { simulator, progress } = plan;
   const tornPerMille = choices.tornPerMille ?? simulator.disk?.tornPerMille;
-  const os = setup.can.readStatus ? { ...simulator.os, statusMs } : simulator.os;
+  const os = setup.supports.readStatus ? { ...simulator.os, statusMs } : simulator.os;
   // On a single key, transactions could show no anomaly between keys.
   const activeKeys = setup.workload.workload.mixes?.includes('transactionLength') === true ? 3 : 1;
   return {

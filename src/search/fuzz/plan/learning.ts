@@ -1,7 +1,7 @@
 /** Selects the strategies by which a campaign learns from its results. */
 
 import { hasLayer } from '../../../runner/plan/policy.ts';
-import { isServerCluster } from '../../../runner/resolve/abilities.ts';
+import { isServerCluster } from '../../../runner/resolve/features.ts';
 import type { RequestedCampaign } from '../../../store/campaign.ts';
 import { drawSetup, type SwarmOptions } from './draw-setup.ts';
 import { emptyPairs } from './empty-pairs.ts';

@@ -45,11 +45,11 @@ export function profileOf(setup: Setup): { readonly name: ProfileName; readonly 
 }
 
 function classOf(setup: Setup): SystemClass {
-  const { can, system } = setup;
-  if (!can.runPrograms) return 'protocol';
-  if (!can.observeService) return 'testCommands';
+  const { supports, system } = setup;
+  if (!supports.runPrograms) return 'protocol';
+  if (!supports.observeService) return 'testCommands';
   // A service with a model and no status also needs its runs for races between calls.
-  const isReplicated = can.failOver && (can.readStatus || system.promises === undefined);
+  const isReplicated = supports.failOver && (supports.readStatus || system.promises === undefined);
   return isReplicated && profiles.sites.appliesTo(setup) ? 'nativeCluster' : 'service';
 }
 

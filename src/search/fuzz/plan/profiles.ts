@@ -36,27 +36,28 @@ export const faultsOfMoves = ['packet', 'partition', 'pause', 'kill', 'power', '
 const tornPerMille = 800;
 
 const hasNeeds = ({ system }: Setup): boolean => neededBy(system).length > 0;
-const hasFault = (setup: Setup, ...names: readonly string[]): boolean => names.some(setup.can.inject);
+const hasFault = (setup: Setup, ...names: readonly string[]): boolean => names.some(setup.supports.inject);
 
-const allowsLongRuns = ({ options, can }: Setup): boolean => options.trials !== 'only' && can.judgeLongRuns;
-const allowsLoad = (setup: Setup): boolean => allowsLongRuns(setup) && setup.can.observeService;
+const allowsLongRuns = ({ options, supports }: Setup): boolean => options.trials !== 'only' && supports.judgeLongRuns;
+const allowsLoad = (setup: Setup): boolean => allowsLongRuns(setup) && setup.supports.observeService;
 
 function allowsTrials(setup: Setup): boolean {
   const { trials, faults } = setup.options;
   const named = faults?.kinds ?? [];
   const hasMoves = named.length === 0 || named.some(({ name }) => faultsOfMoves.includes(name));
-  return setup.can.holdCalls && (!allowsLoad(setup) || (trials !== 'none' && hasMoves));
+  return setup.supports.holdCalls && (!allowsLoad(setup) || (trials !== 'none' && hasMoves));
 }
 
-const allowsFailovers = (setup: Setup): boolean => allowsLongRuns(setup) && setup.can.failOver && setup.can.removeNodes;
-const allowsSiteSearch = (setup: Setup): boolean => setup.options.trials !== 'none' && setup.can.removeNodes;
+const allowsFailovers = (setup: Setup): boolean =>
+  allowsLongRuns(setup) && setup.supports.failOver && setup.supports.removeNodes;
+const allowsSiteSearch = (setup: Setup): boolean => setup.options.trials !== 'none' && setup.supports.removeNodes;
 
 const hasMinority = (setup: Setup): boolean => groupsOf(setup).some(({ nodes }) => nodes.length >= 3);
 const allowsFiveNodes = ({ options, system }: Setup): boolean =>
   typeof options.nodes !== 'number' && (system.sizes ?? swarm.sizes).some((size) => size >= 5);
 
 function allowsDirectedFailovers(setup: Setup): boolean {
-  const { failOver, checkByKey, stopAtSites, directLoad, readStatus } = setup.can;
+  const { failOver, checkByKey, stopAtSites, directLoad, readStatus } = setup.supports;
   const isCluster = failOver && checkByKey && hasMinority(setup);
   return isCluster && allowsSiteSearch(setup) && (stopAtSites || (directLoad && readStatus));
 }
@@ -78,7 +79,7 @@ const failoversOfAnySystem = (name: ProfileName, nodes: number, isPossible: Prof
 const faultsAtSites =
   (name: ProfileName): Profile['draw'] =>
   (setup, isOpening) =>
-    drawSiteSearch(setup.can.failOver ? withFewestNodes(setup, 3) : setup, mixOf(setup.policy, name, isOpening));
+    drawSiteSearch(setup.supports.failOver ? withFewestNodes(setup, 3) : setup, mixOf(setup.policy, name, isOpening));
 
 export const profiles = {
   /** Timed faults are mostly over before a real system's timeouts. These wait for it. */
@@ -86,7 +87,7 @@ export const profiles = {
     appliesTo: allowsFailovers,
     draw: (setup, isOpening) =>
       drawFailovers(
-        isOpening && setup.can.runPrograms ? withFewestNodes(setup, 3) : setup,
+        isOpening && setup.supports.runPrograms ? withFewestNodes(setup, 3) : setup,
         mixOf(setup.policy, 'failovers', isOpening),
         0,
       ),
@@ -98,21 +99,21 @@ export const profiles = {
   },
   /** Failovers under other faults. Protocols have such short timeouts that the mixed runs already do this for them. */
   disturbedFailovers: {
-    appliesTo: (setup) => allowsFailovers(setup) && allowsLoad(setup) && setup.can.runPrograms,
+    appliesTo: (setup) => allowsFailovers(setup) && allowsLoad(setup) && setup.supports.runPrograms,
     draw: (setup) => drawFailovers(setup, mixOf(setup.policy, 'disturbedFailovers'), 0.5),
   },
   /** In other runs, a node changes its version too seldom for any scenario to meet a whole cluster of new nodes. */
   versionPhases: {
-    appliesTo: (setup) => allowsLoad(setup) && setup.can.playVersionPhases && hasFault(setup, 'upgrade'),
+    appliesTo: (setup) => allowsLoad(setup) && setup.supports.playVersionPhases && hasFault(setup, 'upgrade'),
     draw: (setup, isOpening) =>
       drawVersionPhases(
-        setup.can.failOver ? withFewestNodes(setup, 3) : setup,
+        setup.supports.failOver ? withFewestNodes(setup, 3) : setup,
         mixOf(setup.policy, 'versionPhases', isOpening),
       ),
   },
   /** Faults at single lines of native programs. */
   sites: {
-    appliesTo: (setup) => allowsSiteSearch(setup) && setup.can.stopAtSites,
+    appliesTo: (setup) => allowsSiteSearch(setup) && setup.supports.stopAtSites,
     draw: faultsAtSites('sites'),
   },
   /** The same while the leader changes. A cluster without sites still gains from a directed load, if its leader is known. */
@@ -143,7 +144,7 @@ export const profiles = {
   stalledSyncs: failoversOfAnySystem('stalledSyncs', 3, (setup) => hasFault(setup, 'disk', 'pause')),
   /** A profile of its own, because each pair of renames needs one of the run's few restarts. */
   renames: {
-    appliesTo: (setup) => allowsSiteSearch(setup) && setup.can.stopAtSites && hasFault(setup, 'kill', 'power'),
+    appliesTo: (setup) => allowsSiteSearch(setup) && setup.supports.stopAtSites && hasFault(setup, 'kill', 'power'),
     draw: faultsAtSites('renames'),
   },
   /** This and the next are only for the opening, so that a short campaign has tried all that the definition allows. */
@@ -152,18 +153,18 @@ export const profiles = {
     draw: directedFailovers('everyStep', 3),
   },
   everyFault: {
-    appliesTo: (setup) => allowsLoad(setup) && setup.can.failOver && setup.kinds.length > 0,
+    appliesTo: (setup) => allowsLoad(setup) && setup.supports.failOver && setup.kinds.length > 0,
     draw: (setup) => drawEveryFault(withFewestNodes(setup, 3)),
   },
   /** Each kind of fault at each place, again and again. The many short runs of a protocol have that anyway. */
   faultTable: {
     appliesTo: (setup) =>
       allowsLoad(setup) &&
-      setup.can.runPrograms &&
-      setup.can.waitForRecovery &&
+      setup.supports.runPrograms &&
+      setup.supports.waitForRecovery &&
       hasFault(setup, ...faultKinds.map(({ name }) => name)),
     draw: (setup) =>
-      drawFaultTable(setup.can.failOver ? withFewestNodes(setup, 3) : setup, mixOf(setup.policy, 'faultTable')),
+      drawFaultTable(setup.supports.failOver ? withFewestNodes(setup, 3) : setup, mixOf(setup.policy, 'faultTable')),
   },
   /** Errors, hangs and damage on the disk of one node. */
   badDisk: {
@@ -172,12 +173,12 @@ export const profiles = {
   },
   /** Each of these runs takes minutes of virtual time. */
   longOutages: {
-    appliesTo: (setup) => allowsLongRuns(setup) && setup.can.outlastTimeouts && setup.can.removeNodes,
+    appliesTo: (setup) => allowsLongRuns(setup) && setup.supports.outlastTimeouts && setup.supports.removeNodes,
     draw: (setup, isOpening) =>
       drawLongOutages(withFewestNodes(setup, 3), mixOf(setup.policy, 'longOutages', isOpening)),
   },
   /** Timed faults for the tests of a compose project. */
-  testCommands: { appliesTo: ({ can }) => !can.observeService, draw: (setup) => drawTests(setup) },
+  testCommands: { appliesTo: ({ supports }) => !supports.observeService, draw: (setup) => drawTests(setup) },
   mixed: { appliesTo: allowsLoad, draw: (setup) => drawPlan(setup) },
   unusualClients: { appliesTo: allowsLoad, draw: (setup) => drawPlan(setup, { mix: unusualMix(setup) }) },
   /** For bugs that show only in a store that has filled. At a protocol's rate, a server would take a CPU minute. */
@@ -186,7 +187,7 @@ export const profiles = {
     draw: (setup) =>
       drawPlan(setup, {
         lengthMs: 40_000,
-        rate: setup.can.runPrograms ? 80 : 320,
+        rate: setup.supports.runPrograms ? 80 : 320,
         mix: unusualMix(setup),
       }),
   },
@@ -227,7 +228,7 @@ export const profiles = {
     appliesTo(setup) {
       const { mixes = [] } = setup.workload.workload;
       const hasKeys = mixes.includes('activeKeys') && mixes.includes('operationsPerKey');
-      return allowsLoad(setup) && setup.can.runPrograms && hasKeys && !setup.options.faults;
+      return allowsLoad(setup) && setup.supports.runPrograms && hasKeys && !setup.options.faults;
     },
     draw: (setup) => drawPlan(setup, fullStore(setup)),
   },
@@ -240,7 +241,7 @@ export const profiles = {
     draw: (setup, isOpening) =>
       drawTrials(setup, isOpening, {
         moves: [...raceMoves, 'late'],
-        ...(isOpening && !setup.can.judgeLongRuns ? { count: 15 } : {}),
+        ...(isOpening && !setup.supports.judgeLongRuns ? { count: 15 } : {}),
       }),
   },
   allMoves: {

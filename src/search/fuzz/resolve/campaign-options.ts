@@ -24,7 +24,7 @@ import type { Omission } from '../../../store/plan.ts';
 import { seedCount, type RequestedCampaign, type PolicyChanges, type Shard } from '../../../store/campaign.ts';
 import type { Workload } from '../../../workloads/workload.ts';
 import { testsWorkload } from '../../../core/tests-workload.ts';
-import { isServerCluster, abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
+import { isServerCluster, featuresOfSystem } from '../../../runner/resolve/features.ts';
 import { buildForCampaign } from '../../../runner/build/programs.ts';
 import { checkPolicyChanges } from '../plan/campaign-policy.ts';
 import { faultKindsOf } from '../../../../nemesis/index.ts';
@@ -95,8 +95,8 @@ export async function resolveFuzz(options: FuzzOptions) {
   checkSettingNames(system, settings, defaultWorkload);
   for (const one of workload === null ? defaultWorkloads(system) : [defaultWorkload])
     checkModels({ settings, consistency: { atLeast: options.consistency ?? null } }, system, one);
-  const can = abilitiesOfSystem(system);
-  if (options.trials === 'only' && !can.runPrograms)
+  const supports = featuresOfSystem(system);
+  if (options.trials === 'only' && !supports.runPrograms)
     throw new UsageError(`--trials only: ${system.name} is a protocol, and trials are for servers and services`);
   if (options.trials === 'only' && defaultWorkload.name === testsWorkload)
     throw new UsageError('--trials only: trials need the operations of a definition, and not test commands');
@@ -129,7 +129,7 @@ export async function resolveFuzz(options: FuzzOptions) {
     ...(options.hints === false ? { hints: false } : {}),
     ...(options.functionCoverage === false ? { functionCoverage: false } : {}),
     // Milestones are states of protocols.
-    ...(options.feedback !== true || !can.inspectState ? {} : { feedback: 1 }),
+    ...(options.feedback !== true || !supports.inspectState ? {} : { feedback: 1 }),
     ...omitUndefined({ concurrency: options.concurrency, without: options.without && [options.without] }),
     ...omitUndefined({ trials: options.trials, consistency: options.consistency && modelNamed(options.consistency) }),
     settings: here,
@@ -158,7 +158,7 @@ export async function resolveFuzz(options: FuzzOptions) {
 
 function* ineffectiveOptions({ feedback, trials }: FuzzOptions, system: Definition) {
   const { name, promises } = system;
-  if (feedback === true && !abilitiesOfSystem(system).inspectState)
+  if (feedback === true && !featuresOfSystem(system).inspectState)
     yield `--feedback has no effect: ${name} is not a protocol`;
   if (trials === 'none' && isModelFree(promises))
     yield `--trials none has no effect: ${name} has no model, so only trials can be judged`;

@@ -3,7 +3,7 @@
 import { messageOf } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { loadSimulated } from '../../../runner/resolve/extensions.ts';
-import { isServerCluster } from '../../../runner/resolve/abilities.ts';
+import { isServerCluster } from '../../../runner/resolve/features.ts';
 import type { RequestedCampaign, Smallest } from '../../../store/campaign.ts';
 import { describeHolds } from './name-holds.ts';
 import type { Outcome, Pool } from '../execute/pool.ts';

@@ -5,7 +5,7 @@ import { survivesTraitors } from '../../../../nemesis/selection/shares.ts';
 import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
-import { abilitiesOfPlan, abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
+import { featuresOfPlan, featuresOfSystem } from '../../../runner/resolve/features.ts';
 import { harmsOneNode } from '../../../runner/check/bad-disk.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { checkOf, kindOfClass, leadingWith, isOfClass } from '../../../store/failures.ts';
@@ -134,7 +134,7 @@ const isDisagreement = (failure: string): boolean => checkOf(failure) === 'repli
 
 /** How long the final check of servers waits before it reports this failure. Null if the failure does not come from one. */
 function finalWaitMs(plan: RunPlan, { system }: Subject, failure: string): number | null {
-  if (!abilitiesOfSystem(system).runPrograms) return null;
+  if (!featuresOfSystem(system).runPrograms) return null;
   if (isStall(failure)) return plan.progress?.settleMs ?? null;
   const { replicasMs, grace } = timeoutsOf(system);
   return isDisagreement(failure) ? grace.settling * replicasMs : null;
@@ -173,7 +173,7 @@ function candidateRuns({ run, listed, original }: Start, subject: Subject, failu
   const lateAttempts = ({ verdicts }: FailingRun): number => lateAttemptsOf(verdicts[checkOf(failure)]);
   const isAllowed = (candidate: ListedPlan): boolean =>
     // A compose project always has all its services.
-    (abilitiesOfSystem(system).chooseSize || candidate.nodes.join() === original.nodes.join()) &&
+    (featuresOfSystem(system).chooseSize || candidate.nodes.join() === original.nodes.join()) &&
     // With fewer nodes, a system tolerates fewer Byzantine ones.
     survivesTraitors(system.budget, Object.keys(traitorsOf(candidate)), candidate.nodes) &&
     harmsOneNode(candidate, original) &&
@@ -248,12 +248,12 @@ async function probeHolds(plan: RunPlan, subject: Subject): Promise<readonly Fau
 
 function passesFor(subject: Subject, plan: ListedPlan, { trialStartsMs, sites }: FailingRun): readonly Pass[] {
   if (hasDependentCalls(subject.workload)) return plan.course.generated === undefined ? prefixPasses : generatedPasses;
-  const can = abilitiesOfPlan(plan, subject);
-  if (!can.runPrograms) return protocolPasses;
-  if (!can.observeService) return testCommandPasses;
+  const supports = featuresOfPlan(plan, subject);
+  if (!supports.runPrograms) return protocolPasses;
+  if (!supports.observeService) return testCommandPasses;
   if (hasSiteHolds(plan)) return clusterPasses;
   const hasCallTrials = trialStartsMs.length > 0 && !sites;
-  return can.failOver && !hasCallTrials ? clusterPasses : servicePasses;
+  return supports.failOver && !hasCallTrials ? clusterPasses : servicePasses;
 }
 
 /** Keeps the final reads out of shrinking: even a correct system would fail if it had no time to finish its work. */

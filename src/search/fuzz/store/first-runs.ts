@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '../../../core/errors.ts';
-import { isServerCluster } from '../../../runner/resolve/abilities.ts';
+import { isServerCluster } from '../../../runner/resolve/features.ts';
 import { loadSimulated } from '../../../runner/resolve/extensions.ts';
 import type { FailureClass } from '../../../store/campaign.ts';
 import { runFile } from '../../../store/layout.ts';

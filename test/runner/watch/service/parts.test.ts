@@ -195,7 +195,7 @@ it('an outage is reported once: a crash before it, or a check that has the same 
       {
         watchers: { service, failures: { crashes: crashesMs.map((atMs) => ({ atMs })) } },
         rules: { requiresCoverage },
-        can: { restartAfterCrash: true },
+        supports: { restartAfterCrash: true },
       } as never,
       progress as never,
     );

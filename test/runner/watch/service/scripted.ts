@@ -44,7 +44,7 @@ export function scripted({ fields = {}, workload = {}, plan = {}, without = [] }
     cluster: { faults: {} },
     rules: { checks },
     timeouts: timeoutsOf(system),
-    can: { runPrograms: true, observeService: true },
+    supports: { runPrograms: true, observeService: true },
     faults: { target },
   };
   const service = serviceWatch(

@@ -1,11 +1,11 @@
 import { it } from 'vitest';
-import { abilitiesOf, type Abilities, type TestTarget } from '../../src/runner/resolve/abilities.ts';
+import { featuresOf, type Features, type TestTarget } from '../../src/runner/resolve/features.ts';
 import { loadAnySystem } from '../../src/runner/resolve/extensions.ts';
 import { workloadOf, workloads } from '../../src/workloads/index.ts';
 import type { Definition } from '../../src/definitions/definition.ts';
 import { expectGenerated } from './generated.ts';
 
-const columns: Partial<Record<keyof Abilities, string>> = {
+const columns: Partial<Record<keyof Features, string>> = {
   failOver: '[failovers](claims.md#fault-scenarios)',
   outlastTimeouts: '[long outages](claims.md#without-a-status)',
   directLoad: '[directed load](#the-load)',
@@ -17,8 +17,8 @@ async function row(title: string, name: string, target: Partial<TestTarget> = {}
   const system = { ...(await loadAnySystem(name)).system, ...fields } as Definition;
   const workload = workloadOf(system, system.workloads[0] ?? '') as TestTarget['workload'];
   const on = (cluster: TestTarget['cluster']) =>
-    abilitiesOf({ system, workload, nodes: 3, isNative: true, cluster, ...target });
-  const cells = (Object.keys(columns) as (keyof Abilities)[]).map((one) =>
+    featuresOf({ system, workload, nodes: 3, isNative: true, cluster, ...target });
+  const cells = (Object.keys(columns) as (keyof Features)[]).map((one) =>
     on('docker')[one] ? 'yes' : on('sim')[one] ? 'simulator' : 'no',
   );
   return `| ${title} | ${cells.join(' | ')} |`;
@@ -28,7 +28,7 @@ it('docs/reference/faults.md says what works where', async () => {
   const model = './examples/services/seats.clew.ts';
   const compose = { status: undefined, workloads: ['test-commands'], compose: {} };
   const directed = workloads.filter(({ reads }) => reads !== undefined).map(({ name }) => `\`${name}\``);
-  const text = `<!-- Generated from src/runner/resolve/abilities.ts: npx vitest run test/docs/abilities -u -->
+  const text = `<!-- Generated from src/runner/resolve/features.ts: npx vitest run test/docs/features -u -->
 
 "Yes" holds in the simulator and on every real cluster that has [the faults](#the-kinds-of-fault). "Simulator" means campaigns (\`clew fuzz\`). Sites need Linux on x86-64.
 
@@ -47,5 +47,5 @@ ${await row('a service without a model', './test/runner/check/races/wallet.clew.
 A directed load also needs a model class, or a workload that [declares its reads](../guides/extending.md#a-workload-and-its-checker): ${directed.join(', ')}.
 Other workloads get the same scenarios and sites under a steady load.
 `;
-  await expectGenerated('docs/reference/faults.md', 'abilities', text);
+  await expectGenerated('docs/reference/faults.md', 'features', text);
 });

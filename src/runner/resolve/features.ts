@@ -1,6 +1,6 @@
 /**
- * What Clew can do with one system, workload and cluster. Plans, runs and shrinking ask for these abilities, and not for
- * the kind of system. The manual's table of what works where is generated from `abilitiesOf`.
+ * What Clew can do with one system, workload and cluster. Plans, runs and shrinking ask for these features, and not for
+ * the kind of system. The manual's table of what works where is generated from `featuresOf`.
  */
 
 import type { Definition } from '../../definitions/definition.ts';
@@ -24,10 +24,10 @@ export interface TestTarget {
   readonly faults?: readonly string[];
 }
 
-export type Abilities = ReturnType<typeof abilitiesOf>;
+export type Features = ReturnType<typeof featuresOf>;
 
-/** The abilities that hold under any workload, on any cluster. */
-export function abilitiesOfSystem(system: Definition) {
+/** The features that hold under any workload, on any cluster. */
+export function featuresOfSystem(system: Definition) {
   const runPrograms = system.systemKind === 'servers';
   return {
     /** The nodes are programs: each has its own clients, and they talk over TCP. */
@@ -53,8 +53,8 @@ export function abilitiesOfSystem(system: Definition) {
 const isAlone = ({ needs, compose, badDisk, damage }: Definition): boolean =>
   (needs ?? compose ?? badDisk ?? damage) === undefined;
 
-export function abilitiesOf({ system, workload, nodes, cluster, isNative, faults = [] }: TestTarget) {
-  const ofSystem = abilitiesOfSystem(system);
+export function featuresOf({ system, workload, nodes, cluster, isNative, faults = [] }: TestTarget) {
+  const ofSystem = featuresOfSystem(system);
   const { runPrograms, readStatus: hasStatus, judgeLongRuns } = ofSystem;
   const hasTests = workload.name === testsWorkload;
   // The nodes of a service with `needs` keep their state elsewhere. A share of successes holds only with pauses between faults.
@@ -88,24 +88,28 @@ export function abilitiesOf({ system, workload, nodes, cluster, isNative, faults
   };
 }
 
-/** The plan has already decided on sites, which is the only ability that depends on the machine. */
-export function abilitiesOfPlan(
+/** The plan has already decided on sites, which is the only feature that depends on the machine. */
+export function featuresOfPlan(
   plan: Pick<RunPlan, 'nodes' | 'cluster' | 'course'>,
   { system, workload }: Pick<TestTarget, 'system' | 'workload'>,
-): Omit<Abilities, 'stopAtSites'> {
+): Omit<Features, 'stopAtSites'> {
   const { nodes, cluster = 'sim' } = plan;
-  return abilitiesOf({ system, workload, nodes: nodes.length, cluster, isNative: false, faults: plannedFaults(plan) });
+  return featuresOf({ system, workload, nodes: nodes.length, cluster, isNative: false, faults: plannedFaults(plan) });
 }
 
 /** Replicated programs, whose simulated runs take seconds each. `nodes` is null for the system's own sizes. */
 export function isServerCluster(system: Definition, nodes: number | null): boolean {
   const workload = { name: system.workloads[0] ?? '' };
-  const can = abilitiesOf({
+  const supports = featuresOf({
     system,
     workload,
     nodes: nodes ?? Math.max(...(system.sizes ?? [Infinity])),
     cluster: 'sim',
     isNative: false,
   });
-  return can.runPrograms && can.failOver && (can.readStatus || (system.promises === undefined && can.chooseSize));
+  return (
+    supports.runPrograms &&
+    supports.failOver &&
+    (supports.readStatus || (system.promises === undefined && supports.chooseSize))
+  );
 }

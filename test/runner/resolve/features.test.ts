@@ -1,7 +1,7 @@
 /** What Clew can do with a definition, which of its fields it uses, and where it can run it. Nothing is probed. */
 
 import { describe, expect, it } from 'vitest';
-import { abilitiesOf, isServerCluster } from '../../../src/runner/resolve/abilities.ts';
+import { featuresOf, isServerCluster } from '../../../src/runner/resolve/features.ts';
 import { checkModels } from '../../../src/runner/resolve/checkable-models.ts';
 import { isChecked, toleratesMinority } from '../../../src/runner/resolve/claims.ts';
 import { unusedDeclarations, type Usage } from '../../../src/runner/resolve/declarations.ts';
@@ -54,7 +54,7 @@ it.each<[string, object, object, string]>([
   ['a workload without reads', { status }, { workload: { name: 'queue' } }, 'failOver holdCalls'],
   ['a protocol', {}, { system: raft }, 'failOver'],
 ])('what scenarios and trials can do with %s', (_, fields, target, expected) => {
-  const can = abilitiesOf({
+  const supports = featuresOf({
     system: servers(fields),
     workload: register,
     nodes: 3,
@@ -62,14 +62,13 @@ it.each<[string, object, object, string]>([
     isNative: false,
     ...target,
   });
-  expect(ofInterest.filter((name) => can[name]).join(' ')).toBe(expected);
+  expect(ofInterest.filter((name) => supports[name]).join(' ')).toBe(expected);
 });
 
 it('a crashed server is restarted only if it claims to survive that with its data', () => {
   const systems = [servers(), servers({ survives: ['pause'] }), servers({ budget: { amnesia: () => 1 } }), raft];
   const restarts = systems.map(
-    (system) =>
-      abilitiesOf({ system, workload: register, nodes: 3, cluster: 'sim', isNative: false }).restartAfterCrash,
+    (system) => featuresOf({ system, workload: register, nodes: 3, cluster: 'sim', isNative: false }).restartAfterCrash,
   );
   expect(restarts).toEqual([true, false, false, false]);
 });
