@@ -18,7 +18,7 @@ export interface Verdict {
   readonly valid: Valid;
   /** Why, in one sentence. Always set unless `valid` is true. */
   readonly reason?: string;
-  /** What was found, in one sentence, for a verdict without a reason. See `judge`. */
+  /** What was found, in one sentence, for a verdict without a reason. See `runChecker`. */
   readonly summary?: string;
   /** For an invalid verdict: what tells its cause from others, in words that don't vary between runs. Campaigns group by it. */
   readonly subclass?: string;
@@ -130,7 +130,7 @@ export function checkWith<Evidence>(
 }
 
 /** Runs the checker. The verdict always has a reason or a summary. */
-export function judge<Evidence extends Verdict>(checker: Checker<Evidence>, history: AnyHistory): Evidence {
+export function runChecker<Evidence extends Verdict>(checker: Checker<Evidence>, history: AnyHistory): Evidence {
   const found = checkWith(checker, history);
   if (found.valid !== true && found.reason === undefined)
     return { ...found, reason: `the checker ${checker.name} returned "valid: ${found.valid}" without a reason` };

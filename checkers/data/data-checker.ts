@@ -85,7 +85,7 @@ export interface DataKind<Counted extends string = string, Own extends Options =
    * Given the operations of one key, returns a function that judges a hypothetical read result: why it would be wrong,
    * as a clause, or null. Reports use it to find the change that corrupted a replica.
    */
-  judgeOfReads?(operations: readonly Pair[]): (answer: Json) => string | null;
+  checkOfReads?(operations: readonly Pair[]): (answer: Json) => string | null;
   /** The visualisation for reports, which call it through `pictureOf`. It must cope with values that don't fit. */
   picture?(history: History, verdict: Pick<DataVerdict, 'findings'>): Picture;
 }

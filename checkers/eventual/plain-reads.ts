@@ -117,7 +117,7 @@ export function checkPlainReads(type: ReplicatedType, operations: readonly Pair[
       pair,
       ...cited.slice(-citedMax).map((one) => one.pair),
     );
-  const judge = (read: Call, isFinal: boolean): readonly Finding[] => {
+  const check = (read: Call, isFinal: boolean): readonly Finding[] => {
     const possible = updates.filter((update) => visibility.mayHaveSeen(read, update));
     const isCertain = (update: Call): boolean => (isFinal && isOk(update.pair)) || visibility.hasSeen(read, update);
     const view: View<Call> = { ...visibility, possible, certain: mayLose ? [] : possible.filter(isCertain) };
@@ -133,8 +133,8 @@ export function checkPlainReads(type: ReplicatedType, operations: readonly Pair[
         ]
       : [findingAt('state', read, why, mismatch.updates)];
   };
-  const findings = reads.flatMap((read) => judge(read, false));
-  if (final !== undefined && findings.length === 0) findings.push(...judge(final, true));
+  const findings = reads.flatMap((read) => check(read, false));
+  if (final !== undefined && findings.length === 0) findings.push(...check(final, true));
   const torn = type.type === 'list' ? disordered(reads.map(({ result }) => result)) : -1;
   if (torn >= 0)
     findings.push(

@@ -112,7 +112,7 @@ export function streaming<State>(model: OwnModel<State>, options: StreamingOptio
   const allowanceMs = (): number => (now() - began) * share - spentMs;
 
   /** Whether the lane so far is linearizable. Null if deciding would take too long. */
-  const judge = (lane: Lane, columns: HistoryColumns): boolean | null => {
+  const check = (lane: Lane, columns: HistoryColumns): boolean | null => {
     const stop = stopAfter(Math.max(0, allowanceMs()) + advanceMs);
     const part = partOf(whole, columns, lane.key, lane.rows.slice(lane.settled));
     try {
@@ -179,7 +179,7 @@ export function streaming<State>(model: OwnModel<State>, options: StreamingOptio
         if (allowanceMs() <= 0) break;
         if (isLittleNew || expectedMs > allowanceMs() + advanceMs) continue;
         const start = now();
-        const answer = judge(lane, columns);
+        const answer = check(lane, columns);
         lane.tookMs = now() - start;
         lane.checked = lane.returned;
         spentMs += lane.tookMs;

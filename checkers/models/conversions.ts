@@ -62,9 +62,9 @@ export function lineConverter(model: Model<unknown>): (line: Operation) => Opera
     const signature = (type === 'invoke' || type === 'ok') && line.value !== null ? declaration?.of(f) : undefined;
     if (signature === undefined) return line;
     const value = (type === 'ok' ? signature.result : signature.argument).read(line.value);
-    const isJudged = type === 'ok' && signature.judgesResult === true;
-    if (value === undefined) return isJudged && !hasFitted.has(f) ? { ...line, type: 'info' } : line;
-    if (isJudged) hasFitted.add(f);
+    const isChecked = type === 'ok' && signature.checksResult === true;
+    if (value === undefined) return isChecked && !hasFitted.has(f) ? { ...line, type: 'info' } : line;
+    if (isChecked) hasFitted.add(f);
     return value === line.value ? line : { ...line, value };
   };
 }
@@ -133,7 +133,7 @@ export function misfitOf(
   const declaration = declarationOf(model);
   for (const [name, f] of columns.names.entries()) {
     const signature = declaration?.of(f);
-    const row = signature?.judgesResult === true ? firstIfNoneFits(columns, name, signature.result) : -1;
+    const row = signature?.checksResult === true ? firstIfNoneFits(columns, name, signature.result) : -1;
     if (signature === undefined || row < 0) continue;
     const why = mismatch(f, 'returns', signature.result, columns.values[columns.output[row] as number] as Json);
     return { row, position: columns.completed[row] as number, why };

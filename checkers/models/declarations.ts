@@ -41,7 +41,7 @@ import {
 
 export interface ModelSignature extends Signature {
   /** A result of another shape is a violation, as long as some result of that operation has this one. */
-  readonly judgesResult?: true;
+  readonly checksResult?: true;
 }
 
 export interface Declaration {
@@ -71,9 +71,9 @@ function declare<Call extends string>(
     objection({ f, input, output, outcome }) {
       const signature = of(f);
       if (signature === undefined) return calls.objection(what, f);
-      const { argument, result, judgesResult = false } = signature;
+      const { argument, result, checksResult = false } = signature;
       if (isSelective(argument) && argument.read(input) !== input) return mismatch(f, 'takes', argument, input);
-      if (outcome !== 'ok' || judgesResult || !isSelective(result)) return null;
+      if (outcome !== 'ok' || checksResult || !isSelective(result)) return null;
       return result.read(output) === output ? null : mismatch(f, 'returns', result, output);
     },
   };
@@ -96,10 +96,10 @@ const query = (result: Shape): ModelSignature => ({ argument: unused, result });
 const cas = update({ description: '[from, to]', read: casPair });
 
 export const elements = orNull(wrapped(list(), 'values', 'elements', 'items', 'members', 'list'));
-const readAll: ModelSignature = { ...query(elements), judgesResult: true };
+const readAll: ModelSignature = { ...query(elements), checksResult: true };
 
 const amount = described('an integer', orNull(wrapped(integer, 'by', 'delta', 'amount')));
-const sum = { result: wrapped(number, 'count'), judgesResult: true } as const;
+const sum = { result: wrapped(number, 'count'), checksResult: true } as const;
 
 export const element: Shape = {
   ...satisfying('an element', (value) => value !== null),

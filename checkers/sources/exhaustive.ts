@@ -72,9 +72,9 @@ export function decideExhaustively(
     return (candidates[read] ?? []).some((source) => canExplain(reads, new Map(sources).set(read, source)));
   };
   // The variants of the session guarantees say nothing about a value that nobody wrote.
-  const isJudged = (row: number): boolean =>
+  const isChecked = (row: number): boolean =>
     question.mode === undefined || outcome[row] === outcomes.mismatch || candidates[row]?.length !== 0;
-  let reads = rows.filter((row) => effects[row]?.accepts !== undefined && isJudged(row));
+  let reads = rows.filter((row) => effects[row]?.accepts !== undefined && isChecked(row));
   if (canExplain(reads)) return { valid: true };
   if (isLate()) return null;
   for (const read of reads.toReversed()) {

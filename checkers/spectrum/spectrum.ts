@@ -75,7 +75,7 @@ import { afterPacked } from './packed.ts';
 import { isMisread, transactionAnalysis, type TransactionAnalysis } from '../transactions/transactions.ts';
 import { watchLists } from '../transactions/watch-lists.ts';
 import {
-  judge,
+  runChecker,
   mergeValid,
   readsAny,
   type Checker,
@@ -575,7 +575,7 @@ function placeOperations(
   function place(model: SpectrumModel, checker: Checker<ConvergenceVerdict | StrongEventualVerdict>): void {
     if (history === undefined) board.set(model, nodesUnknown);
     else {
-      const evidence = judge(checker, history);
+      const evidence = runChecker(checker, history);
       board.set(model, evidence, { evidence });
     }
   }

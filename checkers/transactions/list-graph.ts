@@ -59,7 +59,7 @@ export function listGraph(columns: HistoryColumns, lists: ListColumns): ListGrap
   const { known, isOverwritten, isAmbiguous } = appended;
   const { happened, firstVersion, version, place, rowOf } = known;
   const found = findings(columns);
-  const { nextOf, wrongAt, judgeRead, judgeOther } = wrongElements(lists, appended, found);
+  const { nextOf, wrongAt, checkRead, checkOther } = wrongElements(lists, appended, found);
   const edges = edgeList(2 * key.length);
   const tail = tails();
   /**
@@ -103,7 +103,7 @@ export function listGraph(columns: HistoryColumns, lists: ListColumns): ListGrap
     own[k] = m;
     ownPlace[k] = at;
     ownCount[k] = (ownCount[k] as number) + 1;
-    if (leastRead[k] !== UNKNOWN) judgeUpdate(row, k, leastRead[k] as number, at);
+    if (leastRead[k] !== UNKNOWN) checkUpdate(row, k, leastRead[k] as number, at);
     if (at === NEVER) {
       unreadAppends++;
       tail.write(k, row);
@@ -119,10 +119,10 @@ export function listGraph(columns: HistoryColumns, lists: ListColumns): ListGrap
     isRead[k] = 1;
     const other = others.size === 0 ? undefined : others.get(m);
     if (other !== undefined) {
-      judgeOther(row, m, k, other);
+      checkOther(row, m, k, other);
       return;
     }
-    if ((wrongAt[k] as number) < read) judgeRead(row, k, read);
+    if ((wrongAt[k] as number) < read) checkRead(row, k, read);
     const from = read === 0 ? -1 : (version[(firstVersion[k] as number) + read - 1] as number);
     const writer = from < 0 ? -1 : (rowOf[from] as number);
     // A read must return the transaction's previous read plus its own appends since.
@@ -139,11 +139,11 @@ export function listGraph(columns: HistoryColumns, lists: ListColumns): ListGrap
     const after = nextOf(k, read);
     if (after >= 0) edges.add(row, rowOf[after] as number, RW);
     else tail.read(k, row);
-    if ((own[k] as number) >= 0) judgeUpdate(row, k, read, ownPlace[k] as number);
+    if ((own[k] as number) >= 0) checkUpdate(row, k, read, ownPlace[k] as number);
   }
 
   /** Reports a lost update if another transaction wrote between the version that `row` read and its own. */
-  function judgeUpdate(row: number, k: number, read: number, at: number): void {
+  function checkUpdate(row: number, k: number, read: number, at: number): void {
     const after = nextOf(k, read);
     if (after < 0 || rowOf[after] === row || (place[after] as number) > at) return;
     found.add('lost-update', k, element[after] as number, [row, rowOf[after] as number]);
@@ -201,7 +201,7 @@ function wrongElements(
   }
 
   /** Checks a read of the first `read` elements. */
-  function judgeRead(row: number, k: number, read: number): void {
+  function checkRead(row: number, k: number, read: number): void {
     const { elements } = versions[k] as ListVersions;
     if ((failedAt[k] as number) < read) {
       const failed = version[(firstVersion[k] as number) + (failedAt[k] as number)] as number;
@@ -218,7 +218,7 @@ function wrongElements(
    * Checks a read that is not a prefix of the longest one. If they differ only in failed appends, the orders are still
    * compatible.
    */
-  function judgeOther(row: number, m: number, k: number, { elements }: ListVersions): void {
+  function checkOther(row: number, m: number, k: number, { elements }: ListVersions): void {
     const happenedIn = (all: ArrayLike<number>): readonly number[] =>
       Array.from(all).filter((one) => appendOf(k, one) >= 0 && !isFailed(appendOf(k, one)));
     const [these, longest] = [happenedIn(elements), happenedIn((versions[k] as ListVersions).elements)];
@@ -231,7 +231,7 @@ function wrongElements(
 
   /** The first version from the `i`-th on that happened, or -1. */
   const nextOf = (k: number, i: number): number => next[(firstVersion[k] as number) + k + i] as number;
-  return { nextOf, wrongAt, judgeRead, judgeOther };
+  return { nextOf, wrongAt, checkRead, checkOther };
 }
 
 interface EdgeList {

@@ -4,7 +4,7 @@
  */
 
 import { implied, transactionLattice } from '../spectrum/lattice.ts';
-import { judge, searched, stepsOf, type Searched } from './cycle-judge.ts';
+import { findForbiddenCycle, searched, stepsOf, type Searched } from './forbidden-cycles.ts';
 import { components, cycleThrough, type Successors, type View } from './cycles.ts';
 import {
   anomalyKinds,
@@ -57,7 +57,8 @@ export function listLevels(graph: ListGraph, { allowed = [], also = [], only }: 
       forbidden === 'monotonic'
         ? (forbiddenCycle(all, 'dependencies', order) ?? missedAfterSeen(all))
         : forbidden === 'atomic' || forbidden === 'causal' || forbidden === 'update-atomic'
-          ? (judge(all, all.outgoing('session'), 'dependencies', 'session').cycle ?? missedWrite(all, forbidden))
+          ? (findForbiddenCycle(all, all.outgoing('session'), 'dependencies', 'session').cycle ??
+            missedWrite(all, forbidden))
           : forbiddenCycle(all, forbidden, order);
     return steps === null ? null : { kind: 'cycle', name: cycleName(steps), steps };
   };

@@ -12,7 +12,7 @@
 import { addTo, countBelow } from '../../src/core/arrays.ts';
 import { outcomes } from '../../src/history/columns.ts';
 import { APPEND } from '../../src/history/list-columns.ts';
-import { edgesOf, type Pair } from './cycle-judge.ts';
+import { edgesOf, type Pair } from './forbidden-cycles.ts';
 import { components, shortestCycle, successors, type View } from './cycles.ts';
 import { WW, type ListGraph } from './list-graph.ts';
 

@@ -15,7 +15,7 @@
 import { addTo } from '../../src/core/arrays.ts';
 import { NEVER } from '../../src/history/columns.ts';
 import { APPEND, UNKNOWN } from '../../src/history/list-columns.ts';
-import { edgesOf, SESSION, type Pair, type Searched } from './cycle-judge.ts';
+import { edgesOf, SESSION, type Pair, type Searched } from './forbidden-cycles.ts';
 import { components, firstPath, shortestPath, successors, type View } from './cycles.ts';
 import type { CycleStep } from './levels.ts';
 import { WR, WW, type ListGraph } from './list-graph.ts';
@@ -74,7 +74,7 @@ function directlyMissed(all: Searched, byReads: boolean): readonly CycleStep[] |
       if (append !== undefined && versionIndexOf(graph, append) >= read)
         return [step(rowOf[append] as number, row, 'session'), missed(row, rowOf[append] as number)];
     }
-    const judged = new Set<number>([row]);
+    const checked = new Set<number>([row]);
     for (let m = start[row] as number; m < (start[row + 1] as number); m++) {
       const k = key[m] as number;
       const isAppend = length[m] === APPEND;
@@ -86,8 +86,8 @@ function directlyMissed(all: Searched, byReads: boolean): readonly CycleStep[] |
       for (let i = 0; i < known; i++) {
         const append = version[first + i] as number;
         const writer = append < 0 ? row : (rowOf[append] as number);
-        if (judged.has(writer) || happened[writer] === 0 || groups[writer] !== groups[row]) continue;
-        judged.add(writer);
+        if (checked.has(writer) || happened[writer] === 0 || groups[writer] !== groups[row]) continue;
+        checked.add(writer);
         if (misses(graph, reads, writer)) return [step(writer, row, isAppend ? 'ww' : 'wr'), missed(row, writer)];
       }
     }

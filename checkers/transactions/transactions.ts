@@ -110,14 +110,14 @@ export function transactionAnalysis(
     order ??= causalOrder(relations);
     return { order, found: (model === 'read-atomic' ? readAtomicConflicts : readCommittedConflicts)(order), cut: null };
   };
-  const verdictOf = (judged: TransactionModel, isKept: (cause: Occurrences) => boolean): TransactionModelVerdict => {
-    const { model, title } = judged;
+  const verdictOf = (level: TransactionModel, isKept: (cause: Occurrences) => boolean): TransactionModelVerdict => {
+    const { model, title } = level;
     const derived = conflictsOf(model);
-    const causes = [...single.causes, ...orderCauses(judged, derived).filter(isKept)];
+    const causes = [...single.causes, ...orderCauses(level, derived).filter(isKept)];
     const { columns: shown } = causes.length > 0 || ambiguity !== null ? describable() : relations;
     let anomaly: string | undefined;
     const verdict = verdictFor({ model, title }, { columns: shown, ambiguity }, causes, derived.cut, (first, found) => {
-      anomaly = describeTransactionViolation(judged, shown, first, found);
+      anomaly = describeTransactionViolation(level, shown, first, found);
       return `not ${title} (${first.pattern}): ${anomaly}`;
     });
     return { ...verdict, ...omitUndefined({ anomaly }) };
@@ -130,8 +130,8 @@ export function transactionAnalysis(
     ambiguity,
     isIncomplete: single.ambiguity !== null,
     isAcyclic: () => ambiguity === null && !(order ??= causalOrder(relations)).cyclic,
-    verdictOf: (judged) => verdictOf(judged, () => true),
-    misreadsOf: (judged) => verdictOf(judged, (cause) => isMisread(cause.violation())),
+    verdictOf: (level) => verdictOf(level, () => true),
+    misreadsOf: (level) => verdictOf(level, (cause) => isMisread(cause.violation())),
   };
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { NEVER } from '../../src/history/columns.ts';
-import { chained, judge, type Judged, type Pair, type Searched } from './cycle-judge.ts';
+import { chained, findForbiddenCycle, type CycleSearch, type Pair, type Searched } from './forbidden-cycles.ts';
 import type { Successors, Times } from './cycles.ts';
 import type { CycleStep, Forbidden, Order } from './levels.ts';
 import { RW } from './list-graph.ts';
@@ -24,8 +24,8 @@ interface Guess {
 export function forbiddenCycle(all: Searched, forbidden: Forbidden, order: Order): readonly CycleStep[] | null {
   const isGuessed = forbidden === 'separate rw' || forbidden === 'one rw';
   const outgoing = all.outgoing(order);
-  if (isGuessed && judge(all, outgoing, forbidden, order, true).cycle === null) return null;
-  const { cycle, rank } = judge(all, outgoing, forbidden, order);
+  if (isGuessed && findForbiddenCycle(all, outgoing, forbidden, order, true).cycle === null) return null;
+  const { cycle, rank } = findForbiddenCycle(all, outgoing, forbidden, order);
   if (cycle !== null || !isGuessed) return cycle;
   const within = all.within(order);
   const tails = all.graph.tails.flatMap((rows) => {
@@ -38,12 +38,12 @@ export function forbiddenCycle(all: Searched, forbidden: Forbidden, order: Order
 }
 
 /** Judges the graph under an order that contains the given pairs; null if there is no such order. */
-function guessed(all: Searched, { forbidden, order, tails, rank }: Guess, pairs: readonly Pair[]): Judged | null {
+function guessed(all: Searched, { forbidden, order, tails, rank }: Guess, pairs: readonly Pair[]): CycleSearch | null {
   const before = Map.groupBy(pairs, ([, to]) => to);
   const orders = tails.map((rows) => ordered(rows, before, rank, order === 'real-time' ? all.times : null));
   if (orders.includes(null)) return null;
   const guesses = chained(orders as readonly (readonly number[])[]);
-  return judge(all, all.withOrder(order, guesses), forbidden, order, true);
+  return findForbiddenCycle(all, all.withOrder(order, guesses), forbidden, order, true);
 }
 
 /** After this many rounds, all orders are tried one by one. */
@@ -61,10 +61,10 @@ function isRepaired(all: Searched, guess: Guess): boolean {
     );
   });
   for (let round = 0; round < repairsMax; round++) {
-    const judged = guessed(all, guess, pairs);
-    if (judged === null) return false;
-    if (judged.cycle === null) return true;
-    for (const cycle of judged.each()) {
+    const found = guessed(all, guess, pairs);
+    if (found === null) return false;
+    if (found.cycle === null) return true;
+    for (const cycle of found.each()) {
       const wrong = cycle.find(({ kind }) => kind === 'unread');
       if (wrong === undefined) return false;
       pairs.push([wrong.to, wrong.from]);
@@ -75,15 +75,15 @@ function isRepaired(all: Searched, guess: Guess): boolean {
 
 /** The exhaustive search. At least one guessed edge of each cycle must be reversed. */
 function tried(all: Searched, guess: Guess, pairs: readonly Pair[]): readonly CycleStep[] | null {
-  const judged = guessed(all, guess, pairs);
-  if (judged === null) return [];
+  const found = guessed(all, guess, pairs);
+  if (found === null) return [];
   const kept: Pair[] = [...pairs];
-  for (const { from, to, kind } of judged.cycle ?? []) {
+  for (const { from, to, kind } of found.cycle ?? []) {
     if (kind !== 'unread') continue;
     if (tried(all, guess, [...kept, [to, from]]) === null) return null;
     kept.push([from, to]);
   }
-  return judged.cycle;
+  return found.cycle;
 }
 
 /** The targets of a transaction's rw edges. */

@@ -135,14 +135,14 @@ const longWaitMs = 50;
 
 type Reading = Observation & { readonly atMs: number };
 
-/** `judge` also gets the previous reading of the same process. */
-function atNode(target: NemesisTarget, node: NodeId, judge: (now: Reading, before: Reading) => string | null): Probe {
+/** `check` also gets the previous reading of the same process. */
+function atNode(target: NemesisTarget, node: NodeId, check: (now: Reading, before: Reading) => string | null): Probe {
   let last: Reading | undefined;
   return async () => {
     const observation = await observeRunning(target, node);
     if (observation === null) return null;
     const now = { ...observation, atMs: target.clock.now() };
-    const detail = judge(now, last?.incarnation === now.incarnation ? last : now);
+    const detail = check(now, last?.incarnation === now.incarnation ? last : now);
     last = now;
     return detail === null ? null : { subject: node, detail };
   };

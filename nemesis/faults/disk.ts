@@ -129,11 +129,11 @@ async function hold(target: NemesisTarget, node: NodeId, trouble: Parameters<Nem
   } satisfies Troubled;
 }
 
-/** Polls the node's disk until `judge` returns a finding. `isLast` is true for the final poll, at the timeout. */
+/** Polls the node's disk until `check` returns a finding. `isLast` is true for the final poll, at the timeout. */
 async function watchDisk(
   target: NemesisTarget,
   { node, incarnation, before }: Troubled,
-  judge: (now: DiskObservation, syncsSince: number, isLast: boolean) => Finding | null,
+  check: (now: DiskObservation, syncsSince: number, isLast: boolean) => Finding | null,
   timeoutMs: () => number = () => effectTimeoutMs,
 ): Promise<Finding> {
   const startMs = target.clock.now();
@@ -142,7 +142,7 @@ async function watchDisk(
     const seen = await target.observe(node);
     if (seen?.disk === undefined || seen.incarnation !== incarnation) return noResponse;
     const isLast = target.clock.now() >= startMs + timeoutMs();
-    const finding = judge(seen.disk, seen.disk.syncs - before.syncs, isLast);
+    const finding = check(seen.disk, seen.disk.syncs - before.syncs, isLast);
     if (finding !== null) return finding;
     if (isLast) return { effect: 'unknown', detail: 'attempted no sync' };
     await target.clock.sleep(50);

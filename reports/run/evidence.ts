@@ -193,7 +193,7 @@ export function quotedFinding(verdicts: Iterable<Verdict>): Finding | null {
   return null;
 }
 
-interface JudgedHistory {
+interface HistoryWithResults {
   readonly history: AnyHistory;
   readonly results: Composed | null;
 }
@@ -222,7 +222,7 @@ const endOfRunNs = Number.MAX_SAFE_INTEGER;
  * this is the end of the run, which continues after the last operation; the trace has the exact time. Null without a
  * violation.
  */
-export function firstWrongNs({ history, results }: JudgedHistory): number | null {
+export function firstWrongNs({ history, results }: HistoryWithResults): number | null {
   const quoted = quotedFinding(Object.values(results?.checkers ?? {}));
   if (quoted !== null) return completionTimes(history)(quoted.operation);
   return results?.valid === false ? endOfRunNs : null;
@@ -239,7 +239,7 @@ function foundAtNs(verdicts: readonly Verdict[]): number | null {
  * Until when messages are relevant. For a lost write, that is the end of the next fault, which may have caused the
  * loss.
  */
-function relevantUntilNs(run: JudgedHistory): number | null {
+function relevantUntilNs(run: HistoryWithResults): number | null {
   const wrongNs = firstWrongNs(run);
   const quoted = quotedFinding(Object.values(run.results?.checkers ?? {}));
   if (wrongNs === null) return null;
@@ -253,7 +253,7 @@ function relevantUntilNs(run: JudgedHistory): number | null {
 }
 
 /** Up to when a report shows messages: a node's failure or the wrong response, whichever is first. Null without a violation. */
-export function firstViolationNs(run: JudgedHistory): number | null {
+export function firstViolationNs(run: HistoryWithResults): number | null {
   const untilNs = relevantUntilNs(run);
   if (untilNs === null) return null;
   const ofNodes = Object.values(run.results?.checkers ?? {}).flatMap((verdict) => {
@@ -265,7 +265,7 @@ export function firstViolationNs(run: JudgedHistory): number | null {
 }
 
 /** An acknowledged value may be lost much later. */
-const mayBeLostLater = ({ results }: JudgedHistory): boolean =>
+const mayBeLostLater = ({ results }: HistoryWithResults): boolean =>
   quotedFinding(Object.values(results?.checkers ?? {}))?.kind === 'lost';
 
 /** The options with which `readRun` reads what a report needs. */

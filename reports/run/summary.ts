@@ -226,9 +226,9 @@ function reasonOf(
     const titles = (spectrum?.allPromised ?? [promised]).map(
       (one) => spectrum?.models.find(({ model }) => model === one)?.title ?? one,
     );
-    const judged = promised === null ? '' : ` The history was checked against the guarantee: ${titles.join(' and ')}.`;
+    const against = promised === null ? '' : ` The history was checked against the guarantee: ${titles.join(' and ')}.`;
     const passed = lines.filter((line) => markOf(line).colour === 'valid');
-    return `${count(passed.length, 'checker')} found nothing wrong in ${operations}${run.faults === null ? '' : summariseFaults(faults, run.results?.checks ?? [])}.${judged}`;
+    return `${count(passed.length, 'checker')} found nothing wrong in ${operations}${run.faults === null ? '' : summariseFaults(faults, run.results?.checks ?? [])}.${against}`;
   }
   if (answer === 'placed') return lines[0]?.says ?? '';
   // The card shows the first finding, which has no anomaly's name from the literature. Where several models were checked,

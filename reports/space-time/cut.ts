@@ -75,7 +75,7 @@ export function cutOf(records: readonly TraceRecord[], nodes: readonly string[],
   const [best] = cuts.toSorted((a, b) => crossings(b) - crossings(a));
   if (best === undefined) return null;
   const { snapshot, answer, recorded } = best;
-  const messages = judged(best.messages, answer);
+  const messages = withWrongsMarked(best.messages, answer);
   const markers = messages
     .filter(({ wrong: why }) => why !== null)
     .flatMap(
@@ -159,7 +159,7 @@ function sidesOf(
 /**
  * Compares the messages that crossed the cut on each link with the amount that the snapshot records as in flight there.
  */
-function judged(messages: readonly Placed[], answer: Fields): readonly CutMessage[] {
+function withWrongsMarked(messages: readonly Placed[], answer: Fields): readonly CutMessage[] {
   const wrongs = new Map<Placed, CutMessage['wrong']>();
   for (const some of Map.groupBy(messages, ({ from, to }) => JSON.stringify([from, to])).values()) {
     const [{ from, to } = { from: '', to: '' }] = some;

@@ -72,8 +72,8 @@ function withLocation(step: Step, module: string): LocatedStep {
 }
 
 function summarize(steps: readonly LocatedStep[], interrupted: boolean): DoctorJson {
-  const isJudged = !interrupted && steps.some(({ name, status }) => name === 'history' && status === 'passed');
-  const result = steps.some(({ status }) => status === 'failed') ? 'failed' : isJudged ? 'passed' : 'unknown';
+  const isChecked = !interrupted && steps.some(({ name, status }) => name === 'history' && status === 'passed');
+  const result = steps.some(({ status }) => status === 'failed') ? 'failed' : isChecked ? 'passed' : 'unknown';
   const codes = { passed: exitCodes.valid, failed: exitCodes.invalid, unknown: exitCodes.unknown };
   return { result, exitCode: interrupted ? exitCodes.crash : codes[result], interrupted, steps };
 }

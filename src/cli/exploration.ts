@@ -32,7 +32,7 @@ export interface Exploration {
   readonly space: Space;
   readonly bounds: Bounds;
   /** Whether client histories are checked. If operations take several requests, only invariants are. */
-  readonly judgesClients: boolean;
+  readonly checksClients: boolean;
 }
 
 /** Histories are short, so a checker that needs longer would not decide anyway. */
@@ -75,7 +75,7 @@ export async function explorationOf(options: ExplorationOptions): Promise<Explor
     subject,
     space: await spaceOf({ system, module, mutant, settings, nodes, requests, checkers }),
     bounds: boundsFor(system, options.bounds),
-    judgesClients: isWhole,
+    checksClients: isWhole,
   };
 }
 

@@ -8,7 +8,7 @@ import type { StopReason } from '../search/explore/work.ts';
 import type { Exploration } from './exploration.ts';
 
 /** Describes what is explored. */
-export function titleOf({ plan, space, judgesClients }: Exploration, afterMs: number): string {
+export function titleOf({ plan, space, checksClients }: Exploration, afterMs: number): string {
   const { requests } = space.subject;
   return [
     [plan.system, ...(plan.mutant === null ? [] : [`mutant ${plan.mutant}`]), count(plan.nodes.length, 'node')].join(
@@ -16,7 +16,7 @@ export function titleOf({ plan, space, judgesClients }: Exploration, afterMs: nu
     ),
     ...(afterMs === 0 ? [] : [`after ${number(afterMs)} ms without faults`]),
     ...(requests.length === 0 ? [] : [`requests: ${requests.map(toText).join(', ')}`]),
-    ...(judgesClients ? [] : ['checks invariants only, not client histories']),
+    ...(checksClients ? [] : ['checks invariants only, not client histories']),
   ].join('; ');
 }
 

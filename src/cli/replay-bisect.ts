@@ -31,7 +31,7 @@ export async function bisectStep(
       `--bisect needs a schedule with a measured failure rate: "${clewCommand()} keep ${quote(file)}" writes one`,
     );
 
-  const judge = async (signal: AbortSignal): Promise<readonly [keyof typeof codes, string]> => {
+  const classify = async (signal: AbortSignal): Promise<readonly [keyof typeof codes, string]> => {
     if (build !== null) await execa(build, { shell: true, stdio: 'inherit', cancelSignal: signal });
     const opened = await planAt(file, { ...named, currentFiles: true });
     const plan = await withSettings(opened, settings, file);
@@ -43,7 +43,7 @@ export async function bisectStep(
     ];
   };
   await interruptible(async (signal) => {
-    const [verdict, why] = await judge(signal).catch((thrown: unknown) => ['skip', messageOf(thrown)] as const);
+    const [verdict, why] = await classify(signal).catch((thrown: unknown) => ['skip', messageOf(thrown)] as const);
     signal.throwIfAborted();
     stdout.write(`${joinLines([`${verdict}: ${why}`])}\n`);
     process.exitCode = codes[verdict];

@@ -24,7 +24,7 @@ import { requirePeers } from '../core/peer-packages.ts';
 import { checkArguments } from '../core/inputs/check.ts';
 
 export type { Event, Execution } from '../search/concurrency/execution.ts';
-export type { FailureKind } from '../search/concurrency/judgement.ts';
+export type { FailureKind } from '../search/concurrency/verdict.ts';
 export type {
   ConcurrencyLimits,
   ConcurrencyOptions,

@@ -27,7 +27,7 @@ import { spectrumModelNamed, spectrumNames } from '../../checkers/spectrum/latti
 import { checkSpectrum, promising, type SpectrumOptions } from '../../checkers/spectrum/spectrum.ts';
 import type { CommittedVersion, KeyAssumption } from '../../checkers/transactions/assumptions.ts';
 import type { ReadAnomaly } from '../../checkers/transactions/levels.ts';
-import { withObjectedLine, judge, type Checker, type Verdict } from '../../checkers/verdict.ts';
+import { withObjectedLine, runChecker, type Checker, type Verdict } from '../../checkers/verdict.ts';
 import { messageOf, unknownName, UsageError } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { requirePeers } from '../core/peer-packages.ts';
@@ -150,7 +150,7 @@ export function toBeSerializable(
   options: ConsistencyOptions = {},
 ): MatcherResult {
   [, options] = checkArguments('toBeSerializable', [received, options]);
-  return judgedAs('serializable', received, options, this.isNot === true);
+  return modelResult('serializable', received, options, this.isNot === true);
 }
 
 /**
@@ -164,10 +164,10 @@ export function toBeConsistent(
   options: ConsistencyOptions = {},
 ): MatcherResult {
   [, , options] = checkArguments('toBeConsistent', [received, model, options]);
-  return judgedAs(model, received, options, this.isNot === true);
+  return modelResult(model, received, options, this.isNot === true);
 }
 
-function judgedAs(
+function modelResult(
   model: string,
   received: unknown,
   { allow = [], assume = [], order = [], ...options }: ConsistencyOptions,
@@ -224,7 +224,7 @@ export function toPass(
     typeof asked === 'string'
       ? notKnown(history, columns.unread, asked, dataKinds[asked])
       : notUnderstood(columns.unread);
-  const verdict: Verdict = open === null ? judge(checker, history) : { valid: 'unknown', reason: open };
+  const verdict: Verdict = open === null ? runChecker(checker, history) : { valid: 'unknown', reason: open };
   const {
     valid,
     reason = checker.name,

@@ -17,7 +17,7 @@ import { models, type ModelName } from '../../checkers/models/index.ts';
 import type { Model, ModelOperation } from '../../checkers/models/model.ts';
 import { lattice, transactionLattice, type SpectrumModel } from '../../checkers/spectrum/lattice.ts';
 import { checkSpectrum, promising, spectrumSummary } from '../../checkers/spectrum/spectrum.ts';
-import { judge } from '../../checkers/verdict.ts';
+import { runChecker } from '../../checkers/verdict.ts';
 import { columnsOf, columnsWithLists } from '../../src/history/columns-builder.ts';
 import type { History, Json, Operation } from '../../src/history/operation.ts';
 import { pairs } from '../../src/history/pairs.ts';
@@ -82,7 +82,7 @@ const judgeOfData = (name: DataKindName): Judge => ({
   name: `--checker ${name}`,
   fs: dataKinds[name].operations,
   run(history) {
-    const verdict = judge(dataChecker(name), history);
+    const verdict = runChecker(dataChecker(name), history);
     proofLines(verdict, history, lineOf);
     const drawn = pictureOf(dataKinds[name], history, verdict);
     if (drawn === undefined) return;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { latencies, messageCount } from '../../checkers/costs.ts';
 import { successes } from '../../checkers/successes.ts';
-import { judge } from '../../checkers/verdict.ts';
+import { runChecker } from '../../checkers/verdict.ts';
 import { did, history } from './build.ts';
 
 // A millisecond passes from each line to the next.
@@ -31,7 +31,7 @@ test('an element whose add has no response is known from the first read that con
 });
 
 test('reads after the time limit do not lower the messages per operation', () => {
-  expect(judge(messageCount({ messages: 10, timeLimitS: 0.007 }), broadcasts).summary).toBe(
+  expect(runChecker(messageCount({ messages: 10, timeLimitS: 0.007 }), broadcasts).summary).toBe(
     '2.50 messages per operation: 10 between nodes for 4 operations.',
   );
 });

@@ -5,7 +5,7 @@ import { convergence } from '../../checkers/eventual/convergence.ts';
 import { exceptions, refusals } from '../../checkers/exceptions.ts';
 import { consistency } from '../../checkers/spectrum/spectrum.ts';
 import { stats } from '../../checkers/stats.ts';
-import { judge, type Checker } from '../../checkers/verdict.ts';
+import { runChecker, type Checker } from '../../checkers/verdict.ts';
 import { random } from '../../src/core/random.ts';
 import { CompactHistory } from '../../src/history/compact-history.ts';
 import type { History, Json, Operation } from '../../src/history/operation.ts';
@@ -78,8 +78,8 @@ test.each(Object.entries(shapes))(
       for (const operation of history) long.add(operation);
       const toArray = vi.spyOn(long, 'toArray');
       const checkers: readonly Checker[] = [...shape.checkers, ...ofEveryRun];
-      const verdicts = checkers.map((checker) => judge(checker, long));
-      expect(verdicts).toEqual(checkers.map((checker) => judge(checker, history)));
+      const verdicts = checkers.map((checker) => runChecker(checker, long));
+      expect(verdicts).toEqual(checkers.map((checker) => runChecker(checker, history)));
       expect(verdicts[0]?.valid).toBe(!losesKey);
       expect(toArray).not.toHaveBeenCalled();
     }

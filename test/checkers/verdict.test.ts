@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { compose, judge, mergeValid } from '../../checkers/verdict.ts';
+import { compose, runChecker, mergeValid } from '../../checkers/verdict.ts';
 
 test('false beats unknown, unknown beats true, and an empty list is true', () => {
   expect(mergeValid([])).toBe(true);
@@ -20,7 +20,7 @@ test('a composed verdict is the worst one, with the reason of the first checker 
 });
 
 test('a checker needs no summary of its own', () => {
-  expect(judge({ name: 'bare', check: () => ({ valid: true }) }, [])).toEqual({
+  expect(runChecker({ name: 'bare', check: () => ({ valid: true }) }, [])).toEqual({
     valid: true,
     summary: 'It found nothing wrong.',
   });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { judge, readsCompact, type Checker } from '../../checkers/verdict.ts';
+import { runChecker, readsCompact, type Checker } from '../../checkers/verdict.ts';
 import { columnsOf } from '../../src/history/columns-builder.ts';
 import { CompactHistory, compactOf } from '../../src/history/compact-history.ts';
 import type { History, Json } from '../../src/history/operation.ts';
@@ -59,7 +59,7 @@ test('a checker gets an array unless its own check reads the compact history', (
   const compact = compactOf(history);
   const bundled: Checker = { name: 'bundled', check: readsCompact((given) => ({ valid: given === compact })) };
   const copy: Checker = { ...bundled, check: (given) => ({ valid: Array.isArray(given) }) };
-  expect([judge(bundled, compact).valid, judge(copy, compact).valid]).toEqual([true, true]);
+  expect([runChecker(bundled, compact).valid, runChecker(copy, compact).valid]).toEqual([true, true]);
 });
 
 describe('the file of a run', () => {

@@ -9,7 +9,7 @@ import { models, type ModelName } from '../../checkers/models/index.ts';
 import type { Model } from '../../checkers/models/model.ts';
 import type { SpectrumModel } from '../../checkers/spectrum/lattice.ts';
 import { checkSpectrum, promising } from '../../checkers/spectrum/spectrum.ts';
-import { judge, type Valid } from '../../checkers/verdict.ts';
+import { runChecker, type Valid } from '../../checkers/verdict.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import { historyOf } from '../../src/history/history-of.ts';
 import type { Json } from '../../src/history/operation.ts';
@@ -68,7 +68,7 @@ async function verdictOn(text: string, ask: Question, options: ReadColumnsOption
     return promising(checkSpectrum(columns, { only: [ask.consistency] }), ask.consistency).valid;
   const history = historyOf(columns);
   const isKnown = notKnown(history, columns.unread, ask.checker, dataKinds[ask.checker]) === null;
-  return isKnown ? judge(dataChecker(ask.checker), history).valid : 'unknown';
+  return isKnown ? runChecker(dataChecker(ask.checker), history).valid : 'unknown';
 }
 
 const edn = (value: Json): string =>

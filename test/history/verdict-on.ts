@@ -6,7 +6,7 @@ import { models, type ModelName } from '../../checkers/models/index.ts';
 import { type Model, withInit } from '../../checkers/models/model.ts';
 import { spectrumModelNamed } from '../../checkers/spectrum/lattice.ts';
 import { checkSpectrum, promising } from '../../checkers/spectrum/spectrum.ts';
-import { judge, type Valid } from '../../checkers/verdict.ts';
+import { runChecker, type Valid } from '../../checkers/verdict.ts';
 import { historyOf } from '../../src/history/history-of.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { readColumns, type ReadColumnsOptions } from '../../src/history/read-columns.ts';
@@ -45,7 +45,9 @@ export async function verdictOn(source: string | readonly Buffer[], words: reado
   if (checker !== undefined) {
     const history = historyOf(columns);
     const isKnown = notKnown(history, columns.unread, checker, dataKinds[checker as DataKindName]) === null;
-    return isKnown ? judge(recordingChecker(checker as DataKindName, columns, settings), history).valid : 'unknown';
+    return isKnown
+      ? runChecker(recordingChecker(checker as DataKindName, columns, settings), history).valid
+      : 'unknown';
   }
   if (consistency !== undefined) {
     const level = spectrumModelNamed(consistency);

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { judge, readsAny, takesCompact } from '../../checkers/verdict.ts';
+import { runChecker, readsAny, takesCompact } from '../../checkers/verdict.ts';
 import { system as oneCopy } from '../../examples/one-copy.ts';
 import { faultKinds } from '../../nemesis/index.ts';
 import { clientMethod, doubtAbout, mistakeIn } from '../../src/cluster/servers/methods.ts';
@@ -33,7 +33,7 @@ it('a user can copy any bundled system, workload or fault without a warning', as
     const check = () =>
       checked('Workload', workload)
         .checkers(100)
-        .map((checker) => judge(checker, []));
+        .map((checker) => runChecker(checker, []));
     expect.soft(await remarksOf(check), workload.name).toBe('');
   }
 });
@@ -107,7 +107,7 @@ it.each([
 
 it('a verdict does not contradict itself', () => {
   expect(() => checked('Verdict', { valid: true, findings: [{ reason: 'twice' }] })).toThrow('the violation "twice"');
-  expect(judge({ name: 'mine', check: () => ({ valid: false }) }, [])).toEqual({
+  expect(runChecker({ name: 'mine', check: () => ({ valid: false }) }, [])).toEqual({
     valid: false,
     reason: 'the checker mine returned "valid: false" without a reason',
   });

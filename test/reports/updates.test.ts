@@ -6,7 +6,7 @@ import { linearizable } from '../../checkers/linearizability/linearizable.ts';
 import { appendList } from '../../checkers/models/append-list.ts';
 import { register } from '../../checkers/models/register.ts';
 import { isolation } from '../../checkers/spectrum/isolation.ts';
-import { compose, judge, type Checker } from '../../checkers/verdict.ts';
+import { compose, runChecker, type Checker } from '../../checkers/verdict.ts';
 import { operationAbout } from '../../reports/format/truncate.ts';
 import { renderReport } from '../../reports/run/page.ts';
 import type { History, Json, Operation } from '../../src/history/operation.ts';
@@ -32,7 +32,7 @@ const historyOf = (...calls: readonly Call[]): History =>
 function pageOf(checker: Checker, history: History, course: readonly TraceRecord[] = []): Promise<string> {
   const results = {
     version: 1 as const,
-    ...compose({ [checker.name]: judge(checker, history) }),
+    ...compose({ [checker.name]: runChecker(checker, history) }),
     tookMs: {},
     hash: null,
   };
@@ -60,14 +60,14 @@ describe('a value that only a failed operation wrote', () => {
 
   it('is not explained by one that began after the read', () => {
     const history = historyOf(['read', null, { value: 35 }], ['write', 35, failure]);
-    expect(judge(linearizable(register, { budgetMs: 60_000 }), history).reason).toContain('nobody had written 35');
+    expect(runChecker(linearizable(register, { budgetMs: 60_000 }), history).reason).toContain('nobody had written 35');
   });
 });
 
 describe('an acknowledged append that a later read lacks', () => {
   const append = (element: number): Call => ['txn', [['append', 'x', element]]];
   const read = (...list: number[]): Call => ['txn', [['r', 'x', null]], { value: [['r', 'x', list]] }];
-  const reasonOf = (...calls: Call[]) => judge(isolation('strict-serializable'), historyOf(...calls)).reason;
+  const reasonOf = (...calls: Call[]) => runChecker(isolation('strict-serializable'), historyOf(...calls)).reason;
 
   it.each([
     ['no read has it', []],
@@ -149,7 +149,7 @@ it('a transaction of which reads have only one append is called partly visible',
       },
     ],
   );
-  expect(judge(isolation('serializable'), history).reason).toContain(
+  expect(runChecker(isolation('serializable'), history).reason).toContain(
     'only part of a transaction of process 0 is visible: a read of x has its 1, but a read of y lacks its 1',
   );
 });
@@ -169,7 +169,7 @@ it.each([
     index,
     time: index,
   }));
-  expect(judge(isolation('strict-serializable'), concurrent).reason).toContain(
+  expect(runChecker(isolation('strict-serializable'), concurrent).reason).toContain(
     `a read of x has 2 ${relation} 1, though process 0 had appended 1 before`,
   );
 });

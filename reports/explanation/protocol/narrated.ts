@@ -73,9 +73,9 @@ function stepsIn({ steps, clients }: ProtocolTrace): readonly Step[] {
 function objectionsOf(key: string, { calls, callCount, checkers }: Summary): (read: Json) => string | null {
   const kind = Object.entries(dataKinds).find(([name]) => checkers.some((line) => line.name === name))?.[1];
   // An excerpt may lack the write that explains a read.
-  const judge = calls.length === callCount ? kind : undefined;
+  const checkable = calls.length === callCount ? kind : undefined;
   const ofKey = calls.filter(({ invocation }) => invocation.key === key);
-  return judge?.judgeOfReads?.(canonicalCalls(judge, ofKey)) ?? (() => null);
+  return checkable?.checkOfReads?.(canonicalCalls(checkable, ofKey)) ?? (() => null);
 }
 
 /** The most relevant first. Empty if the nodes reported no step related to the violation. */

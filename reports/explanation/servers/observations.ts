@@ -28,7 +28,7 @@ export interface Observations {
 }
 
 /** Undefined where a result says nothing about the update, such as that of a concurrent write. */
-function judge(
+function updateCheck(
   { kind, update, other = update, result }: KeyAnomaly,
   accesses: readonly Access[],
 ): (one: Access) => boolean | undefined {
@@ -71,7 +71,7 @@ export function observationsOf(anomaly: KeyAnomaly, accesses: readonly Access[],
       ...(kind !== 'conflict' && kind !== 'diverged' && { lastGood }),
     };
   }
-  const isGood = judge(anomaly, accesses);
+  const isGood = updateCheck(anomaly, accesses);
   const reads = accesses.filter((one) => one.kind === 'read' && one.call !== update.call);
   const byNode = Map.groupBy(reads, ({ call }) => nodeOf(call));
   const own = byNode.get(nodeOf(result.call)) ?? [];
@@ -81,14 +81,14 @@ export function observationsOf(anomaly: KeyAnomaly, accesses: readonly Access[],
   const elsewhere = [...byNode.values()].flatMap((same) => {
     if (same === own) return [];
     if (kind === 'diverged') return same.slice(-1);
-    const judged = same.filter((one) => isGood(one) !== undefined);
+    const decisive = same.filter((one) => isGood(one) !== undefined);
     // A node that has had the update, or acknowledged it, may have lost it before the finding's node was asked.
-    const lastGoodAt = judged.findLastIndex((one) => isGood(one) === true);
-    const hadIt = lastGoodAt >= 0 || judged.some(({ call }) => nodeOf(call) === nodeOf(update.call));
-    const loss = hadIt ? judged[lastGoodAt + 1] : undefined;
+    const lastGoodAt = decisive.findLastIndex((one) => isGood(one) === true);
+    const hadIt = lastGoodAt >= 0 || decisive.some(({ call }) => nodeOf(call) === nodeOf(update.call));
+    const loss = hadIt ? decisive[lastGoodAt + 1] : undefined;
     return loss !== undefined && precedes(loss, firstBad)
       ? loss
-      : (judged.find((one) => !precedes(one, firstBad)) ?? []);
+      : (decisive.find((one) => !precedes(one, firstBad)) ?? []);
   });
   const recovery = own.find((one) => precedes(result, one) && isGood(one) === true);
   const lastGood = own.findLast(wasGood) ?? (kind === 'diverged' ? undefined : reads.findLast(wasGood));

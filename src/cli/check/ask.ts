@@ -1,7 +1,7 @@
 /** Reads one history, and puts a `Question` to it. */
 
 import { hardlyAnything } from './coverage.ts';
-import { judgeIncomplete, judgeWithoutResults } from './incomplete.ts';
+import { allowForIncomplete, allowForMissingResults } from './incomplete.ts';
 import type { HistorySource } from './histories.ts';
 import { asModelError } from './model-choice.ts';
 import { readWithin, type Budgets } from './read-within.ts';
@@ -29,8 +29,8 @@ export async function ask(source: HistorySource, question: Question, asker: Aske
   asker.signal?.throwIfAborted();
   const readMs = performance.now() - began;
   const { answer: found, read: raw } = await decide(question, given, { ...asker, spentMs });
-  const { answer, doubts: ofExcerpt } = judgeIncomplete(
-    judgeWithoutResults(found, raw, options.ignore),
+  const { answer, doubts: ofExcerpt } = allowForIncomplete(
+    allowForMissingResults(found, raw, options.ignore),
     raw,
     options.init !== undefined,
   );

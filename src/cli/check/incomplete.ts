@@ -10,7 +10,7 @@ import { undecided, type Answer } from './question.ts';
 /** The data checkers whose violations lie within single results, or between two of them. */
 const localCheckers: readonly string[] = ['bank', 'unique-ids'];
 
-interface Judged {
+interface AnswerWithDoubts {
   readonly answer: Answer;
   /** Warnings to print before it. */
   readonly doubts: readonly string[];
@@ -20,7 +20,7 @@ const wholeAdvice = 'Check the whole history.';
 const initAdvice = `${wholeAdvice} If no missing call overlaps these lines, --init with the state before them also gives a verdict.`;
 
 /** `hasInit`: the user has stated what was there before the history. */
-export function judgeIncomplete(answer: Answer, read: ColumnsRead, hasInit: boolean): Judged {
+export function allowForIncomplete(answer: Answer, read: ColumnsRead, hasInit: boolean): AnswerWithDoubts {
   const { excerpt, lacksWrites, unexplained = [] } = read;
   const isViolated = answer.verdict.valid === false || answer.verdict.findings.length > 0;
   if (isViolated && lacksWrites === true) {
@@ -42,7 +42,7 @@ export function judgeIncomplete(answer: Answer, read: ColumnsRead, hasInit: bool
 }
 
 /** Without the field that had their results, all reads would seem to have found nothing. */
-export function judgeWithoutResults(answer: Answer, read: ColumnsRead, ignored: readonly string[] = []): Answer {
+export function allowForMissingResults(answer: Answer, read: ColumnsRead, ignored: readonly string[] = []): Answer {
   if (answer.verdict.valid !== false || read.hasIgnoredPartOfRead !== true || !hasOnlyEmptyReads(read.columns))
     return answer;
   const reason = `no read has a result, which may be because of --ignore ${ignored.join(',')}`;

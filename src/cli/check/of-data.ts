@@ -5,7 +5,7 @@ import { forDataKind } from '../../../checkers/data/recorded.ts';
 import { leadOf, leadSentences } from '../../../reports/run/lead.ts';
 import { dataKinds, recordingChecker, type DataKindName } from '../../workloads/index.ts';
 import { untested } from '../../../checkers/service.ts';
-import { withObjectedLine, judge } from '../../../checkers/verdict.ts';
+import { withObjectedLine, runChecker } from '../../../checkers/verdict.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { linesOf, wholeHistoryOf } from '../../history/history-of.ts';
 import type { Json } from '../../history/operation.ts';
@@ -39,17 +39,17 @@ export const ofData = ({ read: how, checker, options, init }: DataOptions): Ques
     const columns = forDataKind(read.columns, dataKinds[checker]);
     const { history, clientOf } = wholeHistoryOf(columns);
     const lineOf = linesOf({ columns: read.columns, lineOf: labelsOf(read) });
-    const found = judge(recordingChecker(checker, read.columns, options), history);
+    const found = runChecker(recordingChecker(checker, read.columns, options), history);
     const whole = withObjectedLine(found, (index) => lineOf(clientOf(index)));
-    const { summary, ...judged } = withIndices(whole, clientOf);
+    const { summary, ...evidence } = withIndices(whole, clientOf);
     const open = notKnown(history, columns.unread, checker, dataKinds[checker]) ?? initObjection(init ?? null, checker);
-    const idle = judged.valid === true ? untested(history) : null;
+    const idle = evidence.valid === true ? untested(history) : null;
     const verdict: DataVerdict =
       open !== null
-        ? { ...judged, valid: 'unknown', reason: open, findings: [], violations: {} }
+        ? { ...evidence, valid: 'unknown', reason: open, findings: [], violations: {} }
         : idle === null
-          ? { ...judged, ...omitUndefined({ summary }) }
-          : { ...judged, ...idle, valid: 'unknown' };
+          ? { ...evidence, ...omitUndefined({ summary }) }
+          : { ...evidence, ...idle, valid: 'unknown' };
     return {
       verdict,
       title: checker,

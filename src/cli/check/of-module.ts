@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { proofLines } from '../../../checkers/data/data-checker.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import { withDistinctNames } from '../../../checkers/names.ts';
-import { judge, mergeValid, type Checker, type Verdict } from '../../../checkers/verdict.ts';
+import { runChecker, mergeValid, type Checker, type Verdict } from '../../../checkers/verdict.ts';
 import type { Settings } from '../../definitions/protocol.ts';
 import { withIndices } from '../../check/renumber.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
@@ -68,7 +68,7 @@ export async function ofModule(options: ModuleOptions): Promise<Question> {
           `line ${lineOf(clientOf(other.index))} has the operation "${other.f}", and the workload in ${options.argument} declares only ${operations?.join(', ')}: if it is another name for one of these, pass --rename ${other.f}=NAME`,
         );
       const all = checkers.map((checker) => {
-        const found: Verdict & { readonly findings?: readonly Finding[] } = judge(checker, history);
+        const found: Verdict & { readonly findings?: readonly Finding[] } = runChecker(checker, history);
         return { name: checker.name, found: { ...found, findings: found.findings ?? [] } };
       });
       const valid = mergeValid(all.map(({ found }) => found.valid));

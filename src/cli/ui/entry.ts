@@ -101,11 +101,11 @@ async function aboutRun({ directory }: Place): Promise<Fields> {
     return { ...about, state: 'unfinished', reason: 'It ended without a verdict, or is still running.' };
   }
   const took = Object.values(fieldsOf(results['tookMs'])).reduce<number>((sum, ms) => sum + Number(ms), 0);
-  return { ...about, ...judged(migrateVerdicts(results, test['clew'])), tookMs: took };
+  return { ...about, ...outcomeOf(migrateVerdicts(results, test['clew'])), tookMs: took };
 }
 
 /** The state of a finished run, and its failure classes. */
-function judged(results: Fields): Fields {
+function outcomeOf(results: Fields): Fields {
   const { valid, reason = null, checkers } = results;
   const verdicts = Object.entries(fieldsOf(checkers)) as unknown as readonly (readonly [string, Verdict])[];
   const causedBy = (...causes: readonly string[]): Json => causes.map((cause) => ({ cause, times: 1 }));

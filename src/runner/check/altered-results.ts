@@ -15,7 +15,7 @@ import type { FinishedRun } from './finished-run.ts';
 import type { Verdicts } from './results.ts';
 import { canBeAltered, wrongHistories, type Alterable, type WrongHistory } from './wrong-histories.ts';
 
-type JudgedRun = Pick<FinishedRun, 'plan' | 'subject' | 'demands' | 'history'>;
+type RunParts = Pick<FinishedRun, 'plan' | 'subject' | 'demands' | 'history'>;
 
 /** No further history is tried after this time. A checker of the user's can't be interrupted, so it may take longer. */
 const defaultBudgetMs = 5000;
@@ -30,7 +30,7 @@ export const hasObjection = (checks: readonly Check[], subject: FinishedRun['sub
   checks.some(({ name, status }) => name === alteredResultsName(subject) && status === 'passed');
 
 /** The calls that only the user's code judges. Null if there are none. */
-function alterableIn({ subject: { system, workload }, demands }: JudgedRun): Alterable | null {
+function alterableIn({ subject: { system, workload }, demands }: RunParts): Alterable | null {
   if (workload === ownWorkload(system)) return isModelFree(system.promises) ? null : ofService;
   const own = workload.ownClient?.operations ?? [];
   // The checkers of a bundled workload judge the calls that are inherited from it.
@@ -65,7 +65,7 @@ function verdictOn(checker: Checker, history: History): Valid {
 }
 
 /** `verdicts` are those on the run's own history. */
-export function alteredResultsChecks(run: JudgedRun, verdicts: Verdicts): readonly Check[] {
+export function alteredResultsChecks(run: RunParts, verdicts: Verdicts): readonly Check[] {
   const alterable = alterableIn(run);
   if (alterable === null) return [];
   const own = run.demands.checkers.map(({ name }) => verdicts[name]).filter((verdict) => verdict?.isChecked !== false);

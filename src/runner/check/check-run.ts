@@ -14,7 +14,7 @@ import { withLastHarm } from './bad-disk.ts';
 import { applyCheckTable } from './check-table.ts';
 import { failureOf, failuresOf, leadingWith, type RunFailure } from '../../store/failures.ts';
 import type { FinishedRun } from './finished-run.ts';
-import type { Judged } from './races/judge-run.ts';
+import type { RacesOutcome } from './races/check-races.ts';
 import { checkInvariants } from './reexecution.ts';
 import { Results, type Verdicts } from './results.ts';
 import { checksOf } from './run-checks.ts';
@@ -94,12 +94,12 @@ export async function checkRun(run: FinishedRun, executor: Executor): Promise<Ch
 }
 
 /** Null unless the service is its own specification. */
-async function checkRaces(run: FinishedRun, { listed, confirm }: Executor): Promise<Judged<Confirmation> | null> {
+async function checkRaces(run: FinishedRun, { listed, confirm }: Executor): Promise<RacesOutcome<Confirmation> | null> {
   const { system, workload } = run.subject;
   const applies = isModelFree(system.promises) && ownWorkload(system) === workload;
   if (!applies || run.hooks.races === 'skip') return null;
-  const { judgeWithoutModel } = await import('./races/judge-run.ts');
-  return judgeWithoutModel(run, listed, confirm);
+  const { checkWithoutModel } = await import('./races/check-races.ts');
+  return checkWithoutModel(run, listed, confirm);
 }
 
 /** The verdict on the invariants of a protocol on a real cluster. */

@@ -7,7 +7,7 @@ import type { Verdict } from '../../../checkers/verdict.ts';
 import { cutoffVerdict } from './cutoff.ts';
 import { finalReadsVerdict } from './final-reads.ts';
 import type { FinishedRun } from './finished-run.ts';
-import { addErrorCheckers, addHistoryCheckers } from './judge-history.ts';
+import { addErrorCheckers, addHistoryCheckers } from './check-history.ts';
 import { addLimitAdvice } from './limit-advice.ts';
 import { addClaims } from './replication.ts';
 import type { Results } from './results.ts';
@@ -27,7 +27,7 @@ interface Row {
 /** One check. Its verdict is stored under the name of the row. */
 interface SingleCheck extends Row {
   /** Null or undefined if it has nothing to say about this run. */
-  readonly judge: (run: FinishedRun) => Verdict | null | undefined;
+  readonly check: (run: FinishedRun) => Verdict | null | undefined;
   /** A pass without a warning appears only in the list of checks. */
   readonly isQuiet?: true;
   /** It is about the set-up of the test, and no guarantee of the system, so the list of checks leaves it out. */
@@ -44,27 +44,27 @@ const interrupted: Verdict = { valid: 'unknown', reason: 'the run was interrupte
 const checkTable: readonly (SingleCheck | ResultsUpdate)[] = [
   // The workload's checkers, the consistency model, crashes, invariants, and the effects of the faults.
   { name: 'history', update: addHistoryCheckers },
-  { name: 'progress', judge: progressVerdict },
+  { name: 'progress', check: progressVerdict },
   { name: 'errors', applies: ({ supports }) => supports.runPrograms, update: addErrorCheckers },
   { name: 'without-faults', update: addChecksWithoutFaults },
   { name: 'claims', update: addClaims },
-  { name: 'final-reads', judge: finalReadsVerdict, isQuiet: true },
+  { name: 'final-reads', check: finalReadsVerdict, isQuiet: true },
   { name: 'operations-served', update: addOperationsServed },
-  { name: 'undeclared-refusals', judge: ({ watchers }) => watchers.service.refusals.verdict() },
-  { name: 'recovery-time', judge: ({ watchers }) => watchers.service.slow.verdict() },
-  { name: 'error-rate', judge: ({ watchers }) => watchers.service.reliability.verdict() },
+  { name: 'undeclared-refusals', check: ({ watchers }) => watchers.service.refusals.verdict() },
+  { name: 'recovery-time', check: ({ watchers }) => watchers.service.slow.verdict() },
+  { name: 'error-rate', check: ({ watchers }) => watchers.service.reliability.verdict() },
   // Each check that has a time limit belongs above this row.
   { name: 'limit-advice', update: addLimitAdvice },
   { name: 'generator-advice', update: addGeneratorAdvice },
-  { name: 'interrupted', applies: ({ hooks }) => hooks.signal?.aborted === true, judge: () => interrupted },
+  { name: 'interrupted', applies: ({ hooks }) => hooks.signal?.aborted === true, check: () => interrupted },
   { name: 'machine', applies: ({ cluster }) => cluster.kind !== 'sim', update: excuseStarvation },
   // Any process is busy on a starved machine, which has its own note.
-  { name: 'rate', applies: (_run, earlier) => !earlier.has('machine'), judge: ({ end }) => end.rate },
+  { name: 'rate', applies: (_run, earlier) => !earlier.has('machine'), check: ({ end }) => end.rate },
   { name: 'system-calls', update: (results, { cluster }) => noteUnsupported(results, cluster.native?.()) },
-  { name: 'limits', judge: ({ cutoff, kind }) => cutoff.record && cutoffVerdict(cutoff.record, kind) },
-  { name: 'settings', judge: settingsVerdict, isUnlisted: true },
-  { name: 'logged-exceptions', judge: ({ watchers }) => watchers.exceptions.verdict(), isUnlisted: true },
-  { name: 'command-errors', judge: ({ faults }) => faults.commands.verdict(faults.target.records), isUnlisted: true },
+  { name: 'limits', check: ({ cutoff, kind }) => cutoff.record && cutoffVerdict(cutoff.record, kind) },
+  { name: 'settings', check: settingsVerdict, isUnlisted: true },
+  { name: 'logged-exceptions', check: ({ watchers }) => watchers.exceptions.verdict(), isUnlisted: true },
+  { name: 'command-errors', check: ({ faults }) => faults.commands.verdict(faults.target.records), isUnlisted: true },
 ];
 
 /** Adds the result of each row that applies. */
@@ -72,6 +72,6 @@ export function applyCheckTable(results: Results, run: FinishedRun): void {
   for (const row of checkTable) {
     if (row.applies?.(run, results) === false) continue;
     if ('update' in row) row.update(results, run);
-    else results.add(row.name, row.judge(run), row);
+    else results.add(row.name, row.check(run), row);
   }
 }

@@ -65,7 +65,7 @@ export function whyNoRestart(run: FinishedRun): string | null {
     return 'the system does not claim to survive a crash';
   if (system.budget?.amnesia !== undefined) return 'the nodes keep no files';
   if (!supports.observeService) return 'the final test commands run only once';
-  if (!supports.judgeLongRuns) return 'a service without a model has no final state to compare';
+  if (!supports.checkLongRuns) return 'a service without a model has no final state to compare';
   if (restartSteps(run).length === 0) return 'the chosen faults crash only leaders or dependencies';
   if (!supports.runPrograms) return null;
   if (faults.target.records().some(breaksDisk)) return 'a node has had a bad disk, and need not start again';

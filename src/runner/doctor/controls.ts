@@ -5,7 +5,7 @@
 
 import { refusals } from '../../../checkers/exceptions.ts';
 import { consistency } from '../../../checkers/spectrum/spectrum.ts';
-import { judge, type Verdict } from '../../../checkers/verdict.ts';
+import { runChecker, type Verdict } from '../../../checkers/verdict.ts';
 import { shorten } from '../../../reports/format/values.ts';
 import { isList, listOf } from '../../core/json.ts';
 import { count } from '../../history/format.ts';
@@ -98,14 +98,14 @@ function verdictsOn({ demands }: Run, operations: History): readonly (Verdict & 
   const { checkers, atLeast, alsoPromised, budgetMs, settling } = demands;
   const history = operations.map((operation, index) => ({ ...operation, index }));
   const model = atLeast === null ? [] : [consistency(atLeast, { alsoPromised, timeBudgetMs: budgetMs, ...settling })];
-  return [...checkers, ...model].map((checker) => ({ ...judge(checker, history), checker: checker.name }));
+  return [...checkers, ...model].map((checker) => ({ ...runChecker(checker, history), checker: checker.name }));
 }
 
 export const violationIn = (run: Run, history: History) =>
   verdictsOn(run, history).find(({ valid }) => valid === false);
 
 export function checkHistory({ run, history }: Baseline): Step {
-  const refused = judge(refusals(), history);
+  const refused = runChecker(refusals(), history);
   if (refused.valid !== true) {
     const advice = 'throw Refused only if the operation certainly did not happen';
     return failed('history', refused.reason ?? '', { field: 'client', advice });

@@ -175,7 +175,7 @@ export class Session {
     // The history lacks the faults of earlier steps, so their outages look unexcused.
     operations.violation = undefined;
     await work();
-    operations.judge();
+    operations.check();
     return operations.verdict()?.reason ?? null;
   }
 

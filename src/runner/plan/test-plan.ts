@@ -18,7 +18,7 @@ import { random } from '../../core/random.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { machinesOf, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
 import type { TestRecord } from '../../store/run.ts';
-import { judgedBy, systemUnder, type Subject } from '../resolve/extensions.ts';
+import { withPlannedInvariants, systemUnder, type Subject } from '../resolve/extensions.ts';
 import { faultsFor, omittedFaults, type FaultTarget } from '../resolve/fault-selection.ts';
 import type { ResolvedOptions } from '../resolve/resolve-test.ts';
 import type { Selection } from '../resolve/select-cluster.ts';
@@ -226,7 +226,7 @@ export function planTest(
     ...(kind === 'sim' && { world: { kind: ofRun.world, traits: traitsOf(plan.simulator) } }),
   };
   const faultKinds = [...withScriptedKinds(ofRun.faults), ...(disks.areLast ? declaredDiskFaults(options) : [])];
-  return { plan, subject: judgedBy(plan, { ...ofRun, faults: faultKinds }), about };
+  return { plan, subject: withPlannedInvariants(plan, { ...ofRun, faults: faultKinds }), about };
 }
 
 function drawCourse(run: ResolvedRun, { intervalS, scenarios, isTimed }: FaultPlan): DrawnCourse {

@@ -20,12 +20,12 @@ import { decide } from '../check/decide.ts';
 import { failuresIn, leadingWith } from '../../store/failures.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import { storedPlan } from '../replay/replay.ts';
-import { judgedBy, loadSubject } from '../resolve/extensions.ts';
+import { withPlannedInvariants, loadSubject } from '../resolve/extensions.ts';
 import { trustedExtensions, type NamedExtensions } from '../resolve/modules.ts';
 import { shownRuns, type RunSummary } from '../store/execute-and-store.ts';
 import { picturesBy } from '../store/render-pictures.ts';
 import { report, writeEvidence } from '../store/write-run.ts';
-import { judgeStored } from './judge-stored.ts';
+import { checkStored } from './check-stored.ts';
 
 export interface RecheckOptions extends Pick<NamedExtensions, 'system' | 'workload'> {
   /** How long each checker may take for a million calls. */
@@ -46,12 +46,12 @@ export async function recheckRun(path: string, options: RecheckOptions, observer
     throw new UsageError(`cannot judge the run again: ${file} lacks operations that the run has made`);
   observer.onEvent({ kind: 'phase', phase: 'check', detail: count(history.callCount, 'operation') });
   const violations = original === null ? await readViolations(directory) : {};
-  const { checks, tookMs, ...judged } = judgeStored(
+  const { checks, tookMs, ...checked } = checkStored(
     { plan, subject, history, trace, original, violations },
     options.budgetMs,
   );
 
-  const verdicts = plan.found === undefined ? judged.verdicts : leadingWith(plan.found.failure, judged.verdicts);
+  const verdicts = plan.found === undefined ? checked.verdicts : leadingWith(plan.found.failure, checked.verdicts);
   const found = failuresIn(verdicts);
   const accept = (original?.accepted?.failures ?? []).map((one) => ({ ...one, failure: withoutCause(one.failure) }));
   const { verdict, failures, accepted } = decide(verdicts, found, [...accept, ...(options.accept ?? [])]);
@@ -109,5 +109,8 @@ async function openTrusted(path: string, named: NamedExtensions) {
   const { modules } = stored;
   const { system, workload } = await trustedExtensions({ ...extensionsOf(stored), faults: [], modules }, path, named);
   const plan = { ...stored, system, workload: workload ?? stored.workload };
-  return { plan, subject: judgedBy(plan, { ...(await loadSubject({ ...plan, mutant: null })), faults: [] }) };
+  return {
+    plan,
+    subject: withPlannedInvariants(plan, { ...(await loadSubject({ ...plan, mutant: null })), faults: [] }),
+  };
 }

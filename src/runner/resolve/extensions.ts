@@ -347,7 +347,7 @@ export async function subjectOf(plan: RunPlan) {
   const scheduled = plan.course.kind === 'drawn' ? plan.course.schedule.map(({ kind }) => kind) : [];
   const atHosts = scheduled.filter((kind) => kind.includes(':'));
   const { kinds, modules } = await chooseFaults([...extensionsOf(plan).faults, ...atHosts], system);
-  return judgedBy(plan, {
+  return withPlannedInvariants(plan, {
     system,
     module,
     workload,
@@ -357,5 +357,8 @@ export async function subjectOf(plan: RunPlan) {
 }
 
 /** Removes the system's invariants if the plan turns them off. */
-export const judgedBy = <Judged extends Subject>({ without }: Pick<RunPlan, 'without'>, subject: Judged): Judged =>
+export const withPlannedInvariants = <Loaded extends Subject>(
+  { without }: Pick<RunPlan, 'without'>,
+  subject: Loaded,
+): Loaded =>
   without?.includes('invariants') !== true ? subject : { ...subject, system: { ...subject.system, invariants: [] } };

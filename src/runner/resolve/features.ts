@@ -43,7 +43,7 @@ export function featuresOfSystem(system: Definition) {
     /** A restart loses what a kill loses. If the system does not claim to survive that, later results mean nothing. */
     restartAfterCrash: runPrograms && system.survives.includes('kill') && system.budget?.amnesia === undefined,
     /** Without a model, only the few calls of a trial can be judged. */
-    judgeLongRuns: !isModelFree(system.promises),
+    checkLongRuns: !isModelFree(system.promises),
     /** Otherwise one model has all the data, and a few unknown outcomes make it too slow to check. */
     checkByKey: system.promises === undefined || system.promises.each !== undefined,
   };
@@ -55,10 +55,10 @@ const isAlone = ({ needs, compose, badDisk, damage }: Definition): boolean =>
 
 export function featuresOf({ system, workload, nodes, cluster, isNative, faults = [] }: TestTarget) {
   const ofSystem = featuresOfSystem(system);
-  const { runPrograms, readStatus: hasStatus, judgeLongRuns } = ofSystem;
+  const { runPrograms, readStatus: hasStatus, checkLongRuns } = ofSystem;
   const hasTests = workload.name === testsWorkload;
   // The nodes of a service with `needs` keep their state elsewhere. A share of successes holds only with pauses between faults.
-  const playScenarios = judgeLongRuns && (system.needs === undefined || hasStatus) && system.availability === undefined;
+  const playScenarios = checkLongRuns && (system.needs === undefined || hasStatus) && system.availability === undefined;
   // One proxy may stand before a cluster. A service with one database is none.
   const hasTiers = Object.keys(rolesOf(system)).length > 1 || (system.compose?.others?.length ?? 0) > 1;
   const failOver = playScenarios && (nodes > 1 || hasTiers);

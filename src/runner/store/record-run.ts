@@ -111,7 +111,7 @@ export async function recordRun(run: OpenedRun): Promise<Execution> {
 }
 
 /** The original run has given the verdict. */
-const unjudged: RunHooks = { races: 'skip', onCheckerError: () => undefined };
+const withoutVerdict: RunHooks = { races: 'skip', onCheckerError: () => undefined };
 
 export interface Repetition {
   readonly signal?: AbortSignal | undefined;
@@ -123,7 +123,7 @@ export interface Repetition {
 export async function repeatRun(run: OpenedRun, { signal, onCluster }: Repetition): Promise<string | null> {
   const cluster = await clusterOf(run.plan, run.subject, { runId: run.runId, directory: null });
   onCluster?.(cluster);
-  return (await executePlan(run.plan, run.subject, cluster, { ...unjudged, ...omitUndefined({ signal }) })).hash;
+  return (await executePlan(run.plan, run.subject, cluster, { ...withoutVerdict, ...omitUndefined({ signal }) })).hash;
 }
 
 /**
@@ -144,7 +144,7 @@ export async function recordMessages(
   const trace = openTrace(temporary, { violationNs });
   const recordsOf = traceRecords(subject.system, () => cluster.state ?? null, violationNs);
   const { hash } = await executePlan(plan, subject, cluster, {
-    ...unjudged,
+    ...withoutVerdict,
     ...omitUndefined({ signal }),
     onEvent(event, atMs) {
       for (const record of recordsOf(event, atMs)) trace.write(record);

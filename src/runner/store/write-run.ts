@@ -38,9 +38,9 @@ export async function writeRun(
 ): Promise<{ readonly results: ResultsRecord; readonly shown?: ShownRun | undefined }> {
   const { observer, directory, writes, warn } = run;
   const { cluster, outcome, stacks } = execution;
-  const judged = resultsOf(run, execution, verdict);
-  const servers = judged.valid === false ? await serversOf(run) : undefined;
-  const results = { ...judged, ...omitUndefined({ kept, servers }) };
+  const checked = resultsOf(run, execution, verdict);
+  const servers = checked.valid === false ? await serversOf(run) : undefined;
+  const results = { ...checked, ...omitUndefined({ kept, servers }) };
   const executed = withCutoff(run.plan, outcome?.cutoff ?? null);
   const finished = withOutcome(executed, outcome, verdict.firstFailure, run.signal?.aborted === true);
   const installed = withInstallation(finished, cluster.native?.(), warn);

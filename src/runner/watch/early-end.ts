@@ -1,6 +1,6 @@
 /** Says whether a run of a campaign has failed in a way that makes the rest of it a waste of time. See `RunRules.endsEarly`. */
 
-import { judge } from '../../../checkers/verdict.ts';
+import { runChecker } from '../../../checkers/verdict.ts';
 import { mayMatchCheck } from '../../store/acceptance.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { isServerCluster } from '../resolve/features.ts';
@@ -27,4 +27,6 @@ export function isFatalCheck({ plan, subject }: RunParts, check: string): boolea
 
 /** It runs the workload's checkers, so call it seldom. */
 export const hasFatalHistory = (run: RunParts, history: AnyHistory): boolean =>
-  run.demands.checkers.some((checker) => isFatalCheck(run, checker.name) && judge(checker, history).valid === false);
+  run.demands.checkers.some(
+    (checker) => isFatalCheck(run, checker.name) && runChecker(checker, history).valid === false,
+  );

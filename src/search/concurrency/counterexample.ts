@@ -6,7 +6,7 @@ import { evidenceLines } from '../../../checkers/explanation/lines.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { History } from '../../history/operation.ts';
 import type { Event } from './execution.ts';
-import type { FailureKind } from './judgement.ts';
+import type { FailureKind } from './verdict.ts';
 import type { Scenario } from './scenario.ts';
 import { callText } from './value-text.ts';
 

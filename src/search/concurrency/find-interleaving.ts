@@ -14,7 +14,7 @@ import type { Json } from '../../history/operation.ts';
 import { checkProperty } from './check-property.ts';
 import { machineEventLoop, type EventLoop } from './event-loop.ts';
 import { execute, type Execution } from './execution.ts';
-import { judgeOf, type Judge } from './judgement.ts';
+import { executionCheck, type ExecutionCheck } from './verdict.ts';
 import type { Settings } from './concurrency-options.ts';
 import { reportOf, type ConcurrencyResult, type Counterexample } from './counterexample.ts';
 import { scenarios, type Scenario } from './scenario.ts';
@@ -44,7 +44,7 @@ export async function findInterleaving<Subject, State>(
 ): Promise<ConcurrencyResult> {
   const { limits, numRuns } = settings;
   const budget: RunBudget = { left: limits.shrinkRunsMax };
-  const runs = runner(settings, judgeOf(settings, model), loop);
+  const runs = runner(settings, executionCheck(settings, model), loop);
 
   // oxlint-disable-next-line typescript/no-deprecated -- in fast-check 4, `property` does not await
   const property = fc.asyncProperty(scenarios(settings), fc.scheduler(), async (scenario, scheduler) => {
@@ -54,7 +54,7 @@ export async function findInterleaving<Subject, State>(
       // Search with fair runs until the first failure. Shrink a livelock with them too: under an unfair schedule, even
       // a correct spin loop never ends.
       const failing =
-        best === null || best.judgement.failure === 'endless'
+        best === null || best.verdict.failure === 'endless'
           ? await runs.fair(scenario, scheduler)
           : await stillFails(scenario, best, budget, runs.directed);
       runs.state.best = failing ?? best;
@@ -77,7 +77,7 @@ export async function findInterleaving<Subject, State>(
     return { ...verdict, ...about, shrinkRuns: 0, counterexample: null };
   }
   const small =
-    best.judgement.failure === 'endless' ? best : await minimized(best, { left: limits.shrinkRunsMax }, runs.directed);
+    best.verdict.failure === 'endless' ? best : await minimized(best, { left: limits.shrinkRunsMax }, runs.directed);
   const again = await execute(settings, small.scenario, guided(orderOf(small.execution)), loop, true);
   // Keep only the number of the first failing run. The rest of fast-check's path is shrinking, which is deterministic.
   const path = details.counterexamplePath?.split(':')[0] ?? '';
@@ -115,16 +115,16 @@ interface Runner {
   readonly directed: TryRun;
 }
 
-function runner<Subject>(settings: Settings<Subject>, judge: Judge, loop: EventLoop): Runner {
+function runner<Subject>(settings: Settings<Subject>, check: ExecutionCheck, loop: EventLoop): Runner {
   const { limits } = settings;
   const state: SearchState = { best: null, undecided: null, crash: null, directed: 0 };
   let longest = 0;
   const failingOf = (scenario: Scenario, execution: Execution): Failing | null => {
-    const judgement = judge(execution);
-    if (judgement.kind === 'undecided') state.undecided ??= judgement.reason;
-    if (judgement.kind !== 'fails') return null;
-    const isAnother = state.best !== null && state.best.judgement.failure !== judgement.failure;
-    return isAnother ? null : { scenario, execution, judgement };
+    const verdict = check(execution);
+    if (verdict.kind === 'undecided') state.undecided ??= verdict.reason;
+    if (verdict.kind !== 'fails') return null;
+    const isAnother = state.best !== null && state.best.verdict.failure !== verdict.failure;
+    return isAnother ? null : { scenario, execution, verdict };
   };
   return {
     state,
@@ -143,20 +143,20 @@ function runner<Subject>(settings: Settings<Subject>, judge: Judge, loop: EventL
 }
 
 function describeFailure<State>(
-  { scenario, execution, judgement }: Failing,
+  { scenario, execution, verdict: result }: Failing,
   again: Execution,
   model: Model<State>,
   checkMs: number,
 ): Omit<Counterexample, 'text' | 'path'> {
   const { history } = execution;
-  const { failure } = judgement;
+  const { failure } = result;
   const verdict =
     failure === 'not-linearizable'
       ? checkLinearizable(ofRun(columnsOf(history)), model, { timeBudgetMs: checkMs })
       : null;
   return {
     failure,
-    reason: verdict?.reason ?? judgement.reason,
+    reason: verdict?.reason ?? result.reason,
     scenario,
     events: again.events,
     history,

@@ -1,14 +1,14 @@
 /** Shrinks a failing run: first to the fewest calls, then the fewest processes, then the fewest context switches. */
 
 import type { Choice, Execution } from './execution.ts';
-import type { Judgement } from './judgement.ts';
+import type { ExecutionVerdict } from './verdict.ts';
 import { compacted, type Call, type Scenario } from './scenario.ts';
 import { deviating, guided, type Deviation, type Strategy } from './strategy.ts';
 
 export interface Failing {
   readonly scenario: Scenario;
   readonly execution: Execution;
-  readonly judgement: Extract<Judgement, { kind: 'fails' }>;
+  readonly verdict: Extract<ExecutionVerdict, { kind: 'fails' }>;
 }
 
 /** Runs `scenario`. Returns its scheduling choices, and its failure if that is of the kind being shrunk. */

@@ -82,13 +82,13 @@ export class ClientHistories {
     if (id === undefined) {
       this.#ids.set(name, (id = this.#all.length));
       this.#all.push(all);
-      this.#verdicts.push(this.#judge(all));
+      this.#verdicts.push(this.#check(all));
     }
     return id;
   }
 
   /** An unknown verdict is not a violation. */
-  #judge(all: readonly Call[]): Violation | null {
+  #check(all: readonly Call[]): Violation | null {
     if (all.every(({ response }) => response === null)) return null;
     const history = historyOf(all, this.#requests);
     for (const checker of this.#checkers) {

@@ -26,7 +26,7 @@ const yieldEvery = 1024;
  * between, so that the caller can do other work or stop.
  */
 export function* deviations(space: Space, bounds: Bounds, start = new Run(space)): Generator<Seen, void> {
-  const { states, paths, result, select, judge, expandFaultFree, expandDeviations } = statesFrom(space, bounds, start);
+  const { states, paths, result, select, check, expandFaultFree, expandDeviations } = statesFrom(space, bounds, start);
   const seen = (bound: number, isWhole: boolean): Seen => {
     return { isWhole, bound, states: states.size, reached: { states, paths }, ...result };
   };
@@ -39,7 +39,7 @@ export function* deviations(space: Space, bounds: Bounds, start = new Run(space)
       const open = [seed];
       while (open.length > 0 && result.finding === null) {
         select(open.pop() ?? 0);
-        judge();
+        check();
         const known = states.size;
         expandFaultFree(0);
         for (let at = states.size - 1; at >= known; at--) open.push(at);
@@ -157,6 +157,6 @@ function statesFrom(space: Space, bounds: Bounds, start: Run) {
       states.read(index, state);
     },
     /** Checks the invariants along the path to the current state. */
-    judge: (): void => found(invariants.broken(watched[index] ?? 0, index, paths), index),
+    check: (): void => found(invariants.broken(watched[index] ?? 0, index, paths), index),
   };
 }

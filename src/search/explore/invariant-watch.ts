@@ -19,7 +19,7 @@ export class InvariantWatch {
   /** A trie: maps a sequence and the next observation to the longer sequence. */
   readonly #next: Map<number, number>[] = [];
   #sequences = 1;
-  readonly #judged = new Set<number>([0]);
+  readonly #checked = new Set<number>([0]);
   #life: Life | null = null;
   /** The state up to which `#life` went. */
   #at = 0;
@@ -46,7 +46,7 @@ export class InvariantWatch {
 
   /** Marks the sequence as checked, and returns whether it was new. */
   isNew(seen: number): boolean {
-    return this.#judged.size !== this.#judged.add(seen).size;
+    return this.#checked.size !== this.#checked.add(seen).size;
   }
 
   /**

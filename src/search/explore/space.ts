@@ -16,7 +16,7 @@ export interface Finding extends Violation {
   readonly events: readonly Event[];
 }
 
-export interface Judges {
+export interface Checks {
   readonly invariants: readonly Invariant[];
   readonly create: CreateProtocol;
   readonly checkers: readonly Checker[];
@@ -30,7 +30,7 @@ export class Space {
   readonly invariants: InvariantWatch;
 
   /** The second argument has the checks; its `create` builds the nodes that invariants observe. */
-  constructor(subject: Subject, { invariants, create, checkers }: Judges) {
+  constructor(subject: Subject, { invariants, create, checkers }: Checks) {
     this.subject = subject;
     this.table = new NodeTable(subject, this.lists);
     this.histories = new ClientHistories(subject.requests, checkers);

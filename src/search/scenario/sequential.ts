@@ -7,7 +7,7 @@ import type { FaultControl } from '../../cluster/faults.ts';
 import type { History, Json } from '../../history/operation.ts';
 import { longHoldMs, startMs, trialsIn, type Trial, type TrialCall } from '../../runner/check/races/calls.ts';
 import { classOfViolation, findingOf } from '../../runner/check/races/findings.ts';
-import { initialNoise, judgeTrial, type Violation } from '../../runner/check/races/judge-trial.ts';
+import { initialNoise, checkTrial, type Violation } from '../../runner/check/races/check-trial.ts';
 import { Reference } from '../../runner/check/races/reference.ts';
 import { referencesOf } from '../../workloads/service/references.ts';
 import { serviceWorkload } from '../../workloads/service/workload.ts';
@@ -90,10 +90,10 @@ export function sequentialComparison(options: ServiceScenarioOptions, context: S
         { system: normalize(system), module: await moduleOf(options), workload: serviceWorkload(promises) },
         { startsFresh: true },
       );
-      const judgement = await judgeTrial(trial, { promises, reference, noise: initialNoise(promises) }, system);
-      if (judgement.kind === 'undecided') return judgement.cause;
-      if (judgement.kind !== 'failed') return undefined;
-      const { violation } = judgement;
+      const verdict = await checkTrial(trial, { promises, reference, noise: initialNoise(promises) }, system);
+      if (verdict.kind === 'undecided') return verdict.cause;
+      if (verdict.kind !== 'failed') return undefined;
+      const { violation } = verdict;
       const { reason } = findingOf(violation, promises);
       if (mayHaveStaleArgument(violation)) return `${reason}: pass the results of earlier calls on unchanged`;
       const failure = classOfViolation(violation);

@@ -93,7 +93,7 @@ function textsOf(updates: MadeUpdates, answers: readonly Answer[]): readonly Jso
  * Returns a judge of reported states: true if the state follows from its updates, otherwise a clause with the expected
  * state. Null if the type's definition can't decide.
  */
-function judgeOf(operations: readonly Pair[], updates: MadeUpdates): (answer: ReportedState) => string | true | null {
+function checkOf(operations: readonly Pair[], updates: MadeUpdates): (answer: ReportedState) => string | true | null {
   const [first] = operations;
   const define = definitions[first === undefined ? '' : typeOf(first)];
   return (answer) => {
@@ -151,7 +151,7 @@ export const crdtKind: DataKind<'answers' | 'undecided', { mayLose: boolean }> =
       const doubt = 'some responses are { seen, state }, so every update needs an id, as in { id, element }';
       return { findings: [], doubt, counts: { answers: 0, undecided: answers.length } };
     }
-    const judge = judgeOf(operations, updates);
+    const check = checkOf(operations, updates);
     const findings: Finding[] = [];
     const indices = new Map(
       operations.map((pair) => [idOf(fieldsOf(pair.invocation.value)['id'] ?? null), indexOf(pair)]),
@@ -168,7 +168,7 @@ export const crdtKind: DataKind<'answers' | 'undecided', { mayLose: boolean }> =
     };
     let undecided = 0;
     for (const answer of define === undefined ? [] : answers) {
-      const right = judge(answer);
+      const right = check(answer);
       if (right === null) undecided++;
       else if (right !== true) add('state', answer, `and ${right}`);
       if (type === 'text' && misplaced(answer))
@@ -188,11 +188,11 @@ export const crdtKind: DataKind<'answers' | 'undecided', { mayLose: boolean }> =
       hasPlainReads && answers.length > 0 ? 'some responses are { seen, state }, so every read has to be' : null;
     return { findings, doubt, counts: { answers: define === undefined ? 0 : answers.length - undecided, undecided } };
   },
-  judgeOfReads(operations) {
-    const judge = judgeOf(operations, updatesOf(operations));
+  checkOfReads(operations) {
+    const check = checkOf(operations, updatesOf(operations));
     return (answer: Json) => {
       const reported = reportedState(answer);
-      const right = reported === null ? null : judge(reported);
+      const right = reported === null ? null : check(reported);
       return right === true ? null : right;
     };
   },

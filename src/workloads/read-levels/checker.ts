@@ -42,7 +42,7 @@ export interface ReadLevelsVerdict extends Omit<DataVerdict, 'counts'> {
 
 export function leveledReads(timeBudgetMs: number): DescribedChecker<ReadLevelsVerdict> {
   /** Whether the writes and the reads of these levels fit into one order. */
-  const judge = (history: History, levels: readonly string[]): LinearizableVerdict =>
+  const check = (history: History, levels: readonly string[]): LinearizableVerdict =>
     checkLinearizable(ofRun(columnsOf(plain(history, (_read, level) => levels.includes(level)))), register, {
       timeBudgetMs,
     });
@@ -54,8 +54,8 @@ export function leveledReads(timeBudgetMs: number): DescribedChecker<ReadLevelsV
       const reads = readsByLevel(operations);
       const latest = Object.keys(reads).filter((level) => level !== 'stale');
       // Where all of them fit into one order, those of each level do.
-      const together = judge(history, latest);
-      const alone = together.valid === false ? latest.map((level) => ({ level, order: judge(history, [level]) })) : [];
+      const together = check(history, latest);
+      const alone = together.valid === false ? latest.map((level) => ({ level, order: check(history, [level]) })) : [];
       const broken = alone.filter(({ order }) => order.valid === false);
       const [first] = broken;
       const wrong = first === undefined ? [together] : broken.map(({ order }) => order);

@@ -19,7 +19,7 @@ export const afterHealing = 'fails after healing';
 
 const statusOf = ({ completion }: Pair) => fieldsOf(completion?.value)['status'];
 
-function judgeFailures(history: History, all: readonly Pair[]) {
+function checkFailures(history: History, all: readonly Pair[]) {
   const firstFault = history.find(({ process, f }) => process === 'nemesis' && f !== 'heal')?.index ?? Infinity;
   const findings = new Map<string, Finding>();
   /** By command, its first failure. */
@@ -53,7 +53,7 @@ function judgeFailures(history: History, all: readonly Pair[]) {
 }
 
 /** Whether a run without failures has tested anything. */
-function judgeCompleteness(all: readonly Pair[]): Verdict {
+function checkCompleteness(all: readonly Pair[]): Verdict {
   const ofKind = (...names: readonly string[]) => all.filter(({ invocation }) => names.includes(invocation.f));
   const unfinished = ofKind('check').find((call) => call.completion?.type !== 'ok' && statusOf(call) !== 'skipped');
   if (unfinished !== undefined)
@@ -92,11 +92,11 @@ export const testExitsOf = (tests?: RunTests): Checker<Verdict & { readonly find
     `${count(checks.filter(({ status }) => status === 'passed').length, 'command')} passed.`,
   check(history) {
     const all = pairs(history);
-    const { findings, failures, excused } = judgeFailures(history, all);
+    const { findings, failures, excused } = checkFailures(history, all);
     const [finding] = findings;
     const warning = [...(tests?.suite.warnings ?? []), ...timeoutWarnings(all)].join(' ');
     return {
-      ...(finding === undefined ? judgeCompleteness(all) : { valid: false, reason: finding.reason, findings }),
+      ...(finding === undefined ? checkCompleteness(all) : { valid: false, reason: finding.reason, findings }),
       checks: [...commandChecks(all, failures, tests), ...excusedChecks(excused)],
       ...(warning !== '' && { warning }),
     };

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { pictureOf } from '../../../checkers/data/data-checker.ts';
-import { judge } from '../../../checkers/verdict.ts';
+import { runChecker } from '../../../checkers/verdict.ts';
 import { CompactHistory } from '../../../src/history/compact-history.ts';
 import type { History, Json } from '../../../src/history/operation.ts';
 import { dataChecker, dataKinds, recordingChecker, type DataKindName } from '../../../src/workloads/index.ts';
@@ -169,7 +169,7 @@ test.each<[Json, boolean | 'unknown']>([
 ])('a long history, which is read key by key, with the read %j is %s', (result, valid) => {
   const long = new CompactHistory(0);
   for (const operation of historyOf([['add', 1], read(result)])) long.add(operation);
-  expect(judge(dataChecker('set-full'), long).valid).toBe(valid);
+  expect(runChecker(dataChecker('set-full'), long).valid).toBe(valid);
 });
 
 test('a picture shows the converted values', () => {

@@ -66,7 +66,7 @@ it('explain names the order that does not hold, not the last response', async ()
     verdict: checker.check(history),
     records: [],
     again: () => Promise.resolve(historyOf(...calls, ['packed', [], 0, 1])),
-    judge: (other) => checker.check(other).valid,
+    check: (other) => checker.check(other).valid,
     lastQuestions: () => repeat({ f: 'packed', value: null }),
   });
   expect(step).toMatchObject({ kind: 'lost', text: 'n1 answers p0: shop0: order(7) → true' });

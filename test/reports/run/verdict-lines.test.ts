@@ -7,7 +7,7 @@ import { convergence } from '../../../checkers/eventual/convergence.ts';
 import { findingLines } from '../../../checkers/explanation/lines.ts';
 import { isolation } from '../../../checkers/spectrum/isolation.ts';
 import { consistency } from '../../../checkers/spectrum/spectrum.ts';
-import { compose, judge, type Checker } from '../../../checkers/verdict.ts';
+import { compose, runChecker, type Checker } from '../../../checkers/verdict.ts';
 import { subjectOfRun } from '../../../reports/run/subject.ts';
 import { leadOf, leadSentences } from '../../../reports/run/lead.ts';
 import { renderReport } from '../../../reports/run/page.ts';
@@ -45,13 +45,13 @@ const concurrently = (...calls: readonly (readonly [Step, Step])[]): readonly St
 ];
 
 const leadOn = (checker: Checker, history: History): readonly string[] =>
-  leadSentences(leadOf([judge(checker, history)]));
+  leadSentences(leadOf([runChecker(checker, history)]));
 
 /** A run of a real cluster with this history. */
 function runOf(checker: Checker, history: History): RunData {
   const results = {
     version: 1 as const,
-    ...compose({ [checker.name]: judge(checker, history) }),
+    ...compose({ [checker.name]: runChecker(checker, history) }),
     tookMs: {},
     hash: null,
   };
@@ -213,7 +213,7 @@ describe('transactions', () => {
   });
 
   it('that satisfy their guarantee say that the anomaly of a stronger level is allowed', () => {
-    const { summary } = judge(consistency('snapshot-isolation'), historyOf(writeSkew));
+    const { summary } = runChecker(consistency('snapshot-isolation'), historyOf(writeSkew));
     expect(summary).toMatch(
       /^Snapshot isolation, as promised\. Allowed at that level, though not strict serializable: .*write skew/,
     );
@@ -221,7 +221,7 @@ describe('transactions', () => {
 
   it('on registers are not reported to violate a level that the guaranteed one implies in Elle', () => {
     const history = historyOf(txn(1, ['w', 'x', 1]), txn(1, ['r', 'x', null]));
-    const { valid, summary } = judge(consistency('snapshot-isolation'), history);
+    const { valid, summary } = runChecker(consistency('snapshot-isolation'), history);
     expect(valid).toBe(true);
     expect(summary).toMatch(/Allowed at that level, though not strict serializable: process 1/);
     expect(summary).not.toMatch(/not read/);

@@ -10,7 +10,7 @@ import { checkRoles } from '../../../src/runner/resolve/definition-roles.ts';
 import {
   checkSettingNames,
   chooseFaults,
-  judgedBy,
+  withPlannedInvariants,
   loadSubject,
   loadSystem,
   subjectOf,
@@ -167,7 +167,7 @@ describe('the faults of a run', () => {
     expect(namesOf(subject.faults)).toEqual(expect.arrayContaining(['kill', 'kill:one']));
     expect([
       subject.system.invariants.length > 0,
-      judgedBy({ without: ['invariants'] }, subject).system.invariants,
+      withPlannedInvariants({ without: ['invariants'] }, subject).system.invariants,
     ]).toEqual([true, []]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { SpectrumModel } from '../../../checkers/spectrum/lattice.ts';
 import { consistency, type SpectrumVerdict } from '../../../checkers/spectrum/spectrum.ts';
-import { judge } from '../../../checkers/verdict.ts';
+import { runChecker } from '../../../checkers/verdict.ts';
 import { resolveOptions } from '../../../src/runner/resolve/resolve-test.ts';
 import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
 import { demandsOf, type Demands } from '../../../src/runner/resolve/demands.ts';
@@ -47,7 +47,7 @@ describe('the model that a system must satisfy', () => {
 });
 
 const judged = (lines: readonly Line[], promised: SpectrumModel): SpectrumVerdict =>
-  judge(consistency(promised), history(...lines));
+  runChecker(consistency(promised), history(...lines));
 
 describe('a guarantee', () => {
   const stale = [...did(0, 'write', 1), ...did(0, 'write', 2), ...did(1, 'read', null, 1)];

@@ -10,7 +10,7 @@ import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { finalVerdict } from '../../../src/runner/store/final-verdict.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { withRules } from '../../../src/runner/plan/rules.ts';
-import { judgeStored } from '../../../src/runner/recheck/judge-stored.ts';
+import { checkStored } from '../../../src/runner/recheck/check-stored.ts';
 import type { Subject } from '../../../src/runner/resolve/extensions.ts';
 import { sumUp } from '../../../src/runner/run-test.ts';
 import { openRunDirectory } from '../../../src/runner/store/open-run.ts';
@@ -86,7 +86,7 @@ async function run(checkers: readonly Checker[], accepted: readonly string[] = [
   const stored = { plan: planned, history: outcome.compactHistory, trace: [], violations: {}, original };
   return {
     ...sumUp([{ ...verdict, seed: 1, directory: store, hash: null, broke: error }], 1, false),
-    again: (now: Subject) => compose(judgeStored({ ...stored, subject: now }, 10_000).verdicts),
+    again: (now: Subject) => compose(checkStored({ ...stored, subject: now }, 10_000).verdicts),
   };
 }
 

@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { judge } from '../../../checkers/verdict.ts';
+import { runChecker } from '../../../checkers/verdict.ts';
 import { fieldsOf } from '../../../src/core/json.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../src/store/failures.ts';
@@ -25,7 +25,9 @@ it.runIf(hasOldEtcd)('nodes crash at syncs of a compaction, and the run goes on 
     // Replicas that diverge, or too many restarts, may still end the run before its third scenario.
     const lastStartMs = outcome.played.findLast(({ name }) => name === 'crashInMaintenance')?.atMs ?? 0;
     const earlier = outcome.history.filter(({ time }) => time < lastStartMs * 1e6);
-    const hasContinued = subject.workload.checkers(10_000).some((checker) => judge(checker, earlier).valid === false);
+    const hasContinued = subject.workload
+      .checkers(10_000)
+      .some((checker) => runChecker(checker, earlier).valid === false);
     return { plan, hasContinued, ...outcome };
   };
   const { plan, history, injected } = await searchSeeds(

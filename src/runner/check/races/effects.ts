@@ -5,7 +5,7 @@
 
 import { canonical } from '../../../core/json.ts';
 import type { Response, Trial, TrialCall } from './calls.ts';
-import { isRead, responseComparer, type Judging, type Witness } from './orders.ts';
+import { isRead, responseComparer, type SequentialOracle, type Witness } from './orders.ts';
 
 /** For each operation of a run. An experiment costs one execution. */
 const experimentsMax = { restored: 5, fresh: 2 };
@@ -14,15 +14,15 @@ export class Effects {
   /** By operation, whether some response has depended on it. */
   readonly observed = new Map<string, boolean>();
   readonly #experiments = new Map<string, number>();
-  readonly #judging: Judging;
+  readonly #oracle: SequentialOracle;
 
-  constructor(judging: Judging) {
-    this.#judging = judging;
+  constructor(oracle: SequentialOracle) {
+    this.#oracle = oracle;
   }
 
   /** Learns from a trial that has passed. Returns whether each of its racing updates has been observed by now. */
   async areObserved(trial: Trial, witness: Witness): Promise<boolean> {
-    const { reference, promises } = this.#judging;
+    const { reference, promises } = this.#oracle;
     const isUpdate = (call: TrialCall): boolean =>
       call.response.kind === 'result' && !isRead(call) && promises.operations[call.f]?.atTheEnd !== true;
     const updates = new Set(witness.order.filter((call) => call.isRacing && isUpdate(call)).map(({ f }) => f));
@@ -55,7 +55,7 @@ export class Effects {
   async #affectsOthers(f: string, trial: Trial, { order, execution }: Witness): Promise<boolean> {
     if (order.slice(order.findIndex((call) => call.f === f)).every((call) => call.f === f)) return false;
     const others = order.filter((call) => call.f !== f);
-    const without = await this.#judging.reference.execute(others);
+    const without = await this.#oracle.reference.execute(others);
     const compare = this.#comparer(trial, execution.key, without.key);
     return others.some((call, i) => {
       const response = execution.responses[order.indexOf(call)] as Response;
@@ -65,6 +65,6 @@ export class Effects {
 
   /** What an experiment ignores is not part of a verdict, so it is not reported. */
   #comparer(trial: Trial, ...keys: readonly [string, string]) {
-    return responseComparer(trial, { noise: { rules: this.#judging.noise.rules, used: new Map() }, keys });
+    return responseComparer(trial, { noise: { rules: this.#oracle.noise.rules, used: new Map() }, keys });
   }
 }

@@ -99,7 +99,7 @@ export function missingEvidence(
   { course }: RunPlan,
   promises: AnyPromises,
   trials: readonly Trial[],
-  { trials: judged, undecided, ignored }: Compared,
+  { trials: checked, undecided, ignored }: Compared,
   logs: readonly NodeEvent[],
 ): { readonly reason: string; readonly advice: string } | null {
   if (course.kind === 'drawn') {
@@ -122,7 +122,7 @@ export function missingEvidence(
         : 'Give it valid arguments and the calls that it needs, or leave it out. fromOpenApi has "values" and "skip" for that.';
       return { reason, advice };
     }
-    if (judged === 0) return { reason: 'no calls overlapped or met a fault', advice: 'Use at least two clients.' };
+    if (checked === 0) return { reason: 'no calls overlapped or met a fault', advice: 'Use at least two clients.' };
   }
   const whole = Object.keys(ignored).filter((path) => ignored[path] === 'everything' && !path.startsWith(dataName));
   if (whole[0] !== undefined) {
@@ -131,9 +131,9 @@ export function missingEvidence(
   }
   const causes = Object.entries(undecided).toSorted(([, a], [, b]) => b - a);
   const open = causes.reduce((sum, [, times]) => sum + times, 0);
-  if (open <= undecidedShare * judged) return null;
+  if (open <= undecidedShare * checked) return null;
   return {
-    reason: `${open} of ${judged} trials are undecided, mostly because ${causes[0]?.[0] ?? ''}`,
+    reason: `${open} of ${checked} trials are undecided, mostly because ${causes[0]?.[0] ?? ''}`,
     advice: 'Turn off rate limits and random behaviour of the service for the test.',
   };
 }

@@ -8,7 +8,7 @@ import { callText, valueText } from '../../../workloads/service/call-text.ts';
 import { parseInvocation } from '../../../workloads/service/calls.ts';
 import { dataName } from '../../../core/data-operation.ts';
 import { familyOf, type Response, type TrialCall } from './calls.ts';
-import type { Violation } from './judge-trial.ts';
+import type { Violation } from './check-trial.ts';
 import { isRead } from './orders.ts';
 import type { AnyPromises } from '../../../definitions/operations/promises.ts';
 

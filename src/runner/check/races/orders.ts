@@ -43,7 +43,7 @@ export type Search =
   /** The attempt that came nearest is the first. */
   | { readonly kind: 'none'; readonly attempts: readonly Attempt[] };
 
-export interface Judging {
+export interface SequentialOracle {
   readonly promises: AnyPromises;
   readonly reference: Reference;
   readonly noise: Noise;
@@ -130,7 +130,7 @@ export function responseComparer({ calls }: Trial, options: Omit<ComparisonOptio
 
 export async function search(
   trial: Trial,
-  { promises, reference, noise }: Judging,
+  { promises, reference, noise }: SequentialOracle,
   leniency: Leniency,
 ): Promise<Search> {
   const roles = trial.calls

@@ -6,8 +6,8 @@ import type { FinishedRun } from '../finished-run.ts';
 import { familyOf, withoutData, type Trial } from './calls.ts';
 import { Effects } from './effects.ts';
 import { classOfViolation, findingOf } from './findings.ts';
-import { holdsAfterFreshStarts, initialNoise, judgeTrial, type Judgement, type Violation } from './judge-trial.ts';
-import type { Judging } from './orders.ts';
+import { holdsAfterFreshStarts, initialNoise, checkTrial, type TrialVerdict, type Violation } from './check-trial.ts';
+import type { SequentialOracle } from './orders.ts';
 import { Reference } from './reference.ts';
 
 /** Executions after a fresh start are expensive, so a run with that many suspect trials is not judged further. */
@@ -20,12 +20,12 @@ interface ScreeningOptions {
 }
 
 export class Screening {
-  readonly counts = { judged: 0, passed: 0, suspects: 0, byData: 0 };
+  readonly counts = { checked: 0, passed: 0, suspects: 0, byData: 0 };
   /** A cause for each such trial. */
   readonly undecided: string[] = [];
   /** An operation for each such trial. */
   readonly excused: string[] = [];
-  readonly judging: Judging;
+  readonly oracle: SequentialOracle;
   readonly effects: Effects;
   readonly #trials: readonly Trial[];
   readonly #run: FinishedRun;
@@ -41,15 +41,15 @@ export class Screening {
     this.#isAlone = isAlone;
     const promises = this.#system.promises as AnyPromises;
     const reference = new Reference(run.plan, run.subject, { startsFresh, instance: run.hooks.reference });
-    this.judging = { promises, noise: initialNoise(promises), reference };
-    this.effects = new Effects(this.judging);
+    this.oracle = { promises, noise: initialNoise(promises), reference };
+    this.effects = new Effects(this.oracle);
   }
 
   get isOver(): boolean {
     return (
-      this.counts.judged === this.#trials.length ||
+      this.counts.checked === this.#trials.length ||
       this.#run.hooks.signal?.aborted === true ||
-      this.counts.suspects >= (this.judging.reference.startsFresh ? suspectsMax.fresh : suspectsMax.restored)
+      this.counts.suspects >= (this.oracle.reference.startsFresh ? suspectsMax.fresh : suspectsMax.restored)
     );
   }
 
@@ -59,16 +59,16 @@ export class Screening {
     const suspects: Violation[] = [];
     try {
       while (!this.isOver && suspects.length < wanted) {
-        const trial = this.#trials[this.counts.judged++] as Trial;
-        onActivity?.({ text: `comparing trial ${this.counts.judged} of ${this.#trials.length}` });
-        const judgement = await (this.#isAlone ? this.#judgeAlone(trial) : this.#judgeAmongOthers(trial));
-        this.#count(judgement);
-        if (judgement.kind !== 'failed') continue;
-        suspects.push(judgement.violation);
-        onActivity?.({ text: 'found a suspect', suspect: this.describe(judgement.violation) });
+        const trial = this.#trials[this.counts.checked++] as Trial;
+        onActivity?.({ text: `comparing trial ${this.counts.checked} of ${this.#trials.length}` });
+        const verdict = await (this.#isAlone ? this.#checkAlone(trial) : this.#checkAmongOthers(trial));
+        this.#count(verdict);
+        if (verdict.kind !== 'failed') continue;
+        suspects.push(verdict.violation);
+        onActivity?.({ text: 'found a suspect', suspect: this.describe(verdict.violation) });
       }
     } finally {
-      await this.judging.reference.close();
+      await this.oracle.reference.close();
     }
     // An operation that varies in one trial may have agreed with its twin by chance in another.
     const doubtOf = ({ nearest: { order, at } }: Violation) => this.#erratic.get(familyOf(order[at]?.f ?? ''));
@@ -77,71 +77,69 @@ export class Screening {
   }
 
   describe(violation: Violation): { readonly failure: string; readonly reason: string } {
-    return { failure: classOfViolation(violation), reason: findingOf(violation, this.judging.promises).reason };
+    return { failure: classOfViolation(violation), reason: findingOf(violation, this.oracle.promises).reason };
   }
 
   /** With a fresh start for each order. */
-  async judgeAfresh(trial: Trial): Promise<Judgement> {
-    const judging = this.#freshJudging();
-    await this.judging.reference.close();
-    return judgeTrial(trial, judging, this.#system);
+  async checkAfresh(trial: Trial): Promise<TrialVerdict> {
+    const oracle = this.#freshOracle();
+    await this.oracle.reference.close();
+    return checkTrial(trial, oracle, this.#system);
   }
 
-  #freshJudging(): Judging {
-    return { ...this.judging, reference: new Reference(this.#run.plan, this.#run.subject, { startsFresh: true }) };
+  #freshOracle(): SequentialOracle {
+    return { ...this.oracle, reference: new Reference(this.#run.plan, this.#run.subject, { startsFresh: true }) };
   }
 
-  #count(judgement: Judgement): void {
-    if (judgement.kind === 'failed') this.counts.suspects++;
-    else if (judgement.kind === 'passed') {
+  #count(verdict: TrialVerdict): void {
+    if (verdict.kind === 'failed') this.counts.suspects++;
+    else if (verdict.kind === 'passed') {
       this.counts.passed++;
-      if (judgement.excused !== undefined) this.excused.push(judgement.excused);
+      if (verdict.excused !== undefined) this.excused.push(verdict.excused);
     } else {
-      this.undecided.push(judgement.cause);
-      if (judgement.erratic !== undefined) this.#erratic.set(judgement.erratic, judgement.cause);
+      this.undecided.push(verdict.cause);
+      if (verdict.erratic !== undefined) this.#erratic.set(verdict.erratic, verdict.cause);
     }
   }
 
   /** An operation may only seem erratic because it returns a value that each instance draws as it starts. */
-  async #judgeResponses(trial: Trial): Promise<Judgement> {
-    const judgement = await judgeTrial(trial, this.judging, this.#system);
-    const erratic = judgement.kind === 'undecided' ? judgement.erratic : undefined;
-    const isNew = erratic !== undefined && !this.#erratic.has(erratic) && !this.judging.reference.startsFresh;
-    if (!isNew) return judgement;
-    const { rules } = this.judging.noise;
+  async #checkResponses(trial: Trial): Promise<TrialVerdict> {
+    const verdict = await checkTrial(trial, this.oracle, this.#system);
+    const erratic = verdict.kind === 'undecided' ? verdict.erratic : undefined;
+    const isNew = erratic !== undefined && !this.#erratic.has(erratic) && !this.oracle.reference.startsFresh;
+    if (!isNew) return verdict;
+    const { rules } = this.oracle.noise;
     const known = rules.size;
-    const afresh = await this.judgeAfresh(trial);
+    const afresh = await this.checkAfresh(trial);
     // If that took no new rule, the restored instance remembers earlier trials.
-    if (afresh.kind === 'passed' && rules.size === known) this.judging.reference.noteOtherState();
+    if (afresh.kind === 'passed' && rules.size === known) this.oracle.reference.noteOtherState();
     return afresh;
   }
 
   /** Compares the tables only if no response shows an effect, since many of their rows never affect a client. */
-  async #judgeAmongOthers(trial: Trial): Promise<Judgement> {
+  async #checkAmongOthers(trial: Trial): Promise<TrialVerdict> {
     const visible = withoutData(trial);
-    const judgement = await this.#judgeResponses(visible);
-    if (judgement.kind !== 'passed' || trial.hasFault || trial.calls.some((call) => call.isAfterFault))
-      return judgement;
-    const isObserved = await this.effects.areObserved(visible, judgement.witness);
-    if (isObserved || visible.calls.length === trial.calls.length) return judgement;
-    const byData = await judgeTrial(trial, this.judging, this.#system);
-    if (byData.kind === 'undecided') return judgement;
+    const verdict = await this.#checkResponses(visible);
+    if (verdict.kind !== 'passed' || trial.hasFault || trial.calls.some((call) => call.isAfterFault)) return verdict;
+    const isObserved = await this.effects.areObserved(visible, verdict.witness);
+    if (isObserved || visible.calls.length === trial.calls.length) return verdict;
+    const byData = await checkTrial(trial, this.oracle, this.#system);
+    if (byData.kind === 'undecided') return verdict;
     this.counts.byData++;
     return byData;
   }
 
-  async #judgeAlone(trial: Trial): Promise<Judgement> {
+  async #checkAlone(trial: Trial): Promise<TrialVerdict> {
     const { plan, hooks } = this.#run;
-    const judgement = await judgeTrial(trial, this.judging, this.#system);
-    if (hooks.races === 'unconfirmed' || this.judging.reference.startsFresh || judgement.kind === 'passed')
-      return judgement;
-    if (judgement.kind === 'failed') {
-      const { failure, reason } = this.describe(judgement.violation);
+    const verdict = await checkTrial(trial, this.oracle, this.#system);
+    if (hooks.races === 'unconfirmed' || this.oracle.reference.startsFresh || verdict.kind === 'passed') return verdict;
+    if (verdict.kind === 'failed') {
+      const { failure, reason } = this.describe(verdict.violation);
       // A stored failure was confirmed when it was stored.
       const isStored = hooks.confirms !== true && plan.found?.failure === failure && plan.found.reason === reason;
-      if (isStored || (await holdsAfterFreshStarts(judgement.violation.trial, this.judging, this.#freshJudging())))
-        return judgement;
+      if (isStored || (await holdsAfterFreshStarts(verdict.violation.trial, this.oracle, this.#freshOracle())))
+        return verdict;
     }
-    return this.judgeAfresh(trial);
+    return this.checkAfresh(trial);
   }
 }

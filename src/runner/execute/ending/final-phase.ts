@@ -2,7 +2,7 @@
 
 import { lostNodes } from '../../../history/nemesis-record.ts';
 import { clients } from '../../../workloads/generator/index.ts';
-import { judge } from '../../../../checkers/verdict.ts';
+import { runChecker } from '../../../../checkers/verdict.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { isUsersWorkload } from '../../../workloads/declared.ts';
@@ -19,7 +19,7 @@ import { historyCheckers } from '../../check/history-checkers.ts';
 import { operationOf } from '../../watch/service/table.ts';
 import type { Run } from '../run.ts';
 import { choosesCalls, readOf } from './caller.ts';
-import { untilJudged } from './recovery.ts';
+import { untilDecided } from './recovery.ts';
 
 /** The final reads. They are generated lazily, for the keys used by then. */
 export const finalReads = (run: Run, options: WorkloadOptions): Generator =>
@@ -86,7 +86,7 @@ function withoutStandbys(run: Run, reads: Generator, keys: readonly string[]): G
 /** Null if no read has to be repeated. */
 export function finalRetries(run: Run, options: WorkloadOptions): Generator | null {
   const { reads } = missingReads(run);
-  return reads.length === 0 ? null : retryReads(untilJudged(run, options), reads);
+  return reads.length === 0 ? null : retryReads(untilDecided(run, options), reads);
 }
 
 export interface FinalCalls {
@@ -112,7 +112,7 @@ export function finalCalls({ subject: { workload }, history, end }: Run): FinalC
 export function hasFailed(run: Run): boolean {
   const { history, watchers, demands, time, cluster } = run;
   const { failures, service, live } = watchers;
-  service.operations.judge();
+  service.operations.check();
   if (failures.crashes.length + failures.broken.length > 0 || service.hasStalled()) return true;
   if (service.progress?.failure(time.nowMs()) || (service.operations.verdict()?.valid ?? true) !== true) return true;
   if (missingReads(run).reads.length > 0) return true;
@@ -123,7 +123,7 @@ export function hasFailed(run: Run): boolean {
   return historyCheckers(run).some((checker) => {
     if (!names.includes(checker.name) || checker.watch !== undefined) return false;
     try {
-      const { valid, isChecked } = judge(checker, history);
+      const { valid, isChecked } = runChecker(checker, history);
       return valid !== true && isChecked !== false;
     } catch {
       // The final check reports the error. A run that goes to its end can be judged again with the repaired checker.

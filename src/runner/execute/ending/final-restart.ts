@@ -20,7 +20,7 @@ import { restartSteps, wantsFinalRestart, whyNoRestart, type RestartStep } from 
 import { faultRecorder } from '../fault-records.ts';
 import type { Run } from '../run.ts';
 import { finalRetries, hasFailed } from './final-phase.ts';
-import { untilJudged } from './recovery.ts';
+import { untilDecided } from './recovery.ts';
 
 /** Separates the steps, so that their times determine their order in a replay. */
 export const stepPauseMs = 1;
@@ -42,7 +42,7 @@ export async function finalRestart(run: Run, clients: FinalClients): Promise<boo
   if (obstacle !== null) return false;
 
   const oneRead = reads.slice(0, 1);
-  const untilServed = () => clients.call(retryReads(untilJudged(run, clients.options), oneRead));
+  const untilServed = () => clients.call(retryReads(untilDecided(run, clients.options), oneRead));
   for (const step of restartSteps(run)) await restartAll(run, step, untilServed);
   // The first call of each client may only find that its connection is gone.
   if (run.supports.runPrograms) await clients.call(eachThread(lift(oneRead)));

@@ -137,7 +137,7 @@ export async function untilAllServed(run: Run, caller: Caller): Promise<void> {
 }
 
 /** With these options, failed reads are retried until their outage can be judged. */
-export function untilJudged({ watchers: { service }, time }: Run, options: WorkloadOptions): WorkloadOptions {
+export function untilDecided({ watchers: { service }, time }: Run, options: WorkloadOptions): WorkloadOptions {
   const calm = service.calm();
   if (calm?.isStrict !== true || !calm.isDue || service.hasStalled()) return options;
   // The last retry has to begin after the limit.

@@ -8,7 +8,7 @@ import type { Generator } from '../../../workloads/generator/generator.ts';
 import { retryReads } from '../../../workloads/read-retries.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 import type { WorkloadOptions } from '../../../workloads/workload.ts';
-import { untilJudged } from '../ending/recovery.ts';
+import { untilDecided } from '../ending/recovery.ts';
 import { mayHideLoss } from '../evidence-keys.ts';
 import type { Run } from '../run.ts';
 import { beyondKeys } from '../../../workloads/beyond-keys.ts';
@@ -104,7 +104,7 @@ export function readBack(run: Run, options: WorkloadOptions) {
       const keys = [...writtenMs.keys()].filter(
         (_, i) => i % (isMixed && i < retired.length ? 2 * stride : stride) === 0,
       );
-      return read(keys, during, untilJudged(run, options));
+      return read(keys, during, untilDecided(run, options));
     },
     /** Reads a sample of the retired keys. Each is read several times, since only some nodes may have lost it. */
     readRetired(leavesSome: boolean, during: During): Promise<void> {

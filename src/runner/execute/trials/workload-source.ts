@@ -3,7 +3,7 @@
  * that it declares.
  */
 
-import { judge } from '../../../../checkers/verdict.ts';
+import { runChecker } from '../../../../checkers/verdict.ts';
 import type { Random } from '../../../core/random.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { nothing } from '../../../workloads/generator/lift.ts';
@@ -107,7 +107,7 @@ export function workloadSource(
     reads !== undefined &&
     reads.needsFinalReads !== true &&
     options.isLess !== true &&
-    checkers.some((checker) => judge(checker, history).valid === false);
+    checkers.some((checker) => runChecker(checker, history).valid === false);
   const { maintenance } = workload;
   const mayMaintain = maintenance !== undefined && cluster.clients?.methods.has(maintenance.f) !== false;
   return {

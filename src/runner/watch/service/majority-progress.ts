@@ -29,7 +29,7 @@ export const lateAttemptsOf = (verdict: Stall | undefined): number => verdict?.l
 
 interface MajorityOptions {
   /** Without it, a liveness phase judges an outage with all nodes up. */
-  readonly judgesAll: boolean;
+  readonly checksAll: boolean;
   /** See `Timeouts`. */
   readonly grace: number;
   readonly slow: SlowRecoveries;
@@ -42,7 +42,7 @@ export function majorityProgress(
   view: ClusterView,
   timeline: Timeline,
   table: ServiceTable,
-  { judgesAll, slow, startedAtMs, ...options }: MajorityOptions,
+  { checksAll, slow, startedAtMs, ...options }: MajorityOptions,
 ) {
   const { updates } = table;
   const isDemanded = isClaimed(system, 'majority-progress');
@@ -54,7 +54,7 @@ export function majorityProgress(
   /** Undefined until the first operation after a fault; null if there is nothing to check until the next. */
   let period: Period | null | undefined;
   let served = 0;
-  let judgedMs = 0;
+  let checkedMs = 0;
   let stall: { readonly period: Period; readonly servedAtMs: number; readonly verdict: Stall } | undefined;
   /** By majority: null if it has served, or else a long outage whose fault ended too early for a verdict. */
   const undecided = new Map<string, string | null>();
@@ -62,8 +62,8 @@ export function majorityProgress(
   const backoffMs = (nowMs: number): number => (isDemanded ? timeline.backoffMs(nowMs, timeline.connected()) : 0);
   const begin = (fromMs: number): Period | null => {
     const majority = timeline.majority();
-    const isJudged = majority !== null && (majority.length < timeline.nodes.length || (isDemanded && judgesAll));
-    return isJudged ? { majority, fromMs, backoffMs: backoffMs(fromMs) } : null;
+    const isChecked = majority !== null && (majority.length < timeline.nodes.length || (isDemanded && checksAll));
+    return isChecked ? { majority, fromMs, backoffMs: backoffMs(fromMs) } : null;
   };
   /** When the limit begins, unless an update has succeeded since. */
   const dueFromMs = ({ majority, fromMs, backoffMs: delayMs }: Period): number =>
@@ -76,12 +76,12 @@ export function majorityProgress(
     const text = `none of ${count(outage.attempts.length, 'update')} succeeded in ${duration(outage.lengthMs * 1e6)}, while ${majority.join(', ')} were up and connected`;
     return { ...outage, text };
   };
-  const judge = (current: Period, nowMs: number): void => {
+  const check = (current: Period, nowMs: number): void => {
     const { servedAtMs } = updates;
     if (nowMs - Math.max(servedAtMs, current.fromMs) < expectedMs - 1) return;
     // The verdict is about the first outage, in its whole length.
     if (stall !== undefined && (stall.period !== current || stall.servedAtMs !== servedAtMs)) return;
-    judgedMs = nowMs;
+    checkedMs = nowMs;
     const { late, lengthMs } = outageOf(current, nowMs, dueFromMs(current));
     if (late > 0 && limitMs > expectedMs) slowSinceMs = nowMs - lengthMs;
     const lateAttempts = outageOf(current, nowMs, dueFromMs(current), limitMs).late;
@@ -116,11 +116,11 @@ export function majorityProgress(
         slowSinceMs = undefined;
       }
       // Judging reads all attempts, of which a fast test makes thousands each second.
-      if (period !== null && nowMs - judgedMs >= updates.attempts.length / 100) judge(period, nowMs);
+      if (period !== null && nowMs - checkedMs >= updates.attempts.length / 100) check(period, nowMs);
     },
     onFault(nowMs: number): void {
       if (period) {
-        judge(period, nowMs);
+        check(period, nowMs);
         const name = period.majority.join();
         if (hasServedBare(period)) served++;
         if (updates.hasServedSince(period.fromMs)) undecided.set(name, null);

@@ -16,7 +16,7 @@ import { commonKey, errorsOf, type Attempt, type Outage, type Row, type ServiceT
 const failuresToSuspect = 5;
 /** Conflicts between clients may explain fewer failures of one operation. */
 const failuresToReport = { operation: 10, other: 3 } as const;
-const judgeEveryMs = 250;
+const checkEveryMs = 250;
 
 export const notServed = 'not served';
 
@@ -51,7 +51,7 @@ export class OperationsWatch {
   readonly #tolerated = new Map<Row, { readonly served: number; readonly reason: string }>();
   /** When each outage began that is longer than expected, and no violation yet. */
   readonly #slow = new Map<Row, { readonly served: number; readonly sinceMs: number }>();
-  #judgedMs = 0;
+  #checkedMs = 0;
   #final: Verdict | undefined;
 
   constructor(table: ServiceTable, options: OperationsOptions) {
@@ -66,13 +66,13 @@ export class OperationsWatch {
       return;
     }
     for (const row of [...attempt.rows, ...this.#table.keyRowsOf(attempt)]) this.#failing.add(row);
-    if (nowMs - this.#judgedMs < judgeEveryMs) return;
-    this.#judgedMs = nowMs;
-    this.judge();
+    if (nowMs - this.#checkedMs < checkEveryMs) return;
+    this.#checkedMs = nowMs;
+    this.check();
   }
 
   onFault(nowMs: number): void {
-    this.judge();
+    this.check();
     this.#endSlowOutages(nowMs, () => true);
   }
 
@@ -92,12 +92,12 @@ export class OperationsWatch {
     return row.scope.key !== undefined && this.#table.keys.get(row.scope.key) !== row;
   }
 
-  judge(): void {
+  check(): void {
     const calm = this.violation === undefined && this.#failing.size > 0 ? this.#options.calm() : null;
     if (calm?.isDue === true) {
       const keys = [...this.#failing].filter((row) => this.#table.keys.get(row.scope.key ?? '') === row);
       for (const row of this.#rows(calm, keys))
-        if (this.#failing.has(row) && !this.#isTolerated(row)) this.#judgeRow(row, calm);
+        if (this.#failing.has(row) && !this.#isTolerated(row)) this.#checkRow(row, calm);
     }
     this.#failing.clear();
   }
@@ -238,7 +238,7 @@ export class OperationsWatch {
     return isProven ? { outage, owes, atMs } : null;
   }
 
-  #judgeRow(row: Row, calm: Calm): void {
+  #checkRow(row: Row, calm: Calm): void {
     const { node, operation, key } = row.scope;
     const slow = this.#longOutage(row, { ...calm, limitMs: calm.expectedMs });
     if (slow === null) return;

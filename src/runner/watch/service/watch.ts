@@ -127,7 +127,7 @@ function calmOf(
   return calmSince(seen, sinceMs, isDamaged);
 }
 
-const judgesMajority = ({ rules, supports, subject: { system } }: Parts, { tiers }: ReplicationWatch): boolean =>
+const checksMajority = ({ rules, supports, subject: { system } }: Parts, { tiers }: ReplicationWatch): boolean =>
   rules.checks.includes('majority-progress') &&
   supports.observeService &&
   tiers.some(({ nodes }) => toleratesMinority(system, nodes.length));
@@ -161,7 +161,7 @@ export function serviceWatch(
   const { system, workload } = subject;
   const { checks } = run.rules;
   const { view } = replication;
-  const hasMajority = judgesMajority(run, replication);
+  const hasMajority = checksMajority(run, replication);
   const timeline = timelineOf(run, replication);
   const slow = new SlowRecoveries();
   const restarts = new RestartWatch({ startsWithinS: system.startsWithinS, grace: timeouts.grace.start, slow });
@@ -181,7 +181,7 @@ export function serviceWatch(
   const refusals = new UndeclaredRefusals(workload);
   const majority = hasMajority
     ? majorityProgress(system, view, timeline, table, {
-        judgesAll: checks.includes('whole-cluster-progress'),
+        checksAll: checks.includes('whole-cluster-progress'),
         grace: timeouts.grace.failover,
         slow,
         startedAtMs: (nodes) => startedAtMs(seen, nodes),
@@ -252,6 +252,6 @@ export function serviceWatch(
         table.enterPhase(restarts.phaseAmong(versionPhases(system, machinesOf(plan)), table.phases.has('new')), atMs);
     },
     onStatus: (node, _status, atMs) => restarts.onStatus(node, atMs),
-    stop: () => operations.judge(),
+    stop: () => operations.check(),
   };
 }

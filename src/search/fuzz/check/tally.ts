@@ -91,7 +91,7 @@ export function tally(
   const pairs = sumOfPairs(expectedPairs);
   const functions = sumOfFunctions();
   const discoveries = sumOfDiscoveries();
-  const notJudged = ({ seed, error }: SeedResult, reason: string): void => {
+  const notChecked = ({ seed, error }: SeedResult, reason: string): void => {
     sums.unknown++;
     const name = generalized(reason);
     const known = undecided.get(name);
@@ -122,7 +122,7 @@ export function tally(
       sums.virtualMs += virtualMs;
       const hasFailed = failures.some((one) => !isAccepted(one.failure));
       const doubt = unknown ?? (hasFailed ? undefined : (result.unknownIfAccepted ?? doubtAbout(comparison)));
-      if (doubt !== undefined) notJudged(result, doubt);
+      if (doubt !== undefined) notChecked(result, doubt);
       if (broke === true) sums.broke++;
       discoveries.add(result.seed, [...addCoverage(reached, coverage), ...(result.pairs?.seen ?? [])]);
       classes.add(result);
@@ -134,7 +134,7 @@ export function tally(
       classes.add(after);
       const isExcused = ({ failures }: SeedResult): boolean => failures.every(({ failure }) => isAccepted(failure));
       if (isExcused(before) || !isExcused(after)) return;
-      if (after.unknownIfAccepted !== undefined) notJudged(after, after.unknownIfAccepted);
+      if (after.unknownIfAccepted !== undefined) notChecked(after, after.unknownIfAccepted);
       sums.failed--;
       accepted++;
     },

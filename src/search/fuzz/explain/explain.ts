@@ -124,7 +124,7 @@ export async function explainFailure(
     verdict: verdicts[found.check] ?? { valid: false },
     records: recorded.records,
     again: async (longer) => (await simulate(longer, subject)).history,
-    judge: (changed) => checker?.check(changed).valid ?? 'unknown',
+    check: (changed) => checker?.check(changed).valid ?? 'unknown',
     lastQuestions: (keys) => subject.workload.finalGenerator(plan, keys),
   });
   const marks = step === null ? [] : [{ atMs: step.atMs, text: `${wrongStepTitle(step)}: ${step.text}` }];

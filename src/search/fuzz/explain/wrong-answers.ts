@@ -14,13 +14,13 @@ import type { History, Json, Operation } from '../../../history/operation.ts';
 import { pairs } from '../../../history/pairs.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 
-export interface Judged {
+export interface RepeatableRun {
   readonly plan: RunPlan;
   readonly history: History;
   /** Runs another plan and returns its history. */
   readonly again: (plan: RunPlan) => Promise<History>;
   /** The verdict of the checker that found the failure. */
-  readonly judge: (history: History) => Valid;
+  readonly check: (history: History) => Valid;
   /** The workload's final reads for these keys. */
   readonly lastQuestions: (keys: readonly string[]) => Generator;
 }
@@ -36,8 +36,8 @@ const answersMax = 60;
  * that the checker blames. Null if the analysis is impossible: there are too many responses, the workload has no
  * read-only operation, or no final read succeeds.
  */
-export async function wrongAnswers(run: Judged, named: Call): Promise<readonly Call[] | null> {
-  const { history, again, judge } = run;
+export async function wrongAnswers(run: RepeatableRun, named: Call): Promise<readonly Call[] | null> {
+  const { history, again, check } = run;
   const calls = pairs(history);
   const answered = calls.filter(({ completion }) => completion?.type === 'ok' || completion?.type === 'fail');
   const longerPlan = withQuestions(run, named);
@@ -46,10 +46,10 @@ export async function wrongAnswers(run: Judged, named: Call): Promise<readonly C
   // The extra reads must not change anything before them; otherwise this is a different run.
   const isSame = history.every((operation, i) => equal(operation as unknown as Json, longer[i] as unknown as Json));
   const isAnswered = longer.slice(history.length).some(({ type, process }) => type === 'ok' && process !== 'nemesis');
-  if (!isSame || !isAnswered || judge(longer) !== false) return null;
+  if (!isSame || !isAnswered || check(longer) !== false) return null;
   const wrong: Call[] = [];
   for (const call of answered) {
-    const valid = judge(without(call, longer));
+    const valid = check(without(call, longer));
     if (valid === 'unknown') return null;
     if (valid) wrong.push(call);
   }
@@ -69,7 +69,10 @@ const isQuestion = ({ f, value }: Question): boolean =>
 type Question = Pick<Operation, 'f' | 'key' | 'value'>;
 
 /** The blamed call if it is read-only; otherwise the workload's final read of the same key. */
-function questionOf({ plan: { concurrency, seed }, lastQuestions }: Judged, { invocation }: Call): Question | null {
+function questionOf(
+  { plan: { concurrency, seed }, lastQuestions }: RepeatableRun,
+  { invocation }: Call,
+): Question | null {
   if (isQuestion(invocation)) return invocation;
   const threads = Array.from({ length: concurrency }, (_, thread) => thread);
   const context = { time: 0, threads, free: threads, processOf: Number, seed };
@@ -78,7 +81,7 @@ function questionOf({ plan: { concurrency, seed }, lastQuestions }: Judged, { in
 }
 
 /** The plan with healing, and then extra reads of the call's key, at its end. */
-function withQuestions(run: Judged, named: Call): RunPlan | null {
+function withQuestions(run: RepeatableRun, named: Call): RunPlan | null {
   const { plan, history } = run;
   const { course, concurrency } = plan;
   const question = questionOf(run, named);

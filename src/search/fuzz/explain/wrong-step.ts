@@ -17,9 +17,9 @@ import type { WrongStep } from '../../../store/explanation.ts';
 import type { TraceRecord } from '../../../store/run.ts';
 import { chainTo, stepsOf, type NodeStep } from '../../../../reports/explanation/graph.ts';
 import { describeInput } from './step-input.ts';
-import { wrongAnswers, type Judged } from './wrong-answers.ts';
+import { wrongAnswers, type RepeatableRun } from './wrong-answers.ts';
 
-export interface FailedRun extends Judged {
+export interface FailedRun extends RepeatableRun {
   readonly failure: RunFailure;
   /** Of the checker that found the failure. */
   readonly verdict: Verdict;

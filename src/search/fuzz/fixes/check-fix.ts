@@ -25,7 +25,7 @@ import { threadCpuMs, withOpenEnd } from '../shrink/shrink-listed.ts';
 import { simulate } from '../execute/simulate.ts';
 import { gatherEvidence, type Evidence } from './evidence.ts';
 import { ratesOf, withRates } from './failure-rate.ts';
-import { variationJudge } from './judge.ts';
+import { variationRunner } from './variation-runner.ts';
 import { addedNodeRoles, onAllNodes } from './original-size.ts';
 import { varySites, type MovedSite, type SiteRuns } from './site-variations.ts';
 import { Situation, type VariationRun } from './situation.ts';
@@ -115,13 +115,13 @@ export async function checkFix(
   const state = { tried: 0, passed: 0, isOutOfTime: false, failing: null as RunPlan | null };
   const undecided = new Set<string>();
   let decided = 0;
-  const judge = variationJudge(subject, failure, signal);
+  const runner = variationRunner(subject, failure, signal);
 
   const execute = async (variation: RunPlan, trace: 'state' | 'full' = 'state') => {
     if (state.failing !== null) return null;
     state.isOutOfTime ||= signal?.aborted === true || (state.tried > 0 && usedS() >= budgetS);
     if (state.isOutOfTime) return null;
-    const { outcome, doubt } = await judge.run(variation, trace);
+    const { outcome, doubt } = await runner.run(variation, trace);
     const { all, counted: failures } = await failuresIn(outcome, subject, failure, options);
     options.onRun?.(variation, all.map(classOf));
     const found = failures.find(({ check }) => check === checkOf(failure)) ?? failures[0];
@@ -182,7 +182,7 @@ export async function checkFix(
       for (const variation of randomVariations(scenario, scenarioVariations, suite)) await execute(variation);
     return { holds: moved.holds, sites, evidence, refused, originalSize, hasMostlyPassed };
   };
-  const { evidence, originalSize, hasMostlyPassed, ...changes } = await vary().finally(judge.stop);
+  const { evidence, originalSize, hasMostlyPassed, ...changes } = await vary().finally(runner.stop);
   const { failing, isOutOfTime } = state;
   const hasOriginalSize =
     originalSize === null || evidence?.rate.of === 'scenario' || (originalSize.passed > 0 && !isOutOfTime);

@@ -15,7 +15,7 @@ import { avoiding } from '../plan/avoid.ts';
 import { threadCpuMs, withOpenEnd } from '../shrink/shrink-listed.ts';
 import { expectedCalls, listedRun, type ListedRun } from './expected-calls.ts';
 import { runsNeeded, withRates } from './failure-rate.ts';
-import { variationJudge } from './judge.ts';
+import { variationRunner } from './variation-runner.ts';
 import { missesSite } from './situation.ts';
 import { holdsIn, perturbations } from './variations.ts';
 import { scenariosOf } from '../../../runner/plan/resolve-scenarios.ts';
@@ -80,7 +80,7 @@ export async function measureFailure(
   { budgetMs, signal, onProgress }: MeasureOptions,
 ): Promise<Measurement> {
   const startMs = threadCpuMs();
-  const judge = variationJudge(subject, failure, signal);
+  const runner = variationRunner(subject, failure, signal);
   const schedule = withOpenEnd(stored, subject, failure);
   const faults = isListed(schedule) ? schedule.course.faults : [];
   const hasSites = faults.some(isSiteHold);
@@ -96,7 +96,7 @@ export async function measureFailure(
     return candidate;
   };
   const run = async (plan: RunPlan) => {
-    const { outcome, doubt } = await judge.run(plan);
+    const { outcome, doubt } = await runner.run(plan);
     const fails = outcome.failures.some((one) => isOfClass(one, failure));
     if (fails && isListed(plan)) failingRuns.push(listedRun(plan, outcome.history));
     return { outcome, fails, counts: fails || (doubt === undefined && !missesSite(plan, outcome.injected())) };
@@ -166,7 +166,7 @@ export async function measureFailure(
     );
     return { plan, fails, runs: total('tried'), checkMs: best[0] === undefined ? 0 : checkMsOf(best[0]) };
   } finally {
-    await judge.stop();
+    await runner.stop();
   }
 }
 

@@ -19,7 +19,7 @@ const declaredClasses = (setup: Setup): readonly DiskFaultClass[] =>
 
 /** Empty if the campaign has no such runs. */
 export function badDiskClasses(setup: Setup): readonly DiskFaultClass[] {
-  const declared = setup.supports.judgeLongRuns ? declaredClasses(setup) : [];
+  const declared = setup.supports.checkLongRuns ? declaredClasses(setup) : [];
   return declared.length === 0 ? [] : possibleClasses(declared, setup.system, withFewestNodes(setup, 3).nodes.length);
 }
 
@@ -40,7 +40,7 @@ export function expectedDiskFaults(setup: Setup): readonly SkippedCheck[] {
   const skipped = (name: string, reason: string): SkippedCheck => ({ kind: 'fault', name, isRequired: false, reason });
   const possible = badDiskClasses(setup);
   const impossible = declaredClasses(setup).filter((name) => !possible.includes(name));
-  const whyNot = setup.supports.judgeLongRuns ? 'it needs three nodes, of which any two serve' : 'it needs a model';
+  const whyNot = setup.supports.checkLongRuns ? 'it needs three nodes, of which any two serve' : 'it needs a model';
   return [
     ...faultsOfClasses(possible).map((name) => skipped(name, 'not drawn by these seeds')),
     ...impossible.map((name) => skipped(`disk ${name}`, whyNot)),
@@ -52,7 +52,7 @@ export function untriedDiskFaults(setup: Setup): readonly Unreached[] {
   const { system, supports } = setup;
   // The nodes of a service with `needs` keep their data elsewhere.
   const mayHaveData =
-    supports.runPrograms && supports.judgeLongRuns && supports.observeService && system.needs === undefined;
+    supports.runPrograms && supports.checkLongRuns && supports.observeService && system.needs === undefined;
   if (!mayHaveData || !hasDefaultFaults(setup) || declaredClasses(setup).length > 0) return [];
   const untried = (advice: string): readonly Unreached[] => [{ kind: 'optional', name: 'one bad disk', advice }];
   if (system.badDisk === undefined)

@@ -38,7 +38,7 @@ const tornPerMille = 800;
 const hasNeeds = ({ system }: Setup): boolean => neededBy(system).length > 0;
 const hasFault = (setup: Setup, ...names: readonly string[]): boolean => names.some(setup.supports.inject);
 
-const allowsLongRuns = ({ options, supports }: Setup): boolean => options.trials !== 'only' && supports.judgeLongRuns;
+const allowsLongRuns = ({ options, supports }: Setup): boolean => options.trials !== 'only' && supports.checkLongRuns;
 const allowsLoad = (setup: Setup): boolean => allowsLongRuns(setup) && setup.supports.observeService;
 
 function allowsTrials(setup: Setup): boolean {
@@ -241,7 +241,7 @@ export const profiles = {
     draw: (setup, isOpening) =>
       drawTrials(setup, isOpening, {
         moves: [...raceMoves, 'late'],
-        ...(isOpening && !setup.supports.judgeLongRuns ? { count: 15 } : {}),
+        ...(isOpening && !setup.supports.checkLongRuns ? { count: 15 } : {}),
       }),
   },
   allMoves: {

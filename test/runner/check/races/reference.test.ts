@@ -5,7 +5,7 @@ import type { Cluster } from '../../../../src/cluster/cluster.ts';
 import { canonical } from '../../../../src/core/json.ts';
 import { trialsIn, type TrialCall } from '../../../../src/runner/check/races/calls.ts';
 import { ReferenceInstance } from '../../../../src/runner/check/races/instance.ts';
-import { initialNoise } from '../../../../src/runner/check/races/judge-trial.ts';
+import { initialNoise } from '../../../../src/runner/check/races/check-trial.ts';
 import { Reference } from '../../../../src/runner/check/races/reference.ts';
 import { serviceWorkload } from '../../../../src/workloads/service/workload.ts';
 import { resultOf } from '../../execute/trials/operations/service.ts';

@@ -8,7 +8,7 @@ import { withReportedErrors } from '../../../../src/runner/check/races/error-res
 import { missingEvidence, warningsAbout } from '../../../../src/runner/check/races/evidence.ts';
 import { findingOf, whereTheyDiffer } from '../../../../src/runner/check/races/findings.ts';
 import { isolatedPlans, withoutFaults } from '../../../../src/runner/check/races/isolate.ts';
-import type { Violation } from '../../../../src/runner/check/races/judge-trial.ts';
+import type { Violation } from '../../../../src/runner/check/races/check-trial.ts';
 import { search } from '../../../../src/runner/check/races/orders.ts';
 import type { ListedCourse, RunPlan } from '../../../../src/store/plan.ts';
 import { historyOf, type Span } from './spans.ts';
@@ -331,12 +331,12 @@ it('a service that holds only in the end may give stale reads until it has had a
       key: 'a',
       responses: order.map(({ f }) => result(1, f === 'get')),
     });
-    const judging = {
+    const oracle = {
       promises: { operations: {}, holds },
       reference: { execute },
       noise: { rules: new Map(), used: new Map() },
     };
-    return (await search(trial, judging as never, 'none')).kind === 'found';
+    return (await search(trial, oracle as never, 'none')).kind === 'found';
   };
   expect([await isExplained(20), await isExplained(20, 'in the end'), await isExplained(600, 'in the end')]).toEqual([
     false,

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Caller } from '../../../../src/runner/execute/ending/caller.ts';
 import { learnWhoServes } from '../../../../src/runner/execute/ending/first-calls.ts';
-import { isRecoveryOver, untilJudged } from '../../../../src/runner/execute/ending/recovery.ts';
+import { isRecoveryOver, untilDecided } from '../../../../src/runner/execute/ending/recovery.ts';
 import { failedKeys, retryKeys, retryUnserved } from '../../../../src/runner/execute/ending/retries.ts';
 import { SteadyCaller } from '../../../../src/runner/execute/ending/steady-caller.ts';
 import { faultRecorder } from '../../../../src/runner/execute/fault-records.ts';
@@ -134,7 +134,7 @@ describe('after the faults', () => {
   it('failed final reads are retried until their outage can be judged', () =>
     inRun({ fields: { recoversWithinS: 2 } }, async (run) => {
       await afterFault(run);
-      expect(untilJudged(run, optionsOf(run, {})).recoversWithinS).toBe(14);
+      expect(untilDecided(run, optionsOf(run, {})).recoversWithinS).toBe(14);
     }));
 
   it('the time to recover begins when the last restarted node has started', () =>

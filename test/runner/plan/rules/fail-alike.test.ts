@@ -35,7 +35,7 @@ async function plansOfEachKind(target: Target): Promise<Readonly<Record<string, 
     .filter(([, profile]) => profile.appliesTo(setup))
     .map(([name, profile]) => [name, profile.draw(setup, true)] as const);
   const plans = Object.fromEntries(drawn.map(([name, plan]) => [name, withRules(plan, campaignRules(plan))]));
-  if (!setup.supports.judgeLongRuns) return plans;
+  if (!setup.supports.checkLongRuns) return plans;
   return {
     test: await testPlan(target),
     timedTest: await testPlan({ ...target, faultIntervalS: 1 }),

@@ -25,7 +25,7 @@ function watch(view: ClusterView, options: Partial<TimelineOptions> = {}) {
   });
   const table = new ServiceTable({ workload: { conditionalUpdates: ['cas'] }, isUpdate: view.isUpdate });
   const progress = majorityProgress(system, view, timeline, table, {
-    judgesAll: true,
+    checksAll: true,
     grace: 1,
     slow: new SlowRecoveries(),
     startedAtMs: () => 0,

@@ -7,7 +7,7 @@ type Refuses = (call: Call) => boolean;
 
 /** The outcome at the end of a run: the reason of a violation or doubt, a warning, or `valid`. */
 function outcome(script: Script): string {
-  script.operations.judge();
+  script.operations.check();
   script.operations.watchSuspects(script.nowMs, { isFinal: true }).isDecided();
   const verdict = script.operations.verdict();
   if (verdict === undefined) return 'undecided';

@@ -1,6 +1,6 @@
 /** What judges the trials of a service's own operations, and what it therefore needs of them. */
 
-import { judge } from '../../../../../checkers/verdict.ts';
+import { runChecker } from '../../../../../checkers/verdict.ts';
 import type { Trouble } from '../../../../../nemesis/target/troubles.ts';
 import type { AnyPromises } from '../../../../definitions/operations/promises.ts';
 import { comparableNeeds, type ServerSystem } from '../../../../definitions/server.ts';
@@ -67,7 +67,7 @@ export function modelOracle({
   const key = (): string => (each === undefined ? 'all' : `${each}${trial.number()}`);
   const isInvalid = (from: number): boolean => {
     const calls = each === undefined ? history : since(history, from);
-    return demands.checkers.some((checker) => judge(checker, calls).valid === false);
+    return demands.checkers.some((checker) => runChecker(checker, calls).valid === false);
   };
   const unread = (keys: readonly string[]) => keys.filter((one) => !settled.has(one));
   return {

@@ -8,7 +8,7 @@ import { ReferenceInstance } from '../../../runner/check/races/instance.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { simulate } from '../execute/simulate.ts';
 
-export function variationJudge(subject: Subject, failure: string, signal?: AbortSignal) {
+export function variationRunner(subject: Subject, failure: string, signal?: AbortSignal) {
   const reference = new ReferenceInstance();
   return {
     /** `doubt` says why the run can't count as a pass, even without failures. Rejects if the run breaks. */

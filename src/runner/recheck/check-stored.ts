@@ -4,7 +4,7 @@ import { checkId, neverChecked, useKinds, type Check } from '../../../checkers/c
 import { crashes, invariants } from '../../../checkers/crashes.ts';
 import { duplicateRows } from '../../../checkers/duplicate-rows.ts';
 import { withDistinctNames } from '../../../checkers/names.ts';
-import { judge, notApplicable, notChecked, type Checker, type Verdict } from '../../../checkers/verdict.ts';
+import { runChecker, notApplicable, notChecked, type Checker, type Verdict } from '../../../checkers/verdict.ts';
 import { claimNames } from '../../definitions/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { CompactHistory } from '../../history/compact-history.ts';
@@ -13,7 +13,7 @@ import type { ResultsRecord, TraceRecord } from '../../store/run.ts';
 import { crashOf } from '../watch/crash-record.ts';
 import { finalStateExcuse, findingsIn, type WithFindings } from '../check/final-state.ts';
 import { checkersOfRun } from '../check/history-checkers.ts';
-import { withKnownViolation, budgetsFor } from '../check/judge-history.ts';
+import { withKnownViolation, budgetsFor } from '../check/check-history.ts';
 import { alteredResultsChecks, alteredResultsName } from '../check/altered-results.ts';
 import { checksOfVerdicts, missingChecksVerdict } from '../check/run-checks.ts';
 import { Results, type Excuse, type Verdicts } from '../check/results.ts';
@@ -49,7 +49,7 @@ const partsOf = (run: StoredRun, budgetMs: number) => ({
   demands: demandsOf(run.plan, run.subject, budgetMs * budgetsFor(run.history.callCount)),
   earlier: run.original?.checkers ?? run.violations,
   /** The run was neither killed nor broken, except by a checker, so it has judged what it saw. */
-  wasJudged: run.original !== null && (run.original.end !== undefined || !('run' in run.original.checkers)),
+  wasChecked: run.original !== null && (run.original.end !== undefined || !('run' in run.original.checkers)),
   isComplete: isComplete(run),
 });
 
@@ -63,7 +63,7 @@ function isComplete({ original, plan, history }: StoredRun): boolean {
 }
 
 /** `budgetMs` is for each checker and million calls, as in a run. */
-export function judgeStored(stored: StoredRun, budgetMs: number) {
+export function checkStored(stored: StoredRun, budgetMs: number) {
   const run = partsOf(stored, budgetMs);
   const { fresh, tookMs } = repeatChecks(run);
   const results = new Results();
@@ -74,7 +74,7 @@ export function judgeStored(stored: StoredRun, budgetMs: number) {
     });
   // The earlier order stays, since the first violation gives the run its reason.
   for (const name of new Set([run.earlier, fresh].flatMap(Object.keys))) {
-    const isOutdated = name === 'required-checks' || (name === 'run' && run.wasJudged);
+    const isOutdated = name === 'required-checks' || (name === 'run' && run.wasChecked);
     if (Object.hasOwn(fresh, name)) results.add(name, fresh[name]);
     else if (!isOutdated) results.add(name, run.earlier[name], { isQuiet: true });
   }
@@ -93,11 +93,11 @@ function triedAgain(run: Parts, fresh: Verdicts): readonly Check[] {
 
 /** The results that take the place of the run's own. */
 function repeatChecks(run: Parts) {
-  const results = new Results(run.wasJudged ? {} : verdictsOfTrace(run));
+  const results = new Results(run.wasChecked ? {} : verdictsOfTrace(run));
   const tookMs: Record<string, number> = {};
   for (const checker of repeatableCheckers(run)) {
     const began = performance.now();
-    results.add(checker.name, judgeAgain(run, checker), { excuse: unsettledExcuse(run, checker) });
+    results.add(checker.name, checkAgain(run, checker), { excuse: unsettledExcuse(run, checker) });
     tookMs[checker.name] = Math.round(performance.now() - began);
   }
   if ('machine' in run.earlier) results.excuse(storedStarvationExcuse(run));
@@ -136,10 +136,13 @@ function repeatableCheckers(run: Parts): readonly Checker[] {
   return all.filter(({ name }) => !leftOut.includes(name));
 }
 
-function judgeAgain({ history, earlier }: Parts, checker: Checker): Verdict {
+function checkAgain({ history, earlier }: Parts, checker: Checker): Verdict {
   const before: WatchedViolation | undefined = earlier[checker.name];
   const sql = (before === undefined ? [] : findingsIn(before)).flatMap((finding) => finding.sql ?? []);
-  const found = withStatements(judge(checker, history), new Map(sql.map((one) => [one.operation, one.statements])));
+  const found = withStatements(
+    runChecker(checker, history),
+    new Map(sql.map((one) => [one.operation, one.statements])),
+  );
   // Only a checker that passes the history refutes its earlier violation.
   const isRefuted = found.valid === true && (before?.foundBy !== 'watch' || passesWatch(checker, history));
   return isRefuted ? found : withKnownViolation(found, before);
@@ -154,7 +157,7 @@ function passesWatch(checker: Checker, history: CompactHistory): boolean {
 
 function unsettledExcuse(run: Parts, checker: Checker): Excuse | undefined {
   const { rules, earlier, original } = run;
-  const hadFailed = run.wasJudged && earlier[checker.name]?.valid === false;
+  const hadFailed = run.wasChecked && earlier[checker.name]?.valid === false;
   const isSettled = run.isComplete || (hadFailed && original?.end === undefined && !('interrupted' in earlier));
   if (isSettled && rules.checks.includes('final-state')) return undefined;
   const excuse = finalStateExcuse(checker);
@@ -204,7 +207,7 @@ function verdictsOfTrace({ trace, earlier }: Parts): Verdicts {
 /** The checks that were not repeated, with the results that the run gave them. */
 function liveChecks(run: Parts, fresh: Verdicts, repeated: readonly Check[]): readonly Check[] {
   const { original, earlier } = run;
-  if (!run.wasJudged) {
+  if (!run.wasChecked) {
     const needsRun = notChecked('only the live run can check that');
     const claims = claimNames.filter((name) => isClaimed(run.subject.system, name));
     const failed = Object.keys(earlier).filter((name) => earlier[name]?.valid === false && !(name in fresh));

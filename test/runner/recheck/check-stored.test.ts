@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { compose, type Verdict } from '../../../checkers/verdict.ts';
-import { judgeStored, type StoredRun } from '../../../src/runner/recheck/judge-stored.ts';
+import { checkStored, type StoredRun } from '../../../src/runner/recheck/check-stored.ts';
 import type { ResultsRecord } from '../../../src/store/run.ts';
 import { runScript, scriptedPlan, scriptedSubject, type Script } from '../scripted-cluster.ts';
 
@@ -30,7 +30,7 @@ function judgeAgain({ had = {}, results = {}, stored = {}, script = {} }: Change
     ...results,
   } as ResultsRecord;
   const plan = scriptedPlan({ ...short, ...script });
-  const judged = judgeStored(
+  const judged = checkStored(
     {
       plan,
       subject: scriptedSubject(script),

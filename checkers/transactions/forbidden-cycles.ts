@@ -140,7 +140,7 @@ function groupsOf(nodes: number, cyclic: readonly Int32Array[]): Int32Array {
   return groups;
 }
 
-export interface Judged {
+export interface CycleSearch {
   /** The shortest forbidden cycle found, or null. */
   readonly cycle: readonly CycleStep[] | null;
   /** One cycle from each group of transactions that has any. */
@@ -150,13 +150,13 @@ export interface Judged {
 }
 
 /** Looks for a cycle that is forbidden. */
-export function judge(
+export function findForbiddenCycle(
   all: Searched,
   outgoing: Successors,
   forbidden: Forbidden,
   order: Order,
   guesses = false,
-): Judged {
+): CycleSearch {
   const { graph, times } = all;
   const { nodes } = graph;
   const view = viewOf(all, forbidden, order, guesses);

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Json } from '../../../../src/core/json.ts';
 import { compactOf } from '../../../../src/history/compact-history.ts';
 import type { Response, TrialCall } from '../../../../src/runner/check/races/calls.ts';
-import { judgeWithoutModel } from '../../../../src/runner/check/races/judge-run.ts';
+import { checkWithoutModel } from '../../../../src/runner/check/races/check-races.ts';
 import { Reference } from '../../../../src/runner/check/races/reference.ts';
 import type { ListedCourse, RunPlan } from '../../../../src/store/plan.ts';
 import { newRun } from '../../scripts.ts';
@@ -91,7 +91,7 @@ async function judge({
   });
   const run = { ...base, history: compactOf(historyOf(...spans)) };
   let confirmingRuns = 0;
-  const { verdicts, compared, confirmed } = await judgeWithoutModel(
+  const { verdicts, compared, confirmed } = await checkWithoutModel(
     run,
     () => ({ ...run.plan, course: { kind: 'listed', operations, faults } }) as unknown as RunPlan,
     async ({ course }) => {

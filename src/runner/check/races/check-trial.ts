@@ -11,7 +11,7 @@ import {
   responseComparer,
   search,
   type Attempt,
-  type Judging,
+  type SequentialOracle,
   type Leniency,
   type Search,
   type Witness,
@@ -26,7 +26,7 @@ export interface Violation {
   readonly nearest: Attempt;
 }
 
-export type Judgement =
+export type TrialVerdict =
   /** `excused`: it passed only because Clew guessed that a result of this operation reports an error. */
   | { readonly kind: 'passed'; readonly witness: Witness; readonly excused?: string }
   /** `erratic`: the operation whose responses differ even when nothing overlaps. */
@@ -52,14 +52,14 @@ export function initialNoise({ operations }: AnyPromises): Noise {
   return { rules, used: new Map() };
 }
 
-const erratic = ({ f }: TrialCall): Judgement => ({
+const erratic = ({ f }: TrialCall): TrialVerdict => ({
   kind: 'undecided',
   cause: `the responses of ${familyOf(f)} vary even one call at a time`,
   erratic: familyOf(f),
 });
 
 /** Executes the order twice. Returns what differs, and the first call up to `at` whose status does. */
-async function twinOf(trial: Trial, { order, at }: Attempt, { reference, noise }: Judging, isFresh: boolean) {
+async function twinOf(trial: Trial, { order, at }: Attempt, { reference, noise }: SequentialOracle, isFresh: boolean) {
   const one = await reference.execute(order, false, isFresh);
   const other = await reference.execute(order, true, isFresh);
   const compare = responseComparer(trial, { noise, keys: [one.key, other.key], isLearning: true });
@@ -73,21 +73,21 @@ async function twinOf(trial: Trial, { order, at }: Attempt, { reference, noise }
 async function learnFrom(
   trial: Trial,
   attempt: Attempt,
-  judging: Judging,
+  oracle: SequentialOracle,
   system: ServerSystem,
 ): Promise<TrialCall | 'again' | null> {
-  const { reference, noise } = judging;
+  const { reference, noise } = oracle;
   const learnAll = (differences: readonly Difference[]): 'again' | null => {
     for (const difference of new Map(differences.map((one) => [one.path, one])).values()) learn(noise, difference);
     return differences.length > 0 ? 'again' : null;
   };
-  const twin = await twinOf(trial, attempt, judging, reference.startsFresh);
+  const twin = await twinOf(trial, attempt, oracle, reference.startsFresh);
   // Other differences than random texts may come from state that a restore leaves behind, and must not be learnt.
   const isText = ({ one, other }: Difference): boolean =>
     typeof one === 'string' && typeof other === 'string' && Number.isNaN(Number(one));
   const mayLeak = twin.unsteady !== undefined || (canRestore(system) && !twin.differences.every(isText));
   if (reference.startsFresh || !mayLeak) return learnAll(twin.differences) ?? twin.unsteady ?? null;
-  const fresh = await twinOf(trial, attempt, judging, true);
+  const fresh = await twinOf(trial, attempt, oracle, true);
   const result = learnAll(fresh.differences) ?? fresh.unsteady;
   if (result === undefined) reference.noteOtherState();
   return result ?? 'again';
@@ -102,7 +102,7 @@ const skippedIds = 10_000;
 async function learnCounters(
   trial: Trial,
   attempts: readonly Attempt[],
-  { reference, noise }: Judging,
+  { reference, noise }: SequentialOracle,
 ): Promise<boolean> {
   const distanceOf = ({ one, other }: Difference): number =>
     typeof one === 'object' || typeof other === 'object' ? NaN : Math.abs(Number(one) - Number(other));
@@ -138,11 +138,10 @@ function doubtAbout({ order, execution, at }: Attempt): string | null {
   return null;
 }
 
-async function classify(trial: Trial, nearest: Attempt, judging: Judging): Promise<Violation> {
+async function classify(trial: Trial, nearest: Attempt, oracle: SequentialOracle): Promise<Violation> {
   const violation = { trial, check: trial.hasFault ? 'atomicity' : 'races', nearest } as const;
-  const fits = async (leniency: Leniency): Promise<boolean> =>
-    (await search(trial, judging, leniency)).kind === 'found';
-  const state = await search(trial, judging, 'responses');
+  const fits = async (leniency: Leniency): Promise<boolean> => (await search(trial, oracle, leniency)).kind === 'found';
+  const state = await search(trial, oracle, 'responses');
   if (state.kind === 'none') {
     const [later = nearest] = state.attempts;
     // If a later call could not even be sent, the response that lacked its argument says more.
@@ -155,11 +154,11 @@ async function classify(trial: Trial, nearest: Attempt, judging: Judging): Promi
   return { ...violation, kind: 'wrong response' };
 }
 
-export async function judgeTrial(trial: Trial, judging: Judging, system: ServerSystem): Promise<Judgement> {
+export async function checkTrial(trial: Trial, oracle: SequentialOracle, system: ServerSystem): Promise<TrialVerdict> {
   if (!trial.isClean) return { kind: 'undecided', cause: 'the service was not reset before it' };
   const raceStart = trial.calls.find((call) => call.isRacing || call.isAfterFault)?.invocation.index ?? Infinity;
   rounds: for (let round = 0; round < roundsMax; round++) {
-    const found = await search(trial, judging, 'none');
+    const found = await search(trial, oracle, 'none');
     if (found.kind !== 'none')
       return found.kind === 'found'
         ? { kind: 'passed', witness: found.witness }
@@ -169,25 +168,23 @@ export async function judgeTrial(trial: Trial, judging: Judging, system: ServerS
     if (cause !== undefined) return { kind: 'undecided', cause };
     const doubtful = found.attempts.filter((attempt) => attempt === nearest || attempt.differences.length > 0);
     for (const attempt of doubtful.slice(0, twinsMax)) {
-      const result = await learnFrom(trial, attempt, judging, system);
+      const result = await learnFrom(trial, attempt, oracle, system);
       if (result === 'again') continue rounds;
       if (result !== null) return erratic(result);
     }
-    if (await learnCounters(trial, found.attempts, judging)) continue;
+    if (await learnCounters(trial, found.attempts, oracle)) continue;
     const wrong = nearest.order[nearest.at] as TrialCall;
     if (wrong.invocation.index < raceStart)
       return trial.followsFault
         ? { kind: 'undecided', cause: 'the fault of an earlier trial may still have had effects' }
         : erratic(wrong);
-    const withErrors = withReportedErrors(trial, found.attempts, judging.promises);
+    const withErrors = withReportedErrors(trial, found.attempts, oracle.promises);
     if (withErrors !== null) {
-      const judgement = await judgeTrial(withErrors, judging, system);
+      const verdict = await checkTrial(withErrors, oracle, system);
       const excused = familyOf(withErrors.calls.find(({ isInDoubt }) => isInDoubt)?.f ?? '');
-      return judgement.kind === 'passed' && judging.promises.isError === undefined
-        ? { ...judgement, excused }
-        : judgement;
+      return verdict.kind === 'passed' && oracle.promises.isError === undefined ? { ...verdict, excused } : verdict;
     }
-    return { kind: 'failed', violation: await classify(trial, nearest, judging) };
+    return { kind: 'failed', violation: await classify(trial, nearest, oracle) };
   }
   return { kind: 'undecided', cause: 'its responses keep differing in new places' };
 }
@@ -196,7 +193,11 @@ export async function judgeTrial(trial: Trial, judging: Judging, system: ServerS
  * Whether the orders of a failed trial fail at the same calls after a fresh start for each. A restored instance may
  * remember earlier orders, and its twins hide values that a service draws once as it starts.
  */
-export async function holdsAfterFreshStarts(trial: Trial, restored: Judging, fresh: Judging): Promise<boolean> {
+export async function holdsAfterFreshStarts(
+  trial: Trial,
+  restored: SequentialOracle,
+  fresh: SequentialOracle,
+): Promise<boolean> {
   const outline = (found: Search): string =>
     found.kind === 'none'
       ? found.attempts.map(({ order, at }) => `${order.map(({ invocation }) => invocation.index).join()} ${at}`).join()

@@ -18,14 +18,14 @@ import { trialsIn, withoutData } from './calls.ts';
 import { missingEvidence, warningsAbout } from './evidence.ts';
 import { classOfViolation, findingOf, rankOf } from './findings.ts';
 import { isolatedPlans, withoutFaults } from './isolate.ts';
-import type { Violation } from './judge-trial.ts';
+import type { Violation } from './check-trial.ts';
 import { Screening } from './screening.ts';
 
 export interface RacesVerdict extends Verdict {
   readonly findings: readonly Finding[];
 }
 
-export interface Judged<Outcome> {
+export interface RacesOutcome<Outcome> {
   readonly verdicts: Readonly<Record<string, RacesVerdict>>;
   readonly compared: Compared;
   /** By class of failure, the run that has confirmed it. */
@@ -94,7 +94,7 @@ async function remainingSuspects(unconfirmed: readonly Violation[], screening: S
   const suspects: Violation[] = [];
   for (const all of Map.groupBy(unconfirmed, classOfViolation).values()) {
     for (const violation of all.filter((one) => !isAftermath(one))) {
-      if ((await screening.judgeAfresh(violation.trial)).kind !== 'failed') continue;
+      if ((await screening.checkAfresh(violation.trial)).kind !== 'failed') continue;
       suspects.push(violation);
       break;
     }
@@ -116,14 +116,14 @@ function comparisonOf(
   remaining: readonly Violation[],
 ): Compared {
   const suspects = Object.fromEntries(remaining.map((one) => [classOfViolation(one), screening.describe(one).reason]));
-  const { counts, undecided, excused, effects, judging } = screening;
+  const { counts, undecided, excused, effects, oracle } = screening;
   const sorted = <Value>(map: ReadonlyMap<string, Value>) =>
     Object.fromEntries([...map].toSorted(([a], [b]) => (a < b ? -1 : 1)));
   const notAgain = unconfirmed.map((one) => `"${classOfViolation(one)}" did not show again after a fresh start`);
   return {
-    trials: counts.judged,
+    trials: counts.checked,
     undecided: tally([...undecided, ...notAgain]),
-    ignored: sorted(judging.noise.used),
+    ignored: sorted(oracle.noise.used),
     ...(excused.length > 0 && { excused: tally(excused) }),
     ...(Object.keys(suspects).length > 0 && { suspects }),
     ...(effects.observed.size > 0 && { observed: sorted(effects.observed) }),
@@ -132,11 +132,11 @@ function comparisonOf(
 }
 
 /** `listed` gives the run's listed plan, and `execute` runs another plan. */
-export async function judgeWithoutModel<Outcome extends { readonly failures: readonly RunFailure[] }>(
+export async function checkWithoutModel<Outcome extends { readonly failures: readonly RunFailure[] }>(
   run: FinishedRun,
   listed: () => RunPlan,
   execute: (plan: RunPlan) => Promise<Outcome>,
-): Promise<Judged<Outcome>> {
+): Promise<RacesOutcome<Outcome>> {
   const { plan, watchers, hooks, subject } = run;
   const history = run.history.toArray();
   const promises = (subject.system as ServerSystem).promises as AnyPromises;
@@ -152,7 +152,7 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
   const mostlyRestarts = resets.filter(({ value }) => howOf(value) === 'restart').length > resets.length / 2;
   const screening = new Screening(trials, run, { isAlone, startsFresh: !isAlone && mostlyRestarts });
   const unconfirmed: Violation[] = [];
-  const isCostly = trialsOf(plan)?.violations === 1 && screening.judging.reference.startsFresh;
+  const isCostly = trialsOf(plan)?.violations === 1 && screening.oracle.reference.startsFresh;
   const stopsEarly = hooks.stopsAtFirstRace === 'always' || (hooks.stopsAtFirstRace === 'if-costly' && isCostly);
   let wanted = stopsEarly ? 1 : Infinity;
   let found = { confirmed: new Map<string, Outcome>(), violations: [] as readonly Violation[] };
@@ -168,7 +168,7 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
   }
   const { confirmed, violations } = found;
   const suspects = await remainingSuspects(hooks.signal?.aborted === true ? [] : unconfirmed, screening);
-  const skipped = screening.isOver ? 0 : trials.length - screening.counts.judged;
+  const skipped = screening.isOver ? 0 : trials.length - screening.counts.checked;
   const compared = { ...comparisonOf(screening, unconfirmed, suspects), ...(skipped > 0 && { skipped }) };
   const verdictOf = (check: Violation['check'], summary: string): RacesVerdict => {
     const findings = violations.filter((one) => one.check === check).map((one) => findingOf(one, promises));

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { Json, Operation } from '../../../../src/history/operation.ts';
 import { trialsIn, type Response, type Trial, type TrialCall } from '../../../../src/runner/check/races/calls.ts';
 import { classOfViolation } from '../../../../src/runner/check/races/findings.ts';
-import { judgeTrial } from '../../../../src/runner/check/races/judge-trial.ts';
+import { checkTrial } from '../../../../src/runner/check/races/check-trial.ts';
 import type { Reference } from '../../../../src/runner/check/races/reference.ts';
 import type { AnyOperation, AnyPromises } from '../../../../src/definitions/operations/promises.ts';
 import type { ServerSystem } from '../../../../src/definitions/server.ts';
@@ -49,12 +49,12 @@ const verdictOf = (text: string, add: Partial<AnyOperation> = {}) => judged(tria
 async function judged(trial: Trial, add: Partial<AnyOperation>, sequential: typeof execute): Promise<string> {
   const promises = { operations: { add, read: {} } } as unknown as AnyPromises;
   const reference = { startsFresh: true, execute: sequential } as unknown as Reference;
-  const judgement = await judgeTrial(
+  const verdict = await checkTrial(
     trial,
     { promises, reference, noise: { rules: new Map(), used: new Map() } },
     {} as ServerSystem,
   );
-  return judgement.kind === 'failed' ? classOfViolation(judgement.violation) : judgement.kind;
+  return verdict.kind === 'failed' ? classOfViolation(verdict.violation) : verdict.kind;
 }
 
 it.each([
@@ -88,7 +88,7 @@ it('a guess that a result is an error is reported, and "isError" replaces it', a
     );
     const promises = { operations: { add: {}, read: {} }, isError } as unknown as AnyPromises;
     const reference = { startsFresh: true, execute } as unknown as Reference;
-    return judgeTrial(
+    return checkTrial(
       { ...trial, calls },
       { promises, reference, noise: { rules: new Map(), used: new Map() } },
       {} as ServerSystem,

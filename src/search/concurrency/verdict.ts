@@ -18,7 +18,7 @@ import { columnsOf } from '../../history/columns-builder.ts';
  */
 export type FailureKind = 'not-linearizable' | 'deadlock' | 'endless' | 'thrown';
 
-export type Judgement =
+export type ExecutionVerdict =
   | { readonly kind: 'passes' }
   | { readonly kind: 'undecided'; readonly reason: string }
   | {
@@ -28,10 +28,10 @@ export type Judgement =
       readonly reason: string;
     };
 
-export type Judge = (execution: Execution) => Judgement;
+export type ExecutionCheck = (execution: Execution) => ExecutionVerdict;
 
 /** Checks runs against `model`. Throws a UsageError for operations that the model does not know. */
-export function judgeOf<Subject, State>(settings: Settings<Subject>, model: Model<State>): Judge {
+export function executionCheck<Subject, State>(settings: Settings<Subject>, model: Model<State>): ExecutionCheck {
   const { onDeadlock, limits } = settings;
   return ({ history, ending }) => {
     if (ending.kind === 'thrown') {

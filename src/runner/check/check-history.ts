@@ -1,6 +1,6 @@
 /** Gives the history of a finished run to its checkers. */
 
-import { judge, type Checker, type Verdict } from '../../../checkers/verdict.ts';
+import { runChecker, type Checker, type Verdict } from '../../../checkers/verdict.ts';
 import { messageWithPlace } from '../../core/user-code.ts';
 import { demandsOf } from '../resolve/demands.ts';
 import { finalStateExcuse, hasFinalState } from './final-state.ts';
@@ -40,7 +40,7 @@ function verdictOf(run: FinishedRun, checker: Checker): Verdict {
   const { hooks, history, statements, watchers } = run;
   let verdict: Verdict;
   try {
-    verdict = withStatements(judge(checker, history), statements);
+    verdict = withStatements(runChecker(checker, history), statements);
   } catch (thrown) {
     if (hooks.onCheckerError === undefined) throw thrown;
     hooks.onCheckerError(thrown);
