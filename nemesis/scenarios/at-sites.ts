@@ -4,7 +4,7 @@ import { pickWeighted } from '../../src/core/random.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import type { SeenSite } from './catalog.ts';
-import { byLoad, durationsMs, faultWeights, odds } from './odds.ts';
+import { byLoad, durationsMs, faultWeights, probabilities } from './parameters.ts';
 import type { SiteContext } from './context.ts';
 import {
   anyCall,
@@ -44,7 +44,7 @@ function drawReplicated(context: SiteContext): SeenSite | undefined {
   const isReplicated = (site: SeenSite): boolean =>
     site.activity === 'update' && view.nodes.every((node) => site.nodes.has(node));
   const afterSync = sites.catalog.drawFunction(random, (site) => isReplicated(site) && site.isAfterSync);
-  return afterSync !== undefined && chance(context, odds.afterSync)
+  return afterSync !== undefined && chance(context, probabilities.afterSync)
     ? afterSync
     : sites.catalog.drawFunction(random, isReplicated);
 }
@@ -52,7 +52,7 @@ function drawReplicated(context: SiteContext): SeenSite | undefined {
 /** Like the other scenarios here, it resolves to whether it has reached a site. */
 export async function faultAtFunction(context: SiteContext): Promise<boolean> {
   const { view, sites, load, wait, random } = context;
-  const replicated = chance(context, odds.replicatedFunction) ? drawReplicated(context) : undefined;
+  const replicated = chance(context, probabilities.replicatedFunction) ? drawReplicated(context) : undefined;
   const isRoutine = ({ activity, nodes }: SeenSite): boolean =>
     ['idle', 'read', 'update'].includes(activity) && view.nodes.some((node) => nodes.has(node));
   const site = replicated ?? sites.catalog.drawFunction(random, isRoutine);
@@ -71,7 +71,11 @@ export async function faultAtFunction(context: SiteContext): Promise<boolean> {
 
 /** Rare system calls are those of background work, such as a compaction. */
 export function faultAtCall(context: SiteContext, which: 'commonCall' | 'rareCall'): Promise<boolean> {
-  const target = anyCall(context, odds.take, (site) => which === 'commonCall' || context.sites.catalog.isRare(site));
+  const target = anyCall(
+    context,
+    probabilities.take,
+    (site) => which === 'commonCall' || context.sites.catalog.isRare(site),
+  );
   const ms = which === 'rareCall' ? durationsMs.wait.rareCall : 5 * byLoad[context.load.kind].reachesSiteMs;
   return faultAt(context, target, (isDone) => context.load.run('update', ms, { isDone }));
 }
@@ -84,9 +88,9 @@ export async function faultInCommand(context: SiteContext): Promise<boolean> {
   const activity = `command:${name}` as const;
   const entry = catalog.drawFunction(random, (site) => site.activity === activity);
   const target =
-    entry !== undefined && chance(context, odds.rareFunction)
+    entry !== undefined && chance(context, probabilities.rareFunction)
       ? atFunction(entry)
-      : anyCall(context, odds.take, (site) => catalog.isRare(site));
+      : anyCall(context, probabilities.take, (site) => catalog.isRare(site));
   await load.call('update', node);
   catalog.activity = activity;
   return faultAt(context, target, async (isDone) => {
@@ -154,7 +158,8 @@ const siteFaults: Readonly<Record<SiteFault, (context: SiteContext, node: NodeId
 /** Ends a node's fault. Sometimes the node first misses updates for `lagMs`, and then meets another fault while it recovers. */
 async function recover(context: SiteContext, node: NodeId, endFault: Release, lagMs: number): Promise<void> {
   const { sites, load } = context;
-  if (!chance(context, odds.recovery[sites.catalog.hasFunctions ? 'withFunctions' : 'without'])) return endFault();
+  if (!chance(context, probabilities.recovery[sites.catalog.hasFunctions ? 'withFunctions' : 'without']))
+    return endFault();
   await load.run('update', lagMs);
   await faultAt(context, inRecovery(context, node), async (isDone) => {
     await endFault();
@@ -169,11 +174,11 @@ async function recover(context: SiteContext, node: NodeId, endFault: Release, la
 function inRecovery(context: SiteContext, recovering: NodeId): Target {
   const { catalog } = context.sites;
   const entry = catalog.drawFunction(context.random, ({ activity }) => activity === 'recovery');
-  if (entry !== undefined && chance(context, odds.rareFunction)) return atFunction(entry);
-  if (context.view.nodes.length === 1 || !chance(context, odds.catchingUp))
-    return anyCall(context, odds.takeAtStart, (_site, node) => node === recovering);
+  if (entry !== undefined && chance(context, probabilities.rareFunction)) return atFunction(entry);
+  if (context.view.nodes.length === 1 || !chance(context, probabilities.catchingUp))
+    return anyCall(context, probabilities.takeAtStart, (_site, node) => node === recovering);
   let hasSent = false;
-  return anyCall(context, odds.take, (site, node) => {
+  return anyCall(context, probabilities.take, (site, node) => {
     hasSent ||= node === recovering && site.kind === 'message';
     return hasSent && catalog.isRare(site);
   });

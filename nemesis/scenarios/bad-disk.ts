@@ -7,7 +7,7 @@ import type { FileDamage } from '../../src/cluster/faults.ts';
 import type { CallFailure, Site } from '../../src/cluster/sites.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
-import { durationsMs } from './odds.ts';
+import { durationsMs } from './parameters.ts';
 import { hasSites, type HarmedDisk, type ScenarioContext } from './context.ts';
 import {
   chance,
@@ -24,7 +24,7 @@ import {
 } from './steps.ts';
 import { shutdownGraceMs } from '../faults/victim.ts';
 
-const odds = {
+const parameters = {
   /** The node leads when its disk fails. */
   leads: 0.6,
   /** It returns into an election against a node that has missed updates. */
@@ -66,7 +66,7 @@ function contextOf(context: ScenarioContext, node: NodeId): ScenarioContext {
 function drawNode(base: ScenarioContext, writers: readonly NodeId[]): NodeId {
   const { random, groups } = base;
   const context = groups.length > 1 ? contextOf(base, random.pick(writers)) : base;
-  const leader = random.next() < odds.leads ? leaderOf(context) : null;
+  const leader = random.next() < parameters.leads ? leaderOf(context) : null;
   return leader !== null && writers.includes(leader) ? leader : random.pick(writers);
 }
 
@@ -126,7 +126,7 @@ const kill = ({ faults, node }: DiskContext): Promise<Release> => faults.inject(
 const shutDown = ({ faults, node }: DiskContext): Promise<Release> =>
   faults.inject({ kind: 'kill', node, graceMs: shutdownGraceMs });
 const killOrShutDown = (context: DiskContext): Promise<Release> =>
-  (chance(context, odds.shutsDown) ? shutDown : kill)(context);
+  (chance(context, parameters.shutsDown) ? shutDown : kill)(context);
 
 /** `stop` takes the node down, and resolves to its start. */
 async function restart(context: DiskContext, stop = kill): Promise<void> {
@@ -198,7 +198,7 @@ async function failCall(
     await writeKeys(context, allNodes(context));
     return heal;
   }
-  const take = odds.take[start === undefined ? 'serving' : 'starting'];
+  const take = parameters.take[start === undefined ? 'serving' : 'starting'];
   const isTaken = (site: Site): boolean =>
     site.onDisk !== undefined &&
     calls.test(site.onDisk.call) &&
@@ -218,7 +218,7 @@ async function failCall(
   if (hit !== null && fails === 'hang') return release;
   await release();
   if (hit === null) return null;
-  return chance(context, odds.lasts) ? disk.fail(node, ofDisk) : noRelease;
+  return chance(context, parameters.lasts) ? disk.fail(node, ofDisk) : noRelease;
 }
 
 /** The other nodes have to serve while the fault lasts. */
@@ -236,7 +236,7 @@ async function recoverFromError(context: DiskContext, failure: Failure, start?: 
   const { view, faults, node } = context;
   const heal = await failCall(context, failure, start);
   if (heal === null) return false;
-  if (chance(context, odds.restartsAtOnce)) {
+  if (chance(context, parameters.restartsAtOnce)) {
     await context.wait.sleep(durationsMs.slack);
     await restart(context, async () => {
       const start = await kill(context);
@@ -249,7 +249,7 @@ async function recoverFromError(context: DiskContext, failure: Failure, start?: 
     if (!view.isUp(node)) await restart(context);
   }
   const reboot = (): Promise<Release> => faults.inject({ kind: 'reboot', node });
-  if (canLag(context) && chance(context, odds.lag.afterError)) await electAgainstLaggards(context, reboot);
+  if (canLag(context) && chance(context, parameters.lag.afterError)) await electAgainstLaggards(context, reboot);
   else {
     await writeKeys(context, allNodes(context));
     await restart(context, reboot);
@@ -258,21 +258,22 @@ async function recoverFromError(context: DiskContext, failure: Failure, start?: 
 }
 
 export async function syncFails(context: DiskContext): Promise<boolean> {
-  if (chance(context, odds.leads)) await makeLeader(context);
+  if (chance(context, parameters.leads)) await makeLeader(context);
   return recoverFromError(context, failedSync);
 }
 
 export async function writeFails(context: DiskContext): Promise<boolean> {
   const { disk, random } = context;
   const possible = failedWrites.filter(({ ofDisk }) => !disk.unsupported.includes(ofDisk));
-  if (!hasSites(context) || !chance(context, odds.atStart)) return recoverFromError(context, random.pick(possible));
+  if (!hasSites(context) || !chance(context, parameters.atStart))
+    return recoverFromError(context, random.pick(possible));
   const start = await kill(context);
   if (await untilReplicated(context)) await writeKeys(context, allNodes(context));
   return recoverFromError(context, random.pick([failedSync, ...possible]), start);
 }
 
 export async function diskHangs(context: DiskContext): Promise<boolean> {
-  if (chance(context, odds.leads)) await makeLeader(context);
+  if (chance(context, parameters.leads)) await makeLeader(context);
   const heal = await failCall(context, hang);
   if (heal === null) return false;
   await keepCalling(context, context.wait.electionMs());
@@ -344,7 +345,7 @@ function corrupt(context: DiskContext, how: Omit<DamageChoice, 'kinds'>): Promis
     return start;
   };
   if (!context.toleratesMinority) return restart(context, detectably);
-  if (canLag(context) && chance(context, odds.lag.afterDamage)) return electAgainstLaggards(context, detectably);
+  if (canLag(context) && chance(context, parameters.lag.afterDamage)) return electAgainstLaggards(context, detectably);
   return damageSpareCopy(context, choice);
 }
 

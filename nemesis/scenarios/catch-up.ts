@@ -4,7 +4,7 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { writeUncommitted } from './failovers.ts';
 import { interrupt, type Activity } from './interruptions.ts';
-import { byLoad, catchUpOdds, durationsMs, failoverOdds, updateCounts } from './odds.ts';
+import { byLoad, catchUpParameters, durationsMs, failoverParameters, updateCounts } from './parameters.ts';
 import { hasSites, type SiteContext, type ScenarioContext } from './context.ts';
 import {
   bringBackBriefly,
@@ -47,12 +47,12 @@ export async function fallBehind(
 export async function farBehind(context: ScenarioContext): Promise<void> {
   const follower = anyFollower(context);
   const bringBack = await fallBehind(context, follower);
-  await rejoin(context, follower, bringBack, chance(context, failoverOdds.crashInCatchUp.diverged));
+  await rejoin(context, follower, bringBack, chance(context, failoverParameters.crashInCatchUp.diverged));
 }
 
 /** A snapshot that is received into memory shows only in the responses to its chunks. */
 function laterMessage({ random }: SiteContext, follower: NodeId): Target {
-  let left: number = random.pick(catchUpOdds.messages);
+  let left: number = random.pick(catchUpParameters.messages);
   return { site: null, matches: (node, { kind }) => node === follower && kind === 'message' && left-- === 0 };
 }
 
@@ -62,11 +62,11 @@ const soonAfter = (context: ScenarioContext, node: NodeId, bringBack: Release): 
 
 /** A follower that has not finished still lags, so further turns need no updates. */
 export async function interruptedCatchUp(context: ScenarioContext): Promise<void> {
-  const node = chance(context, catchUpOdds.wasLeader) ? leaderOf(context) : anyFollower(context);
-  const heal = await fallBehind(context, node, context.random.pick(catchUpOdds.missedUpdates));
+  const node = chance(context, catchUpParameters.wasLeader) ? leaderOf(context) : anyFollower(context);
+  const heal = await fallBehind(context, node, context.random.pick(catchUpParameters.missedUpdates));
   const enter: Activity['enter'] = (stops, endFault) => {
     if (!hasSites(context)) return soonAfter(context, node, endFault ?? heal);
-    const target = (chance(context, catchUpOdds.atFile) ? catchingUp : laterMessage)(context, node);
+    const target = (chance(context, catchUpParameters.atFile) ? catchingUp : laterMessage)(context, node);
     return holdDuring(context, target, stops, driveCatchUp(context, node, endFault ?? heal));
   };
   await interrupt(context, { name: 'catchUp', enter });
@@ -81,7 +81,7 @@ export async function interruptedRecovery(context: ScenarioContext): Promise<voi
     await endFault?.();
     await load.burst('update', leaderOf(context), updateCounts.racing, random.pick(durationsMs.afterCommand));
     const restart = await remove(context, 'crash', [node]);
-    if (endFault === null && chance(context, catchUpOdds.missesWhileDown) && (await load.untilServed(others)))
+    if (endFault === null && chance(context, catchUpParameters.missesWhileDown) && (await load.untilServed(others)))
       await load.write(others, updateCounts.whileDown);
     return restart;
   };

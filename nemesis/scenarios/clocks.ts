@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultPlan, Release } from '../fault.ts';
-import { clockSkews } from './odds.ts';
+import { clockSkews } from './parameters.ts';
 import type { ScenarioContext } from './context.ts';
 import { keepCalling, leaderOf, logUniform, noRelease, othersThan, remove, startSampled } from './steps.ts';
 

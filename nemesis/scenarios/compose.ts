@@ -9,7 +9,7 @@ import { allDone } from '../background.ts';
 import type { Release } from '../fault.ts';
 import type { Condition } from './conditions.ts';
 import { beforeRemoval, scenarios, type Scenario, type ScenarioName } from './library.ts';
-import { composition } from './odds.ts';
+import { composition } from './parameters.ts';
 import type { Injector, ScenarioContext } from './context.ts';
 import { leaderOf, noRelease } from './steps.ts';
 
@@ -23,7 +23,7 @@ export interface ComposeOptions {
   readonly seed: number;
   readonly extraSteps: readonly Choice[];
   /** That a situation leads to one of them. */
-  readonly odds: number;
+  readonly probability: number;
   /** By name, the conditions under which the scenario may be played. */
   readonly conditions: Readonly<Record<string, Condition>>;
   /** Whether another fault may begin. */
@@ -101,9 +101,9 @@ async function watchElections(
 
 async function beginConditions(context: ScenarioContext, options: ComposeOptions): Promise<readonly Release[]> {
   const releases: Release[] = [];
-  for (const [name, { odds, begin }] of Object.entries(options.conditions)) {
+  for (const [name, { probability, begin }] of Object.entries(options.conditions)) {
     const prng = random(options.seed, 'condition', name);
-    if (prng.next() >= odds) continue;
+    if (prng.next() >= probability) continue;
     options.onPlay(name);
     releases.push(...(await begin({ ...context, random: prng })));
   }
@@ -116,7 +116,7 @@ export async function playComposed(
   name: ScenarioName,
   options: ComposeOptions,
 ): Promise<unknown> {
-  const { seed, extraSteps, odds, hasTime } = options;
+  const { seed, extraSteps, probability, hasTime } = options;
   const context = { ...base, random: random(seed, 'scenario') };
   const node = drawNode(context);
   const releases = await beginConditions(context, options);
@@ -133,7 +133,7 @@ export async function playComposed(
     const fitting = extraSteps.filter((step) => situation === undefined || beforeRemoval.includes(step.name));
     const choice = key(seed, 'extra step', situations++);
     const own = { ...context, random: random(choice) };
-    const step = own.random.next() < odds ? pickByName(fitting, choice) : undefined;
+    const step = own.random.next() < probability ? pickByName(fitting, choice) : undefined;
     if (step === undefined) return false;
     const target = (situation && subject) ?? drawNode(own, subject);
     context.struck.add(target);

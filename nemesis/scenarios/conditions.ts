@@ -13,16 +13,20 @@ export interface Condition {
   /** For `Injector.allows`. */
   readonly needs: string;
   /** That a scenario has it. */
-  readonly odds: number;
+  readonly probability: number;
   readonly begin: (context: ScenarioContext) => Promise<readonly Release[]>;
 }
 
 const skewsMs = [300, 3000, 600_000] as const;
 const duplicated = { duplicate: 0.2 };
 
-const packets = (effect: string, odds: number, ...amounts: readonly Readonly<Record<string, number>>[]): Condition => ({
+const packets = (
+  effect: string,
+  probability: number,
+  ...amounts: readonly Readonly<Record<string, number>>[]
+): Condition => ({
   needs: `packet.${effect}`,
-  odds,
+  probability,
   begin: async ({ faults, random }) => [
     await faults.start('packet', { shape: `${effect}-all`, ...random.pick(amounts) }),
   ],
@@ -35,14 +39,14 @@ export const conditions = {
   reordering: packets('reorder', 0.4, { reorder: 0.05 }, { reorder: 0.2 }),
   slowDisks: {
     needs: 'slowSync',
-    odds: 0.5,
+    probability: 0.5,
     begin: async (context) => [await slowDisks(context, context.view.nodes, () => context.random.pick([3, 15, 50]))],
   },
-  stalledSyncs: { needs: 'slowSync', odds: 0.5, begin: (context) => Promise.resolve([stallSyncs(context)]) },
+  stalledSyncs: { needs: 'slowSync', probability: 0.5, begin: (context) => Promise.resolve([stallSyncs(context)]) },
   /** The order of timestamps then differs from that of events. */
   skewedClocks: {
     needs: 'clock.jump',
-    odds: 0.5,
+    probability: 0.5,
     async begin({ faults, random, view }) {
       const shuffled = random.shuffle(view.nodes);
       const spared = random.pick([1, Math.ceil(shuffled.length / 2)]);
@@ -61,12 +65,12 @@ async function moveData({ faults, random }: ScenarioContext): Promise<readonly R
 
 /** The conditions of the scenarios with which a run begins. Slow or lossy links would leave time for fewer of those. */
 export const firstConditions = {
-  slowDisks: { ...conditions.slowDisks, odds: 1 },
-  divergingClocks: { needs: 'clock.jump', odds: 1, begin: divergeClocks },
-  movingData: { needs: 'move', odds: 1, begin: moveData },
+  slowDisks: { ...conditions.slowDisks, probability: 1 },
+  divergingClocks: { needs: 'clock.jump', probability: 1, begin: divergeClocks },
+  movingData: { needs: 'move', probability: 1, begin: moveData },
   duplicates: {
     ...conditions.duplicates,
-    odds: 1,
+    probability: 1,
     begin: async (context) => [await startSampled(context, 'packet', { shape: 'duplicate-all', ...duplicated })],
   },
 } satisfies Record<string, Condition>;

@@ -6,7 +6,7 @@
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { separate } from '../topology.ts';
-import { minorityOdds, updateCounts, durationsMs } from './odds.ts';
+import { minorityParameters, updateCounts, durationsMs } from './parameters.ts';
 import { hasSites, type ScenarioContext } from './context.ts';
 import {
   chance,
@@ -27,7 +27,8 @@ async function cutOff(context: ScenarioContext, minority: readonly NodeId[], isO
   const outgoing = edges.filter(([from]) => minority.includes(from));
   const heal = await (isOneWay ? clog(context, outgoing) : cutLinks(context, edges));
   return async () => {
-    if (chance(context, minorityOdds.dropsBacklog)) for (const node of minority) await resetConnections(context, node);
+    if (chance(context, minorityParameters.dropsBacklog))
+      for (const node of minority) await resetConnections(context, node);
     await heal();
   };
 }
@@ -35,8 +36,8 @@ async function cutOff(context: ScenarioContext, minority: readonly NodeId[], isO
 /** Followers also fall behind if their disks stall, or seem to if their responses are late. */
 async function holdBackFollowers(context: ScenarioContext, followers: readonly NodeId[]): Promise<Release> {
   const { faults } = context;
-  if (!faults.allows('pause') || !chance(context, minorityOdds.stalls))
-    return cutOff(context, followers, faults.allows('clog') && chance(context, minorityOdds.oneWay));
+  if (!faults.allows('pause') || !chance(context, minorityParameters.stalls))
+    return cutOff(context, followers, faults.allows('clog') && chance(context, minorityParameters.oneWay));
   const resumes: Release[] = [];
   for (const node of followers) resumes.push(await stopAt(context, node, 'thread', ({ kind }) => kind === 'sync'));
   return async () => {
@@ -48,16 +49,16 @@ async function holdBackFollowers(context: ScenarioContext, followers: readonly N
 async function advance(context: ScenarioContext, majority: readonly NodeId[]): Promise<void> {
   const { view, load, faults, random } = context;
   const node = view.leaders().find((one) => majority.includes(one)) ?? random.pick(majority);
-  await load.write([node], Math.round(logUniform(context, minorityOdds.missedUpdates)));
+  await load.write([node], Math.round(logUniform(context, minorityParameters.missedUpdates)));
   const commands = faults.commands('one');
-  if (commands.length > 0 && chance(context, minorityOdds.command))
+  if (commands.length > 0 && chance(context, minorityParameters.command))
     await runCommand(context, node, random.pick(commands));
 }
 
 export async function connectedMinority(context: ScenarioContext): Promise<void> {
   const { view, faults, load, wait, random } = context;
   const leader = leaderOf(context);
-  const hasLeader = !chance(context, minorityOdds.onlyFollowers);
+  const hasLeader = !chance(context, minorityParameters.onlyFollowers);
   const minority = minorityAmong(context, [...(hasLeader ? [leader] : []), ...othersThan(context, leader)]);
   const majority = othersThan(context, ...minority);
   for (const node of minority) context.struck.add(node);
@@ -69,11 +70,11 @@ export async function connectedMinority(context: ScenarioContext): Promise<void>
     // The statuses may not show the successor yet.
     await wait.until(() => !view.hasLeaders || view.leaders().some((one) => majority.includes(one)), wait.failoverMs());
   }
-  for (let round = 0; round < minorityOdds.rounds; round++) await advance(context, majority);
-  if (!hasSites(context) || !faults.allows('pause') || !chance(context, minorityOdds.stallsInReturn))
+  for (let round = 0; round < minorityParameters.rounds; round++) await advance(context, majority);
+  if (!hasSites(context) || !faults.allows('pause') || !chance(context, minorityParameters.stallsInReturn))
     return bringBack();
   // A returning node stops at one of its next file operations, perhaps for longer than the leader's timeouts.
-  let left = random.int(minorityOdds.fileOperations);
+  let left = random.int(minorityParameters.fileOperations);
   const resume = await stopAt(
     context,
     random.pick(minority),
@@ -81,6 +82,6 @@ export async function connectedMinority(context: ScenarioContext): Promise<void>
     ({ file }) => file !== undefined && left-- === 0,
   );
   await bringBack();
-  await wait.sleep(logUniform(context, minorityOdds.stallLengths) * wait.failoverMs());
+  await wait.sleep(logUniform(context, minorityParameters.stallLengths) * wait.failoverMs());
   await resume();
 }

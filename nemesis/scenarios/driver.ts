@@ -27,7 +27,7 @@ import {
   type ScenarioName,
 } from './library.ts';
 import { restoreMembers } from './maintenance.ts';
-import { clockSkews, composition, durationsMs } from './odds.ts';
+import { clockSkews, composition, durationsMs } from './parameters.ts';
 import { RowChoice } from './row-choice.ts';
 import type { SkewCoverage } from './skew-coverage.ts';
 import { hasSites, isRemoval, type ScenarioContext } from './context.ts';
@@ -483,7 +483,7 @@ export class ScenarioDriver {
     const options = {
       seed: key(this.#options.seed, name, plays),
       extraSteps,
-      odds: plan.extraStepOdds,
+      probability: plan.extraStepOdds,
       onPlay,
       conditions: possible,
       hasTime: () => this.#hasTime(),

@@ -4,7 +4,7 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import { isSnapshotSite } from '../activities/replicas.ts';
 import { anyFollower, fallBehind } from './catch-up.ts';
 import { interrupt, type Activity } from './interruptions.ts';
-import { durationsMs, odds, renameOdds, updateCounts } from './odds.ts';
+import { durationsMs, probabilities, renameProbabilities, updateCounts } from './parameters.ts';
 import type { SiteContext, ScenarioContext } from './context.ts';
 import {
   chance,
@@ -72,7 +72,7 @@ function untriedPair({ view, sites: { catalog }, random }: SiteContext): Target 
 /** Updates and commands lead to snapshots and purges. A follower that catches up installs a snapshot. */
 async function prepareDrive(context: SiteContext): Promise<Drive> {
   const { view, faults, load, random } = context;
-  if (view.nodes.length >= 3 && faults.allows('partition') && chance(context, renameOdds.inCatchUp)) {
+  if (view.nodes.length >= 3 && faults.allows('partition') && chance(context, renameProbabilities.inCatchUp)) {
     const follower = anyFollower(context);
     return driveCatchUp(context, follower, await fallBehind(context, follower));
   }
@@ -112,7 +112,7 @@ export function interruptedSnapshot(context: SiteContext): Promise<boolean> {
     const target = someCall(context, (site, node) => {
       if (!view.nodes.includes(node) || site.onDisk === undefined) return false;
       if (!isSnapshotSite(site))
-        return sites.catalog.isRare(site) && (snapshotting.has(node) || random.next() < odds.unnamedSnapshot);
+        return sites.catalog.isRare(site) && (snapshotting.has(node) || random.next() < probabilities.unnamedSnapshot);
       snapshotting.add(node);
       return true;
     });

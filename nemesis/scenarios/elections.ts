@@ -8,7 +8,7 @@ import type { Release } from '../fault.ts';
 import { majorityOf } from '../topology.ts';
 import { electionCalls, writeUncommitted } from './failovers.ts';
 import { interrupt, type Activity } from './interruptions.ts';
-import { durationsMs, electionOdds, updateCounts, type Removal } from './odds.ts';
+import { durationsMs, electionParameters, updateCounts, type Removal } from './parameters.ts';
 import { hasSites, type ScenarioContext } from './context.ts';
 import {
   chance,
@@ -41,9 +41,14 @@ export function callsOfWinner(nodes: number): Target['matches'] {
 /** The followers may not know that the last updates are committed, and the leader may have more. */
 async function removeLeader(context: ScenarioContext, how: Removal, leader: NodeId): Promise<Release> {
   const { load, random } = context;
-  await load.burst('update', leader, 1 + random.int(updateCounts.racing), random.pick(electionOdds.lastUpdatesMs));
+  await load.burst(
+    'update',
+    leader,
+    1 + random.int(updateCounts.racing),
+    random.pick(electionParameters.lastUpdatesMs),
+  );
   const bringBack = await remove(context, how, [leader]);
-  if (chance(context, electionOdds.uncommitted)) await writeUncommitted(context, leader);
+  if (chance(context, electionParameters.uncommitted)) await writeUncommitted(context, leader);
   return bringBack;
 }
 
@@ -106,7 +111,7 @@ async function elections(context: ScenarioContext, how: Removal): Promise<Activi
     bySites() {
       let hasBegun = false;
       let left = Math.floor(
-        logUniform(context, { least: 1, most: electionOdds.callsPerVoter * (view.nodes.length - 1) }),
+        logUniform(context, { least: 1, most: electionParameters.callsPerVoter * (view.nodes.length - 1) }),
       );
       return (node, site) => (hasBegun ||= isOfElection?.(node, site) === true) && --left === 0;
     },
@@ -140,7 +145,7 @@ export async function interruptedNewLeader(context: ScenarioContext): Promise<vo
   const newLeaders = failovers(context, 'newLeader', 'any', {
     bySites() {
       const isOfWinner = callsOfWinner(view.nodes.length);
-      let left: number = random.pick(electionOdds.callsOfWinner);
+      let left: number = random.pick(electionParameters.callsOfWinner);
       return (...place) => isOfWinner(...place) && left-- === 0;
     },
     byStatus: () => view.watchSuccessor([]),

@@ -5,7 +5,7 @@
 
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import { someEdges, split } from '../topology.ts';
-import { composition, durationsMs, odds } from './odds.ts';
+import { composition, durationsMs, probabilities } from './parameters.ts';
 import { hasSites, type ScenarioContext } from './context.ts';
 import {
   anyCall,
@@ -156,7 +156,7 @@ export async function holdThread(context: ScenarioContext, node: NodeId): Promis
   if (!hasSites(context)) return;
   const { sites, wait, random } = context;
   const { catalog } = sites;
-  const targets = [anyCall(context, odds.take, (site, at) => at === node && catalog.isRare(site))];
+  const targets = [anyCall(context, probabilities.take, (site, at) => at === node && catalog.isRare(site))];
   for (let i = 0; i < awaitedFunctions; i++) {
     const entry = catalog.drawFunction(random, ({ activity }) => !['idle', 'read', 'update'].includes(activity));
     if (entry === undefined) break;

@@ -6,7 +6,7 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { deaf, minorityOf, split } from '../topology.ts';
 import type { SeenSite } from './catalog.ts';
-import { byLoad, commandRetries, durationsMs, failoverOdds, odds, updateCounts } from './odds.ts';
+import { byLoad, commandRetries, durationsMs, failoverParameters, probabilities, updateCounts } from './parameters.ts';
 import { hasSites, type SiteContext, type ScenarioContext } from './context.ts';
 import {
   anyCall,
@@ -42,8 +42,12 @@ function holdRequest(context: SiteContext, leader: NodeId) {
   const { sites, load, wait, random } = context;
   const isOwn = ({ activity, nodes }: SeenSite): boolean =>
     ['read', 'update'].includes(activity) && nodes.size === 1 && context.view.nodes.some((node) => nodes.has(node));
-  const entry = chance(context, failoverOdds.leaderFunction) ? sites.catalog.drawFunction(random, isOwn) : undefined;
-  const target = entry ? atFunction(entry, leader) : anyCall(context, odds.take, (_site, node) => node === leader);
+  const entry = chance(context, failoverParameters.leaderFunction)
+    ? sites.catalog.drawFunction(random, isOwn)
+    : undefined;
+  const target = entry
+    ? atFunction(entry, leader)
+    : anyCall(context, probabilities.take, (_site, node) => node === leader);
   return holdDuring(context, target, 'thread', async (isHeld) => {
     for (const mix of random.shuffle(['update', 'read'] as const)) {
       if (!isHeld()) load.start(mix, leader);
@@ -66,7 +70,7 @@ export async function deposedLeader(context: ScenarioContext): Promise<boolean> 
   load.start('read', leader);
   await wait.sleep(wait.failoverMs() / 4);
   await bringBack();
-  if (held !== null && chance(context, failoverOdds.learnsFirst)) await untilSteppedDown(context, leader);
+  if (held !== null && chance(context, failoverParameters.learnsFirst)) await untilSteppedDown(context, leader);
   await held?.release();
   return true;
 }
@@ -95,7 +99,7 @@ export async function divergingLogs(context: ScenarioContext): Promise<void> {
   }
   await wait.sleep(random.pick(upkeepMs));
   load.nextKey();
-  await rejoin(context, leader, bringBack, chance(context, failoverOdds.crashInCatchUp.diverged));
+  await rejoin(context, leader, bringBack, chance(context, failoverParameters.crashInCatchUp.diverged));
 }
 
 /** Two majorities in a row share only a node that has lagged. It has to pass on what it has only just received. */
@@ -117,7 +121,7 @@ export async function laggardLeads(context: ScenarioContext): Promise<void> {
   await writeUncommitted(context, leader);
   load.nextKey();
   if (chance(context, stepsDown)) await wait.sleep(wait.electionMs());
-  const crashes = hasSites(context) && chance(context, failoverOdds.crashInCatchUp[lags ? 'lagging' : 'current']);
+  const crashes = hasSites(context) && chance(context, failoverParameters.crashInCatchUp[lags ? 'lagging' : 'current']);
   const restart = await rejoin(context, laggard, bringBackLaggard, crashes);
   // Without those nodes, a majority needs the laggard: a success shows that it has caught up.
   if (restart === null) await load.untilServed([laggard, leader]);
@@ -144,7 +148,7 @@ export async function majorityCrash(context: ScenarioContext): Promise<void> {
     restarts.push(await remove(context, 'crash', [node]));
   for (const restart of restarts) {
     await restart();
-    await wait.sleep(random.pick(failoverOdds.restartGaps) * wait.failoverMs());
+    await wait.sleep(random.pick(failoverParameters.restartGaps) * wait.failoverMs());
   }
 }
 
@@ -185,7 +189,7 @@ export async function muteNode(context: ScenarioContext): Promise<void> {
   const { view, faults, load, wait } = context;
   const leader = leaderOf(context);
   const [follower = leader, ...others] = othersThan(context, leader);
-  const mute = chance(context, failoverOdds.muteLeader) ? leader : follower;
+  const mute = chance(context, failoverParameters.muteLeader) ? leader : follower;
   const bringBack = await remove(context, 'suspend', minorityAmong(context, others));
   await faults.start('partition', { shape: 'one-way-out', node: mute });
   context.struck.add(mute);
@@ -275,7 +279,7 @@ export async function lateMessages(context: ScenarioContext): Promise<void> {
   const others = othersThan(context, leader);
   const slow = minorityAmong(context, others);
   const prompt = others.slice(slow.length);
-  const mix = chance(context, failoverOdds.lateRead) ? 'read' : 'update';
+  const mix = chance(context, failoverParameters.lateRead) ? 'read' : 'update';
   const deliveries = [
     await clog(
       context,

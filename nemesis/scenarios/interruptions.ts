@@ -11,7 +11,7 @@ import type { Release } from '../fault.ts';
 import { deaf, edgesOf, mute } from '../topology.ts';
 import { command } from './extra-steps.ts';
 import { promote } from './failovers.ts';
-import { interruptionOdds } from './odds.ts';
+import { interruptionParameters } from './parameters.ts';
 import { hasSites, type ScenarioContext } from './context.ts';
 import {
   blackhole,
@@ -54,7 +54,8 @@ const canCrash = (context: ScenarioContext): boolean => waysToRemove(context, 'c
 const canLose = (context: ScenarioContext): boolean => canCrash(context) || context.faults.allows('pause');
 
 function lose(context: ScenarioContext, node: NodeId): Promise<Release> {
-  const pauses = context.faults.allows('pause') && (!canCrash(context) || chance(context, interruptionOdds.pause));
+  const pauses =
+    context.faults.allows('pause') && (!canCrash(context) || chance(context, interruptionParameters.pause));
   context.struck.add(node);
   return pauses ? context.faults.takeOut('pause', [node]) : remove(context, 'crash', [node]);
 }
@@ -63,7 +64,7 @@ function lose(context: ScenarioContext, node: NodeId): Promise<Release> {
 const droppingBacklog =
   (context: ScenarioContext, node: NodeId, heal: Release): Release =>
   async () => {
-    if (chance(context, interruptionOdds.dropsBacklog)) await resetConnections(context, node);
+    if (chance(context, interruptionParameters.dropsBacklog)) await resetConnections(context, node);
     await heal();
   };
 
@@ -110,7 +111,7 @@ const possibleFaults = (context: ScenarioContext, activity: ActivityName): reado
   interruptingFaults.filter(({ isPossible }) => isPossible(context, activity));
 
 const factorOf = ({ emptyPairs }: ScenarioContext, activity: ActivityName, { column }: InterruptingFault): number =>
-  column !== undefined && emptyPairs.includes(pairName(activity, column)) ? interruptionOdds.emptyPairFactor : 1;
+  column !== undefined && emptyPairs.includes(pairName(activity, column)) ? interruptionParameters.emptyPairFactor : 1;
 
 /** Above 1 if this run can try a pair of the activity that the campaign lacks. */
 export const weightOfActivity = (context: ScenarioContext, activity: ActivityName): number =>
@@ -136,20 +137,22 @@ async function strike(
   const mayStall = hasSites(context) && faults.allows('pause');
   const isLoss = fault.column === 'nodeLoss';
   // The other threads run ahead of the one that waits.
-  const stallsFirst = mayStall && chance(context, interruptionOdds.stallsFirst);
+  const stallsFirst = mayStall && chance(context, interruptionParameters.stallsFirst);
   const { node, release } = await activity.enter(isLoss && !stallsFirst ? 'node' : 'thread', endPrevious);
   if (node === null) return release().then(() => null);
   context.struck.add(node);
   // At the same instant, a replay could have the fault before the hold.
-  await (stallsFirst ? linger(context, interruptionOdds.stallLengths) : wait.sleep(1));
+  await (stallsFirst ? linger(context, interruptionParameters.stallLengths) : wait.sleep(1));
   const endFault = await fault.start(context, node);
-  if (chance(context, interruptionOdds.calls)) for (const mix of ['read', 'update'] as const) load.start(mix, node);
+  if (chance(context, interruptionParameters.calls))
+    for (const mix of ['read', 'update'] as const) load.start(mix, node);
   const isOnlyStall = endFault === noRelease;
-  const outlastsFault = mayStall && !isLoss && !isOnlyStall && chance(context, interruptionOdds.stallOutlastsFault);
+  const outlastsFault =
+    mayStall && !isLoss && !isOnlyStall && chance(context, interruptionParameters.stallOutlastsFault);
   if (!(mayStall && isOnlyStall) && !outlastsFault) await release();
   const end = async (): Promise<void> => {
     await endFault();
-    if (outlastsFault) await linger(context, interruptionOdds.stallLengths);
+    if (outlastsFault) await linger(context, interruptionParameters.stallLengths);
     await release();
   };
   return { node, end };
@@ -161,15 +164,15 @@ async function commitWithout(context: ScenarioContext, node: NodeId): Promise<vo
   const before = view.updates;
   await load.run('update', wait.electionMs(), { sparse: 8, isDone: () => view.updates > before });
   if (view.updates === before) return;
-  await load.write(othersThan(context, node), random.pick(interruptionOdds.missedUpdates));
-  await linger(context, interruptionOdds.afterMissedUpdates);
+  await load.write(othersThan(context, node), random.pick(interruptionParameters.missedUpdates));
+  await linger(context, interruptionParameters.afterMissedUpdates);
   load.nextKey();
 }
 
 /** Interrupts the activity once or several times in a row. Resolves to whether a node got there. */
 export async function interrupt(context: ScenarioContext, activity: Activity): Promise<boolean> {
   const { name, bringBackLeader, turnsMax = Infinity } = activity;
-  const turns = Math.min(turnsMax, context.random.pick(interruptionOdds.turns));
+  const turns = Math.min(turnsMax, context.random.pick(interruptionParameters.turns));
   let fault = drawFault(context, name);
   let endFault: Release | null = null;
   let victim: NodeId | null = null;
@@ -178,17 +181,17 @@ export async function interrupt(context: ScenarioContext, activity: Activity): P
     endFault = struck?.end ?? null;
     if (struck === null) break;
     victim = struck.node;
-    if (!chance(context, interruptionOdds.sameFault)) fault = drawFault(context, name);
+    if (!chance(context, interruptionParameters.sameFault)) fault = drawFault(context, name);
     if (bringBackLeader !== undefined && left > 1) continue;
-    if (chance(context, interruptionOdds.staysAway)) {
+    if (chance(context, interruptionParameters.staysAway)) {
       await bringBackLeader?.();
       await commitWithout(context, victim);
-    } else await linger(context, interruptionOdds.faultLengths);
+    } else await linger(context, interruptionParameters.faultLengths);
   }
   await endFault?.();
   await bringBackLeader?.();
   // What a follower has got wrong may show only when it leads.
-  if (victim !== null && chance(context, interruptionOdds.leadsAfterwards) && context.faults.areAllMembers()) {
+  if (victim !== null && chance(context, interruptionParameters.leadsAfterwards) && context.faults.areAllMembers()) {
     await context.untilListens(victim);
     if (await context.load.untilServed(context.view.nodes)) await promote(context, victim);
   }

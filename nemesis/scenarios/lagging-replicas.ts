@@ -1,7 +1,7 @@
 /** A scenario for sessions that move between nodes. */
 
 import { separate } from '../topology.ts';
-import { durationsMs } from './odds.ts';
+import { durationsMs } from './parameters.ts';
 import type { ScenarioContext } from './context.ts';
 import { cutLinks, keepCalling, leaderOf, othersThan } from './steps.ts';
 

@@ -1,7 +1,7 @@
 /** Scenarios for systems in which every node accepts updates. */
 
 import { minorityOf } from '../topology.ts';
-import { durationsMs, updateCounts } from './odds.ts';
+import { durationsMs, updateCounts } from './parameters.ts';
 import type { ScenarioContext } from './context.ts';
 import { keepCalling, othersThan, remove } from './steps.ts';
 

@@ -20,7 +20,7 @@ import { hasSites, type SiteContext, type ScenarioContext } from './context.ts';
 import { waysToRemove } from './steps.ts';
 import type { DiskFaultClass } from '../../src/definitions/bad-disk.ts';
 import { longOutages, outlastLease } from './long-outages.ts';
-import { durationsMs } from './odds.ts';
+import { durationsMs } from './parameters.ts';
 import * as tiers from './tiers.ts';
 
 const survives =
@@ -77,7 +77,7 @@ export interface Scenario {
   readonly run: (context: ScenarioContext, node: NodeId) => Promise<unknown>;
   readonly needs: readonly (keyof typeof capabilities)[];
   readonly minNodes: number;
-  /** Its odds are multiplied by this whenever it finds no site. */
+  /** Its probability is multiplied by this whenever it finds no site. */
   readonly decay?: number;
   /** The row of the table of pairs that it aims at. */
   readonly interrupts?: ActivityName;

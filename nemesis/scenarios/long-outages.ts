@@ -1,6 +1,6 @@
 /** Scenarios that outlast timeouts of which the definition says nothing. */
 
-import { durationsMs } from './odds.ts';
+import { durationsMs } from './parameters.ts';
 import type { ScenarioContext } from './context.ts';
 import { othersThan, waysToRemove } from './steps.ts';
 import { cutFromBackends, likelyLeader } from './tiers.ts';

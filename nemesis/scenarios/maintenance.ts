@@ -4,7 +4,13 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Release } from '../fault.ts';
 import { membersLeast } from '../faults/membership.ts';
 import { interrupt, type Activity } from './interruptions.ts';
-import { durationsMs, maintenanceSyncs, memberChangeOdds, updateCounts, minorityOdds } from './odds.ts';
+import {
+  durationsMs,
+  maintenanceSyncs,
+  memberChangeParameters,
+  updateCounts,
+  minorityParameters,
+} from './parameters.ts';
 import { hasSites, type ScenarioContext } from './context.ts';
 import {
   chance,
@@ -152,7 +158,7 @@ async function changeInMinority(
   await begin();
   if ((await context.load.untilReplaced(minority, true)) && context.hasOptionalSteps) {
     // A snapshot then replaces the uncommitted change, which takes other code than a truncation does.
-    await context.load.write(othersThan(context, ...minority), minorityOdds.missedUpdates.most);
+    await context.load.write(othersThan(context, ...minority), minorityParameters.missedUpdates.most);
     for (const node of minority) await resetConnections(context, node);
   } else await keepCalling(context, context.wait.failoverMs());
   // The change can't end before the partition does.
@@ -211,8 +217,9 @@ export async function changeMembers(context: ScenarioContext): Promise<void> {
 export async function interruptedMemberChange(context: ScenarioContext): Promise<void> {
   const { view, faults, load, wait, random } = context;
   const leader = leaderOf(context);
-  const adds = chance(context, memberChangeOdds.adds);
-  const [subject = leader] = !adds && chance(context, memberChangeOdds.leaderLeaves) ? [] : othersThan(context, leader);
+  const adds = chance(context, memberChangeParameters.adds);
+  const [subject = leader] =
+    !adds && chance(context, memberChangeParameters.leaderLeaves) ? [] : othersThan(context, leader);
   const members = view.nodes.filter((node) => node !== subject);
   if (adds) {
     const untilChanged = await askForMembers(context, [members]);
@@ -223,7 +230,7 @@ export async function interruptedMemberChange(context: ScenarioContext): Promise
     adds
       ? faults.start('membership', { shape: 'add', from: members, steps: [view.nodes], isUrgent: true })
       : askForMembers(context, [members]);
-  const node = chance(context, memberChangeOdds.atLeader) ? leader : subject;
+  const node = chance(context, memberChangeParameters.atLeader) ? leader : subject;
   const enter: Activity['enter'] = async (stops) => {
     if (!hasSites(context)) {
       await request();

@@ -14,7 +14,7 @@ export interface ScenarioMix extends Pick<
   readonly usesSites: boolean;
   readonly hasEssentials: boolean;
   /** That a run begins with a crash. What the set-up has made may so far be only in the logs, and any election would settle it. */
-  readonly crashFirstOdds: number;
+  readonly crashFirstProbability: number;
   readonly first: readonly ScenarioName[];
   readonly firstConditions: readonly (keyof typeof firstConditions)[];
   readonly random: readonly ScenarioName[];
@@ -25,9 +25,9 @@ export interface ScenarioMix extends Pick<
   /** Some runs of a campaign on servers play it with the clock skew of tests. */
   readonly maySkewClocks?: boolean;
   /** A run that draws 0 draws no conditions either. */
-  readonly extraStepOdds: readonly number[];
+  readonly extraStepProbabilities: readonly number[];
   /** That a run has a kind of extra step or condition. Bugs hide behind each other, and a step may prevent what another needs. */
-  readonly enabledOdds: number;
+  readonly enabledProbability: number;
   readonly outagesMs: readonly number[];
 }
 
@@ -168,20 +168,20 @@ const steady: ScenarioMix = {
   faults: 'bundled',
   usesSites: false,
   hasEssentials: false,
-  crashFirstOdds: 0,
+  crashFirstProbability: 0,
   first: [],
   firstConditions: [],
   firstAreHardest: false,
   random: [],
-  extraStepOdds: [0],
-  enabledOdds: 0.5,
+  extraStepProbabilities: [0],
+  enabledProbability: 0.5,
   checksReplicas: false,
   outagesMs: [0],
   ending: {},
 };
-const extraStepOdds = [0, 0, 0.1, 0.2, 0.4];
+const extraStepProbabilities = [0, 0, 0.1, 0.2, 0.4];
 
-const failovers: ScenarioMix = { ...steady, random: underSteadyLoad, extraStepOdds, maySkewClocks: true };
+const failovers: ScenarioMix = { ...steady, random: underSteadyLoad, extraStepProbabilities, maySkewClocks: true };
 const firstFailovers: ScenarioMix = {
   ...failovers,
   maySkewClocks: false,
@@ -213,9 +213,9 @@ const directedFailovers: ScenarioMix = {
 };
 const failoversAtSites: ScenarioMix = {
   ...directedFailovers,
-  crashFirstOdds: 0.4,
+  crashFirstProbability: 0.4,
   random: [...common, ...interruptions, 'crashInMaintenance', 'slowSync', 'partialCut', 'blackholeConnection'],
-  extraStepOdds,
+  extraStepProbabilities,
 };
 
 /** The scenarios of a directed mix, for a system that has neither sites nor a directed load. */
@@ -230,7 +230,7 @@ export const undirected = ({ first, random, conditions = [] }: ScenarioMix): Sce
 export const withClockSkew = (mix: ScenarioMix): ScenarioMix => ({
   ...mix,
   firstConditions: [...mix.firstConditions, 'divergingClocks'],
-  random: mix.extraStepOdds.some((odds) => odds > 0)
+  random: mix.extraStepProbabilities.some((probability) => probability > 0)
     ? [...mix.random, 'clockJumpsUnderLoad', 'staleLease']
     : mix.random,
 });
@@ -240,8 +240,8 @@ export const scenarioMixes = {
   test: {
     ...firstFailovers,
     fillsTable: true,
-    extraStepOdds: [0.5],
-    enabledOdds: 1,
+    extraStepProbabilities: [0.5],
+    enabledProbability: 1,
     outagesMs: [12_000],
     ending: endingOfTests,
   },
@@ -274,7 +274,7 @@ export const scenarioMixes = {
     conditions: ['stalledSyncs'],
   },
   failoversAtSites,
-  plainFailovers: { ...failoversAtSites, random: basic, extraStepOdds: [0] },
-  everyStep: { ...failoversAtSites, crashFirstOdds: 0, first: tour },
+  plainFailovers: { ...failoversAtSites, random: basic, extraStepProbabilities: [0] },
+  everyStep: { ...failoversAtSites, crashFirstProbability: 0, first: tour },
   badDisk: { ...directedFailovers, random: onBadDisk, maySkewClocks: false },
 } satisfies Record<string, ScenarioMix>;

@@ -3,14 +3,14 @@
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import { allDone } from '../background.ts';
 import type { Release } from '../fault.ts';
-import { stalledSyncOdds } from './odds.ts';
+import { stalledSyncParameters } from './parameters.ts';
 import { hasSites, type ScenarioContext } from './context.ts';
 import { noRelease, stopAt } from './steps.ts';
 
 /** Resolves when a stall has begun, or `isOver`. Without sites, the node's whole disk stalls at a random time. */
 async function nextStall(context: ScenarioContext, node: NodeId, isOver: () => boolean): Promise<Release> {
   const { view, faults, wait, random } = context;
-  const { rareSync, commonSync, gap, atChange } = stalledSyncOdds;
+  const { rareSync, commonSync, gap, atChange } = stalledSyncParameters;
   if (hasSites(context))
     return stopAt(
       context,
@@ -34,7 +34,7 @@ export function stallSyncs(context: ScenarioContext): Release {
     view.nodes.map(async (node) => {
       while (!isOver()) {
         const resume = await nextStall(context, node, isOver);
-        await wait.until(isOver, random.pick(stalledSyncOdds.lengths) * wait.failoverMs());
+        await wait.until(isOver, random.pick(stalledSyncParameters.lengths) * wait.failoverMs());
         await resume();
       }
     }),

@@ -6,7 +6,7 @@ import { pickWeighted } from '../../src/core/random.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultPlan, Release } from '../fault.ts';
 import { edgesOf, minorityOf, separate } from '../topology.ts';
-import { byLoad, durationsMs, odds, type Removal } from './odds.ts';
+import { byLoad, durationsMs, probabilities, type Removal } from './parameters.ts';
 import { hasSites, type RemovalKind, type SiteContext, type ScenarioContext } from './context.ts';
 
 export const noRelease: Release = () => Promise.resolve();
@@ -121,7 +121,7 @@ export async function remove(context: ScenarioContext, how: Removal, nodes: read
   if (context.sites?.catalog.activity === 'idle') context.sites.catalog.activity = 'failover';
   for (const node of nodes) {
     context.struck.add(node);
-    if (['kill', 'power'].includes(kind) && chance(context, odds.upgrade)) await upgrade(context, node);
+    if (['kill', 'power'].includes(kind) && chance(context, probabilities.upgrade)) await upgrade(context, node);
   }
   return kind === 'partition' && queuesMessages(context)
     ? clog(context, separate(nodes, faults.machines))
@@ -177,9 +177,9 @@ export async function stopAt(
   return context.faults.takeOut('pause', [node]);
 }
 
-/** Later arrivals at one site get ever smaller odds. */
+/** Later arrivals at one site are ever less likely to be taken. */
 const takes = ({ random }: ScenarioContext, probability: number, { isEmpty }: Site, skip: number): boolean =>
-  random.next() < (probability * (isEmpty === true ? odds.emptyFileFactor : 1)) / (1 + skip) ** 2;
+  random.next() < (probability * (isEmpty === true ? probabilities.emptyFileFactor : 1)) / (1 + skip) ** 2;
 
 /** Any system call that `isWanted`, the untried ones first. */
 export const anyCall = (
@@ -194,7 +194,7 @@ export const anyCall = (
 
 /** Like `anyCall`, for a procedure that is costly to start again. It seldom misses, also when all its sites have been tried. */
 export function someCall(context: SiteContext, isWanted: (site: Site, node: NodeId) => boolean): Target {
-  const take = context.random.pick(odds.takesInProcedure);
+  const take = context.random.pick(probabilities.takesInProcedure);
   return {
     site: null,
     matches: (node, site, skip) =>
@@ -218,7 +218,8 @@ export function catchingUp(context: SiteContext, recovering: NodeId): Target {
       if (node !== recovering) return false;
       hasSent ||= site.kind === 'message';
       if (!hasSent || site.file === undefined) return false;
-      const take = site.file === (lastFile ?? site.file) ? odds.takeWithinFile : odds.takeBetweenFiles;
+      const take =
+        site.file === (lastFile ?? site.file) ? probabilities.takeWithinFile : probabilities.takeBetweenFiles;
       lastFile = site.file;
       return takes(context, take * Math.sqrt(context.sites.catalog.novelty(site)), site, skip);
     },

@@ -10,7 +10,7 @@ import type { Release } from '../fault.ts';
 import { deaf, edgesOf, mute, separate, split } from '../topology.ts';
 import { anyCommandAt } from './extra-steps.ts';
 import { askForTransfer, canTransfer } from './maintenance.ts';
-import { stormOdds } from './odds.ts';
+import { stormParameters } from './parameters.ts';
 import { hasSites, type SiteContext, type ScenarioContext } from './context.ts';
 import {
   anyCall,
@@ -66,12 +66,14 @@ const actions = {
   },
   pause: ofFault('pause', 1, ({ faults }, node) => faults.takeOut('pause', [node])),
   slowDisk: ofFault('slowSync', 2, (context, node) =>
-    slowDisks(context, [node], () => drawMs(context, stormOdds.delays)),
+    slowDisks(context, [node], () => drawMs(context, stormParameters.delays)),
   ),
   slowLinks: ofFault('packet.delay', 1, (context, node) =>
     context.faults.inject({
       kind: 'packet',
-      rules: [{ edges: edgesOf(node, context.view.nodes), delayMs: 1, jitterMs: drawMs(context, stormOdds.delays) }],
+      rules: [
+        { edges: edgesOf(node, context.view.nodes), delayMs: 1, jitterMs: drawMs(context, stormParameters.delays) },
+      ],
     }),
   ),
   reset: ofFault('connection', 1, (context, node) => resetConnections(context, node).then(() => null)),
@@ -81,9 +83,9 @@ const actions = {
     isPossible: ({ faults }) => faults.commands('one').length + faults.commands('leader').length > 0,
     async start(context, node) {
       const { at, name } = anyCommandAt(context, node);
-      for (let left = context.random.pick(stormOdds.commandTimes); left > 0; left--) {
+      for (let left = context.random.pick(stormParameters.commandTimes); left > 0; left--) {
         await runCommand(context, at, name);
-        await context.wait.sleep(drawMs(context, stormOdds.commandGaps));
+        await context.wait.sleep(drawMs(context, stormParameters.commandGaps));
       }
       return null;
     },
@@ -98,18 +100,20 @@ const actions = {
         steps: [othersThan(context, node).toSorted()],
         isUrgent: true,
         keepsRunning: true,
-        staysChanged: context.faults.comparesMembers?.() === true && context.random.next() < stormOdds.staysChanged,
+        staysChanged:
+          context.faults.comparesMembers?.() === true && context.random.next() < stormParameters.staysChanged,
       }),
   },
   burst: {
     weight: 1,
     isPossible: ({ load }) => load.kind === 'directed',
-    start: ({ load, random }, node) => load.burst('update', node, random.pick(stormOdds.bursts), 1).then(() => null),
+    start: ({ load, random }, node) =>
+      load.burst('update', node, random.pick(stormParameters.bursts), 1).then(() => null),
   },
 } satisfies Record<string, Action>;
 
 const drawNode = (context: ScenarioContext): NodeId =>
-  context.random.next() < stormOdds.atLeader ? leaderOf(context) : context.random.pick(context.view.nodes);
+  context.random.next() < stormParameters.atLeader ? leaderOf(context) : context.random.pick(context.view.nodes);
 
 /** In a storm the cluster commits too little for any node to fall far behind. So one may be cut off before it. */
 async function prelude(context: ScenarioContext): Promise<void> {
@@ -121,15 +125,15 @@ async function prelude(context: ScenarioContext): Promise<void> {
     if (isPossible(context) && random.next() < 0.5) await start(context, node);
   const others = othersThan(context, node);
   if (await (wasLeader ? load.untilReplaced([node]) : load.untilServed(others)))
-    await load.write(others, random.pick(stormOdds.missedUpdates));
-  await wait.sleep(drawMs(context, stormOdds.afterMissedUpdates));
+    await load.write(others, random.pick(stormParameters.missedUpdates));
+  await wait.sleep(drawMs(context, stormParameters.afterMissedUpdates));
   await heal?.();
 }
 
 /** Most calls go to a leader, since those that a node refuses test little. */
 function startCall({ view, load, random }: ScenarioContext): void {
-  const mix = random.next() < stormOdds.update ? 'update' : 'read';
-  const nodes = !view.hasLeaders || random.next() < stormOdds.callAtAnyNode ? view.nodes : view.leaders();
+  const mix = random.next() < stormParameters.update ? 'update' : 'read';
+  const nodes = !view.hasLeaders || random.next() < stormParameters.callAtAnyNode ? view.nodes : view.leaders();
   if (nodes.length > 0) load.start(mix, random.pick(nodes));
 }
 
@@ -143,7 +147,7 @@ class Storm {
   constructor(context: ScenarioContext) {
     const possible = Object.values<Action>(actions).filter(({ isPossible }) => isPossible(context));
     // One kind of fault may prevent what another needs, so each storm leaves some out.
-    const some = possible.filter(() => context.random.next() < stormOdds.enabled);
+    const some = possible.filter(() => context.random.next() < stormParameters.enabled);
     this.#context = context;
     this.#actions = some.length > 1 ? some : possible;
   }
@@ -154,12 +158,14 @@ class Storm {
     const { faults, load, wait, random } = context;
     const stalls = hasSites(context) && faults.allows('pause');
     // Stalls start faults too.
-    const rate = random.pick(stormOdds.faultRates) / (stalls ? 2 : 1);
+    const rate = random.pick(stormParameters.faultRates) / (stalls ? 2 : 1);
     await allDone<unknown>([
       wait.sleep(ms).then(() => (this.#hasEnded = true)),
       this.#repeat(rate, () => this.#hasRoom() && this.#spawn(this.#act(drawNode(context)))),
       ...(stalls ? [this.#repeat(rate, () => this.#hasRoom() && this.#stallThread(context))] : []),
-      ...(load.kind === 'directed' ? [this.#repeat(random.pick(stormOdds.callRates), () => startCall(context))] : []),
+      ...(load.kind === 'directed'
+        ? [this.#repeat(random.pick(stormParameters.callRates), () => startCall(context))]
+        : []),
     ]);
     await allDone(this.#tasks);
   }
@@ -167,7 +173,7 @@ class Storm {
   readonly #isOver = (): boolean => this.#hasEnded || this.#context.wait.isOver();
 
   #hasRoom(): boolean {
-    return this.#active < stormOdds.concurrentMax;
+    return this.#active < stormParameters.concurrentMax;
   }
 
   /** Takes the step at random times, on average `rate` times in a failover's duration. */
@@ -190,7 +196,7 @@ class Storm {
   /** The longer of two draws, so that about half of the faults outlast a failover. */
   async #endLater(release: Release): Promise<void> {
     const { wait } = this.#context;
-    const draw = (): number => logUniform(this.#context, stormOdds.faultLengths);
+    const draw = (): number => logUniform(this.#context, stormParameters.faultLengths);
     await wait.until(this.#isOver, Math.max(draw(), draw()) * wait.failoverMs());
     await release();
   }
@@ -206,8 +212,9 @@ class Storm {
     const { view, sites, wait, random } = context;
     const target = anyCall(
       context,
-      stormOdds.takeRareCall,
-      (site, at) => view.nodes.includes(at) && (sites.catalog.isRare(site) || random.next() < stormOdds.commonCall),
+      stormParameters.takeRareCall,
+      (site, at) =>
+        view.nodes.includes(at) && (sites.catalog.isRare(site) || random.next() < stormParameters.commonCall),
     );
     const { node, release } = await holdDuring(context, target, 'thread', (isHeld) =>
       wait.until(() => isHeld() || this.#isOver(), Infinity),
@@ -216,16 +223,18 @@ class Storm {
     const victim = random.next() < 0.5 ? node : drawNode(context);
     const stays = random.next() < 0.5;
     this.#spawn(stays ? this.#endLater(release) : this.#act(victim, release));
-    if (stays && random.next() < stormOdds.faultInStall) this.#spawn(this.#act(victim));
+    if (stays && random.next() < stormParameters.faultInStall) this.#spawn(this.#act(victim));
   }
 }
 
 export async function storm(context: ScenarioContext): Promise<void> {
   const { view, faults, random } = context;
-  const hasPrelude = faults.allows('partition') && view.nodes.length >= 3 && random.next() < stormOdds.prelude;
+  const hasPrelude = faults.allows('partition') && view.nodes.length >= 3 && random.next() < stormParameters.prelude;
   await faults.withoutWaiting(async () => {
     if (hasPrelude) await prelude(context);
-    await new Storm(context).run(drawMs(context, hasPrelude ? stormOdds.lengthsAfterPrelude : stormOdds.lengths));
+    await new Storm(context).run(
+      drawMs(context, hasPrelude ? stormParameters.lengthsAfterPrelude : stormParameters.lengths),
+    );
   });
   // The cluster is checked only after a scenario that has hit a node.
   context.struck.add(leaderOf(context));

@@ -4,7 +4,7 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultPlan } from '../fault.ts';
 import { atRole } from '../selection/role.ts';
 import { split } from '../topology.ts';
-import { durationsMs } from './odds.ts';
+import { durationsMs } from './parameters.ts';
 import type { ScenarioContext } from './context.ts';
 import { keepCalling, leaderOf, remove } from './steps.ts';
 

@@ -22,7 +22,7 @@ export interface PhaseOptions {
 }
 
 /** That the old process gets a clean shutdown, and that another fault interrupts the first start of the new one. */
-const stepOdds = { cleanShutdown: 0.5, strike: 0.3 } as const;
+const stepProbabilities = { cleanShutdown: 0.5, strike: 0.3 } as const;
 
 /** The length of each phase in a run that may overrun, as a share of the run's time. */
 const shareOfPhase = 0.5;
@@ -120,8 +120,8 @@ async function enter(context: ScenarioContext, { nodes, to }: VersionPhase, opti
       order: [node],
       to,
       seed: prng.int(2 ** 31),
-      isClean: prng.next() < stepOdds.cleanShutdown,
-      isStruck: prng.next() < stepOdds.strike,
+      isClean: prng.next() < stepProbabilities.cleanShutdown,
+      isStruck: prng.next() < stepProbabilities.strike,
     });
     await release();
     extendDeadline();

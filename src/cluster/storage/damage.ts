@@ -20,7 +20,7 @@ const blockBytes = 4096;
 /** What `sparesTail` spares of a large file. A small one keeps its second half. */
 const tailBytes = 4 * blockBytes;
 /** Recovery mostly reads only the newest log and snapshot. */
-const newestOdds = 0.85;
+const newestProbability = 0.85;
 const snapshotNames = /snap|checkpoint|dump/i;
 const zeros = Buffer.alloc(chunkBytes);
 
@@ -54,7 +54,7 @@ export async function damageFiles(
 function drawFile(files: readonly DataFile[], damage: FileDamage): readonly DataFile[] {
   const { like, seed, prefersSnapshot = false } = damage;
   const prng = random(seed, 'damaged file');
-  const isNewest = prng.next() < newestOdds;
+  const isNewest = prng.next() < newestProbability;
   const candidates = files
     .filter(({ name }) => like === undefined || withoutNumbers(name) === withoutNumbers(like))
     .map((file) => ({ file, weight: Math.log2(1 + targetBytes(file, damage)) }))

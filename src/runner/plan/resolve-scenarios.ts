@@ -47,13 +47,13 @@ export function resolveScenarios(
 ): ScenarioPlan {
   const has = (layer: Layer): boolean => hasLayer(policy, layer);
   const draw = (...purpose: readonly string[]) => random(seed, 'scenario plan', ...purpose);
-  const isEnabled = (name: string): boolean => !has('swarm') || draw('enabled', name).next() < mix.enabledOdds;
+  const isEnabled = (name: string): boolean => !has('swarm') || draw('enabled', name).next() < mix.enabledProbability;
 
   const load = canDirectLoad ? mix.load : 'steady';
   const crash = hasRoles ? 'crashOfAllRoles' : 'majorityCrash';
-  const first = draw('crash first').next() < mix.crashFirstOdds ? [crash, ...mix.first] : mix.first;
+  const first = draw('crash first').next() < mix.crashFirstProbability ? [crash, ...mix.first] : mix.first;
   const lag = mix.random.length > 0 ? ['laggingReplicas'] : [];
-  const extraStepOdds = draw('extra steps').pick(mix.extraStepOdds);
+  const extraStepOdds = draw('extra steps').pick(mix.extraStepProbabilities);
   const isDisturbed = extraStepOdds > 0;
   const hasCondition = (name: string): boolean =>
     mix.conditions?.includes(name) === true || (isDisturbed && isEnabled(name));

@@ -22,7 +22,7 @@ const firstRuns = 10;
 /** Runs share the start of their programs only if they have the same settings. */
 const seedsPerDraw = 5;
 /** A short run reaches snapshots and compactions only with small thresholds. */
-const smallOdds = 0.6;
+const smallProbability = 0.6;
 
 /**
  * Each setting is drawn independently, so that removing one keeps the others. A setting may select another underlying
@@ -51,7 +51,7 @@ function serverVariation({ policy, seed, place }: VariedRun, name: string, value
   if (inOpening !== undefined) return inOpening;
   const group = Math.ceil(seed / seedsPerDraw);
   // One draw for all settings, since a snapshot may need several of them to be small.
-  const isSmall = small.length > 0 && random(group, 'small thresholds').next() < smallOdds;
+  const isSmall = small.length > 0 && random(group, 'small thresholds').next() < smallProbability;
   return random(group, 'setting', name).pick(isSmall ? small : values);
 }
 

@@ -20,7 +20,7 @@ export function withScenarios(course: Fields, plan: Fields, place: Place): Field
   const mix = impliedMix(course, sites, plan['badDisk'] !== undefined);
   if (mix === null) return course;
   const { sites: _, ...ofTrials } = trials ?? {};
-  const extraStepOdds = Math.max(...mix.extraStepOdds);
+  const extraStepOdds = Math.max(...mix.extraStepProbabilities);
   const { faults, first, firstConditions, firstAreHardest, random, checksReplicas } = mix;
   return {
     ...course,

@@ -45,7 +45,7 @@ const poll = (value: Poll): What => ({ f: 'watch', value: { ...value } });
 
 function drawPoll(prng: Random, watcher: string, features: Features, options: FeedOptions): What {
   const { futureStarts = false, crowdSize = defaultCrowdSize } = options;
-  const has = (odds: number): boolean => prng.next() < odds;
+  const has = (probability: number): boolean => prng.next() < probability;
   const isMoving = movingWatchers.includes(watcher);
   const past = prng.pick(['resume', 'resume', 0, 'oldest', 'beginning', -1 - prng.int(20)] as const);
   return poll({
@@ -66,8 +66,8 @@ function drawChange(
   { singleKey = false }: FeedOptions,
 ): What {
   const chosen = prng.shuffle(keys).slice(0, singleKey ? 1 : prng.pick([1, 1, 1, 2, 3]));
-  const deletionOdds = prng.next() < deletion ? 1 : 0.1;
-  const changes = chosen.map((key) => [key, prng.next() < deletionOdds ? null : value]);
+  const deletionProbability = prng.next() < deletion ? 1 : 0.1;
+  const changes = chosen.map((key) => [key, prng.next() < deletionProbability ? null : value]);
   return { f: 'change', key: chosen[0] ?? '', value: { changes, bytes } };
 }
 

@@ -44,13 +44,13 @@ describe('the scenarios of a run', () => {
   });
 
   it('leave out the steps that the swarm has not enabled', () => {
-    const never = { ...leader, enabledOdds: 0 };
+    const never = { ...leader, enabledProbability: 0 };
     expect([resolve(never).extraSteps, resolve(never, ['swarm']).extraSteps]).toEqual([[], resolve(leader).extraSteps]);
   });
 
   it('may begin with a crash, which hits all roles of a system that has several', () => {
-    const firstOf = (crashFirstOdds: number, hasRoles: boolean) =>
-      resolve({ ...scenarioMixes.sites, crashFirstOdds }, [], { hasRoles }).first;
+    const firstOf = (crashFirstProbability: number, hasRoles: boolean) =>
+      resolve({ ...scenarioMixes.sites, crashFirstProbability }, [], { hasRoles }).first;
     expect([firstOf(1, false), firstOf(1, true), firstOf(0, false)]).toEqual([
       ['majorityCrash'],
       ['crashOfAllRoles'],

@@ -14,7 +14,7 @@ const keys = ['a', 'b'];
 
 /** Call `i` takes effect at time `i`. */
 export function correctCalls(prng: Random, shape: Shape, { singleKey }: Guarantees): Call[] {
-  const has = (odds: number): boolean => prng.next() < odds;
+  const has = (probability: number): boolean => prng.next() < probability;
   const log: Change[] = [];
   const lastOf = (key: string): Change | undefined => log.findLast((change) => change[1] === key);
   const anyPosition = (): number => spacing * prng.int(endOf(log) / spacing + 1);

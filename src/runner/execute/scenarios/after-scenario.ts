@@ -3,7 +3,7 @@
  * scenario repairs a replica, and the later scenarios make the run hard to shrink.
  */
 
-import { durationsMs, odds, updateCounts } from '../../../../nemesis/scenarios/odds.ts';
+import { durationsMs, probabilities, updateCounts } from '../../../../nemesis/scenarios/parameters.ts';
 import type { ScenarioContext } from '../../../../nemesis/scenarios/context.ts';
 import { chance, remove, waysToRemove } from '../../../../nemesis/scenarios/steps.ts';
 import { canonical } from '../../../core/json.ts';
@@ -70,7 +70,7 @@ type Health = 'healthy' | 'suspect' | 'diverged';
 export async function inspect(directed: Directed, context: ScenarioContext, hasFailovers: boolean): Promise<Health> {
   const health = await checkNodes(directed, context, hasFailovers);
   const mayRestart = hasFailovers && context.disk === undefined && waysToRemove(context, 'crash').length > 0;
-  if (health !== 'healthy' || !mayRestart || !chance(context, odds.restartAfterwards)) return health;
+  if (health !== 'healthy' || !mayRestart || !chance(context, probabilities.restartAfterwards)) return health;
   if (directed.source.isInvalid()) return health;
   const restart = await remove(
     context,

@@ -6,7 +6,7 @@ import type { Call } from '../trials/clients.ts';
 import { isOk } from '../trials/source.ts';
 import type { TrialParts } from '../trials/trial.ts';
 import type { WorkloadSource } from '../trials/workload-source.ts';
-import { durationsMs } from '../../../../nemesis/scenarios/odds.ts';
+import { durationsMs } from '../../../../nemesis/scenarios/parameters.ts';
 import { overrunMs, type Waits } from '../../../../nemesis/scenarios/waits.ts';
 import type { Load, Mix, PreparedMaintenance } from '../../../../nemesis/scenarios/context.ts';
 import { keysOf } from '../../../workloads/reads.ts';
@@ -17,7 +17,7 @@ export type DirectedLoad = ReturnType<typeof directedLoad>;
 const retryMs = 100;
 const readsMax = 4;
 /** An update goes to any node, also to one whose latest update has failed. */
-const anyNodeOdds = 0.1;
+const anyNodeProbability = 0.1;
 const racingGapMs = 0.1;
 /** Concurrent updates share messages and syncs, so they cost less. The last ones of a series come singly. */
 const writes = { atOnce: 4, singly: 8 } as const;
@@ -34,7 +34,7 @@ function caller({ run, clients, prng }: TrialParts, source: WorkloadSource) {
   const state = { started: 0, key: null as string | null, latestUpdate: null as Call | null };
   const nodeFor = (mix: Mix | What): NodeId => {
     const accepting = nodes.filter((node) => mix === 'read' || !refuses(node) || view.leaders().includes(node));
-    return prng.pick(accepting.length > 0 && prng.next() >= anyNodeOdds ? accepting : nodes);
+    return prng.pick(accepting.length > 0 && prng.next() >= anyNodeProbability ? accepting : nodes);
   };
   const draw = (mix: Mix, thread: number): What | null =>
     mix === 'update'

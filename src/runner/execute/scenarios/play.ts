@@ -4,7 +4,7 @@ import { background } from '../../../../nemesis/background.ts';
 import type { Release, ScheduledFault } from '../../../../nemesis/fault.ts';
 import { Catalog } from '../../../../nemesis/scenarios/catalog.ts';
 import { ScenarioDriver, type DriverOptions } from '../../../../nemesis/scenarios/driver.ts';
-import { restartBudget } from '../../../../nemesis/scenarios/odds.ts';
+import { restartBudget } from '../../../../nemesis/scenarios/parameters.ts';
 import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
 import type { Group, Injector, ScenarioContext } from '../../../../nemesis/scenarios/context.ts';
 import { steadyLoad } from '../../../../nemesis/scenarios/steady-load.ts';

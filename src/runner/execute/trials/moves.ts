@@ -57,7 +57,7 @@ const downMs = [gapMs, gapMs, 300, 3000] as const;
 const awayMs = [5000, 8000, 12_000, 20_000, 20_000] as const;
 const startsWithinMs = 30_000;
 /** A crash at a file operation waits for that call and two overlapping ones to end. */
-const overlapOdds = 0.25;
+const overlapProbability = 0.25;
 const connectionsMax = 1000;
 
 const patience = ({ faults }: Trial, step: CallStep | null): number =>
@@ -69,9 +69,9 @@ const nodeOf = (trial: Trial, call: Call): NodeId => trial.run.plan.nodes[positi
 /** A disk belongs to one node. A connection is often shared by all calls of a node, and a timer stops them all. */
 function rivalPosition(trial: Trial, { call, step }: Held): number {
   const ofMessage = trial.isAimed ? 0 : 0.25;
-  const sameNodeOdds = step?.kind === 'file' ? 0.8 : step?.kind === 'timer' ? 0 : ofMessage;
+  const sameNodeProbability = step?.kind === 'file' ? 0.8 : step?.kind === 'timer' ? 0 : ofMessage;
   const others = Math.max(1, trial.run.plan.nodes.length - 1);
-  return positionOf(trial, call) + (trial.prng.next() < sameNodeOdds ? 0 : 1 + trial.prng.int(others));
+  return positionOf(trial, call) + (trial.prng.next() < sameNodeProbability ? 0 : 1 + trial.prng.int(others));
 }
 
 async function runRival(trial: Trial, held: Held, position: number): Promise<boolean> {
@@ -287,7 +287,7 @@ export const moves: Readonly<Record<Exclude<Trials['moves'][number], 'together' 
     make(trial, held) {
       const node = nodeOf(trial, held.call);
       const mayShareSync = held.step?.kind === 'file' && trial.faults.allows(node, 'power');
-      const overlaps = mayShareSync && trial.prng.next() < overlapOdds;
+      const overlaps = mayShareSync && trial.prng.next() < overlapProbability;
       return overlaps ? cutPowerAfterOverlap(trial, held) : restart(trial, held, node);
     },
   },

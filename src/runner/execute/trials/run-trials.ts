@@ -38,7 +38,7 @@ const eventsMax = 25_000;
 /** Nor after this many restarts, each of which costs as much as dozens of calls. */
 const restartsMax = 12;
 /** A trial goes on with further updates of its data. */
-const followUpOdds = { afterFault: 0.75, afterRace: 0.25 } as const;
+const followUpProbabilities = { afterFault: 0.75, afterRace: 0.25 } as const;
 
 /** Resolves to the clients for the rest of the ending, or to null if the run has a violation that more calls could only hide. */
 export async function runTrials(
@@ -135,7 +135,7 @@ async function makeTrials(parts: TrialParts): Promise<EndOfTrials> {
       after = await source.observe(calls);
     }
     const hadFault = faults.injected() > faultsBefore;
-    if (prng.next() < (hadFault ? followUpOdds.afterFault : followUpOdds.afterRace))
+    if (prng.next() < (hadFault ? followUpProbabilities.afterFault : followUpProbabilities.afterRace))
       after = [...after, ...(await source.followUp(calls))];
     if (!abort.signal.aborted && (await source.isViolated(from)) && --violationsLeft === 0) return { isViolated: true };
     const failing = faults.injected() > 0 ? await lastingError(parts, after) : null;

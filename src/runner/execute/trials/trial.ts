@@ -21,7 +21,7 @@ export interface TrialParts {
   readonly prng: Random;
 }
 
-const odds = {
+const probabilities = {
   /** Calls overlap without a hold, where holds are possible too. It finds races between timers. */
   together: 0.12,
   /** The same where goroutines stall meanwhile. */
@@ -165,8 +165,10 @@ export function trialMaker(parts: TrialParts): () => Promise<readonly Call[]> {
   const enabled = trials.moves.flatMap((name) => (name === 'together' || name === 'stall' ? [] : [moves[name]]));
   const stalling = trials.moves.includes('stall') ? run.plan.nodes.filter((node) => faults.allows(node, 'stall')) : [];
 
-  const togetherOdds = stalling.length > 0 ? odds.stall : odds.together;
-  const faultAfterOdds = enabled.includes(moves.overtake) ? odds.faultAfter : odds.faultAfterAlone;
+  const togetherProbability = stalling.length > 0 ? probabilities.stall : probabilities.together;
+  const faultAfterProbability = enabled.includes(moves.overtake)
+    ? probabilities.faultAfter
+    : probabilities.faultAfterAlone;
 
   /** Two to four calls begin at once, or each at some moment of the one before. */
   const together = async ({ calls, start, trial }: Overlapping, home: number, aimed: Aim | null): Promise<void> => {
@@ -197,7 +199,7 @@ export function trialMaker(parts: TrialParts): () => Promise<readonly Call[]> {
     const held = await own.hold(thread, what, aimed?.step ?? memory.draw(what.f));
     const { call, step } = held;
     const isAimed = aimed !== null && step !== null && enabled.includes(moves.overtake);
-    const mayMove = step !== null || call.completion === null || (isLast && prng.next() < faultAfterOdds);
+    const mayMove = step !== null || call.completion === null || (isLast && prng.next() < faultAfterProbability);
     const possible = mayMove ? enabled.filter((move) => move.fits(own.trial, step, call)) : [];
     const move = isAimed ? moves.overtake : pickWeighted(possible, prng);
     own.trial.isAimed = isAimed;
@@ -219,16 +221,16 @@ export function trialMaker(parts: TrialParts): () => Promise<readonly Call[]> {
     const home = prng.int(nodes);
     const aimed = await source.begin(home);
     const isTogether = trials.moves.includes('together');
-    const holds = enabled.length > 0 && !(isTogether && (aimed?.isTogether ?? prng.next() < togetherOdds));
+    const holds = enabled.length > 0 && !(isTogether && (aimed?.isTogether ?? prng.next() < togetherProbability));
     const attempts = !holds ? 0 : memory.isStepless() ? 1 : attemptsMax;
     let hasMoved = false;
     for (let i = 0; i < attempts && !hasMoved; i++)
       hasMoved = await withHold(own, home + i, i === 0 ? aimed : null, i === attempts - 1);
     if (!hasMoved && isTogether) await together(own, home, attempts === 0 ? aimed : null);
     const [first] = own.calls;
-    if (first !== undefined && faults.injected() > faultsBefore && prng.next() < odds.raceAfterFault)
+    if (first !== undefined && faults.injected() > faultsBefore && prng.next() < probabilities.raceAfterFault)
       await raceAfterFault(parts, own, first);
-    if (first !== undefined && !isOk(first) && prng.next() < odds.retry) {
+    if (first !== undefined && !isOk(first) && prng.next() < probabilities.retry) {
       const again = source.repeat(first, first.thread);
       if (again !== null) await clients.call(first.thread, again);
     }

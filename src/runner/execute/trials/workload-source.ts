@@ -23,7 +23,7 @@ const skippedMax = 4;
 const skippedForChangeMax = 16;
 /** Each update with an unknown outcome about doubles the time to check a model of all the data. */
 const unknownUpdatesMax = 10;
-const odds = { setUp: 0.6, update: 0.6 } as const;
+const probabilities = { setUp: 0.6, update: 0.6 } as const;
 
 /**
  * Draws calls from a generator, for a thread of the caller's choice. Trials keep their own time, so pauses are left
@@ -135,13 +135,13 @@ export function workloadSource(
     async begin(home) {
       // After an update, caches are cold.
       const thread = clients.threadAt(home) ?? 0;
-      const what = prng.next() < odds.setUp ? drawUpdate(thread) : null;
+      const what = prng.next() < probabilities.setUp ? drawUpdate(thread) : null;
       if (what !== null) await clients.call(thread, what);
       return null;
     },
     prepare: (thread) => Promise.resolve(draw(thread)),
     draw: (thread, rival) =>
-      rival && (isRead(rival.invocation) || prng.next() < odds.update) ? drawUpdate(thread) : draw(thread),
+      rival && (isRead(rival.invocation) || prng.next() < probabilities.update) ? drawUpdate(thread) : draw(thread),
     // The values of most workloads have to be unique.
     repeat: () => null,
     learn: () => undefined,

@@ -13,11 +13,12 @@ export function withCheapEngine(plan: RunPlan, { options, policy, supports, draw
   const { simulator, course } = plan;
   const isNative = options.hasLinuxPrograms === true || simulator.os?.nativeGo === true;
   const applies = isNative && supports.failOver && course.kind === 'drawn' && course.scenarios !== undefined;
-  const { odds, oneGoProcessorOdds } = swarm.cheapEngine;
+  const { probability, oneGoProcessorProbability } = swarm.cheapEngine;
   const prng = draw('cheap engine');
-  if (!applies || !hasLayer(policy, 'cheapEngine') || prng.next() >= odds) return plan;
+  if (!applies || !hasLayer(policy, 'cheapEngine') || prng.next() >= probability) return plan;
   const { random } = course.scenarios;
-  const oneGoProcessor = !holdingFunctions.some((name) => random.includes(name)) && prng.next() < oneGoProcessorOdds;
+  const oneGoProcessor =
+    !holdingFunctions.some((name) => random.includes(name)) && prng.next() < oneGoProcessorProbability;
   const os = { ...simulator.os, rarePreemption: true, coarseTimers: true, ...(oneGoProcessor && { oneGoProcessor }) };
   return { ...plan, simulator: { ...simulator, os } };
 }

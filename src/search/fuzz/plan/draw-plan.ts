@@ -50,7 +50,7 @@ export interface Choices {
 /** Campaigns do not measure the effect of faults, so faults may be close together. */
 const pace: Pace = { firstAtMs: 300, shortestMs: 30, shortestIntervalMs: 60, tailMs: 50 };
 
-const { odds, rates, intervalsMs, stretch } = swarm;
+const { probabilities, rates, intervalsMs, stretch } = swarm;
 /** `buggify` slows progress, so a long run turns it off after this time. */
 const buggifyMaxMs = 17_500;
 
@@ -109,7 +109,8 @@ function drawConcurrency({ options, supports, nodes, workload, draw }: Setup, { 
 function drawWorld({ system, seed, draw }: Setup, { network }: Choices, faultsMs: number): SimulatorKnobs {
   const knobs = drawKnobs(seed);
   // A system without disk state has nothing to sync, and survives kills only at the rate that its budget counts.
-  const killsWait = system.budget?.amnesia === undefined && draw('moment of kills').next() < odds.killsAfterSend;
+  const killsWait =
+    system.budget?.amnesia === undefined && draw('moment of kills').next() < probabilities.killsAfterSend;
   return simulatedWorld(system, {
     ...knobs,
     network: { ...knobs.network, ...network },
@@ -133,10 +134,11 @@ export const withShapes = (kind: FaultKind, shapes: readonly string[]): FaultKin
 /** The fault kinds of this run, each with a subset of its shapes. Only a calm run has none. */
 function drawKinds(setup: Setup): readonly FaultKind[] {
   const { options, system, machines, hintedKinds, shapesOf } = setup;
-  if (setup.draw('calm').next() < odds.calm && hintedKinds.length === 0) return [];
-  const oddsOf = ({ isLate }: FaultKind): number => (isLate === true && !options.faults ? odds.rareKind : odds.kind);
+  if (setup.draw('calm').next() < probabilities.calm && hintedKinds.length === 0) return [];
+  const probabilityOf = ({ isLate }: FaultKind): number =>
+    isLate === true && !options.faults ? probabilities.rareKind : probabilities.kind;
   const drawn = setup.kinds.filter(
-    (kind) => isEnabled(setup, oddsOf(kind), 'kind', kind.name) || hintedKinds.includes(kind.name),
+    (kind) => isEnabled(setup, probabilityOf(kind), 'kind', kind.name) || hintedKinds.includes(kind.name),
   );
   const kinds = drawn.length > 0 ? drawn : setup.draw('only kind').shuffle(setup.kinds).slice(0, 1);
   // It depends on the kinds: during membership changes, the system may not tolerate the loss of any node.
@@ -144,8 +146,9 @@ function drawKinds(setup: Setup): readonly FaultKind[] {
   return kinds.flatMap((kind) => {
     const draw = setup.draw('shapes', kind.name);
     const shapes = draw.shuffle(shapesOf(kind).filter((shape) => mayDamage || kind.damaging?.includes(shape) !== true));
-    const aimed = draw.next() < odds.aimed ? shapes.filter((shape) => kind.aimed?.includes(shape) === true) : [];
-    const count = isEnabled(setup, 1 - odds.fewShapes, 'all shapes', kind.name)
+    const aimed =
+      draw.next() < probabilities.aimed ? shapes.filter((shape) => kind.aimed?.includes(shape) === true) : [];
+    const count = isEnabled(setup, 1 - probabilities.fewShapes, 'all shapes', kind.name)
       ? shapes.length
       : 1 + draw.int(swarm.fewShapesMax);
     return shapes.length === 0 ? [] : [withShapes(kind, [...new Set([...aimed, ...shapes])].slice(0, count))];
@@ -157,7 +160,7 @@ function separateExclusive(kinds: readonly FaultKind[], draw: Random): readonly 
   const exclusive = kinds.filter(({ isSolitary = false }) => isSolitary);
   const others = kinds.filter((kind) => !exclusive.includes(kind));
   if (exclusive.length === 0) return kinds;
-  return others.length === 0 || draw.next() < odds.exclusive ? [draw.pick(exclusive)] : others;
+  return others.length === 0 || draw.next() < probabilities.exclusive ? [draw.pick(exclusive)] : others;
 }
 
 function drawFaults(
@@ -203,7 +206,7 @@ function drawRepeating(setup: Setup, kinds: readonly FaultKind[]): readonly Faul
       .shapesOf(kind)
       .flatMap((shape) => (kind.repeating?.includes(shape) === true ? withShapes(kind, [shape]) : [])),
   );
-  return possible.length > 0 && draw.next() < odds.repeating ? [draw.pick(possible)] : [];
+  return possible.length > 0 && draw.next() < probabilities.repeating ? [draw.pick(possible)] : [];
 }
 
 function drawMix({ operationsPerKey = swarm.mix.operationsPerKey }: Workload, draw: Random) {
@@ -247,7 +250,7 @@ function drawProgress(
       ['partition', { kind: 'partition', edges: edgesOf(node, nodes) }],
       ['partition', { kind: 'partition', edges: deaf(node, nodes) }],
       ['partition', { kind: 'partition', edges: mute(node, nodes) }],
-      ['packet', { kind: 'packet', rules: [{ edges: edgesOf(node, nodes), loss: odds.lastingLoss }] }],
+      ['packet', { kind: 'packet', rules: [{ edges: edgesOf(node, nodes), loss: probabilities.lastingLoss }] }],
     ];
     // The claim is about nodes that are down or cut off. A budget also covers the faults after those, which are partial.
     const possible = fitting

@@ -34,7 +34,7 @@ const skewsClocks = (setup: Setup, { maySkewClocks = false }: ScenarioMix): bool
   maySkewClocks &&
   setup.supports.runPrograms &&
   setup.supports.inject('clock') &&
-  isEnabled(setup, swarm.scenarios.clockSkewOdds, 'clock skew');
+  isEnabled(setup, swarm.scenarios.clockSkewProbability, 'clock skew');
 
 const drawScenarios = (setup: Setup, mix: ScenarioMix): ScenarioPlan =>
   resolveScenarios(setup.policy, skewsClocks(setup, mix) ? withClockSkew(mix) : mix, {
@@ -51,15 +51,15 @@ const underSteadyLoad = (
   untilMs: number,
 ): RunPlan => ({ ...plan, course: { ...plan.course, reactive: { untilMs }, scenarios } });
 
-/** Many failovers for one start of the cluster, with few operations. Each other kind of fault has these odds. */
-export function drawFailovers(setup: Setup, mix: ScenarioMix, odds: number): RunPlan {
+/** Many failovers for one start of the cluster, with few operations. Each other kind of fault has this probability. */
+export function drawFailovers(setup: Setup, mix: ScenarioMix, probability: number): RunPlan {
   // Timed faults choose their nodes at random, so only the essentials are sure to give each role each kind.
   const ofRoles = mix.hasEssentials && groupsOf(setup).length > 1 ? faultKinds.map(({ name }) => name) : [];
   const isWanted = (name: string): boolean =>
     isRemoval(name) ||
     ofRoles.includes(name) ||
     setup.hintedKinds.includes(name) ||
-    isEnabled(setup, odds, 'kind', name);
+    isEnabled(setup, probability, 'kind', name);
   const kinds = setup.kinds.filter((kind) => mayOverlap(kind) && isWanted(kind.name));
   // A run has to be longer than one failover.
   const ofProgramsMs = Math.max(lengthsMs.programs, 1500 * (setup.system.recoversWithinS ?? 0));
@@ -136,7 +136,7 @@ export function drawEveryFault(setup: Setup): RunPlan {
 
 /** Only for replicated servers with a status. Others may well exit if a peer is away as they start. */
 export function withStartFault(plan: RunPlan, { supports, system, draw }: Setup, isOpening: boolean): RunPlan {
-  const { odds, afterMs, forMs } = swarm.starts.fault;
+  const { probability, afterMs, forMs } = swarm.starts.fault;
   const prng = draw('start fault');
   const kinds = (['partition', 'pause'] as const).filter(supports.inject);
   const applies =
@@ -145,7 +145,7 @@ export function withStartFault(plan: RunPlan, { supports, system, draw }: Setup,
     supports.readStatus &&
     supports.chooseSize &&
     system.needs === undefined;
-  if (!applies || kinds.length === 0 || (!isOpening && prng.next() >= odds)) return plan;
+  if (!applies || kinds.length === 0 || (!isOpening && prng.next() >= probability)) return plan;
   const times = { atMs: prng.pick(afterMs), forMs: prng.pick(forMs) };
   return {
     ...plan,

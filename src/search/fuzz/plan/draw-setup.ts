@@ -151,9 +151,9 @@ export function withFewestNodes(setup: Setup, least = 1): Setup {
 export const withMostNodes = ({ options, system, seed }: Setup): Setup =>
   drawSetup({ ...options, nodes: options.nodes ?? Math.max(...(system.sizes ?? swarm.sizes)) }, seed);
 
-/** Whether a run has a feature that runs have with these odds. */
-export const isEnabled = ({ policy, draw }: Setup, odds: number, ...feature: readonly string[]): boolean =>
-  hasLayer(policy, 'swarm') ? draw('enabled', ...feature).next() < odds : odds > 0;
+/** Whether a run has a feature that runs have with this probability. */
+export const isEnabled = ({ policy, draw }: Setup, probability: number, ...feature: readonly string[]): boolean =>
+  hasLayer(policy, 'swarm') ? draw('enabled', ...feature).next() < probability : probability > 0;
 
 export const groupsOf = ({ system, nodes, machines }: Setup) =>
   scenarioGroups(system, { nodes, needs: machines.slice(nodes.length) });

@@ -19,7 +19,7 @@ interface TrialChoices {
   readonly tornPerMille?: number;
 }
 
-const { moveOdds } = swarm.trials;
+const { moveProbability } = swarm.trials;
 
 export const raceMoves: Moves = ['together', 'stall', 'overtake', 'cross'];
 export const connectionMoves: Moves = ['lose', 'break', 'tear', 'reconnect', 'crash-peer', 'down'];
@@ -27,7 +27,7 @@ export const faultMoves: Moves = ['late', 'crash', 'disk', ...connectionMoves];
 
 /** A random part of the moves, or all of them if that part is empty. */
 export function someOf(setup: Setup, moves: Moves): Moves {
-  const some = moves.filter((move) => isEnabled(setup, moveOdds, 'move', move));
+  const some = moves.filter((move) => isEnabled(setup, moveProbability, 'move', move));
   return some.length > 0 ? some : moves;
 }
 

@@ -42,7 +42,7 @@ export function feedback(options: SwarmOptions, draw: Draw, afterRuns: number = 
   return {
     next(seed) {
       const source = random(seed, 'feedback');
-      if (observed < afterRuns || source.next() >= variation.odds.varied) return null;
+      if (observed < afterRuns || source.next() >= variation.probabilities.varied) return null;
       const chosen = pickWeighted(
         kept.map((run) => ({ run, weight: weightOf(run) })),
         source,

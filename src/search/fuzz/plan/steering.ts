@@ -47,7 +47,7 @@ const lastNameFactor = 3;
 /** A value of a setting is suspected if this share of a class's runs have it. A class may hold a second bug. */
 const suspectedShare = 0.8;
 /** The more runs a class has, the more often a suspected setting is changed in place of the faults. */
-const settingOdds = (samples: number): number => (samples - 1) / (samples + 2);
+const settingProbability = (samples: number): number => (samples - 1) / (samples + 2);
 
 export function steering(
   draw: Draw,
@@ -63,8 +63,8 @@ export function steering(
       const prng = random(seed, 'steering');
       if (prng.next() >= steeredShare(steered, others)) return null;
       const chosen = [...classes.values()].filter((known) => {
-        const odds = known.runs / (steered.runs + others.runs) / frequentShare;
-        return (odds >= 1 || known.runs > 1 || known.isAccepted) && prng.next() < odds;
+        const probability = known.runs / (steered.runs + others.runs) / frequentShare;
+        return (probability >= 1 || known.runs > 1 || known.isAccepted) && prng.next() < probability;
       });
       if (chosen.length === 0) return null;
       const drawn = draw(seed);
@@ -118,7 +118,7 @@ function changeSetting(classes: readonly KnownClass[], settings: Settings, varia
       );
       return safe.length > 0 && safe.length < values.length ? [{ name, safe }] : [];
     });
-    if (suspects.length > 0 && prng.next() < settingOdds(samples.length)) {
+    if (suspects.length > 0 && prng.next() < settingProbability(samples.length)) {
       const { name, safe } = prng.pick(suspects);
       if (safe.some((value) => isDeepStrictEqual(value, { ...settings, ...changes }[name]))) continue;
       if (changes === null) {

@@ -5,7 +5,7 @@
 
 export const swarm = {
   /** Probabilities. */
-  odds: {
+  probabilities: {
     /** A run has no faults. */
     calm: 0.04,
     /** A kind of fault is part of a run. */
@@ -34,7 +34,7 @@ export const swarm = {
     /** Trials with a violation after which a run ends. The opening runs end at one, to report it soon. */
     violations: 8,
     /** A move that injects a fault is part of a run. */
-    moveOdds: 0.5,
+    moveProbability: 0.5,
     /** Trials make few calls in a long time, so polls of the status at the usual rate would be most of their work. */
     statusMs: 2000,
     clientsPerNode: 3,
@@ -47,10 +47,10 @@ export const swarm = {
     /** Every n-th seed has a start of its own, under its own knobs, to search for races in the start. */
     ownEvery: 5,
     /** In those, a node may be cut off or paused while the cluster forms. */
-    fault: { odds: 0.7, afterMs: [10, 100, 400, 1200], forMs: [500, 1500, 3000] },
+    fault: { probability: 0.7, afterMs: [10, 100, 400, 1200], forMs: [500, 1500, 3000] },
   },
-  /** The odds of the knobs that make a cluster of Linux programs cheaper. They may hide races, so some runs must lack them. */
-  cheapEngine: { odds: 0.8, oneGoProcessorOdds: 0.7 },
+  /** The probabilities of the knobs that make a cluster of Linux programs cheaper. They may hide races, so some runs must lack them. */
+  cheapEngine: { probability: 0.8, oneGoProcessorProbability: 0.7 },
   /** Trials with failovers have to know the leader, leave many calls in flight, and overwrite little of what may be lost. */
   failoverTrials: { statusMs: 500, clientsPerNode: 16, operationsPerKey: 10 },
   /** In scenarios whose updates overwrite nothing. Each key is read at each node, up to five times. */
@@ -58,7 +58,7 @@ export const swarm = {
   /** Fault scenarios under a steady load. */
   scenarios: {
     /** Skew excuses an outage unless the definition bounds it, so most runs keep true clocks. */
-    clockSkewOdds: 1 / 3,
+    clockSkewProbability: 1 / 3,
     lengthsMs: { programs: 30_000, protocols: 15_000 },
     /** Per second. A long outage has the sparse rate. */
     rates: { calls: { usual: 20, sparse: 1 }, commands: { usual: 3, sparse: 0.3 } },
@@ -91,7 +91,7 @@ export const swarm = {
 export const variation = {
   /** Feedback begins when it has seen this many results, which is after the first 100 runs. Those find most bugs. */
   afterRuns: 69,
-  odds: {
+  probabilities: {
     /** From then on, a run is a variation. Variations are short, so they take a much smaller share of the time. */
     varied: 0.5,
     /** The new faults repeat some of the plan's own, instead of aiming at the node. */

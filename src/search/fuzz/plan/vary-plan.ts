@@ -79,12 +79,12 @@ export function varyPlan(plan: RunPlan, moment: Moment, kinds: readonly string[]
   if (course.kind !== 'drawn' || course.reactive !== undefined || progress === null) return null;
   const aim = { ...moment, nodes, schedule: course.schedule, draw };
   const ways = kinds.flatMap((kind) => aimed[kind] ?? []);
-  const again = ways.length === 0 || draw.next() < variation.odds.repeated ? repeated(aim) : [];
+  const again = ways.length === 0 || draw.next() < variation.probabilities.repeated ? repeated(aim) : [];
   const added = again.length > 0 || ways.length === 0 ? again : draw.pick(ways)(aim);
   if (added.length === 0) return null;
   const lastMs = Math.max(...added.map(({ atMs, forMs, plan }) => atMs + forMs + Number(plan['delayMs'] ?? 0)));
   const endMs = Math.ceil(lastMs + draw.pick(variation.tailsMs));
-  const untilMs = again.length === 0 && draw.next() < variation.odds.laterFaults ? endMs - gapMs : moment.atMs;
+  const untilMs = again.length === 0 && draw.next() < variation.probabilities.laterFaults ? endMs - gapMs : moment.atMs;
   const kept = course.schedule
     .filter(({ atMs }) => atMs <= untilMs)
     .map((fault) => ({ ...fault, forMs: Math.min(fault.forMs, endMs - fault.atMs) }));

@@ -1,7 +1,7 @@
 /** Scenarios that start each call themselves, on a scripted cluster. */
 
 import { expect, it } from 'vitest';
-import { restartBudget } from '../../../../nemesis/scenarios/odds.ts';
+import { restartBudget } from '../../../../nemesis/scenarios/parameters.ts';
 import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
 import { runScript, type Moment, type Script } from '../../scripted-cluster.ts';
 import { callWatch, replicated, rulesOfCampaigns, scenarioPlan, withFaultControl } from '../../scripts.ts';

@@ -15,7 +15,7 @@ export interface OwnCall {
 /** How many values of each argument show whether it repeats. */
 const samples = 24;
 /** How often an argument is taken from the rival call, where it could have been drawn so. */
-const sharedOdds = 0.6;
+const sharedProbability = 0.6;
 
 /**
  * A value is used twice only where random draws repeat it too. A definition may rely on it that an argument such as
@@ -41,9 +41,9 @@ export function argumentDrawer({ operations }: AnyPromises, seed: number, prng: 
   return {
     fresh,
     /** Arguments for `f` that often have values of the rival's. */
-    like: (f: string, rival: OwnCall, odds = sharedOdds): readonly Json[] =>
+    like: (f: string, rival: OwnCall, probability = sharedProbability): readonly Json[] =>
       fresh(f).map((value, position) => {
-        if (isReference(value) || prng.next() >= odds || !repeats(f, position)) return value;
+        if (isReference(value) || prng.next() >= probability || !repeats(f, position)) return value;
         if (f === rival.f) return rival.args[position] ?? null;
         const fitting = rival.args.filter((other) => valuesOf(f, position).has(canonical(other)));
         return fitting.length === 0 ? value : prng.pick(fitting);

@@ -15,7 +15,7 @@ export interface ChooserParts extends OracleParts {
   readonly prng: Random;
 }
 
-const odds = { sameOperation: 0.3, update: 0.7, nearest: 0.8 } as const;
+const probabilities = { sameOperation: 0.3, update: 0.7, nearest: 0.8 } as const;
 const candidatesMax = 3;
 
 /** How much two calls have to do with each other: shared results, and for requests the shared part of their paths. */
@@ -27,8 +27,8 @@ function nearness(call: OwnCall, other: PastCall): number {
 }
 
 export function chooser({ promises: { operations }, oracle, trial, corpus, args, prng }: ChooserParts) {
-  const callOf = (f: string, other?: PastCall, sharedOdds?: number): readonly OwnCall[] => {
-    const values = other === undefined ? args.fresh(f) : args.like(f, other, sharedOdds);
+  const callOf = (f: string, other?: PastCall, sharedProbability?: number): readonly OwnCall[] => {
+    const values = other === undefined ? args.fresh(f) : args.like(f, other, sharedProbability);
     return trial.canBind(values) ? [{ f, args: trial.bind(values, other), ...(other && { user: other.user }) }] : [];
   };
   /** A random order in which each operation comes first in proportion to its weight. */
@@ -52,19 +52,19 @@ export function chooser({ promises: { operations }, oracle, trial, corpus, args,
   return {
     observers,
     /** A recorded request makes sense only after those that it refers to. */
-    operation: (updateOdds: number): string | undefined =>
-      [...(prng.next() < updateOdds ? byWeight(updates()) : []), ...byWeight(oracle.operations)].find(
+    operation: (updateProbability: number): string | undefined =>
+      [...(prng.next() < updateProbability ? byWeight(updates()) : []), ...byWeight(oracle.operations)].find(
         (f) => operations[f]?.recorded === undefined || trial.canBind(args.fresh(f)),
       ),
     /** Tests whether the service responds. Without a specification, only reads are known to be valid at any time. */
     probe: (): OwnCall | undefined =>
       callsOf(oracle.isSpecification ? [] : observers(), 1)[0] ?? callsOf(oracle.operations, 1)[0],
-    near(other: PastCall, updateOdds: number = odds.update): OwnCall | undefined {
+    near(other: PastCall, updateProbability: number = probabilities.update): OwnCall | undefined {
       // Two reads seldom disturb each other.
       const isRead = oracle.isRead(other.f);
-      const isSame = !isRead && prng.next() < odds.sameOperation;
-      const names = isSame ? [other.f] : isRead || prng.next() < updateOdds ? updates() : oracle.operations;
-      const calls = callsOf(names, prng.next() < odds.nearest ? candidatesMax : 1, other);
+      const isSame = !isRead && prng.next() < probabilities.sameOperation;
+      const names = isSame ? [other.f] : isRead || prng.next() < updateProbability ? updates() : oracle.operations;
+      const calls = callsOf(names, prng.next() < probabilities.nearest ? candidatesMax : 1, other);
       return (
         calls.sort((a, b) => nearness(b, other) - nearness(a, other))[0] ?? callsOf(oracle.operations, 1, other)[0]
       );

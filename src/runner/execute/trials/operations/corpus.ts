@@ -33,7 +33,7 @@ interface EntryAim {
 export type Corpus = ReturnType<typeof makeCorpus>;
 
 /** How often a trial is a planned one, and how often any other begins with an entry. */
-const odds = { aim: 0.65, entry: 0.75 } as const;
+const probabilities = { aim: 0.65, entry: 0.75 } as const;
 /** A longer prefix keeps only the calls that concern the same data. */
 const prefixMax = 6;
 /** Of one operation: new connections and retries give it many lists of steps that differ in nothing else. */
@@ -151,8 +151,8 @@ export function makeCorpus(prng: Random) {
     },
     /** How the next trial begins. */
     next(): Partial<EntryAim> {
-      const aim = prng.next() < odds.aim ? aims.sort((a, b) => b.rank - a.rank).pop() : undefined;
-      const hasEntry = updates().length > 0 && prng.next() < odds.entry;
+      const aim = prng.next() < probabilities.aim ? aims.sort((a, b) => b.rank - a.rank).pop() : undefined;
+      const hasEntry = updates().length > 0 && prng.next() < probabilities.entry;
       return aim ?? (hasEntry ? { entry: prng.pick(entriesOf(prng.pick(updates()))) } : {});
     },
   };

@@ -27,7 +27,7 @@ export interface Opening {
   second?: OwnCall | undefined;
 }
 
-const odds = { entryCall: 0.5, secondUser: 0.2 } as const;
+const probabilities = { entryCall: 0.5, secondUser: 0.2 } as const;
 /** How deep the calls whose results a call needs may be nested. */
 const depthMax = 6;
 const surveyRounds = 6;
@@ -141,8 +141,8 @@ export function setUp(parts: SetUpParts) {
       else if (step !== undefined) {
         const rival = rivalOperation === undefined ? second : choose.onDataOf(target, rivalOperation);
         return { target, second: rival, step, isTogether };
-      } else if (prng.next() < odds.entryCall) {
-        const hasSecond = !isRecorded(target.f) && prng.next() < odds.secondUser;
+      } else if (prng.next() < probabilities.entryCall) {
+        const hasSecond = !isRecorded(target.f) && prng.next() < probabilities.secondUser;
         return {
           target,
           second: hasSecond ? (await replay(entry, thread + plan.nodes.length, 'user2')).target : undefined,

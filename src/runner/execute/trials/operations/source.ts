@@ -15,7 +15,7 @@ import { setUp, type Opening } from './set-up.ts';
 import { trialCalls } from './trial-calls.ts';
 
 /** A trial whose call does not come from the corpus is about an update for certain. */
-const updateOdds = 0.3;
+const updateProbability = 0.3;
 const followUpsMax = 2;
 /** The reads after a trial concern this many of its calls. */
 const observedMax = 3;
@@ -124,7 +124,7 @@ export function operationsSource(
       };
     },
     async prepare(thread) {
-      const f = choose.operation(updateOdds);
+      const f = choose.operation(updateProbability);
       return f === undefined ? null : whatOf(take('target') ?? (await prepare(f, thread)), thread);
     },
     draw(thread, other) {

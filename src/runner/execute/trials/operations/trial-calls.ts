@@ -22,7 +22,7 @@ export interface PastCall extends Required<OwnCall> {
 
 export type TrialCalls = ReturnType<typeof trialCalls>;
 
-const latestResultOdds = 0.85;
+const latestResultProbability = 0.85;
 
 export function trialCalls({ plan, history }: Run, promises: AnyPromises, prng: Random) {
   const invocations = new Map<Operation['process'], Operation>();
@@ -75,7 +75,7 @@ export function trialCalls({ plan, history }: Run, promises: AnyPromises, prng: 
         if (near.has(call.n)) for (const n of referencesOf(call)) near.add(n);
       return withReferences(args, (f, nth) => {
         const calls = resultsOf(f).toSorted((a, b) => Number(near.has(b.n)) - Number(near.has(a.n)) || b.n - a.n);
-        const takesFirst = calls.length === 0 || other !== undefined || prng.next() < latestResultOdds;
+        const takesFirst = calls.length === 0 || other !== undefined || prng.next() < latestResultProbability;
         return (takesFirst ? calls[nth % calls.length] : prng.pick(calls))?.n;
       });
     },

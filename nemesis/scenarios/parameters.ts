@@ -1,9 +1,9 @@
 /** The probabilities and durations of fault scenarios. A list is drawn from uniformly. */
 
-export const odds = {
+export const probabilities = {
   /** A scenario takes an untried site when a program gets there. Below 1, so that scenarios get deep into a long procedure. */
   take: 0.25,
-  /** Odds of taking are multiplied by this where a crash leaves an empty file. */
+  /** The probability of taking is multiplied by this where a crash leaves an empty file. */
   emptyFileFactor: 2.5,
   /** `take` for a node that starts, which passes many more sites. */
   takeAtStart: 0.1,
@@ -30,7 +30,7 @@ export const odds = {
   restartAfterwards: 0.2,
 } as const;
 
-export const failoverOdds = {
+export const failoverParameters = {
   /** A node that returns crashes while it catches up. One that lacks committed updates has most to lose. */
   crashInCatchUp: { lagging: 0.8, diverged: 0.4, current: 0.2 },
   /** The pauses between the restarts of a majority, as multiples of a failover's duration. */
@@ -46,7 +46,7 @@ export const failoverOdds = {
 } as const;
 
 /** Lengths are multiples of a failover's duration. */
-export const interruptionOdds = {
+export const interruptionParameters = {
   /** How often in a row an activity is interrupted. */
   turns: [1, 1, 2, 3, 4],
   sameFault: 0.6,
@@ -70,7 +70,7 @@ export const interruptionOdds = {
   leadsAfterwards: 0.2,
 } as const;
 
-export const electionOdds = {
+export const electionParameters = {
   /** How long the old leader has for its last updates. */
   lastUpdatesMs: [2, 10, 500, 500],
   uncommitted: 0.4,
@@ -80,7 +80,7 @@ export const electionOdds = {
   callsOfWinner: [0, 0, 1, 2, 3, 4, 6],
 } as const;
 
-export const memberChangeOdds = {
+export const memberChangeParameters = {
   /** The change adds a node, which has left before. */
   adds: 0.4,
   leaderLeaves: 0.4,
@@ -88,7 +88,7 @@ export const memberChangeOdds = {
   atLeader: 0.4,
 } as const;
 
-export const catchUpOdds = {
+export const catchUpParameters = {
   /** The node was the leader, and has entries that it must drop. */
   wasLeader: 0.3,
   /** With the smaller numbers, most systems send entries and no snapshot. */
@@ -119,7 +119,7 @@ export const composition = {
 } as const;
 
 /** Times are multiples of a failover's duration, and rates are for that duration. */
-export const stormOdds = {
+export const stormParameters = {
   /** A change of the members is not undone before the check that follows the storm. */
   staysChanged: 0.5,
   lengths: [3, 6, 9],
@@ -149,7 +149,7 @@ export const stormOdds = {
   faultInStall: 0.6,
 } as const;
 
-export const minorityOdds = {
+export const minorityParameters = {
   onlyFollowers: 0.6,
   /** Such followers stall, or else only their responses do, or else they are cut off. */
   stalls: 0.25,
@@ -166,7 +166,7 @@ export const minorityOdds = {
 } as const;
 
 /** Times are multiples of a failover's duration. */
-export const stalledSyncOdds = {
+export const stalledSyncParameters = {
   lengths: [0.15, 0.5, 2, 4],
   /** A sync stalls. Those of votes and snapshots are rare. */
   commonSync: 0.04,
@@ -177,7 +177,7 @@ export const stalledSyncOdds = {
 } as const;
 
 /** A crash between renames is aimed at a follower that catches up. That needs many updates. */
-export const renameOdds = { inCatchUp: 0.1 } as const;
+export const renameProbabilities = { inCatchUp: 0.1 } as const;
 
 /** How often an administrator repeats a command. */
 export const commandRetries = [0, 1, 1, 2] as const;
