@@ -29,18 +29,18 @@ export function neededInStore(operations: readonly ModelOperation[]): (pending: 
   const { seen, tested, leased, hasSeenAll } = looks;
   // Some stores return "" for a missing key.
   const isSeen = (key: string, value: Json): boolean =>
-    seen.has(sight(key, value)) || (value === null && (hasSeenAll || seen.has(sight(key, ''))));
+    seen.has(observation(key, value)) || (value === null && (hasSeenAll || seen.has(observation(key, ''))));
   return (pending) => changesOf(pending, leased).some(([key, value]) => tested.has(key) || isSeen(key, value));
 }
 
-const sight = (key: string, value: Json): string => `${key}\0${canonical(value)}`;
+const observation = (key: string, value: Json): string => `${key}\0${canonical(value)}`;
 
 /** Records what an operation observed. Returns false if that can't be determined. */
 function look({ f, key, input, output, outcome }: ModelOperation, looks: Looks): boolean {
   const request = requestOf(input);
   if (f !== 'request' || request === null) {
     const call = kvCalls.of(f);
-    if (call === 'get' && outcome === 'ok') looks.seen.add(sight(key ?? '', output));
+    if (call === 'get' && outcome === 'ok') looks.seen.add(observation(key ?? '', output));
     return call === 'get' || call === 'put' || call === 'delete';
   }
   for (const [tested] of request.if) looks.tested.add(tested);
@@ -73,7 +73,7 @@ function lookAt(step: Step, result: Json, looks: Looks): boolean {
 function lookAtKey(key: string, result: Json, { seen, tested }: Looks): void {
   const { value, version } = fieldsOf(result);
   if (value === undefined || version !== undefined) tested.add(key);
-  else seen.add(sight(key, value));
+  else seen.add(observation(key, value));
 }
 
 /** The keys that an operation may write, each with the value; null for a delete. */

@@ -1,7 +1,7 @@
 /** Finds values among bytes, in the encodings that servers commonly use. In doubt it finds nothing. */
 
 import type { Json } from './json.ts';
-import type { Sighting } from './sighting.ts';
+import type { ValueObservation } from './value-observation.ts';
 
 interface Span {
   readonly start: number;
@@ -18,14 +18,14 @@ export interface Match extends Span {
 /** A match between its neighbours, as Latin-1. It may have secrets. */
 export type Context = readonly [before: string, match: string, after: string];
 
-/** A sighting of one value, before its excerpt is made. */
-export interface RawSighting extends Omit<Sighting, 'values' | 'excerpt'> {
+/** An observation of one value, before its excerpt is made. */
+export interface RawObservation extends Omit<ValueObservation, 'values' | 'excerpt'> {
   readonly value: SearchedValue;
   readonly context?: Context;
 }
 
-export interface RawSightings {
-  readonly sightings: readonly RawSighting[];
+export interface RawObservations {
+  readonly observations: readonly RawObservation[];
   readonly omitted: number;
 }
 

@@ -1,7 +1,7 @@
-/** `value-path.json`: where the bytes of a failure's values were seen. A missing sighting proves nothing. */
+/** `value-path.json`: where the bytes of a failure's values were seen. A missing observation proves nothing. */
 
 import { fieldsOf, listOf, textOf, type Json } from '../core/json.ts';
-import { sightingActions, type Sighting } from '../core/sighting.ts';
+import { observedActions, type ValueObservation } from '../core/value-observation.ts';
 
 export interface ValuePath {
   readonly version: 1;
@@ -14,16 +14,16 @@ export interface ValuePath {
   readonly skipped: readonly { readonly value: Json; readonly why: string }[];
   readonly encodings: readonly string[];
   /** In the order of time. */
-  readonly sightings: readonly Sighting[];
+  readonly sightings: readonly ValueObservation[];
   /** How many were left out. Of those that repeat between two starts of a node, the first and the last ones stay. */
   readonly omitted: number;
   /** Why there was no search, or only a partial one, as a clause. */
   readonly problem?: string;
 }
 
-function sightingFrom(json: Json): readonly Sighting[] {
+function observationFrom(json: Json): readonly ValueObservation[] {
   const { ns, node, action: name, peer, file, from, values, isLastCopy, encoding, excerpt } = fieldsOf(json);
-  const action = sightingActions.find((known) => known === name);
+  const action = observedActions.find((known) => known === name);
   if (action === undefined) return [];
   return [
     {
@@ -53,7 +53,7 @@ export function valuePathFrom(json: Json): ValuePath {
       .map(fieldsOf)
       .map(({ value = null, why }) => ({ value, why: textOf(why) })),
     encodings: listOf(encodings).map(textOf),
-    sightings: listOf(sightings).flatMap(sightingFrom),
+    sightings: listOf(sightings).flatMap(observationFrom),
     omitted: typeof omitted === 'number' ? omitted : 0,
     ...(typeof problem === 'string' && { problem }),
   };

@@ -61,21 +61,21 @@ function inCell(
   );
   /** The invocation of the last kept effect that had certainly happened by `position`; -1 for none. */
   const replacedBefore = (position: number): number => part.invoked[latest(position)] ?? -1;
-  const sights = new Map<number, Sights>();
-  const anything = sightings();
+  const observations = new Map<number, Observations>();
+  const anything = newObservations();
   for (const place of kept) {
     const invoked = part.invoked[place] as number;
     const returned = part.returned[place] as number;
     if (part.outcome[place] === outcomes.mismatch) anything.add(replacedBefore(invoked), returned);
     for (const value of shows[place] ?? []) {
-      let seen = sights.get(value);
-      if (seen === undefined) sights.set(value, (seen = sightings()));
+      let seen = observations.get(value);
+      if (seen === undefined) observations.set(value, (seen = newObservations()));
       seen.add(replacedBefore(invoked), returned);
     }
   }
   const matters = new Set<number>();
-  const queue = [...sights.keys()];
-  const consider = (place: number, seen: Sights): void => {
+  const queue = [...observations.keys()];
+  const consider = (place: number, seen: Observations): void => {
     if (matters.has(place) || !isRemoved(place)) return;
     const invoked = part.invoked[place] as number;
     const returned = part.returned[place] as number;
@@ -83,15 +83,15 @@ function inCell(
     matters.add(place);
     // It can take effect only if the value that it observed was present, so the producers of that value matter too.
     for (const value of shows[place] ?? []) {
-      let found = sights.get(value);
-      if (found === undefined) sights.set(value, (found = sightings()));
+      let found = observations.get(value);
+      if (found === undefined) observations.set(value, (found = newObservations()));
       found.add(replacedBefore(invoked), returned);
       queue.push(value);
     }
   };
   if (!anything.isEmpty()) for (let place = 0; place < part.count; place++) consider(place, anything);
   for (let value = queue.pop(); value !== undefined; value = queue.pop()) {
-    const seen = sights.get(value);
+    const seen = observations.get(value);
     if (seen !== undefined) for (const place of makers[value] ?? []) consider(place, seen);
   }
   // An operation that produces no value can't help.
@@ -113,7 +113,7 @@ export function latestReturned(part: Part, places: readonly number[]): (position
   return (position) => latest[countBelow(returned, position) - 1] ?? -1;
 }
 
-interface Sights {
+interface Observations {
   /** Adds an observer that completes at `until`. Writes that completed before `replaced` are invisible to it. */
   add(replaced: number, until: number): void;
   /** Whether any observer may have seen a write with this invocation and completion. */
@@ -122,9 +122,9 @@ interface Sights {
 }
 
 /** Beyond this many observers, they are merged into one. That overestimates what was seen, which is safe. */
-const sightsMax = 256;
+const observersMax = 256;
 
-function sightings(): Sights {
+function newObservations(): Observations {
   // Two arrays instead of a map, because they are scanned for every candidate operation.
   let replacedAt: number[] = [];
   let untils: number[] = [];
@@ -137,7 +137,7 @@ function sightings(): Sights {
       }
       replacedAt.push(replaced);
       untils.push(until);
-      if (replacedAt.length <= sightsMax) return;
+      if (replacedAt.length <= observersMax) return;
       replacedAt = [Math.min(...replacedAt)];
       untils = [Math.max(...untils)];
     },

@@ -1,21 +1,22 @@
-/** Condenses the sightings of a value into steps. */
+/** Condenses the observations of a value into steps. */
 
 import type { Json } from '../../../src/core/json.ts';
-import type { Sighting, SightingAction } from '../../../src/core/sighting.ts';
+import type { ValueObservation, ObservedAction } from '../../../src/core/value-observation.ts';
 import { duration, listed, moment, sentence, shortenMiddle } from '../../format/values.ts';
 import type { Candidate, CandidateLink } from '../evidence.ts';
-import { isBetweenNodes, type ByteTrail, type TimedSighting } from './byte-trail.ts';
+import { isBetweenNodes, type ByteTrail, type TimedObservation } from './byte-trail.ts';
 import { present, shown } from './story.ts';
 
 const fileLengthMax = 28;
 /** What a node does this soon after it gets a value is one step. */
 export const togetherNs = 0.1e9;
 
-export const fileOf = ({ file = '' }: Sighting): string => shortenMiddle(file.replace(/^.*\//, ''), fileLengthMax);
-const peerOf = ({ peer = '' }: Sighting): string => (peer === 'clients' ? 'a client' : peer);
+export const fileOf = ({ file = '' }: ValueObservation): string =>
+  shortenMiddle(file.replace(/^.*\//, ''), fileLengthMax);
+const peerOf = ({ peer = '' }: ValueObservation): string => (peer === 'clients' ? 'a client' : peer);
 
 /** `what` names the value. */
-const phrases: Readonly<Record<SightingAction, (what: string, one: Sighting) => string>> = {
+const phrases: Readonly<Record<ObservedAction, (what: string, one: ValueObservation) => string>> = {
   receive: (what, one) => `receives ${what} from ${peerOf(one)}`,
   send: (what, one) => `sends ${what} to ${peerOf(one)}`,
   write: (what, one) => `writes ${what} to ${fileOf(one)}`,
@@ -32,13 +33,13 @@ const phrases: Readonly<Record<SightingAction, (what: string, one: Sighting) => 
   logged: (what) => `logs ${what}`,
 };
 
-export const describeSighting = (one: Sighting, what: string): string => phrases[one.action](what, one);
+export const describeObservation = (one: ValueObservation, what: string): string => phrases[one.action](what, one);
 
-const detailOf = ({ ns, action, peer, file, excerpt }: TimedSighting): string =>
+const detailOf = ({ ns, action, peer, file, excerpt }: TimedObservation): string =>
   present([moment(ns, 1e3), action, peer ?? file, excerpt]).join('  ');
 
 /** The first word of `clause` is its verb. */
-export const sightingStep = (one: TimedSighting, value: Json, clause: string): Candidate => ({
+export const observationStep = (one: TimedObservation, value: Json, clause: string): Candidate => ({
   kind: 'step',
   ns: one.ns,
   node: one.node,
@@ -49,7 +50,7 @@ export const sightingStep = (one: TimedSighting, value: Json, clause: string): C
 
 export interface Arrival {
   readonly step: Candidate;
-  readonly sightings: readonly TimedSighting[];
+  readonly observations: readonly TimedObservation[];
 }
 
 /** What a node did when it first got the value, before `untilNs`. The step of the client's call stands for its request. */
@@ -62,7 +63,7 @@ export function arrivalAt(node: string, trail: ByteTrail, untilNs: number): Arri
   const soon = relevant.filter(({ ns }) => ns <= start.ns + togetherNs);
   // A response to the sender may quote the value.
   const sends = soon.filter(({ action, peer }) => action === 'send' && peer !== first?.peer);
-  const firstOf = (action: SightingAction) => soon.find((one) => one.action === action);
+  const firstOf = (action: ObservedAction) => soon.find((one) => one.action === action);
   const write = firstOf('write');
   const sync = write && own.find(({ action }) => action === 'sync');
   const copy = soon.find(({ action, file }) => action === 'write' && file !== write?.file);
@@ -72,11 +73,11 @@ export function arrivalAt(node: string, trail: ByteTrail, untilNs: number): Arri
     const what = i === 0 ? shown(trail.value) : 'it';
     if (one === sends[0]) return `sends ${what} to ${listed([...new Set(sends.map(peerOf))].sort())}`;
     const object = copy !== undefined && one.action === 'sync' ? fileOf(one) : what;
-    return `${describeSighting(one, object)}${soon.includes(one) ? '' : ` ${duration(one.ns - start.ns)} later`}`;
+    return `${describeObservation(one, object)}${soon.includes(one) ? '' : ` ${duration(one.ns - start.ns)} later`}`;
   });
   if (parts[0] === undefined) return undefined;
-  const step = sightingStep(parts[0], trail.value, clauses.join(', '));
-  return { step: { ...step, details: parts.map(detailOf) }, sightings: [...parts, ...sends] };
+  const step = observationStep(parts[0], trail.value, clauses.join(', '));
+  return { step: { ...step, details: parts.map(detailOf) }, observations: [...parts, ...sends] };
 }
 
 /** The messages between the arrivals of one value. Only that to `reader` is drawn if it did not arrive. */
@@ -85,11 +86,11 @@ export function linksBetween(
   trail: ByteTrail,
   reader: string | null,
 ): readonly CandidateLink[] {
-  return arrivals.flatMap(({ step: from, sightings }) => {
-    const peers = new Set(sightings.filter((one) => one.action === 'send' && isBetweenNodes(one)).map(peerOf));
+  return arrivals.flatMap(({ step: from, observations }) => {
+    const peers = new Set(observations.filter((one) => one.action === 'send' && isBetweenNodes(one)).map(peerOf));
     return [...peers].flatMap((peer): readonly CandidateLink[] => {
       const receipt = arrivals.find(
-        ({ sightings: [one] }) => one?.node === peer && one.peer === from.node && one.action === 'receive',
+        ({ observations: [one] }) => one?.node === peer && one.peer === from.node && one.action === 'receive',
       );
       const to = receipt?.step ?? (peer === reader && trail.at(peer).length === 0 ? { lostAt: peer } : undefined);
       return to === undefined ? [] : [{ from, to, label: shown(trail.value) }];

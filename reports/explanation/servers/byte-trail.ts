@@ -1,31 +1,32 @@
-/** Queries on the sightings of a replay. */
+/** Queries on the observations of a replay. */
 
 import { equal, type Json } from '../../../src/core/json.ts';
-import type { Sighting, SightingAction } from '../../../src/core/sighting.ts';
+import type { ValueObservation, ObservedAction } from '../../../src/core/value-observation.ts';
 
-export type TimedSighting = Sighting & { readonly ns: number };
+export type TimedObservation = ValueObservation & { readonly ns: number };
 
-export const carries = ({ values }: Sighting, value: Json): boolean => values.some((one) => equal(one, value));
-export const isBetweenNodes = ({ peer }: Sighting): boolean => peer !== undefined && peer !== 'clients';
+export const carries = ({ values }: ValueObservation, value: Json): boolean => values.some((one) => equal(one, value));
+export const isBetweenNodes = ({ peer }: ValueObservation): boolean => peer !== undefined && peer !== 'clients';
 
 /** Where one value was seen, in the order of time. */
 export class ByteTrail {
   readonly value: Json;
-  readonly all: readonly TimedSighting[];
+  readonly all: readonly TimedObservation[];
 
-  constructor(sightings: readonly Sighting[], value: Json, fromNs: number, toNs: number) {
+  constructor(observations: readonly ValueObservation[], value: Json, fromNs: number, toNs: number) {
     this.value = value;
-    this.all = sightings.filter(
-      (one): one is TimedSighting => one.ns !== undefined && one.ns >= fromNs && one.ns <= toNs && carries(one, value),
+    this.all = observations.filter(
+      (one): one is TimedObservation =>
+        one.ns !== undefined && one.ns >= fromNs && one.ns <= toNs && carries(one, value),
     );
   }
 
   /** At any node, if none is given. */
-  of(action: SightingAction, node?: string | null): readonly TimedSighting[] {
+  of(action: ObservedAction, node?: string | null): readonly TimedObservation[] {
     return this.all.filter((one) => one.action === action && (node === undefined || one.node === node));
   }
 
-  at(node: string | null): readonly TimedSighting[] {
+  at(node: string | null): readonly TimedObservation[] {
     return this.all.filter((one) => one.node === node);
   }
 
@@ -35,7 +36,7 @@ export class ByteTrail {
   }
 
   /** The removal of the node's last copy, unless the node has shown since that it has another. */
-  lossAt(node: string): TimedSighting | undefined {
+  lossAt(node: string): TimedObservation | undefined {
     const last = this.at(node).findLast(({ action, isLastCopy }) => isLastCopy ?? action !== 'send');
     return last?.isLastCopy === true ? last : undefined;
   }

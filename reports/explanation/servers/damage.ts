@@ -1,13 +1,13 @@
 /**
- * Finds the step at which a value went wrong, in the sightings of a replay. Bytes may be compressed or encrypted, so a
- * missing sighting counts only where the same kind of sighting exists for another value.
+ * Finds the step at which a value went wrong, in the observations of a replay. Bytes may be compressed or encrypted, so
+ * a missing observation counts only where the same kind of observation exists for another value.
  */
 
 import { isAcknowledged, occurrences, precedes, type KeyAnomaly } from '../../../src/store/damaged-values.ts';
 import type { Call } from '../../run/operations.ts';
 import type { Candidate, CandidateLink, ClusterStep } from '../evidence.ts';
-import { describeSighting, fileOf, sightingStep, togetherNs } from './byte-steps.ts';
-import { carries, isBetweenNodes, type ByteTrail, type TimedSighting } from './byte-trail.ts';
+import { describeObservation, fileOf, observationStep, togetherNs } from './byte-steps.ts';
+import { carries, isBetweenNodes, type ByteTrail, type TimedObservation } from './byte-trail.ts';
 import type { Observations } from './observations.ts';
 import { exitsOf, failoversIn, nodeOf, present, shown, startOf, type Period } from './story.ts';
 import type { Wording } from './update-steps.ts';
@@ -64,21 +64,21 @@ export function lossSteps({ trail, source }: ByteEvidence): readonly Candidate[]
       const wasSynced = trail.of('sync', loss.node).some(({ file }) => file === loss.file);
       const why =
         loss.action !== 'lost' ? '; no other file is seen to have it' : wasSynced ? '' : ': it was not synced';
-      return sightingStep(loss, trail.value, describeSighting(loss, shown(trail.value)) + why);
+      return observationStep(loss, trail.value, describeObservation(loss, shown(trail.value)) + why);
     });
 }
 
 /** A dequeue of unknown outcome may have taken this element, and then the lost one is another. */
 function takenUnseen({ anomaly: { update, result }, trail }: ByteEvidence): Diagnosis | undefined {
-  const isDelivery = (one: TimedSighting): boolean => !isBetweenNodes(one) || trail.writers.length === 1;
+  const isDelivery = (one: TimedObservation): boolean => !isBetweenNodes(one) || trail.writers.length === 1;
   const sent = trail.of('send').findLast((one) => one.ns > endOf(update.call) && isDelivery(one));
   if (result?.kind !== 'take' || sent === undefined) return undefined;
   return {
     steps: [
-      sightingStep(
+      observationStep(
         sent,
         trail.value,
-        `${describeSighting(sent, shown(trail.value))}, but no completed request returns it`,
+        `${describeObservation(sent, shown(trail.value))}, but no completed request returns it`,
       ),
     ],
   };
@@ -99,8 +99,8 @@ function overtaken({ trail, control, next, source, anomaly: { update }, observat
       // A response to the sender may quote the value.
       const [receipt] = later.at(source);
       if (receipt?.action !== 'receive' || receipt.peer !== sent.node) continue;
-      const clause = `${describeSighting(sent, shown(later.value))}, but is not seen to send it ${shown(trail.value)}, which came first`;
-      return { steps: [sightingStep(sent, later.value, clause)], sentNs: sent.ns };
+      const clause = `${describeObservation(sent, shown(later.value))}, but is not seen to send it ${shown(trail.value)}, which came first`;
+      return { steps: [observationStep(sent, later.value, clause)], sentNs: sent.ns };
     }
   return {};
 }
@@ -155,7 +155,8 @@ function neverWritten(evidence: ByteEvidence): Diagnosis | undefined {
   const ofUpdate = `, but writes it to no file, although it writes another update's ${shown(control.value)}`;
   if (nodeOf(anomaly.update.call) === source) return { ofUpdate, damage: anomaly.update.call, lossNs: exit.ns };
   const [arrival] = trail.at(source);
-  const step = arrival && sightingStep(arrival, trail.value, describeSighting(arrival, shown(trail.value)) + ofUpdate);
+  const step =
+    arrival && observationStep(arrival, trail.value, describeObservation(arrival, shown(trail.value)) + ofUpdate);
   return step && { steps: [step], isLatent: true, damage: control.writers.length === 1 ? step : undefined };
 }
 
@@ -170,12 +171,12 @@ function notRecovered(evidence: ByteEvidence): Diagnosis | undefined {
   const [read, otherRead] = [readIn(trail), readIn(control)];
   const what = shown(trail.value);
   const step = read
-    ? sightingStep(read, trail.value, `${describeSighting(read, what)} after the restart, yet answers without it`)
+    ? observationStep(read, trail.value, `${describeObservation(read, what)} after the restart, yet answers without it`)
     : otherRead &&
-      sightingStep(
+      observationStep(
         otherRead,
         control.value,
-        `${describeSighting(otherRead, shown(control.value))} after the restart, but not ${what} from ${fileOf(written)}`,
+        `${describeObservation(otherRead, shown(control.value))} after the restart, but not ${what} from ${fileOf(written)}`,
       );
   if (step === undefined) return undefined;
   // Otherwise a peer may have told it to drop the value, or an earlier restart may have dropped it.
@@ -195,7 +196,7 @@ function replacedByOther({
   if (other === undefined || update.kind !== 'write' || arrival === undefined) return undefined;
   const isOlder = precedes(other, update);
   // A node that catches up gets both values in their order.
-  const isLast = (one: TimedSighting): boolean => {
+  const isLast = (one: TimedObservation): boolean => {
     const same = trail.of(one.action, source).filter(({ file }) => file === one.file);
     return same.length > 0 && same.every(({ ns }) => ns < one.ns);
   };
@@ -205,8 +206,8 @@ function replacedByOther({
     .filter((one) => (one.action === 'write' || isBetweenNodes(one)) && !carries(one, trail.value) && isLast(one));
   const one = late.find(({ action }) => action === 'write') ?? late[0];
   if (one === undefined || (!isOlder && kind === 'diverged')) return undefined;
-  const clause = `${describeSighting(one, `${isOlder ? 'the older ' : ''}${shown(control.value)}`)}, after ${shown(trail.value)}`;
-  const step = sightingStep(one, control.value, clause);
+  const clause = `${describeObservation(one, `${isOlder ? 'the older ' : ''}${shown(control.value)}`)}, after ${shown(trail.value)}`;
+  const step = observationStep(one, control.value, clause);
   return { steps: [step], damage: isOlder && one.action !== 'receive' ? step : undefined };
 }
 
@@ -218,8 +219,8 @@ function lostInRace(evidence: ByteEvidence): Diagnosis | undefined {
   if (concurrent === undefined || concurrent.call !== anomaly.previous?.call) return undefined;
   if (own === undefined || rival === undefined || rival.ns < own.ns || carries(rival, trail.value)) return undefined;
   if (lastGood !== undefined && startOf(lastGood.call) > rival.ns) return undefined;
-  const clause = `${describeSighting(rival, `the concurrent ${shown(control.value)}`)}; no client sees ${shown(trail.value)} after that`;
-  const step = sightingStep(rival, control.value, clause);
+  const clause = `${describeObservation(rival, `the concurrent ${shown(control.value)}`)}; no client sees ${shown(trail.value)} after that`;
+  const step = observationStep(rival, control.value, clause);
   const isCalm = exitsAt(evidence, source).length + failoversIn(events, period).length === 0;
   const isGone = observations.elsewhere.every((one) => occurrences(one, anomaly.update) === 0);
   return isCalm && isGone ? { mayBeRace: true, steps: [step], damage: step } : undefined;
@@ -232,7 +233,7 @@ function removedFromFile(evidence: ByteEvidence): Diagnosis | undefined {
   const steps = lossSteps(evidence);
   if (loss === undefined || loss.action === 'lost') return undefined;
   if (anomaly.update.kind !== 'add' || observations.firstBad?.kind !== 'read') return undefined;
-  const isRecent = ({ ns }: TimedSighting): boolean => ns <= loss.ns && ns >= loss.ns - togetherNs;
+  const isRecent = ({ ns }: TimedObservation): boolean => ns <= loss.ns && ns >= loss.ns - togetherNs;
   // Only a file that has just got the other element shows that its new format hides nothing.
   const isLegible =
     control.lossAt(loss.node) === undefined &&
@@ -247,10 +248,10 @@ function removedFromFile(evidence: ByteEvidence): Diagnosis | undefined {
   const cause =
     receipt &&
     !trail.of('receive', source).some(isRecent) &&
-    sightingStep(
+    observationStep(
       receipt,
       control.value,
-      `${describeSighting(receipt, shown(control.value))}; ${shown(trail.value)} is not seen with it`,
+      `${describeObservation(receipt, shown(control.value))}; ${shown(trail.value)} is not seen with it`,
     );
   return {
     steps: present([steps[0], cause]),
@@ -285,10 +286,10 @@ function keptOther(evidence: ByteEvidence): Diagnosis | undefined {
     own.ns > others.ns ? [own, trail.value, anomaly.other] : [others, control.value, anomaly.update];
   const isBusy = nodeOf(first.call) === source && isAcknowledged(first) && second.ns < endOf(first.call);
   const when = `${isBusy ? 'during its own write of' : 'after'} ${shown(first.value)}`;
-  const step = sightingStep(
+  const step = observationStep(
     second,
     value,
-    `${describeSighting(second, shown(value))} ${when}, and ends up with ${shown(control.value)}`,
+    `${describeObservation(second, shown(value))} ${when}, and ends up with ${shown(control.value)}`,
   );
   // Of two nodes, either may be the wrong one.
   const isOutvoted = observations.elsewhere.filter((one) => one.value === trail.value).length > 1;
@@ -311,12 +312,12 @@ function repeated({ trail, control, source, anomaly }: ByteEvidence): Diagnosis 
   if (again === undefined) return undefined;
   const what = shown(trail.value);
   const isWritten = rewrite !== undefined && rewrite.ns >= again.ns && rewrite.ns <= again.ns + togetherNs;
-  const also = isWritten ? `, and ${describeSighting(rewrite, 'it')} again` : '';
-  const step = sightingStep(again, trail.value, `${describeSighting(again, what)} a second time${also}`);
+  const also = isWritten ? `, and ${describeObservation(rewrite, 'it')} again` : '';
+  const step = observationStep(again, trail.value, `${describeObservation(again, what)} a second time${also}`);
   const sends = trail.of('send', again.peer ?? null).filter(({ peer, ns }) => peer === source && ns <= again.ns);
   const [, retry] = sends;
   if (retry === undefined) return { steps: [step], damage: step };
-  const from = sightingStep(retry, trail.value, `${describeSighting(retry, what)} again`);
+  const from = observationStep(retry, trail.value, `${describeObservation(retry, what)} again`);
   // Of more messages, it is not known which ones arrived.
   const message = sends.length === 2 && { sentNs: retry.ns, links: [{ from, to: step, label: what }] };
   return { steps: [step, from], damage: step, ...message };

@@ -23,8 +23,8 @@ export interface ValueStory extends Diagnosis {
 const arrivalsMax = 3;
 
 /** `n1 (wal) and n2 (db)`; undefined if no kept file has the value. */
-function keptPlaces({ sightings }: ValuePath, value: Json): string | undefined {
-  const stored = sightings.filter((one) => one.action === 'stored' && carries(one, value));
+function keptPlaces({ sightings: observations }: ValuePath, value: Json): string | undefined {
+  const stored = observations.filter((one) => one.action === 'stored' && carries(one, value));
   const places = [...Map.groupBy(stored, ({ node }) => node)].flatMap(([node, [one]]) =>
     one ? `${node} (${fileOf(one)})` : [],
   );
@@ -90,8 +90,8 @@ export function valueStory(path: ValuePath | undefined, history: History): Value
     const reached = isRace ? [source, one.all[0]?.node] : [...nodes, ...one.writers];
     const arrivals = present([...new Set(present(reached))].map((node) => arrivalAt(node, one, shownFrom(node))))
       .slice(0, arrivalsMax)
-      .map(({ step, sightings }) => ({
-        sightings,
+      .map(({ step, observations }) => ({
+        observations,
         step: steps.find(({ ns, node, label }) => ns === step.ns && node === step.node && label === step.label) ?? step,
       }));
     return { steps: arrivals.map(({ step }) => step), links: linksBetween(arrivals, one, source) };

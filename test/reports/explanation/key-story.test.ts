@@ -6,7 +6,7 @@ import { subjectOfRun } from '../../../reports/run/subject.ts';
 import { summarise } from '../../../reports/run/summary.ts';
 import { issueText } from '../../../reports/text/issue-text.ts';
 import type { Json } from '../../../src/core/json.ts';
-import type { Sighting } from '../../../src/core/sighting.ts';
+import type { ValueObservation } from '../../../src/core/value-observation.ts';
 import type { ViolationSubject } from '../../../src/history/violation-subject.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { damagedValues } from '../../../src/store/damaged-values.ts';
@@ -16,7 +16,7 @@ import { sampleRun } from '../sample-run.ts';
 
 /** It takes 10 ms by default. */
 type Call = readonly [ms: number, node: string, f: string, value: Json, tookMs?: number];
-type Seen = readonly [ms: number, node: string, action: Sighting['action'], value: number, where: string];
+type Seen = readonly [ms: number, node: string, action: ValueObservation['action'], value: number, where: string];
 
 interface Case {
   readonly workload: string;
@@ -90,7 +90,7 @@ function explain({
   };
   const { values = [] } =
     damagedValues(finding ?? verdict, history, workloads.find(({ name }) => name === workload) ?? {}) ?? {};
-  const sightings = seen?.map(([ms, node, action, value, where]): Sighting => ({
+  const observations = seen?.map(([ms, node, action, value, where]): ValueObservation => ({
     ns: ms * 1e6,
     node,
     action,
@@ -110,8 +110,17 @@ function explain({
       promise: { model: 'linearizable', words: null, source: null },
     },
     results: { version: 1, valid: false, hash: null, tookMs: {}, checkers: { check: verdict } },
-    ...(sightings && {
-      valuePath: { version: 1, source, key: 'k1', values, skipped: [], encodings: [], omitted: 0, sightings },
+    ...(observations && {
+      valuePath: {
+        version: 1,
+        source,
+        key: 'k1',
+        values,
+        skipped: [],
+        encodings: [],
+        omitted: 0,
+        sightings: observations,
+      },
     }),
   });
   const summary = summarise(subject);

@@ -70,13 +70,13 @@ describe.each(storedRunNames)('the explanation of %s', (name) => {
 
   it('dates each other step by a record of its node, or of the nemesis', () => {
     const faultTimes = history.filter(({ process }) => process === 'nemesis').map(({ time }) => time);
-    const sightings = view.subject.valuePath?.sightings ?? [];
+    const observations = view.subject.valuePath?.sightings ?? [];
     // A program's request is dated by its arrival at the peer.
     const records = [
       ...trace.flatMap(({ time, node, kind, name: peer }) =>
         (kind === 'deliver' ? [node, peer] : [node]).map((one) => ({ ns: time, node: one })),
       ),
-      ...sightings,
+      ...observations,
     ];
     for (const { kind, ns, node, text } of explanation.steps) {
       if (kind === 'fault') expect(faultTimes, text).toContain(ns);

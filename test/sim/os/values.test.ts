@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ValueSearch, type RawSightings } from '../../../src/core/value-search.ts';
+import { ValueSearch, type RawObservations } from '../../../src/core/value-search.ts';
 import type { File } from '../../../src/sim/os/fs/entries.ts';
 import { RegularFile } from '../../../src/sim/os/fs/regular-file.ts';
 import type { SimulatedHost } from '../../../src/sim/os/host.ts';
@@ -9,8 +9,8 @@ import { simulated } from '../linux/simulated.ts';
 import { canSimulate } from '../linux/compile.ts';
 
 const search = new ValueSearch([97_000_123], null);
-const linesOf = ({ sightings }: RawSightings): readonly string[] =>
-  sightings.map(({ action, file, from, isLastCopy }) =>
+const linesOf = ({ observations }: RawObservations): readonly string[] =>
+  observations.map(({ action, file, from, isLastCopy }) =>
     [action, file, from && `from ${from}`, isLastCopy && '(last)'].filter(Boolean).join(' '),
   );
 
@@ -115,7 +115,7 @@ it('of repeated sightings, the first and the last ones stay', () => {
 it.runIf(canSimulate)('following the files of a Linux program keeps its hash', async () => {
   const command = ['/bin/sh', '-c', 'echo 97000123 >a; sync a; echo 97000123 >b'];
   const afterPowerCut = ['/bin/cat', 'a'];
-  let result = (): RawSightings => ({ sightings: [], omitted: 0 });
+  let result = (): RawObservations => ({ observations: [], omitted: 0 });
   const { hash } = await simulated(command, {
     afterPowerCut,
     onStart: ({ machines }) => void (result = followOn(machines, () => '/work-here', search)),

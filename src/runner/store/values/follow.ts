@@ -2,7 +2,7 @@
 
 import { secretsOf } from '../../../definitions/operations/secrets.ts';
 import { messageOf } from '../../../core/errors.ts';
-import { isRecognizable, ValueSearch, type RawSightings } from '../../../core/value-search.ts';
+import { isRecognizable, ValueSearch, type RawObservations } from '../../../core/value-search.ts';
 import type { DamagedValues } from '../../../store/damaged-values.ts';
 import { machinesOf } from '../../../store/plan.ts';
 import type { KeptFiles } from '../../../store/run.ts';
@@ -12,7 +12,7 @@ import { maskerOf } from '../../secrets/project-secrets.ts';
 import type { OpenedRun } from '../open-run.ts';
 import type { Repetition } from '../record-run.ts';
 import { searchKeptFiles } from './kept-files.ts';
-import { storedSightings, withinLimit } from './sightings.ts';
+import { storedObservations, withinLimit } from './observations.ts';
 
 /** A run is not repeated for its values alone if it exceeds both. The wall time alone depends on the machine's load. */
 const simulatedNsMax = 300e9;
@@ -32,9 +32,9 @@ export interface FailedRun extends Pick<OpenedRun, 'plan' | 'subject' | 'directo
   readonly isRepeatedAnyway: boolean;
 }
 
-type Result = RawSightings & Pick<ValuePath, 'problem'>;
+type Result = RawObservations & Pick<ValuePath, 'problem'>;
 
-const nothing = { sightings: [], omitted: 0 };
+const nothing = { observations: [], omitted: 0 };
 
 /** Never rejects: the result says what went wrong. */
 export async function followValues(run: FailedRun, { key, values: all, fromNs }: DamagedValues): Promise<ValuePath> {
@@ -52,7 +52,8 @@ export async function followValues(run: FailedRun, { key, values: all, fromNs }:
     values,
     skipped: all.filter((value) => !isRecognizable(value)).map((value) => ({ value, why })),
     encodings: search.encodings,
-    ...nothing,
+    sightings: [],
+    omitted: 0,
   };
   if (values.length === 0) return { ...path, problem: 'the values are too common to recognize' };
   const limitMs = run.repeat === null ? filesMsMax : slowdownMax * Math.max(runMsMax, run.outcome.tookMs.run);
@@ -60,9 +61,9 @@ export async function followValues(run: FailedRun, { key, values: all, fromNs }:
   const signal = AbortSignal.any([run.signal, timeout].filter((one) => one !== undefined));
   try {
     signal.throwIfAborted();
-    const { sightings, omitted, ...rest } = await find(run, search, signal);
-    const early = new Set(sightings.filter(({ ns = Infinity }) => ns < fromNs).map(({ value }) => value));
-    const trusted = sightings.filter(({ value }) => !early.has(value));
+    const { observations, omitted, ...rest } = await find(run, search, signal);
+    const early = new Set(observations.filter(({ ns = Infinity }) => ns < fromNs).map(({ value }) => value));
+    const trusted = observations.filter(({ value }) => !early.has(value));
     const kept = withinLimit(trusted);
     return {
       ...path,
@@ -72,7 +73,7 @@ export async function followValues(run: FailedRun, { key, values: all, fromNs }:
         ...path.skipped,
         ...Array.from(early, (value) => ({ value, why: 'its bytes occur before it was written' })),
       ],
-      sightings: await storedSightings(kept, await maskerOf({ system, module }), secretsOf(system.promises).hide),
+      sightings: await storedObservations(kept, await maskerOf({ system, module }), secretsOf(system.promises).hide),
       omitted: omitted + trusted.length - kept.length,
     };
   } catch (thrown) {
@@ -92,14 +93,17 @@ async function find(run: FailedRun, search: ValueSearch, signal: AbortSignal): P
   if (outcome.cutoff !== null || (isLong && !run.isRepeatedAnyway))
     return { ...nothing, problem: 'the run is too long to repeat; "explain" makes a shorter one' };
   observer.onEvent({ kind: 'message', level: 'info', text: 'repeating the run to follow the damaged value' });
-  let result = (): RawSightings => nothing;
+  let result = (): RawObservations => nothing;
   const hash = await repeat({
     signal,
     onCluster: (cluster) => void (result = cluster.followValues?.(search) ?? result),
   });
   signal.throwIfAborted();
   if (hash !== outcome.hash) return { ...nothing, problem: 'the replay differed from the run' };
-  const { sightings, omitted } = result();
+  const { observations, omitted } = result();
   const startNs = Math.round(outcome.startMs * 1e6);
-  return { omitted, sightings: sightings.map(({ ns = 0, ...one }) => ({ ns: Math.round(ns) - startNs, ...one })) };
+  return {
+    omitted,
+    observations: observations.map(({ ns = 0, ...one }) => ({ ns: Math.round(ns) - startNs, ...one })),
+  };
 }

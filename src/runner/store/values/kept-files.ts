@@ -2,7 +2,7 @@
 
 import { createReadStream, existsSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-import { StreamSearch, type RawSighting, type ValueSearch } from '../../../core/value-search.ts';
+import { StreamSearch, type RawObservation, type ValueSearch } from '../../../core/value-search.ts';
 import { nodeLogFile } from '../../../store/layout.ts';
 import type { KeptFiles } from '../../../store/run.ts';
 import { filesBelow } from '../../secrets/project-secrets.ts';
@@ -15,15 +15,15 @@ export interface KeptRun {
 
 /** Returns the first match of each value in each file. Rejects when `signal` aborts. */
 export async function searchKeptFiles({ directory, nodes, kept }: KeptRun, search: ValueSearch, signal: AbortSignal) {
-  const sightings: RawSighting[] = [];
+  const observations: RawObservation[] = [];
   const searchFile = async (node: string, action: 'stored' | 'logged', path: string): Promise<void> => {
     const file = relative(directory, path).replaceAll(sep, '/');
     const stream = new StreamSearch(search);
-    const seen = new Set<RawSighting['value']>();
+    const seen = new Set<RawObservation['value']>();
     for await (const piece of createReadStream(path, { signal, highWaterMark: 2 ** 20 }))
       for (const found of stream.next(piece as Buffer).filter(({ value }) => !seen.has(value))) {
         seen.add(found.value);
-        sightings.push({ node, action, file, ...found });
+        observations.push({ node, action, file, ...found });
       }
   };
   const incomplete: string[] = [];
@@ -37,7 +37,7 @@ export async function searchKeptFiles({ directory, nodes, kept }: KeptRun, searc
   }
   // A node without files has no entry.
   if ((kept?.nodes.length ?? 0) === 0)
-    return { sightings, omitted: 0, problem: 'the run has kept no files of its nodes' };
+    return { observations, omitted: 0, problem: 'the run has kept no files of its nodes' };
   const problem = `the run has no complete copy of the data of ${incomplete.join(', ')}`;
-  return { sightings, omitted: 0, ...(incomplete.length > 0 && { problem }) };
+  return { observations, omitted: 0, ...(incomplete.length > 0 && { problem }) };
 }

@@ -1,11 +1,11 @@
 /** Tracks the copies of some values in the files of one disk. It looks up no name, since a lookup may change the run. */
 
-import type { SightingAction } from '../../../core/sighting.ts';
+import type { ObservedAction } from '../../../core/value-observation.ts';
 import {
   firstOfEachValue,
   quoteMatch,
   type Match,
-  type RawSighting,
+  type RawObservation,
   type SearchedValue,
   type ValueSearch,
 } from '../../../core/value-search.ts';
@@ -30,7 +30,7 @@ interface TrackedFile {
 }
 
 /** `doneUs` is the end of a blocking sync. */
-export type OnSighting = (sighting: Omit<RawSighting, 'node' | 'ns'>, doneUs?: number) => void;
+export type OnObservation = (observation: Omit<RawObservation, 'node' | 'ns'>, doneUs?: number) => void;
 
 const contentOf = ({ data, size }: File): Buffer => data.subarray(0, size);
 const isIn = (content: Buffer, { bytes, start, end }: Copy): boolean => bytes.equals(content.subarray(start, end));
@@ -47,12 +47,12 @@ export class FileCopies implements DiskObserver {
   readonly #disk: Disk;
   readonly #directory: string;
   readonly #search: ValueSearch;
-  readonly #report: OnSighting;
+  readonly #report: OnObservation;
   /** The files that have a name and a copy. */
   #files = new Map<File, TrackedFile>();
 
   /** Names are relative to `directory`. */
-  constructor(disk: Disk, directory: string, search: ValueSearch, report: OnSighting) {
+  constructor(disk: Disk, directory: string, search: ValueSearch, report: OnObservation) {
     this.#disk = disk;
     this.#directory = directory;
     this.#search = search;
@@ -119,7 +119,7 @@ export class FileCopies implements DiskObserver {
     }
   }
   /** `undone` has what never happened, since it followed the interrupted sync; the latest first. */
-  lostPower(undone: readonly RawSighting[]): void {
+  lostPower(undone: readonly RawObservation[]): void {
     const before = this.#files;
     for (const { action, file: name, from = '' } of undone)
       for (const [file, tracked] of before)
@@ -192,7 +192,7 @@ export class FileCopies implements DiskObserver {
     return names;
   }
   /** The search doubts some matches, so a value counts as gone only if its bytes are nowhere in the file of that name. */
-  #reportLoss(action: SightingAction, name: string, gone: readonly Copy[], more: { from?: string } = {}): void {
+  #reportLoss(action: ObservedAction, name: string, gone: readonly Copy[], more: { from?: string } = {}): void {
     if (gone.length === 0) return;
     const [file] = [...this.#names()].find((entry) => entry[1] === name) ?? [];
     for (const copy of gone) {

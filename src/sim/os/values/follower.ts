@@ -1,16 +1,21 @@
 /** Follows the bytes of some values through the sockets and files of machines. It never affects a run. */
 
-import { StreamSearch, type RawSighting, type RawSightings, type ValueSearch } from '../../../core/value-search.ts';
+import {
+  StreamSearch,
+  type RawObservation,
+  type RawObservations,
+  type ValueSearch,
+} from '../../../core/value-search.ts';
 import type { SimulatedHost } from '../host.ts';
 import type { Host, HostObserver } from '../world.ts';
-import { FileCopies, type OnSighting } from './file-copies.ts';
+import { FileCopies, type OnObservation } from './file-copies.ts';
 
-/** Of the sightings that repeat between two starts, this many first ones stay, and as many last ones. */
+/** Of the observations that repeat between two starts, this many first ones stay, and as many last ones. */
 const repeatsKept = 3;
 const groupsMax = 2000;
 
 interface Entry {
-  readonly sighting: RawSighting;
+  readonly observation: RawObservation;
   readonly ordinal: number;
   ns: number;
 }
@@ -59,7 +64,7 @@ class ValueFollower implements HostObserver {
       );
     const undone = [...this.#ahead].sort((a, b) => b.ordinal - a.ordinal);
     this.#ahead = new Set();
-    this.#files.lostPower(undone.map(({ sighting }) => sighting));
+    this.#files.lostPower(undone.map(({ observation }) => observation));
   }
   booted(): void {
     this.#starts++;
@@ -68,15 +73,15 @@ class ValueFollower implements HostObserver {
   }
 
   /** In order, with times on the simulation's clock. */
-  result(): RawSightings {
+  result(): RawObservations {
     const entries = this.#entries().sort((a, b) => a.ns - b.ns || a.ordinal - b.ordinal);
-    return { sightings: entries.map(({ ns, sighting }) => ({ ns, ...sighting })), omitted: this.#omitted };
+    return { observations: entries.map(({ ns, observation }) => ({ ns, ...observation })), omitted: this.#omitted };
   }
 
   #entries(): Entry[] {
     return [...this.#groups.values()].flat();
   }
-  readonly #record: OnSighting = (seen, doneUs) => {
+  readonly #record: OnObservation = (seen, doneUs) => {
     const name = JSON.stringify([this.#starts, seen.action, seen.peer, seen.value, seen.isLastCopy]);
     const group = this.#groups.get(name) ?? [];
     if (group.length === 0 && this.#groups.size >= groupsMax) {
@@ -86,22 +91,22 @@ class ValueFollower implements HostObserver {
     this.#groups.set(name, group);
     // A blocking sync is reported after the calls that follow it, which have the time of its end.
     const ns = doneUs === undefined ? 1000 * this.#host.processUs() : 1000 * doneUs - 1;
-    group.push({ sighting: { node: this.#host.name, ...seen }, ordinal: this.#ordinal++, ns });
+    group.push({ observation: { node: this.#host.name, ...seen }, ordinal: this.#ordinal++, ns });
     if (group.length > 2 * repeatsKept) this.#omitted += group.splice(repeatsKept, 1).length;
   };
 }
 
-/** Call it before the hosts start. The returned function gives the sightings of all of them, in order. */
+/** Call it before the hosts start. The returned function gives the observations of all of them, in order. */
 export function followOn(
   hosts: readonly SimulatedHost[],
   directoryOf: (name: string) => string,
   search: ValueSearch,
-): () => RawSightings {
+): () => RawObservations {
   const followers = hosts.map((host) => new ValueFollower(host, directoryOf(host.name), search));
   return () => {
     const results = followers.map((follower) => follower.result());
     return {
-      sightings: results.flatMap(({ sightings }) => sightings).sort((a, b) => (a.ns ?? 0) - (b.ns ?? 0)),
+      observations: results.flatMap(({ observations }) => observations).sort((a, b) => (a.ns ?? 0) - (b.ns ?? 0)),
       omitted: results.reduce((sum, { omitted }) => sum + omitted, 0),
     };
   };

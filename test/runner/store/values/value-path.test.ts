@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Cluster } from '../../../../src/cluster/cluster.ts';
-import type { RawSighting } from '../../../../src/core/value-search.ts';
+import type { RawObservation } from '../../../../src/core/value-search.ts';
 import { silentObserver, type RunEvent } from '../../../../src/runner/execute/run-events.ts';
 import { loadAnySystem } from '../../../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../../../src/runner/resolve/test-options.ts';
@@ -94,14 +94,14 @@ async function follow(changes: Partial<FailedRun>) {
   );
 }
 
-const replayWith = (hash: string, sightings: readonly RawSighting[]) =>
+const replayWith = (hash: string, observations: readonly RawObservation[]) =>
   follow({
     async repeat({ onCluster }) {
-      onCluster?.({ followValues: () => () => ({ sightings, omitted: 0 }) } as unknown as Cluster);
+      onCluster?.({ followValues: () => () => ({ observations, omitted: 0 }) } as unknown as Cluster);
       return hash;
     },
   });
-const sentAt = (ns: number): RawSighting => ({ ns, node: 'n1', action: 'send', peer: 'n2', value });
+const sentAt = (ns: number): RawObservation => ({ ns, node: 'n1', action: 'send', peer: 'n2', value });
 
 it('sightings are discarded if the replay differs, or if one precedes the update', async () => {
   expect(await replayWith('other', [sentAt(200)])).toMatchObject({
@@ -113,11 +113,11 @@ it('sightings are discarded if the replay differs, or if one precedes the update
 
 it('the limit on sightings keeps a late loss', async () => {
   const traffic = Array.from({ length: 1500 }, (_, i) => sentAt(100 + i));
-  const { sightings, omitted } = await replayWith('same', [
+  const { sightings: observations, omitted } = await replayWith('same', [
     ...traffic,
     { ns: 9000, node: 'n1', action: 'lost', value },
   ]);
-  expect([sightings.length, omitted, sightings.at(-1)?.action]).toEqual([1000, 501, 'lost']);
+  expect([observations.length, omitted, observations.at(-1)?.action]).toEqual([1000, 501, 'lost']);
 });
 
 it('kept files and logs are searched, and excerpts have no part of a secret', async () => {

@@ -2,7 +2,7 @@
 
 import type { Json } from './json.ts';
 
-export const sightingActions = [
+export const observedActions = [
   // The node's program got it from `peer`, or passed it to a socket for `peer`. A sent value may never arrive.
   'receive',
   'send',
@@ -27,13 +27,13 @@ export const sightingActions = [
   'logged',
 ] as const;
 
-export type SightingAction = (typeof sightingActions)[number];
+export type ObservedAction = (typeof observedActions)[number];
 
-export interface Sighting {
+export interface ValueObservation {
   /** Since the test started. Absent for kept files and logs. */
   readonly ns?: number;
   readonly node: string;
-  readonly action: SightingAction;
+  readonly action: ObservedAction;
   /** Another machine, or `clients`. */
   readonly peer?: string;
   /** Relative to the node's directory if it is inside. A kept file is relative to the run's directory. */
