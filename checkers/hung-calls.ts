@@ -48,14 +48,14 @@ function verdictOf(
     const met = faults.filter(({ fromNs, overNs }) => fromNs < completion.time && overNs > invocation.time);
     // A machine without power closes no connection, so its peers wait, and the client itself may be one of them.
     if (met.some(({ kind }) => kind === 'power')) continue;
-    const calmNs = completion.time - Math.max(invocation.time, ...met.map(({ overNs }) => overNs));
-    if (calmNs < withinMs * 1e6) continue;
+    const faultFreeNs = completion.time - Math.max(invocation.time, ...met.map(({ overNs }) => overNs));
+    if (faultFreeNs < withinMs * 1e6) continue;
     const since = met.length === 0 ? 'it began, with no fault meanwhile' : 'the last fault had ended';
     findings.set(invocation.f, {
       kind: neverReturns,
       isTimeout: true,
       about: invocation.f,
-      reason: `${describe(invocation)} had not returned ${Math.floor(calmNs / 1e9)} s after ${since}`,
+      reason: `${describe(invocation)} had not returned ${Math.floor(faultFreeNs / 1e9)} s after ${since}`,
       operation: invocation.index,
       others: [],
     });

@@ -26,7 +26,7 @@ const define = (changes = '', shape: Shape = 'equal', workload = 'append') =>
   writeDefinition(folder, { workload, shape }, changes);
 
 /** A test that allows its faults, but has none before the final restart. */
-async function calmRun(system: string, options: Partial<TestOptions> = {}) {
+async function faultFreeRun(system: string, options: Partial<TestOptions> = {}) {
   const brief = { faults: ['kill'], timeLimitS: 5, faultIntervalS: 2, rate: 10 };
   const { plan: drawn, subject } = (await prepareTest({ system, cluster: 'sim', seed: 1, ...brief, ...options })).next(
     0,
@@ -42,7 +42,7 @@ const restarts = ({ history }: Outcome) =>
 const checkOf = ({ checks }: Outcome, name = 'final-restart') => checks.find((check) => check.name === name);
 
 it('a wrong log shows only with the final restart, and that failure replays and shrinks', async () => {
-  const { plan, subject, outcome } = await calmRun(define(), { settings: { bug: 'logs-too-little' } });
+  const { plan, subject, outcome } = await faultFreeRun(define(), { settings: { bug: 'logs-too-little' } });
   expect((await simulate(withoutCheck(plan, 'final-restart'), subject)).failures).toEqual([]);
   const classes = outcome.failures.map(classOf);
   expect(classes).not.toEqual([]);
@@ -60,7 +60,7 @@ it('a wrong log shows only with the final restart, and that failure replays and 
 });
 
 it('the connections that the restart has closed are no outage, however many clients are idle', async () => {
-  const { outcome } = await calmRun(define('sizes: [1], recoversWithinS: 2'), { concurrency: 20, rate: 60 });
+  const { outcome } = await faultFreeRun(define('sizes: [1], recoversWithinS: 2'), { concurrency: 20, rate: 60 });
   const { history, failures } = outcome;
   const calls = history.slice(history.findLastIndex(({ process }) => process === 'nemesis') + 1);
   expect(calls.slice(0, 4).map(({ type }) => type)).toEqual(['invoke', 'fail', 'invoke', 'ok']);
@@ -74,7 +74,7 @@ it.each<readonly [string, string, Shape, readonly string[]]>([
   ['kill:one', '', 'equal', ['kill n1', 'kill n2', 'kill n3']],
   ['kill:gateway', '', 'gateways', ['kill gateway1 gateway2']],
 ])('the restart keeps to the fault %s and the definition {%s}', async (fault, changes, shape, expected) => {
-  const { outcome } = await calmRun(define(changes, shape), { faults: [fault] });
+  const { outcome } = await faultFreeRun(define(changes, shape), { faults: [fault] });
   expect(restarts(outcome)).toEqual(expected);
   expect(outcome.failures).toEqual([]);
   expect(checkOf(outcome)?.status).toBe('passed');
@@ -86,7 +86,7 @@ it.each([
   [() => define("survives: ['pause']"), 'the system does not claim to survive a crash'],
   [() => define('', 'equal', 'echo'), 'the workload has no final reads to repeat'],
 ])('a restart that is impossible is listed as not checked (%#)', async (system, reason) => {
-  const { outcome } = await calmRun(system());
+  const { outcome } = await faultFreeRun(system());
   expect(restarts(outcome)).toEqual([]);
   expect(checkOf(outcome)).toMatchObject({ status: 'not-checked', reason });
 });
@@ -100,7 +100,7 @@ it.each([
     client: ({ nodes }) => base.client(nodes[0]),
     replicaDigest: async (node) => String(await base.replicaDigest(node)).replace(/^\\d+$/, '')`;
   const variant = { workload: 'append', shape: 'independent', field: 'replicaDigest' } as const;
-  const { subject, outcome } = await calmRun(writeDefinition(folder, variant, changes));
+  const { subject, outcome } = await faultFreeRun(writeDefinition(folder, variant, changes));
   expect(restarts(outcome)).toEqual(expected);
   for (const { failures } of [outcome, await simulate(outcome.listed(), subject)])
     expect(failures.map(({ check }) => check)).toEqual(['replicas-agree']);
@@ -110,7 +110,7 @@ it('a node that exits at the final restart fails the run and its list', async ()
   const program = join(folder, 'exits.mjs');
   writeFileSync(program, 'setTimeout(() => process.exit(3), 500);');
   const changes = `run: (node, isRestart) => isRestart ? { command: ['node', ${JSON.stringify(program)}] } : base.run(node)`;
-  const { subject, outcome } = await calmRun(define(changes), { failFast: true });
+  const { subject, outcome } = await faultFreeRun(define(changes), { failFast: true });
   for (const { failures } of [outcome, await simulate(outcome.listed(), subject)])
     expect(failures.map(({ check }) => check)).toContain('crashes');
 });

@@ -221,9 +221,9 @@ function lostInRace(evidence: ByteEvidence): Diagnosis | undefined {
   if (lastGood !== undefined && startOf(lastGood.call) > rival.ns) return undefined;
   const clause = `${describeObservation(rival, `the concurrent ${shown(control.value)}`)}; no client sees ${shown(trail.value)} after that`;
   const step = observationStep(rival, control.value, clause);
-  const isCalm = exitsAt(evidence, source).length + failoversIn(events, period).length === 0;
+  const isFaultFree = exitsAt(evidence, source).length + failoversIn(events, period).length === 0;
   const isGone = observations.elsewhere.every((one) => occurrences(one, anomaly.update) === 0);
-  return isCalm && isGone ? { mayBeRace: true, steps: [step], damage: step } : undefined;
+  return isFaultFree && isGone ? { mayBeRace: true, steps: [step], damage: step } : undefined;
 }
 
 /** The node that answered has itself removed the element from its files, as when it installs a snapshot. */

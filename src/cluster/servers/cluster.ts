@@ -254,7 +254,7 @@ function nodeControls(context: ServerContext, { runId, faultNeeds = [] }: Server
     parts,
     call,
     hasNeeds: needs.length > 0,
-    mayBeReady: (node) => supervisor.isCalm(node) && !members.awaitsJoin(node),
+    mayBeReady: (node) => supervisor.mayEndStartUp(node) && !members.awaitsJoin(node),
     onReady: (node) => supervisor.becameReady(node),
   });
   const members = new Members({ ...context, nodes, starts, answersWithinMs: 1000 * answersWithinS(system) });

@@ -62,7 +62,7 @@ export class Supervisor {
   }
 
   /** Whether the node's start-up may end now. */
-  isCalm(node: NodeId): boolean {
+  mayEndStartUp(node: NodeId): boolean {
     const startUp = this.#starting.get(node);
     if (startUp === undefined) return true;
     const { clock, look } = this.#options.site();

@@ -20,10 +20,10 @@ const leaderAt = (elections: readonly Election[], ms: number) =>
 /** When each episode begins. It lasts until the next one does. A fault without an end counts only at its start. */
 export function episodeStarts({ course }: ListedPlan): readonly number[] {
   const starts: number[] = [];
-  let calmMs = -Infinity;
+  let faultFreeAtMs = -Infinity;
   for (const { atMs, untilMs } of course.faults.toSorted((a, b) => a.atMs - b.atMs)) {
-    if (atMs > calmMs) starts.push(atMs);
-    calmMs = Math.max(calmMs, (untilMs ?? atMs) + recoveryMs);
+    if (atMs > faultFreeAtMs) starts.push(atMs);
+    faultFreeAtMs = Math.max(faultFreeAtMs, (untilMs ?? atMs) + recoveryMs);
   }
   return starts;
 }
@@ -90,10 +90,10 @@ export function untilViolation(plan: ListedPlan, evidence: Evidence): ListedPlan
  */
 export function untilFaultsEnd(plan: ListedPlan): readonly ListedPlan[] {
   const { operations, faults } = plan.course;
-  const calmMs = Math.max(0, ...faults.map(({ atMs, untilMs }) => untilMs ?? atMs)) + afterwardsMs;
-  const restMs = Math.max(0, ...operations.map(({ atMs }) => atMs)) - calmMs;
-  if (plan.progress !== null || restMs < calmMs / 4) return [];
-  return [calmMs, calmMs + restMs / 4].map((ms) => {
+  const faultFreeAtMs = Math.max(0, ...faults.map(({ atMs, untilMs }) => untilMs ?? atMs)) + afterwardsMs;
+  const restMs = Math.max(0, ...operations.map(({ atMs }) => atMs)) - faultFreeAtMs;
+  if (plan.progress !== null || restMs < faultFreeAtMs / 4) return [];
+  return [faultFreeAtMs, faultFreeAtMs + restMs / 4].map((ms) => {
     const cut = until(plan, ms);
     return withCourse(cut, { healMs: [...cut.course.healMs, Math.ceil(ms)] });
   });
@@ -110,10 +110,10 @@ export function untilStall(plan: ListedPlan, evidence: Evidence, untilMs = Infin
   const faults = course.faults.filter(({ atMs }) => atMs <= untilMs || atMs >= fromMs);
   // The others last until the healing, which moves with the phase.
   const changes = faults.flatMap(({ atMs, untilMs }) => [atMs, untilMs ?? atMs]).filter((ms) => ms < fromMs);
-  const calmMs = changes.length === 0 ? fromMs : Math.min(fromMs, Math.floor(Math.max(...changes)) + 1);
-  const operations = [...course.operations.filter(({ atMs }) => atMs < calmMs), ...failingCalls(plan, evidence)];
+  const faultFreeAtMs = changes.length === 0 ? fromMs : Math.min(fromMs, Math.floor(Math.max(...changes)) + 1);
+  const operations = [...course.operations.filter(({ atMs }) => atMs < faultFreeAtMs), ...failingCalls(plan, evidence)];
   const healMs = course.healMs.filter((atMs) => atMs < fromMs + settleMs);
-  return withoutPeriod(withCourse(plan, { operations, faults, healMs }), calmMs, fromMs, []);
+  return withoutPeriod(withCourse(plan, { operations, faults, healMs }), faultFreeAtMs, fromMs, []);
 }
 
 /** One failing call of each kind at each node, all at the start of the phase's second half. */

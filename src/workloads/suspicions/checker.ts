@@ -100,12 +100,12 @@ function overlooked(
 ): readonly Finding[] {
   const kills = faults.filter(({ kind, shape }) => baseName(kind) === 'kill' && !comesBack.includes(shape));
   return kills.flatMap((kill): readonly Finding[] => {
-    const isCalm = (atNs: number): boolean =>
+    const isFaultFree = (atNs: number): boolean =>
       faults.every((other) => other === kill || other.begunNs > atNs || excusesUntilNs(other) < atNs);
     for (const { operation, node, suspected } of reads) {
       const { time, index } = operation.invocation;
       const since = time - detectedNs;
-      if (since < kill.begunNs || (operation.completion?.time ?? Infinity) > kill.toNs || !isCalm(time)) continue;
+      if (since < kill.begunNs || (operation.completion?.time ?? Infinity) > kill.toNs || !isFaultFree(time)) continue;
       const dead = nodesHit(kill).find(
         (other) => other !== node && !suspected.includes(other) && !answered(other, since, time),
       );
@@ -133,8 +133,8 @@ function neverTrusted(reads: readonly Read[], faults: readonly RecordedFault[], 
     const [first, ...others] = own;
     const wrong = first?.suspected.find((other) => others.every(({ suspected }) => suspected.includes(other)));
     if (first === undefined || others.length === 0 || wrong === undefined) return [];
-    const calm = duration(first.operation.invocation.time - lastNs);
-    const reason = `${node} still suspects ${nameOf(wrong)} ${calm} after all faults were over`;
+    const faultFree = duration(first.operation.invocation.time - lastNs);
+    const reason = `${node} still suspects ${nameOf(wrong)} ${faultFree} after all faults were over`;
     return [{ kind: 'never-trusted', reason, operation: first.operation.invocation.index, others: [] }];
   });
 }

@@ -219,18 +219,18 @@ describe('a liveness phase without progress', () => {
 });
 
 it('nothing is owed while a fault lasts through the liveness phase, and a crash or a node that is down excuses an outage', () => {
-  const calmOf = (plan: object, steps: (script: Script) => void) => {
+  const faultFreePeriodOf = (plan: object, steps: (script: Script) => void) => {
     const script = scripted({ plan });
     script.until(1);
     script.nemesis('heal', {});
     steps(script);
-    const calm = script.calm();
-    return calm && [calm.isStrict, calm.tried.join()];
+    const faultFree = script.faultFree();
+    return faultFree && [faultFree.isStrict, faultFree.tried.join()];
   };
   const nothing = () => undefined;
   const lasting = { course: { kind: 'drawn', lasting: [{}] } };
-  expect([calmOf({}, nothing), calmOf(lasting, nothing)]).toEqual([[true, 'n1,n2,n3'], null]);
-  expect(calmOf({ progress: { fromMs: 0, settleMs: 1, quorum: ['n1', 'n2'] } }, nothing)).toBeNull();
-  expect(calmOf(lasting, (script) => script.nemesis('heal', {}))).toEqual([true, 'n1,n2,n3']);
-  expect(calmOf({}, (script) => script.event('n3', 'exit'))).toEqual([false, 'n1,n2']);
+  expect([faultFreePeriodOf({}, nothing), faultFreePeriodOf(lasting, nothing)]).toEqual([[true, 'n1,n2,n3'], null]);
+  expect(faultFreePeriodOf({ progress: { fromMs: 0, settleMs: 1, quorum: ['n1', 'n2'] } }, nothing)).toBeNull();
+  expect(faultFreePeriodOf(lasting, (script) => script.nemesis('heal', {}))).toEqual([true, 'n1,n2,n3']);
+  expect(faultFreePeriodOf({}, (script) => script.event('n3', 'exit'))).toEqual([false, 'n1,n2']);
 });

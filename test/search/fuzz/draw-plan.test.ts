@@ -109,9 +109,9 @@ describe('plans drawn for many seeds', () => {
   });
 
   it('have the only kind of fault that was named, except for a few calm runs', () => {
-    const calm = seeds.filter((seed) => kindsOf(planOf('raft', null, seed, { faults: ['partition'] })).size === 0);
-    expect(calm.length).toBeGreaterThan(0);
-    expect(calm.length).toBeLessThan(0.08 * seeds.length);
+    const faultFree = seeds.filter((seed) => kindsOf(planOf('raft', null, seed, { faults: ['partition'] })).size === 0);
+    expect(faultFree.length).toBeGreaterThan(0);
+    expect(faultFree.length).toBeLessThan(0.08 * seeds.length);
   });
 
   it('bind a client to every node if nodes are compared, and otherwise not always', () => {

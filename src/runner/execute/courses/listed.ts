@@ -54,10 +54,10 @@ export function listedGenerator(run: Run, course: ListedCourse): Generator {
     );
   }
   // The recovery time of a long random run.
-  const calmS = Math.max(recoveryMs(Infinity), run.timeouts.declaredRecoveryMs) / 1000;
+  const faultFreeS = Math.max(recoveryMs(Infinity), run.timeouts.declaredRecoveryMs) / 1000;
   return phases(
     clients(any(operations, until(Math.max(endMs, lastFaultMs)))),
-    onNemesis(phases(lift([heal]), sleep(calmS))),
+    onNemesis(phases(lift([heal]), sleep(faultFreeS))),
     finalReads(run, optionsOf(run, {})),
   );
 }

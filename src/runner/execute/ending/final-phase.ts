@@ -62,13 +62,13 @@ function comparesByRead({ subject: { workload }, demands, cluster }: Run): boole
 function withoutStandbys(run: Run, reads: Generator, keys: readonly string[]): Generator {
   const [key] = keys;
   const { plan, subject, demands, watchers, supports } = run;
-  const { standbys, calm } = watchers.service;
+  const { standbys, faultFree } = watchers.service;
   // A workload's own final phase may need the client of each node.
   const mayChoose = choosesCalls(run) && supports.runPrograms && !demands.isConvergence;
   const isPlain = subject.system.promises === undefined && subject.workload.background === undefined;
   const read = mayChoose && isPlain && key !== undefined ? readOf(run, key) : null;
   if (read === null) return reads;
-  const serving = () => standbys.nodesServing(operationOf(read), calm()?.sinceMs ?? Infinity);
+  const serving = () => standbys.nodesServing(operationOf(read), faultFree()?.sinceMs ?? Infinity);
   const atServing = (): Generator => {
     const nodes = serving();
     if (nodes === null) return reads;

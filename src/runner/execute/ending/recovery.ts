@@ -138,8 +138,11 @@ export async function untilAllServed(run: Run, caller: Caller): Promise<void> {
 
 /** With these options, failed reads are retried until their outage can be judged. */
 export function untilDecided({ watchers: { service }, time }: Run, options: WorkloadOptions): WorkloadOptions {
-  const calm = service.calm();
-  if (calm?.isStrict !== true || !calm.isDue || service.hasStalled()) return options;
+  const faultFree = service.faultFree();
+  if (faultFree?.isStrict !== true || !faultFree.isDue || service.hasStalled()) return options;
   // The last retry has to begin after the limit.
-  return { ...options, recoversWithinS: (Math.max(0, calm.fromMs - time.nowMs()) + calm.limitMs) / 1000 + 10 };
+  return {
+    ...options,
+    recoversWithinS: (Math.max(0, faultFree.fromMs - time.nowMs()) + faultFree.limitMs) / 1000 + 10,
+  };
 }

@@ -64,8 +64,8 @@ const isAt = ({ scope }: Row, node: NodeId): boolean => (scope.node ?? node) ===
 
 /** Asks again the nodes that serve only some of their calls, and warns if they go on like that. */
 export async function sampleUnreliableNodes(run: Run, caller: Caller): Promise<void> {
-  const { reliability, calm } = run.watchers.service;
-  if (!choosesCalls(run) || calm()?.isStrict !== true) return;
+  const { reliability, faultFree } = run.watchers.service;
+  if (!choosesCalls(run) || faultFree()?.isStrict !== true) return;
   for (const { node, operation } of reliability.suspects(sample.afterFailures)) {
     const errors: string[] = [];
     const call = (drawn: What): boolean => operationOf(drawn) === operation;
@@ -86,8 +86,8 @@ interface KeyAtNode {
 
 /** The servers that have taken an update since the faults. None if an update can't be sent to a given key, or nothing is owed. */
 export function updatingNodes(run: Run): readonly NodeId[] {
-  const { table, calm } = run.watchers.service;
-  const period = calm();
+  const { table, faultFree } = run.watchers.service;
+  const period = faultFree();
   if (!choosesCalls(run) || movableUpdates(run).length === 0 || period?.isStrict !== true || !period.isDue) return [];
   return serversOf(run).filter((node) => table.updatesByNode.get(node)?.hasServedSince(period.sinceMs));
 }

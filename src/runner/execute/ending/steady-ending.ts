@@ -34,7 +34,7 @@ export function inBackground({ abort }: Run, work: () => Promise<void>): () => b
 
 export function steadyEnding(run: Run, course: DrawnCourse, caller: SteadyCaller) {
   const { kind, cutoff, history, time, timeouts } = run;
-  const period = kind.name === 'test' ? calmPeriod(run, kind) : livenessPhase(run, course);
+  const period = kind.name === 'test' ? periodAfterFaults(run, kind) : livenessPhase(run, course);
   const isOver = asksAtEnd(run) ? askingEnd(run, caller, period) : passiveEnd(run, period);
   // A call that hangs now and then shows only among many.
   const maySlowDown = asksAtEnd(run) && run.subject.system.everyCallReturns !== true;
@@ -98,20 +98,20 @@ function passiveEnd(run: Run, period: Period): () => boolean {
 }
 
 /** Clients run for the whole time limit. Faults that end late don't shorten their time without any. */
-function calmPeriod(run: Run, { timeLimitS, healAtMs }: TestKind): Period {
+function periodAfterFaults(run: Run, { timeLimitS, healAtMs }: TestKind): Period {
   const { cutoff, time, subject } = run;
-  const calmMs = recoveryMs(timeLimitS);
+  const faultFreeMs = recoveryMs(timeLimitS);
   const checksReturns = subject.system.everyCallReturns === true;
   const endMs = (): number => {
-    const plannedMs = Math.min(timeLimitS * 1000, cutoff.atMs + calmMs);
+    const plannedMs = Math.min(timeLimitS * 1000, cutoff.atMs + faultFreeMs);
     // Servers may need seconds to restart, while a protocol's nodes are back at once.
     const healedMs = run.supports.runPrograms ? healedAtMs(run) : run.faults.healMs[0];
-    return Math.max(plannedMs, (healedMs ?? Infinity) + calmMs);
+    return Math.max(plannedMs, (healedMs ?? Infinity) + faultFreeMs);
   };
   return {
     healAtMs,
     isOver: () => time.nowMs() >= endMs(),
-    hasEnoughCalls: checksReturns ? callsAfterHealing(run, calmMs) : () => true,
+    hasEnoughCalls: checksReturns ? callsAfterHealing(run, faultFreeMs) : () => true,
   };
 }
 

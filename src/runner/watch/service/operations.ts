@@ -6,7 +6,7 @@ import { notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import { overrunMs } from '../../../../nemesis/scenarios/waits.ts';
 import { count, duration } from '../../../history/format.ts';
 import type { Operation } from '../../../history/operation.ts';
-import type { Calm } from './calm.ts';
+import type { FaultFreePeriod } from './fault-free.ts';
 import { outageStart } from './outage-start.ts';
 import type { SlowRecoveries } from './slow-recoveries.ts';
 import type { Obligation, StandbyWatch } from './standbys.ts';
@@ -35,7 +35,7 @@ interface OperationsOptions {
   readonly standbys: StandbyWatch;
   readonly slow: SlowRecoveries;
   /** Null while nothing is owed. */
-  readonly calm: () => Calm | null;
+  readonly faultFree: () => FaultFreePeriod | null;
   readonly isExcused: (completion: Operation) => boolean;
 }
 
@@ -82,7 +82,7 @@ export class OperationsWatch {
       if (!hasEnded(row, served)) continue;
       this.#slow.delete(row);
       const what = `Without a fault, ${subjectOf(row).replace(' is ', ' was ').replace("can't", "couldn't")}`;
-      const defaultMs = this.#options.calm()?.expectedMs ?? 0;
+      const defaultMs = this.#options.faultFree()?.expectedMs ?? 0;
       this.#options.slow.add({ field: 'recoversWithinS', what, tookMs: nowMs - sinceMs, defaultMs });
     }
   }
@@ -93,23 +93,23 @@ export class OperationsWatch {
   }
 
   check(): void {
-    const calm = this.violation === undefined && this.#failing.size > 0 ? this.#options.calm() : null;
-    if (calm?.isDue === true) {
+    const faultFree = this.violation === undefined && this.#failing.size > 0 ? this.#options.faultFree() : null;
+    if (faultFree?.isDue === true) {
       const keys = [...this.#failing].filter((row) => this.#table.keys.get(row.scope.key ?? '') === row);
-      for (const row of this.#rows(calm, keys))
-        if (this.#failing.has(row) && !this.#isTolerated(row)) this.#checkRow(row, calm);
+      for (const row of this.#rows(faultFree, keys))
+        if (this.#failing.has(row) && !this.#isTolerated(row)) this.#checkRow(row, faultFree);
     }
     this.#failing.clear();
   }
 
   /** Follows the rows that are failing now. Clients have to go on until `isDecided`: those were served, or have had their time. */
   watchSuspects(nowMs: () => number, options: SuspectOptions = {}) {
-    const calm = this.#options.calm();
-    if (calm?.isDue !== true)
+    const faultFree = this.#options.faultFree();
+    if (faultFree?.isDue !== true)
       return { open: (): readonly Row[] => [], skip: (): void => undefined, isDecided: () => true };
-    let suspects = this.#rows(calm, [])
+    let suspects = this.#rows(faultFree, [])
       .filter(({ scope }) => options.operations?.includes(scope.operation ?? '') !== false)
-      .filter((row) => this.#isSuspect(row, calm, nowMs(), options))
+      .filter((row) => this.#isSuspect(row, faultFree, nowMs(), options))
       .map((row) => ({ row, served: row.served }));
     const beganMs = nowMs();
     let decidedByMs = Infinity;
@@ -123,10 +123,10 @@ export class OperationsWatch {
       // A node that becomes ready moves the start of the limit.
       const fromMs = Math.max(
         beganMs,
-        Math.min(calm.fromMs + calm.limitMs, this.#options.calm()?.fromMs ?? calm.fromMs),
+        Math.min(faultFree.fromMs + faultFree.limitMs, this.#options.faultFree()?.fromMs ?? faultFree.fromMs),
       );
-      if (first && !stopped && nowMs() < Math.min(decidedByMs, fromMs + 2 * calm.limitMs)) return false;
-      if (options.isFinal !== true || !this.#table.all.hasServedSince(calm.sinceMs)) return true;
+      if (first && !stopped && nowMs() < Math.min(decidedByMs, fromMs + 2 * faultFree.limitMs)) return false;
+      if (options.isFinal !== true || !this.#table.all.hasServedSince(faultFree.sinceMs)) return true;
       if (stopped) this.#final ??= { valid: 'unknown', reason: this.#tolerated.get(stopped)?.reason ?? '', advice };
       else if (first)
         this.#final ??= notChecked(`${subjectOf(first)}, but there were too few calls to tell for how long`);
@@ -140,21 +140,28 @@ export class OperationsWatch {
     return { open, skip, isDecided };
   }
 
-  #isSuspect(row: Row, calm: Calm, nowMs: number, { failingMs = 0, isAsking = false }: SuspectOptions): boolean {
-    const hangs = ({ atMs, completion }: Attempt): boolean => calm.isStrict && !completion && nowMs - atMs >= 2000;
+  #isSuspect(
+    row: Row,
+    faultFree: FaultFreePeriod,
+    nowMs: number,
+    { failingMs = 0, isAsking = false }: SuspectOptions,
+  ): boolean {
+    const hangs = ({ atMs, completion }: Attempt): boolean => faultFree.isStrict && !completion && nowMs - atMs >= 2000;
     // A response since the faults leaves only the later failures suspect.
-    const fromMs = row.attempts.some(({ isServed, atMs }) => isServed && atMs >= calm.sinceMs) ? calm.sinceMs : 0;
+    const fromMs = row.attempts.some(({ isServed, atMs }) => isServed && atMs >= faultFree.sinceMs)
+      ? faultFree.sinceMs
+      : 0;
     const failures = row.attempts.filter((one) => one.atMs >= fromMs && (this.#hasFailed(one) || hangs(one)));
     const { node, acceptsRefusals, partition } = row.scope;
-    const hasServed = row.hasServedSince(calm.sinceMs);
+    const hasServed = row.hasServedSince(faultFree.sinceMs);
     const isProbed = isAsking && acceptsRefusals === true && partition === undefined && row.served > 0;
     const isEnough = failures.length >= (hasServed && !isProbed ? failuresToSuspect : 1) || failures.some(hangs);
     const isUntried = isProbed && !hasServed && failingMs === 0;
     const sinceMs = failures[0]?.atMs ?? 0;
     if (!isUntried && (!isEnough || nowMs - sinceMs < failingMs)) return false;
-    if (node === undefined) return this.#table.all.hasServedSince(calm.isStrict ? 0 : calm.sinceMs);
-    if (isProbed && isOwed(this.#standbys.owes(row, calm.sinceMs))) return true;
-    const owes = isEnough && this.#owes(row, calm, Math.max(sinceMs, calm.sinceMs));
+    if (node === undefined) return this.#table.all.hasServedSince(faultFree.isStrict ? 0 : faultFree.sinceMs);
+    if (isProbed && isOwed(this.#standbys.owes(row, faultFree.sinceMs))) return true;
+    const owes = isEnough && this.#owes(row, faultFree, Math.max(sinceMs, faultFree.sinceMs));
     // No wait can show more of a node that has never served, and need not.
     if (isAsking && owes === 'possibly' && row.served === 0 && failures.length >= failuresToReport.other) {
       this.#tolerate(row, { attempts: failures, lengthMs: nowMs - sinceMs, late: 0 }, 'since the start');
@@ -178,7 +185,7 @@ export class OperationsWatch {
   }
 
   /** The most informative first. */
-  #rows({ isStrict, tried }: Calm, keys: readonly Row[]): readonly Row[] {
+  #rows({ isStrict, tried }: FaultFreePeriod, keys: readonly Row[]): readonly Row[] {
     const { all, nodes, operations } = this.#table;
     const anywhere = [...operations.values()].filter(({ scope }) => scope.node === undefined);
     const atNodes = [...nodes.values(), ...operations.values()].filter(({ scope }) => tried.includes(scope.node ?? ''));
@@ -188,7 +195,7 @@ export class OperationsWatch {
   }
 
   /** Whether the row is owed service, if it has failed since `sinceMs`. Of rows that fail together, only the widest is. */
-  #owes(row: Row, calm: Calm, sinceMs: number): Obligation | true {
+  #owes(row: Row, faultFree: FaultFreePeriod, sinceMs: number): Obligation | true {
     const { all, nodes, operations } = this.#table;
     const { node, operation, key } = row.scope;
     const isRetry = (one: Attempt) =>
@@ -197,7 +204,7 @@ export class OperationsWatch {
     const isRetrying = (): boolean => all.attempts.length > 0 && all.attempts.slice(-20).every(isRetry);
     if (key !== undefined) return isRetrying() || row.attempts[0]?.rows[0]?.hasServedSince(sinceMs) === true;
     if (row === all) return all.served > 0 && !isRetrying();
-    if (node === undefined) return all.hasServedSince(calm.isStrict ? sinceMs : calm.sinceMs);
+    if (node === undefined) return all.hasServedSince(faultFree.isStrict ? sinceMs : faultFree.sinceMs);
     const wider = operation === undefined ? [all] : [nodes.get(node), operations.get(operation)];
     return wider.every((one) => one?.hasServedSince(sinceMs)) && this.#standbys.owes(row, sinceMs);
   }
@@ -215,21 +222,24 @@ export class OperationsWatch {
   }
 
   /** Null unless the row is owed service, and enough of its calls have failed for longer than the limit. */
-  #longOutage(row: Row, calm: Calm) {
+  #longOutage(row: Row, faultFree: FaultFreePeriod) {
     const { node, operation, key } = row.scope;
     const counts = (one: Attempt): boolean => this.#hasFailed(one);
     const atMs = row.attempts.findLast(counts)?.atMs ?? 0;
-    if (atMs - Math.max(calm.fromMs, row.servedAtMs) < calm.limitMs) return null;
-    const owes = this.#owes(row, calm, atMs - calm.limitMs / 2);
+    if (atMs - Math.max(faultFree.fromMs, row.servedAtMs) < faultFree.limitMs) return null;
+    const owes = this.#owes(row, faultFree, atMs - faultFree.limitMs / 2);
     if (owes === false) return null;
     // Nobody may have asked for a key, or a rare operation, since the faults.
-    const sinceMs = Math.max(calm.sinceMs, row.attempts.findLast(({ isServed }) => isServed && !operation)?.atMs ?? 0);
+    const sinceMs = Math.max(
+      faultFree.sinceMs,
+      row.attempts.findLast(({ isServed }) => isServed && !operation)?.atMs ?? 0,
+    );
     const fromMs = row.attempts.find((one) => one.atMs >= sinceMs)?.atMs ?? atMs;
     const outage = row.outage(
-      { ...calm, fromMs: Math.max(fromMs, calm.fromMs), counts, ...(node && { tried: [] }) },
+      { ...faultFree, fromMs: Math.max(fromMs, faultFree.fromMs), counts, ...(node && { tried: [] }) },
       atMs,
     );
-    const isLateAndNew = (one: Attempt): boolean => one.mayBeAhead !== true && one.atMs >= atMs - calm.limitMs / 2;
+    const isLateAndNew = (one: Attempt): boolean => one.mayBeAhead !== true && one.atMs >= atMs - faultFree.limitMs / 2;
     const isProven =
       outage.late >= (key === undefined ? 1 : 2) &&
       outage.attempts.length >= failuresToReport[operation ? 'operation' : 'other'] &&
@@ -238,16 +248,20 @@ export class OperationsWatch {
     return isProven ? { outage, owes, atMs } : null;
   }
 
-  #checkRow(row: Row, calm: Calm): void {
+  #checkRow(row: Row, faultFree: FaultFreePeriod): void {
     const { node, operation, key } = row.scope;
-    const slow = this.#longOutage(row, { ...calm, limitMs: calm.expectedMs });
+    const slow = this.#longOutage(row, { ...faultFree, limitMs: faultFree.expectedMs });
     if (slow === null) return;
     // An operation that has never worked may be a mistake in the client.
-    if (!calm.isStrict || slow.owes === 'possibly' || slow.outage.attempts.every(({ rows }) => rows[0]?.served === 0)) {
+    if (
+      !faultFree.isStrict ||
+      slow.owes === 'possibly' ||
+      slow.outage.attempts.every(({ rows }) => rows[0]?.served === 0)
+    ) {
       this.#tolerate(row, slow.outage);
       return;
     }
-    const tooLong = calm.limitMs === calm.expectedMs ? slow : this.#longOutage(row, calm);
+    const tooLong = faultFree.limitMs === faultFree.expectedMs ? slow : this.#longOutage(row, faultFree);
     if (tooLong === null) {
       this.#slow.set(row, { served: row.served, sinceMs: slow.atMs - slow.outage.lengthMs });
       return;

@@ -128,7 +128,7 @@ export class Timeline {
   }
 
   /** Since when no fault has been in force and no node has started; infinite during a fault. */
-  calmSinceMs(): number {
+  faultFreeSinceMs(): number {
     return this.#isChanging || this.#active.size > 0 ? Infinity : Math.max(this.#lastFaultMs, this.#lastStartMs);
   }
 

@@ -11,7 +11,7 @@ import { isClaimed, toleratesMinority } from '../../resolve/claims.ts';
 import type { ReplicationWatch } from '../replication/watch.ts';
 import type { RunSetup } from '../run-setup.ts';
 import type { Watcher } from '../watcher.ts';
-import { calmSince, startedAtMs, type Calm, type Observations } from './calm.ts';
+import { faultFreeSince, startedAtMs, type FaultFreePeriod, type Observations } from './fault-free.ts';
 import { majorityProgress } from './majority-progress.ts';
 import { OperationsWatch } from './operations.ts';
 import { progressWatch } from './progress.ts';
@@ -52,7 +52,7 @@ export interface ServiceWatch extends Watcher {
   /** Judges the liveness phase. Null for a run without one. */
   readonly progress: Liveness;
   /** What the cluster owes now. Null while a fault is in force. */
-  readonly calm: () => Calm | null;
+  readonly faultFree: () => FaultFreePeriod | null;
   /** When the last restarted node was ready, or at the latest has to be. */
   readonly startedAtMs: () => number;
   /** How much longer TCP may wait before it sends again what a fault has dropped. */
@@ -108,7 +108,7 @@ function postponeLiveness(progress: NonNullable<Liveness>, seen: Observations, n
   if (fromMs > phase.fromMs + phase.settleMs / 2) progress.begin(fromMs);
 }
 
-function calmOf(
+function faultFreePeriodOf(
   { plan, rules, subject: { system } }: Parts,
   seen: Observations,
   progress: Liveness,
@@ -117,14 +117,14 @@ function calmOf(
   const { timeline } = seen;
   // The history lacks the slow networks before a liveness phase, and the faults that last through it.
   const phaseMs = rules.checks.includes('majority-progress') ? 0 : (progress?.phase()?.fromMs ?? Infinity);
-  const sinceMs = Math.max(timeline.calmSinceMs(), phaseMs);
+  const sinceMs = Math.max(timeline.faultFreeSinceMs(), phaseMs);
   const isWhole = (plan.progress?.quorum ?? plan.nodes).length === plan.nodes.length;
   const hasLasting =
     timeline.healings.length === 1 && (!isWhole || (plan.course.kind === 'drawn' && plan.course.lasting.length > 0));
   if (sinceMs === Infinity || hasLasting || availabilityOf(system, plan.settings) !== undefined) return null;
   const isDamaged =
     timeline.lastingKind() !== undefined || timeline.nodes.some((node) => timeline.isOut(node)) || hasCrashed;
-  return calmSince(seen, sinceMs, isDamaged);
+  return faultFreeSince(seen, sinceMs, isDamaged);
 }
 
 const checksMajority = ({ rules, supports, subject: { system } }: Parts, { tiers }: ReplicationWatch): boolean =>
@@ -172,11 +172,8 @@ export function serviceWatch(
   });
   const servers = supports.runPrograms ? plan.nodes.slice(0, plan.concurrency) : [];
   const seen = { system, timeouts, servers, timeline, table, restarts };
-  const standbys = new StandbyWatch(
-    system,
-    table,
-    plan.course.kind === 'listed' ? plan.course.rolesWithoutStandbys : undefined,
-  );
+  const roles = plan.course.kind === 'listed' ? plan.course.rolesWithoutStandbys : undefined;
+  const standbys = new StandbyWatch(system, table, roles);
   const reliability = new ReliabilityWatch();
   const refusals = new UndeclaredRefusals(workload);
   const majority = hasMajority
@@ -188,9 +185,10 @@ export function serviceWatch(
       })
     : null;
   const progress = livenessOf(run, table);
-  const calm = (): Calm | null => calmOf(run, seen, progress, mayExplainOutage(run, table, lastCrashMs()));
+  const faultFree = (): FaultFreePeriod | null =>
+    faultFreePeriodOf(run, seen, progress, mayExplainOutage(run, table, lastCrashMs()));
   const operations = new OperationsWatch(table, {
-    calm,
+    faultFree,
     standbys,
     slow,
     isExcused: (one) => workload.isExcused?.(one) === true,
@@ -231,7 +229,7 @@ export function serviceWatch(
     refusals,
     slow,
     operations,
-    calm,
+    faultFree,
     startedAtMs: () => startedAtMs(seen),
     majority,
     progress,

@@ -26,7 +26,7 @@ export interface RepeatableRun {
 }
 
 /** The time for nodes to recover after the last fault, and between the extra reads. */
-const calmMs = 5000;
+const settleMs = 5000;
 const questionsMax = 3;
 /** The checker runs once per response, so longer histories are not analysed. */
 const answersMax = 60;
@@ -90,7 +90,7 @@ function withQuestions(run: RepeatableRun, named: Call): RunPlan | null {
   const endMs = Math.ceil((history.at(-1)?.time ?? 0) / 1e6) + 1;
   // Use several clients, so that the reads may reach several nodes.
   const questions = Array.from({ length: questionsMax }, (_, i) => ({
-    atMs: endMs + (i + 1) * calmMs,
+    atMs: endMs + (i + 1) * settleMs,
     thread: (Number(named.invocation.process) + i) % concurrency,
     f,
     value,

@@ -131,10 +131,10 @@ export const withShapes = (kind: FaultKind, shapes: readonly string[]): FaultKin
   shapes: () => shapes,
 });
 
-/** The fault kinds of this run, each with a subset of its shapes. Only a calm run has none. */
+/** The fault kinds of this run, each with a subset of its shapes. Only a fault-free run has none. */
 function drawKinds(setup: Setup): readonly FaultKind[] {
   const { options, system, machines, hintedKinds, shapesOf } = setup;
-  if (setup.draw('calm').next() < probabilities.calm && hintedKinds.length === 0) return [];
+  if (setup.draw('calm').next() < probabilities.faultFree && hintedKinds.length === 0) return [];
   const probabilityOf = ({ isLate }: FaultKind): number =>
     isLate === true && !options.faults ? probabilities.rareKind : probabilities.kind;
   const drawn = setup.kinds.filter(

@@ -7,7 +7,7 @@ export const swarm = {
   /** Probabilities. */
   probabilities: {
     /** A run has no faults. */
-    calm: 0.04,
+    faultFree: 0.04,
     /** A kind of fault is part of a run. */
     kind: 0.5,
     /** The same for a kind with `isLate`, unless the campaign names its faults. */

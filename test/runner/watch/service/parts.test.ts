@@ -138,7 +138,7 @@ it('service is owed once the whole cluster has served again, or from the start i
     run.kill('n1');
     run.restart('n1');
     before(run);
-    return run.calm()?.isDue;
+    return run.faultFree()?.isDue;
   };
   const nothing = () => undefined;
   expect([isDue({}, nothing), isDue({}, (run) => run.until(3))]).toEqual([false, true]);

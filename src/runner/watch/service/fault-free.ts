@@ -8,7 +8,7 @@ import type { Demand, ServiceTable } from './table.ts';
 import type { Timeline } from './timeline.ts';
 
 /** What a cluster without faults owes. */
-export interface Calm extends Demand {
+export interface FaultFreePeriod extends Demand {
   /** When the faults ended. TCP's backoff lies between this and `fromMs`. */
   readonly sinceMs: number;
   /** The servers that are up and have clients. */
@@ -45,7 +45,7 @@ export function startedAtMs(seen: Observations, nodes = seen.timeline.nodes): nu
 }
 
 /** `sinceMs` is when the faults ended. With `isDamaged`, an earlier fault or crash may explain an outage. */
-export function calmSince(seen: Observations, sinceMs: number, isDamaged: boolean): Calm {
+export function faultFreeSince(seen: Observations, sinceMs: number, isDamaged: boolean): FaultFreePeriod {
   const { system, timeouts, servers, timeline, table, restarts } = seen;
   // A node that serves some calls may still be starting, but only the definition can ask for time for that.
   const isSlow = system.startsWithinS !== undefined;
