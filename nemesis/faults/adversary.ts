@@ -15,11 +15,11 @@ export const adversary: FaultKind = {
   shapes: (_nodes, capabilities) => (capabilities.adversary === true ? ['scheduler'] : []),
   draw: (_random, _nodes, shape) => ({ shape }),
   async apply(_plan, target) {
-    const { release, struck } = await target.hold({ kind: 'adversary' });
+    const { release, effectCount } = await target.hold({ kind: 'adversary' });
     return {
       done: {},
       async observe(): Promise<Evidence> {
-        const messages = (await struck?.()) ?? 0;
+        const messages = (await effectCount?.()) ?? 0;
         if (messages > 0) return { effect: 'observed', detail: `${count(messages, 'message')} had to wait` };
         return { effect: 'unknown', detail: 'the adversary delayed no message' };
       },

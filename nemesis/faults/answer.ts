@@ -42,7 +42,7 @@ export const answer: FaultKind = {
       async observe() {
         const hasExpired = startTimeout(target.clock, effectTimeoutMs);
         for (;;) {
-          const lost = await Promise.all(held.map(async ({ struck }) => (await struck?.()) ?? 0));
+          const lost = await Promise.all(held.map(async ({ effectCount }) => (await effectCount?.()) ?? 0));
           const all = lost.reduce((sum, some) => sum + some, 0);
           if (all > 0)
             return { effect: 'observed', detail: `${count(all, 'response')} lost after the request was executed` };

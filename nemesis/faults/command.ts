@@ -7,10 +7,10 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import { allDone, background, untilStopped, type Pause } from '../background.ts';
 import { watchService, type Service } from '../effects/declared-outage.ts';
 import { planNumber } from '../fault-plan.ts';
-import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget, Release, Strike } from '../fault.ts';
+import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget, Release, Interruption } from '../fault.ts';
 import { drawGroup, groupShapes, resolveGroup, type GroupShape } from '../selection/group.ts';
 import { durationText, weigh, type Finding } from '../effects/measure.ts';
-import { struckShare } from './strikes.ts';
+import { interruptedShare } from './interruptions.ts';
 import { isViolation } from '../../src/definitions/fault-commands.ts';
 
 /** The node that a `commandFault` hits. */
@@ -46,8 +46,8 @@ const repeatAfterMs = 500;
 const firstSuccessWithinMs = 30_000;
 /** An action that was refused this often is not repeated. */
 const attemptsMax = 20;
-/** A strike may also come just after the response, since servers continue many actions in the background. */
-const strikeWindow = 1.25;
+/** An interruption may also come just after the response, since servers continue many actions in the background. */
+const interruptionWindow = 1.25;
 
 /**
  * Makes a fault for real servers out of commands. A command that fails counts as refused, since other faults may keep a
@@ -89,7 +89,7 @@ function commandNode({ nodes, place, run }: NemesisTarget, node: NodeId, seed: n
 
 interface Action extends Omit<CommandFaultDefinition, 'start' | 'stop'> {
   readonly needs: readonly Capability[];
-  /** Such an action is neither repeated nor struck: its node has to be able to undo it. */
+  /** Such an action is neither repeated nor interrupted: its node has to be able to undo it. */
   readonly hasStop: boolean;
   begin(target: NemesisTarget, node: NodeId, seed: number): Promise<RunningAction>;
 }
@@ -116,7 +116,7 @@ export function actionFault(action: Action): FaultKind {
     draw: (prng, nodes, shape) => ({
       ...drawGroup(prng, nodes, shape as GroupShape),
       seed: prng.int(2 ** 31),
-      isStruck: prng.next() < struckShare,
+      isStruck: prng.next() < interruptedShare,
     }),
     async apply(plan, target) {
       const nodes = await resolveGroup(plan, target);
@@ -177,7 +177,7 @@ const findingsOfService: Readonly<Record<Exclude<Service, 'unknown'>, Finding>> 
 
 /**
  * One fault of an action. Until the action has succeeded once in the run it is repeated undisturbed, which measures its
- * effect and its duration. From then on a strike comes within that duration, and lasts until the fault ends.
+ * effect and its duration. From then on an interruption comes within that duration, and lasts until the fault ends.
  */
 class Injection {
   readonly #action: Action;
@@ -188,7 +188,7 @@ class Injection {
   /** Resolves when a measurement has nothing more to wait for. */
   readonly #measurable = Promise.withResolvers<undefined>();
   #evidence: Evidence = { effect: 'unknown', detail: 'the action had not ended' };
-  #struck: { readonly detail: string; readonly release: Release } | null = null;
+  #interruption: { readonly detail: string; readonly release: Release } | null = null;
 
   constructor(action: Action, plan: FaultPlan, target: NemesisTarget) {
     this.#action = action;
@@ -209,12 +209,12 @@ class Injection {
         isMeasured = true;
         await this.#measurable.promise;
         await work.stop();
-        if (this.#struck === null) return this.#evidence;
-        return { ...this.#evidence, detail: `${this.#evidence.detail}; ${this.#struck.detail}` };
+        if (this.#interruption === null) return this.#evidence;
+        return { ...this.#evidence, detail: `${this.#evidence.detail}; ${this.#interruption.detail}` };
       },
       undo: async () => {
         await work.stop().finally(async () => {
-          await this.#struck?.release();
+          await this.#interruption?.release();
           const stopped = allDone(this.#running.map(({ stop }) => stop()));
           // A simulated command is paused with its node, and the nemesis can't end that pause while it waits here.
           const isPaused = nodes.some((node) => this.#target.state(node).status === 'paused');
@@ -243,12 +243,12 @@ class Injection {
     const prng = random(this.#seed, 'strike');
     // Other nodes take part in an action too, such as the one that is to lead.
     const victim = prng.pick(prng.next() < 0.5 ? nodes : this.#target.nodes);
-    const strike = this.#plan['isStruck'] === true ? await strikes.aim(victim, prng) : null;
-    if (strike === null && attempts > 0) return;
-    const windowMs = strikeWindow * (strikes.durationsMs.get(name) ?? 0);
+    const interruption = this.#plan['isStruck'] === true ? await strikes.aim(victim, prng) : null;
+    if (interruption === null && attempts > 0) return;
+    const windowMs = interruptionWindow * (strikes.durationsMs.get(name) ?? 0);
     void pause(windowMs + repeatAfterMs).then(() => this.#measurable.resolve(undefined));
-    const striking = strike === null ? [] : [this.#strike(strike, prng.next() * windowMs, pause)];
-    await allDone([this.#attempt(nodes, pause), ...striking]);
+    const interrupting = interruption === null ? [] : [this.#interrupt(interruption, prng.next() * windowMs, pause)];
+    await allDone([this.#attempt(nodes, pause), ...interrupting]);
   }
 
   /** Runs the action once. The end of the fault does not wait for it: a node that is cut off may never respond. */
@@ -267,13 +267,13 @@ class Injection {
     const evidence = weigh(ended);
     if (evidence.effect === 'observed') {
       this.#evidence = { ...evidence, hasOnlyRun: true };
-      if (this.#struck === null) strikes?.durationsMs.set(this.#action.name, clock.now() - beganMs);
+      if (this.#interruption === null) strikes?.durationsMs.set(this.#action.name, clock.now() - beganMs);
     } else if (this.#evidence.effect !== 'observed') this.#evidence = { ...evidence, isRefused: true };
   }
 
-  async #strike({ begin, description }: Strike, delayMs: number, pause: Pause): Promise<void> {
+  async #interrupt({ begin, description }: Interruption, delayMs: number, pause: Pause): Promise<void> {
     if (!(await pause(delayMs))) return;
-    this.#struck = { release: await begin(), detail: `${description} ${durationText(delayMs)} into the action` };
+    this.#interruption = { release: await begin(), detail: `${description} ${durationText(delayMs)} into the action` };
   }
 }
 

@@ -68,7 +68,7 @@ export function connection(needed: readonly NodeId[]): FaultKind {
           const { troubles, forMs } = drawRound(draw, plan.shape);
           for (const trouble of troubles) held.push(await target.hold({ kind: 'connection', node, ...trouble }));
           await pause(forMs);
-          hits += (await held[0]?.struck?.()) ?? 0;
+          hits += (await held[0]?.effectCount?.()) ?? 0;
           await releaseAll(held);
           held.length = 0;
         }

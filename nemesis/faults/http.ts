@@ -32,11 +32,11 @@ export const http = (services: readonly NodeId[]): FaultKind => ({
   },
   async apply(plan, target) {
     const node = planNode(plan, 'node', target.nodes);
-    const { release, struck } = await target.hold({ kind: 'http', node, trouble: troubleOf(plan) });
+    const { release, effectCount } = await target.hold({ kind: 'http', node, trouble: troubleOf(plan) });
     return {
       done: { ...plan, nodes: [node] },
       async observe() {
-        const requests = (await struck?.()) ?? 0;
+        const requests = (await effectCount?.()) ?? 0;
         if (requests === 0) return { effect: 'unknown', detail: `${node} got no requests` };
         return { effect: 'observed', detail: `the fault affected ${count(requests, 'request')} to ${node}` };
       },

@@ -62,7 +62,7 @@ export const stall = (needed: readonly NodeId[]): FaultKind => ({
         const phase = drawLoadedPhase(draw);
         held.push(...(await holdAll(nodes, (node) => target.hold({ kind: 'stall', node, ...phase }))));
         goesOn = await pause(phaseMs);
-        for (const { struck } of held) stalls += (await struck?.()) ?? 0;
+        for (const { effectCount } of held) stalls += (await effectCount?.()) ?? 0;
         await releaseAll(held);
         held.length = 0;
       }

@@ -2,7 +2,7 @@
  * The `upgrade` fault: a rolling upgrade. One node after the other is killed or shut down, and starts on its old data
  * with the new version; the next follows when it is ready. If the definition allows it, they return to the old
  * version in the end. A plan with `to` is one step between two phases of a test, and its node keeps that version.
- * A strike may hit a node during its first start with the other version, while it converts its data.
+ * An interruption may hit a node during its first start with the other version, while it converts its data.
  */
 
 import type { NodeVersions, Version } from '../../src/cluster/faults.ts';
@@ -16,7 +16,7 @@ import type { ActiveFault, FaultKind, NemesisTarget } from '../fault.ts';
 import { planNodes, planNumber, unknownShape } from '../fault-plan.ts';
 import { hitting } from '../selection/host.ts';
 import { durationText, weigh, type Finding } from '../effects/measure.ts';
-import { struckShare } from './strikes.ts';
+import { interruptedShare } from './interruptions.ts';
 import { majorityOf } from '../topology.ts';
 import { shutdownGraceMs } from './victim.ts';
 import { startTimeout } from '../../src/cluster/timeouts.ts';
@@ -25,7 +25,7 @@ import { upgradeAt } from '../../src/definitions/version-phases.ts';
 const pollMs = 10;
 /** The assumed time until a node is ready, before the run has measured it. */
 const assumedStartMs = 200;
-const strikeMsMax = 1_000;
+const interruptionMsMax = 1_000;
 /** The least time that a node gets to become ready. */
 const readyWithinS = 20;
 /** A node that exits on purpose is restarted within this time. */
@@ -54,22 +54,22 @@ interface Rollout {
   readonly versions: NodeVersions;
   readonly timeoutMs: number;
   readonly isClean: boolean;
-  /** Null if no strike comes. */
+  /** Null if no interruption comes. */
   readonly prng: Random | null;
 }
 
-/** Restarts the node. Resolves to a description of the strike that has hit its start; null if none has. */
+/** Restarts the node. Resolves to a description of the interruption that has hit its start; null if none has. */
 async function restart({ target, prng, isClean }: Rollout, node: NodeId, pause: Pause): Promise<string | null> {
-  const strike = prng === null ? null : await target.strikes?.aim(node, prng);
+  const interruption = prng === null ? null : await target.strikes?.aim(node, prng);
   const start = await target.holdDead(node, isClean ? shutdownGraceMs : undefined);
   await start();
-  if (prng === null || !strike) return null;
+  if (prng === null || !interruption) return null;
   const delayMs = prng.next() * (target.strikes?.durationsMs.get('upgrade') ?? assumedStartMs);
   if (!(await pause(delayMs))) return null;
-  const release = await strike.begin();
-  await pause(prng.next() * strikeMsMax);
+  const release = await interruption.begin();
+  await pause(prng.next() * interruptionMsMax);
   await release();
-  return `${strike.description} ${durationText(delayMs)} into that start`;
+  return `${interruption.description} ${durationText(delayMs)} into that start`;
 }
 
 async function changeVersion(rollout: Rollout, node: NodeId, to: Version, pause: Pause): Promise<Step> {
@@ -77,11 +77,11 @@ async function changeVersion(rollout: Rollout, node: NodeId, to: Version, pause:
   const { clock } = target;
   await target.hold({ kind: 'upgrade', node, to });
   const from = (await Promise.race([versions.serving(node), untilStopped(pause)]))?.version ?? null;
-  const struck = await restart(rollout, node, pause);
+  const hit = await restart(rollout, node, pause);
   const step = (isReady: boolean, effect: Finding['effect'], detail: string): Step => ({
     subject: node,
     isReady,
-    finding: { effect, detail: struck === null ? detail : `${detail} (${struck})` },
+    finding: { effect, detail: hit === null ? detail : `${detail} (${hit})` },
   });
   const startedMs = clock.now();
   const hasExpired = startTimeout(clock, timeoutMs);
@@ -92,7 +92,7 @@ async function changeVersion(rollout: Rollout, node: NodeId, to: Version, pause:
     else if (clock.now() > lastUpMs + restartsWithinMs) return step(false, 'unknown', `exited with the ${to} version`);
     const after = await versions.serving(node);
     if (after === null) continue;
-    if (struck === null) target.strikes?.durationsMs.set('upgrade', clock.now() - startedMs);
+    if (hit === null) target.strikes?.durationsMs.set('upgrade', clock.now() - startedMs);
     if (from === null || after.version === null) return step(true, 'observed', `serves with the ${to} version`);
     if (from === after.version) return step(true, 'absent', `still reports the version ${from}`);
     return step(true, 'observed', `went from ${from} to ${after.version}`);
@@ -201,7 +201,7 @@ export function upgrade(system: Upgradable): FaultKind {
       shape,
       order: prng.shuffle(nodes),
       seed: prng.int(2 ** 31),
-      isStruck: prng.next() < struckShare,
+      isStruck: prng.next() < interruptedShare,
       isClean: prng.next() < 0.5,
     }),
     apply(plan, target) {

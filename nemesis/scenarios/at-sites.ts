@@ -141,13 +141,13 @@ const siteFaults: Readonly<Record<SiteFault, (context: SiteContext, node: NodeId
       unlisten();
       if (syncs > 0 && allows(context, 'crash')) await siteFaults.crash(context, node, release);
     },
-    async longStall({ load, random, struck }, node) {
+    async longStall({ load, random, affected }, node) {
       await load.run('any', random.pick(durationsMs.outage), { sparse });
-      struck.add(node);
+      affected.add(node);
     },
     async partition(context, node, release) {
       const heal = await context.faults.takeOut('partition', [node]);
-      context.struck.add(node);
+      context.affected.add(node);
       context.sites.catalog.activity = 'recovery';
       await release();
       await context.load.run('any', context.random.pick(durationsMs.outage), { sparse });

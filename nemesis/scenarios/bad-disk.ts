@@ -74,7 +74,7 @@ function drawNode(base: ScenarioContext, writers: readonly NodeId[]): NodeId {
 export const onBadDisk =
   (scenario: (context: DiskContext) => Promise<unknown>) =>
   async (base: ScenarioContext): Promise<unknown> => {
-    const { disk, load, wait, random, faults, struck } = base;
+    const { disk, load, wait, random, faults, affected } = base;
     if (disk === undefined) return false;
     const write = async (): Promise<void> => {
       await load.write([leaderOf(base), ...base.view.nodes], random.pick(updates.before));
@@ -90,7 +90,7 @@ export const onBadDisk =
       await (
         await faults.inject({ kind: 'repair', node })
       )();
-    struck.add(node);
+    affected.add(node);
     return result;
   };
 

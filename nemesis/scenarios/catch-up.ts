@@ -34,7 +34,7 @@ export async function fallBehind(
   const { view, faults, load, wait, random } = context;
   const wasLeader = view.leaders()[0] === node;
   const bringBack = await faults.takeOut('partition', [node]);
-  context.struck.add(node);
+  context.affected.add(node);
   if (wasLeader) await writeUncommitted(context, node);
   await resetConnections(context, node);
   if (wasLeader) await load.untilReplaced([node]);

@@ -136,7 +136,7 @@ export async function playComposed(
     const step = own.random.next() < probability ? pickByName(fitting, choice) : undefined;
     if (step === undefined) return false;
     const target = (situation && subject) ?? drawNode(own, subject);
-    context.struck.add(target);
+    context.affected.add(target);
     active++;
     const played = playAlone(own, step.name, target, options).finally(() => active--);
     // Its error is thrown when the scenario has ended.

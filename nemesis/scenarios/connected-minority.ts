@@ -61,7 +61,7 @@ export async function connectedMinority(context: ScenarioContext): Promise<void>
   const hasLeader = !chance(context, minorityParameters.onlyFollowers);
   const minority = minorityAmong(context, [...(hasLeader ? [leader] : []), ...othersThan(context, leader)]);
   const majority = othersThan(context, ...minority);
-  for (const node of minority) context.struck.add(node);
+  for (const node of minority) context.affected.add(node);
   const bringBack = await (hasLeader ? cutOff(context, minority, false) : holdBackFollowers(context, minority));
   if (hasLeader) {
     await load.burst('update', leader, updateCounts.racing, durationsMs.gap);

@@ -140,7 +140,7 @@ export interface ScenarioContext extends Group {
   /** Under a steady load, waits until the calls that keep failing without an excuse are served, or have had their time. */
   readonly untilAllServed: () => Promise<unknown>;
   /** The nodes that the scenario's faults have hit. */
-  readonly struck: Set<NodeId>;
+  readonly affected: Set<NodeId>;
   /** Whether the system should also serve if a node can only send, or only receive. */
   readonly toleratesOneWayCuts: boolean;
   /** A slow system has time for only the first scenarios, so those take the hardest fault. */

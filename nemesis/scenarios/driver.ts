@@ -476,7 +476,7 @@ export class ScenarioDriver {
       isHardest,
       hasOptionalSteps: plan.hasOptionalSteps && !isHardest,
       toleratesMinority: base.toleratesMinority && isAlone,
-      struck: new Set(),
+      affected: new Set(),
     };
     const plays = (this.#plays.get(name) ?? 0) + 1;
     this.#plays.set(name, plays);

@@ -30,7 +30,7 @@ export async function powerOutage(context: ScenarioContext): Promise<void> {
   const nodes = [...new Set(groups.flatMap(({ view }) => view.nodes))];
   await load.write([leaderOf(context), ...context.view.nodes], 1 + random.int(updateCounts.whileDown));
   const restart = await faults.takeOut('power', nodes);
-  for (const node of nodes) context.struck.add(node);
+  for (const node of nodes) context.affected.add(node);
   load.nextKey();
   await load.readAfter?.(restart);
 }
@@ -94,7 +94,7 @@ export async function crashBetweenRenames(context: SiteContext): Promise<boolean
   if (node !== null) {
     // A power cut might undo the first of the two.
     await faults.takeOut(faults.allows('kill') ? 'kill' : 'power', [node]);
-    context.struck.add(node);
+    context.affected.add(node);
   }
   await release();
   return node !== null;

@@ -114,7 +114,7 @@ export async function breakConnection(context: ScenarioContext, node: NodeId): P
 /** It outlasts a failover, so the peer may replace the connection, whose old messages then arrive after newer ones. */
 export async function blackholeConnection(context: ScenarioContext, node: NodeId): Promise<void> {
   await blackhole(context, node);
-  context.struck.add(node);
+  context.affected.add(node);
   await keepCalling(context, context.wait.failoverMs() + lengthMs(context));
 }
 

@@ -176,7 +176,7 @@ export async function deafLeader(context: ScenarioContext): Promise<void> {
   const { faults, load, wait } = context;
   const leader = leaderOf(context);
   await clog(context, deaf(leader, faults.machines));
-  context.struck.add(leader);
+  context.affected.add(leader);
   if (context.toleratesMinority && context.toleratesOneWayCuts) await load.untilRecovered(othersThan(context, leader));
   else await keepCalling(context, wait.electionMs());
 }
@@ -192,7 +192,7 @@ export async function muteNode(context: ScenarioContext): Promise<void> {
   const mute = chance(context, failoverParameters.muteLeader) ? leader : follower;
   const bringBack = await remove(context, 'suspend', minorityAmong(context, others));
   await faults.start('partition', { shape: 'one-way-out', node: mute });
-  context.struck.add(mute);
+  context.affected.add(mute);
   const before = view.statusOf(leader);
   await writeUncommitted(context, leader);
   await wait.sleep(wait.failoverMs());
@@ -302,7 +302,7 @@ export async function lateMessages(context: ScenarioContext): Promise<void> {
   }
   const outgoing = others.map((node) => [leader, node] as const);
   deliveries.push(await clog(context, outgoing));
-  context.struck.add(leader);
+  context.affected.add(leader);
   await load.untilReplaced([leader]);
   await resume();
   load.start(mix, leader);

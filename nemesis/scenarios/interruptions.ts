@@ -56,7 +56,7 @@ const canLose = (context: ScenarioContext): boolean => canCrash(context) || cont
 function lose(context: ScenarioContext, node: NodeId): Promise<Release> {
   const pauses =
     context.faults.allows('pause') && (!canCrash(context) || chance(context, interruptionParameters.pause));
-  context.struck.add(node);
+  context.affected.add(node);
   return pauses ? context.faults.takeOut('pause', [node]) : remove(context, 'crash', [node]);
 }
 
@@ -127,7 +127,7 @@ const linger = (context: ScenarioContext, failovers: readonly number[]) =>
   keepCalling(context, context.random.pick(failovers) * context.wait.failoverMs());
 
 /** Enters the activity and starts the fault. Null if no node got there. */
-async function strike(
+async function interruptOnce(
   context: ScenarioContext,
   activity: Activity,
   fault: InterruptingFault,
@@ -140,7 +140,7 @@ async function strike(
   const stallsFirst = mayStall && chance(context, interruptionParameters.stallsFirst);
   const { node, release } = await activity.enter(isLoss && !stallsFirst ? 'node' : 'thread', endPrevious);
   if (node === null) return release().then(() => null);
-  context.struck.add(node);
+  context.affected.add(node);
   // At the same instant, a replay could have the fault before the hold.
   await (stallsFirst ? linger(context, interruptionParameters.stallLengths) : wait.sleep(1));
   const endFault = await fault.start(context, node);
@@ -177,10 +177,10 @@ export async function interrupt(context: ScenarioContext, activity: Activity): P
   let endFault: Release | null = null;
   let victim: NodeId | null = null;
   for (let left = turns; left > 0 && fault !== undefined; left--) {
-    const struck = await strike(context, activity, fault, endFault);
-    endFault = struck?.end ?? null;
-    if (struck === null) break;
-    victim = struck.node;
+    const interrupted = await interruptOnce(context, activity, fault, endFault);
+    endFault = interrupted?.end ?? null;
+    if (interrupted === null) break;
+    victim = interrupted.node;
     if (!chance(context, interruptionParameters.sameFault)) fault = drawFault(context, name);
     if (bringBackLeader !== undefined && left > 1) continue;
     if (chance(context, interruptionParameters.staysAway)) {

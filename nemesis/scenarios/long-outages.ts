@@ -15,7 +15,7 @@ export async function outlastLease(context: ScenarioContext): Promise<void> {
   const leader = likelyLeader(context);
   if (!context.hasClients && (await cutFromBackends(context, leader)).isReplaced) return;
   await faults.takeOut('partition', [leader]);
-  context.struck.add(leader);
+  context.affected.add(leader);
   if (!view.hasLeaders) await wait.sleep(durationsMs.beyondLease);
   else if ((await wait.failover([leader], durationsMs.beyondLease)) !== null)
     await load.untilServed(othersThan(context, leader));

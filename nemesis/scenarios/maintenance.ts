@@ -108,7 +108,7 @@ async function askForMembers(
     ...more,
     ...(faults.comparesMembers?.() === true && { staysChanged: true }),
   });
-  for (const node of view.nodes) if (steps[0]?.includes(node) === false) context.struck.add(node);
+  for (const node of view.nodes) if (steps[0]?.includes(node) === false) context.affected.add(node);
   return () => keepCalling(context, durationsMs.memberChange, () => view.members !== before);
 }
 

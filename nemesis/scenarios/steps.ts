@@ -78,8 +78,8 @@ export async function upgrade({ faults }: ScenarioContext, node: NodeId): Promis
   await end();
 }
 
-export async function shutDown({ faults, struck }: ScenarioContext, nodes: readonly NodeId[]): Promise<Release> {
-  for (const node of nodes) struck.add(node);
+export async function shutDown({ faults, affected }: ScenarioContext, nodes: readonly NodeId[]): Promise<Release> {
+  for (const node of nodes) affected.add(node);
   return faults.takeOut('shutdown', nodes);
 }
 
@@ -120,7 +120,7 @@ export async function remove(context: ScenarioContext, how: Removal, nodes: read
   if (kind === undefined) return noRelease;
   if (context.sites?.catalog.activity === 'idle') context.sites.catalog.activity = 'failover';
   for (const node of nodes) {
-    context.struck.add(node);
+    context.affected.add(node);
     if (['kill', 'power'].includes(kind) && chance(context, probabilities.upgrade)) await upgrade(context, node);
   }
   return kind === 'partition' && queuesMessages(context)

@@ -237,5 +237,5 @@ export async function storm(context: ScenarioContext): Promise<void> {
     );
   });
   // The cluster is checked only after a scenario that has hit a node.
-  context.struck.add(leaderOf(context));
+  context.affected.add(leaderOf(context));
 }

@@ -23,7 +23,7 @@ export function otherTiers({ view, groups, faults }: ScenarioContext): readonly 
 async function cutFrom(context: ScenarioContext, node: NodeId, others: readonly NodeId[]) {
   const successor = context.view.watchSuccessor([node]);
   const heal = await context.faults.start('partition', { shape: 'random', edges: split([[node], others]) });
-  context.struck.add(node);
+  context.affected.add(node);
   context.load.start('update', node);
   const timeoutMs = Math.max(durationsMs.crashDetection, 1.5 * context.wait.failoverMs());
   await keepCalling(context, timeoutMs, () => successor() !== undefined);

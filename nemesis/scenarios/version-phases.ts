@@ -22,7 +22,7 @@ export interface PhaseOptions {
 }
 
 /** That the old process gets a clean shutdown, and that another fault interrupts the first start of the new one. */
-const stepProbabilities = { cleanShutdown: 0.5, strike: 0.3 } as const;
+const stepProbabilities = { cleanShutdown: 0.5, interruption: 0.3 } as const;
 
 /** The length of each phase in a run that may overrun, as a share of the run's time. */
 const shareOfPhase = 0.5;
@@ -121,11 +121,11 @@ async function enter(context: ScenarioContext, { nodes, to }: VersionPhase, opti
       to,
       seed: prng.int(2 ** 31),
       isClean: prng.next() < stepProbabilities.cleanShutdown,
-      isStruck: prng.next() < stepProbabilities.strike,
+      isStruck: prng.next() < stepProbabilities.interruption,
     });
     await release();
     extendDeadline();
-    const goesOn = await options.afterScenario({ ...context, struck: new Set([node]) });
+    const goesOn = await options.afterScenario({ ...context, affected: new Set([node]) });
     if (!goesOn || !(await options.hasVersion(node, to))) return false;
   }
   extendDeadline();

@@ -94,7 +94,7 @@ export function mergedTroubles(control: FaultControl): MergedTroubles {
       }
       const before = answers.get(`${name} ${node ?? ''}`);
       if (typeof before !== 'number') return { release };
-      return { release, struck: async () => Number(await impose(name, [...own.items], node)) - before };
+      return { release, effectCount: async () => Number(await impose(name, [...own.items], node)) - before };
     },
     present: <Name extends TroubleName>(name: Name, node?: NodeId) =>
       [...layerOf(name, node).items].map(({ trouble }) => trouble as Troubles[Name]),

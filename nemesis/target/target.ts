@@ -197,12 +197,12 @@ export function waysOf(hold: Hold) {
     addTimerRate: (node, timerRate) => released({ kind: 'clock', node, timerRate }),
     addSkew: (node, skew) => hold({ kind: 'clock', node, skew }),
     async addHttpTrouble(node, trouble) {
-      const { release, struck = none } = await hold({ kind: 'http', node, trouble });
-      return { release, troubled: struck };
+      const { release, effectCount = none } = await hold({ kind: 'http', node, trouble });
+      return { release, troubled: effectCount };
     },
     async addAdversary() {
-      const { release, struck = none } = await hold({ kind: 'adversary' });
-      return { release, delayed: struck };
+      const { release, effectCount = none } = await hold({ kind: 'adversary' });
+      return { release, delayed: effectCount };
     },
     damage: async (node, damage) => (await hold({ kind: 'disk', node, damage })).answer,
     killClient: async (thread) => (await hold({ kind: 'client', thread })).answer,

@@ -39,8 +39,8 @@ async function holdAt(
   return { end, reached };
 }
 
-function strike({ faults, struck }: ScenarioContext, kind: 'kill' | 'partition' | 'pause', node: NodeId) {
-  struck.add(node);
+function strike({ faults, affected }: ScenarioContext, kind: 'kill' | 'partition' | 'pause', node: NodeId) {
+  affected.add(node);
   return faults.takeOut(kind, [node]);
 }
 

@@ -8,7 +8,7 @@ import { effectSampler, type Sampler } from '../../../nemesis/effects/sampler.ts
 import { memoryBudget, type MemoryBudget } from '../../../nemesis/selection/memory.ts';
 import { makeNemesis, type Nemesis } from '../../../nemesis/nemesis.ts';
 import { begin, recordingTarget, type RecordingTarget } from '../../../nemesis/target/records.ts';
-import { strikesOf } from '../../../nemesis/faults/strikes.ts';
+import { interruptionsOf } from '../../../nemesis/faults/interruptions.ts';
 import { nemesisTarget } from '../../../nemesis/target/target.ts';
 import { troubleName, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { SystemFace } from '../../definitions/protocol.ts';
@@ -140,7 +140,7 @@ function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { star
     ...recording,
     watchCommand: (name, node, result) => commands.watch(name, node, result),
     // The faults with which another, such as an upgrade, may interrupt its own work.
-    strikes: strikesOf(recording, {
+    strikes: interruptionsOf(recording, {
       selected: course.kind === 'drawn' ? [...(course.asked ?? []), ...course.schedule.map(({ kind }) => kind)] : [],
       nodes: cluster.nodes.filter((node) => !neededBy(system).includes(node)),
       system,

@@ -69,7 +69,7 @@ async function play(phases: readonly string[], entries: readonly PhaseEntry[]): 
     backoffMs: () => 0,
   });
   const random = { shuffle: (items: readonly string[]) => items, pick: ([first]: readonly string[]) => first };
-  const context = { view, wait, load, faults, random, struck: new Set(), sites: null, isHardest: true };
+  const context = { view, wait, load, faults, random, affected: new Set(), sites: null, isHardest: true };
   await coordinatorCrash(context as unknown as ScenarioContext);
   return steps;
 }

@@ -34,11 +34,11 @@ const pausesMs = [1, 200, 800, 3000];
 export async function settle(
   run: Run,
   caller: Caller,
-  { groups, wait, struck, untilListens }: ScenarioContext,
+  { groups, wait, affected, untilListens }: ScenarioContext,
 ): Promise<boolean> {
   await wait.sleep(10);
-  if (struck.size === 0) return true;
-  for (const node of struck) await untilListens(node);
+  if (affected.size === 0) return true;
+  for (const node of affected) await untilListens(node);
   await wait.recovery();
   if (!(await areNodesBack(run))) return false;
   const { operations } = run.watchers.service;
@@ -75,7 +75,7 @@ export async function inspect(directed: Directed, context: ScenarioContext, hasF
   const restart = await remove(
     context,
     'crash',
-    context.view.nodes.filter((node) => context.struck.has(node)),
+    context.view.nodes.filter((node) => context.affected.has(node)),
   );
   await restart();
   return checkNodes(directed, context, hasFailovers);
@@ -83,12 +83,12 @@ export async function inspect(directed: Directed, context: ScenarioContext, hasF
 
 async function checkNodes(directed: Directed, context: ScenarioContext, hasFailovers: boolean): Promise<Health> {
   const { run, load } = directed;
-  const { view, wait, struck } = context;
+  const { view, wait, affected } = context;
   if (hasGivenUp(context)) return 'suspect';
-  for (const node of struck)
+  for (const node of affected)
     await context.untilListens(node, () => run.watchers.exceptions.sinceStart(node)?.isUncaught === true);
   if (!(await areNodesBack(run))) return 'suspect';
-  const reads = await Promise.all(view.nodes.filter((node) => struck.has(node)).map((node) => load.readBack(node)));
+  const reads = await Promise.all(view.nodes.filter((node) => affected.has(node)).map((node) => load.readBack(node)));
   if (!hasFailovers) {
     if (!reads.includes(true) && !(await recovers(directed))) return 'suspect';
     await load.run('any', durationsMs.afterFault);

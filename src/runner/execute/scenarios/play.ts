@@ -80,8 +80,8 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
     pause: (ms, isDone = () => false) => clients.until(isDone, ms).then(() => !run.abort.signal.aborted),
     async afterScenario(context) {
       if (hasStalled()) return false;
-      if (context.struck.size > 0) health = await inspect({ ...parts, load }, context, scenarios.checksReplicas);
-      if (health !== 'healthy' || (context.struck.size > 0 && source.isInvalid())) return false;
+      if (context.affected.size > 0) health = await inspect({ ...parts, load }, context, scenarios.checksReplicas);
+      if (health !== 'healthy' || (context.affected.size > 0 && source.isInvalid())) return false;
       return load.started() <= callsMax && !source.isFull() && run.time.nowMs() <= lastStartMs;
     },
   });
@@ -138,7 +138,7 @@ async function play(
         supports.observeService ? startsWithinMs : blindWaitMs,
       ),
     untilAllServed: () => retryUnserved(run, within(caller, wait)),
-    struck: new Set(),
+    affected: new Set(),
     disk: harmedDisk(run, primitives, nemesis),
     toleratesOneWayCuts: toleratesOneWayCuts(subject.system),
     isHardest: false,

@@ -57,7 +57,7 @@ export class ConnectionFaults {
       this.#active.set(trouble, active);
       if (trouble.hits !== 'open') continue;
       for (const one of [...this.established]) {
-        if (one.remoteName !== (trouble.from ?? one.remoteName) || !this.#strikes(trouble, active)) continue;
+        if (one.remoteName !== (trouble.from ?? one.remoteName) || !this.#affects(trouble, active)) continue;
         if (howOf(trouble) === 'blackhole') active.atEnd.push(one.blackhole());
         else one.sever(howOf(trouble));
       }
@@ -71,14 +71,14 @@ export class ConnectionFaults {
     const isHandshake = response !== null && response <= handshakeResponses;
     for (const [trouble, active] of this.#active) {
       const { hits, at = 'before' } = trouble;
-      if (!(hits === 'message' || (hits === 'handshake' && isHandshake)) || !this.#strikes(trouble, active)) continue;
+      if (!(hits === 'message' || (hits === 'handshake' && isHandshake)) || !this.#affects(trouble, active)) continue;
       const bytes = at === 'before' ? 0 : at === 'after' ? length : 1 + Math.floor(this.#draw() * (length - 1));
       return { bytes, how: howOf(trouble), onEnd: (action) => active.atEnd.push(action) };
     }
     return null;
   }
 
-  #strikes({ share }: ConnectionTrouble, active: Active): boolean {
+  #affects({ share }: ConnectionTrouble, active: Active): boolean {
     if (active.left === 0 || this.#draw() >= share) return false;
     active.left--;
     this.#hits++;

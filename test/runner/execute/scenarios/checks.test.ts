@@ -98,7 +98,7 @@ it.each<[string, object, boolean, number]>([
         faults: { allows: (kind: string) => kind === 'kill', mayUpgrade: () => false, takeOut },
         random: parts.prng,
         hasOptionalSteps: true,
-        struck: new Set(['n2']),
+        affected: new Set(['n2']),
         untilListens: async () => undefined,
         ...changes,
       };

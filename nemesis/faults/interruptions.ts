@@ -1,5 +1,5 @@
 /**
- * Strikes: a kill, a power cut or a partition of one node, timed to interrupt an administrator's action. Faults on a
+ * Interruptions: a kill, a power cut or a partition of one node, timed to hit an administrator's action. Faults on a
  * schedule of their own would hardly ever hit an action that takes milliseconds.
  */
 
@@ -13,19 +13,19 @@ import { edgesOf } from '../topology.ts';
 const effects = { kill: 'was killed', power: 'lost its power', partition: 'was cut off' } as const;
 const kinds = Object.keys(effects) as readonly (keyof typeof effects)[];
 
-/** The share of actions that are struck. The others show what follows from an action that completes. */
-export const struckShare = 0.75;
+/** The share of actions that are interrupted. The others show what follows from an action that completes. */
+export const interruptedShare = 0.75;
 
-export interface StrikeOptions {
+export interface InterruptionOptions {
   /** The names of the run's faults, such as `kill` or `partition:n2`. */
   readonly selected: readonly string[];
-  /** The machines that may be struck. */
+  /** The machines that may be hit. */
   readonly nodes: readonly NodeId[];
   readonly system: object;
 }
 
-/** The strikes of one run. They use only faults that the run has selected, on nodes that those may hit alone. */
-export function strikesOf(target: NemesisTarget, { selected, nodes, system }: StrikeOptions): Strikes {
+/** The interruptions of one run. They use only faults that the run has selected, on nodes that those may hit alone. */
+export function interruptionsOf(target: NemesisTarget, { selected, nodes, system }: InterruptionOptions): Strikes {
   const kindsAt = (node: NodeId, leaders: readonly NodeId[]) => {
     const fitting = ['one', node, roleOf(system, node), ...(leaders.includes(node) ? ['leader', 'primaries'] : [])];
     return kinds.filter((kind) =>
