@@ -453,7 +453,7 @@ module.exports = {
         '^src/cluster/(cluster|clock|faults|node-log|sites|steps)\\.ts$',
         '^src/sim/engine/',
         simPrograms,
-        '^src/runner/(resolve/demands|resolve/extensions|watch/crash-record|execute/recorder)\\.ts$',
+        '^src/runner/(resolve/requirements|resolve/extensions|watch/crash-record|execute/recorder)\\.ts$',
         '^src/runner/check/races/',
         '^src/store/(acceptance|failures)\\.ts$',
         '^reports/transactions/(side-by-side|text)\\.ts$',

@@ -17,10 +17,10 @@ export interface SuccessesVerdict extends Verdict {
  * reason.
  */
 export function successes(share: number): Checker<SuccessesVerdict> {
-  const demanded =
+  const required =
     share === 0 ? 'any share will do' : `${share === 1 ? 'all' : `${Number((100 * share).toPrecision(10))} %`} have to`;
   const sentence = ({ ok, operations }: Pick<SuccessesVerdict, 'ok' | 'operations'>): string =>
-    `${number(ok)} of ${count(operations, 'operation')} succeeded, and ${demanded}`;
+    `${number(ok)} of ${count(operations, 'operation')} succeeded, and ${required}`;
   return {
     name: 'successes',
     description: 'a success rate below the one that the system guarantees',

@@ -36,7 +36,7 @@ interface Call {
 type Sessions = readonly (readonly Call[])[];
 
 /** What a read has to include: its session's own additions, and those that the session has read. */
-interface Demands {
+interface Requirements {
   readonly own: boolean;
   readonly monotonic: boolean;
 }
@@ -52,9 +52,9 @@ export function boundCounters(
   if (sessions === null) return null;
   const isCausal = !['RYW', 'MR', 'MW', 'WFR'].includes(model);
   const has = (guarantee: string): boolean => isCausal || [model, ...together].some((one) => one === guarantee);
-  const demands = { own: has('RYW'), monotonic: has('MR') };
+  const requirements = { own: has('RYW'), monotonic: has('MR') };
   const calls = sessions.flat();
-  const needs = needsOf(sessions, demands);
+  const needs = needsOf(sessions, requirements);
   const refuted = ({ row }: Call, clause: string): Verdict => ({
     valid: false,
     reason: `${describeOperation(columns, row, complete(counter))} (operation ${columns.invoked[row] as number}), ${clause}`,
@@ -66,14 +66,14 @@ export function boundCounters(
     calls.filter((call) => !covers(totals.get(call.key) as Sums, needs.get(call) ?? nothing)),
   );
   if (impossible !== undefined)
-    return refuted(impossible, `but no sum of the additions gives that${describe(demands)}`);
+    return refuted(impossible, `but no sum of the additions gives that${describe(requirements)}`);
   const waiting = waitingIn(sessions, needs, budget);
   if (waiting === null) return null;
   const stuck = earliest(waiting);
   if (stuck !== undefined) {
     // These two allow a cycle of reads and sessions.
     if (mode === 'strict' || model === 'PRAM') return null;
-    return refuted(stuck, `but only an addition that depends on this read gives that${describe(demands)}`);
+    return refuted(stuck, `but only an addition that depends on this read gives that${describe(requirements)}`);
   }
 
   if (!haveOneSize(calls) || model === 'sequential') return null;
@@ -86,7 +86,7 @@ export function boundCounters(
 
 const earliest = (calls: readonly Call[]): Call | undefined => calls.toSorted((a, b) => a.row - b.row)[0];
 
-function describe({ own, monotonic }: Demands): string {
+function describe({ own, monotonic }: Requirements): string {
   const parts = [...(own ? ['added'] : []), ...(monotonic ? ['read'] : [])];
   return parts.length === 0 ? '' : `, if it includes what the same process had ${parts.join(' and ')}`;
 }
@@ -116,7 +116,7 @@ function sessionsOf(columns: HistoryColumns, counter: Model<unknown>): Sessions 
 }
 
 /** For each call that shows a sum: the least that it has seen. */
-function needsOf(sessions: Sessions, { own, monotonic }: Demands): ReadonlyMap<Call, Sums> {
+function needsOf(sessions: Sessions, { own, monotonic }: Requirements): ReadonlyMap<Call, Sums> {
   const needs = new Map<Call, Sums>();
   for (const session of sessions) {
     const known = new Map<Call['key'], Sums>();

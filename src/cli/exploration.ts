@@ -7,7 +7,7 @@ import type { Bounds } from '../search/explore/bounds.ts';
 import { boundsFor, checkExplorable, spaceOf } from '../search/explore/prepare.ts';
 import { requestsOf } from '../search/explore/requests.ts';
 import type { Space } from '../search/explore/space.ts';
-import { demandsOf } from '../runner/resolve/demands.ts';
+import { requirementsOf } from '../runner/resolve/requirements.ts';
 import { loadSubject, subjectOf, type Subject } from '../runner/resolve/extensions.ts';
 import type { Omission, RunPlan } from '../store/plan.ts';
 import { currentPlanVersion } from '../store/plan-version.ts';
@@ -69,7 +69,7 @@ export async function explorationOf(options: ExplorationOptions): Promise<Explor
       `can't explore ${system.name} with the workload ${workload}: its operations take several requests, so only invariants can be checked, and the system has none`,
     );
   }
-  const { checkers } = isWhole ? demandsOf(plan, subject, checkBudgetMs) : { checkers: [] };
+  const { checkers } = isWhole ? requirementsOf(plan, subject, checkBudgetMs) : { checkers: [] };
   return {
     plan,
     subject,

@@ -8,7 +8,7 @@ import { latencyDistributions } from '../cluster/local/latencies.ts';
 import { durationIn } from '../core/duration.ts';
 import { unknownName, UsageError } from '../core/errors.ts';
 import { listed } from '../history/format.ts';
-import { modelNamed } from '../runner/resolve/demands.ts';
+import { modelNamed } from '../runner/resolve/requirements.ts';
 
 /** Maelstrom's workloads, and what Clew calls them. */
 const workloads: Readonly<Record<string, string>> = {

@@ -35,7 +35,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 export type Check = (found: unknown, place: Place) => true | string;
 export type Checks = Readonly<Record<string, Check>>;
 
-export function demand(check: Check, found: unknown, place: Place): void {
+export function enforce(check: Check, found: unknown, place: Place): void {
   const expected = check(found, place);
   if (expected !== true) throw wrong(place, expected, found);
 }
@@ -85,7 +85,7 @@ export const object =
   (fields: Checks, rest: Check = () => true): Check =>
   (found, place) => {
     if (!isObject(found)) return 'an object';
-    for (const [name, check] of Object.entries(fields)) demand(check, found[name], fieldOf(place, name));
+    for (const [name, check] of Object.entries(fields)) enforce(check, found[name], fieldOf(place, name));
     return rest(found, place);
   };
 
@@ -114,7 +114,7 @@ function like(defaults: unknown): Check {
  * same types.
  */
 export const checkLike = (defaults: object, found: unknown, path: string, name: string): void =>
-  demand(like(defaults), found, fieldOf({ path, name, before: '' }, name));
+  enforce(like(defaults), found, fieldOf({ path, name, before: '' }, name));
 
 /** A list of objects, which errors call `what` and a number. */
 export const objects =
@@ -123,7 +123,7 @@ export const objects =
     let number = 0;
     const isRight = (item: unknown): boolean => {
       const name = `${what} ${++number}`;
-      demand(check, item, { ...place, name, before: `${name}: ` });
+      enforce(check, item, { ...place, name, before: `${name}: ` });
       return true;
     };
     return list('', isRight)(found, place);

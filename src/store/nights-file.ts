@@ -3,7 +3,7 @@
 import { copyFile, readFile, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
-  demand,
+  enforce,
   isText,
   list,
   nullable,
@@ -92,7 +92,7 @@ const nightsFile = object({
 
 /** Throws a UsageError that says what is wrong, and where. */
 export function nightsFrom(value: unknown, path: string): Nights {
-  demand(nightsFile, value, { path, name: 'it', before: '', what: 'nights file' });
+  enforce(nightsFile, value, { path, name: 'it', before: '', what: 'nights file' });
   return value as Nights;
 }
 
@@ -186,7 +186,7 @@ export async function readRevision(directory: string): Promise<RevisionRecord | 
   const path = revisionFile(directory);
   try {
     const value: unknown = JSON.parse((await readIfThere(directory, path)) ?? '');
-    demand(object({ ...revision, isFinished: oneOf([true, false]) }), value, { path, name: 'it', before: '' });
+    enforce(object({ ...revision, isFinished: oneOf([true, false]) }), value, { path, name: 'it', before: '' });
     return value as RevisionRecord;
   } catch {
     return null;

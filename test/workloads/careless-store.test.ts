@@ -6,7 +6,7 @@
 import { describe, expect, it } from 'vitest';
 import { lattice, transactionLattice } from '../../checkers/spectrum/lattice.ts';
 import type { Outcome } from '../../src/runner/execute/outcome.ts';
-import { checkersOfLess } from '../../src/runner/resolve/demands.ts';
+import { checkersOfLess } from '../../src/runner/resolve/requirements.ts';
 import { workloads } from '../../src/workloads/index.ts';
 import { runOf, type Manner } from './careless-store.ts';
 

@@ -9,13 +9,13 @@ import { listed } from '../../history/format.ts';
 import type { History } from '../../history/operation.ts';
 import { isExpectedRefusal, isRead, isUsersWorkload } from '../../workloads/declared.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
-import { demandsOf } from '../resolve/demands.ts';
+import { requirementsOf } from '../resolve/requirements.ts';
 import { nameInWorkload } from '../resolve/workload-checks.ts';
 import type { FinishedRun } from './finished-run.ts';
 import type { Verdicts } from './results.ts';
 import { canBeAltered, wrongHistories, type Alterable, type WrongHistory } from './wrong-histories.ts';
 
-type RunParts = Pick<FinishedRun, 'plan' | 'subject' | 'demands' | 'history'>;
+type RunParts = Pick<FinishedRun, 'plan' | 'subject' | 'requirements' | 'history'>;
 
 /** No further history is tried after this time. A checker of the user's can't be interrupted, so it may take longer. */
 const defaultBudgetMs = 5000;
@@ -30,12 +30,12 @@ export const hasObjection = (checks: readonly Check[], subject: FinishedRun['sub
   checks.some(({ name, status }) => name === alteredResultsName(subject) && status === 'passed');
 
 /** The calls that only the user's code judges. Null if there are none. */
-function alterableIn({ subject: { system, workload }, demands }: RunParts): Alterable | null {
+function alterableIn({ subject: { system, workload }, requirements }: RunParts): Alterable | null {
   if (workload === ownWorkload(system)) return isModelFree(system.promises) ? null : ofService;
   const own = workload.ownClient?.operations ?? [];
   // The checkers of a bundled workload judge the calls that are inherited from it.
   const isExtension = workload.extended !== undefined;
-  if (!isUsersWorkload(workload) || (isExtension ? own.length === 0 : demands.atLeast !== null)) return null;
+  if (!isUsersWorkload(workload) || (isExtension ? own.length === 0 : requirements.atLeast !== null)) return null;
   return {
     includes: ({ invocation }) => !isExtension || own.includes(invocation.f),
     isRead: ({ invocation }) => isRead(workload, invocation),
@@ -68,10 +68,12 @@ function verdictOn(checker: Checker, history: History): Valid {
 export function alteredResultsChecks(run: RunParts, verdicts: Verdicts): readonly Check[] {
   const alterable = alterableIn(run);
   if (alterable === null) return [];
-  const own = run.demands.checkers.map(({ name }) => verdicts[name]).filter((verdict) => verdict?.isChecked !== false);
+  const own = run.requirements.checkers
+    .map(({ name }) => verdicts[name])
+    .filter((verdict) => verdict?.isChecked !== false);
   // Only a pass needs this check.
   if (own.length === 0 || own.some((verdict) => verdict?.valid !== true)) return [];
-  const { checkers } = demandsOf(run.plan, run.subject, defaultBudgetMs);
+  const { checkers } = requirementsOf(run.plan, run.subject, defaultBudgetMs);
   const history = checkers.every(takesCompact) ? run.history.slice(0, prefixLength) : run.history.toArray();
   if (!canBeAltered(history, alterable)) return [];
   const reason = whyNoObjection(checkers, wrongHistories(history, alterable), defaultBudgetMs);

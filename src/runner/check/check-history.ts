@@ -2,7 +2,7 @@
 
 import { runChecker, type Checker, type Verdict } from '../../../checkers/verdict.ts';
 import { messageWithPlace } from '../../core/user-code.ts';
-import { demandsOf } from '../resolve/demands.ts';
+import { requirementsOf } from '../resolve/requirements.ts';
 import { finalStateExcuse, hasFinalState } from './final-state.ts';
 import type { FinishedRun } from './finished-run.ts';
 import { errorCheckers, historyCheckers } from './history-checkers.ts';
@@ -24,9 +24,11 @@ export function addErrorCheckers(results: Results, run: FinishedRun): void {
 }
 
 function withBudgetForLength(run: FinishedRun): FinishedRun {
-  const { plan, subject, cluster, demands, history } = run;
+  const { plan, subject, cluster, requirements, history } = run;
   const budgets = budgetsFor(history.callCount);
-  return budgets <= 1 ? run : { ...run, demands: demandsOf(plan, subject, budgets * demands.budgetMs, cluster.tests) };
+  return budgets <= 1
+    ? run
+    : { ...run, requirements: requirementsOf(plan, subject, budgets * requirements.budgetMs, cluster.tests) };
 }
 
 function addChecker(results: Results, run: FinishedRun, checker: Checker): void {

@@ -129,8 +129,8 @@ function failuresOfRun(run: FinishedRun, verdicts: Verdicts): RunFailure[] {
 }
 
 /** Then the first finding of a workload's checker must not hide its others. */
-const mayBeAccepted = ({ rules, demands }: FinishedRun, check: string): boolean =>
-  demands.checkers.some(({ name }) => name === check) &&
+const mayBeAccepted = ({ rules, requirements }: FinishedRun, check: string): boolean =>
+  requirements.checkers.some(({ name }) => name === check) &&
   rules.endsEarly?.accepted.some((pattern) => mayMatchCheck(pattern, check)) === true;
 
 /** A client that only throws makes no progress, however well the system works. */
@@ -146,7 +146,7 @@ function whyUnknown(verdicts: Verdicts): string | null {
 }
 
 /** A run that a failure has ended early is too short for many checkers. */
-function undecidedHistory({ demands, end }: FinishedRun, verdicts: Verdicts): string | undefined {
-  const names = end.isComplete ? [...demands.checkers.map(({ name }) => name), 'consistency'] : [];
+function undecidedHistory({ requirements, end }: FinishedRun, verdicts: Verdicts): string | undefined {
+  const names = end.isComplete ? [...requirements.checkers.map(({ name }) => name), 'consistency'] : [];
   return names.map((name) => verdicts[name]).find((verdict) => verdict?.valid === 'unknown')?.reason;
 }

@@ -59,19 +59,19 @@ export function historyCheckers(run: FinishedRun): readonly Checker[] {
 
 /** The same without a cluster, so also for a stored run. */
 export function checkersOfRun(
-  run: Pick<FinishedRun, 'plan' | 'rules' | 'subject' | 'demands' | 'timeouts' | 'supports'>,
+  run: Pick<FinishedRun, 'plan' | 'rules' | 'subject' | 'requirements' | 'timeouts' | 'supports'>,
   { history, crashes, broken, invariants, restarts, hasStatements, stoppedNodes, traffic }: Observations,
 ): readonly Checker[] {
-  const { plan, rules, subject, demands } = run;
+  const { plan, rules, subject, requirements } = run;
   const { system } = subject;
   const isServer = run.supports.runPrograms;
-  const { isPlaced, atLeast, alsoPromised, budgetMs, settling } = demands;
+  const { isPlaced, atLeast, alsoPromised, budgetMs, settling } = requirements;
   const { asked: requestedFaults = [] } = plan.course.kind === 'drawn' ? plan.course : {};
   const { contention } = subject.workload;
   const coverage = rules.requiresCoverage && contention !== undefined ? [contentionChecker(contention)] : [];
   const ofSql = hasStatements ? [duplicateRows] : [];
   const misfit = inapplicableModel(run, history);
-  return everyRun([...ofSql, ...demands.checkers, ...misfit, ...coverage, ...conflictCounts(run)], {
+  return everyRun([...ofSql, ...requirements.checkers, ...misfit, ...coverage, ...conflictCounts(run)], {
     crashes,
     broken,
     servers: isServer
@@ -99,7 +99,11 @@ export function checkersOfRun(
 
 /** A definition's level of isolation says nothing about a user's workload without transactions, whose own checkers then decide. */
 function inapplicableModel(
-  { plan, subject: { workload }, demands: { atLeast, checkers } }: Pick<FinishedRun, 'plan' | 'subject' | 'demands'>,
+  {
+    plan,
+    subject: { workload },
+    requirements: { atLeast, checkers },
+  }: Pick<FinishedRun, 'plan' | 'subject' | 'requirements'>,
   history: CompactHistory,
 ): readonly Checker[] {
   if (atLeast === null || plan.consistency !== undefined || !isUndeclared(workload) || checkers.length === 0) return [];
@@ -111,18 +115,18 @@ function inapplicableModel(
 
 const conflictCounts = ({
   rules,
-  demands,
+  requirements,
   subject,
-}: Pick<FinishedRun, 'rules' | 'demands' | 'subject'>): readonly Checker[] =>
-  rules.requiresCoverage && demands.isConvergence && subject.workload.finalConflicts !== undefined
+}: Pick<FinishedRun, 'rules' | 'requirements' | 'subject'>): readonly Checker[] =>
+  rules.requiresCoverage && requirements.isConvergence && subject.workload.finalConflicts !== undefined
     ? [finalConflicts]
     : [];
 
 /** The models that were not promised would take the operations of replicated data types for those of registers. */
 const modelsToPlace = ({
   subject: { workload },
-  demands: { atLeast, alsoPromised },
-}: Pick<FinishedRun, 'subject' | 'demands'>) =>
+  requirements: { atLeast, alsoPromised },
+}: Pick<FinishedRun, 'subject' | 'requirements'>) =>
   workload.operatesOn === 'other' && workload.defaultConsistency !== undefined && atLeast !== null
     ? { only: [atLeast, ...alsoPromised] }
     : {};

@@ -23,16 +23,16 @@ const resultOf = ({ valid, reason = 'no reason was given' }: Verdict): CheckResu
   valid === true ? { status: 'passed' } : { status: valid === false ? 'failed' : 'not-checked', reason };
 
 export function checksOfVerdicts(
-  run: Pick<FinishedRun, 'plan' | 'subject' | 'demands' | 'supports'>,
+  run: Pick<FinishedRun, 'plan' | 'subject' | 'requirements' | 'supports'>,
   verdicts: Readonly<Record<string, Verdict>>,
 ): readonly Check[] {
-  const { plan, subject, demands } = run;
-  const demanded = ['consistency', 'invariants', ...demands.checkers.map(({ name }) => name)];
+  const { plan, subject, requirements } = run;
+  const required = ['consistency', 'invariants', ...requirements.checkers.map(({ name }) => name)];
   const ofVerdicts = Object.entries(verdicts).flatMap(([name, verdict]): readonly Check[] => {
     const claim = claimNames.find((one) => one === name);
     // The user has not asked for the claims of a bundled system.
     const isNamed =
-      claim === undefined ? demanded.includes(name) : isClaimed(subject.system, claim) && isModulePath(plan.system);
+      claim === undefined ? required.includes(name) : isClaimed(subject.system, claim) && isModulePath(plan.system);
     // Only the final reads of servers wait for as long as this checker needs.
     const isIncidental = name === 'updates' && !run.supports.runPrograms;
     const isRequired = isNamed && !isIncidental && verdict.isApplicable !== false;

@@ -94,8 +94,8 @@ async function readAroundUpdate(session: Session, thread: number): Promise<ReadP
 }
 
 /** The verdicts that a test would give on the data in this history. */
-function verdictsOn({ demands }: Run, operations: History): readonly (Verdict & { readonly checker: string })[] {
-  const { checkers, atLeast, alsoPromised, budgetMs, settling } = demands;
+function verdictsOn({ requirements }: Run, operations: History): readonly (Verdict & { readonly checker: string })[] {
+  const { checkers, atLeast, alsoPromised, budgetMs, settling } = requirements;
   const history = operations.map((operation, index) => ({ ...operation, index }));
   const model = atLeast === null ? [] : [consistency(atLeast, { alsoPromised, timeBudgetMs: budgetMs, ...settling })];
   return [...checkers, ...model].map((checker) => ({ ...runChecker(checker, history), checker: checker.name }));
@@ -120,19 +120,19 @@ export function checkHistory({ run, history }: Baseline): Step {
   return passed('history', `${count(history.length / 2, 'operation')} without faults passed ${checkers.join(', ')}`);
 }
 
-function guaranteeFix({ subject, demands }: Run): Fix {
+function guaranteeFix({ subject, requirements }: Run): Fix {
   const otherwise = 'If the definition is right, this is a bug of the system, and a test gives its report';
   if (subject.system.promises !== undefined) return { field: 'promise', advice: `check the model. ${otherwise}` };
-  if (!demandsLinearizability(demands))
+  if (!requiresLinearizability(requirements))
     return { field: 'client', advice: `check its results, and that the nodes form one cluster. ${otherwise}` };
   const advice = `if replicas may lag, read at the leader, or name a weaker model, as in "consistency: 'eventual'"`;
   return { field: 'consistency', advice: `${advice}. ${otherwise}` };
 }
 
-const demandsLinearizability = ({ isWeakerModel, checkers }: Run['demands']): boolean =>
+const requiresLinearizability = ({ isWeakerModel, checkers }: Run['requirements']): boolean =>
   !isWeakerModel && checkers.some(({ holdsIf }) => holdsIf === 'linearizable');
 
-function demandsOwnWrites({ atLeast, alsoPromised }: Run['demands']): boolean {
+function requiresOwnWrites({ atLeast, alsoPromised }: Run['requirements']): boolean {
   if (atLeast === null) return false;
   const models = [atLeast, ...alsoPromised].flatMap((one) => [
     one,
@@ -157,9 +157,9 @@ const strongerWorkload: Fix = {
 };
 
 /** A weak guarantee forbids losses too. A service's model forbids only what its operations can show. */
-function undetectedLoss(name: StepName, change: string, { demands, subject }: Run): Step {
+function undetectedLoss(name: StepName, change: string, { requirements, subject }: Run): Step {
   const detail = `no checker fails ${change}`;
-  if (demands.isWeakerModel && subject.system.mayLose === true)
+  if (requirements.isWeakerModel && subject.system.mayLose === true)
     return skipped(name, `${detail}: "mayLose" allows that`);
   if (subject.system.promises !== undefined)
     return warning(name, detail, {
@@ -184,7 +184,7 @@ export function droppedWrite({ run, history, finalIndex, unsent }: Baseline): St
 }
 
 export function staleRead({ run, history, reads }: Baseline): Step {
-  const { demands, subject } = run;
+  const { requirements, subject } = run;
   if (reads === null)
     return skipped(
       'stale-read',
@@ -195,9 +195,12 @@ export function staleRead({ run, history, reads }: Baseline): Step {
   const violation = violationIn(run, withResult(history, after, before.value));
   if (violation !== undefined) return detected('stale-read', change, violation);
   const detail = `no checker fails ${change}`;
-  if (demandsLinearizability(demands) || demandsOwnWrites(demands))
+  if (requiresLinearizability(requirements) || requiresOwnWrites(requirements))
     return failed('stale-read', detail, strongerWorkload);
-  return skipped('stale-read', `${detail}: ${demands.atLeast ?? `the workload ${subject.workload.name}`} allows that`);
+  return skipped(
+    'stale-read',
+    `${detail}: ${requirements.atLeast ?? `the workload ${subject.workload.name}`} allows that`,
+  );
 }
 
 async function readAtEachNode(session: Session, keys: readonly string[]): Promise<readonly CompletedCall[]> {

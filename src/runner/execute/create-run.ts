@@ -9,7 +9,7 @@ import { scenariosOf } from '../plan/resolve-scenarios.ts';
 import { runKindOf } from '../plan/run-kind.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { featuresOfPlan } from '../resolve/features.ts';
-import { demandsOf } from '../resolve/demands.ts';
+import { requirementsOf } from '../resolve/requirements.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { createAbort } from './abort.ts';
 import { CutoffState } from './cutoff.ts';
@@ -34,7 +34,7 @@ export function createRun(plan: RunPlan, subject: Subject, cluster: Cluster, hoo
     supports,
     rules: plan.rules,
     timeouts: timeoutsOf(subject.system),
-    demands: demandsOf(plan, subject, hooks.checkBudgetMs ?? defaultBudgetMs, cluster.tests),
+    requirements: requirementsOf(plan, subject, hooks.checkBudgetMs ?? defaultBudgetMs, cluster.tests),
     scenarios: scenariosOf(plan),
     time,
   };

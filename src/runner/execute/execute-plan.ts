@@ -89,7 +89,7 @@ async function compareReplicas(run: Run): Promise<void> {
     if (verdict.valid === false || end.replicas.warning === undefined) end.replicas = verdict;
   }
   recordViolations(run);
-  if (run.demands.isWeakerModel) end.stopped = await stoppedNodes(run);
+  if (run.requirements.isWeakerModel) end.stopped = await stoppedNodes(run);
   await run.feed.stop('comparison');
 }
 

@@ -5,14 +5,14 @@ import { beginsHealing } from '../../history/nemesis-record.ts';
 import { loadOptionsOf, type DrawnCourse } from '../../store/plan.ts';
 import type { WorkloadOptions } from '../../workloads/workload.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
-import { settingsFor } from '../resolve/demands.ts';
+import { settingsFor } from '../resolve/requirements.ts';
 import type { Run } from './run.ts';
 
 export function optionsOf(
-  { plan, subject: { system }, cluster, supports, demands, history, watchers, timeouts }: Run,
+  { plan, subject: { system }, cluster, supports, requirements, history, watchers, timeouts }: Run,
   mix: DrawnCourse['mix'],
 ): WorkloadOptions {
-  const { isConvergence, isWeakerModel, settling } = demands;
+  const { isConvergence, isWeakerModel, settling } = requirements;
   const { seed, concurrency, nodes } = plan;
   const hostile = shareOf(Object.keys(traitorsOf(plan)), nodes, system.budget?.power?.(nodes.length));
   const promised = { isConvergence, isLess: isWeakerModel && supports.runPrograms, ...settling };

@@ -131,8 +131,8 @@ const sha256: checks.Check = (found) => (checks.isText(found) && /^[0-9a-f]{64}$
 const table = (key: checks.Check, value: checks.Check): checks.Check =>
   object({}, (found, place) => {
     for (const [name, one] of Object.entries(found as checks.Fields)) {
-      checks.demand(key, name, { ...place, name: `a key of ${place.name}` });
-      checks.demand(value, one, checks.fieldOf(place, name));
+      checks.enforce(key, name, { ...place, name: `a key of ${place.name}` });
+      checks.enforce(value, one, checks.fieldOf(place, name));
     }
     return true;
   });
@@ -168,7 +168,7 @@ const indexCheck = object({
 function indexFrom(bytes: Buffer, file: string): PackIndex {
   const value: unknown = JSON.parse(bytes.toString());
   if (isDeeperThan(value, indexDepthMax)) throw new Error(`its ${indexName} has more than ${indexDepthMax} levels`);
-  checks.demand(indexCheck, value, { path: file, name: 'its index', before: '', what: 'pack' });
+  checks.enforce(indexCheck, value, { path: file, name: 'its index', before: '', what: 'pack' });
   const index = value as PackIndex;
   const { entries } = index.files;
   for (const [name, { kind, target, sha256: digest }] of Object.entries(entries)) {

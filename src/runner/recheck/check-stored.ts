@@ -23,7 +23,7 @@ import type { WatchedViolation } from '../execute/watchers/live-check.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { featuresOfPlan } from '../resolve/features.ts';
 import { isClaimed } from '../resolve/claims.ts';
-import { checkersOfLess, demandsOf } from '../resolve/demands.ts';
+import { checkersOfLess, requirementsOf } from '../resolve/requirements.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { healingOf } from '../../history/nemesis-record.ts';
 
@@ -46,7 +46,7 @@ const partsOf = (run: StoredRun, budgetMs: number) => ({
   rules: run.plan.rules,
   timeouts: timeoutsOf(run.subject.system),
   supports: featuresOfPlan(run.plan, run.subject),
-  demands: demandsOf(run.plan, run.subject, budgetMs * budgetsFor(run.history.callCount)),
+  requirements: requirementsOf(run.plan, run.subject, budgetMs * budgetsFor(run.history.callCount)),
   earlier: run.original?.checkers ?? run.violations,
   /** The run was neither killed nor broken, except by a checker, so it has judged what it saw. */
   wasChecked: run.original !== null && (run.original.end !== undefined || !('run' in run.original.checkers)),
@@ -107,11 +107,11 @@ function repeatChecks(run: Parts) {
 }
 
 /** The run's checkers that belong to another consistency model than the present one. */
-function withdrawnCheckers({ subject, demands, earlier }: Parts): readonly string[] {
+function withdrawnCheckers({ subject, requirements, earlier }: Parts): readonly string[] {
   const all = subject.workload.checkers(0);
   const variants = [all, checkersOfLess(all, { mayLose: false })].flatMap(withDistinctNames);
-  const names = new Set([...variants.map(({ name }) => name), ...(demands.isPlaced ? [] : ['consistency'])]);
-  return [...names].filter((name) => name in earlier && demands.checkers.every((one) => one.name !== name));
+  const names = new Set([...variants.map(({ name }) => name), ...(requirements.isPlaced ? [] : ['consistency'])]);
+  return [...names].filter((name) => name in earlier && requirements.checkers.every((one) => one.name !== name));
 }
 
 function repeatableCheckers(run: Parts): readonly Checker[] {
@@ -177,11 +177,11 @@ function storedStarvationExcuse({ history, timeouts, earlier }: Parts): Excuse {
 }
 
 /** A run may have been killed during its final reads, when a message or a stale replica's update was only late. */
-function markUnsettled({ subject, demands }: Parts, { name }: Checker, verdict: WithFindings): WithFindings {
+function markUnsettled({ subject, requirements }: Parts, { name }: Checker, verdict: WithFindings): WithFindings {
   // Its only doubts are about final reads.
   if (name === 'updates' && verdict.valid === 'unknown') return notChecked('the run did not complete its final reads');
   const mayBeLate = (kind: string): boolean =>
-    (demands.isWeakerModel && kind === 'lost') || (subject.workload.settledFor?.(name, kind) ?? null) !== null;
+    (requirements.isWeakerModel && kind === 'lost') || (subject.workload.settledFor?.(name, kind) ?? null) !== null;
   if (!findingsIn(verdict).some(({ kind }) => mayBeLate(kind))) return verdict;
   const findings = findingsIn(verdict).map((one) =>
     mayBeLate(one.kind) ? { ...one, needsFinalState: true as const } : one,

@@ -16,7 +16,7 @@ import { extensionsOf, machinesOf, type RunPlan } from '../../store/plan.ts';
 import { planFrom, readPlan } from '../../store/read-plan.ts';
 import { arrayOf } from '../../history/compact-history.ts';
 import { readCompactRun, readRun, type CompactRun, type RunData } from '../../store/read.ts';
-import { demandsOf } from '../resolve/demands.ts';
+import { requirementsOf } from '../resolve/requirements.ts';
 import { subjectOf } from '../resolve/extensions.ts';
 import { requireInjectable } from '../resolve/fault-selection.ts';
 import { isPack } from '../pack/name.ts';
@@ -227,7 +227,7 @@ export async function checkPlan(plan: RunPlan, path: string): Promise<void> {
       `the servers that ${plan.system} needs have changed: it now needs ${needed.join(', ') || 'nothing'}, but the run was recorded with ${needs.join(', ') || 'nothing'}`,
     );
   }
-  demandsOf(plan, subject, 0);
+  requirementsOf(plan, subject, 0);
   checkLike(simulatorDefaults, plan.simulator, path, 'simulator');
   if (course.kind !== 'drawn') return;
   const known = subject.faults.map(({ name }) => name);

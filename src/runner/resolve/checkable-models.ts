@@ -7,7 +7,7 @@ import type { SystemFace } from '../../definitions/protocol.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import { modelsDemanded, promisedBy } from './demands.ts';
+import { requiredModels, promisedBy } from './requirements.ts';
 
 /** These need no knowledge of the data type, or are left to the workload's own checkers. */
 const general: readonly SpectrumModel[] = ['linearizable', 'convergence', 'strong-eventual'];
@@ -35,7 +35,7 @@ export function checkModels(
   const known = models[data].filter(
     (one) => one !== 'linearizable' || data !== 'other' || workload.defaultConsistency === undefined,
   );
-  const model = modelsDemanded(plan, system, workload).find((one) => !known.includes(modelFor(one, of)));
+  const model = requiredModels(plan, system, workload).find((one) => !known.includes(modelFor(one, of)));
   if (model === undefined) return;
   throw new UsageError(
     `Clew can't check ${model} for the workload ${name}: choose another workload, or one of ${known.join(', ')}. ` +

@@ -20,7 +20,7 @@ import { checkRequired } from '../../store/required-checks.ts';
 import type { Acceptance } from '../../store/acceptance.ts';
 import type { Workload, WorkloadMix } from '../../workloads/workload.ts';
 import { withoutConfig } from './config-file.ts';
-import { modelNamed } from './demands.ts';
+import { modelNamed } from './requirements.ts';
 import { clewCommand, quote, settingArg } from '../../core/shell.ts';
 
 export const randomSeed = (): number => Math.floor(Math.random() * 2 ** 32);

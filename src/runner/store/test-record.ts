@@ -11,7 +11,7 @@ import { extensionsOf, machinesOf, type RunPlan } from '../../store/plan.ts';
 import type { TestRecord, World } from '../../store/run.ts';
 import { runKindOf } from '../plan/run-kind.ts';
 import type { AboutPlan } from '../plan/test-plan.ts';
-import { promisedBy } from '../resolve/demands.ts';
+import { promisedBy } from '../resolve/requirements.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { extensionOptions } from '../resolve/modules.ts';
 import { clewCommand, quote } from '../../core/shell.ts';

@@ -4,14 +4,14 @@ import { runChecker } from '../../../checkers/verdict.ts';
 import { mayMatchCheck } from '../../store/acceptance.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { isServerCluster } from '../resolve/features.ts';
-import type { Demands } from '../resolve/demands.ts';
+import type { Requirements } from '../resolve/requirements.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import type { AnyHistory } from '../../history/compact-history.ts';
 
 interface RunParts {
   readonly plan: RunPlan;
   readonly subject: Subject;
-  readonly demands: Demands;
+  readonly requirements: Requirements;
 }
 
 /** Whether a failure of this check cuts the run short. */
@@ -27,6 +27,6 @@ export function isFatalCheck({ plan, subject }: RunParts, check: string): boolea
 
 /** It runs the workload's checkers, so call it seldom. */
 export const hasFatalHistory = (run: RunParts, history: AnyHistory): boolean =>
-  run.demands.checkers.some(
+  run.requirements.checkers.some(
     (checker) => isFatalCheck(run, checker.name) && runChecker(checker, history).valid === false,
   );

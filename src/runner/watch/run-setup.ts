@@ -7,7 +7,7 @@ import type { RunRules } from '../../store/rules.ts';
 import type { RunKind } from '../plan/run-kind.ts';
 import type { Timeouts } from '../plan/timeouts.ts';
 import type { Features } from '../resolve/features.ts';
-import type { Demands } from '../resolve/demands.ts';
+import type { Requirements } from '../resolve/requirements.ts';
 import type { Subject } from '../resolve/extensions.ts';
 
 export interface RunSetup {
@@ -26,7 +26,7 @@ export interface RunSetup {
   /** How long the system may take to fail over, to recover and to agree. */
   readonly timeouts: Timeouts;
   /** The checkers and the consistency model that the history has to satisfy. */
-  readonly demands: Demands;
+  readonly requirements: Requirements;
   /** Null unless scenarios choose the faults while the run goes on. */
   readonly scenarios: ScenarioPlan | null;
   /** The clock of the history. */

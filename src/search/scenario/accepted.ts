@@ -5,7 +5,7 @@ import { consistency } from '../../../checkers/spectrum/spectrum.ts';
 import type { Checker } from '../../../checkers/verdict.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { History } from '../../history/operation.ts';
-import { demandsOf } from '../../runner/resolve/demands.ts';
+import { requirementsOf } from '../../runner/resolve/requirements.ts';
 import { classOf, failuresOf } from '../../store/failures.ts';
 import { acceptanceOf, acceptedFor, parseAcceptances, unmatched, type Acceptance } from '../../store/acceptance.ts';
 import { defaultWorkloads } from '../../workloads/index.ts';
@@ -51,7 +51,11 @@ export function acceptedFailures({ system, settings = {}, promises, accept: requ
       const own = promises?.[index];
       if (own !== undefined) return 'check' in own && accepts([own], history);
       const checkers = defaultWorkloads(system).flatMap((workload) => {
-        const { checkers: all, atLeast, alsoPromised } = demandsOf({ settings }, { system, workload }, checkBudgetMs);
+        const {
+          checkers: all,
+          atLeast,
+          alsoPromised,
+        } = requirementsOf({ settings }, { system, workload }, checkBudgetMs);
         // Convergence can't be checked, because the scenario decides when faults end.
         const models = [atLeast ?? [], alsoPromised].flat().filter((model) => model !== 'convergence');
         return [...all, ...models.map((model) => consistency(model, { timeBudgetMs: checkBudgetMs }))];

@@ -8,7 +8,7 @@ import { hasRoles } from '../../definitions/roles.ts';
 import { isServerSystem, neededBy, type ServerSystem } from '../../definitions/server.ts';
 import type { SimulatorKnobs } from '../../sim/engine/knobs.ts';
 import { UsageError } from '../../core/errors.ts';
-import { checkersOfLess, demandsOf, promisedBy } from '../../runner/resolve/demands.ts';
+import { checkersOfLess, requirementsOf, promisedBy } from '../../runner/resolve/requirements.ts';
 import type { Acceptance } from '../../store/acceptance.ts';
 import { defaultWorkloads } from '../../workloads/index.ts';
 import { notRefuted, passes, type HistoryPromise } from '../../workloads/promises.ts';
@@ -76,7 +76,7 @@ export function promisesOf(options: AnyScenarioOptions): readonly HistoryPromise
   // Scripted steps usually end before any response, so an undecided check passes.
   if ('still' in options && options.still) {
     return served.flatMap((workload) =>
-      demandsOf({ settings }, { system, workload }, checkBudgetMs).checkers.map(notRefuted),
+      requirementsOf({ settings }, { system, workload }, checkBudgetMs).checkers.map(notRefuted),
     );
   }
   return [...new Set(served.flatMap((workload) => promisesBy(options, workload)))];

@@ -4,14 +4,14 @@ import { consistency, type SpectrumVerdict } from '../../../checkers/spectrum/sp
 import { runChecker } from '../../../checkers/verdict.ts';
 import { resolveOptions } from '../../../src/runner/resolve/resolve-test.ts';
 import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
-import { demandsOf, type Demands } from '../../../src/runner/resolve/demands.ts';
+import { requirementsOf, type Requirements } from '../../../src/runner/resolve/requirements.ts';
 import { did, history, type Line } from '../../checkers/build.ts';
 
-const demands = async (asked: Partial<TestOptions>): Promise<Demands> => {
+const demands = async (asked: Partial<TestOptions>): Promise<Requirements> => {
   const options = await resolveOptions({ system: 'etcd', ...asked });
-  return demandsOf(options.plan, options, 1000);
+  return requirementsOf(options.plan, options, 1000);
 };
-const names = ({ checkers }: Demands): readonly string[] => checkers.map(({ name }) => name);
+const names = ({ checkers }: Requirements): readonly string[] => checkers.map(({ name }) => name);
 
 describe('the model that a system must satisfy', () => {
   it('is that of the workload if the system guarantees it', async () => {

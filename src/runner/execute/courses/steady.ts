@@ -133,12 +133,12 @@ function withConflicts({ plan, subject, history }: Run, operations: Generator): 
 
 /** Ends keys with conflicting updates, or leaves them alone after a fault. */
 function withEndingKeys(run: Run, course: DrawnCourse, operations: Generator, { isRetired }: EvidenceKeys): Generator {
-  const { plan, subject, demands, scenarios } = run;
+  const { plan, subject, requirements, scenarios } = run;
   const { finalConflicts } = subject.workload;
   // The phases of an upgrade retire keys by their names.
   if (finalConflicts === undefined || scenarios?.hasVersionPhases === true) return operations;
   // Without a conflict, a key says little about convergence.
-  if (demands.isConvergence)
+  if (requirements.isConvergence)
     return course.hasConflictingUpdates
       ? withFinalConflicts(finalConflicts, plan.nodes.length, operations)
       : operations;

@@ -53,18 +53,18 @@ export function beginFinalPhase(run: Run, options: WorkloadOptions, keys: readon
 }
 
 /** Convergence is judged by the operation `read` at every node, and a user's final reads may ask only one. */
-function comparesByRead({ subject: { workload }, demands, cluster }: Run): boolean {
-  if (!demands.isConvergence || !isUsersWorkload(workload) || workload.extended !== undefined) return false;
+function comparesByRead({ subject: { workload }, requirements, cluster }: Run): boolean {
+  if (!requirements.isConvergence || !isUsersWorkload(workload) || workload.extended !== undefined) return false;
   return cluster.clients?.methods.has('read') === true;
 }
 
 /** A standby would refuse each key in turn. */
 function withoutStandbys(run: Run, reads: Generator, keys: readonly string[]): Generator {
   const [key] = keys;
-  const { plan, subject, demands, watchers, supports } = run;
+  const { plan, subject, requirements, watchers, supports } = run;
   const { standbys, faultFree } = watchers.service;
   // A workload's own final phase may need the client of each node.
-  const mayChoose = choosesCalls(run) && supports.runPrograms && !demands.isConvergence;
+  const mayChoose = choosesCalls(run) && supports.runPrograms && !requirements.isConvergence;
   const isPlain = subject.system.promises === undefined && subject.workload.background === undefined;
   const read = mayChoose && isPlain && key !== undefined ? readOf(run, key) : null;
   if (read === null) return reads;
@@ -110,7 +110,7 @@ export function finalCalls({ subject: { workload }, history, end }: Run): FinalC
 
 /** A restart repairs what is wrong only in memory, and many checkers look only at the last reads. */
 export function hasFailed(run: Run): boolean {
-  const { history, watchers, demands, time, cluster } = run;
+  const { history, watchers, requirements, time, cluster } = run;
   const { failures, service, live } = watchers;
   service.operations.check();
   if (failures.crashes.length + failures.broken.length > 0 || service.hasStalled()) return true;
@@ -118,7 +118,10 @@ export function hasFailed(run: Run): boolean {
   if (missingReads(run).reads.length > 0) return true;
   // The incremental check depends on an observer, which must not change a simulated run.
   if (cluster.kind !== 'sim' && live?.look(time.nowMs() / 1000) === true) return true;
-  const names = [...demands.checkers.map(({ name }) => name), ...(demands.isWeakerModel ? ['consistency'] : [])];
+  const names = [
+    ...requirements.checkers.map(({ name }) => name),
+    ...(requirements.isWeakerModel ? ['consistency'] : []),
+  ];
   // No later call can undo a violation that an incremental checker finds, so its costly verdict can wait.
   return historyCheckers(run).some((checker) => {
     if (!names.includes(checker.name) || checker.watch !== undefined) return false;

@@ -15,8 +15,8 @@ const firstCallWithinMs = 1000;
 /** The load runs for this long between two comparisons of the nodes, or two requests to one that is starting. */
 const pollEveryMs = 1000;
 
-export const isLinearizable = ({ demands }: Run): boolean =>
-  demands.checkers.some(({ holdsIf }) => holdsIf === 'linearizable');
+export const isLinearizable = ({ requirements }: Run): boolean =>
+  requirements.checkers.some(({ holdsIf }) => holdsIf === 'linearizable');
 
 /** Servers that Clew can ask need not serve yet, since some may be standbys. */
 function isServing(run: Run, healedMs: number): boolean {

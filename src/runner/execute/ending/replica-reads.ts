@@ -10,7 +10,7 @@ const readsMax = 3000;
 
 /** Returns a function that resolves to whether all servers return the same data. It skips the keys on which they have agreed. */
 export function replicaReads(run: Run, caller: Caller): () => Promise<boolean> {
-  const { history, watchers, demands, subject, cluster } = run;
+  const { history, watchers, requirements, subject, cluster } = run;
   const { table } = watchers.service;
   const servers = serversOf(run);
   const type = typesByUpdate.get(subject.workload.updates?.[0] ?? '');
@@ -22,7 +22,7 @@ export function replicaReads(run: Run, caller: Caller): () => Promise<boolean> {
     // A read that names its node shows that node's own copy.
     const results = await Promise.all(
       servers.map((node) =>
-        caller.call({ node, call: demands.isConvergence && read.f === 'read' ? { ...read, node } : read }),
+        caller.call({ node, call: requirements.isConvergence && read.f === 'read' ? { ...read, node } : read }),
       ),
     );
     const values = results.map((one) => (one?.type === 'ok' ? comparable(one.value, valueTypeIn(key) ?? type) : null));

@@ -23,7 +23,7 @@ const retryPauseMs = 200;
 /** Empty if the run's own final reads have compared the nodes, or if the nodes are no replicas. */
 export function replicaSources(run: Run, keysMax = Infinity): readonly ReplicaSource[] {
   const { system, workload } = run.subject;
-  const isCompared = run.demands.isConvergence || workload.comparesNodes === true;
+  const isCompared = run.requirements.isConvergence || workload.comparesNodes === true;
   if (system.systemKind === 'protocol') return isCompared ? [] : [positions(run)];
   const reported = system.status === undefined && system.roles === undefined ? [] : [positions(run)];
   if (system.replicaDigest !== undefined) return [digests(run), ...reported];

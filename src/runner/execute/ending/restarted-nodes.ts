@@ -120,9 +120,9 @@ function owesReadiness(
     cluster.listens?.(node) !== false &&
     table.nodes.get(node)?.hasServedSince(sinceMs) === true;
   // The model checker may end with a restart, and gives the node no time.
-  const isDemanded = plan.course.kind !== 'steps' && supports.observeService && system.everyNodeRecovers !== false;
+  const isRequired = plan.course.kind !== 'steps' && supports.observeService && system.everyNodeRecovers !== false;
   return (
-    isDemanded &&
+    isRequired &&
     !hasOtherRole &&
     timeline.nodes.includes(node) &&
     timeline.lastingKind() === undefined &&

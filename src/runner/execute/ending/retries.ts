@@ -124,4 +124,4 @@ export async function retryKeys(
 
 /** Between scenarios, since the next restart may free a key. Each is read first, and a stale read could not show its loss. */
 export const retryFailedKeys = (run: Run, caller: Caller): Promise<void> =>
-  retryKeys(run, caller, run.demands.isWeakerModel ? [] : failedKeys(run), true);
+  retryKeys(run, caller, run.requirements.isWeakerModel ? [] : failedKeys(run), true);

@@ -82,7 +82,7 @@ export function workloadSource(
   options: WorkloadOptions,
   prng: Random,
 ): WorkloadSource {
-  const { plan, cluster, demands, history } = run;
+  const { plan, cluster, requirements, history } = run;
   const { workload } = run.subject;
   const next = drawer(run, clients, callable(run, loadOf(run, options)));
   const draw = startingBackground(run, clients, prng, next);
@@ -103,7 +103,7 @@ export function workloadSource(
     return drawn === null ? [] : [await clients.call(thread, drawn)];
   };
   // Where reads may be stale, only the final ones show what is lost.
-  const isInvalid = (checkers = demands.checkers): boolean =>
+  const isInvalid = (checkers = requirements.checkers): boolean =>
     reads !== undefined &&
     reads.needsFinalReads !== true &&
     options.isLess !== true &&
@@ -112,7 +112,8 @@ export function workloadSource(
   const mayMaintain = maintenance !== undefined && cluster.clients?.methods.has(maintenance.f) !== false;
   return {
     ...(mayMaintain && { maintenance: (key: string) => maintenance.draw(key, prng) }),
-    isInvalid: () => isInvalid(demands.checkers.filter(({ name }) => workload.nonFatalChecks?.includes(name) !== true)),
+    isInvalid: () =>
+      isInvalid(requirements.checkers.filter(({ name }) => workload.nonFatalChecks?.includes(name) !== true)),
     read,
     skipKey(key) {
       const hasKey = (what: What | null): boolean => what !== null && keysOf(what).includes(key ?? '');

@@ -13,7 +13,7 @@ export function cutoffWatch(run: Run): Watcher | null {
   // Other runs are short, and their liveness phase has a fixed time.
   const mayBeLong = kind.name === 'test' || kind.name === 'trials';
   if (!mayBeLong || (recorded ?? shortage) === undefined) return null;
-  const needsObjects = subject.workload.picture !== undefined || !run.demands.checkers.every(takesCompact);
+  const needsObjects = subject.workload.picture !== undefined || !run.requirements.checkers.every(takesCompact);
   return {
     poll() {
       if (cutoff.record !== null || faults.healMs.length > 0) return;

@@ -45,7 +45,7 @@ export function liveCheck(run: RunParts): LiveCheck | null {
   const isLong = kind.name === 'test' && kind.timeLimitS > shortTest.timeLimitS;
   const isShort = onlyReports && isSimulated && !isLong;
   const firstLookMs = isShort ? performance.now() + shortTest.realMs : -Infinity;
-  const ownNames = run.demands.checkers.map(({ name }) => name);
+  const ownNames = run.requirements.checkers.map(({ name }) => name);
   /** By check. */
   const classes = new Map<string, Set<string>>();
   const reasons = new Map<string, string | undefined>();
@@ -117,15 +117,17 @@ export interface WatchedViolation extends Verdict {
 }
 
 function watchersOf(run: RunParts, now: () => number) {
-  const { kind, rules, demands } = run;
+  const { kind, rules, requirements } = run;
   const watching = (all: readonly Checker[]) =>
     all.flatMap((checker) => (checker.watch === undefined ? [] : { check: checker.name, watcher: checker.watch(now) }));
   if (rules.checksIncrementally) {
-    const own = watching(demands.checkers);
+    const own = watching(requirements.checkers);
     // If no checker of the workload is incremental, the system's consistency model may be.
-    return own.length > 0 ? own : watching([consistency(demands.atLeast, { timeBudgetMs: demands.budgetMs })]);
+    return own.length > 0
+      ? own
+      : watching([consistency(requirements.atLeast, { timeBudgetMs: requirements.budgetMs })]);
   }
   // Trials and directed loads check the history themselves, and a list ends where its run did.
   const hasSteadyLoad = kind.name === 'test' || kind.name === 'campaign';
-  return watching(demands.checkers.filter(({ name }) => hasSteadyLoad && isFatalCheck(run, name)));
+  return watching(requirements.checkers.filter(({ name }) => hasSteadyLoad && isFatalCheck(run, name)));
 }

@@ -4,11 +4,11 @@ import type { Definition } from '../../../definitions/definition.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import type { Timeouts } from '../../plan/timeouts.ts';
 import type { RestartWatch } from './restart-watch.ts';
-import type { Demand, ServiceTable } from './table.ts';
+import type { ServiceRequirement, ServiceTable } from './table.ts';
 import type { Timeline } from './timeline.ts';
 
 /** What a cluster without faults owes. */
-export interface FaultFreePeriod extends Demand {
+export interface FaultFreePeriod extends ServiceRequirement {
   /** When the faults ended. TCP's backoff lies between this and `fromMs`. */
   readonly sinceMs: number;
   /** The servers that are up and have clients. */

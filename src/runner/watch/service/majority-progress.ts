@@ -45,10 +45,10 @@ export function majorityProgress(
   { checksAll, slow, startedAtMs, ...options }: MajorityOptions,
 ) {
   const { updates } = table;
-  const isDemanded = isClaimed(system, 'majority-progress');
+  const isRequired = isClaimed(system, 'majority-progress');
   const expectedMs = timeoutsOf(system).failoverMs;
   // A mere warning is not worth the longer waits.
-  const limitMs = isDemanded ? options.grace * expectedMs : expectedMs;
+  const limitMs = isRequired ? options.grace * expectedMs : expectedMs;
   /** When the outage began that is longer than expected, and no violation yet. */
   let slowSinceMs: number | undefined;
   /** Undefined until the first operation after a fault; null if there is nothing to check until the next. */
@@ -59,10 +59,10 @@ export function majorityProgress(
   /** By majority: null if it has served, or else a long outage whose fault ended too early for a verdict. */
   const undecided = new Map<string, string | null>();
 
-  const backoffMs = (nowMs: number): number => (isDemanded ? timeline.backoffMs(nowMs, timeline.connected()) : 0);
+  const backoffMs = (nowMs: number): number => (isRequired ? timeline.backoffMs(nowMs, timeline.connected()) : 0);
   const begin = (fromMs: number): Period | null => {
     const majority = timeline.majority();
-    const isChecked = majority !== null && (majority.length < timeline.nodes.length || (isDemanded && checksAll));
+    const isChecked = majority !== null && (majority.length < timeline.nodes.length || (isRequired && checksAll));
     return isChecked ? { majority, fromMs, backoffMs: backoffMs(fromMs) } : null;
   };
   /** When the limit begins, unless an update has succeeded since. */
@@ -100,7 +100,7 @@ export function majorityProgress(
     backoffMs,
     /** Whether the current faults have to last longer for a verdict on their outage, beyond the usual time for recovery. */
     needsTime(nowMs: number): boolean {
-      if (!isDemanded || !period || stall !== undefined || updates.attempts.length === 0) return false;
+      if (!isRequired || !period || stall !== undefined || updates.attempts.length === 0) return false;
       const sinceMs = Math.max(dueFromMs(period), updates.servedAtMs);
       const isExtended =
         limitMs > expectedMs || sinceMs > Math.max(period.fromMs + period.backoffMs, updates.servedAtMs);

@@ -175,12 +175,12 @@ export class OperationsWatch {
     const [row, standby] = [...this.#tolerated].find(([{ scope }]) => scope.node !== undefined) ?? [];
     if (this.violation !== undefined || this.#final?.valid !== true || standby === undefined)
       return this.violation ?? this.#final;
-    const demand =
+    const howToRequire =
       row?.scope.operation === undefined ? 'and true makes it a violation' : 'and "everyNodeUpdates: true" forbids it';
     return {
       valid: true,
       summary: 'Some node served each operation.',
-      warning: `${standby.reason}. It may be a standby: "everyNodeRecovers: false" in the definition hides this, ${demand}.`,
+      warning: `${standby.reason}. It may be a standby: "everyNodeRecovers: false" in the definition hides this, ${howToRequire}.`,
     };
   }
 

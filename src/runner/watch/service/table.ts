@@ -28,7 +28,7 @@ export const operationOf = (call: Pick<Operation, 'f' | 'key' | 'value'>): strin
   transactionReads.isRead(call) ? 'read-only txn' : call.f;
 
 /** What a row is owed: a success within `limitMs` from `fromMs`, and again from the first attempt after each success. */
-export interface Demand {
+export interface ServiceRequirement {
   readonly fromMs: number;
   readonly limitMs: number;
   /** Attempts in this first part of an outage prove nothing, since they fail in an ordinary failover too. Default: half of the limit. */
@@ -93,7 +93,7 @@ export class Row {
   }
 
   /** The outage at `nowMs`. Idle clients see none. */
-  outage({ fromMs, limitMs, failoverMs = limitMs / 2, tried = [], counts }: Demand, nowMs: number): Outage {
+  outage({ fromMs, limitMs, failoverMs = limitMs / 2, tried = [], counts }: ServiceRequirement, nowMs: number): Outage {
     const attempts = this.attempts.filter((one) => one.atMs >= fromMs && counts?.(one) !== false);
     const startMs = this.servedAtMs < fromMs ? fromMs : (attempts[0]?.atMs ?? nowMs);
     const failed = attempts.filter(({ atMs, completion }) => completion ?? atMs <= nowMs - pendingMarginMs(limitMs));

@@ -16,7 +16,7 @@ import { pairs } from '../../../history/pairs.ts';
 import { type ExplanationRecord, type Jump, shareOf } from '../../../store/explanation.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { Line } from '../../../store/transcript/transcript.ts';
-import { demandsOf } from '../../../runner/resolve/demands.ts';
+import { requirementsOf } from '../../../runner/resolve/requirements.ts';
 import { classOf, isOfClass } from '../../../store/failures.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { planAt, type OpenOptions } from '../../../runner/replay/replay.ts';
@@ -186,7 +186,7 @@ const checkMs = 100;
 
 /** Null for a checker that needs more than the history. */
 function checkerNamed(check: string, plan: RunPlan, subject: Subject): Checker | null {
-  const { checkers, atLeast, alsoPromised, isPlaced, settling } = demandsOf(plan, subject, checkMs);
+  const { checkers, atLeast, alsoPromised, isPlaced, settling } = requirementsOf(plan, subject, checkMs);
   const placed = isPlaced ? [consistency(atLeast, { alsoPromised, timeBudgetMs: checkMs, ...settling })] : [];
   return [...checkers, ...placed].find(({ name }) => name === check) ?? null;
 }

@@ -2,7 +2,7 @@
 
 import { conditions } from '../../../../nemesis/scenarios/conditions.ts';
 import { scenarios } from '../../../../nemesis/scenarios/library.ts';
-import { demand, list, number, only, optional, type Check } from '../../../core/checks.ts';
+import { enforce, list, number, only, optional, type Check } from '../../../core/checks.ts';
 import { layers, type ProfilePolicy, type SearchPolicy } from '../../../runner/plan/policy.ts';
 import { scenarioMixes as mixes } from '../../../../nemesis/scenarios/mixes.ts';
 import type { PolicyChanges } from '../../../store/campaign.ts';
@@ -163,5 +163,5 @@ export function checkPolicyChanges(changes: unknown, faults: readonly string[]):
     shares: optional(only(Object.fromEntries(Object.keys(profiles).map((name) => [name, optional(number())])))),
     opening: namesOutOf(Object.keys(profiles), openingRunsMax),
   });
-  demand(check, changes, { path: '--policy', what: 'policy', name: 'it', before: '' });
+  enforce(check, changes, { path: '--policy', what: 'policy', name: 'it', before: '' });
 }

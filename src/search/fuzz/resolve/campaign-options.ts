@@ -10,7 +10,7 @@ import type { Settings } from '../../../definitions/protocol.ts';
 import { machinesWithoutClients, nodeNames } from '../../../definitions/server.ts';
 import type { Definition } from '../../../definitions/definition.ts';
 import { simulatedCapabilities } from '../../../sim/capabilities.ts';
-import { modelNamed } from '../../../runner/resolve/demands.ts';
+import { modelNamed } from '../../../runner/resolve/requirements.ts';
 import { parseDuration } from '../../../core/duration.ts';
 import { UsageError } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';

@@ -54,7 +54,7 @@ const sharedCallsMax = 160;
 
 /** The definition's class and statements judge each trial at once. */
 export function modelOracle({
-  run: { plan, demands, history, watchers },
+  run: { plan, requirements, history, watchers },
   promises,
   trial,
   finalReads,
@@ -67,7 +67,7 @@ export function modelOracle({
   const key = (): string => (each === undefined ? 'all' : `${each}${trial.number()}`);
   const isInvalid = (from: number): boolean => {
     const calls = each === undefined ? history : since(history, from);
-    return demands.checkers.some((checker) => runChecker(checker, calls).valid === false);
+    return requirements.checkers.some((checker) => runChecker(checker, calls).valid === false);
   };
   const unread = (keys: readonly string[]) => keys.filter((one) => !settled.has(one));
   return {

@@ -16,7 +16,7 @@ import { withExpectedCompletions } from '../../workloads/earlier-results.ts';
 import { ownPartsOf } from './own-parts.ts';
 import type { Workload } from '../../workloads/workload.ts';
 
-export interface Demands {
+export interface Requirements {
   /** The workload's checkers that the system must pass. */
   readonly checkers: readonly Checker[];
   /** The consistency model that must hold in addition; null if there is none. */
@@ -38,13 +38,13 @@ export interface Demands {
  * Servers, and protocols that declare a consistency model, must satisfy that model or the one requested instead. Other
  * protocols must also pass all checkers of the workload. Throws a UsageError for an unknown model.
  */
-export function demandsOf(
+export function requirementsOf(
   { consistency, settings, nodes }: Pick<RunPlan, 'consistency' | 'settings'> & Partial<Pick<RunPlan, 'nodes'>>,
   { system, workload }: { readonly system: SystemFace; readonly workload: Workload },
   budgetMs: number,
   tests?: TestRunner,
-): Demands {
-  const models = modelsDemanded({ settings, ...omitUndefined({ consistency }) }, system, workload);
+): Requirements {
+  const models = requiredModels({ settings, ...omitUndefined({ consistency }) }, system, workload);
   const [atLeast = null, ...alsoPromised] = models;
   const isServer = isServerSystem(system);
   const isOwn = isServer || (system.consistency ?? workload.defaultConsistency) !== undefined;
@@ -82,7 +82,7 @@ export function modelNamed(name: string): SpectrumModel {
 const isLinearizable = (model: SpectrumModel): boolean => modelFor(model, 'operations') === 'linearizable';
 
 /** The model that the plan requests, or else those that the system guarantees. */
-export function modelsDemanded(
+export function requiredModels(
   { consistency, settings }: Pick<RunPlan, 'consistency' | 'settings'>,
   system: SystemFace,
   workload: Workload,
