@@ -33,8 +33,8 @@ export function stats(): Checker<StatsVerdict> {
 function check(history: CompactHistory): StatsVerdict {
   const { names, f, outcome, count: calls } = history.callColumns();
   const kinds = Object.keys(outcomes).length;
-  const tally = new Int32Array(names.length * kinds);
-  for (let row = 0; row < calls; row++) (tally[(f[row] as number) * kinds + (outcome[row] as number)] as number)++;
+  const totals = new Int32Array(names.length * kinds);
+  for (let row = 0; row < calls; row++) (totals[(f[row] as number) * kinds + (outcome[row] as number)] as number)++;
   const countsIn = (part: Int32Array): Counts => {
     const counts = { count: 0, ok: 0, fail: 0, info: 0 };
     for (const [at, times] of part.entries()) {
@@ -43,8 +43,8 @@ function check(history: CompactHistory): StatsVerdict {
     }
     return counts;
   };
-  const all = countsIn(tally);
-  const byF = names.map((name, i) => [name, countsIn(tally.subarray(i * kinds, (i + 1) * kinds))] as const);
+  const all = countsIn(totals);
+  const byF = names.map((name, i) => [name, countsIn(totals.subarray(i * kinds, (i + 1) * kinds))] as const);
   const fruitless = byF.filter(([, { ok }]) => ok === 0).map(([name]) => name);
   const evidence = { ...all, byF: Object.fromEntries(byF) };
   if (all.count === 0) return { valid: 'unknown', reason: 'there were no operations', ...evidence };

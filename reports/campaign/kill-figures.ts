@@ -30,7 +30,7 @@ export function killFigures({ hunts }: Pick<MutantRecord, 'hunts'>): KillFigures
   return {
     killed: hunts.filter(({ kill }) => kill !== null).length,
     campaigns: hunts.length,
-    checks: tally(hunts.flatMap(({ kill }) => (kill === null ? [] : [kill.check]))),
+    checks: countChecks(hunts.flatMap(({ kill }) => (kill === null ? [] : [kill.check]))),
     seeds: spread(hunts, ({ seeds }) => seeds),
     seconds: spread(hunts, ({ seconds }) => seconds),
   };
@@ -51,7 +51,7 @@ export function matrixAnswer({ mutants, control }: MatrixRecord): 'valid' | 'inv
   return mutants.every(isKilled) ? 'valid' : 'unknown';
 }
 
-function tally(checks: readonly string[]): KillFigures['checks'] {
+function countChecks(checks: readonly string[]): KillFigures['checks'] {
   const counts = new Map<string, number>();
   for (const check of checks) counts.set(check, (counts.get(check) ?? 0) + 1);
   return [...counts]

@@ -83,7 +83,7 @@ export function isLostUpdate({ invocation, completion }: Call, kind: string): bo
 
 export type OutcomeCounts = Readonly<Record<CallOutcome, number>>;
 
-export function tally(all: readonly Call[]): OutcomeCounts {
+export function outcomeCounts(all: readonly Call[]): OutcomeCounts {
   const counts = { ok: 0, fail: 0, info: 0, open: 0 };
   for (const call of all) counts[callOutcomeOf(call)]++;
   return counts;

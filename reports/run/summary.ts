@@ -10,7 +10,7 @@ import type { TraceRecord } from '../../src/store/run.ts';
 import { evidenceOf, findingsIn, isLinearizable } from './evidence.ts';
 import { fateOf, faultIntervals, type FaultInterval } from './fault-intervals.ts';
 import { leadOf, type Lead } from './lead.ts';
-import { callsByIndex, endOf, isLostUpdate, tally, type Call, type OutcomeCounts } from './operations.ts';
+import { callsByIndex, endOf, isLostUpdate, outcomeCounts, type Call, type OutcomeCounts } from './operations.ts';
 import { describeSkew, largestOffset } from './clocks.ts';
 import { diskFaultsIn, downForLong, silentForLong, stoodIn } from './remarks.ts';
 import type { ShownRun } from './shown-run.ts';
@@ -331,7 +331,7 @@ export function summarise(run: Summarised): Summary {
     line.answer === 'invalid' ? violationsIn(line.verdict, byIndex, run.nodes) : [],
   );
   const violation = answer === 'invalid' ? violations[0] : undefined;
-  const counts = run.long?.counts ?? tally(all);
+  const counts = run.long?.counts ?? outcomeCounts(all);
   const callCount = totalOf(counts);
   const endNs = endOf(run);
   const stories = nodeStories(run.nodes, run.trace, endNs).map((story) =>

@@ -3,12 +3,12 @@ import { expect, it } from 'vitest';
 import { campaignBrief } from '../../src/cli/campaign-brief.ts';
 import { campaignText } from '../../src/cli/campaign-text.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
-import { tally } from '../../src/search/fuzz/check/tally.ts';
+import { campaignStatistics } from '../../src/search/fuzz/check/statistics.ts';
 import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
 
 it('the summary names the probes that no run reached, and those that under a quarter did, the rarest first', async () => {
   const { requested } = await resolveFuzz({ system: 'raft' });
-  const empty = tally([]).record(requested, { smallest: new Map(), problems: new Map() }, '');
+  const empty = campaignStatistics([]).record(requested, { smallest: new Map(), problems: new Map() }, '');
   const runsByProbe = { elected: 20, compacted: 5, truncated: 4, abdicated: 0, backtracked: 1 };
   const coverage = Object.entries(runsByProbe).map(([probe, runs]) => ({ probe, runs, times: runs }));
   const timing = { startedAt: '', seconds: 1, jobs: 1, busySeconds: 1 };
@@ -28,7 +28,7 @@ it.each([
   ['linearizable › stale read, needs power', false],
 ])('a terminal and a pipe use the same words for the shrunk run of "%s"', async (failure, isTiming) => {
   const { requested } = await resolveFuzz({ system: 'raft' });
-  const empty = tally([]).record(requested, { smallest: new Map(), problems: new Map() }, '');
+  const empty = campaignStatistics([]).record(requested, { smallest: new Map(), problems: new Map() }, '');
   const smallest = { seed: 3, directory: 'd', operations: 2, faults: 1, nodes: 3, isMinimal: false };
   const failures = [{ failure, seeds: [3], count: 1, reason: 'read 1', smallest }];
   const timing = { startedAt: '', seconds: 1, jobs: 1, busySeconds: 1 };
@@ -54,7 +54,7 @@ it.each([
   [[undefined, undefined], 0, []],
 ])('after %j reads of replicas, in runs with %i calls each, the summary says %j', async (reads, operations, lines) => {
   const { requested } = await resolveFuzz({ system: 'raft' });
-  const runs = tally([]);
+  const runs = campaignStatistics([]);
   const run = { failures: [], unknown: null, hash: '', events: 0, operations, virtualMs: 0, coverage: {} };
   for (const [seed, replicaReads] of reads.entries()) runs.add({ ...run, seed, ...omitUndefined({ replicaReads }) });
   const record = runs.record(requested, { smallest: new Map(), problems: new Map() }, '');

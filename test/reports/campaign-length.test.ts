@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { describeLength, discoveriesChart, rarestFound } from '../../reports/campaign/length.ts';
 import { PageCharts } from '../../reports/charts/page-charts.ts';
 import { sumOfDiscoveries } from '../../src/search/fuzz/check/discoveries.ts';
-import { tally } from '../../src/search/fuzz/check/tally.ts';
+import { campaignStatistics } from '../../src/search/fuzz/check/statistics.ts';
 import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
 import type { CampaignRecord } from '../../src/store/campaign.ts';
 
@@ -19,7 +19,7 @@ it('numbers the runs by their seeds, in whatever order they end', () => {
 });
 
 it("a new pair of an activity and a fault is a coverage point, and a node's state is none", async () => {
-  const sum = tally([]);
+  const sum = campaignStatistics([]);
   const run = { hash: '', failures: [], unknown: null, events: 0, operations: 0, virtualMs: 0, coverage: { role: 5 } };
   const pairs = { seen: ['catchUp/partition'], uncertain: [], observable: ['catchUp'], hasLeaders: true } as const;
   sum.add({ ...run, seed: 1 });

@@ -10,7 +10,7 @@ import { renderCampaignJunit } from '../../reports/text/junit.ts';
 import { campaignText } from '../../src/cli/campaign-text.ts';
 import { scenario } from '../../src/public/scenario.ts';
 import { runTest } from '../../src/runner/run-test.ts';
-import { tally } from '../../src/search/fuzz/check/tally.ts';
+import { campaignStatistics } from '../../src/search/fuzz/check/statistics.ts';
 import { acceptanceOf, acceptedFor, parseAcceptances } from '../../src/store/acceptance.ts';
 import type { RequestedCampaign } from '../../src/store/campaign.ts';
 import { planOf, several } from '../runner/several/plans.ts';
@@ -65,7 +65,7 @@ describe('a campaign', () => {
   const crash = 'crashes: a bug in ping';
   const lost = 'promise: wrong answer (like)';
   function campaignOf(...runs: readonly (readonly string[])[]) {
-    const sum = tally([], [], [known, stale]);
+    const sum = campaignStatistics([], [], [known, stale]);
     for (const [place, classes] of runs.entries()) {
       const failures = classes.map((failure) => ({ failure, reason: 'why' }));
       sum.add({

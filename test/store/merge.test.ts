@@ -2,7 +2,7 @@ import { mkdtemp, mkdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { tally } from '../../src/search/fuzz/check/tally.ts';
+import { campaignStatistics } from '../../src/search/fuzz/check/statistics.ts';
 import { campaignFile, seedsOf, type RequestedCampaign } from '../../src/store/campaign.ts';
 import { joinSeedResults, readToMerge } from '../../src/store/merge.ts';
 import { addSeedResults, sortSeedResults } from '../../src/store/seed-results.ts';
@@ -31,7 +31,10 @@ const nothingShrunk = { smallest: new Map(), problems: new Map() };
 async function campaign(name: string, requested: RequestedCampaign, seconds: number): Promise<string> {
   const directory = join(store, name);
   await mkdir(directory);
-  await writeJson(campaignFile(directory, 'campaign'), tally([]).record(requested, nothingShrunk, '0.2.0 (abc)'));
+  await writeJson(
+    campaignFile(directory, 'campaign'),
+    campaignStatistics([]).record(requested, nothingShrunk, '0.2.0 (abc)'),
+  );
   const startedAt = '2026-12-20T02:17:00.000Z';
   await writeJson(campaignFile(directory, 'timing'), { startedAt, seconds, jobs: 2, busySeconds: 2 * seconds });
   const sums = { failures: [], unknown: null, hash: 'a', events: 10, operations: 1, virtualMs: 5, coverage: {} };
@@ -80,7 +83,10 @@ describe('campaigns are merged', () => {
 
   it('unless a later version of Clew wrote one in another format', async () => {
     const later = await campaign('later', raft, 1);
-    await writeJson(campaignFile(later, 'campaign'), { ...tally([]).record(raft, nothingShrunk, ''), version: 2 });
+    await writeJson(campaignFile(later, 'campaign'), {
+      ...campaignStatistics([]).record(raft, nothingShrunk, ''),
+      version: 2,
+    });
     await expect(readToMerge([later])).rejects.toThrow('its version is 2');
   });
 });

@@ -123,7 +123,7 @@ export interface CheckHooks {
   /** Confirms a failure of such a service even if the plan has it as `found`. */
   readonly confirms?: boolean;
   /** An unconfirmed suspect leaves the verdict as it is: the caller reads `compared`, and knows what is accepted. */
-  readonly talliesSuspects?: boolean;
+  readonly countsSuspects?: boolean;
   /**
    * Compares no further trials once a race is confirmed. That reports it sooner, and may hide others. `if-costly`: only
    * in a campaign's opening runs, and if each trial needs a fresh start.

@@ -8,9 +8,9 @@ import { plansOf } from '../../store/proposed-plan.ts';
 import { losses, type Losses } from '../../store/recording.ts';
 import { addSeedResults, sortSeedResults, type SeedResult } from '../../store/seed-results.ts';
 import type { CampaignOptions, OnProgress, Shrunk } from './campaign-api.ts';
-import { emptyTally } from './check/empty-tally.ts';
+import { emptyStatistics } from './check/empty-statistics.ts';
 import { suspectList, type SuspectList } from './check/suspects.ts';
-import type { Tally } from './check/tally.ts';
+import type { CampaignStatistics } from './check/statistics.ts';
 import { withActivities, type FollowedPool } from './execute/activities.ts';
 import { withPlans } from './execute/hand-out.ts';
 import { oneThreadFirst, pool, type Pool } from './execute/pool.ts';
@@ -41,7 +41,7 @@ export interface CampaignState {
   /** The seeds that have a result from an earlier session, and are not run again. */
   readonly restoredSeeds: ReadonlySet<number>;
   /** The sums of all results, and the classes of their failures. */
-  readonly tally: Tally;
+  readonly statistics: CampaignStatistics;
   /** The trials that looked like races, but that no run has confirmed. */
   readonly suspects: SuspectList;
   /** For each class, the runs that are stored, or why there is none. */
@@ -63,10 +63,10 @@ export async function openCampaign(
   const startedAt = new Date().toISOString();
   const code = await clewCode();
   const beganMs = performance.now();
-  const tally = await emptyTally(options.requested, options.accept ?? [], options.requiredChecks);
+  const statistics = await emptyStatistics(options.requested, options.accept ?? [], options.requiredChecks);
   const draw = await drawFor(options.requested);
-  const proposedPlans = proposals(options.requested, draw, await strategiesOf(options, draw, tally));
-  const results = { tally, suspects: suspectList(tally.isAccepted), proposals: proposedPlans };
+  const proposedPlans = proposals(options.requested, draw, await strategiesOf(options, draw, statistics));
+  const results = { statistics, suspects: suspectList(statistics.isAccepted), proposals: proposedPlans };
   const restoredSeeds = await restoreResults(options, results);
   return {
     options,
@@ -78,7 +78,7 @@ export async function openCampaign(
     draw,
     ...results,
     restoredSeeds,
-    workers: withActivities(withPlans(workersFor(options), proposedPlans), tally.isAccepted, onProgress),
+    workers: withActivities(withPlans(workersFor(options), proposedPlans), statistics.isAccepted, onProgress),
     shrunk: { smallest: new Map(), problems: new Map(), firstRuns: new Map() },
     writeErrors: options.lost ?? losses(),
     busyMs: 0,
@@ -90,8 +90,8 @@ export async function openCampaign(
 export const mayContinue = ({ signal, writeErrors }: CampaignState): boolean =>
   !signal.aborted && writeErrors.first() === null;
 
-export const isComplete = ({ options, tally }: CampaignState): boolean =>
-  tally.runs() - tally.broke() === seedCount(options.requested);
+export const isComplete = ({ options, statistics }: CampaignState): boolean =>
+  statistics.runs() - statistics.broke() === seedCount(options.requested);
 
 /** The plan of a run that has failed or has no verdict: the proposed one, or else the one that its seed draws. */
 export function executedPlan(state: CampaignState, seed: number): RunPlan {
@@ -99,29 +99,33 @@ export function executedPlan(state: CampaignState, seed: number): RunPlan {
   return withProposed(state.draw, plans)(seed);
 }
 
-async function strategiesOf(options: CampaignOptions, draw: Draw, tally: Tally): Promise<readonly LearningStrategy[]> {
+async function strategiesOf(
+  options: CampaignOptions,
+  draw: Draw,
+  statistics: CampaignStatistics,
+): Promise<readonly LearningStrategy[]> {
   // A budget of 0 only merges results.
   if (options.budgetMs === 0) return [];
   const { strategies, triedSites, accept } = options;
-  return strategies ?? learningStrategies(options.requested, draw, tally.isAccepted, triedSites, accept);
+  return strategies ?? learningStrategies(options.requested, draw, statistics.isAccepted, triedSites, accept);
 }
 
 /** Adds the results of earlier sessions, from the directory and from a farm's queue. Returns their seeds. */
 async function restoreResults(
   options: CampaignOptions,
-  state: Pick<CampaignState, 'tally' | 'suspects' | 'proposals'>,
+  state: Pick<CampaignState, 'statistics' | 'suspects' | 'proposals'>,
 ): Promise<ReadonlySet<number>> {
   const { directory, farm, budgetMs } = options;
   const seeds = new Set<number>();
   const restore = (stored: SeedResult, source: string): SeedResult => {
     const result = state.proposals.restored(stored, source);
     seeds.add(result.seed);
-    state.tally.add(result);
+    state.statistics.add(result);
     state.suspects.add(result);
     return result;
   };
   const stoppedAtAccepted = ({ compared, failures }: SeedResult): boolean =>
-    compared?.skipped !== undefined && failures.every(({ failure }) => state.tally.isAccepted(failure));
+    compared?.skipped !== undefined && failures.every(({ failure }) => state.statistics.isAccepted(failure));
   // Broken and incomplete runs are repeated, unless no runs are started at all.
   const isKept = (result: SeedResult): boolean =>
     (result.broke !== true && !stoppedAtAccepted(result)) || budgetMs === 0;

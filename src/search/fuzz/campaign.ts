@@ -31,14 +31,14 @@ export async function runCampaign(
   signal: AbortSignal,
 ): Promise<Campaign> {
   const state = await openCampaign(options, onProgress, signal);
-  const { tally, suspects, workers, writeErrors } = state;
+  const { statistics, suspects, workers, writeErrors } = state;
   await writeRecord(state);
   const shrinkAndStore = minimalRuns(state);
   const monitor = monitorCampaign(state, shrinkAndStore);
   try {
-    // Draw a plan for each seed, and run it. The tally adds each failure to its class.
+    // Draw a plan for each seed, and run it. Each failure is counted in its class.
     await drawAndRunPlans(state, monitor, (result) => {
-      tally.add(result);
+      statistics.add(result);
       suspects.add(result);
       monitor.onResult(result);
     });
@@ -50,7 +50,7 @@ export async function runCampaign(
     await writeRecord(state);
 
     // Shrink a run of each class, and store the smallest with a report.
-    for (const failureClass of tally.toShrink(options.failFast)) {
+    for (const failureClass of statistics.toShrink(options.failFast)) {
       if (mayContinue(state)) await shrinkAndStore(failureClass);
     }
 

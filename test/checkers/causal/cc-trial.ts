@@ -16,7 +16,7 @@ export interface Split {
   undecided: number;
 }
 
-export interface Tally {
+export interface Statistics {
   readonly CC: Split;
   readonly CCv: Split;
   /** How often each pattern was found, and histories with an operation of unknown outcome. */
@@ -25,28 +25,28 @@ export interface Tally {
 }
 
 /** Throws for the first history on which a verdict is not that of the definition. */
-export function judgeCausal(count: number, purpose: string): Tally {
-  const tally: Tally = { CC: split(), CCv: split(), patterns: {}, unknownOutcomes: 0 };
+export function judgeCausal(count: number, purpose: string): Statistics {
+  const statistics: Statistics = { CC: split(), CCv: split(), patterns: {}, unknownOutcomes: 0 };
   for (let seed = 0; seed < count; seed++) {
     const history = randomKeyValueHistory(random(seed, purpose));
     try {
-      judge(history, tally);
+      judge(history, statistics);
     } catch (thrown) {
       throw new Error(`seed ${seed}\n${history.map(formatOperation).join('')}`, { cause: thrown });
     }
   }
-  return tally;
+  return statistics;
 }
 
 const split = (): Split => ({ valid: 0, invalid: 0, undecided: 0 });
 
-function judge(history: History, tally: Tally): void {
+function judge(history: History, statistics: Statistics): void {
   const columns = columnsOf(history);
   const [cc, ccv] = checkCausal(columns) as [ModelVerdict, ModelVerdict];
-  if (history.some(({ type }) => type === 'info')) tally.unknownOutcomes++;
+  if (history.some(({ type }) => type === 'info')) statistics.unknownOutcomes++;
   for (const [verdict, byDefinition, of] of [
-    [cc, isCC(history), tally.CC],
-    [ccv, isCCv(history), tally.CCv],
+    [cc, isCC(history), statistics.CC],
+    [ccv, isCCv(history), statistics.CCv],
   ] as const) {
     if (verdict.valid === 'unknown') {
       expect(isDifferentiated(history)).toBe(false);
@@ -57,7 +57,7 @@ function judge(history: History, tally: Tally): void {
     }
     for (const { core, pattern } of verdict.violations) {
       expect(core.length).toBeLessThanOrEqual(4);
-      if (verdict === ccv) tally.patterns[pattern] = (tally.patterns[pattern] ?? 0) + 1;
+      if (verdict === ccv) statistics.patterns[pattern] = (statistics.patterns[pattern] ?? 0) + 1;
     }
   }
   expect(holds(columns, cc)).toBe(true);

@@ -123,8 +123,8 @@ describe('a cycle with the base order', () => {
 });
 
 test('verdicts on random histories match the definition', () => {
-  const tally = judgeViews('CM', rounds(12_000));
-  expect(tally['true']).toBeGreaterThan(rounds(1500));
-  expect(tally['false']).toBeGreaterThan(rounds(400));
-  expect(tally['CyclicHB']).toBeGreaterThan(rounds(15));
+  const statistics = judgeViews('CM', rounds(12_000));
+  expect(statistics['true']).toBeGreaterThan(rounds(1500));
+  expect(statistics['false']).toBeGreaterThan(rounds(400));
+  expect(statistics['CyclicHB']).toBeGreaterThan(rounds(15));
 });

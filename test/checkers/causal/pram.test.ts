@@ -72,8 +72,8 @@ test('an observed operation of unknown outcome sees the earlier operations of it
 });
 
 test('verdicts on random histories match the definition', () => {
-  const tally = judgeViews('PRAM', rounds(3000));
-  expect(tally['true']).toBeGreaterThan(rounds(1500));
-  expect(tally['CyclicHB']).toBeGreaterThan(rounds(80));
-  expect(tally['WriteHBInitRead']).toBeGreaterThan(rounds(200));
+  const statistics = judgeViews('PRAM', rounds(3000));
+  expect(statistics['true']).toBeGreaterThan(rounds(1500));
+  expect(statistics['CyclicHB']).toBeGreaterThan(rounds(80));
+  expect(statistics['WriteHBInitRead']).toBeGreaterThan(rounds(200));
 });

@@ -79,9 +79,9 @@ describe('sequential consistency', () => {
 });
 
 test('verdicts on random histories match the definition, also with the search alone', { tags: ['long'] }, () => {
-  const tally = judgeSequential(rounds(3000));
-  expect(tally['true']).toBeGreaterThan(rounds(1500));
-  expect(tally['weaker-models']).toBeGreaterThan(rounds(300));
-  expect(tally['search']).toBeGreaterThan(rounds(20));
-  expect(tally['search false']).toBeGreaterThan(rounds(200));
+  const statistics = judgeSequential(rounds(3000));
+  expect(statistics['true']).toBeGreaterThan(rounds(1500));
+  expect(statistics['weaker-models']).toBeGreaterThan(rounds(300));
+  expect(statistics['search']).toBeGreaterThan(rounds(20));
+  expect(statistics['search false']).toBeGreaterThan(rounds(200));
 });

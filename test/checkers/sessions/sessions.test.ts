@@ -119,11 +119,11 @@ describe('the plain session guarantees', () => {
 });
 
 test('verdicts on random histories match the definition', { tags: ['long'] }, () => {
-  const tally = judgeSessions(rounds(3000));
+  const statistics = judgeSessions(rounds(3000));
   for (const model of ['RYW', 'MR', 'MW', 'WFR']) {
     for (const mode of ['plain', 'strict', 'graded']) {
-      expect(tally[`${model} ${mode} true`]).toBeGreaterThan(rounds(1500));
-      expect(tally[`${model} ${mode} false`]).toBeGreaterThan(rounds(5));
+      expect(statistics[`${model} ${mode} true`]).toBeGreaterThan(rounds(1500));
+      expect(statistics[`${model} ${mode} false`]).toBeGreaterThan(rounds(5));
     }
   }
 });

@@ -37,7 +37,7 @@ function independently(history: History): Record<string, Valid> {
   };
 }
 
-export interface LatticeTally {
+export interface LatticeStatistics {
   /** By model, of how many histories it holds and not. */
   readonly verdicts: Readonly<Record<string, { holds: number; fails: number }>>;
   /** `A B`: on some history A holds and B does not. */
@@ -45,7 +45,7 @@ export interface LatticeTally {
 }
 
 /** Throws for the first history on which the spectrum says something else than a checker alone, or the lattice is wrong. */
-export function judgeLattice(histories: number): LatticeTally {
+export function judgeLattice(histories: number): LatticeStatistics {
   const verdicts: Record<string, { holds: number; fails: number }> = {};
   const apart = new Set<string>();
   for (let seed = 0; seed < histories; seed++) {

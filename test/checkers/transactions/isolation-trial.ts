@@ -25,7 +25,7 @@ export function levelsOf(history: History): ReadonlyMap<RegisterLevel, Valid> {
   );
 }
 
-export interface Tally {
+export interface Statistics {
   readonly levels: Readonly<Record<RegisterLevel, { valid: number; invalid: number; unknown: number }>>;
   /** By level: how many histories have it, and not the one before, which is the next stronger. */
   readonly only: Readonly<Record<(typeof ladder)[number], number>>;
@@ -40,10 +40,10 @@ const ladder = [
 ] as const;
 
 /** Throws for the first history on which a verdict is not that of the definition. */
-export function judgeIsolation(count: number, purpose: string): Tally {
+export function judgeIsolation(count: number, purpose: string): Statistics {
   const levels = Object.fromEntries(registerLevels.map((level) => [level, { valid: 0, invalid: 0, unknown: 0 }]));
   const only = Object.fromEntries(ladder.map((level) => [level, 0])) as Record<(typeof ladder)[number], number>;
-  const tally: Tally = { levels: levels as Tally['levels'], only };
+  const statistics: Statistics = { levels: levels as Statistics['levels'], only };
   for (let seed = 0; seed < count; seed++) {
     const of = random(seed, purpose);
     const kinds = [() => sideBySide(randomTransactions(of), of), () => ofSnapshots(of), () => ofPasts(of)] as const;
@@ -51,7 +51,7 @@ export function judgeIsolation(count: number, purpose: string): Tally {
     try {
       const answers = levelsOf(history);
       for (const [level, valid] of answers) {
-        tally.levels[level][valid === 'unknown' ? 'unknown' : valid ? 'valid' : 'invalid']++;
+        statistics.levels[level][valid === 'unknown' ? 'unknown' : valid ? 'valid' : 'invalid']++;
         if (valid !== 'unknown') expect(`${level} ${valid}`).toBe(`${level} ${isIsolated(level, history)}`);
       }
       ladder.forEach((level, i) => {
@@ -63,7 +63,7 @@ export function judgeIsolation(count: number, purpose: string): Tally {
       throw new Error(`seed ${seed}\n${history.map(formatOperation).join('')}`, { cause: thrown });
     }
   }
-  return tally;
+  return statistics;
 }
 
 /** The same operations, but those of different processes take their time and overlap. */

@@ -7,8 +7,8 @@ import { judgeLists, mergingLists } from './list-trial.ts';
 import { rounds } from '../rounds.ts';
 
 test('on random histories every isolation level of lists matches its definition', () => {
-  const tally = judgeLists(rounds(1500), 'lists');
-  for (const [level, { valid, invalid }] of tally)
+  const statistics = judgeLists(rounds(1500), 'lists');
+  for (const [level, { valid, invalid }] of statistics)
     expect([level, Math.min(valid, invalid) > rounds(30)]).toEqual([level, true]);
 });
 

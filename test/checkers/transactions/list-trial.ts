@@ -12,10 +12,10 @@ import { formatOperation } from '../../../src/history/writer.ts';
 import { definedLevels, longestReads, type Micro, type Transaction } from './list-definitions.ts';
 
 /** How often each level held, and did not. */
-export type Tally = ReadonlyMap<IsolationLevel, { valid: number; invalid: number }>;
+export type Statistics = ReadonlyMap<IsolationLevel, { valid: number; invalid: number }>;
 
 /** Throws for the first history on which a level is not what the definition says, or the lattice is contradicted. */
-export function judgeLists(count: number, purpose: string, draw = randomLists): Tally {
+export function judgeLists(count: number, purpose: string, draw = randomLists): Statistics {
   const tally = new Map(transactionLattice.map(({ model }) => [model, { valid: 0, invalid: 0 }]));
   for (let seed = 0; seed < count; seed++) {
     const transactions = draw(random(seed, purpose));

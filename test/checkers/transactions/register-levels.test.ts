@@ -4,11 +4,11 @@ import { rounds } from '../rounds.ts';
 import { judgeIsolation, levelsOf, ofPlaces, ofStore } from './isolation-trial.ts';
 
 test('on random histories the isolation levels match the definitions', { tags: ['long'] }, () => {
-  const tally = judgeIsolation(rounds(2000), 'isolation');
-  for (const { valid, invalid } of Object.values(tally.levels)) {
+  const statistics = judgeIsolation(rounds(2000), 'isolation');
+  for (const { valid, invalid } of Object.values(statistics.levels)) {
     expect(Math.min(valid, invalid)).toBeGreaterThan(rounds(150));
   }
-  for (const [level, count] of Object.entries(tally.only)) {
+  for (const [level, count] of Object.entries(statistics.only)) {
     expect([level, count]).toEqual([level, expect.toSatisfy((n: number) => n > rounds(30))]);
   }
 });

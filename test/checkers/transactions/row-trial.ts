@@ -148,14 +148,14 @@ export function historyOf({ transactions }: Case): History {
     .sort((a, b) => a.index - b.index);
 }
 
-export type Tally = Record<IsolationLevel, { valid: number; invalid: number }>;
+export type Statistics = Record<IsolationLevel, { valid: number; invalid: number }>;
 
 /**
  * Compares the search for each level with brute force. Every `spectrumEvery`-th history also goes through the spectrum,
  * and a fifth of those is explained: its minimal histories have to fail by themselves. Throws at the first difference.
  */
-export function judgeRows(count: number, name: string, spectrumEvery: number): Tally {
-  const tally = Object.fromEntries(levels.map((level) => [level, { valid: 0, invalid: 0 }])) as Tally;
+export function judgeRows(count: number, name: string, spectrumEvery: number): Statistics {
+  const statistics = Object.fromEntries(levels.map((level) => [level, { valid: 0, invalid: 0 }])) as Statistics;
   for (let seed = 0; seed < count; seed++) {
     const draw = random(seed, name);
     const store = (['chaos', 'chaos', 'chaos', 'snapshot', 'committed'] as const)[draw.int(5)] ?? 'chaos';
@@ -187,7 +187,7 @@ export function judgeRows(count: number, name: string, spectrumEvery: number): T
       const rules = rulesFor(level);
       const alone = decideBuilt(problemOf(rules), rules, { now: () => 0, deadline: 1, bytesMax: Infinity }, false);
       if (alone.valid !== expected) fail(`${level} is ${expected}, but the search says ${alone.valid}`);
-      tally[level][expected ? 'valid' : 'invalid']++;
+      statistics[level][expected ? 'valid' : 'invalid']++;
     }
     for (const { model, valid, explanations = [] } of models) {
       if (valid !== holds(model as IsolationLevel)) fail(`the spectrum says ${valid} for ${model}`);
@@ -198,5 +198,5 @@ export function judgeRows(count: number, name: string, spectrumEvery: number): T
       }
     }
   }
-  return tally;
+  return statistics;
 }

@@ -18,7 +18,7 @@ export interface Split {
   undecided: number;
 }
 
-export interface Tally {
+export interface Statistics {
   readonly split: Readonly<Record<TransactionModelName, Split>>;
   /** How often each pattern was found, of each model. */
   readonly patterns: Partial<Record<`${TransactionModelName} ${Pattern}`, number>>;
@@ -46,9 +46,9 @@ export const patternsOf = (['read-committed', 'read-atomic', 'causal'] as const)
 );
 
 /** Throws for the first history on which a verdict is not that of the definition. */
-export function judgeTransactions(count: number, purpose: string): Tally {
+export function judgeTransactions(count: number, purpose: string): Statistics {
   const empty = (): Split => ({ valid: 0, invalid: 0, undecided: 0 });
-  const tally: Tally = {
+  const statistics: Statistics = {
     split: { 'read-committed': empty(), 'read-atomic': empty(), causal: empty() },
     patterns: {},
     different: 0,
@@ -57,35 +57,35 @@ export function judgeTransactions(count: number, purpose: string): Tally {
   for (let seed = 0; seed < count; seed++) {
     const history = randomTransactions(random(seed, purpose));
     try {
-      judge(history, tally);
+      judge(history, statistics);
     } catch (thrown) {
       throw new Error(`seed ${seed}\n${history.map(formatOperation).join('')}`, { cause: thrown });
     }
   }
-  return tally;
+  return statistics;
 }
 
-function judge(history: History, tally: Tally): void {
+function judge(history: History, statistics: Statistics): void {
   const columns = columnsOf(history);
   const verdicts = checkTransactions(columns);
-  if (history.some(({ type }) => type === 'info')) tally.unknownOutcomes++;
-  if (new Set(verdicts.map(({ valid }) => valid)).size > 1) tally.different++;
+  if (history.some(({ type }) => type === 'info')) statistics.unknownOutcomes++;
+  if (new Set(verdicts.map(({ valid }) => valid)).size > 1) statistics.different++;
   for (const verdict of verdicts) {
     const { model, valid, violations } = verdict;
     if (valid === 'unknown') {
       expect(isDifferentiated(history)).toBe(false);
       expect(verdict.ambiguity).toBeDefined();
-      tally.split[model].undecided++;
+      statistics.split[model].undecided++;
     } else {
       const byDefinition = satisfies(model, history);
       expect(`${model} ${valid}`).toBe(`${model} ${byDefinition}`);
-      tally.split[model][byDefinition ? 'valid' : 'invalid']++;
+      statistics.split[model][byDefinition ? 'valid' : 'invalid']++;
     }
     isConsistent(verdict, columns.count);
     if (isDifferentiated(history)) expect(unfounded(history, verdict)).toEqual([]);
     for (const { pattern } of violations) {
       const name = `${model} ${pattern}` as const;
-      tally.patterns[name] = (tally.patterns[name] ?? 0) + 1;
+      statistics.patterns[name] = (statistics.patterns[name] ?? 0) + 1;
     }
   }
 }

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quantile, rows, sliceLength, slices, timesOfCalls } from '../../../reports/run/statistics.ts';
-import { isDuring, tally, type Call } from '../../../reports/run/operations.ts';
+import { isDuring, outcomeCounts, type Call } from '../../../reports/run/operations.ts';
 import type { OperationType } from '../../../src/history/operation.ts';
 
 let index = 0;
@@ -49,7 +49,7 @@ describe('counts and slices', () => {
   ];
 
   it('counts by outcome', () => {
-    expect(tally(all)).toEqual({ ok: 3, fail: 1, info: 1, open: 1 });
+    expect(outcomeCounts(all)).toEqual({ ok: 3, fail: 1, info: 1, open: 1 });
   });
 
   it('makes a row for each f, the most frequent first, with the latencies of ok operations only', () => {

@@ -19,7 +19,7 @@ import { withPromiseChecked } from '../../../src/workloads/promise-checker.ts';
 import { passes } from '../../../src/workloads/promises.ts';
 import { system as oneCopy } from '../../../examples/one-copy.ts';
 import { namedFailure } from '../../../src/store/failures.ts';
-import { tally } from '../../../src/search/fuzz/check/tally.ts';
+import { campaignStatistics } from '../../../src/search/fuzz/check/statistics.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { scenario } from '../../../src/public/scenario.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
@@ -132,7 +132,7 @@ describe('a run that fails', () => {
 
   it('is undecided in a campaign if the failure is accepted, and another checker is undecided', async () => {
     const outcome = await simulate(plan, judgedBy([failing('mine'), undecided('other')]));
-    const sum = tally([], [], [{ failure: 'mine', reason: 'known' }]);
+    const sum = campaignStatistics([], [], [{ failure: 'mine', reason: 'known' }]);
     const { unknown, unknownIfAccepted = '' } = outcome;
     const sizes = { events: 0, operations: 0, virtualMs: 0, coverage: {} };
     sum.add({ seed: 1, hash: '', failures: outcome.failures.map(namedFailure), unknown, unknownIfAccepted, ...sizes });

@@ -4,7 +4,7 @@ import { campaignText } from '../../../src/cli/campaign-text.ts';
 import { withActivities } from '../../../src/search/fuzz/execute/activities.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import type { Pool } from '../../../src/search/fuzz/execute/pool.ts';
-import { tally } from '../../../src/search/fuzz/check/tally.ts';
+import { campaignStatistics } from '../../../src/search/fuzz/check/statistics.ts';
 
 const suspect = { failure: 'races: wrong state (sell)', reason: 'sold twice' };
 
@@ -31,7 +31,7 @@ it.each([true, false])('a suspect stays pending only if its run is cut short: %s
 
 it('a campaign with a pending suspect does not pass, and shows it', async () => {
   const { requested } = await resolveFuzz({ system: 'raft' });
-  const empty = tally([], [], []).record(requested, { smallest: new Map(), problems: new Map() }, '');
+  const empty = campaignStatistics([], [], []).record(requested, { smallest: new Map(), problems: new Map() }, '');
   const record = { ...empty, pendingSuspects: [{ seed: 1, ...suspect }] };
   const text = campaignText(
     { record, timing: { startedAt: '', seconds: 1, jobs: 1, busySeconds: 1 }, isComplete: false },

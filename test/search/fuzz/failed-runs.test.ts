@@ -11,7 +11,7 @@ import { campaignText } from '../../../src/cli/campaign-text.ts';
 import { withRules } from '../../../src/runner/plan/rules.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { seedFailures } from '../../../src/search/fuzz/check/seed-failures.ts';
-import { tally } from '../../../src/search/fuzz/check/tally.ts';
+import { campaignStatistics } from '../../../src/search/fuzz/check/statistics.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import { learningStrategies } from '../../../src/search/fuzz/plan/learning.ts';
@@ -108,7 +108,7 @@ it('the actions before a failure begin at its scenario, and not at an extra step
 });
 
 it('summaries have one headline for wrong data, and the name of each variant', async () => {
-  const sum = tally([]);
+  const sum = campaignStatistics([]);
   for (const [seed, bug] of ['same-id', 'diverges', 'two-leaders'].entries()) {
     const { draw } = await campaignWith(bug);
     // The run lasts until every node has reported its status.

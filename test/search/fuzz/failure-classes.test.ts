@@ -5,7 +5,7 @@ import { renderCampaign } from '../../../reports/campaign/page.ts';
 import { campaignText } from '../../../src/cli/campaign-text.ts';
 import { withoutRepeats } from '../../../src/store/failures.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
-import { tally } from '../../../src/search/fuzz/check/tally.ts';
+import { campaignStatistics } from '../../../src/search/fuzz/check/statistics.ts';
 import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import { smallestFrom } from '../../../src/search/fuzz/shrink/shrink-class.ts';
 import { planOf, several } from '../../runner/several/plans.ts';
@@ -21,7 +21,7 @@ it.each([
   async (syncScope, kind, atMs, bugs, isNamed) => {
     const fault = { kind, node: 'n1', atMs, untilMs: atMs + 100 };
     const plan = { ...planOf(bugs, 'ping@2000 ping@4000', [fault]), simulator: { os: { syncScope } } };
-    const sum = tally([]);
+    const sum = campaignStatistics([]);
     sum.add(await runSeed(() => plan, 1));
     const { requested } = await resolveFuzz({ system: several });
     const record = sum.record(requested, { smallest: new Map(), problems: new Map() }, '');

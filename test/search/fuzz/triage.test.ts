@@ -9,7 +9,7 @@ import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.t
 import { splitName } from '../../../src/search/fuzz/check/function-packages.ts';
 import { steering } from '../../../src/search/fuzz/plan/steering.ts';
 import { drawFor } from '../../../src/search/fuzz/plan/strategy.ts';
-import { tally } from '../../../src/search/fuzz/check/tally.ts';
+import { campaignStatistics } from '../../../src/search/fuzz/check/statistics.ts';
 import { acceptanceOf } from '../../../src/store/acceptance.ts';
 import type { CampaignRecord } from '../../../src/store/campaign.ts';
 import { completePlan, proposedPart } from '../../../src/store/proposed-plan.ts';
@@ -55,7 +55,7 @@ describe('a subclass', () => {
 
 it('a class that only ever follows another is not shrunk, unless that one is accepted', () => {
   const run = resultOf(1, { failure: 'crashes', atMs: 1 }, { failure: 'append', atMs: 2 });
-  const [plain, accepting] = [tally([]), tally([], [], [{ failure: 'crashes', reason: '' }])];
+  const [plain, accepting] = [campaignStatistics([]), campaignStatistics([], [], [{ failure: 'crashes', reason: '' }])];
   for (const sum of [plain, accepting]) sum.add(run);
   expect([plain.toShrink(false), accepting.toShrink(false)]).toEqual([['crashes'], ['append']]);
   plain.add(resultOf(2, { failure: 'append', atMs: 2 }));

@@ -8,10 +8,11 @@ import { judgeCausal } from '../../checkers/causal/cc-trial.ts';
 import { tell } from '../print.ts';
 
 test('on 20,000 random histories the verdicts for CC and CCv match the definitions', () => {
-  const tally = judgeCausal(20_000, 'many, causal');
-  tell('CC and CCv', tally);
-  for (const { valid, invalid } of [tally.CC, tally.CCv]) expect(Math.min(valid, invalid)).toBeGreaterThan(4000);
-  for (const count of Object.values(tally.patterns)) expect(count).toBeGreaterThan(300);
+  const statistics = judgeCausal(20_000, 'many, causal');
+  tell('CC and CCv', statistics);
+  for (const { valid, invalid } of [statistics.CC, statistics.CCv])
+    expect(Math.min(valid, invalid)).toBeGreaterThan(4000);
+  for (const count of Object.values(statistics.patterns)) expect(count).toBeGreaterThan(300);
 });
 
 interface Writer {

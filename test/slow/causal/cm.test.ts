@@ -12,17 +12,17 @@ import { tell } from '../print.ts';
 const count = 20_000;
 
 test.each(['CM', 'PRAM'] as const)('%s matches its definition', (model) => {
-  const tally = judgeViews(model, count);
-  tell(model, tally);
-  expect(tally['true']).toBeGreaterThan(count / 2);
-  expect(tally['false']).toBeGreaterThan(count / 10);
+  const statistics = judgeViews(model, count);
+  tell(model, statistics);
+  expect(statistics['true']).toBeGreaterThan(count / 2);
+  expect(statistics['false']).toBeGreaterThan(count / 10);
 });
 
 test.each(['CM', 'PRAM'] as const)('%s matches its definition on histories whose session views fail', (model) => {
-  const tally = judgeViews(model, count, sharpHistoryOfSeed);
-  tell(`${model}, sharp histories`, tally);
+  const statistics = judgeViews(model, count, sharpHistoryOfSeed);
+  tell(`${model}, sharp histories`, statistics);
   for (const outcome of ['true', 'false', 'WriteHBInitRead', 'CyclicHB']) {
-    expect([outcome, tally[outcome]]).toEqual([outcome, expect.toSatisfy((n: number) => n > count / 20)]);
+    expect([outcome, statistics[outcome]]).toEqual([outcome, expect.toSatisfy((n: number) => n > count / 20)]);
   }
 });
 
@@ -30,18 +30,18 @@ test.each([
   ['', historyOfSeed, count / 400],
   [', sharp histories', sharpHistoryOfSeed, count / 20],
 ] as const)('session guarantees match their definitions%s', (name, historyOf, least) => {
-  const tally = judgeSessions(count, historyOf);
-  tell(`session guarantees${name}`, tally);
+  const statistics = judgeSessions(count, historyOf);
+  tell(`session guarantees${name}`, statistics);
   for (const model of ['RYW', 'MR', 'MW', 'WFR']) {
-    for (const mode of ['strict', 'graded']) expect(tally[`${model} ${mode} false`]).toBeGreaterThan(least);
+    for (const mode of ['strict', 'graded']) expect(statistics[`${model} ${mode} false`]).toBeGreaterThan(least);
   }
 });
 
 test('sequential consistency matches its definition', () => {
-  const tally = judgeSequential(count);
-  tell('sequential consistency', tally);
-  expect(tally['true']).toBeGreaterThan(count / 2);
-  expect(tally['search']).toBeGreaterThan(count / 200);
+  const statistics = judgeSequential(count);
+  tell('sequential consistency', statistics);
+  expect(statistics['true']).toBeGreaterThan(count / 2);
+  expect(statistics['search']).toBeGreaterThan(count / 200);
 });
 
 describe('size', () => {

@@ -7,8 +7,9 @@ import { sample } from '../../sample.ts';
 test.each(sample([...Array(10).keys()], 1))(
   'on 100,000 random histories with repeated values and predicates, every level matches its definition: part %i of 10',
   (part) => {
-    const tally = judgeRows(rounds(10_000), `many, rows ${part}`, 1);
-    tell('isolation of rows', tally);
-    for (const { valid, invalid } of Object.values(tally)) expect(Math.min(valid, invalid)).toBeGreaterThan(rounds(5));
+    const statistics = judgeRows(rounds(10_000), `many, rows ${part}`, 1);
+    tell('isolation of rows', statistics);
+    for (const { valid, invalid } of Object.values(statistics))
+      expect(Math.min(valid, invalid)).toBeGreaterThan(rounds(5));
   },
 );

@@ -102,7 +102,7 @@ async function remainingSuspects(unconfirmed: readonly Violation[], screening: S
   return suspects;
 }
 
-const tally = (all: readonly string[]): Readonly<Record<string, number>> =>
+const countsOf = (all: readonly string[]): Readonly<Record<string, number>> =>
   Object.fromEntries(
     Array.from(
       Map.groupBy(all, (one) => one),
@@ -122,9 +122,9 @@ function comparisonOf(
   const notAgain = unconfirmed.map((one) => `"${classOfViolation(one)}" did not show again after a fresh start`);
   return {
     trials: counts.checked,
-    undecided: tally([...undecided, ...notAgain]),
+    undecided: countsOf([...undecided, ...notAgain]),
     ignored: sorted(oracle.noise.used),
-    ...(excused.length > 0 && { excused: tally(excused) }),
+    ...(excused.length > 0 && { excused: countsOf(excused) }),
     ...(Object.keys(suspects).length > 0 && { suspects }),
     ...(effects.observed.size > 0 && { observed: sorted(effects.observed) }),
     ...(counts.byData > 0 && { byData: counts.byData }),
@@ -174,7 +174,7 @@ export async function checkWithoutModel<Outcome extends { readonly failures: rea
     const findings = violations.filter((one) => one.check === check).map((one) => findingOf(one, promises));
     if (findings[0] !== undefined) return { valid: false, reason: findings[0].reason, findings };
     const open = suspects.filter((one) => one.check === check).map((one) => findingOf(one, promises));
-    if (open[0] === undefined || hooks.talliesSuspects === true) return { valid: true, summary, findings };
+    if (open[0] === undefined || hooks.countsSuspects === true) return { valid: true, summary, findings };
     return { valid: 'unknown', reason: describeSuspect(open[0].reason), findings: open };
   };
   const explained = `A sequential order explained ${count(screening.counts.passed, 'trial')}`;

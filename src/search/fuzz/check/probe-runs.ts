@@ -19,16 +19,16 @@ const alikeMax = 4;
 /** Results may come from a file or a queue. */
 const traitsOf = ({ traits }: SeedResult) => listOf(traits).filter((one) => typeof one === 'string');
 
-/** Moves the probed runs to the classes of their causes, in the tally and in the stored results. */
-export async function probeRuns({ options, tally, workers, onProgress, signal }: CampaignState): Promise<void> {
+/** Moves the probed runs to the classes of their causes, in the statistics and in the stored results. */
+export async function probeRuns({ options, statistics, workers, onProgress, signal }: CampaignState): Promise<void> {
   const { directory, failFast, shrinkMs, probesCauses } = options;
-  if (tally.toShrink(false).length === 0) return;
+  if (statistics.toShrink(false).length === 0) return;
   const aborted = new Promise<null>((resolve) => signal.addEventListener('abort', () => resolve(null), { once: true }));
   const { required, candidates, probed } = await readRuns(options);
   // With `--fail-fast`, the user waits for one report.
   let leftMs = failFast || !probesCauses ? 0 : Math.max(budgetMinMs, shrinkMs ?? 0);
   const probesSoFar = (): number => probed.reduce((all, { probes = 0 }) => all + probes, 0);
-  const hasBudget = (): boolean => leftMs > 0 && probesSoFar() < probesMax(tally.runs());
+  const hasBudget = (): boolean => leftMs > 0 && probesSoFar() < probesMax(statistics.runs());
   const probedBefore = probed.length;
   while (!signal.aborted) {
     const run = required.shift() ?? (hasBudget() ? mostUnusual([...candidates], probed) : undefined);
@@ -41,7 +41,7 @@ export async function probeRuns({ options, tally, workers, onProgress, signal }:
     leftMs -= report.cpuMs;
     const result = withProbeResult(run, report);
     probed.push(result);
-    tally.reclassify(run, result);
+    statistics.reclassify(run, result);
     await addSeedResults(directory, [result]);
   }
   if (probed.length > probedBefore) await sortSeedResults(directory, options.requested);

@@ -18,7 +18,7 @@ export async function drawAndRunPlans(
   monitor: Monitor,
   onResult: (result: SeedResult) => void,
 ): Promise<void> {
-  const { options, workers, proposals, tally, suspects, writeErrors } = state;
+  const { options, workers, proposals, statistics, suspects, writeErrors } = state;
   monitor.reportProgress();
   const search: HandOutOptions = {
     workers,
@@ -38,14 +38,14 @@ export async function drawAndRunPlans(
   suspects.setPending(workers.pendingSuspects());
   if (monitor.stopWaiting.aborted) workers.abandon?.();
   await writeErrors.attempt(() => sortSeedResults(options.directory, options.requested));
-  state.functions = await Promise.all(tally.functions().map(programCoverage));
+  state.functions = await Promise.all(statistics.functions().map(programCoverage));
 }
 
 /** Threads get as many seeds as fit into a slice of time. A farm decides by the number of seeds that are left. */
-function batchSize({ options, tally }: CampaignState): Pick<HandOutOptions, 'batch' | 'sliceMs'> {
+function batchSize({ options, statistics }: CampaignState): Pick<HandOutOptions, 'batch' | 'sliceMs'> {
   const { farm } = options;
   if (farm === undefined) return { sliceMs };
-  const seedsToRun = seedCount(options.requested) - tally.runs();
+  const seedsToRun = seedCount(options.requested) - statistics.runs();
   return { batch: (handedOut) => farm.batch(seedsToRun - handedOut) };
 }
 

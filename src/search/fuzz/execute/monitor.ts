@@ -19,7 +19,7 @@ const hopelessAtFirst = 5;
 const tickMs = 1000;
 
 export interface Monitor {
-  /** Takes each result, after the tally has. */
+  /** Takes each result, after the statistics have. */
   onResult(result: SeedResult): void;
   /** Reports the numbers of runs and failures so far. */
   reportProgress(): void;
@@ -33,7 +33,7 @@ export interface Monitor {
 
 /** It calls `shrink` only on a farm, which can shrink a class during the search. */
 export function monitorCampaign(state: CampaignState, shrink: (failure: string) => Promise<void>): Monitor {
-  const { options, tally, workers, onProgress, signal } = state;
+  const { options, statistics, workers, onProgress, signal } = state;
   const { farm } = options;
   const total = seedCount(options.requested);
   const isHopeless = brokenRunWatch(state);
@@ -49,10 +49,10 @@ export function monitorCampaign(state: CampaignState, shrink: (failure: string) 
 
   function onTick(): void {
     if (mayStartRuns()) {
-      if (tally.runs() < total) reportProgress();
+      if (statistics.runs() < total) reportProgress();
     } else if (farm !== undefined) {
       farm.release();
-    } else if (tally.runs() > 0) {
+    } else if (statistics.runs() > 0) {
       // Without any run, the campaign would have nothing to say.
       stopWaitingSoon();
     }
@@ -65,11 +65,11 @@ export function monitorCampaign(state: CampaignState, shrink: (failure: string) 
   function reportProgress(): void {
     onProgress({
       kind: 'runs',
-      done: tally.runs(),
+      done: statistics.runs(),
       total,
       ...simulated,
       elapsedMs: state.elapsedMs(),
-      failures: tally.counts(),
+      failures: statistics.counts(),
       ...omitUndefined({ farm: farm?.record(), activity: workers.activity() }),
     });
   }
@@ -80,9 +80,9 @@ export function monitorCampaign(state: CampaignState, shrink: (failure: string) 
     if (isHopeless(result)) hasEnoughRuns = true;
     reportAdvice(result);
     reportWarnings(result);
-    if (tally.runs() === 1 && needsOtherDefinition(result)) hasEnoughRuns = true;
-    for (const found of result.failures.filter((one) => !tally.isAccepted(one.failure))) {
-      const runsOfClass = tally.failed(found.failure).length;
+    if (statistics.runs() === 1 && needsOtherDefinition(result)) hasEnoughRuns = true;
+    for (const found of result.failures.filter((one) => !statistics.isAccepted(one.failure))) {
+      const runsOfClass = statistics.failed(found.failure).length;
       if (runsOfClass === 1) onProgress({ kind: 'failure', seed: result.seed, ...found });
       if (options.failFast) hasEnoughRuns = true;
       // Probing may still move a run with traits to another class.
@@ -93,19 +93,19 @@ export function monitorCampaign(state: CampaignState, shrink: (failure: string) 
   return { onResult, reportProgress, mayStartRuns, stopWaiting: stopWaiting.signal, stop: () => clearInterval(timer) };
 }
 
-function hasTime({ options, tally, elapsedMs }: CampaignState): boolean {
+function hasTime({ options, statistics, elapsedMs }: CampaignState): boolean {
   const { budgetMs, farm } = options;
   if (budgetMs === null || elapsedMs() < budgetMs) return true;
   // On a busy machine, the start alone can outlast a short budget. A budget of 0 only merges, and a farm may have no worker.
-  return tally.runs() === 0 && budgetMs > 0 && farm === undefined;
+  return statistics.runs() === 0 && budgetMs > 0 && farm === undefined;
 }
 
 /** Returns a function that takes each result, and says whether too many runs have broken. */
-function brokenRunWatch({ tally, onProgress }: CampaignState): (result: SeedResult) => boolean {
+function brokenRunWatch({ statistics, onProgress }: CampaignState): (result: SeedResult) => boolean {
   let inARow = 0;
   return ({ broke }) => {
     inARow = broke === true ? inARow + 1 : 0;
-    if (tally.broke() === tally.runs()) return inARow >= hopelessAtFirst;
+    if (statistics.broke() === statistics.runs()) return inARow >= hopelessAtFirst;
     if (inARow === hopeless) onProgress({ kind: 'hopeless', runs: hopeless });
     return inARow >= hopeless;
   };

@@ -123,7 +123,7 @@ export async function runSeed(
       prefix?.hooks.onOperation?.(operation);
       progress.onOperation(operation);
     },
-    talliesSuspects: true,
+    countsSuspects: true,
     countsPairs: true,
     triesCheckers: openingPlace < runsThatTryCheckers(subject.system),
     onEvent(event, atMs) {

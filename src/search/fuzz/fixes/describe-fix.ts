@@ -87,9 +87,9 @@ function conclusionOf({ valid, failure, tried, passed, isOutOfTime, isMeasured, 
       ? `"${failure}" is not fixed: variation ${tried} fails with "${found}"`
       : `"${failure}" did not show, but variation ${tried} fails with "${found}"`;
   }
-  const tally = `${passed === tried ? '' : `${passed} of `}${count(tried, 'variation')} passed`;
-  if (valid === true) return `"${failure}" ${isMeasured ? 'is gone' : 'did not recur'}: ${tally}`;
-  return `"${failure}" may still be there: ${tally}${isOutOfTime ? ', and there was no time for the others' : ''}`;
+  const passes = `${passed === tried ? '' : `${passed} of `}${count(tried, 'variation')} passed`;
+  if (valid === true) return `"${failure}" ${isMeasured ? 'is gone' : 'did not recur'}: ${passes}`;
+  return `"${failure}" may still be there: ${passes}${isOutOfTime ? ', and there was no time for the others' : ''}`;
 }
 
 function evidenceOf({ valid, isMeasured, evidence, isOutOfTime, originalSize }: FixCheck, run: string, named: Named) {

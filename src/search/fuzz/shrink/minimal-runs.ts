@@ -22,7 +22,7 @@ interface StoredSchedule extends KeptSmallest {
  * each class, and never rejects.
  */
 export function minimalRuns(state: CampaignState): (failure: string) => Promise<void> {
-  const { options, tally, workers, onProgress, signal } = state;
+  const { options, statistics, workers, onProgress, signal } = state;
   const { smallest, problems } = state.shrunk;
   const shrinking = new Map<string, Promise<void>>();
   /** Folders, by class of failure. */
@@ -46,7 +46,7 @@ export function minimalRuns(state: CampaignState): (failure: string) => Promise<
 
   /** Returns the problem, or null on success. */
   async function shrinkAndStore(failure: string, budgetMs: number): Promise<string | null> {
-    const runs = tally.failed(failure);
+    const runs = statistics.failed(failure);
     const failing = { requested: options.requested, failure, runs, workers, budgetMs };
     const onShrinking = (seed: number, progress: ShrinkProgress): void =>
       onProgress({ kind: 'shrinking', failure, seed, progress });
@@ -79,9 +79,9 @@ export function minimalRuns(state: CampaignState): (failure: string) => Promise<
     const { narrowClass: _own, ...common } = shrunk;
     for (const one of failures) {
       const withSameCause = withCause(one.failure, causeIn(failure));
-      const other = tally.failed(withSameCause).length > 0 ? withSameCause : one.failure;
+      const other = statistics.failed(withSameCause).length > 0 ? withSameCause : one.failure;
       if (other === withoutCause(failure)) continue;
-      if (!tally.failed(other).every(({ seed }) => seeds.has(seed))) continue;
+      if (!statistics.failed(other).every(({ seed }) => seeds.has(seed))) continue;
       shared.set(other, { ...common, plan: { ...shrunk.plan, found: { ...one, failure: other } } });
     }
   }

@@ -9,23 +9,23 @@ import type { Proposals } from '../plan/proposals.ts';
 /** The summary of all that is known so far. */
 export function recordOf({
   options,
-  tally,
+  statistics,
   shrunk,
   code,
   functions,
   suspects,
   proposals,
 }: CampaignState): CampaignRecord {
-  const record = { ...tally.record(options.requested, shrunk, code), ...(functions.length > 0 && { functions }) };
-  const failures = options.probesCauses ? record.failures : record.failures.map((one) => notingProbes(one, tally));
+  const record = { ...statistics.record(options.requested, shrunk, code), ...(functions.length > 0 && { functions }) };
+  const failures = options.probesCauses ? record.failures : record.failures.map((one) => notingProbes(one, statistics));
   return withProposedSeeds(suspects.addTo({ ...record, failures }), proposals);
 }
 
 /** Adds `isUnprobed` to a class. */
-function notingProbes(found: FailureClass, tally: CampaignState['tally']): FailureClass {
+function notingProbes(found: FailureClass, statistics: CampaignState['statistics']): FailureClass {
   const isUnprobed =
     found.isWrongData === true &&
-    tally.failed(found.failure).some(({ traits, probes }) => traits !== undefined && probes === undefined);
+    statistics.failed(found.failure).some(({ traits, probes }) => traits !== undefined && probes === undefined);
   return isUnprobed ? { ...found, isUnprobed } : found;
 }
 

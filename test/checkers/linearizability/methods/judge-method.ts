@@ -22,7 +22,7 @@ export interface Trial<State> {
   readonly make: (random: Random, seed: number) => History;
 }
 
-export interface Tally {
+export interface Statistics {
   valid: number;
   invalid: number;
   inapplicable: number;
@@ -34,26 +34,26 @@ export interface Tally {
  * Each answer is that of brute force and of the general search, each witness is confirmed, and each core is invalid by
  * itself. Says how the answers were split.
  */
-export function judge<State>(trial: Trial<State>, count: number, purpose: string): Tally {
-  const tally: Tally = { valid: 0, invalid: 0, inapplicable: 0, cores: 0 };
+export function judge<State>(trial: Trial<State>, count: number, purpose: string): Statistics {
+  const statistics: Statistics = { valid: 0, invalid: 0, inapplicable: 0, cores: 0 };
   for (let seed = 0; seed < count; seed++) {
     const history = trial.make(random(seed, purpose), seed);
     try {
-      judgeOne(trial, history, tally);
+      judgeOne(trial, history, statistics);
     } catch (thrown) {
       throw new Error(`${purpose}, seed ${seed}\n${history.map(formatOperation).join('')}`, { cause: thrown });
     }
   }
-  tell(`${trial.method.name}, ${purpose}`, tally);
-  return tally;
+  tell(`${trial.method.name}, ${purpose}`, statistics);
+  return statistics;
 }
 
-function judgeOne<State>({ method, model, step }: Trial<State>, history: History, tally: Tally): void {
+function judgeOne<State>({ method, model, step }: Trial<State>, history: History, statistics: Statistics): void {
   const known = complete(model);
   const part = onlyPart(known, history);
   if (part === null) return;
   const answer = method.decide(known, part);
-  tally[answer.kind]++;
+  statistics[answer.kind]++;
   if (answer.kind === 'inapplicable') return;
   const expected = isLinearizable(step, history);
   expect(answer.kind).toBe(expected ? 'valid' : 'invalid');
@@ -61,7 +61,7 @@ function judgeOne<State>({ method, model, step }: Trial<State>, history: History
   if (answer.kind === 'valid') {
     expect(replayWitness(known, part, answer.witness())).toBeNull();
   } else if (answer.core !== undefined) {
-    tally.cores++;
+    statistics.cores++;
     const { core } = answer;
     expect(core).toEqual([...new Set(core)].sort((a, b) => a - b));
     expect(isLinearizable(step, subHistory(history, part, core))).toBe(false);

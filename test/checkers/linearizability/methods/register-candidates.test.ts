@@ -43,16 +43,16 @@ function settleSome(task: RegisterTask, { int }: Random): void {
   expect(clashOf(task)).toBeNull();
 }
 
-interface Tally {
+interface Statistics {
   admitted: number;
   refused: number;
   /** Admitted, though it can't be. */
   tooMany: number;
 }
 
-function compare(trial: Trial<Json>, count: number, purpose: string, casesMax = Infinity): Tally {
+function compare(trial: Trial<Json>, count: number, purpose: string, casesMax = Infinity): Statistics {
   let compared = 0;
-  const tally: Tally = { admitted: 0, refused: 0, tooMany: 0 };
+  const statistics: Statistics = { admitted: 0, refused: 0, tooMany: 0 };
   for (const { seed, task } of cases(trial, count, purpose)) {
     if (++compared > casesMax) break;
     settleSome(task, random(seed, `${purpose}, settled`));
@@ -72,14 +72,14 @@ function compare(trial: Trial<Json>, count: number, purpose: string, casesMax = 
         const isPlaced = (operations.writes[i] as number) < 0 && (found < 0 || chains.needed[found] === 1);
         const isKnown = isReal && (chains.needed[at] === 1 || isPlaced);
         if (isPossible || isKnown) expect([seed, i, at, isAdmitted]).toEqual([seed, i, at, isPossible]);
-        if (isAdmitted && !isPossible) tally.tooMany++;
-        tally[isAdmitted ? 'admitted' : 'refused']++;
+        if (isAdmitted && !isPossible) statistics.tooMany++;
+        statistics[isAdmitted ? 'admitted' : 'refused']++;
       }
       expect(all(i, operations.count + 1)).toEqual(admitted);
       for (const max of [0, 1, 2, admitted.length]) expect(all(i, max)).toEqual(admitted.slice(0, max));
     }
   }
-  return tally;
+  return statistics;
 }
 
 test.each<[string, Trial<Json>]>([

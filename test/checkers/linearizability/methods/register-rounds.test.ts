@@ -8,7 +8,7 @@ import { cases, expectRight, tangled } from './register-task.ts';
 import { distinct, kvTrials, longerTrials, repeated } from './register-trial.ts';
 import { tell } from '../../../slow/print.ts';
 
-interface Tally {
+interface Statistics {
   atOnce: number;
   valid: number;
   invalid: number;
@@ -18,8 +18,8 @@ interface Tally {
 }
 
 /** Every answer is right; counts those for which it took more than to place what is loose. */
-function tally(trial: Trial<Json>, count: number, purpose: string): Tally {
-  const counts: Tally = { atOnce: 0, valid: 0, invalid: 0, open: 0, arrangements: 0 };
+function statistics(trial: Trial<Json>, count: number, purpose: string): Statistics {
+  const counts: Statistics = { atOnce: 0, valid: 0, invalid: 0, open: 0, arrangements: 0 };
   for (const one of cases(trial, count, purpose)) {
     const { task } = one;
     const isEasy = tryToPlace(task).placement.failing.length === 0;
@@ -51,7 +51,7 @@ test.each<[string, Trial<Json>, number]>([
     name.startsWith('failing cas') ? 400 : 100,
   ]),
 ])('rounds alone decide nearly all histories, with few arrangements: %s', (name, trial, count) => {
-  const { valid, invalid, open, arrangements } = tally(trial, rounds(5 * count), name);
+  const { valid, invalid, open, arrangements } = statistics(trial, rounds(5 * count), name);
   expect(valid).toBeGreaterThan(rounds(count) / 100);
   expect(open).toBeLessThan(openMax(valid + invalid));
   expect(arrangements).toBeLessThan(4 * (valid + invalid + open));
@@ -62,7 +62,7 @@ test.each([
   ['cas of values that come up again', 2],
   ['few at a time', 2],
 ] as const)('the history of a correct register is hardly ever left undecided: %s', (name, arrangementsMax) => {
-  const { atOnce, valid, invalid, open, arrangements } = tally(tangled[name], 150, name);
+  const { atOnce, valid, invalid, open, arrangements } = statistics(tangled[name], 150, name);
   expect(atOnce).toBeLessThan(valid / 4);
   expect(invalid).toBe(0);
   expect(open).toBeLessThan(openMax(valid));

@@ -150,7 +150,7 @@ describe('a trial that no order explains', () => {
       [2],
     ]);
     const many = [lostUpdate, correct, correct, correct];
-    expect((await judge({ trials: many, again: () => [], hooks: { talliesSuspects: true } })).valid).toBe('true true');
+    expect((await judge({ trials: many, again: () => [], hooks: { countsSuspects: true } })).valid).toBe('true true');
   });
 
   it('ends the comparisons if the caller wants the first race, or if each trial costs a start', async () => {

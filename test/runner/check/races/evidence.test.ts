@@ -9,7 +9,7 @@ import { dataChanges } from '../../../../src/cluster/servers/data-changes.ts';
 import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../../src/store/failures.ts';
 import { ReferenceInstance } from '../../../../src/runner/check/races/instance.ts';
-import { tally } from '../../../../src/search/fuzz/check/tally.ts';
+import { campaignStatistics } from '../../../../src/search/fuzz/check/statistics.ts';
 import { runCampaign } from '../../../../src/search/fuzz/campaign.ts';
 import type { SeedResult } from '../../../../src/store/seed-results.ts';
 import { resolveFuzz } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
@@ -87,7 +87,7 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
       expect(skipped).toBeGreaterThan(0);
       const accept = [{ failure: 'races: *', reason: 'known' }];
       // A merge repeats nothing, so that run has no verdict.
-      const merged = tally([], [], accept);
+      const merged = campaignStatistics([], [], accept);
       merged.add(JSON.parse(readFileSync(join(directory, 'results.jsonl'), 'utf8')) as SeedResult);
       expect(merged.record(resolved.requested, { smallest: new Map(), problems: new Map() }, '')).toMatchObject({
         judged: 0,
@@ -139,7 +139,7 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
       const result = await runSeed(() => plan, 1);
       const { requested } = await resolveFuzz({ system: secret });
       const recordWith = (accept: readonly Acceptance[]) => {
-        const sum = tally([], [], accept);
+        const sum = campaignStatistics([], [], accept);
         sum.add({ ...result, unknown: null });
         return sum.record(requested, { smallest: new Map(), problems: new Map() }, '');
       };

@@ -8,7 +8,7 @@ import { shortCrash } from '../../../../reports/run/short-reason.ts';
 import { describeFailure } from '../../../../src/core/crash-output.ts';
 import { isOfClass } from '../../../../src/store/failures.ts';
 import { prepareTest, runTest } from '../../../../src/runner/run-test.ts';
-import { tally } from '../../../../src/search/fuzz/check/tally.ts';
+import { campaignStatistics } from '../../../../src/search/fuzz/check/statistics.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import { runSeed } from '../../../../src/search/fuzz/execute/work.ts';
 import { addOccurrence, statusOf, type FailureState } from '../../../../src/search/fuzz/nights/tracking.ts';
@@ -37,7 +37,7 @@ it.each([
   expect([test.valid !== false, test.unmatched === undefined]).toEqual([isAccepted, isAccepted]);
 
   const { plan } = (await prepareTest(asked)).next(0);
-  const sum = tally([], [], accept);
+  const sum = campaignStatistics([], [], accept);
   sum.add(await runSeed(() => plan, 1));
   const record = sum.record(
     (await resolveFuzz({ system })).requested,

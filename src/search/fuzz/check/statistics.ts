@@ -22,7 +22,7 @@ import type { FailureNames } from '../../../core/subclass.ts';
 import { sumOfPairs, type ExpectedPair } from '../../../store/pairs.ts';
 
 /** The sums of a campaign's results so far, and the classes of their failures. */
-export interface Tally extends Pick<FailureClasses, 'counts' | 'isAccepted' | 'failed' | 'toShrink'> {
+export interface CampaignStatistics extends Pick<FailureClasses, 'counts' | 'isAccepted' | 'failed' | 'toShrink'> {
   /** Counts a run, and adds it to the class of each of its failures. */
   add(result: SeedResult): void;
   /** Replaces the classes of a run that was added, once probes have found its causes. */
@@ -67,7 +67,7 @@ function addCoverage(
 }
 
 /** The record has the `expected` probes and the `declared` operations even if no run reached them. */
-export function tally(
+export function campaignStatistics(
   expected: readonly string[],
   figures: readonly Figure[] = [],
   accept: readonly Acceptance[] = [],
@@ -75,7 +75,7 @@ export function tally(
   expectedChecks: readonly SkippedCheck[] = [],
   optionalFaults: CampaignRecord['unreached'] = [],
   expectedPairs: readonly ExpectedPair[] = [],
-): Tally {
+): CampaignStatistics {
   const sums = { runs: 0, failed: 0, unknown: 0, broke: 0, events: 0, operations: 0, virtualMs: 0 };
   const classes = failureClasses(accept);
   const { counts, classOf, isAccepted, toShrink, failed } = classes;

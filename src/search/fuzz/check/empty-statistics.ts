@@ -1,4 +1,4 @@
-/** The tally of a campaign before its first run. It knows what runs should reach, so that it can report what none did. */
+/** The statistics of a campaign before its first run. They know what runs should reach, so that they can report what none did. */
 
 import type { Definition } from '../../../definitions/definition.ts';
 import { testsWorkload } from '../../../core/tests-workload.ts';
@@ -10,15 +10,15 @@ import type { DeclaredOperation } from '../../../store/exercised.ts';
 import { absentChecks, withRequired } from '../../../store/required-checks.ts';
 import { expectedChecks, optionalFaults } from './campaign-checks.ts';
 import { expectedPairs } from './expected-pairs.ts';
-import { tally, type Tally } from './tally.ts';
+import { campaignStatistics, type CampaignStatistics } from './statistics.ts';
 
-export async function emptyTally(
+export async function emptyStatistics(
   options: RequestedCampaign,
   accept: readonly Acceptance[],
   requiredChecks: readonly string[] = [],
-): Promise<Tally> {
+): Promise<CampaignStatistics> {
   const { system } = await loadSimulated(options.system, options.settings);
-  const sums = tally(
+  const sums = campaignStatistics(
     expectedCoverage(system),
     system.figures,
     acceptedFor(accept, system.name),
