@@ -110,7 +110,7 @@ module.exports = {
       from: {
         pathNot: [
           '^src/cli/debug/',
-          '^src/(init/nightly|runner/pack/pack-run|search/farm/code|search/scenario/service-cast)\\.ts$',
+          '^src/(init/nightly|runner/pack/pack-run|search/remote/code|search/scenario/service-cast)\\.ts$',
           '^(test|bench)/',
         ],
       },
@@ -501,7 +501,7 @@ module.exports = {
       name: 'fuzz-below-cli',
       comment: 'Campaigns are imported only by the command line, and by what runs their plans elsewhere.',
       severity: 'error',
-      from: { pathNot: ['^src/search/(fuzz|farm|revisions|reproduce)/', '^src/(cli|public)/', '^test/', '^bench/'] },
+      from: { pathNot: ['^src/search/(fuzz|remote|revisions|reproduce)/', '^src/(cli|public)/', '^test/', '^bench/'] },
       to: { path: '^src/search/fuzz/' },
     },
     {
@@ -512,12 +512,12 @@ module.exports = {
       to: { path: '^src/search/fuzz/', pathNot: '^src/search/fuzz/fixes/regressions\\.ts$' },
     },
     {
-      name: 'farm-below-cli',
+      name: 'remote-below-cli',
       comment: 'Nothing needs other machines but the commands that ask for them.',
       severity: 'error',
-      from: { pathNot: ['^src/search/farm/', '^src/cli/', '^src/public/config\\.ts$', '^test/', '^bench/'] },
+      from: { pathNot: ['^src/search/remote/', '^src/cli/', '^src/public/config\\.ts$', '^test/', '^bench/'] },
       // It lists the files that a module imports, which also identify a revision.
-      to: { path: '^src/search/farm/', pathNot: '^src/search/farm/project\\.ts$' },
+      to: { path: '^src/search/remote/', pathNot: '^src/search/remote/project\\.ts$' },
     },
     ...only(
       'ui',

@@ -1,7 +1,7 @@
 /** Renders a campaign as one HTML page: failures with their minimal schedules, coverage, and throughput. */
 
 import {
-  farmProblems,
+  remoteWorkerProblems,
   reasonToShow,
   stallText,
   strictFileSystem,
@@ -290,10 +290,10 @@ export function runsAnHour({ runs, firstSeen, lastSeen }: MachineRecord): number
   return Math.round((runs * 3_600_000) / Math.max(1, Date.parse(lastSeen) - Date.parse(firstSeen)));
 }
 
-function machines({ farm }: CampaignTiming): Section | null {
-  if (farm === undefined) return null;
-  const { compared, canaries } = farm;
-  const problems = farmProblems(farm);
+function machines({ farm: remoteWorkers }: CampaignTiming): Section | null {
+  if (remoteWorkers === undefined) return null;
+  const { compared, canaries } = remoteWorkers;
+  const problems = remoteWorkerProblems(remoteWorkers);
   const row = (machine: MachineRecord): Html =>
     html`<tr>
       <td>${machine.name}</td>
@@ -307,7 +307,7 @@ function machines({ farm }: CampaignTiming): Section | null {
       ${count(compared, 'seed')} ran on two machines, and ${count(canaries.runs, 'canary run')} had to fail:
       ${problems.length === 0 ? 'all behaved as expected.' : html`<strong>${problems.join('; ')}.</strong>`}
     </p>
-    ${wideTable(['Machine', overNumbers('Threads'), overNumbers('Runs'), overNumbers('Runs per hour'), 'Last seen', overNumbers('Tasks taken over')], farm.machines.map(row))}`;
+    ${wideTable(['Machine', overNumbers('Threads'), overNumbers('Runs'), overNumbers('Runs per hour'), 'Last seen', overNumbers('Tasks taken over')], remoteWorkers.machines.map(row))}`;
   return {
     id: 'machines',
     title: problems.length === 0 ? 'Machines' : `Machines: ${count(problems.length, 'problem')}`,

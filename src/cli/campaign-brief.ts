@@ -19,7 +19,13 @@ import { clewCommand, quote } from '../core/shell.ts';
 import { extensionOptions } from '../runner/resolve/modules.ts';
 import type { Campaign } from '../search/fuzz/campaign.ts';
 import { describeUnmatched } from '../store/acceptance.ts';
-import { farmProblems, reasonToShow, stallText, strictFileSystem, type FailureClass } from '../store/campaign.ts';
+import {
+  remoteWorkerProblems,
+  reasonToShow,
+  stallText,
+  strictFileSystem,
+  type FailureClass,
+} from '../store/campaign.ts';
 import { checkedInNoRun } from '../store/check-totals.ts';
 import { labelledRow, moreLine, skippedLines } from './brief-lines.ts';
 import { campaignHeading, resumeCommand, type CampaignPlace } from './campaign-text.ts';
@@ -125,7 +131,7 @@ export async function campaignBrief(
           : resumeCommand(requested, directory);
   return [
     campaignHeading(campaign, where, colours),
-    ...(timing.farm === undefined ? [] : farmProblems(timing.farm)).map((problem) => `${red('✗')} ${problem}`),
+    ...(timing.farm === undefined ? [] : remoteWorkerProblems(timing.farm)).map((problem) => `${red('✗')} ${problem}`),
     ...(await Promise.all(blocks)).flat(),
     '',
     ...(accepted.length === 0 ? [] : [shortenable(`  ${yellow('·')} accepted: ${accepted.join('; ')}`)]),

@@ -7,7 +7,7 @@ import type { Settings } from '../definitions/protocol.ts';
 import { exitCodes, messageOf, UsageError } from '../core/errors.ts';
 import { exitCodeFor } from '../core/exit-code.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
-import { parseQueue, type QueueAddress } from '../search/farm/address.ts';
+import { parseQueue, type QueueAddress } from '../search/remote/address.ts';
 import type { Campaign } from '../search/fuzz/campaign.ts';
 import type { CampaignOptions } from '../search/fuzz/campaign-api.ts';
 import type { FuzzOptions, ResolvedFuzz } from '../search/fuzz/resolve/campaign-options.ts';
@@ -328,7 +328,7 @@ async function search(
   const connection =
     flags.queue === undefined
       ? null
-      : await (await import('../search/farm/queue.ts')).connect(flags.queue, shown.say, flags.allowSecrets);
+      : await (await import('../search/remote/queue.ts')).connect(flags.queue, shown.say, flags.allowSecrets);
   const options = {
     ...(await begin(resolved, earlier, flags.resume ?? null)),
     triedSites: night?.triedSites ?? [],
@@ -340,10 +340,12 @@ async function search(
   const { result, stray } = await resultOf(async (signal) => {
     signal.addEventListener('abort', () => interrupted.abort());
     if (connection === null) return runCampaign(options, shown.onProgress, signal);
-    const { openFarm } = await import('../search/farm/farm.ts');
-    const farm = await openFarm(connection, basename(resolve(options.directory)), options.requested);
-    // End the farm even if the campaign can't start. The campaign records errors at its end, so the result is kept.
-    return runCampaign({ ...options, farm }, shown.onProgress, signal).finally(() => farm.end().catch(() => undefined));
+    const { openRemoteWorkers } = await import('../search/remote/remote-workers.ts');
+    const remoteWorkers = await openRemoteWorkers(connection, basename(resolve(options.directory)), options.requested);
+    // Close the remote workers even if the campaign can't start. The campaign records errors at its end, so the result is kept.
+    return runCampaign({ ...options, remoteWorkers }, shown.onProgress, signal).finally(() =>
+      remoteWorkers.end().catch(() => undefined),
+    );
   }, shown.say).finally(shown.end);
   await writeReports(result, options, earlier?.directories ?? []);
   const { lost } = options;
@@ -399,7 +401,7 @@ async function search(
       ),
     );
   if (lost.first() !== null) printLoss(lost.first(), options.directory, (line) => stderr.write(`${line}\n`));
-  const isWrong = timing.farm !== undefined && files.farmProblems(timing.farm).length > 0;
+  const isWrong = timing.farm !== undefined && files.remoteWorkerProblems(timing.farm).length > 0;
   const { answerOf } = await import('../../reports/campaign/summary.ts');
   const answers = isShardOfNight
     ? []

@@ -137,8 +137,8 @@ async function packOne(run: string, flags: Flags, signal: AbortSignal): Promise<
 /** The JavaScript that Node loads without the simulated disk, with what decides how it is resolved and compiled. */
 async function filesFor(modules: readonly string[], include: readonly string[]): Promise<readonly string[]> {
   const [{ projectFiles }, { linksTo }] = await Promise.all([
-    import('../search/farm/project.ts'),
-    import('../search/farm/files.ts'),
+    import('../search/remote/project.ts'),
+    import('../search/remote/files.ts'),
   ]);
   const code = modules.length === 0 ? [] : await projectFiles(modules);
   const folders = new Set<string>();

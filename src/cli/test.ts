@@ -3,7 +3,7 @@
 import { Command, Option } from 'commander';
 import { UsageError } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
-import { parseQueue, type QueueAddress } from '../search/farm/address.ts';
+import { parseQueue, type QueueAddress } from '../search/remote/address.ts';
 import {
   randomSeed,
   optionRows,
@@ -155,8 +155,8 @@ export function testCommand(): Command {
 async function runnerFor({ queue, allowSecrets }: TestFlags): Promise<SeriesRunner> {
   if (queue === undefined) return (await import('../runner/run-test.ts')).runTest;
   const [{ connect }, { runTestElsewhere }] = await Promise.all([
-    import('../search/farm/queue.ts'),
-    import('../search/farm/runs.ts'),
+    import('../search/remote/queue.ts'),
+    import('../search/remote/runs.ts'),
   ]);
   const connection = await connect(queue, (line) => stderr.write(`${line}\n`), allowSecrets);
   return (options, observer, signal) => runTestElsewhere(connection, options, observer, signal);

@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
 import { count } from '../../reports/format/values.ts';
-import { parseQueue, type QueueAddress } from '../search/farm/address.ts';
+import { parseQueue, type QueueAddress } from '../search/remote/address.ts';
 import { interruptible } from './interrupt.ts';
 import { liveLine, onStderr } from './live-line.ts';
 import { parseCount, parseSeconds } from './option-values.ts';
@@ -36,8 +36,8 @@ export function workCommand(): Command {
     )
     .action(async (address: QueueAddress, { jobs = availableParallelism(), lease }: WorkFlags) => {
       const [{ connect }, { work }] = await Promise.all([
-        import('../search/farm/queue.ts'),
-        import('../search/farm/work.ts'),
+        import('../search/remote/queue.ts'),
+        import('../search/remote/work.ts'),
       ]);
       const line = liveLine(onStderr());
       const connection = await connect(address, line.say);

@@ -3,7 +3,7 @@
 import type { CheckFlags } from '../cli/check.ts';
 import type { FuzzFlags } from '../cli/fuzz.ts';
 import type { TestFlags } from '../cli/test.ts';
-import type { QueueAddress } from '../search/farm/address.ts';
+import type { QueueAddress } from '../search/remote/address.ts';
 import type { Acceptance } from '../store/acceptance.ts';
 
 export type { Acceptance };

@@ -279,7 +279,7 @@ export interface CampaignTiming {
   /** The total time that workers spent on runs, in s. */
   readonly busySeconds: number;
   /** For the last session, if it ran through a queue. */
-  readonly farm?: FarmRecord;
+  readonly farm?: RemoteWorkersRecord;
 }
 
 /** One `clew work`, as its results show it. Times are ISO 8601. */
@@ -296,7 +296,7 @@ export interface MachineRecord {
 }
 
 /** The machines of a campaign, and whether they can be trusted. */
-export interface FarmRecord {
+export interface RemoteWorkersRecord {
   readonly machines: readonly MachineRecord[];
   /** Seeds that ran on two machines, to check determinism. */
   readonly compared: number;
@@ -307,7 +307,7 @@ export interface FarmRecord {
 }
 
 /** What is wrong with the machines of a campaign, one sentence each. */
-export function farmProblems({ differing, canaries }: FarmRecord): readonly string[] {
+export function remoteWorkerProblems({ differing, canaries }: RemoteWorkersRecord): readonly string[] {
   const silent = canaries.runs - canaries.failed;
   return [
     ...differing.map(

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startRedis } from '../search/farm/redis.ts';
+import { startRedis } from '../search/remote/redis.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { expectToStart, expectToWork, isLongCampaign, readCommandLines, type CommandLine } from './command-lines.ts';
 import {

@@ -1,9 +1,9 @@
 /** The options and progress events of a campaign. */
 
 import type { Acceptance } from '../../store/acceptance.ts';
-import type { RequestedCampaign, CampaignTiming, FarmRecord, Smallest } from '../../store/campaign.ts';
+import type { RequestedCampaign, CampaignTiming, RemoteWorkersRecord, Smallest } from '../../store/campaign.ts';
 import type { Losses } from '../../store/recording.ts';
-import type { Farm } from './execute/pool.ts';
+import type { RemoteWorkers } from './execute/pool.ts';
 import type { ShrinkProgress } from '../shrink/shrinker.ts';
 import type { LearningStrategy } from './plan/strategy.ts';
 
@@ -17,7 +17,7 @@ export interface CampaignOptions {
   /** Minimal schedules that an earlier session left in the directory, by failure class. */
   readonly found?: ReadonlyMap<string, Smallest>;
   /** Remote workers for the runs, closed with the campaign. Absent: threads of this process. */
-  readonly farm?: Farm;
+  readonly remoteWorkers?: RemoteWorkers;
   /** They come before the strategies that draw plans from seeds. Absent: those that `requested` names. */
   readonly strategies?: readonly LearningStrategy[];
   /** The sites that earlier nights have tried. */
@@ -53,7 +53,7 @@ export type CampaignProgress =
       /** What a run in progress is doing. */
       readonly activity?: string;
       /** Present if other machines execute the runs. */
-      readonly farm?: FarmRecord;
+      readonly remoteWorkers?: RemoteWorkersRecord;
     }
   | { readonly kind: 'failure'; readonly seed: number; readonly failure: string; readonly reason: string }
   /** The first trial with a failure of this class, before it is confirmed. */

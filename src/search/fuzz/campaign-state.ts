@@ -110,12 +110,12 @@ async function strategiesOf(
   return strategies ?? learningStrategies(options.requested, draw, statistics.isAccepted, triedSites, accept);
 }
 
-/** Adds the results of earlier sessions, from the directory and from a farm's queue. Returns their seeds. */
+/** Adds the results of earlier sessions, from the directory and from the queue of remote workers. Returns their seeds. */
 async function restoreResults(
   options: CampaignOptions,
   state: Pick<CampaignState, 'statistics' | 'suspects' | 'proposals'>,
 ): Promise<ReadonlySet<number>> {
-  const { directory, farm, budgetMs } = options;
+  const { directory, remoteWorkers, budgetMs } = options;
   const seeds = new Set<number>();
   const restore = (stored: SeedResult, source: string): SeedResult => {
     const result = state.proposals.restored(stored, source);
@@ -132,7 +132,7 @@ async function restoreResults(
 
   const resultsFile = campaignFile(directory, 'results');
   await sortSeedResults(directory, options.requested, (result) => restore(result, resultsFile), isKept);
-  for (const result of farm?.left.toSorted((a, b) => a.seed - b.seed) ?? []) {
+  for (const result of remoteWorkers?.left.toSorted((a, b) => a.seed - b.seed) ?? []) {
     if (!hasSeed(options.requested, result.seed) || seeds.has(result.seed) || !isKept(result)) continue;
     await addSeedResults(directory, [restore(result, 'the queue')]);
   }
@@ -141,7 +141,7 @@ async function restoreResults(
 
 /** They learn whether a failure may be accepted, since a run that stopped at an accepted race would hide the others. */
 function workersFor(options: CampaignOptions): Pool {
-  const workers = options.farm ?? threadsFor(options);
+  const workers = options.remoteWorkers ?? threadsFor(options);
   const { accept = [] } = options;
   return { ...workers, assign: (work, onReport) => workers.assign({ ...work, accept }, onReport) };
 }

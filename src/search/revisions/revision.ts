@@ -36,7 +36,7 @@ export async function filesOfPrograms(reference: string, settings: Settings): Pr
     ...programs,
   ].filter(isFile);
   const scripts = named.filter((path) => /\.[cm]?[jt]s$/.test(path));
-  const { projectFiles } = await import('../farm/project.ts');
+  const { projectFiles } = await import('../remote/project.ts');
   // A script that can't be parsed is for its run to report.
   const imported = scripts.length === 0 ? [] : await projectFiles(scripts).catch(() => []);
   return [...new Set([...named, ...imported])];

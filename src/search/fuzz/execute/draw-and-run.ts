@@ -41,12 +41,12 @@ export async function drawAndRunPlans(
   state.functions = await Promise.all(statistics.functions().map(programCoverage));
 }
 
-/** Threads get as many seeds as fit into a slice of time. A farm decides by the number of seeds that are left. */
+/** Threads get as many seeds as fit into a slice of time. Remote workers go by the number of seeds that are left. */
 function batchSize({ options, statistics }: CampaignState): Pick<HandOutOptions, 'batch' | 'sliceMs'> {
-  const { farm } = options;
-  if (farm === undefined) return { sliceMs };
+  const { remoteWorkers } = options;
+  if (remoteWorkers === undefined) return { sliceMs };
   const seedsToRun = seedCount(options.requested) - statistics.runs();
-  return { batch: (handedOut) => farm.batch(seedsToRun - handedOut) };
+  return { batch: (handedOut) => remoteWorkers.batch(seedsToRun - handedOut) };
 }
 
 /** Logs are written with their results, so that an interrupt loses none. */

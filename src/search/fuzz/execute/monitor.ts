@@ -7,7 +7,7 @@ import type { OnProgress } from '../campaign-api.ts';
 import { mayContinue, type CampaignState } from '../campaign-state.ts';
 import { firstWarnings } from '../check/campaign-checks.ts';
 
-/** On a farm, shrinking starts once a class has this many runs, while other seeds continue. */
+/** With remote workers, shrinking starts once a class has this many runs, while other seeds continue. */
 const earlyRuns = 3;
 /** How long a campaign that has to stop waits for the runs in progress. One run of a large server takes minutes. */
 const graceMs = 5000;
@@ -31,10 +31,10 @@ export interface Monitor {
   stop(): void;
 }
 
-/** It calls `shrink` only on a farm, which can shrink a class during the search. */
+/** It calls `shrink` only with remote workers, which can shrink a class during the search. */
 export function monitorCampaign(state: CampaignState, shrink: (failure: string) => Promise<void>): Monitor {
   const { options, statistics, workers, onProgress, signal } = state;
-  const { farm } = options;
+  const { remoteWorkers } = options;
   const total = seedCount(options.requested);
   const isHopeless = brokenRunWatch(state);
   const reportAdvice = firstAdvice(onProgress);
@@ -50,8 +50,8 @@ export function monitorCampaign(state: CampaignState, shrink: (failure: string) 
   function onTick(): void {
     if (mayStartRuns()) {
       if (statistics.runs() < total) reportProgress();
-    } else if (farm !== undefined) {
-      farm.release();
+    } else if (remoteWorkers !== undefined) {
+      remoteWorkers.release();
     } else if (statistics.runs() > 0) {
       // Without any run, the campaign would have nothing to say.
       stopWaitingSoon();
@@ -70,7 +70,7 @@ export function monitorCampaign(state: CampaignState, shrink: (failure: string) 
       ...simulated,
       elapsedMs: state.elapsedMs(),
       failures: statistics.counts(),
-      ...omitUndefined({ farm: farm?.record(), activity: workers.activity() }),
+      ...omitUndefined({ remoteWorkers: remoteWorkers?.record(), activity: workers.activity() }),
     });
   }
 
@@ -86,7 +86,8 @@ export function monitorCampaign(state: CampaignState, shrink: (failure: string) 
       if (runsOfClass === 1) onProgress({ kind: 'failure', seed: result.seed, ...found });
       if (options.failFast) hasEnoughRuns = true;
       // Probing may still move a run with traits to another class.
-      if (farm !== undefined && runsOfClass === earlyRuns && result.traits === undefined) void shrink(found.failure);
+      if (remoteWorkers !== undefined && runsOfClass === earlyRuns && result.traits === undefined)
+        void shrink(found.failure);
     }
   }
 
@@ -94,10 +95,10 @@ export function monitorCampaign(state: CampaignState, shrink: (failure: string) 
 }
 
 function hasTime({ options, statistics, elapsedMs }: CampaignState): boolean {
-  const { budgetMs, farm } = options;
+  const { budgetMs, remoteWorkers } = options;
   if (budgetMs === null || elapsedMs() < budgetMs) return true;
-  // On a busy machine, the start alone can outlast a short budget. A budget of 0 only merges, and a farm may have no worker.
-  return statistics.runs() === 0 && budgetMs > 0 && farm === undefined;
+  // On a busy machine, the start alone can outlast a short budget. A budget of 0 only merges, and a queue may have no worker.
+  return statistics.runs() === 0 && budgetMs > 0 && remoteWorkers === undefined;
 }
 
 /** Returns a function that takes each result, and says whether too many runs have broken. */

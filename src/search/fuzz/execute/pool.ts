@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import { messageOf, RunError } from '../../../core/errors.ts';
 import { modulePath } from '../../../core/package.ts';
 import { isRealMemoryShort, MiB } from '../../../core/real-memory.ts';
-import type { RequestedCampaign, FarmRecord } from '../../../store/campaign.ts';
+import type { RequestedCampaign, RemoteWorkersRecord } from '../../../store/campaign.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
 import type { CampaignAssignment, CampaignMessage, CampaignWork } from './campaign-worker.ts';
 import type { ShrunkSeed } from './work.ts';
@@ -67,14 +67,14 @@ function processCpuMs(): number {
 }
 
 /** Workers on any number of machines, which come and go. */
-export interface Farm extends Pool {
+export interface RemoteWorkers extends Pool {
   /** Results of an earlier session that arrived after it ended. */
   readonly left: readonly SeedResult[];
   /** The best size for the next assignment, given the number of remaining seeds. */
   batch(remaining: number): number;
   /** Stops waiting for unfinished seeds; their assignments resolve without results. */
   release(): void;
-  record(): FarmRecord;
+  record(): RemoteWorkersRecord;
 }
 
 /** A thread that is silent this long is stuck in a run; normal runs take seconds. */

@@ -113,7 +113,7 @@ export async function storeRun(
   const directory = join(options.directory, folder);
   const isInterrupted = (): boolean => signal.aborted;
   // A worker thread has the system loaded already, which takes this thread seconds for a service.
-  if (options.farm === undefined && !isInterrupted()) {
+  if (options.remoteWorkers === undefined && !isInterrupted()) {
     const report = await workers.assign({ kind: 'keep', seed, plan, directory }).catch(() => null);
     if (report?.kind === 'kept') return { problem: null, failures: report.failures };
     if (isInterrupted()) return { problem: 'it was interrupted', failures: [] };

@@ -50,14 +50,14 @@ export function writeRecord(state: CampaignState): Promise<void> {
 export async function writeTiming(state: CampaignState): Promise<CampaignTiming> {
   const { options, startedAt, elapsedMs, busyMs, writeErrors } = state;
   const { earlier } = options;
-  const farm = options.farm?.record();
-  const jobs = farm?.machines.reduce((all, machine) => all + machine.jobs, 0) ?? options.jobs;
+  const remoteWorkers = options.remoteWorkers?.record();
+  const jobs = remoteWorkers?.machines.reduce((all, machine) => all + machine.jobs, 0) ?? options.jobs;
   const timing: CampaignTiming = {
     startedAt: earlier?.startedAt ?? startedAt,
     seconds: (earlier?.seconds ?? 0) + elapsedMs() / 1000,
     jobs: Math.max(jobs, earlier?.jobs ?? 0),
     busySeconds: (earlier?.busySeconds ?? 0) + busyMs / 1000,
-    ...omitUndefined({ farm }),
+    ...omitUndefined({ farm: remoteWorkers }),
   };
   await writeErrors.attempt(() => writeJson(campaignFile(options.directory, 'timing'), timing));
   return timing;

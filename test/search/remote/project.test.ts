@@ -7,8 +7,8 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, truncateSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { serviceOf } from '../../../src/search/farm/code.ts';
-import { packProject, unpackProject } from '../../../src/search/farm/project.ts';
+import { serviceOf } from '../../../src/search/remote/code.ts';
+import { packProject, unpackProject } from '../../../src/search/remote/project.ts';
 
 let folder = '';
 const at = (path: string): string => join(folder, path);

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { canary } from '../../../src/search/farm/farm.ts';
-import { checkTrust } from '../../../src/search/farm/queue.ts';
-import { parseQueue } from '../../../src/search/farm/address.ts';
-import { unpackRun } from '../../../src/search/farm/run-files.ts';
+import { canary } from '../../../src/search/remote/remote-workers.ts';
+import { checkTrust } from '../../../src/search/remote/queue.ts';
+import { parseQueue } from '../../../src/search/remote/address.ts';
+import { unpackRun } from '../../../src/search/remote/run-files.ts';
 import { drawFor, runSeed } from '../../../src/search/fuzz/execute/work.ts';
 
 describe('the address of a queue', () => {
@@ -41,7 +41,7 @@ describe('the address of a queue', () => {
   ])('may be %s', (url, isLocal) => expect(checkTrust(parseQueue(url))).resolves.toEqual({ isLocal }));
 });
 
-describe('a farm', () => {
+describe('a queue', () => {
   it('has a canary that fails', async () => {
     const { failures } = await runSeed(await drawFor(canary), canary.firstSeed);
     expect(failures.map(({ failure }) => failure)).toEqual(['linearizable']);

@@ -4,10 +4,10 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Answer } from '../../../src/search/farm/exchange.ts';
-import { answersOf, openFarm } from '../../../src/search/farm/farm.ts';
-import { connect } from '../../../src/search/farm/queue.ts';
-import { parseQueue } from '../../../src/search/farm/address.ts';
+import type { Answer } from '../../../src/search/remote/exchange.ts';
+import { answersOf, openRemoteWorkers } from '../../../src/search/remote/remote-workers.ts';
+import { connect } from '../../../src/search/remote/queue.ts';
+import { parseQueue } from '../../../src/search/remote/address.ts';
 import { runCampaign } from '../../../src/search/fuzz/campaign.ts';
 import type { CampaignProgress } from '../../../src/search/fuzz/campaign-api.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
@@ -62,9 +62,9 @@ describe.skipIf(!hasRedis)('a campaign on several machines', { tags: ['long'] },
     await answers.add('answer', { ...answer, task: 'an-earlier-sitting-3' });
     await answers.add('answer', { ...answer, task: 'an-earlier-sitting-canary-4' });
     await answers.close();
-    const farm = await openFarm(connection, 'campaign-1', requested);
-    expect(farm.left).toEqual([result]);
-    await farm.end();
+    const remoteWorkers = await openRemoteWorkers(connection, 'campaign-1', requested);
+    expect(remoteWorkers.left).toEqual([result]);
+    await remoteWorkers.end();
   });
 
   it(
@@ -88,16 +88,16 @@ describe.skipIf(!hasRedis)('a campaign on several machines', { tags: ['long'] },
       startWorkers(3);
       const shared = { ...alone, directory: await newDirectory() };
       const connection = await connect(parseQueue(redis.url), () => undefined);
-      const farm = await openFarm(connection, shared.directory, resolved.requested);
+      const remoteWorkers = await openRemoteWorkers(connection, shared.directory, resolved.requested);
       let killed: ChildProcess | undefined;
       const killOne = (progress: CampaignProgress): void => {
         if (progress.kind !== 'runs' || killed !== undefined) return;
         // One that has sent something has got its next task.
-        const [name = ''] = progress.farm?.machines.map((machine) => machine.name) ?? [];
+        const [name = ''] = progress.remoteWorkers?.machines.map((machine) => machine.name) ?? [];
         killed = workers.find(({ pid = 0 }) => name.endsWith(`-${pid}`));
         killed?.kill('SIGKILL');
       };
-      const { timing, isComplete } = await runCampaign({ ...shared, farm }, killOne, quiet);
+      const { timing, isComplete } = await runCampaign({ ...shared, remoteWorkers }, killOne, quiet);
       expect(isComplete).toBe(true);
       expect(killed?.signalCode ?? (await once(killed as ChildProcess, 'exit'))).toBe('SIGKILL');
       expect(await results(shared.directory)).toBe(await results(alone.directory));
@@ -121,8 +121,8 @@ describe.skipIf(!hasRedis)('a campaign on several machines', { tags: ['long'] },
       const shared = { ...alone, directory: await newDirectory() };
       // The example's package is this repository, whose tests have made-up secrets.
       const connection = await connect(parseQueue(redis.url), () => undefined, true);
-      const farm = await openFarm(connection, shared.directory, resolved.requested);
-      await runCampaign({ ...shared, farm }, () => undefined, quiet);
+      const remoteWorkers = await openRemoteWorkers(connection, shared.directory, resolved.requested);
+      await runCampaign({ ...shared, remoteWorkers }, () => undefined, quiet);
       expect(await results(shared.directory)).toBe(await results(alone.directory));
     },
   );

@@ -2,9 +2,9 @@
 
 import { createHash } from 'node:crypto';
 import type { CampaignAssignment, CampaignMessage } from '../fuzz/execute/campaign-worker.ts';
-import type { Farm, Outcome } from '../fuzz/execute/pool.ts';
+import type { RemoteWorkers, Outcome } from '../fuzz/execute/pool.ts';
 import { isModulePath } from '../../runner/resolve/modules.ts';
-import type { RequestedCampaign, FarmRecord, MachineRecord } from '../../store/campaign.ts';
+import type { RequestedCampaign, RemoteWorkersRecord, MachineRecord } from '../../store/campaign.ts';
 import { plansOf } from '../../store/proposed-plan.ts';
 import type { SeedResult } from '../../store/seed-results.ts';
 import { clewCode } from '../../core/code.ts';
@@ -55,7 +55,11 @@ export function answersOf(campaign: string, requested: RequestedCampaign): strin
 }
 
 /** `campaign` is the name of its directory. Results that an earlier session left in the queue are collected. */
-export async function openFarm(connection: Connection, campaign: string, requested: RequestedCampaign): Promise<Farm> {
+export async function openRemoteWorkers(
+  connection: Connection,
+  campaign: string,
+  requested: RequestedCampaign,
+): Promise<RemoteWorkers> {
   const code = await clewCode();
   const names = [requested.system, requested.workload ?? '', ...(requested.faults ?? [])];
   const modules = await sendModules(connection, names, await serviceOf(requested.system, requested.settings));
@@ -63,7 +67,7 @@ export async function openFarm(connection: Connection, campaign: string, request
   const left = resultsIn(await takeLeftAnswers(connection, queues));
 
   const machines = new Map<string, MachineRecord>();
-  const differing: FarmRecord['differing'][number][] = [];
+  const differing: RemoteWorkersRecord['differing'][number][] = [];
   const canaries = { runs: 0, failed: 0 };
   let [compared, seedsSoFar, busyMs] = [0, 0, 0];
   let isReleased = false;
@@ -73,18 +77,8 @@ export async function openFarm(connection: Connection, campaign: string, request
   /** They wait for a second machine. */
   const toCompare: (readonly [result: SeedResult, machine: string])[] = [];
 
-  const see = ({ machine: name, jobs, lost, isLast }: Answer, message: CampaignMessage | null): void => {
-    const now = Date.now();
-    const { results, tookMs } = message?.kind === 'ran' ? message : { results: [], tookMs: 0 };
-    const known = machines.get(name);
-    machines.set(name, {
-      name,
-      jobs,
-      runs: (known?.runs ?? 0) + results.length,
-      firstSeen: known?.firstSeen ?? new Date(now - tookMs).toISOString(),
-      lastSeen: new Date(now).toISOString(),
-      takenOver: (known?.takenOver ?? 0) + (isLast && lost > 0 ? 1 : 0),
-    });
+  const see = (answer: Answer, message: CampaignMessage | null): void => {
+    machines.set(answer.machine, withAnswer(machines.get(answer.machine), answer, message));
   };
   const giver = giveTasks<CampaignTask, CampaignMessage>(connection, queues, see);
   const base = { code, answers: queues.answers, asked: requested, modules };
@@ -166,6 +160,21 @@ export async function openFarm(connection: Connection, campaign: string, request
     // After an early end, `--resume` reads the results of tasks that still run.
     if (!isReleased) await takeLeftAnswers(connection, queues);
   }
+}
+
+/** The record of a machine after one more answer from it. */
+function withAnswer(known: MachineRecord | undefined, answer: Answer, message: CampaignMessage | null): MachineRecord {
+  const { machine: name, jobs, lost, isLast } = answer;
+  const now = Date.now();
+  const { results, tookMs } = message?.kind === 'ran' ? message : { results: [], tookMs: 0 };
+  return {
+    name,
+    jobs,
+    runs: (known?.runs ?? 0) + results.length,
+    firstSeen: known?.firstSeen ?? new Date(now - tookMs).toISOString(),
+    lastSeen: new Date(now).toISOString(),
+    takenOver: (known?.takenOver ?? 0) + (isLast && lost > 0 ? 1 : 0),
+  };
 }
 
 const resultsIn = (answers: readonly Answer[]): readonly SeedResult[] =>

@@ -8,7 +8,7 @@ import type { RequestedCampaign } from '../../store/campaign.ts';
 import { clewCode } from '../../core/code.ts';
 import { moduleStore } from './code.ts';
 import { takeTasks } from './exchange.ts';
-import { campaignTasks, type CampaignTask } from './farm.ts';
+import { campaignTasks, type CampaignTask } from './remote-workers.ts';
 import type { Connection } from './queue.ts';
 import { runMaker, runTasks, type MadeRun, type RunTask } from './runs.ts';
 

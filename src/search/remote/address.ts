@@ -1,4 +1,4 @@
-/** Parses the address of a queue. Commands always load this file, and the rest of the farm only when given a queue. */
+/** Parses the address of a queue. Commands always load this file, and the rest of this folder only when given a queue. */
 
 import { UsageError } from '../../core/errors.ts';
 

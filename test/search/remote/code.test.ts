@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { parseQueue } from '../../../src/search/farm/address.ts';
-import { sendModules } from '../../../src/search/farm/code.ts';
-import { connect } from '../../../src/search/farm/queue.ts';
+import { parseQueue } from '../../../src/search/remote/address.ts';
+import { sendModules } from '../../../src/search/remote/code.ts';
+import { connect } from '../../../src/search/remote/queue.ts';
 import { hasRedis, startRedis } from './redis.ts';
 
 it.skipIf(!hasRedis)('a module is resolved from the current working directory', async () => {

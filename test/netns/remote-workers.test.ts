@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { readRun } from '../../src/store/read.ts';
 import { clew, main } from '../cli/clew.ts';
-import { hasRedis, startRedis } from '../search/farm/redis.ts';
+import { hasRedis, startRedis } from '../search/remote/redis.ts';
 
 it.skipIf(!hasRedis)(
-  'a farm runs on the clusters of another machine, which sends back all files of a failed run',
+  'a remote worker runs on the clusters of its machine, and sends back all files of a failed run',
   { tags: ['exhaustive'] },
   async () => {
     const redis = await startRedis();
