@@ -40,7 +40,9 @@ function decideRegister(
   if (settled.kind === 'valid' && predecessor !== undefined) {
     const order = rearranged(operations, predecessor, settled.witness());
     if (respectsOrder(part, order)) return { kind: 'valid', witness: () => order };
-    return found.loose.length === 0 ? { kind: 'invalid' } : inapplicable('equal times leave open which write was seen');
+    return found.unassigned.length === 0
+      ? { kind: 'invalid' }
+      : inapplicable('equal times leave open which write was seen');
   }
   if (settled.kind !== 'open') return settled;
   return inapplicable('some operations do not report the value they saw, and it would take too long to infer it');

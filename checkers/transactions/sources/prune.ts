@@ -107,7 +107,7 @@ function candidateFinder(
   const keys = problem.versionsOf.map((versions) => {
     const isSure = (v: number): boolean => version.guard[v] === ALWAYS && clocks.chainOf(commitOf[v] as number) >= 0;
     const chains = Map.groupBy(versions.slice(1).filter(isSure), (v) => clocks.chainOf(commitOf[v] as number));
-    return { chains: [...chains.values()], loose: versions.slice(1).filter((v) => !isSure(v)) };
+    return { chains: [...chains.values()], unchained: versions.slice(1).filter((v) => !isSure(v)) };
   });
   const isBefore = (v: number, event: number): boolean => reaches(commitOf[v] as number, event);
   /** The versions of the key that are last on their chain before the read of the last call of `candidates`. */
@@ -116,7 +116,7 @@ function candidateFinder(
     latest.some((other) => other !== v && isBefore(v, commitOf[other] as number));
   const candidates = (r: number, most = Infinity): readonly number[] => {
     const [t, key] = [read.reader[r] as number, read.key[r] as number];
-    const { chains, loose } = keys[key] as (typeof keys)[number];
+    const { chains, unchained } = keys[key] as (typeof keys)[number];
     const start = starts(t);
     const found: number[] = [];
     const consider = (v: number): void => {
@@ -134,7 +134,7 @@ function candidateFinder(
     });
     if (latest.length === 0 && accepts(r, key)) found.push(key);
     const accepted = problem.accepted(r);
-    if (accepted.length <= chains.length + loose.length) {
+    if (accepted.length <= chains.length + unchained.length) {
       for (const v of accepted)
         if (found.length < most && v !== key && !reaches(start, commitOf[v] as number)) consider(v);
       return found;
@@ -145,7 +145,7 @@ function candidateFinder(
         consider(chain[i] as number);
       }
     });
-    for (const v of loose) if (found.length < most && !reaches(start, commitOf[v] as number)) consider(v);
+    for (const v of unchained) if (found.length < most && !reaches(start, commitOf[v] as number)) consider(v);
     return found;
   };
 

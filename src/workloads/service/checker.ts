@@ -60,7 +60,7 @@ function verdictOf(init: object, promises: AnyPromises, history: History, budget
   const deadline = performance.now() + budgetMs;
   const facts: ModelFacts = { changing: new Set(), determinismChecks: new Map() };
   const isWeaker = promises.holds !== undefined && promises.holds !== 'one at a time';
-  const updates = () => findUpdates(history, modelTables(init, facts).loose());
+  const updates = () => findUpdates(history, modelTables(init, facts).relaxed());
   // Linearizability treats all calls alike, so it needs the updates only to explain a violation.
   const knownUpdates = isWeaker ? updates() : null;
   const views = viewsOf(history, promises, knownUpdates ?? (() => true));

@@ -7,7 +7,7 @@ import { inModelEnvironment, transitionTable, type TransitionTable } from './tra
 /** The memoised transitions of the model, which searches share. */
 export interface ModelTables {
   /** Treats states as equal if they differ only in the insertion order of fields, maps or sets. */
-  loose(): TransitionTable;
+  relaxed(): TransitionTable;
   exact(): TransitionTable;
   /** The number of memoised calls. */
   size(): number;
@@ -23,12 +23,12 @@ export interface ModelFacts {
 
 /** Both tables are created on first use. */
 export function modelTables(init: object, { determinismChecks }: ModelFacts): ModelTables {
-  let loose: TransitionTable | null = null;
+  let relaxed: TransitionTable | null = null;
   let exact: TransitionTable | null = null;
   return {
-    loose: () => (loose ??= transitionTable(init, true, determinismChecks)),
+    relaxed: () => (relaxed ??= transitionTable(init, true, determinismChecks)),
     exact: () => (exact ??= transitionTable(init, false, determinismChecks)),
-    size: () => (loose?.size() ?? 0) + (exact?.size() ?? 0),
+    size: () => (relaxed?.size() ?? 0) + (exact?.size() ?? 0),
   };
 }
 
@@ -41,8 +41,8 @@ export function searchOf(table: TransitionTable, calls: readonly TimedCall[], { 
 export type Decision = Pick<OrderSearch, 'advance' | 'explainedUntil'>;
 
 /**
- * Searches with loose state equality first, since insertion order rarely matters to a model. An order found that way is
- * valid. If there is none, searches again with exact equality.
+ * Searches with relaxed state equality first, since insertion order rarely matters to a model. An order found that way
+ * is valid. If there is none, searches again with exact equality.
  */
 export function decisionOf(tables: ModelTables, calls: readonly TimedCall[], facts: ModelFacts): Decision {
   let search: OrderSearch | null = null;
@@ -50,8 +50,8 @@ export function decisionOf(tables: ModelTables, calls: readonly TimedCall[], fac
   return {
     explainedUntil: () => search?.explainedUntil() ?? -Infinity,
     advance(stop) {
-      const answer = (search ??= searchOf(tables.loose(), calls, facts)).advance(stop);
-      if (answer !== 'none' || isExact || !tables.loose().isLoose()) return answer;
+      const answer = (search ??= searchOf(tables.relaxed(), calls, facts)).advance(stop);
+      if (answer !== 'none' || isExact || !tables.relaxed().isRelaxed()) return answer;
       isExact = true;
       search = searchOf(tables.exact(), calls, facts);
       return search.advance(stop);

@@ -116,8 +116,8 @@ function needed(wrong: ClientCall, before: readonly ClientCall[], { hasOrder }: 
   let left: readonly ClientCall[] = before.filter(({ to }) => to < Infinity);
   let isMinimal = true;
   for (const { rest, size, accept } of removals(left)) {
-    const loosened = before.map((call) => (rest.includes(call) ? call : withOnlyIds(call)));
-    const isAllowed = hasOrder([...loosened, wrong], stepsMax.needed);
+    const relaxed = before.map((call) => (rest.includes(call) ? call : withOnlyIds(call)));
+    const isAllowed = hasOrder([...relaxed, wrong], stepsMax.needed);
     if (isAllowed === null && size === 1) isMinimal = false;
     if (isAllowed !== false) continue;
     left = rest;
@@ -148,8 +148,8 @@ function aboutSameIds(
     hasOrder([...made, ...calls, wrong], stepsMax.needed) === false;
   if (made.length === 0 || !contradict(users)) return null;
   for (const call of users) {
-    const loosened = users.map((one) => (one === call ? withOnlyIds(one) : one));
-    if (contradict(loosened)) users = loosened;
+    const relaxed = users.map((one) => (one === call ? withOnlyIds(one) : one));
+    if (contradict(relaxed)) users = relaxed;
   }
   return [...made, ...users.filter(({ to }) => to < Infinity)];
 }

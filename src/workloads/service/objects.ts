@@ -36,8 +36,8 @@ export interface Objects {
   isTree(root: Part): boolean;
 }
 
-/** `isLoose`: hashes ignore the insertion order of fields, maps and sets. */
-export function objectsOf(isLoose: boolean): Objects {
+/** `isRelaxed`: hashes ignore the insertion order of fields, maps and sets. */
+export function objectsOf(isRelaxed: boolean): Objects {
   const parts = new Map<object, Part>();
   let walks = 0;
 
@@ -45,7 +45,7 @@ export function objectsOf(isLoose: boolean): Objects {
   const partOf = (object: object, form: Form, inner: readonly Part[], contents: readonly unknown[]): Part => {
     const hasMarks =
       inner.some((part) => part.hasMarks) || contents.some((value) => typeof value === 'string' && hasMark(value));
-    const part = { object, form, contents, inner, hash: hashOf(form, contents, inner, isLoose), hasMarks };
+    const part = { object, form, contents, inner, hash: hashOf(form, contents, inner, isRelaxed), hasMarks };
     const made = { ...part, walk: 0, changed: 0 };
     parts.set(object, made);
     return made;
@@ -153,11 +153,11 @@ export function marksOf(root: Part): readonly string[] {
 
 const isKeyed = (form: Form): boolean => form === 'fields' || form === 'map';
 
-function hashOf(form: Form, contents: readonly unknown[], inner: readonly Part[], isLoose: boolean): number {
+function hashOf(form: Form, contents: readonly unknown[], inner: readonly Part[], isRelaxed: boolean): number {
   let hash = form.length;
   let at = 0;
   const next = (value: unknown): number => (isPart(value) ? (inner[at++] as Part).hash : leafHash(value));
-  const isOrdered = !isLoose || form === 'list';
+  const isOrdered = !isRelaxed || form === 'list';
   for (let i = 0; i < contents.length; i++) {
     let one = next(contents[i]);
     if (isKeyed(form)) one = mixHash(one, next(contents[++i]));
@@ -182,10 +182,10 @@ function leafHash(value: unknown): number {
 }
 
 /**
- * Whether two states are indistinguishable to any call. `isLoose` ignores the insertion order of fields, maps and sets.
- * `areTrees`: neither has an object that is reachable by two paths.
+ * Whether two states are indistinguishable to any call. `isRelaxed` ignores the insertion order of fields, maps and
+ * sets. `areTrees`: neither has an object that is reachable by two paths.
  */
-export function isSame(a: Part, b: Part, isLoose: boolean, areTrees: boolean): boolean {
+export function isSame(a: Part, b: Part, isRelaxed: boolean, areTrees: boolean): boolean {
   /** The correspondence between objects of `a` and `b`, in both directions. */
   const pairs = areTrees ? null : new Map<Part, Part>();
   const places = areTrees ? null : new Map<Part, Part>();
@@ -199,7 +199,7 @@ export function isSame(a: Part, b: Part, isLoose: boolean, areTrees: boolean): b
     }
     if (one.hash !== other.hash || one.contents.length !== other.contents.length) return false;
     if (Object.getPrototypeOf(one.object) !== Object.getPrototypeOf(other.object)) return false;
-    const [left, right] = isLoose && !isFilledAlike(one, other) ? [sorted(one), sorted(other)] : [one, other];
+    const [left, right] = isRelaxed && !isFilledAlike(one, other) ? [sorted(one), sorted(other)] : [one, other];
     let at = 0;
     return left.contents.every((value, i) => {
       if (!isPart(value)) return isSameLeaf(value, right.contents[i]);

@@ -60,7 +60,7 @@ export interface TransitionTable {
   /** The distance between the model's result in this state and the client's response. */
   distance(state: State, call: Call, kind: number): number;
   /** Whether any states that differ in insertion order have been merged. */
-  isLoose(): boolean;
+  isRelaxed(): boolean;
   /** The number of memoised calls. */
   size(): number;
 }
@@ -77,12 +77,12 @@ export const inModelEnvironment = <Result>(table: TransitionTable, work: () => R
   withoutRandomness(() => whileChoosing((table as TransitionTable & { readonly choices: Choosing }).choices, work));
 
 /**
- * `loose`: states that differ only in the insertion order of fields, maps and sets are equal. `checks` counts how often
- * each operation was checked for determinism.
+ * `relaxed`: states that differ only in the insertion order of fields, maps and sets are equal. `checks` counts how
+ * often each operation was checked for determinism.
  */
-export function transitionTable(object: object, loose: boolean, checks = new Map<string, number>()): TransitionTable {
-  const objects = objectsOf(loose);
-  const states = knownStates(objects, loose);
+export function transitionTable(object: object, relaxed: boolean, checks = new Map<string, number>()): TransitionTable {
+  const objects = objectsOf(relaxed);
+  const states = knownStates(objects, relaxed);
   const choices = script();
   let size = 0;
 
@@ -180,7 +180,7 @@ export function transitionTable(object: object, loose: boolean, checks = new Map
       }
       return known;
     },
-    isLoose: states.isLoose,
+    isRelaxed: states.isRelaxed,
     size: () => size,
   };
   return table;
@@ -215,19 +215,19 @@ function waysOf({ response, ids }: Call, answer: unknown, isRefused: boolean): r
 }
 
 /** Interns states by their contents. */
-function knownStates(objects: Objects, loose: boolean) {
+function knownStates(objects: Objects, relaxed: boolean) {
   const byHash = new Map<number, State[]>();
   let count = 0;
-  let isLoose = false;
+  let isRelaxed = false;
   return {
-    isLoose: () => isLoose,
+    isRelaxed: () => isRelaxed,
     of(root: Part, marks: number): State {
       const isTree = objects.isTree(root);
       const alike = byHash.get(root.hash) ?? [];
       if (alike.length === 0) byHash.set(root.hash, alike);
-      const known = alike.find((other) => other.isTree === isTree && isSame(other.root, root, loose, isTree));
+      const known = alike.find((other) => other.isTree === isTree && isSame(other.root, root, relaxed, isTree));
       if (known !== undefined) {
-        if (loose && !isLoose) isLoose = !isSame(known.root, root, false, isTree);
+        if (relaxed && !isRelaxed) isRelaxed = !isSame(known.root, root, false, isTree);
         return known;
       }
       const state: State = { number: count++, root, isTree, marks, transitions: new Map(), distances: new Map() };

@@ -1,5 +1,6 @@
 /**
- * Finds the blocks (`chains.ts`) that a loose operation (`settle.ts`) may have observed, given the assignments so far.
+ * Finds the blocks (`chains.ts`) that an unassigned operation (`settle.ts`) may have observed, given the assignments so
+ * far.
  */
 
 import { countBelow } from '../../../../src/core/arrays.ts';
@@ -7,7 +8,7 @@ import type { Chains } from './chains.ts';
 import { NO_VALUE, type RegisterOperations } from './operations.ts';
 
 export interface Candidates {
-  /** Whether loose operation `i`, if it happened, may have observed `block`. False only if that is impossible. */
+  /** Whether unassigned operation `i`, if it happened, may have observed `block`. False only if that is impossible. */
   admits(i: number, block: number): boolean;
   /** At most `max` such blocks: the latest invocation first, the initial value last. */
   all(i: number, max: number): readonly number[];

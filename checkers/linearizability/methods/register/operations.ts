@@ -167,14 +167,14 @@ const SEVERAL = -3;
 export interface Sources {
   /**
    * By operation: the producer of the value that it observed. This is an operation, or `count` for the initial value.
-   * It is `NO_VALUE` if the operation observes nothing or is `loose`, and `ORPHAN` if there is no producer.
+   * It is `NO_VALUE` if the operation observes nothing or is `unassigned`, and `ORPHAN` if there is no producer.
    */
   readonly source: Int32Array;
   /**
-   * Loose operations, whose result does not identify the write that they observed: a failed cas, and any observer of a
-   * value that was written more than once. In invocation order.
+   * Unassigned operations, whose result does not identify the write that they observed: a failed cas, and any observer
+   * of a value that was written more than once. In invocation order.
    */
-  readonly loose: Int32Array;
+  readonly unassigned: Int32Array;
 }
 
 export function sources(operations: RegisterOperations): Sources {
@@ -187,17 +187,17 @@ export function sources(operations: RegisterOperations): Sources {
     if (value >= 0) producer[value] = producer[value] === NO_VALUE ? i : SEVERAL;
   }
   const source = new Int32Array(count).fill(NO_VALUE);
-  const loose: number[] = [];
+  const unassigned: number[] = [];
   for (let i = 0; i < count; i++) {
     const value = found[i] as number;
     if (value < 0) {
-      if ((denied[i] as number) >= 0) loose.push(i);
+      if ((denied[i] as number) >= 0) unassigned.push(i);
       continue;
     }
     const by = producer[value] as number;
     if (by >= 0) source[i] = by;
     else if (by === NO_VALUE) source[i] = ORPHAN;
-    else loose.push(i);
+    else unassigned.push(i);
   }
-  return { source, loose: Int32Array.from(loose) };
+  return { source, unassigned: Int32Array.from(unassigned) };
 }

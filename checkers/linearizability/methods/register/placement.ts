@@ -1,13 +1,14 @@
 /**
- * Inserts loose operations, which don't identify the write that they observed, into a linearization of all others.
+ * Inserts unassigned operations, which don't identify the write that they observed, into a linearization of all others.
  *
- * Gap k lies before the operation at index k of the order. Real time allows a loose operation a range of gaps: from the
- * first one after which every operation completes later than it was invoked, to the last one before which every
- * operation was invoked earlier than it completes. It takes the first gap in that range where the value fits, but none
- * before the gap of a loose operation that precedes it in real time. Any other choice is later and leaves fewer gaps
- * for the operations that follow. So if they can all be placed in this order, this greedy method succeeds.
+ * Gap k lies before the operation at index k of the order. Real time allows an unassigned operation a range of gaps:
+ * from the first one after which every operation completes later than it was invoked, to the last one before which
+ * every operation was invoked earlier than it completes. It takes the first gap in that range where the value fits, but
+ * none before the gap of an unassigned operation that precedes it in real time. Any other choice is later and leaves
+ * fewer gaps for the operations that follow. So if they can all be placed in this order, this greedy method succeeds.
  *
- * A loose cas is already in the order, as a write. It fails unless it happens to follow the value that it expects.
+ * An unassigned cas is already in the order, as a write. It fails unless it happens to follow the value that it
+ * expects.
  */
 
 import { addTo, countBelow, firstWhere } from '../../../../src/core/arrays.ts';
@@ -15,23 +16,23 @@ import { NEVER } from '../../../../src/history/columns.ts';
 import type { RegisterOperations } from './operations.ts';
 
 export interface Placement {
-  /** By loose operation: its gap; -1 if it has none, or is in the order already. A cas never has one. */
+  /** By unassigned operation: its gap; -1 if it has none, or is in the order already. A cas never has one. */
   readonly gap: Int32Array;
-  /** The loose operations that can't be placed, as indices in `loose`. */
+  /** The unassigned operations that can't be placed, as indices in `unassigned`. */
   readonly failing: readonly number[];
 }
 
-/** `byReturn` holds the indices in `loose`, in completion order. */
+/** `byReturn` holds the indices in `unassigned`, in completion order. */
 export function place(
   operations: RegisterOperations,
   source: Int32Array,
   order: Int32Array,
-  loose: Int32Array,
+  unassigned: Int32Array,
   byReturn: Int32Array,
 ): Placement {
   const { invoked, returned, denied, found, writes } = operations;
   const gaps = gapsOf(operations, order);
-  const gap = new Int32Array(loose.length).fill(-1);
+  const gap = new Int32Array(unassigned.length).fill(-1);
   const failing: number[] = [];
   const placeOf = new Int32Array(operations.count).fill(-1);
   order.forEach((i, at) => {
@@ -39,12 +40,12 @@ export function place(
   });
   let passed = 0;
   let floor = 0;
-  for (let number = 0; number < loose.length; number++) {
-    const i = loose[number] as number;
+  for (let number = 0; number < unassigned.length; number++) {
+    const i = unassigned[number] as number;
     const begin = invoked[i] as number;
     for (; passed < byReturn.length; passed++) {
       const earlier = byReturn[passed] as number;
-      if ((returned[loose[earlier] as number] as number) > begin) break;
+      if ((returned[unassigned[earlier] as number] as number) > begin) break;
       floor = Math.max(floor, gap[earlier] as number);
     }
     if ((source[i] as number) >= 0) continue;
@@ -121,7 +122,7 @@ function gapsOf({ writes, initial, invoked, returned }: RegisterOperations, orde
 
 /**
  * By value: the indices of its producers in `order`. Only values with several producers are looked up, since the others
- * have no loose reads.
+ * have no unassigned reads.
  */
 function placesByValue(order: Int32Array, writes: Int32Array): ReadonlyMap<number, readonly number[]> {
   const places = new Map<number, number[]>();
@@ -132,12 +133,12 @@ function placesByValue(order: Int32Array, writes: Int32Array): ReadonlyMap<numbe
   return places;
 }
 
-/** `order` with the loose operations in their gaps. */
-export function merged(order: Int32Array, loose: Int32Array, gap: Int32Array): Int32Array {
+/** `order` with the unassigned operations in their gaps. */
+export function merged(order: Int32Array, unassigned: Int32Array, gap: Int32Array): Int32Array {
   const first = new Int32Array(order.length + 1).fill(-1);
-  const after = new Int32Array(loose.length);
+  const after = new Int32Array(unassigned.length);
   let placed = 0;
-  for (let number = loose.length - 1; number >= 0; number--) {
+  for (let number = unassigned.length - 1; number >= 0; number--) {
     const at = gap[number] as number;
     if (at < 0) continue;
     after[number] = first[at] as number;
@@ -148,7 +149,7 @@ export function merged(order: Int32Array, loose: Int32Array, gap: Int32Array): I
   let place = 0;
   for (let at = 0; at <= order.length; at++) {
     for (let number = first[at] as number; number >= 0; number = after[number] as number) {
-      result[place++] = loose[number] as number;
+      result[place++] = unassigned[number] as number;
     }
     if (at < order.length) result[place++] = order[at] as number;
   }

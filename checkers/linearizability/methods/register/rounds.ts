@@ -1,6 +1,6 @@
 /**
- * A heuristic for the loose operations that could not be placed. Each round assigns many of them, each to the latest
- * block that it may have observed, given the earlier assignments. Conflicting ones wait for the next round. An
+ * A heuristic for the unassigned operations that could not be placed. Each round assigns many of them, each to the
+ * latest block that it may have observed, given the earlier assignments. Conflicting ones wait for the next round. An
  * operation with no block left takes one by evicting others, which must find another block in the next round. The
  * result is a linearization, or else an operation from which the exhaustive search should start.
  */
@@ -22,7 +22,7 @@ export const limitsOfRounds: RoundLimits = { roundsMax: 1000, workMax: 2e7 };
  * How many times a round retries after dropping only the last clashing assignment. After that it drops all that clash.
  */
 const attemptsMax = 20;
-/** How many blocks of a loose operation are compared to find the one that evicts the fewest others. */
+/** How many blocks of an unassigned operation are compared to find the one that evicts the fewest others. */
 const compared = 12;
 const blocksMax = 48;
 
@@ -37,7 +37,7 @@ export interface Rounds {
  * that state.
  */
 export function inRounds(task: RegisterTask, limits = limitsOfRounds, first = tryToPlace(task)): Rounds {
-  const { operations, loose, source, chains } = task;
+  const { operations, unassigned, source, chains } = task;
   const evict = evictor(task);
   let stuck = -1;
   for (let round = 0; round < limits.roundsMax && task.work < limits.workMax; round++) {
@@ -48,7 +48,7 @@ export function inRounds(task: RegisterTask, limits = limitsOfRounds, first = tr
     const settled: number[] = [];
     stuck = -1;
     for (const number of failing) {
-      const i = loose[number] as number;
+      const i = unassigned[number] as number;
       const [block] = fits.all(i, 1);
       if (block === undefined) {
         stuck = i;

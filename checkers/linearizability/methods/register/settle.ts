@@ -1,6 +1,6 @@
 /**
- * Decides a register with loose operations, whose result does not identify the write that they observed: a failed cas,
- * and any observer of a value that was written more than once.
+ * Decides a register with unassigned operations, whose result does not identify the write that they observed: a failed
+ * cas, and any observer of a value that was written more than once.
  *
  * First the chains are checked without them; a clash there is final. Then they are inserted into the order that was
  * found, which usually succeeds. If not, each one that fails is assigned to ("settled on") a block that it may have
@@ -28,7 +28,7 @@ export function settle(
   const core = clashOf(task);
   if (core !== null) return { kind: 'invalid', core };
   const { source, chains } = task;
-  if (known.loose.length === 0) return { kind: 'valid', witness: () => orderOf(operations, source, chains) };
+  if (known.unassigned.length === 0) return { kind: 'valid', witness: () => orderOf(operations, source, chains) };
   const tried = tryToPlace(task);
   if (tried.placement.failing.length === 0) return validBy(task, tried);
   if (isPossible() !== false) return byTrial(task, tried);
@@ -47,25 +47,25 @@ function byTrial(task: RegisterTask, first: Tried): Settled {
   return settled.kind === 'open' ? exhaust(task, stuck) : settled;
 }
 
-/** Up to this many loose operations are always worth a try. */
-const fewLoose = 100;
+/** Up to this many unassigned operations are always worth a try. */
+const fewUnassigned = 100;
 const perKnown = 3;
 
 /**
  * If hardly any operation identifies its write, chains constrain almost nothing. The general search, which does well
  * with few values, is then the better choice.
  */
-function hopeless({ found }: RegisterOperations, { source, loose }: Sources): boolean {
+function hopeless({ found }: RegisterOperations, { source, unassigned }: Sources): boolean {
   let repeated = 0;
-  for (const i of loose) if ((found[i] as number) !== NO_VALUE) repeated++;
-  if (repeated <= fewLoose) return false;
+  for (const i of unassigned) if ((found[i] as number) !== NO_VALUE) repeated++;
+  if (repeated <= fewUnassigned) return false;
   let knownSources = 0;
   for (const block of source) if (block >= 0) knownSources++;
   return repeated > perKnown * knownSources;
 }
 
-// Limits of the backtracking search that tries all assignments of loose operations to blocks, the operation with the
-// fewest blocks first. It is exact, because every linearization has each loose operation in some block, but it may take
+// Limits of the backtracking search that tries all assignments of such operations to blocks, the operation with the
+// fewest blocks first. It is exact, because every linearization has each of them in some block, but it may take
 // long.
 
 interface ExhaustLimits {
@@ -78,7 +78,7 @@ interface ExhaustLimits {
 const limitsOfExhaust: ExhaustLimits = { attemptsMax: 4000, workMax: 3e7 };
 /** Arranging one operation costs as much as examining this many blocks. */
 const arranged = 5;
-/** How many loose operations are compared to find the one with the fewest blocks. */
+/** How many unassigned operations are compared to find the one with the fewest blocks. */
 const compared = 12;
 
 /**
@@ -86,7 +86,7 @@ const compared = 12;
  * -1.
  */
 export function exhaust(task: RegisterTask, first: number, limits = limitsOfExhaust): Settled {
-  const { operations, loose, knownSource, source, chains } = task;
+  const { operations, unassigned, knownSource, source, chains } = task;
   source.set(knownSource);
   let attempts = 0;
   let work = 0;
@@ -114,7 +114,7 @@ export function exhaust(task: RegisterTask, first: number, limits = limitsOfExha
       blocks = all;
     };
     if (depth === 0 && first >= 0) consider(first);
-    for (const number of tried.placement.failing.slice(0, compared)) consider(loose[number] as number);
+    for (const number of tried.placement.failing.slice(0, compared)) consider(unassigned[number] as number);
     if (depth === 0) root = chosen;
     let complete = true;
     for (const block of blocks) {

@@ -1,4 +1,4 @@
-/** The state and helpers that the methods for assigning loose operations to blocks share (`rounds.ts`, `settle.ts`). */
+/** The state and helpers that the methods for assigning operations to blocks share (`rounds.ts`, `settle.ts`). */
 
 import { candidates, type Candidates } from './candidates.ts';
 import { arrange, closure, emptyChains, type Chains } from './chains.ts';
@@ -14,12 +14,12 @@ export type Settled =
 
 export interface RegisterTask {
   readonly operations: RegisterOperations;
-  readonly loose: Int32Array;
-  /** The indices in `loose`, in completion order. */
+  readonly unassigned: Int32Array;
+  /** The indices in `unassigned`, in completion order. */
   readonly byReturn: Int32Array;
   /** The sources that follow from the values alone. */
   readonly knownSource: Int32Array;
-  /** The same, plus the blocks to which loose operations are currently assigned. */
+  /** The same, plus the blocks of the current assignments. */
   readonly source: Int32Array;
   /** The chains from the last time that `source` was arranged. */
   readonly chains: Chains;
@@ -27,12 +27,12 @@ export interface RegisterTask {
   work: number;
 }
 
-export function taskOf(operations: RegisterOperations, { source: knownSource, loose }: Sources): RegisterTask {
+export function taskOf(operations: RegisterOperations, { source: knownSource, unassigned }: Sources): RegisterTask {
   const { returned } = operations;
-  const end = (number: number): number => returned[loose[number] as number] as number;
-  const byReturn = Int32Array.from(loose.keys()).sort((a, b) => end(a) - end(b));
+  const end = (number: number): number => returned[unassigned[number] as number] as number;
+  const byReturn = Int32Array.from(unassigned.keys()).sort((a, b) => end(a) - end(b));
   const source = knownSource.slice();
-  return { operations, loose, byReturn, knownSource, source, chains: emptyChains(operations.count), work: 0 };
+  return { operations, unassigned, byReturn, knownSource, source, chains: emptyChains(operations.count), work: 0 };
 }
 
 /** Arranges the current assignments. Returns null, or the operations of a clash with all that they depend on. */
@@ -44,7 +44,7 @@ export function clashOf(task: RegisterTask): readonly number[] | null {
 }
 
 /**
- * The candidate blocks while no loose operation is assigned. A block that is not among them occurs in no linearization.
+ * The candidate blocks before any assignment. A block that is not among them occurs in no linearization.
  */
 export function candidatesAtFirst({ operations, knownSource }: RegisterTask): Candidates {
   const chains = emptyChains(operations.count);
@@ -57,14 +57,14 @@ export interface Tried {
   readonly placement: Placement;
 }
 
-/** Inserts the unassigned loose operations into the order of the chains, which must have no clash. */
-export function tryToPlace({ operations, loose, byReturn, source, chains }: RegisterTask): Tried {
+/** Inserts the operations that are still unassigned into the order of the chains, which must have no clash. */
+export function tryToPlace({ operations, unassigned, byReturn, source, chains }: RegisterTask): Tried {
   const order = orderOf(operations, source, chains);
-  return { order, placement: place(operations, source, order, loose, byReturn) };
+  return { order, placement: place(operations, source, order, unassigned, byReturn) };
 }
 
-export function validBy({ loose }: RegisterTask, { order, placement }: Tried): Settled {
-  return { kind: 'valid', witness: () => merged(order, loose, placement.gap) };
+export function validBy({ unassigned }: RegisterTask, { order, placement }: Tried): Settled {
+  return { kind: 'valid', witness: () => merged(order, unassigned, placement.gap) };
 }
 
 // The linearization that the chains define: chain after chain, and in each block the producer, then the reads.

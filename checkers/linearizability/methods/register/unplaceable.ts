@@ -1,4 +1,4 @@
-/** Builds a small core, where that is easy, that shows why a loose operation can't be linearized. */
+/** Builds a small core, where that is easy, that shows why an unassigned operation can't be linearized. */
 
 import { arrange, closure, emptyChains } from './chains.ts';
 import { NO_VALUE, type RegisterOperations } from './operations.ts';
@@ -8,7 +8,7 @@ import { clashOf, type Settled, type RegisterTask } from './task.ts';
 const coreMax = 64;
 
 /**
- * The verdict that loose operation `i` can't be linearized. The core is computed lazily, so `task` must not change
+ * The verdict that unassigned operation `i` can't be linearized. The core is computed lazily, so `task` must not change
  * after this call.
  */
 export function unplaceable(task: RegisterTask, i: number): Settled {
@@ -23,8 +23,8 @@ export function unplaceable(task: RegisterTask, i: number): Settled {
 }
 
 /**
- * Builds a core that proves, for each block in it, that loose operation `i` did not observe that block. The same goes
- * for the initial value, which needs no operation.
+ * Builds a core that proves, for each block in it, that unassigned operation `i` did not observe that block. The same
+ * goes for the initial value, which needs no operation.
  */
 function coreAround(task: RegisterTask, i: number): readonly number[] | undefined {
   const { operations, source, knownSource } = task;

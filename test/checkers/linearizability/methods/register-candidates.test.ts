@@ -14,7 +14,7 @@ import type { Trial } from './judge-method.ts';
 import { cases } from './register-task.ts';
 import { distinct, kvTrials, longerTrials, repeated } from './register-trial.ts';
 
-/** Whether what `block` left is what loose operation `i` may have found. */
+/** Whether what `block` left is what unassigned operation `i` may have found. */
 function suits({ operations }: RegisterTask, i: number, block: number): boolean {
   const { count, initial, writes, found, denied } = operations;
   const value = block === count ? initial : (writes[block] as number);
@@ -30,10 +30,10 @@ function fits({ operations, source }: RegisterTask, i: number, block: number): b
   return arrange({ ...operations, certain }, settled, emptyChains(operations.count)) === null;
 }
 
-/** Settles some loose operations on blocks with which there is no clash. The chains are arranged then. */
+/** Settles some unassigned operations on blocks with which there is no clash. The chains are arranged then. */
 function settleSome(task: RegisterTask, { int }: Random): void {
-  const { operations, loose, source } = task;
-  for (const i of loose) {
+  const { operations, unassigned, source } = task;
+  for (const i of unassigned) {
     if (int(3) > 0) continue;
     const block = int(operations.count + 1);
     if (!suits(task, i, block)) continue;
@@ -56,9 +56,9 @@ function compare(trial: Trial<Json>, count: number, purpose: string, casesMax = 
   for (const { seed, task } of cases(trial, count, purpose)) {
     if (++compared > casesMax) break;
     settleSome(task, random(seed, `${purpose}, settled`));
-    const { operations, loose, source, chains } = task;
+    const { operations, unassigned, source, chains } = task;
     const { admits, all } = candidates(operations, source, chains);
-    for (const i of loose) {
+    for (const i of unassigned) {
       if (source[i] !== NO_VALUE) continue;
       const admitted: number[] = [];
       for (let block = operations.count - 1; block >= -1; block--) {
@@ -108,11 +108,11 @@ test.each(Object.entries(longerTrials))(
 
 test('the initial candidates are those without any assignment', () => {
   for (const { seed, task } of cases(repeated, rounds(200), 'at first')) {
-    const { operations, knownSource, loose, chains } = task;
+    const { operations, knownSource, unassigned, chains } = task;
     const expected = candidates(operations, knownSource, chains);
-    const all = [...loose].map((i) => expected.all(i, operations.count + 1));
+    const all = [...unassigned].map((i) => expected.all(i, operations.count + 1));
     settleSome(task, random(seed, 'at first, settled'));
     const first = candidatesAtFirst(task);
-    expect([...loose].map((i) => first.all(i, operations.count + 1))).toEqual(all);
+    expect([...unassigned].map((i) => first.all(i, operations.count + 1))).toEqual(all);
   }
 });

@@ -25,11 +25,11 @@ function* operationsOf(trial: Trial<Json>, count: number, purpose: string) {
   }
 }
 
-/** Sources as the values tell, and some loose operations settled on anything that suits them. */
+/** Sources as the values tell, and some unassigned operations settled on anything that suits them. */
 function someSettled(operations: RegisterOperations, { int }: Random): Int32Array {
-  const { source, loose } = sources(operations);
+  const { source, unassigned } = sources(operations);
   const { count, writes, initial, found, denied } = operations;
-  for (const i of loose) {
+  for (const i of unassigned) {
     const block = int(count + 1);
     const value = block === count ? initial : (writes[block] as number);
     const suits = (denied[i] as number) >= 0 ? value !== denied[i] : value === found[i];

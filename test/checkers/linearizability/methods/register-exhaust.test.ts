@@ -8,9 +8,9 @@ import { tell } from '../../../slow/print.ts';
 
 const unlimited = { attemptsMax: Infinity, workMax: Infinity };
 
-/** Loose operations that are settled on just any block must not matter. */
+/** Unassigned operations that are settled on just any block must not matter. */
 function misled(task: RegisterTask): RegisterTask {
-  for (const i of task.loose) task.source[i] = task.operations.count;
+  for (const i of task.unassigned) task.source[i] = task.operations.count;
   return task;
 }
 
@@ -18,7 +18,7 @@ test('without limits, the exhaustive search always answers correctly, whichever 
   const split = { valid: 0, invalid: 0, open: 0 };
   for (const one of cases(repeated, rounds(2000), 'exhaust')) {
     const { seed, task } = one;
-    const first = seed % 3 === 0 ? -1 : (task.loose[seed % task.loose.length] as number);
+    const first = seed % 3 === 0 ? -1 : (task.unassigned[seed % task.unassigned.length] as number);
     const answer = exhaust(misled(task), first, unlimited);
     split[answer.kind]++;
     expectRight(one, answer);

@@ -1,6 +1,6 @@
 /**
- * Tests a method on histories that are too long for brute force, and in which loose operations have to be reassigned.
- * It compares with the general search and replays the witness.
+ * Tests a method on histories that are too long for brute force, and in which unassigned operations have to be
+ * reassigned. It compares with the general search and replays the witness.
  */
 
 import { expect } from 'vitest';

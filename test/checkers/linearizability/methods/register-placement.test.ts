@@ -14,7 +14,7 @@ interface Placed {
 }
 
 /** What `place` says that it does, gap by gap. */
-function naive({ operations, source, loose }: RegisterTask, order: readonly number[]): Placed {
+function naive({ operations, source, unassigned }: RegisterTask, order: readonly number[]): Placed {
   const { initial, invoked, returned, denied, found, writes } = operations;
   const [begin, end] = [(i: number) => invoked[i] as number, (i: number) => returned[i] as number];
   const gaps = Array.from({ length: order.length + 1 }, (_, gap) => gap);
@@ -26,7 +26,7 @@ function naive({ operations, source, loose }: RegisterTask, order: readonly numb
     (denied[i] as number) >= 0 ? valueAt(gap) !== denied[i] : valueAt(gap) === found[i];
   const gap: number[] = [];
   const failing: number[] = [];
-  for (const [number, i] of loose.entries()) {
+  for (const [number, i] of unassigned.entries()) {
     gap.push(-1);
     if ((source[i] as number) >= 0) continue;
     if ((writes[i] as number) >= 0) {
@@ -35,7 +35,7 @@ function naive({ operations, source, loose }: RegisterTask, order: readonly numb
       failing.push(number);
       continue;
     }
-    const earlier = gap.filter((_, other) => end(loose[other] as number) <= begin(i));
+    const earlier = gap.filter((_, other) => end(unassigned[other] as number) <= begin(i));
     const first = gaps.findIndex((gap) => order.slice(gap).every((other) => end(other) > begin(i)));
     const from = Math.max(first, ...earlier);
     const chosen = gaps.find(
@@ -68,18 +68,18 @@ test.each<[string, Trial<Json>, number]>([
   let placed = 0;
   let failed = 0;
   for (const { seed, task } of cases(trial, rounds(1.5 * count), `placement, ${name}`)) {
-    const { operations, source, loose, byReturn, chains } = task;
+    const { operations, source, unassigned, byReturn, chains } = task;
     const best = [...orderOf(operations, source, chains)];
     for (const order of [best, shuffled(best, random(seed, 'shuffled'))]) {
-      const { gap, failing } = place(operations, source, Int32Array.from(order), loose, byReturn);
+      const { gap, failing } = place(operations, source, Int32Array.from(order), unassigned, byReturn);
       expect([seed, { gap: [...gap], failing }]).toEqual([seed, naive(task, order)]);
       placed += gap.filter((at) => at >= 0).length;
       failed += failing.length;
       const expected = [...order.keys(), order.length].flatMap((at) => [
-        ...[...loose].filter((_, number) => gap[number] === at),
+        ...[...unassigned].filter((_, number) => gap[number] === at),
         ...order.slice(at, at + 1),
       ]);
-      expect([...merged(Int32Array.from(order), loose, gap)]).toEqual(expected);
+      expect([...merged(Int32Array.from(order), unassigned, gap)]).toEqual(expected);
     }
   }
   expect(placed).toBeGreaterThan(rounds(count));

@@ -17,7 +17,7 @@ interface Statistics {
   arrangements: number;
 }
 
-/** Every answer is right; counts those for which it took more than to place what is loose. */
+/** Every answer is right; counts those for which it took more than to place what is unassigned. */
 function statistics(trial: Trial<Json>, count: number, purpose: string): Statistics {
   const counts: Statistics = { atOnce: 0, valid: 0, invalid: 0, open: 0, arrangements: 0 };
   for (const one of cases(trial, count, purpose)) {
@@ -28,7 +28,7 @@ function statistics(trial: Trial<Json>, count: number, purpose: string): Statist
     counts.arrangements += (task.work - before) / task.operations.count;
     counts[isEasy ? 'atOnce' : settled.kind]++;
     if (isEasy) expect([settled.kind, task.work]).toEqual(['valid', before]);
-    if (settled.kind !== 'valid') expect(task.loose).toContain(stuck);
+    if (settled.kind !== 'valid') expect(task.unassigned).toContain(stuck);
     else expect(stuck).toBe(-1);
     if (settled.kind === 'invalid') expect(settled.core).not.toBeNull();
     expectRight(one, settled);

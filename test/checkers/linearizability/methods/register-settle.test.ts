@@ -67,7 +67,7 @@ describe('an operation that cannot be linearized', () => {
         for (const i of nowhere(one.task)) {
           if (operations.certain[i] === 0) continue;
           // What is settled on others by now does not matter.
-          for (const other of one.task.loose) if (other !== i) source[other] = operations.count;
+          for (const other of one.task.unassigned) if (other !== i) source[other] = operations.count;
           const settled = unplaceable(one.task, i);
           expectRight(one, settled);
           if (settled.kind !== 'invalid' || settled.core === undefined) throw new Error(`seed ${one.seed}: no core`);

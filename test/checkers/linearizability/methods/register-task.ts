@@ -1,6 +1,6 @@
 /**
  * Builds `RegisterTask`s for tests of the register method's components. A task holds the sources that follow from the
- * values alone, and the loose operations, whose result does not identify a write.
+ * values alone, and the unassigned operations, whose result does not identify a write.
  */
 
 import { expect } from 'vitest';
@@ -33,7 +33,7 @@ export interface Case {
   readonly task: RegisterTask;
 }
 
-/** The histories of `trial` in which something is loose and the rest has no clash: it is arranged. */
+/** The histories of `trial` in which something is unassigned and the rest has no clash: it is arranged. */
 export function* cases(trial: Trial<Json>, count: number, purpose: string): Generator<Case> {
   const model = complete(trial.model) as CompleteModel<unknown>;
   for (let seed = 0; seed < count; seed++) {
@@ -46,12 +46,12 @@ export function* cases(trial: Trial<Json>, count: number, purpose: string): Gene
 /** What the operations of all these histories are called. */
 export const callOf = (f: string): RegisterCall => (f === 'delete' ? f : registerCalls.known(f));
 
-/** Null where no operation is loose, or where the others clash already. */
+/** Null where no operation is unassigned, or where the others clash already. */
 export function taskFor(model: CompleteModel<unknown>, part: Part): RegisterTask | null {
   const operations = registerOperations(part, model.init as Json, callOf);
   if (operations === null) throw new Error('no register');
   const task = taskOf(operations, sources(operations));
-  return task.loose.length === 0 || clashOf(task) !== null ? null : task;
+  return task.unassigned.length === 0 || clashOf(task) !== null ? null : task;
 }
 
 /** An order is confirmed; that there is none, and that its core has none, the general search finds as well. */
@@ -67,7 +67,7 @@ export function expectRight({ seed, model, part }: Case, settled: Settled): void
 
 const real = { lies: 0, moves: 0 };
 
-/** What a real register answered, where much has to be moved until all that is loose has a place. */
+/** What a real register answered, where much has to be moved until all that is unassigned has a place. */
 export const tangled = {
   'reads of values that come up again': registerTrial(
     { calls: ['read', 'read', 'write', 'rewrite'], recent: 4, init: null },
@@ -83,9 +83,9 @@ export const tangled = {
   ]),
 } as const;
 
-/** Loose operations that clash with the rest whatever they saw. */
-export const nowhere = ({ operations, loose, source }: RegisterTask): readonly number[] =>
-  [...loose].filter((i) => {
+/** Unassigned operations that clash with the rest whatever they saw. */
+export const nowhere = ({ operations, unassigned, source }: RegisterTask): readonly number[] =>
+  [...unassigned].filter((i) => {
     const { count, writes, initial, found, denied } = operations;
     const certain = operations.certain.with(i, 1);
     return Array.from({ length: count + 1 }, (_, block) => block).every((block) => {
