@@ -48,8 +48,8 @@ function decide(part: Part, initial: readonly Json[]): MethodAnswer {
   const longest = longestRead(part, kind);
   const lists: Lists = { part, initial, kind, longest, order: longest < 0 ? initial : shownBy(part, longest) };
   const appends = appendsOf(lists);
-  const clash = divergence(lists);
-  if (clash !== null) return { kind: 'invalid', core: withAppends(lists, appends, clash) };
+  const conflict = divergence(lists);
+  if (conflict !== null) return { kind: 'invalid', core: withAppends(lists, appends, conflict) };
   const levels = levelsOf(lists, appends);
   if (levels.kind === 'strange') return { kind: 'invalid', core: withAppends(lists, appends, [levels.read]) };
   if (appends.twice) return { kind: 'inapplicable', why: 'an element was appended twice' };

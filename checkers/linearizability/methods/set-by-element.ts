@@ -161,8 +161,8 @@ function isFoundTooEarly({ begun, due }: Arrivals, e: number): boolean {
 function core(operations: SetOperations, arrivals: Arrivals, departures: Departures, e: number): readonly number[] {
   const alone = [arrivals.firstAdd[e] as number, arrivals.dueBy[e] as number];
   if (isFoundTooEarly(arrivals, e)) return setCore(operations, alone, new Set(), []);
-  const clashing = [...alone, departures.wantedBy[e] as number, departures.limitBy[e] as number];
-  return setCore(operations, clashing, new Set([e]), [kinds.remove]);
+  const conflicting = [...alone, departures.wantedBy[e] as number, departures.limitBy[e] as number];
+  return setCore(operations, conflicting, new Set([e]), [kinds.remove]);
 }
 
 /** The ranks of an element's operations that take effect right after the same position. */

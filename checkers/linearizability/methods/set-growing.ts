@@ -50,7 +50,7 @@ interface Chain {
 }
 
 /** The indices of operations that contradict each other. */
-interface Clash {
+interface Conflict {
   readonly kind: 'clash';
   readonly places: readonly number[];
 }
@@ -87,7 +87,7 @@ function growthOf(operations: SetOperations): Growth {
   return { ...arrivals, released, releasedBy };
 }
 
-function chainOf(operations: SetOperations): Chain | Clash {
+function chainOf(operations: SetOperations): Chain | Conflict {
   const { part, kind, elements } = operations;
   const size = elements.count();
   const none = NEVER;
@@ -141,12 +141,12 @@ function shortestFirst({ part, kind }: SetOperations): readonly number[] {
   return [...first.values()].sort((a, b) => shownBy(part, a).length - shownBy(part, b).length);
 }
 
-function scheduleOf({ part, kind, elements }: SetOperations, growth: Growth, chain: Chain): Schedule | Clash {
+function scheduleOf({ part, kind, elements }: SetOperations, growth: Growth, chain: Chain): Schedule | Conflict {
   const { due, dueBy, released, releasedBy } = growth;
   const { example, layerOf, layerRead } = chain;
   const layers = example.length;
   const size = elements.count();
-  const clash = (...places: number[]): Clash => ({ kind: 'clash', places });
+  const conflict = (...places: number[]): Conflict => ({ kind: 'clash', places });
   /**
    * Each layer has two phases, its elements and its reads. By phase: the last release and the first completion, each
    * with its operation.
@@ -167,7 +167,7 @@ function scheduleOf({ part, kind, elements }: SetOperations, growth: Growth, cha
     }
   };
   for (let e = 0; e < size; e++) {
-    if ((released[e] as number) > (due[e] as number)) return clash(releasedBy[e] as number, dueBy[e] as number);
+    if ((released[e] as number) > (due[e] as number)) return conflict(releasedBy[e] as number, dueBy[e] as number);
     meet(
       2 * (layerOf[e] as number),
       released[e] as number,
@@ -189,7 +189,7 @@ function scheduleOf({ part, kind, elements }: SetOperations, growth: Growth, cha
       const early = firstDueBy[phase] as number;
       const hasRead = kind[early] === kinds.read || kind[latestBy] === kinds.read;
       // If neither is a read, a read of the earlier layer proves their order.
-      return hasRead ? clash(latestBy, early) : clash(latestBy, early, example[latestPhase >> 1] as number);
+      return hasRead ? conflict(latestBy, early) : conflict(latestBy, early, example[latestPhase >> 1] as number);
     }
     from[phase] = latest;
     if ((lastReleased[phase] as number) > latest) {

@@ -99,7 +99,8 @@ function decideKnown(contents: Contents): MethodAnswer {
   const gaps = emptyGaps(contents);
   if ('kind' in gaps) return gaps;
   const taken = takeApart(contents, staying(contents));
-  if (taken.kind === 'conflict') return { kind: 'invalid', core: contentsCore(contents, clash(contents, taken)) };
+  if (taken.kind === 'conflict')
+    return { kind: 'invalid', core: contentsCore(contents, operationsOf(contents, taken)) };
   return { kind: 'valid', witness: () => stackOrder(contents, taken.order, gaps) };
 }
 
@@ -110,7 +111,7 @@ const runMax = 8;
  * Takes a chain of values that covers the component, and returns its shortest run in which no value can lie below all
  * others.
  */
-function clash(contents: Contents, { from, until, values }: Conflict): readonly number[] {
+function operationsOf(contents: Contents, { from, until, values }: Conflict): readonly number[] {
   const { insertFrom, insertBy, removeFrom, removeBy } = contents;
   const left = new Set(values);
   const run = chain(contents, from, until, (v) => left.has(v)) ?? [...left];

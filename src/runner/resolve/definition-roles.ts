@@ -22,8 +22,10 @@ export function checkRoles(system: ServerSystem, refuse: Refuse): void {
     const [other] =
       Object.entries({ compose, join, operations: promises }).find(([, value]) => value !== undefined) ?? [];
     if (other !== undefined) refuse(`"roles" can't be combined with "${other}"`);
-    const clash = Object.keys(needs).find((name) => Object.hasOwn(roles, name) || roleOf(system, name) !== undefined);
-    if (clash !== undefined) refuse(`"${clash}" in "needs" is also the name of a role, or of one of its nodes`);
+    const conflict = Object.keys(needs).find(
+      (name) => Object.hasOwn(roles, name) || roleOf(system, name) !== undefined,
+    );
+    if (conflict !== undefined) refuse(`"${conflict}" in "needs" is also the name of a role, or of one of its nodes`);
   }
   for (const { upgrade } of definitionsOf(system)) {
     if (upgrade === undefined) continue;

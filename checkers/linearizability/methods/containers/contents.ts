@@ -178,9 +178,9 @@ function assembled(part: Part, found: Found): Reading {
     if (took[i] === 0) continue;
     add(v++, input[i] as number, i, invoked[i] as number, returned[i] as number, removalOf[i] as number);
   }
-  const [clash] = early;
-  if (clash !== undefined) {
-    return { kind: 'invalid', core: inOrder([insertion[clash] as number, removal[clash] as number]) };
+  const [conflict] = early;
+  if (conflict !== undefined) {
+    return { kind: 'invalid', core: inOrder([insertion[conflict] as number, removal[conflict] as number]) };
   }
   const empty = Int32Array.from(found.empty);
   const unknown = Int32Array.from(found.unknown);

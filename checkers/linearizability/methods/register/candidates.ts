@@ -14,7 +14,7 @@ export interface Candidates {
   all(i: number, max: number): readonly number[];
 }
 
-/** Requires that `arrange` filled `chains` without a clash. The result is valid until they are arranged again. */
+/** Requires that `arrange` filled `chains` without a conflict. The result is valid until they are arranged again. */
 export function candidates(operations: RegisterOperations, source: Int32Array, chains: Chains): Candidates {
   const { count, initial, found, denied, writes, invoked, returned } = operations;
   const { needed, next, chain, invokedThrough, f, s, order, largest } = chains;
@@ -29,7 +29,7 @@ export function candidates(operations: RegisterOperations, source: Int32Array, c
   let boundOf = -1;
   let bound = 0;
   /** Whether a chain with this f and s would form a 2-cycle with another chain than the excepted ones. */
-  const clashes = (first: number, last: number, except: number, exceptToo = except): boolean => {
+  const conflicts = (first: number, last: number, except: number, exceptToo = except): boolean => {
     // Only chains with f < last, and so with min(f, s) < last; and only with s > first.
     if (last !== boundOf) {
       boundOf = last;
@@ -59,7 +59,7 @@ export function candidates(operations: RegisterOperations, source: Int32Array, c
     const by = chain[i] as number;
     if (by < 0) return true;
     if (itsChain === by || (f[by] as number) < (s[itsChain] as number)) return false;
-    return !clashes(
+    return !conflicts(
       Math.min(f[itsChain] as number, f[by] as number),
       Math.max(s[itsChain] as number, s[by] as number),
       itsChain,
@@ -73,12 +73,12 @@ export function candidates(operations: RegisterOperations, source: Int32Array, c
     const end = returned[i] as number;
     const last = Math.max(invoked[i] as number, invoked[block] as number);
     const found = source[block] as number;
-    if (found < 0) return found === NO_VALUE && !clashes(end, last, -1);
+    if (found < 0) return found === NO_VALUE && !conflicts(end, last, -1);
     // `arrange` assigns it to a chain only once it is needed.
     if (needed[found] === 0) return true;
     const itsChain = chain[found] as number;
     if ((next[found] as number) >= 0 || (s[itsChain] as number) > end) return false;
-    return !clashes(Math.min(f[itsChain] as number, end), Math.max(s[itsChain] as number, last), itsChain);
+    return !conflicts(Math.min(f[itsChain] as number, end), Math.max(s[itsChain] as number, last), itsChain);
   };
 
   const admits = (i: number, block: number): boolean => {
@@ -90,7 +90,7 @@ export function candidates(operations: RegisterOperations, source: Int32Array, c
     const itsChain = chain[block] as number;
     if ((writes[i] as number) >= 0) return continues(i, block);
     if ((invokedThrough[block] as number) > end || (returnedAfter[block] as number) < begin) return false;
-    return !clashes(Math.min(f[itsChain] as number, end), Math.max(s[itsChain] as number, begin), itsChain);
+    return !conflicts(Math.min(f[itsChain] as number, end), Math.max(s[itsChain] as number, begin), itsChain);
   };
 
   return {

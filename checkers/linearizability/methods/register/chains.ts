@@ -53,7 +53,7 @@ export interface Chains {
  * A few operations that contradict each other. They are not linearizable on their own once `closure` has added the
  * producer of each observed value, and an observer of each operation of unknown outcome.
  */
-export type Clash = readonly number[];
+export type Conflict = readonly number[];
 
 export function emptyChains(count: number): Chains {
   const ints = (): Int32Array => new Int32Array(count + 1);
@@ -78,17 +78,21 @@ export function emptyChains(count: number): Chains {
 
 /**
  * Fills `chains`. Returns null if the operations with a source and all needed producers can be ordered, otherwise a
- * clash. A cas without a source counts as a write.
+ * conflict. A cas without a source counts as a write.
  */
-export function arrange(operations: RegisterOperations, source: Int32Array, chains: Chains): Clash | null {
+export function arrange(operations: RegisterOperations, source: Int32Array, chains: Chains): Conflict | null {
   return (
     findNeeded(operations, source, chains) ?? link(operations, source, chains) ?? zones(operations, source, chains)
   );
 }
 
-const clash = (...operations: number[]): Clash => operations.filter((one) => one >= 0);
+const conflict = (...operations: number[]): Conflict => operations.filter((one) => one >= 0);
 
-function findNeeded({ count, certain, writes }: RegisterOperations, source: Int32Array, chains: Chains): Clash | null {
+function findNeeded(
+  { count, certain, writes }: RegisterOperations,
+  source: Int32Array,
+  chains: Chains,
+): Conflict | null {
   const { needed, neededBy } = chains;
   needed.fill(0);
   needed[count] = 1;
@@ -103,12 +107,12 @@ function findNeeded({ count, certain, writes }: RegisterOperations, source: Int3
       by = producer;
       producer = source[by] as number;
     }
-    if (producer === ORPHAN) return clash(by);
+    if (producer === ORPHAN) return conflict(by);
   }
   return null;
 }
 
-function link(operations: RegisterOperations, source: Int32Array, chains: Chains): Clash | null {
+function link(operations: RegisterOperations, source: Int32Array, chains: Chains): Conflict | null {
   const { count, writes, returned } = operations;
   const { needed, next, firstReturned, lastInvoked } = chains;
   next.fill(-1);
@@ -120,7 +124,7 @@ function link(operations: RegisterOperations, source: Int32Array, chains: Chains
     if ((writes[i] as number) >= 0) {
       if (needed[i] === 0) continue;
       const other = next[block] as number;
-      if (other >= 0) return clash(other, i);
+      if (other >= 0) return conflict(other, i);
       next[block] = i;
     } else {
       const first = firstReturned[block] as number;
@@ -131,7 +135,7 @@ function link(operations: RegisterOperations, source: Int32Array, chains: Chains
   return null;
 }
 
-function zones(operations: RegisterOperations, source: Int32Array, chains: Chains): Clash | null {
+function zones(operations: RegisterOperations, source: Int32Array, chains: Chains): Conflict | null {
   const { count, writes } = operations;
   const { needed, chain } = chains;
   chain.fill(-1);
@@ -145,14 +149,14 @@ function zones(operations: RegisterOperations, source: Int32Array, chains: Chain
   }
   // A cas is reached from the value that it found. One that no chain reached is part of a cycle of cas operations.
   for (let i = 0; i < count; i++) {
-    if (needed[i] === 1 && (writes[i] as number) >= 0 && (chain[i] as number) < 0) return clash(i);
+    if (needed[i] === 1 && (writes[i] as number) >= 0 && (chain[i] as number) < 0) return conflict(i);
   }
   sort(operations, chains);
   return sweep(chains);
 }
 
 /** Walks the chain that begins with `head`, and returns the first pair in it whose order contradicts real time. */
-function walk({ count, invoked, returned }: RegisterOperations, chains: Chains, head: number): Clash | null {
+function walk({ count, invoked, returned }: RegisterOperations, chains: Chains, head: number): Conflict | null {
   const { next, firstReturned, lastInvoked, invokedThrough, chain } = chains;
   const number = chains.count++;
   let f = head === count ? -1 : NEVER;
@@ -163,7 +167,7 @@ function walk({ count, invoked, returned }: RegisterOperations, chains: Chains, 
     chain[block] = number;
     if (block < count) {
       const end = returned[block] as number;
-      if (end < s) return clash(sOperation, block);
+      if (end < s) return conflict(sOperation, block);
       if (end < f) {
         f = end;
         fOperation = block;
@@ -178,7 +182,7 @@ function walk({ count, invoked, returned }: RegisterOperations, chains: Chains, 
     const first = firstReturned[block] as number;
     if (first < 0) continue;
     const end = returned[first] as number;
-    if (end < s) return clash(sOperation, first);
+    if (end < s) return conflict(sOperation, first);
     if (end < f) {
       f = end;
       fOperation = first;
@@ -225,12 +229,12 @@ function sort({ count, invoked }: RegisterOperations, chains: Chains): void {
   for (const key of keys) order[index++] = key % chains.count;
 }
 
-function sweep({ count, f, s, fOperation, sOperation, order, largest }: Chains): Clash | null {
+function sweep({ count, f, s, fOperation, sOperation, order, largest }: Chains): Conflict | null {
   let latest = 0;
   for (let index = 0; index < count; index++) {
     const i = order[index] as number;
     if (index > 0 && (f[i] as number) < (s[latest] as number)) {
-      return clash(
+      return conflict(
         fOperation[latest] as number,
         sOperation[latest] as number,
         fOperation[i] as number,
@@ -243,12 +247,12 @@ function sweep({ count, f, s, fOperation, sOperation, order, largest }: Chains):
   return null;
 }
 
-/** The operations of a clash plus all that they depend on, in increasing order. */
+/** The operations of a conflict plus all that they depend on, in increasing order. */
 export function closure(
   { count, certain }: RegisterOperations,
   source: Int32Array,
   { neededBy }: Chains,
-  operations: Clash,
+  operations: Conflict,
 ): readonly number[] {
   const chosen = new Set<number>();
   const open = [...operations];

@@ -7,7 +7,7 @@
 
 import { candidates, type Candidates } from './candidates.ts';
 import { NO_VALUE } from './operations.ts';
-import { candidatesAtFirst, clashOf, tryToPlace, validBy, type Settled, type RegisterTask } from './task.ts';
+import { candidatesAtFirst, conflictOf, tryToPlace, validBy, type Settled, type RegisterTask } from './task.ts';
 import { unplaceable } from './unplaceable.ts';
 
 export interface RoundLimits {
@@ -19,7 +19,8 @@ export interface RoundLimits {
 /** About a second. */
 export const limitsOfRounds: RoundLimits = { roundsMax: 1000, workMax: 2e7 };
 /**
- * How many times a round retries after dropping only the last clashing assignment. After that it drops all that clash.
+ * How many times a round retries after dropping only the last conflicting assignment. After that it drops all that
+ * conflict.
  */
 const attemptsMax = 20;
 /** How many blocks of an unassigned operation are compared to find the one that evicts the fewest others. */
@@ -33,8 +34,8 @@ export interface Rounds {
 }
 
 /**
- * Requires a task that is arranged without a clash and has no assignments yet. `first` is the result of `tryToPlace` in
- * that state.
+ * Requires a task that is arranged without a conflict and has no assignments yet. `first` is the result of `tryToPlace`
+ * in that state.
  */
 export function inRounds(task: RegisterTask, limits = limitsOfRounds, first = tryToPlace(task)): Rounds {
   const { operations, unassigned, source, chains } = task;
@@ -57,7 +58,7 @@ export function inRounds(task: RegisterTask, limits = limitsOfRounds, first = tr
       source[i] = block;
       settled.push(i);
     }
-    const left = withoutClash(task, settled);
+    const left = withoutConflict(task, settled);
     if (stuck < 0) stuck = left;
     if (stuck < 0) continue;
     const answer = evict(stuck);
@@ -68,18 +69,18 @@ export function inRounds(task: RegisterTask, limits = limitsOfRounds, first = tr
 }
 
 /**
- * Undoes the later assignments of a round until the rest don't clash; they wait for the next round. Returns -1, or the
- * last remaining operation if it clashes even alone. That one is then unassigned too.
+ * Undoes the later assignments of a round until the rest don't conflict; they wait for the next round. Returns -1, or
+ * the last remaining operation if it conflicts even alone. That one is then unassigned too.
  */
-function withoutClash(task: RegisterTask, settled: readonly number[]): number {
+function withoutConflict(task: RegisterTask, settled: readonly number[]): number {
   const { source } = task;
   let left = settled;
   for (let attempt = 1; ; attempt++) {
-    const core = clashOf(task);
+    const core = conflictOf(task);
     if (core === null) return -1;
     const involved = new Set(core);
-    const clashing = left.filter((i) => involved.has(i));
-    const dropped = new Set(attempt < attemptsMax ? clashing.slice(-1) : clashing);
+    const conflicting = left.filter((i) => involved.has(i));
+    const dropped = new Set(attempt < attemptsMax ? conflicting.slice(-1) : conflicting);
     for (const i of dropped) source[i] = NO_VALUE;
     if (left.length === 1) return left[0] as number;
     left = left.filter((i) => !dropped.has(i));
@@ -87,7 +88,7 @@ function withoutClash(task: RegisterTask, settled: readonly number[]): number {
 }
 
 /**
- * Assigns an operation to a block that clashes with other assignments, and undoes those. Each operation takes each
+ * Assigns an operation to a block that conflicts with other assignments, and undoes those. Each operation takes each
  * block at most once in this way. Returns `never` if no block fits even without other assignments, and `failed` if all
  * were tried.
  */
@@ -110,7 +111,7 @@ function evictor(task: RegisterTask): (i: number) => 'done' | 'never' | 'failed'
       if (dead.has(pair(i, block)) || taken.has(pair(i, block))) continue;
       if (tried++ === compared && best !== NO_VALUE) break;
       source[i] = block;
-      const core = clashOf(task);
+      const core = conflictOf(task);
       if (core === null) return 'done';
       const others = evicted(core, i).length;
       if (others === 0) dead.add(pair(i, block));
@@ -121,7 +122,7 @@ function evictor(task: RegisterTask): (i: number) => 'done' | 'never' | 'failed'
     }
     source[i] = best;
     if (best !== NO_VALUE) taken.add(pair(i, best));
-    for (let core = clashOf(task); core !== null; core = clashOf(task)) {
+    for (let core = conflictOf(task); core !== null; core = conflictOf(task)) {
       const others = evicted(core, i);
       if (others.length === 0) source[i] = NO_VALUE;
       for (const other of others) source[other] = NO_VALUE;

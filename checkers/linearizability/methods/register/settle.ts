@@ -2,7 +2,7 @@
  * Decides a register with unassigned operations, whose result does not identify the write that they observed: a failed
  * cas, and any observer of a value that was written more than once.
  *
- * First the chains are checked without them; a clash there is final. Then they are inserted into the order that was
+ * First the chains are checked without them; a conflict there is final. Then they are inserted into the order that was
  * found, which usually succeeds. If not, each one that fails is assigned to ("settled on") a block that it may have
  * observed, as if it had read that block's value. This reorders the chains. A heuristic assigns many at once
  * (`rounds.ts`). If that fails, all assignments are tried (`exhaust`).
@@ -10,7 +10,16 @@
 
 import { candidates } from './candidates.ts';
 import { NO_VALUE, type RegisterOperations, type Sources } from './operations.ts';
-import { orderOf, clashOf, taskOf, type Settled, tryToPlace, validBy, type RegisterTask, type Tried } from './task.ts';
+import {
+  orderOf,
+  conflictOf,
+  taskOf,
+  type Settled,
+  tryToPlace,
+  validBy,
+  type RegisterTask,
+  type Tried,
+} from './task.ts';
 import { inRounds, limitsOfRounds } from './rounds.ts';
 import { unplaceable } from './unplaceable.ts';
 
@@ -25,7 +34,7 @@ export function settle(
 ): Settled {
   if (hopeless(operations, known)) return { kind: 'open' };
   const task = taskOf(operations, known);
-  const core = clashOf(task);
+  const core = conflictOf(task);
   if (core !== null) return { kind: 'invalid', core };
   const { source, chains } = task;
   if (known.unassigned.length === 0) return { kind: 'valid', witness: () => orderOf(operations, source, chains) };
@@ -97,7 +106,7 @@ export function exhaust(task: RegisterTask, first: number, limits = limitsOfExha
   const attempt = (depth: number): boolean => {
     if (++attempts > limits.attemptsMax || work > limits.workMax) return false;
     work += arranged * operations.count;
-    if (clashOf(task) !== null) return true;
+    if (conflictOf(task) !== null) return true;
     const tried = tryToPlace(task);
     if (tried.placement.failing.length === 0) {
       answer.found = validBy(task, tried);

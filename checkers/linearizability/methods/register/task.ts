@@ -35,8 +35,8 @@ export function taskOf(operations: RegisterOperations, { source: knownSource, un
   return { operations, unassigned, byReturn, knownSource, source, chains: emptyChains(operations.count), work: 0 };
 }
 
-/** Arranges the current assignments. Returns null, or the operations of a clash with all that they depend on. */
-export function clashOf(task: RegisterTask): readonly number[] | null {
+/** Arranges the current assignments. Returns null, or the operations of a conflict with all that they depend on. */
+export function conflictOf(task: RegisterTask): readonly number[] | null {
   const { operations, source, chains } = task;
   task.work += operations.count;
   const refused = arrange(operations, source, chains);
@@ -57,7 +57,7 @@ export interface Tried {
   readonly placement: Placement;
 }
 
-/** Inserts the operations that are still unassigned into the order of the chains, which must have no clash. */
+/** Inserts the operations that are still unassigned into the order of the chains, which must have no conflict. */
 export function tryToPlace({ operations, unassigned, byReturn, source, chains }: RegisterTask): Tried {
   const order = orderOf(operations, source, chains);
   return { order, placement: place(operations, source, order, unassigned, byReturn) };
@@ -69,7 +69,7 @@ export function validBy({ unassigned }: RegisterTask, { order, placement }: Trie
 
 // The linearization that the chains define: chain after chain, and in each block the producer, then the reads.
 
-/** The indices of all operations that are in a chain. Requires that `arrange` found no clash. */
+/** The indices of all operations that are in a chain. Requires that `arrange` found no conflict. */
 export function orderOf(operations: RegisterOperations, source: Int32Array, chains: Chains): Int32Array {
   const { count, writes } = operations;
   // The reads of each block as a linked list in invocation order, which always respects real time.

@@ -2,7 +2,7 @@
 
 import { arrange, closure, emptyChains } from './chains.ts';
 import { NO_VALUE, type RegisterOperations } from './operations.ts';
-import { clashOf, type Settled, type RegisterTask } from './task.ts';
+import { conflictOf, type Settled, type RegisterTask } from './task.ts';
 
 /** A larger core explains nothing. */
 const coreMax = 64;
@@ -36,14 +36,14 @@ function coreAround(task: RegisterTask, i: number): readonly number[] | undefine
     if (core.size > coreMax) return undefined;
     const blocks = [...core].filter((index) => (writes[index] as number) >= 0 && suits(writes[index] as number));
     if (suits(initial)) blocks.push(count);
-    const clashes = among(operations, knownSource, core);
-    const possible = blocks.find((block) => !clashes(i, block));
+    const conflicts = among(operations, knownSource, core);
+    const possible = blocks.find((block) => !conflicts(i, block));
     if (possible === undefined) return [...core].sort((a, b) => a - b);
     source[i] = possible;
-    const clash = clashOf(task);
+    const conflict = conflictOf(task);
     source[i] = NO_VALUE;
-    if (clash === null) return undefined;
-    for (const index of clash) core.add(index);
+    if (conflict === null) return undefined;
+    for (const index of conflict) core.add(index);
   }
 }
 
@@ -55,7 +55,7 @@ function surroundings(task: RegisterTask, i: number): readonly number[] {
   const { operations, source, chains } = task;
   const { count, initial, found, denied, writes } = operations;
   const value = denied[i] as number;
-  clashOf(task);
+  conflictOf(task);
   const indices: number[] = [];
   const wanted = value >= 0 ? value : found[i];
   for (let block = 0; block <= count && indices.length <= coreMax; block++) {

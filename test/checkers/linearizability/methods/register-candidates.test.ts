@@ -4,7 +4,7 @@ import { arrange, emptyChains } from '../../../../checkers/linearizability/metho
 import { NO_VALUE } from '../../../../checkers/linearizability/methods/register/operations.ts';
 import {
   candidatesAtFirst,
-  clashOf,
+  conflictOf,
   type RegisterTask,
 } from '../../../../checkers/linearizability/methods/register/task.ts';
 import type { Json } from '../../../../src/history/operation.ts';
@@ -30,7 +30,7 @@ function fits({ operations, source }: RegisterTask, i: number, block: number): b
   return arrange({ ...operations, certain }, settled, emptyChains(operations.count)) === null;
 }
 
-/** Settles some unassigned operations on blocks with which there is no clash. The chains are arranged then. */
+/** Settles some unassigned operations on blocks with which there is no conflict. The chains are arranged then. */
 function settleSome(task: RegisterTask, { int }: Random): void {
   const { operations, unassigned, source } = task;
   for (const i of unassigned) {
@@ -38,9 +38,9 @@ function settleSome(task: RegisterTask, { int }: Random): void {
     const block = int(operations.count + 1);
     if (!suits(task, i, block)) continue;
     source[i] = block;
-    if (clashOf(task) !== null) source[i] = NO_VALUE;
+    if (conflictOf(task) !== null) source[i] = NO_VALUE;
   }
-  expect(clashOf(task)).toBeNull();
+  expect(conflictOf(task)).toBeNull();
 }
 
 interface Statistics {
@@ -98,7 +98,7 @@ test.each(Object.entries(longerTrials))(
   'a block is admitted exactly if it fits, among many chains: %s',
   { tags: ['long'] },
   (name, trial) => {
-    // Many of these histories clash from the start, and give no case.
+    // Many of these histories conflict from the start, and give no case.
     const { admitted, refused, tooMany } = compare(trial, rounds(400), name, rounds(8));
     expect(admitted).toBeGreaterThan(rounds(8));
     expect(refused).toBeGreaterThan(rounds(8));

@@ -71,16 +71,16 @@ test.each<[string, Trial<Json>]>([
   for (const { seed, operations } of operationsOf(trial, rounds(1500), `chains, ${name}`)) {
     const source = someSettled(operations, random(seed, 'settled'));
     const chains = emptyChains(operations.count);
-    const clash = arrange(operations, source, chains);
+    const conflict = arrange(operations, source, chains);
     const all = [...source.keys()];
-    expect([seed, clash === null]).toEqual([seed, canBeOrdered(operations, source, all)]);
-    split[clash === null ? 'ordered' : 'clashing']++;
-    if (clash === null) {
+    expect([seed, conflict === null]).toEqual([seed, canBeOrdered(operations, source, all)]);
+    split[conflict === null ? 'ordered' : 'clashing']++;
+    if (conflict === null) {
       expectOrder(operations, source, [...orderOf(operations, source, chains)]);
       // The same chains serve again.
       expect(arrange(operations, source, chains)).toBeNull();
     } else {
-      const core = closure(operations, source, chains, clash);
+      const core = closure(operations, source, chains, conflict);
       expect(core).toEqual([...new Set(core)].sort((a, b) => a - b));
       expect([seed, canBeOrdered(operations, source, core)]).toEqual([seed, false]);
       expect(core.length).toBeLessThanOrEqual(all.length);
@@ -115,9 +115,9 @@ test.each(Object.entries(longerTrials))('long histories, dense and sparse, have 
       positions.map((position) => (position === 0x7fffffff ? position : 100 * position));
     const sparse = { ...operations, invoked: far(operations.invoked), returned: far(operations.returned) };
     const wide = emptyChains(operations.count);
-    const clash = arrange(operations, source, chains);
-    expect(arrange(sparse, source, wide)).toEqual(clash);
-    if (clash !== null) continue;
+    const conflict = arrange(operations, source, chains);
+    expect(arrange(sparse, source, wide)).toEqual(conflict);
+    if (conflict !== null) continue;
     const order = [...orderOf(operations, source, chains)];
     expect([...orderOf(sparse, source, wide)]).toEqual(order);
     expectOrder(operations, source, order);
@@ -139,6 +139,6 @@ test('the core of misordered chains is a write, a read, and what came between', 
     returned: Int32Array.of(1, 3, 5),
   };
   const chains = emptyChains(3);
-  const clash = arrange(operations, sources(operations).source, chains);
-  expect(closure(operations, Int32Array.of(-1, -1, 0), chains, clash ?? [])).toEqual([0, 1, 2]);
+  const conflict = arrange(operations, sources(operations).source, chains);
+  expect(closure(operations, Int32Array.of(-1, -1, 0), chains, conflict ?? [])).toEqual([0, 1, 2]);
 });

@@ -12,7 +12,7 @@ import {
   sources,
 } from '../../../../checkers/linearizability/methods/register/operations.ts';
 import {
-  clashOf,
+  conflictOf,
   taskOf,
   type Settled,
   type RegisterTask,
@@ -33,7 +33,7 @@ export interface Case {
   readonly task: RegisterTask;
 }
 
-/** The histories of `trial` in which something is unassigned and the rest has no clash: it is arranged. */
+/** The histories of `trial` in which something is unassigned and the rest has no conflict: it is arranged. */
 export function* cases(trial: Trial<Json>, count: number, purpose: string): Generator<Case> {
   const model = complete(trial.model) as CompleteModel<unknown>;
   for (let seed = 0; seed < count; seed++) {
@@ -46,12 +46,12 @@ export function* cases(trial: Trial<Json>, count: number, purpose: string): Gene
 /** What the operations of all these histories are called. */
 export const callOf = (f: string): RegisterCall => (f === 'delete' ? f : registerCalls.known(f));
 
-/** Null where no operation is unassigned, or where the others clash already. */
+/** Null where no operation is unassigned, or where the others conflict already. */
 export function taskFor(model: CompleteModel<unknown>, part: Part): RegisterTask | null {
   const operations = registerOperations(part, model.init as Json, callOf);
   if (operations === null) throw new Error('no register');
   const task = taskOf(operations, sources(operations));
-  return task.unassigned.length === 0 || clashOf(task) !== null ? null : task;
+  return task.unassigned.length === 0 || conflictOf(task) !== null ? null : task;
 }
 
 /** An order is confirmed; that there is none, and that its core has none, the general search finds as well. */
@@ -83,7 +83,7 @@ export const tangled = {
   ]),
 } as const;
 
-/** Unassigned operations that clash with the rest whatever they saw. */
+/** Unassigned operations that conflict with the rest whatever they saw. */
 export const nowhere = ({ operations, unassigned, source }: RegisterTask): readonly number[] =>
   [...unassigned].filter((i) => {
     const { count, writes, initial, found, denied } = operations;
