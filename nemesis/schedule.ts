@@ -126,8 +126,8 @@ function inRounds(options: ScheduleOptions, traitors: readonly NodeId[]): readon
     if (kind === undefined) throw new RangeError(`no fault for slot ${slot}`);
     const family = key(seed, 'time', kind.name, round);
     const shift = (slot <= kinds.length ? 0.3 : 0.8) * (uniform(family, 0) - 0.5);
-    const wishedAtMs = firstAtMs + (slot + shift) * intervalMs;
-    const atMs = Math.floor(Math.min(Math.max(firstAtMs, wishedAtMs), lastEndMs - shortestMs));
+    const preferredAtMs = firstAtMs + (slot + shift) * intervalMs;
+    const atMs = Math.floor(Math.min(Math.max(firstAtMs, preferredAtMs), lastEndMs - shortestMs));
     // A kind comes once a round, so its n-th fault is in round n.
     const ofKind = shapes.get(kind.name) ?? [];
     const damageable = damageableBy(kind);
@@ -137,8 +137,8 @@ function inRounds(options: ScheduleOptions, traitors: readonly NodeId[]): readon
     const instead = ofKind.filter((shape) => !isDamaging(shape));
     const isTooEarly = atMs < damageFromMs && isDamaging(drawn.shape);
     const plan = (isTooEarly ? planOf(kind, instead, seed, round, { nodes, damageable }) : null) ?? drawn;
-    const wishedForMs = Math.max(shortestMs, lengthOf(uniform(family, 1)) * intervalMs);
-    return { round, kind: kind.name, plan, atMs, forMs: Math.floor(Math.min(wishedForMs, lastEndMs - atMs)) };
+    const preferredForMs = Math.max(shortestMs, lengthOf(uniform(family, 1)) * intervalMs);
+    return { round, kind: kind.name, plan, atMs, forMs: Math.floor(Math.min(preferredForMs, lastEndMs - atMs)) };
   });
   const inTime = drawn.sort((a, b) => a.atMs - b.atMs);
   return inTime.map(({ round, forMs, ...fault }, i) => {

@@ -16,7 +16,7 @@ import { callText } from '../../workloads/service/call-text.ts';
 import { millisecondsOf } from './duration.ts';
 import { firstOf, ownAsking, withOwnCalls } from './own-calls.ts';
 import type { NodeChoice, ScenarioContext } from './context.ts';
-import { scenarioOperation, wishText, type ScenarioOperation } from './scenario-operation.ts';
+import { scenarioOperation, operationText, type ScenarioOperation } from './scenario-operation.ts';
 import type { CompactHistory } from '../../history/compact-history.ts';
 
 export interface Clients {
@@ -152,21 +152,21 @@ export function scenarioClients(context: ScenarioContext, promises?: AnyPromises
 
   const begin = (
     who: ClientState,
-    wish: ClientOperation,
+    operation: ClientOperation,
     bound: NodeId | null,
     timeoutMs: number,
   ): ScenarioOperation => {
-    checkCall(context, who, wish.f);
+    checkCall(context, who, operation.f);
     if (who.open !== null) {
       const { value } = who.open;
       log.complete(who.open, { type: 'info', value, error: 'no answer' }, nowNs());
       who.process = processes++;
     }
-    const { f, key } = wish;
-    const own = ownAsking(promises, wish, who.name, ++callCount);
-    const value = own?.value ?? wish.value;
+    const { f, key } = operation;
+    const own = ownAsking(promises, operation, who.name, ++callCount);
+    const value = own?.value ?? operation.value;
     const isCommand = f !== 'read';
-    const request = own?.request ?? protocolRequest(context, who, wish);
+    const request = own?.request ?? protocolRequest(context, who, operation);
     names[who.process] = who.name;
     const invocation = {
       type: 'invoke',
@@ -193,7 +193,7 @@ export function scenarioClients(context: ScenarioContext, promises?: AnyPromises
       who.isBusy = underWay > 0;
       if (own !== null) return own.outcome(outcome);
       if (outcome.kind !== 'acknowledged') return outcome;
-      const { value: result, context: next } = idiom.dialect.understood(wish, outcome.value, who.context);
+      const { value: result, context: next } = idiom.dialect.understood(operation, outcome.value, who.context);
       who.context = next;
       return { ...outcome, value: result };
     };
@@ -203,10 +203,11 @@ export function scenarioClients(context: ScenarioContext, promises?: AnyPromises
       const completion = completionOf(outcome, own?.heard() ?? null, value);
       if (completion !== null) log.complete(invoked, completion, nowNs());
     };
-    const displayed = own === null ? wish : { f: callText(f, own.args), value: null };
-    context.write(who.name, '?', bound === null ? wishText(displayed) : `${wishText(displayed)}, at ${bound}`);
+    const displayed = own === null ? operation : { f: callText(f, own.args), value: null };
+    const text = operationText(displayed);
+    context.write(who.name, '?', bound === null ? text : `${text}, at ${bound}`);
     const mayRepeat = !isCommand || who.session !== null;
-    return scenarioOperation({ context, client: who.name, wish: displayed, mayRepeat, send, known }, null);
+    return scenarioOperation({ context, client: who.name, operation: displayed, mayRepeat, send, known }, null);
   };
 
   const apiOf = (who: ClientState, bound: NodeId | null, timeoutMs: number, about = defaultKey): ScenarioClient => {

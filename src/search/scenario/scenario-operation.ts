@@ -31,21 +31,21 @@ export interface ScenarioOperation {
 export interface OperationOptions {
   readonly context: ScenarioContext;
   readonly client: string;
-  readonly wish: ClientOperation;
+  readonly operation: ClientOperation;
   readonly mayRepeat: boolean;
   readonly send: (node: NodeChoice | null) => Promise<Outcome>;
   /** Called once, when the outcome is final. */
   readonly known: (outcome: Outcome) => void;
 }
 
-export function wishText({ f, key, value }: ClientOperation): string {
+export function operationText({ f, key, value }: ClientOperation): string {
   return [f, key, value === null ? undefined : JSON.stringify(value)].filter((part) => part !== undefined).join(' ');
 }
 
 /** Starts the operation. The first request goes to `first`, or with null to whichever node serves it. */
 export function scenarioOperation(options: OperationOptions, first: NodeChoice | null): ScenarioOperation {
-  const { context, client, wish, mayRepeat, known } = options;
-  const text = `${client}'s ${wishText(wish)}`;
+  const { context, client, operation, mayRepeat, known } = options;
+  const text = `${client}'s ${operationText(operation)}`;
   const waiting: (() => void)[] = [];
   let underWay = 0;
   let isKnown = false;
@@ -54,7 +54,7 @@ export function scenarioOperation(options: OperationOptions, first: NodeChoice |
 
   const learn = (latest: Outcome): void => {
     underWay--;
-    context.write(client, '.', `${wishText(wish)}: ${outcomeText(wish, latest)}`);
+    context.write(client, '.', `${operationText(operation)}: ${outcomeText(operation, latest)}`);
     if (isKnown) return;
     if (latest.kind === 'unknown') doubt = latest;
     // A refusal is not final while another request for the same operation may have taken effect.
@@ -82,7 +82,7 @@ export function scenarioOperation(options: OperationOptions, first: NodeChoice |
     const name = `${text} ${statement}`;
     return context.assertions.track(
       name,
-      settled().then((now) => context.claim(name, holds(now) ? null : outcomeText(wish, now))),
+      settled().then((now) => context.claim(name, holds(now) ? null : outcomeText(operation, now))),
     );
   };
 
@@ -104,7 +104,7 @@ export function scenarioOperation(options: OperationOptions, first: NodeChoice |
       if (outcome?.kind === 'refused')
         throw new UsageError(`${text} was refused: it did not happen, so send a new request`);
       const where = node === undefined ? '' : `, at ${context.idOf(node)}`;
-      context.write(client, '?', `${wishText(wish)}, again${where}`);
+      context.write(client, '?', `${operationText(operation)}, again${where}`);
       send(node ?? null);
       return self;
     },

@@ -30,8 +30,8 @@ export abstract class Leased extends Face {
   }
 
   /** If the outcome is unknown, retry: the client keeps its position in the wait queue. */
-  protected async take(wish: Readonly<Record<string, Json>>): Promise<number> {
-    const token = Number(await this.#lease('acquire', { ...wish, leaseMs: this.#leaseMs }));
+  protected async take(requested: Readonly<Record<string, Json>>): Promise<number> {
+    const token = Number(await this.#lease('acquire', { ...requested, leaseMs: this.#leaseMs }));
     this.#token = token;
     return token;
   }

@@ -38,13 +38,14 @@ export interface Holding {
 /** The error of a renewal or release by a client that does not hold the lock. */
 const notHeld = 'not held';
 
-interface Wish {
+interface AcquireValue {
   readonly leaseMs?: number;
   readonly permits?: number;
   readonly of?: number;
 }
 
-const wishOf = ({ value }: Operation): Wish => (typeof value === 'object' && value !== null ? (value as Wish) : {});
+const acquireValueOf = ({ value }: Operation): AcquireValue =>
+  typeof value === 'object' && value !== null ? (value as AcquireValue) : {};
 
 const isOk = ({ completion }: Pair): boolean => completion?.type === 'ok';
 
@@ -57,7 +58,7 @@ export function sizeOf(operations: readonly Pair[], most: number): number {
   const ends = requests.map((pair) => (isOk(pair) ? (pair.completion?.index ?? Infinity) : Infinity));
   const served = ends.reduce((least, end) => Math.min(least, end), Infinity);
   const first = requests.filter(({ invocation }) => invocation.index < served);
-  return first.reduce((size, { invocation }) => Math.max(size, wishOf(invocation).of ?? most), 0) || most;
+  return first.reduce((size, { invocation }) => Math.max(size, acquireValueOf(invocation).of ?? most), 0) || most;
 }
 
 /** The holdings of one key, in invocation order. */
@@ -79,7 +80,7 @@ export function holdingsOf(operations: readonly Pair[]): readonly Holding[] {
     .filter(({ acquire }) => isOk(acquire) && acquire.completion?.value !== false)
     .map(({ acquire, own, next }) => {
       const { process } = acquire.invocation;
-      const { leaseMs = Infinity, permits = 1 } = wishOf(acquire.invocation);
+      const { leaseMs = Infinity, permits = 1 } = acquireValueOf(acquire.invocation);
       const token = acquire.completion?.value ?? null;
       const release = own.find(({ invocation }) => invocation.f === 'release');
       const lost = own.find(({ completion }) => completion?.type === 'info');

@@ -17,9 +17,9 @@ import type { WorkloadOptions } from '../workload.ts';
 export interface Holdable {
   readonly keys: KeyOptions;
   /** The value of an `acquire`. `sample`, in [0, 1), decides any remaining choices. */
-  wish(leaseMs: number, process: Process, sample: number): Json;
+  acquireValue(leaseMs: number, process: Process, sample: number): Json;
   /** The value of the final `acquire`, which checks that the resource is not stuck. */
-  lastWish(process: Process): Json;
+  lastAcquireValue(process: Process): Json;
   /** What a holder does between `acquire` and `release` besides renewing its lease; null: nothing. */
   use(token: Json, ordinal: number, sample: number): What | null;
   /** An operation for clients that only observe. Absent: there is nothing to observe, and all clients acquire. */
@@ -122,7 +122,7 @@ function wanted(thing: Holdable, choice: number, process: Process, reads: number
   if (thing.look !== undefined && choice < looks) return thing.look(choice / looks);
   const sample = ((choice - looks) / (1 - looks)) * leasesMs.length;
   const leaseMs = leasesMs[Math.floor(sample)] ?? leasesMs[0];
-  return { f: 'acquire', value: thing.wish(leaseMs, process, sample % 1) };
+  return { f: 'acquire', value: thing.acquireValue(leaseMs, process, sample % 1) };
 }
 
 function ofHolder(thing: Holdable, choice: number, token: Json, ordinal: number): What {
@@ -146,7 +146,9 @@ export const takenInTheEnd = (thing: Holdable, options: WorkloadOptions, used: r
       failoverNodes: failoverNodesOf(options),
       next(state, process) {
         if (state === 'waiting') return { f: 'observe', value: null };
-        return (state === 'looking' ? thing.look?.(0) : null) ?? { f: 'acquire', value: thing.lastWish(process) };
+        return (
+          (state === 'looking' ? thing.look?.(0) : null) ?? { f: 'acquire', value: thing.lastAcquireValue(process) }
+        );
       },
       after(state, { type }) {
         if (state === 'waiting') return { state: 'asking', isProgress: false, restS: 0 };

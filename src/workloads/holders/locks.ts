@@ -19,8 +19,8 @@ import { contentionOf } from '../contention.ts';
 
 const lock: Holdable = {
   keys: { active: 4, operations: 300, prefix: 'lock' },
-  wish: (leaseMs, process) => ({ leaseMs, as: `process ${process}` }),
-  lastWish: (process) => lock.wish(leasesMs[0], process, 0),
+  acquireValue: (leaseMs, process) => ({ leaseMs, as: `process ${process}` }),
+  lastAcquireValue: (process) => lock.acquireValue(leasesMs[0], process, 0),
   use: (token, ordinal, sample) =>
     sample < 0.85 ? { f: 'write', value: { token, value: ordinal } } : { f: 'read', value: null },
   look: (sample) => ({ f: sample < 0.5 ? 'read' : 'observe', value: null }),

@@ -12,8 +12,8 @@ import { contentionOf } from '../contention.ts';
 
 const mutexes: Holdable = {
   keys: { active: 3, operations: 300, prefix: 'lock' },
-  wish: (leaseMs) => ({ leaseMs }),
-  lastWish: () => ({ leaseMs: leasesMs[0] }),
+  acquireValue: (leaseMs) => ({ leaseMs }),
+  lastAcquireValue: () => ({ leaseMs: leasesMs[0] }),
   use: () => null,
 };
 

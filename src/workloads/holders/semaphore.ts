@@ -19,7 +19,7 @@ const size = 3;
 const otherSize = 5;
 const sizes = family('sizes of semaphores');
 
-interface Wish {
+interface AcquireValue {
   readonly permits: number;
   /** Absent: `size`. */
   readonly of?: number;
@@ -28,12 +28,12 @@ interface Wish {
 
 const permits = ({ seed, mix }: WorkloadOptions): Holdable => ({
   keys: { active: 2, operations: 300, prefix: 'pool' },
-  wish: (leaseMs, process, sample) => ({
+  acquireValue: (leaseMs, process, sample) => ({
     leaseMs,
     permits: sample < 0.7 ? 1 : 2,
     ...(uniform(sizes(seed), Number(process)) < (mix?.unusual ?? 0) ? { of: otherSize } : {}),
   }),
-  lastWish: () => ({ leaseMs: leasesMs[0], permits: size }),
+  lastAcquireValue: () => ({ leaseMs: leasesMs[0], permits: size }),
   use: () => null,
   look: () => ({ f: 'observe', value: null }),
 });
@@ -44,10 +44,10 @@ const doing =
     const own = new Map<string, Semaphore>();
     return async ({ f, key = '', value }) => {
       if (f === 'acquire') {
-        const wish = value as unknown as Wish;
-        const handle = new Semaphore(client, key, wish.of ?? size, { leaseMs: wish.leaseMs, now });
+        const requested = value as unknown as AcquireValue;
+        const handle = new Semaphore(client, key, requested.of ?? size, { leaseMs: requested.leaseMs, now });
         own.set(key, handle);
-        return handle.acquire(wish.permits);
+        return handle.acquire(requested.permits);
       }
       // The typed client only counts the holders, and the checker needs their tokens.
       if (f === 'observe') return resultOf(await client.query({ f, key, value: null }));

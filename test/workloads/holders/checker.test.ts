@@ -167,15 +167,15 @@ describe('a lock that no client can acquire', () => {
     ['nemesis', 'invoke', f, { id: 1 }, { time: ms * 1e6 }],
     ['nemesis', 'info', f, { id: 1 }, { time: ms * 1e6 }],
   ];
-  const wish = { leaseMs: 100 };
-  const asked = (fromMs: number, toMs: number): Line[] => during(1, 'acquire', wish, fromMs, toMs);
+  const requested = { leaseMs: 100 };
+  const asked = (fromMs: number, toMs: number): Line[] => during(1, 'acquire', requested, fromMs, toMs);
   const isStuck = (...lines: readonly Line[]): boolean =>
     dataChecker('holders', { isFreeAtEnd: true }).check(history(...took(0, 0, 10, 1), ...lines)).valid === false;
 
   it.each<readonly [string, readonly Line[], boolean]>([
     ['for 5 s after the last lease is over for sure', asked(200, 5210), true],
     ['for a shorter time', asked(200, 5209), false],
-    ['until the history ends', [[1, 'invoke', 'acquire', wish, { time: 300e6 }]], false],
+    ['until the history ends', [[1, 'invoke', 'acquire', requested, { time: 300e6 }]], false],
     ['while it is renewed', [...at(4000, 0, 'renew', 1), ...asked(4000, 9199)], false],
     ['while a fault is in force', [...fault(0, 'start-kill'), ...asked(200, 9000)], false],
     ['after the fault', [...fault(0, 'start-kill'), ...fault(900, 'stop-kill'), ...asked(901, 5901)], true],
@@ -183,10 +183,10 @@ describe('a lock that no client can acquire', () => {
     [
       'while another one asks for it',
       [
-        [2, 'invoke', 'acquire', wish, { time: 300e6 }],
-        [1, 'invoke', 'acquire', wish, { time: 400e6 }],
-        [2, 'fail', 'acquire', wish, { time: 9000e6 }],
-        [1, 'fail', 'acquire', wish, { time: 9001e6 }],
+        [2, 'invoke', 'acquire', requested, { time: 300e6 }],
+        [1, 'invoke', 'acquire', requested, { time: 400e6 }],
+        [2, 'fail', 'acquire', requested, { time: 9000e6 }],
+        [1, 'fail', 'acquire', requested, { time: 9001e6 }],
       ],
       false,
     ],
