@@ -110,7 +110,7 @@ module.exports = {
       from: {
         pathNot: [
           '^src/cli/debug/',
-          '^src/(init/nightly|runner/pack/pack-run|search/remote/code|search/scenario/service-cast)\\.ts$',
+          '^src/(init/nightly|runner/pack/pack-run|search/remote/code|search/scenario/service-participants)\\.ts$',
           '^(test|bench)/',
         ],
       },

@@ -7,7 +7,7 @@ import type { NodeId, NodeView } from '../../definitions/protocol.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import { idiomOf, nothingSeen, type CompleteIdiom } from '../../store/transcript/idiom.ts';
-import type { Cast, MakeCast, ProtocolCast } from './cast.ts';
+import type { Participants, MakeParticipants, ProtocolControl } from './participants.ts';
 import { refuse, type ProtocolMethod } from './protocol-only.ts';
 import { millisecondsOf, type Duration } from './duration.ts';
 import { statements, type Statements } from './statements.ts';
@@ -25,7 +25,7 @@ export type NodeChoices = NodeChoice | readonly NodeChoice[];
 export type Condition = 'up' | 'paused' | 'down';
 
 export interface ScenarioContext extends Statements {
-  readonly cluster: Cast['cluster'];
+  readonly cluster: Participants['cluster'];
   /** The nodes that clients can call. */
   readonly ids: readonly NodeId[];
   /** The nodes and their dependencies: all possible targets of faults. */
@@ -38,7 +38,7 @@ export interface ScenarioContext extends Statements {
   readonly timeoutMs: number;
   readonly faultKinds: readonly FaultKind[];
   /** Control over single messages and elections. Throws a UsageError naming the method if the nodes run programs. */
-  protocol(word: ProtocolMethod): ProtocolCast;
+  protocol(word: ProtocolMethod): ProtocolControl;
   nowMs(): number;
   text(): string;
   idOf(choice: NodeChoice): NodeId;
@@ -70,7 +70,7 @@ const restartMs = 10_000;
 export function scenarioContext(
   options: AnyScenarioOptions,
   { ids, needs, seed }: ScenarioSettings,
-  makeCast: MakeCast,
+  makeParticipants: MakeParticipants,
   transactions: () => string,
   isAccepted: (event: NodeEvent) => boolean = () => false,
 ): ScenarioContext {
@@ -83,8 +83,9 @@ export function scenarioContext(
   const record: Transcript = transcript(title.join(', '), machines);
   const paused = new Set<NodeId>();
   const findings: string[] = [];
-  const condition = (node: NodeId): Condition => (!cast.isUp(node) ? 'down' : paused.has(node) ? 'paused' : 'up');
-  const view = (node: NodeId): NodeView => (condition(node) === 'down' ? nothingSeen : cast.look(node));
+  const condition = (node: NodeId): Condition =>
+    !participants.isUp(node) ? 'down' : paused.has(node) ? 'paused' : 'up';
+  const view = (node: NodeId): NodeView => (condition(node) === 'down' ? nothingSeen : participants.look(node));
   const roleOf = (node: NodeId): string => {
     if (!machines.includes(node)) return '';
     const is = condition(node);
@@ -104,7 +105,7 @@ export function scenarioContext(
   };
   const seen = observer({ idiom, view, write: note, stamp, fold: record.fold });
 
-  const cast = makeCast({
+  const participants = makeParticipants({
     idiom,
     onStep() {
       seen.settle();
@@ -117,7 +118,7 @@ export function scenarioContext(
       else seen.chosen(from, to, summary, kind, word);
     },
   });
-  const { cluster, timeoutMs, faultKinds } = cast;
+  const { cluster, timeoutMs, faultKinds } = participants;
   const wait = waiting(cluster.clock);
   const stated = statements({
     wait,
@@ -131,7 +132,7 @@ export function scenarioContext(
     if (event.kind === 'exit') paused.delete(event.node);
     seen.event(event);
     if (isAccepted(event)) return;
-    if (event.kind === 'crash') findings.push(`${event.node} crashed: ${cast.crashText(event)}`);
+    if (event.kind === 'crash') findings.push(`${event.node} crashed: ${participants.crashText(event)}`);
     if (event.kind === 'violation') findings.push(`${event.name} is broken at ${event.node}: ${detailOf(event)}`);
   });
 
@@ -145,7 +146,7 @@ export function scenarioContext(
     timeoutMs,
     faultKinds,
     nowMs,
-    protocol: (word) => cast.protocol ?? refuse(system.name, word),
+    protocol: (word) => participants.protocol ?? refuse(system.name, word),
     text: record.text,
     ...stated,
     ...nodeLookup(system.name, ids, machines),
@@ -153,7 +154,7 @@ export function scenarioContext(
     view,
     write,
     async untilServing(nodes) {
-      const isServing = (): boolean => nodes.every((node) => cast.serves(node));
+      const isServing = (): boolean => nodes.every((node) => participants.serves(node));
       if (!isServing()) await wait.until(() => isServing() || null, restartMs);
       stated.checkFindings();
     },

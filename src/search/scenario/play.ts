@@ -4,8 +4,8 @@ import { isModelFree } from '../../definitions/operations/promises.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { History } from '../../history/operation.ts';
 import { acceptedFailures, type Accepted } from './accepted.ts';
-import type { MakeCast } from './cast.ts';
-import { protocolCast } from './protocol-cast.ts';
+import type { MakeParticipants } from './participants.ts';
+import { protocolParticipants } from './protocol-participants.ts';
 import { scenarioClients } from './scenario-clients.ts';
 import {
   promisesOf,
@@ -49,7 +49,13 @@ export async function play(given: AnyScenarioOptions, body: (t: Scenario) => Pro
   const pictures = runsServices(options) ? await import('./transactions.ts') : null;
   const transactions = (): string => pictures?.transactionsIn(events) ?? '';
   const known = acceptedFailures(options);
-  const context = newContext(options, settings, await castOf(options, settings), transactions, known.acceptsEvent);
+  const context = newContext(
+    options,
+    settings,
+    await participantsOf(options, settings),
+    transactions,
+    known.acceptsEvent,
+  );
   const clients = scenarioClients(context, runsServices(options) ? options.system.promises : undefined);
   const { cluster } = context;
   if (pictures !== null) cluster.onEvent((event) => void events.push(event));
@@ -88,11 +94,11 @@ export async function play(given: AnyScenarioOptions, body: (t: Scenario) => Pro
   };
 }
 
-async function castOf(options: AnyScenarioOptions, settings: ScenarioSettings): Promise<MakeCast> {
-  if (!runsServices(options)) return protocolCast(options, settings);
+async function participantsOf(options: AnyScenarioOptions, settings: ScenarioSettings): Promise<MakeParticipants> {
+  if (!runsServices(options)) return protocolParticipants(options, settings);
   // Imported lazily: loading it takes longer than many protocol scenarios do.
-  const { serviceCast } = await import('./service-cast.ts');
-  return serviceCast(options, settings);
+  const { serviceParticipants } = await import('./service-participants.ts');
+  return serviceParticipants(options, settings);
 }
 
 function checkEnd(context: ScenarioContext): void {

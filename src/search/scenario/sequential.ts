@@ -13,7 +13,7 @@ import { referencesOf } from '../../workloads/service/references.ts';
 import { serviceWorkload } from '../../workloads/service/workload.ts';
 import { withInferredReferences } from './inferred-references.ts';
 import type { ServiceScenarioOptions } from './scenario-options.ts';
-import { moduleOf } from './service-cast.ts';
+import { moduleOf } from './service-participants.ts';
 import type { ScenarioContext } from './context.ts';
 
 /** The methods that break nothing. */

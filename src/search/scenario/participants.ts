@@ -21,7 +21,7 @@ interface ExactCluster extends Cluster {
   hash(): string;
 }
 
-export interface Cast {
+export interface Participants {
   readonly cluster: ExactCluster;
   /** Whether its process exists, even if paused. */
   isUp(node: NodeId): boolean;
@@ -36,13 +36,13 @@ export interface Cast {
   /** The faults that `t.inflict` accepts by name. */
   readonly faultKinds: readonly FaultKind[];
   /** Control over single messages and elections; null if the nodes run programs. */
-  readonly protocol: ProtocolCast | null;
+  readonly protocol: ProtocolControl | null;
 }
 
-export interface ProtocolCast {
+export interface ProtocolControl {
   readonly rules: MessageRules;
   /** The only nodes that may stand for election; null: all. */
   candidates: ReadonlySet<NodeId> | null;
 }
 
-export type MakeCast = (audience: Audience) => Cast;
+export type MakeParticipants = (audience: Audience) => Participants;

@@ -4,20 +4,20 @@ import { faultKinds } from '../../../nemesis/index.ts';
 import type { NodeId } from '../../definitions/protocol.ts';
 import { simulatedCluster, type SimulatedCluster } from '../../sim/engine/cluster.ts';
 import { scheduledCluster } from '../../sim/engine/scheduled.ts';
-import type { MakeCast, ProtocolCast } from './cast.ts';
+import type { MakeParticipants, ProtocolControl } from './participants.ts';
 import { interposed } from './interposed.ts';
 import { messageRules } from './message-rules.ts';
 import { disksOf, type ScenarioOptions, type ScenarioSettings } from './scenario-options.ts';
 
 const timeoutMs = 1000;
 
-export function protocolCast(
+export function protocolParticipants(
   { system, mutant = null, settings = {}, disks = {}, still = false }: ScenarioOptions,
   { ids, seed, simulator }: ScenarioSettings,
-): MakeCast {
+): MakeParticipants {
   const found = disksOf(disks, ids);
   return ({ idiom, onStep, onFate }) => {
-    const protocol: ProtocolCast = {
+    const protocol: ProtocolControl = {
       rules: messageRules({ summarise: (message) => idiom.message(message), happened: onFate }),
       candidates: null,
     };

@@ -8,7 +8,7 @@ import { definedIn } from '../../definitions/define.ts';
 import { buildSimulated, simulatedServices } from '../../sim/programs/index.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
 import { loadSimulated } from '../../runner/resolve/extensions.ts';
-import type { MakeCast } from './cast.ts';
+import type { MakeParticipants } from './participants.ts';
 import type { ScenarioSettings, ServiceScenarioOptions } from './scenario-options.ts';
 
 const noDisk: DiskImage = { values: new Map(), logs: new Map() };
@@ -17,7 +17,10 @@ const noDisk: DiskImage = { values: new Map(), logs: new Map() };
 const warnings = new Set<string>();
 
 /** Loads the module of the system. A UsageError where there is none, or where its programs can't be simulated. */
-export async function serviceCast(options: ServiceScenarioOptions, settings: ScenarioSettings): Promise<MakeCast> {
+export async function serviceParticipants(
+  options: ServiceScenarioOptions,
+  settings: ScenarioSettings,
+): Promise<MakeParticipants> {
   const { system } = options;
   checkOptions(options);
   const module = await moduleOf(options);
