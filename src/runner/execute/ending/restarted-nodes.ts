@@ -105,7 +105,7 @@ function failRestart(
   abort.request();
 }
 
-function owesReadiness(
+function mustBeReady(
   { plan, subject: { system }, supports, watchers, cluster, time }: Run,
   node: NodeId,
   sinceMs: number,
@@ -162,12 +162,12 @@ export async function checkFailedRestarts(run: Run, silentMs = 0, isFinal = run.
       failRestart(run, node, to === 'new' ? 'its upgrade' : 'its rollback', atMs, fromMs);
   }
   for (const [node, atMs] of silentSinceMs) {
-    const isOwed = (): boolean => owesReadiness(run, node, atMs);
+    const isDue = (): boolean => mustBeReady(run, node, atMs);
     // No scenario begins without a node that had a status, even if that is no violation.
     const isBack = async (isLast: boolean) =>
-      !(isOwed() || (silentMs > 0 && withStatus.has(node))) || responds(node, isLast);
+      !(isDue() || (silentMs > 0 && withStatus.has(node))) || responds(node, isLast);
     if ((silentMs > 0 && fromMs - atMs <= silentMs) || (await untilBack(run, node, isBack))) continue;
-    if (isOwed()) failRestart(run, node, 'a restart', atMs, fromMs);
+    if (isDue()) failRestart(run, node, 'a restart', atMs, fromMs);
     return false;
   }
   return !run.abort.signal.aborted;

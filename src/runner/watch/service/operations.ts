@@ -160,14 +160,14 @@ export class OperationsWatch {
     const sinceMs = failures[0]?.atMs ?? 0;
     if (!isUntried && (!isEnough || nowMs - sinceMs < failingMs)) return false;
     if (node === undefined) return this.#table.all.hasServedSince(faultFree.isStrict ? 0 : faultFree.sinceMs);
-    if (isProbed && isOwed(this.#standbys.owes(row, faultFree.sinceMs))) return true;
-    const owes = isEnough && this.#owes(row, faultFree, Math.max(sinceMs, faultFree.sinceMs));
+    if (isProbed && mustServe(this.#standbys.obligationOf(row, faultFree.sinceMs))) return true;
+    const obligation = isEnough && this.#obligationOf(row, faultFree, Math.max(sinceMs, faultFree.sinceMs));
     // No wait can show more of a node that has never served, and need not.
-    if (isAsking && owes === 'possibly' && row.served === 0 && failures.length >= failuresToReport.other) {
+    if (isAsking && obligation === 'possibly' && row.served === 0 && failures.length >= failuresToReport.other) {
       this.#tolerate(row, { attempts: failures, lengthMs: nowMs - sinceMs, late: 0 }, 'since the start');
       return false;
     }
-    return owes !== false;
+    return obligation !== false;
   }
 
   /** Undefined if the check did not apply. */
@@ -195,7 +195,7 @@ export class OperationsWatch {
   }
 
   /** Whether the row is owed service, if it has failed since `sinceMs`. Of rows that fail together, only the widest is. */
-  #owes(row: Row, faultFree: FaultFreePeriod, sinceMs: number): Obligation | true {
+  #obligationOf(row: Row, faultFree: FaultFreePeriod, sinceMs: number): Obligation | true {
     const { all, nodes, operations } = this.#table;
     const { node, operation, key } = row.scope;
     const isRetry = (one: Attempt) =>
@@ -206,7 +206,7 @@ export class OperationsWatch {
     if (row === all) return all.served > 0 && !isRetrying();
     if (node === undefined) return all.hasServedSince(faultFree.isStrict ? sinceMs : faultFree.sinceMs);
     const wider = operation === undefined ? [all] : [nodes.get(node), operations.get(operation)];
-    return wider.every((one) => one?.hasServedSince(sinceMs)) && this.#standbys.owes(row, sinceMs);
+    return wider.every((one) => one?.hasServedSince(sinceMs)) && this.#standbys.obligationOf(row, sinceMs);
   }
 
   #hasFailed({ completion, isServed }: Attempt): boolean {
@@ -227,8 +227,8 @@ export class OperationsWatch {
     const counts = (one: Attempt): boolean => this.#hasFailed(one);
     const atMs = row.attempts.findLast(counts)?.atMs ?? 0;
     if (atMs - Math.max(faultFree.fromMs, row.servedAtMs) < faultFree.limitMs) return null;
-    const owes = this.#owes(row, faultFree, atMs - faultFree.limitMs / 2);
-    if (owes === false) return null;
+    const obligation = this.#obligationOf(row, faultFree, atMs - faultFree.limitMs / 2);
+    if (obligation === false) return null;
     // Nobody may have asked for a key, or a rare operation, since the faults.
     const sinceMs = Math.max(
       faultFree.sinceMs,
@@ -245,7 +245,7 @@ export class OperationsWatch {
       outage.attempts.length >= failuresToReport[operation ? 'operation' : 'other'] &&
       // A replica may refuse a session that is ahead of it.
       (node === undefined || outage.attempts.some(isLateAndNew));
-    return isProven ? { outage, owes, atMs } : null;
+    return isProven ? { outage, obligation, atMs } : null;
   }
 
   #checkRow(row: Row, faultFree: FaultFreePeriod): void {
@@ -255,7 +255,7 @@ export class OperationsWatch {
     // An operation that has never worked may be a mistake in the client.
     if (
       !faultFree.isStrict ||
-      slow.owes === 'possibly' ||
+      slow.obligation === 'possibly' ||
       slow.outage.attempts.every(({ rows }) => rows[0]?.served === 0)
     ) {
       this.#tolerate(row, slow.outage);
@@ -266,12 +266,12 @@ export class OperationsWatch {
       this.#slow.set(row, { served: row.served, sinceMs: slow.atMs - slow.outage.lengthMs });
       return;
     }
-    const { outage, owes, atMs } = tooLong;
+    const { outage, obligation, atMs } = tooLong;
     const reason = this.#describe(row, outage);
     const about = key === undefined ? [operation ?? 'any call', ...(node ? ['at one node'] : [])].join(' ') : 'a key';
     const steps = [
       ...errorsOf(outage).map((error) => `clients got the error ${error}`),
-      ...(owes === 'observed' ? [noStandby] : []),
+      ...(obligation === 'observed' ? [noStandby] : []),
     ];
     const calls = { operation: outage.attempts.at(-1)?.call.index ?? 0, others: row.last ? [row.last.call.index] : [] };
     const findings = [{ kind: notServed, about, reason, steps, isTimeout: true, ...calls }];
@@ -301,7 +301,7 @@ export class OperationsWatch {
   }
 }
 
-const isOwed = (obligation: Obligation): boolean => obligation === 'declared' || obligation === 'observed';
+const mustServe = (obligation: Obligation): boolean => obligation === 'declared' || obligation === 'observed';
 
 function subjectOf({ scope: { node, operation, key, partition } }: Row): string {
   if (key !== undefined) return `the key ${key} can't be read`;

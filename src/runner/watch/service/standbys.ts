@@ -45,7 +45,7 @@ export class StandbyWatch {
   }
 
   /** For the row of a node that has failed since `sinceMs`. */
-  owes({ scope: { node = '', operation }, served }: Row, sinceMs: number): Obligation {
+  obligationOf({ scope: { node = '', operation }, served }: Row, sinceMs: number): Obligation {
     const { everyNodeRecovers, everyNodeUpdates } = this.#system;
     if (everyNodeUpdates === true) return 'declared';
     if (everyNodeRecovers === false) return false;
