@@ -306,7 +306,7 @@ module.exports = {
     ...only('check', 'clew/check has to load quickly, so it knows no runs.', '^src/check/', [
       '^src/(check|history)/',
       '^checkers/',
-      '^reports/run/(page|subject)\\.ts$',
+      '^reports/run/(page|input)\\.ts$',
       core,
     ]),
     ...only('core', 'The lowest layer imports no other.', core, [core]),

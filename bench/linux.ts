@@ -18,7 +18,7 @@ import { parseArgs } from 'node:util';
 import type { Json } from '../src/definitions/protocol.ts';
 import { attempt } from '../src/core/errors.ts';
 import { withoutCheck } from '../src/runner/plan/rules.ts';
-import { subjectOf } from '../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../src/runner/resolve/extensions.ts';
 import { resolveFuzz } from '../src/search/fuzz/resolve/campaign-options.ts';
 import { simulate } from '../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../src/search/fuzz/plan/strategy.ts';
@@ -94,12 +94,12 @@ for (let seed = requested.firstSeed; total.seeds <= requested.lastSeed - request
   const plan = adjusted(draw(seed));
   if (seed > 10 * requested.lastSeed + 100) throw new Error(`${requested.system} has no runs with faults`);
   if (plan === null) continue;
-  const subject = await subjectOf(plan);
-  const first = values.once ? null : await simulate(plan, subject);
+  const underTest = await systemUnderTestOf(plan);
+  const first = values.once ? null : await simulate(plan, underTest);
   if (first !== null) prepareAgain();
   const before = await cpuS();
   const start = { ms: 0 };
-  const outcome = await simulate(plan, subject, {
+  const outcome = await simulate(plan, underTest, {
     onEvent: ({ at }, atMs) => void (start.ms = at - atMs),
   });
   const { hash, lastedMs, failures, unknown, history } = outcome;

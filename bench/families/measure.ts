@@ -73,8 +73,8 @@ async function simulated(checkout: string, one: Case): Promise<Result> {
   const { missingChecksVerdict } = (await importFrom(checkout, 'src/runner/check/run-checks.ts')) as typeof RunChecks;
   const { system, mutant, seed } = one;
   const planted = mutant !== undefined && { mutant, hints: false, failFast: true };
-  const { plan, subject } = (await prepareTest({ system, cluster: 'sim', seed, ...planted })).next(0);
-  const { verdicts, checks, history } = await simulate(plan, subject);
+  const { plan, underTest } = (await prepareTest({ system, cluster: 'sim', seed, ...planted })).next(0);
+  const { verdicts, checks, history } = await simulate(plan, underTest);
   return resultOf(one, { ...verdicts, required: missingChecksVerdict(checks) ?? { valid: true } }, history);
 }
 

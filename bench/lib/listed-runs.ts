@@ -62,16 +62,16 @@ const planFor = (system: string): RunPlan =>
   );
 
 async function measure(checkout: string, system: string, sharesStart = false): Promise<Measurement> {
-  const { subjectOf } = (await importFrom(checkout, 'src/runner/resolve/extensions.ts')) as typeof extensions;
+  const { systemUnderTestOf } = (await importFrom(checkout, 'src/runner/resolve/extensions.ts')) as typeof extensions;
   const { simulate } = (await importFrom(checkout, 'src/search/fuzz/execute/simulate.ts')) as typeof simulation;
   const { thread } = (await importFrom(checkout, 'src/sim/thread.ts')) as typeof threads;
   thread.isForRuns = true;
   const plan = { ...planFor(system), ...(sharesStart && { startSeed: 1 }) };
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   const idle = { kind: 'listed', operations: [], faults: [], healMs: [] } as const;
-  if (sharesStart) await simulate({ ...plan, seed: 2, course: idle }, subject);
+  if (sharesStart) await simulate({ ...plan, seed: 2, course: idle }, underTest);
   const before = { cpuS: await cpuS({ areKept: sharesStart }), wallS: process.uptime() };
-  const { history, hash, failures, unknown } = await simulate(plan, subject);
+  const { history, hash, failures, unknown } = await simulate(plan, underTest);
   thread.forgetStarts();
   return {
     wallS: process.uptime() - before.wallS,

@@ -34,7 +34,7 @@ export type RunOnce = (plan: RunPlan) => Promise<RunResult>;
 /** Stores each result by its plan. Two policies mostly draw the same plans, which then run once and cost both the same. */
 export async function cachedRunner({ checkout, code }: Side, folder: string): Promise<RunOnce> {
   const { simulate } = (await importFrom(checkout, 'src/search/fuzz/execute/simulate.ts')) as typeof Simulate;
-  const { subjectOf } = (await importFrom(checkout, 'src/runner/resolve/extensions.ts')) as typeof Extensions;
+  const { systemUnderTestOf } = (await importFrom(checkout, 'src/runner/resolve/extensions.ts')) as typeof Extensions;
   mkdirSync(folder, { recursive: true });
   const file = join(folder, `${hash('sha256', `${code} ${cpus()[0]?.model}`).slice(0, 12)}.jsonl`);
   const stored = new Map(jsonLines<[string, RunResult]>(file));
@@ -42,9 +42,9 @@ export async function cachedRunner({ checkout, code }: Side, folder: string): Pr
     const id = hash('sha256', JSON.stringify(plan));
     const known = stored.get(id);
     if (known !== undefined) return known;
-    const subject = await subjectOf(plan);
+    const underTest = await systemUnderTestOf(plan);
     const before = process.threadCpuUsage();
-    const { failures } = await simulate(plan, subject);
+    const { failures } = await simulate(plan, underTest);
     const { user, system } = process.threadCpuUsage(before);
     const result = { hasFailed: failures.length > 0, cpuSeconds: (user + system) / 1e6 };
     stored.set(id, result);

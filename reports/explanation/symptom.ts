@@ -12,13 +12,13 @@ import {
 } from '../../src/store/violation-subject.ts';
 import { isLostUpdate, type Call } from '../run/operations.ts';
 import { outageStartIn } from '../run/outage-start.ts';
-import type { ReportSubject } from '../run/subject.ts';
+import type { ReportInput } from '../run/input.ts';
 import type { Summary } from '../run/summary.ts';
 import { recordOfViolation } from '../run/violation.ts';
 import type { Candidate } from './evidence.ts';
 import { callsBehind, endOf, operationStep, updateTestOf } from './operation-steps.ts';
 
-export type ExplainedRun = Pick<ReportSubject, 'nodes' | 'trace' | 'recording' | 'term'> & Partial<ReportSubject>;
+export type ExplainedRun = Pick<ReportInput, 'nodes' | 'trace' | 'recording' | 'term'> & Partial<ReportInput>;
 
 export interface Symptom {
   readonly subject: ViolationSubject;

@@ -88,9 +88,9 @@ const errorStyles = {
   info: { series: 'calls of unknown outcome', label: '', colour: chartColours.info },
 } as const;
 
-export function nodeRows({ subject, summary, faults, statistics }: View): readonly NodeRow[] {
+export function nodeRows({ input, summary, faults, statistics }: View): readonly NodeRow[] {
   const { stories, standings, versions, endNs } = summary;
-  const ofFaults = faultPeriods(faults, subject.nodes);
+  const ofFaults = faultPeriods(faults, input.nodes);
   const rows = stories.map((story, i): NodeRow => {
     const { node, stretches } = story;
     const calls = statistics.nodeCalls.get(node) as NodeCalls;

@@ -8,9 +8,9 @@ import { nodesChart } from './chart.ts';
 import { factRows } from './fact-text.ts';
 import { nodeRows } from './periods.ts';
 
-function factsView({ subject, summary: { facts } }: View): Html | null {
+function factsView({ input, summary: { facts } }: View): Html | null {
   if (facts === null) return null;
-  const rows = factRows(facts, subject).map(
+  const rows = factRows(facts, input).map(
     ([name, lines]) =>
       html`<dt>${name}</dt>
         <dd>${lines.map((line) => html`<p>${line}</p>`)}</dd>`,
@@ -20,7 +20,7 @@ function factsView({ subject, summary: { facts } }: View): Html | null {
 }
 
 export function nodesSection(view: View): Section | null {
-  const { subject, summary, faults, charts } = view;
+  const { input, summary, faults, charts } = view;
   const { stories, violations, endNs } = summary;
   if (stories.length === 0) return null;
   const { spec, series, isThinned } = nodesChart(nodeRows(view), violations, endNs);
@@ -28,7 +28,7 @@ export function nodesSection(view: View): Section | null {
   const notes = [
     violations.some(({ ns }) => ns !== null) && 'A red cross is a violation, and the dashed line is the one above.',
     faults.length > 0 && html`Below each node are its <a href="#faults">faults</a>.`,
-    hasTerms && `A number is the node’s ${subject.term}.`,
+    hasTerms && `A number is the node’s ${input.term}.`,
     series.has('starting') && 'A node is starting until its first response.',
     stories.some(({ polled = [] }) => polled.length > 0) && 'A role lasts until a poll has shown a change.',
     isThinned && 'Of periods that are too short to tell apart, only some are drawn.',

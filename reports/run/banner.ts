@@ -4,7 +4,7 @@ import { html, type Html } from '../html/html.ts';
 import { findingsIn } from './evidence.ts';
 import { leadSentences } from './lead.ts';
 import { linked, namedIn } from './links.ts';
-import type { ReportSubject } from './subject.ts';
+import type { ReportInput } from './input.ts';
 import { symbols, type VerdictStatus, type Summary } from './summary.ts';
 import { number } from '../format/values.ts';
 import { shortReason } from './short-reason.ts';
@@ -36,21 +36,21 @@ export const fact = (name: string, value: string): Html =>
 const beginsWithWord = (text: string): boolean => /^[a-z]+ /.test(text);
 
 /** Its report has no violation to explain, so it shows an overview and folds the rest. An imported history is no run. */
-export const isValidRun = ({ workload }: ReportSubject, { answer }: Summary): boolean =>
+export const isValidRun = ({ workload }: ReportInput, { answer }: Summary): boolean =>
   answer === 'valid' && workload !== null;
 
 /** `rows`: which operations have a row on the page. */
 export function banner(
-  subject: ReportSubject,
+  input: ReportInput,
   summary: Summary,
   rows: ReadonlySet<number>,
   explanation: Explanation | null,
 ): Html {
   const { answer, counts, faults } = summary;
-  const isBrief = isValidRun(subject, summary);
+  const isBrief = isValidRun(input, summary);
   // A run that was ended early on purpose is listed among the facts, not as a warning.
   const remarks = [
-    ...summary.remarks.filter((remark) => remark !== subject.cut),
+    ...summary.remarks.filter((remark) => remark !== input.cut),
     ...(answer === 'invalid' || isBrief ? [] : describeSkipped(summary.skipped).map((line) => `Not checked: ${line}.`)),
   ];
   const cause = explanation === null ? summary.answered : (explanation.cause ?? null);
@@ -59,21 +59,21 @@ export function banner(
     one === 'invalid' ? findingsIn(verdict).slice(0, 1) : [],
   );
   const named = found.flatMap((finding) => namedIn(finding, summary.byIndex));
-  const withLinks = (text: string): Html => linked(text, named, rows, subject.lineOf);
+  const withLinks = (text: string): Html => linked(text, named, rows, input.lineOf);
   const facts = html`<dl class="facts">
     ${fact('Operations', number(summary.callCount))}
     ${fact('ok / failed / outcome unknown', `${number(counts.ok)} / ${number(counts.fail)} / ${number(unsure)}`)}
-    ${subject.faults !== null && fact('Faults', faults.length === 0 ? 'none' : `${number(faults.length)} (${[...new Set(faults.map(({ kind }) => kind))].join(', ')})`)}
-    ${subject.facts.map(([name, text]) => fact(name, text))}
+    ${input.faults !== null && fact('Faults', faults.length === 0 ? 'none' : `${number(faults.length)} (${[...new Set(faults.map(({ kind }) => kind))].join(', ')})`)}
+    ${input.facts.map(([name, text]) => fact(name, text))}
   </dl>`;
-  const again = html`<p class="again"><span>Run it again</span><code>${subject.command}</code></p>`;
+  const again = html`<p class="again"><span>Run it again</span><code>${input.command}</code></p>`;
   return html`<header class="banner ${answer}">
     <div>
-      <p class="subject">${subject.about}</p>
+      <p class="subject">${input.about}</p>
       <h1>
         <span>${symbols[answer]} ${verdictLabels[answer]}</span> <span class="headline">${summary.headline}</span>
       </h1>
-      ${leadSentences(summary.lead, subject.hasTimes).map((text) => html`<p class="lead">${text}</p>`)}
+      ${leadSentences(summary.lead, input.hasTimes).map((text) => html`<p class="lead">${text}</p>`)}
       <p class="reason ${beginsWithWord(summary.reason) ? 'sentence' : ''}">
         ${withLinks(readable(shortReason(summary)))}
       </p>
@@ -86,7 +86,7 @@ export function banner(
         isBrief || answer === 'invalid'
           ? html`<details>
               <summary>
-                ${subject.facts.map(([name, text]) => `${name}: ${text}`).join(' · ')}${isBrief && ' · How to run it again'}
+                ${input.facts.map(([name, text]) => `${name}: ${text}`).join(' · ')}${isBrief && ' · How to run it again'}
               </summary>
               ${facts}${isBrief && again}
             </details>`
@@ -94,9 +94,9 @@ export function banner(
       }
       ${!isBrief && again}
       ${
-        subject.notes.length > 0 &&
+        input.notes.length > 0 &&
         html`<ul class="problems">
-          ${subject.notes.map((note) => html`<li>${note}</li>`)}
+          ${input.notes.map((note) => html`<li>${note}</li>`)}
         </ul>`
       }
     </div>

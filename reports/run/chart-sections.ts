@@ -17,12 +17,12 @@ import type { ColouredFault } from './fault-intervals.ts';
 import { kindLanesChart } from './fault-lanes.ts';
 import { measuredIn } from './findings.ts';
 import type { Statistics } from './shown-run.ts';
-import type { ReportSubject } from './subject.ts';
+import type { ReportInput } from './input.ts';
 import type { Summary } from './summary.ts';
 import { isValidRun } from './banner.ts';
 
 interface ChartInput {
-  readonly subject: ReportSubject;
+  readonly input: ReportInput;
   readonly summary: Summary;
   readonly statistics: Statistics;
   readonly faults: readonly ColouredFault[];
@@ -33,10 +33,8 @@ interface ChartInput {
 /** With fewer operations, the timeline shows each latency, and quantiles and rates mean nothing. */
 const chartedMin = 50;
 
-export const isCharted = ({
-  subject,
-  summary: { callCount, counts },
-}: Pick<ChartInput, 'subject' | 'summary'>): boolean => subject.hasTimes && callCount - counts.open >= chartedMin;
+export const isCharted = ({ input, summary: { callCount, counts } }: Pick<ChartInput, 'input' | 'summary'>): boolean =>
+  input.hasTimes && callCount - counts.open >= chartedMin;
 
 const frameOf = ({ summary: { endNs }, faults, marks }: ChartInput): TimeFrame => ({ endNs, faults, marks });
 
@@ -47,11 +45,11 @@ const figure = (title: string, note: string, chart: Html): Html =>
     ${chart}
   </figure>`;
 
-function operationFigures(input: ChartInput): readonly (Html | false | null)[] {
-  const { subject, summary, faults, charts } = input;
+function operationFigures(view: ChartInput): readonly (Html | false | null)[] {
+  const { input, summary, faults, charts } = view;
   const { callCount, counts, endNs } = summary;
-  const frame = frameOf(input);
-  const { sliceNs: length, slices, points } = input.statistics;
+  const frame = frameOf(view);
+  const { sliceNs: length, slices, points } = view.statistics;
   // Drop a last slice of a few milliseconds, whose rate would be misleading.
   const windows = slices.filter(({ fromNs, toNs }) => endNs - fromNs >= (toNs - fromNs) / 2);
   const total = callCount - counts.open;
@@ -66,7 +64,7 @@ function operationFigures(input: ChartInput): readonly (Html | false | null)[] {
       charts.add('latency', latencyChart(points, frame), outcomeSeries),
     ),
     // An imported history has no chart of its nodes, which would show the faults.
-    subject.nodes.length === 0 && kindLanesChart(faults, endNs),
+    input.nodes.length === 0 && kindLanesChart(faults, endNs),
     windows.some((window) => window.counts.ok > 0) &&
       figure(
         'Latency quantiles',
@@ -82,23 +80,23 @@ function operationFigures(input: ChartInput): readonly (Html | false | null)[] {
   ];
 }
 
-export function performanceSection(input: ChartInput): Section | null {
-  const { subject, summary, charts } = input;
-  if (!subject.hasTimes) return null;
+export function performanceSection(view: ChartInput): Section | null {
+  const { input, summary, charts } = view;
+  if (!input.hasTimes) return null;
   const measured = summary.checkers
     .flatMap(({ name, verdict }) => measuredIn(verdict).map(([what, values]) => ({ name, what, values })))
     .map(({ name, what, values }, i) =>
       figure(
         what,
         `Measured by the checker ${name}.`,
-        charts.add(`measured-${i + 1}`, measuredChart(what, values, frameOf(input))),
+        charts.add(`measured-${i + 1}`, measuredChart(what, values, frameOf(view))),
       ),
     );
-  if (!isCharted(input) && measured.length === 0) return null;
-  const [first, ...others] = [...(isCharted(input) ? operationFigures(input) : []), ...measured];
-  const note = describeFrame(frameOf(input));
+  if (!isCharted(view) && measured.length === 0) return null;
+  const [first, ...others] = [...(isCharted(view) ? operationFigures(view) : []), ...measured];
+  const note = describeFrame(frameOf(view));
   // This section is open on the page of a valid run, just below the chart of the nodes.
-  const isFolded = isValidRun(subject, summary) && isCharted(input);
+  const isFolded = isValidRun(input, summary) && isCharted(view);
   const body = html`${note !== '' && html`<p class="note">${note}</p>`}${first}${
     isFolded
       ? html`<details>
@@ -110,16 +108,16 @@ export function performanceSection(input: ChartInput): Section | null {
   return { id: 'latency', title: 'Latency and throughput', body };
 }
 
-export function agreementSection(input: ChartInput): Section | null {
-  const { subject, summary, charts } = input;
-  const last = subject.agreement.at(-1);
-  if (last === undefined || !isCharted(input)) return null;
-  const all = [...subject.agreement, { ...last, time: Math.max(last.time, summary.endNs) }];
+export function agreementSection(view: ChartInput): Section | null {
+  const { input, summary, charts } = view;
+  const last = input.agreement.at(-1);
+  if (last === undefined || !isCharted(view)) return null;
+  const all = [...input.agreement, { ...last, time: Math.max(last.time, summary.endNs) }];
   const shares = all.map(({ time, value }) => ({ time, value: Math.min(100, Math.max(0, value)) }));
   const body = figure(
     'Percentage of keys on which all replicas agree',
-    `Counts keys written in the last second, and older keys whose replicas still differ. Nodes that are down are left out. ${describeFrame(frameOf(input))}`,
-    charts.add('agreement', measuredChart('Replica agreement', shares, frameOf(input))),
+    `Counts keys written in the last second, and older keys whose replicas still differ. Nodes that are down are left out. ${describeFrame(frameOf(view))}`,
+    charts.add('agreement', measuredChart('Replica agreement', shares, frameOf(view))),
   );
   return { id: 'agreement', title: 'Replica agreement', body };
 }

@@ -16,9 +16,9 @@ import { coverageTable, rolesTable } from './coverage.ts';
 import { swatch } from '../html/swatch.ts';
 import { type View, contextOf } from './page-view.ts';
 
-export function checkersSection({ subject, summary }: View): Section | null {
+export function checkersSection({ input, summary }: View): Section | null {
   if (summary.checkers.length === 0) return null;
-  return { id: 'checkers', title: 'Verdict of each checker', body: checkersTable(summary.checkers, subject.lineOf) };
+  return { id: 'checkers', title: 'Verdict of each checker', body: checkersTable(summary.checkers, input.lineOf) };
 }
 
 export function faultsByRoleSection({ summary: { roles }, faults }: View): Section | null {
@@ -31,7 +31,7 @@ export function coverageSection({ summary: { coverage } }: View): Section | null
 }
 
 export function consistencySection(view: View): Section | null {
-  const verdict = spectrumIn(view.subject.results?.checkers ?? {});
+  const verdict = spectrumIn(view.input.results?.checkers ?? {});
   if (verdict === null) return null;
   return { id: 'consistency', title: 'Consistency', body: consistencyBody(verdict, contextOf(view)) };
 }
@@ -48,9 +48,9 @@ function kindsLegend(faults: readonly ColouredFault[], descriptions: Readonly<Re
 const faultRowsMax = 1000;
 
 /** Of too many faults, the table has those around the first violation, or else the first ones. */
-function faultRows({ subject, faults }: View): Html {
+function faultRows({ input, faults }: View): Html {
   if (faults.length <= faultRowsMax) return faultsTable(faults);
-  const violationNs = firstViolationNs(subject) ?? 0;
+  const violationNs = firstViolationNs(input) ?? 0;
   const middle = faults.findLastIndex(({ fromNs }) => fromNs <= violationNs);
   const start = Math.max(0, Math.min(middle - faultRowsMax / 2, faults.length - faultRowsMax));
   return html`<p class="note">
@@ -60,16 +60,16 @@ function faultRows({ subject, faults }: View): Html {
 }
 
 export function faultsSection(view: View): Section | null {
-  const { subject, faults } = view;
-  if (subject.faults === null && faults.length === 0) return null;
-  const nothing = subject.faults?.length === 0 ? 'No faults were requested.' : 'The run ended before the first fault.';
+  const { input, faults } = view;
+  if (input.faults === null && faults.length === 0) return null;
+  const nothing = input.faults?.length === 0 ? 'No faults were requested.' : 'The run ended before the first fault.';
   const note = html`<p class="note">
     A fault counts only when its effect was measured while it was active: ${describeFaults(faults)}.
   </p>`;
   const body =
     faults.length === 0
       ? html`<p class="note">${nothing}</p>`
-      : html`${note}${kindsLegend(faults, subject.descriptions)}${faultRows(view)}`;
+      : html`${note}${kindsLegend(faults, input.descriptions)}${faultRows(view)}`;
   return { id: 'faults', title: 'Faults', body };
 }
 
@@ -79,7 +79,7 @@ export const filesBeside = (text: string, files: readonly (readonly [file: strin
     ${text} ${files.map(([file, label]) => html`<a class="file" href="${file}">${label}</a> `)}
   </p>`;
 
-export function operationsSection({ subject, summary, statistics }: View): Section | null {
+export function operationsSection({ input, summary, statistics }: View): Section | null {
   if (summary.calls.length === 0) return null;
   const legend = summary.calls.some(({ invocation }) => isTestCommand(invocation))
     ? html`ok: the command exited with 0. Failed: it did not, but may have changed data. Unknown: it was killed or
@@ -87,23 +87,23 @@ export function operationsSection({ subject, summary, statistics }: View): Secti
     : html`ok: it happened. Failed: it did not happen. Unknown (‘info’ in the history): there was no definite response,
       so it may have happened, or may happen later.`;
   const note = html`<p class="note">${legend}</p>`;
-  const table = latencyTable(statistics.rows, subject.hasTimes);
+  const table = latencyTable(statistics.rows, input.hasTimes);
   const listing =
-    subject.long === undefined
+    input.long === undefined
       ? 'All of them, client by client:'
       : `Counts and charts cover all operations, but this run is too long for pictures of its whole history. Those ${summary.answer === 'invalid' ? 'around the first violation' : 'at its start'}, client by client:`;
   return {
     id: 'operations',
     title: 'Operations',
-    body: html`${note}${table}${subject.workload !== null && filesBeside(listing, [[runFiles.timeline, 'timeline']])}`,
+    body: html`${note}${table}${input.workload !== null && filesBeside(listing, [[runFiles.timeline, 'timeline']])}`,
   };
 }
 
-export function keptFilesSection({ subject: { kept } }: View): Section | null {
+export function keptFilesSection({ input: { kept } }: View): Section | null {
   const body = kept === undefined ? null : keptFilesView(kept);
   return body === null ? null : { id: 'files', title: 'Files of the nodes', body };
 }
 
-export function settingsSection({ subject }: View): Section {
-  return { id: 'settings', title: 'Settings', body: settingsTable(subject.settings) };
+export function settingsSection({ input }: View): Section {
+  return { id: 'settings', title: 'Settings', body: settingsTable(input.settings) };
 }

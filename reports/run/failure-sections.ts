@@ -23,7 +23,7 @@ import { stacksView } from '../stacks/view.ts';
 import { type View, contextOf } from './page-view.ts';
 
 /** If nodes change roles endlessly, no operation shows the problem, so the leaders are listed instead. */
-function leaders({ subject: { recording, term }, summary: { checkers } }: View): Html | null {
+function leaders({ input: { recording, term }, summary: { checkers } }: View): Html | null {
   const isUnstable = checkers.some(
     ({ name, answer, verdict }) => name === 'progress' && answer === 'invalid' && findingsIn(verdict).length === 0,
   );
@@ -36,7 +36,7 @@ export function failureSection(view: View): Section | null {
   const table = anomaliesTable(summary.lead.anomalies);
   // With a trace, the cause follows, and the banner has the counts already.
   const anomalies =
-    table === null || view.subject.recording === null
+    table === null || view.input.recording === null
       ? table
       : html`<details>
           <summary>What the anomalies mean</summary>
@@ -46,31 +46,31 @@ export function failureSection(view: View): Section | null {
   return body === null && led === null ? null : { id: 'failure', title, body: html`${led} ${body} ${anomalies}` };
 }
 
-export function lostWritesSection({ subject, summary, faults, charts }: View): Section | null {
+export function lostWritesSection({ input, summary, faults, charts }: View): Section | null {
   const { lead, endNs } = summary;
-  if (lead.loss === null || !isCharted({ subject, summary })) return null;
+  if (lead.loss === null || !isCharted({ input, summary })) return null;
   const body = lossPlot(lead.loss, faults, endNs, charts);
   return body === null ? null : { id: 'lost', title: 'When the lost writes were acknowledged', body };
 }
 
-export function explanationSection({ subject, summary: { stories }, faults, explanation }: View): Section | null {
+export function explanationSection({ input, summary: { stories }, faults, explanation }: View): Section | null {
   if (explanation === null) return null;
   const body = explanationView(explanation, {
-    ...subject,
+    ...input,
     faults,
     stories,
-    slot: subject.recording?.test.holdings?.place,
+    slot: input.recording?.test.holdings?.place,
   });
   return { id: 'sequence', title: 'What led to it', body };
 }
 
-export function stacksSection({ subject }: View): Section | null {
-  if (subject.stacks === undefined) return null;
-  return { id: 'stacks', title: 'Where the nodes were stuck', body: stacksView(subject.stacks) };
+export function stacksSection({ input }: View): Section | null {
+  if (input.stacks === undefined) return null;
+  return { id: 'stacks', title: 'Where the nodes were stuck', body: stacksView(input.stacks) };
 }
 
-export function crashSection({ subject }: View): Section | null {
-  const stack = crashStack(subject.results, subject.trace);
+export function crashSection({ input }: View): Section | null {
+  const stack = crashStack(input.results, input.trace);
   return stack && { id: 'crash', title: `Where ${stack.node} crashed`, body: stack.body };
 }
 
@@ -79,19 +79,19 @@ export function transactionsSection({ overlapping }: View): Section | null {
   return { id: 'transactions', title: 'Transactions side by side', body: sideBySideView(overlapping) };
 }
 
-export function causalitySection({ subject: { explanation }, charts }: View): Section | null {
+export function causalitySection({ input: { explanation }, charts }: View): Section | null {
   if (explanation === null) return null;
   return { id: 'cause', title: 'Where the failure was caused', body: causalityBody(explanation, charts) };
 }
 
-export function transcriptSection({ subject: { explanation } }: View): Section | null {
+export function transcriptSection({ input: { explanation } }: View): Section | null {
   if (explanation === null) return null;
   return { id: 'events', title: 'The run, event by event', body: transcriptBody(explanation) };
 }
 
 /** Two sections about the same operations of a simulated run: the program's actions line by line, and the messages. */
 export function courseSections({
-  subject: { recording },
+  input: { recording },
   summary,
   violation,
   focused,
@@ -126,7 +126,7 @@ export function courseSections({
   ];
 }
 
-export function spansSection({ subject: { recording }, focused }: View): Section | null {
+export function spansSection({ input: { recording }, focused }: View): Section | null {
   const body = recording === null || focused === null ? null : spansView(recording.records, focused.actions);
   return body === null ? null : { id: 'spans', title: 'Spans of these requests', body };
 }
@@ -135,7 +135,7 @@ export function cutSection({ cut }: View): Section | null {
   return cut && { id: 'cut', title: `The cut of snapshot ${cut.snapshot}`, body: cutView(cut) };
 }
 
-export function nodeStateSection({ subject: { recording }, summary, violation, faults }: View): Section | null {
+export function nodeStateSection({ input: { recording }, summary, violation, faults }: View): Section | null {
   const words = recording?.test.holdings;
   if (recording === null || violation === null || words === undefined) return null;
   const { test, records } = recording;
@@ -153,7 +153,7 @@ export function nodeStateSection({ subject: { recording }, summary, violation, f
 }
 
 export function pictureSections({
-  subject,
+  input,
   summary: { byIndex, endNs },
   faults,
   marks,
@@ -168,7 +168,7 @@ export function pictureSections({
       endNs,
       byIndex,
       rows,
-      lineOf: subject.lineOf,
+      lineOf: input.lineOf,
     });
     return body === null ? null : { id, title: picture.title, body };
   });

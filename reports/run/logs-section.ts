@@ -12,7 +12,7 @@ import { filesBeside } from './detail-sections.ts';
 const afterNs = 0.2e9;
 
 /** Up to when the node logs are shown, and a description of that moment: the first violation. */
-function focusOf({ quoted, summary, subject }: View): { readonly untilNs: number; readonly what: string } | null {
+function focusOf({ quoted, summary, input }: View): { readonly untilNs: number; readonly what: string } | null {
   // What follows the last operation is Clew's own teardown.
   const justAfter = (ns: number): number => Math.min(ns + afterNs, summary.endNs);
   const ended = summary.byIndex.get(quoted?.operation ?? -1)?.completion;
@@ -24,7 +24,7 @@ function focusOf({ quoted, summary, subject }: View): { readonly untilNs: number
       ? { untilNs: justAfter(ended.time), what: 'the wrong response' }
       : { untilNs: justAfter(next.toNs), what: `the fault ${next.kind}, the first after the acknowledgement` };
   }
-  const [first] = subject.trace
+  const [first] = input.trace
     .filter(({ kind }) => kind === 'crash' || kind === 'violation')
     .sort((a, b) => a.time - b.time);
   if (first !== undefined)
@@ -33,26 +33,26 @@ function focusOf({ quoted, summary, subject }: View): { readonly untilNs: number
       what: `the ${first.kind === 'crash' ? 'crash of' : 'violation at'} ${first.node}`,
     };
   // A run that was cut off has had no teardown, and its log files may be longer than its trace.
-  return ['valid', 'unfinished'].includes(summary.answer) || subject.logs.length === 0 || summary.calls.length === 0
+  return ['valid', 'unfinished'].includes(summary.answer) || input.logs.length === 0 || summary.calls.length === 0
     ? null
     : { untilNs: summary.endNs, what: 'the last operation' };
 }
 
 export function logsSection(view: View): Section | null {
-  const { subject, summary } = view;
+  const { input, summary } = view;
   const focus = focusOf(view);
-  const files = [...logFilesOf(subject)];
+  const files = [...logFilesOf(input)];
   const whole = files.length === 0 ? null : filesBeside('Whole logs, as plain text:', files);
   if (focus !== null) {
     // The tests of a compose project run in a service that is no node.
-    const sources = new Set([...subject.nodes, ...files.map(([, node]) => node)]);
-    const excerpts = logExcerpts([...sources], subject.trace, focus.untilNs);
+    const sources = new Set([...input.nodes, ...files.map(([, node]) => node)]);
+    const excerpts = logExcerpts([...sources], input.trace, focus.untilNs);
     const note = html`<p class="note">
       The last lines of each node up to ${moment(focus.untilNs)}, just after ${focus.what}.
     </p>`;
     if (excerpts.length > 0) return { id: 'logs', title: 'Node logs', body: html`${whole}${note}${excerpts}` };
   }
-  const tails = summary.answer === 'valid' ? [] : logTails(subject.logs);
+  const tails = summary.answer === 'valid' ? [] : logTails(input.logs);
   if (tails.length > 0) return { id: 'logs', title: 'End of the node logs', body: html`${whole}${tails}` };
   return whole === null ? null : { id: 'logs', title: 'Node logs', body: whole };
 }

@@ -8,12 +8,12 @@ import type { View } from './page-view.ts';
 const commandRow = (title: string, command: string | null): Html | false =>
   command !== null && html`<p class="again"><span>${title}</span><code>${command}</code></p>`;
 
-export function nextStepsSection({ subject, summary, explanation }: View): Section | null {
-  const issue = issueText(subject, summary, explanation);
-  const debug = subject.debugCommand(summary);
-  const atDamage = explanation?.focus === undefined ? null : subject.debugCommand(summary, explanation.focus);
+export function nextStepsSection({ input, summary, explanation }: View): Section | null {
+  const issue = issueText(input, summary, explanation);
+  const debug = input.debugCommand(summary);
+  const atDamage = explanation?.focus === undefined ? null : input.debugCommand(summary, explanation.focus);
   if (issue === null && debug === null) return null;
-  const body = html`${commandRow('Find what caused it', subject.explainCommand)}
+  const body = html`${commandRow('Find what caused it', input.explainCommand)}
   ${commandRow('Look inside the node', debug)} ${atDamage !== debug && commandRow('Look where it goes wrong', atDamage)}
   ${
     issue !== null &&

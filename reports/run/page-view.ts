@@ -13,7 +13,7 @@ import { faultColour } from '../charts/colours.ts';
 import { clientOf, type Call } from './operations.ts';
 import { picturesOf } from './pictures.ts';
 import type { Action } from '../program/actions.ts';
-import type { ReportSubject } from './subject.ts';
+import type { ReportInput } from './input.ts';
 import { summarise, type Summary } from './summary.ts';
 import { violationsIn } from './violation.ts';
 import { answeredBy } from '../protocols/responder.ts';
@@ -27,7 +27,7 @@ import { analyse, type Analysis } from '../explanation/analysis.ts';
 
 /** Everything that several sections of the page need. */
 export interface View extends Analysis {
-  readonly subject: ReportSubject;
+  readonly input: ReportInput;
   readonly summary: Summary;
   readonly statistics: Statistics;
   /** The findings of all failing checkers. */
@@ -48,34 +48,34 @@ export interface View extends Analysis {
 
 const marksMax = 12;
 
-export function viewOf(subject: ReportSubject, charts: PageCharts): View {
-  const { colours } = subject;
-  const summary = summarise(subject);
+export function viewOf(input: ReportInput, charts: PageCharts): View {
+  const { colours } = input;
+  const summary = summarise(input);
   const findings = summary.checkers.flatMap(({ answer, verdict }) =>
     answer === 'invalid'
-      ? findingsIn(verdict).map((finding) => ({ ...finding, reason: inLines(finding.reason, subject.lineOf) }))
+      ? findingsIn(verdict).map((finding) => ({ ...finding, reason: inLines(finding.reason, input.lineOf) }))
       : [],
   );
   const first = summary.violation?.finding ?? null;
-  const quoted = first === null ? null : { ...first, reason: inLines(first.reason, subject.lineOf) };
+  const quoted = first === null ? null : { ...first, reason: inLines(first.reason, input.lineOf) };
   const kinds = [...new Set(summary.faults.map(({ kind }) => kind))];
-  const analysis = analyse(subject, summary, quoted);
+  const analysis = analyse(input, summary, quoted);
   return {
     ...analysis,
-    subject,
+    input,
     summary,
-    statistics: subject.long?.statistics ?? statisticsOf(timesOfCalls(summary.calls), summary.endNs, subject),
+    statistics: input.long?.statistics ?? statisticsOf(timesOfCalls(summary.calls), summary.endNs, input),
     findings,
     quoted,
-    explanation: explanationOf(subject, summary, quoted, analysis),
+    explanation: explanationOf(input, summary, quoted, analysis),
     faults: summary.faults.map((fault) => ({
       ...fault,
       colour: colour(colours[fault.kind], faultColour(kinds.indexOf(fault.kind))),
-      ...omitUndefined({ scenario: scenarioAt(subject.scenarios, fault.fromNs) }),
+      ...omitUndefined({ scenario: scenarioAt(input.scenarios, fault.fromNs) }),
     })),
     rows: new Set(),
     charts,
-    timelines: picturesOf(subject, summary.endNs, analysis.symptom?.subject ?? {}),
+    timelines: picturesOf(input, summary.endNs, analysis.symptom?.subject ?? {}),
     marks: marksOf(summary),
   };
 }
@@ -92,7 +92,7 @@ function marksOf({ checkers, byIndex, violations }: Summary): readonly number[] 
 }
 
 export function contextOf({
-  subject: { history, hasTimes, lineOf, term, rules, isShrunk },
+  input: { history, hasTimes, lineOf, term, rules, isShrunk },
   summary,
   faults,
   rows,

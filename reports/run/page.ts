@@ -8,7 +8,7 @@ import { agreementSection, performanceSection } from './chart-sections.ts';
 import { document } from '../html/document.ts';
 import { linearizationSection } from './linearization.ts';
 import { shareableHistory, shareableRun } from './shareable.ts';
-import { subjectOfHistory, subjectOfRun, type CheckedHistory, type ReportSubject } from './subject.ts';
+import { inputOfHistory, inputOfRun, type CheckedHistory, type ReportInput } from './input.ts';
 import { checksSection } from './checks.ts';
 import { openSections } from './folding.ts';
 import { viewOf, contextOf } from './page-view.ts';
@@ -43,17 +43,17 @@ import { logsSection } from './logs-section.ts';
 
 /** The page for a run, as far as the run got. `charts` receives the specifications of its charts. */
 export function renderReport(run: ShownRun, charts = new PageCharts()): Promise<string> {
-  return charts.drawInto(render(subjectOfRun(shareableRun(run)), charts));
+  return charts.drawInto(render(inputOfRun(shareableRun(run)), charts));
 }
 
 /** The page for an imported history: a run's page without the sections that need a trace. */
 export function renderHistoryReport(checked: CheckedHistory): Promise<string> {
   const charts = new PageCharts();
-  return charts.drawInto(pageWithClients(render(subjectOfHistory(shareableHistory(checked)), charts), checked.clients));
+  return charts.drawInto(pageWithClients(render(inputOfHistory(shareableHistory(checked)), charts), checked.clients));
 }
 
-function render(subject: ReportSubject, charts: PageCharts): string {
-  const view = viewOf(subject, charts);
+function render(input: ReportInput, charts: PageCharts): string {
+  const view = viewOf(input, charts);
   const { summary } = view;
   const explained = explanationSection(view);
   const overview = nodesSection(view);
@@ -62,7 +62,7 @@ function render(subject: ReportSubject, charts: PageCharts): string {
   const [lines, sent] = courseSections(view);
   const [own, logged] = [pictureSections(view), logsSection(view)];
   const lost = lostWritesSection(view);
-  const ordered = linearizationSection(Object.values(subject.results?.checkers ?? {}), contextOf(view));
+  const ordered = linearizationSection(Object.values(input.results?.checkers ?? {}), contextOf(view));
   const causes = [
     crashSection(view),
     stacksSection(view),
@@ -91,7 +91,7 @@ function render(subject: ReportSubject, charts: PageCharts): string {
   const all = [...leading, ordered, ...causes, ...own, lost, sent, nodeStateSection(view), ...details].filter(
     (section) => section !== null,
   );
-  const open = isValidRun(subject, summary)
+  const open = isValidRun(input, summary)
     ? [overview, latency]
     : summary.answer === 'invalid'
       ? openSections(leading, [
@@ -103,10 +103,10 @@ function render(subject: ReportSubject, charts: PageCharts): string {
         ])
       : all;
   return document({
-    title: `${summary.answer}: ${subject.title}`,
-    header: banner(subject, summary, view.rows, view.explanation),
+    title: `${summary.answer}: ${input.title}`,
+    header: banner(input, summary, view.rows, view.explanation),
     sections: all.filter((section) => open.includes(section)),
     folded: all.filter((section) => !open.includes(section)),
-    footer: subject.footer,
+    footer: input.footer,
   }).markup;
 }

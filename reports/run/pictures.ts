@@ -14,7 +14,7 @@ import { wentWrong } from '../../src/store/trace.ts';
 import { blocksIn } from '../protocols/blocks.ts';
 import { dependenciesIn } from '../protocols/dependencies.ts';
 import { findingsIn, quotedFinding } from './evidence.ts';
-import type { ReportSubject } from './subject.ts';
+import type { ReportInput } from './input.ts';
 
 interface Report {
   readonly lane: string;
@@ -88,8 +88,8 @@ const listIn = <Item>(list: readonly Item[] = []): readonly Item[] =>
   Array.isArray(list) ? (list as readonly Item[]) : [];
 
 function dependenciesOf(
-  { history, results, trace }: ReportSubject,
-  { words: idiom, decisions }: NonNullable<ReportSubject['dependencies']>,
+  { history, results, trace }: ReportInput,
+  { words: idiom, decisions }: NonNullable<ReportInput['dependencies']>,
   endNs: number,
   { keys = [] }: ViolationSubject,
 ): Picture {
@@ -105,11 +105,11 @@ const isUsable = (idiom: ActivitiesIdiom): boolean => flawIn({ ...idiom, lanes: 
 
 /** The timelines of a run, each with its section id. */
 export function picturesOf(
-  subject: ReportSubject,
+  input: ReportInput,
   endNs: number,
   about: ViolationSubject = {},
 ): readonly (readonly [id: string, Picture])[] {
-  const { history, results, workload, trace, activities, blocks, dependencies, pictures } = subject;
+  const { history, results, workload, trace, activities, blocks, dependencies, pictures } = input;
   const checkers: Readonly<Record<string, Verdict>> =
     results?.checkers ??
     // The run was cut off before there was a verdict.
@@ -120,7 +120,7 @@ export function picturesOf(
     );
   // These pictures need the whole history: an excerpt would show a lock that is never released, for example.
   const ofKinds = Object.entries(dataKinds).flatMap(([name, kind]) => {
-    const verdict = subject.long === undefined ? checkers[name] : undefined;
+    const verdict = input.long === undefined ? checkers[name] : undefined;
     const picture = verdict && pictureOf(kind, history, { findings: findingsIn(verdict) });
     return picture === undefined ? [] : [[name, picture] as const];
   });
@@ -128,9 +128,9 @@ export function picturesOf(
   const overTime = activities === null || !isUsable(activities) ? [] : [activitiesIn(trace, activities, endNs)];
   return [
     ...(blocks === null || !isUsable(blocks) ? [] : [['blocks', blocksIn(trace, blocks, endNs)] as const]),
-    ...(dependencies === null || subject.long !== undefined || !isUsable(dependencies.words)
+    ...(dependencies === null || input.long !== undefined || !isUsable(dependencies.words)
       ? []
-      : [['dependencies', dependenciesOf(subject, dependencies, endNs, about)] as const]),
+      : [['dependencies', dependenciesOf(input, dependencies, endNs, about)] as const]),
     ...ofKinds,
     ...own.map((picture, i) => [`picture-${i + 1}`, picture] as const),
     ...overTime

@@ -7,7 +7,7 @@ import { basename, dirname, isAbsolute, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { quote } from '../../src/core/shell.ts';
 import type { ShownRun } from './shown-run.ts';
-import type { CheckedHistory } from './subject.ts';
+import type { CheckedHistory } from './input.ts';
 
 const clewDirectory = fileURLToPath(new URL('../..', import.meta.url)).replace(/[\\/]$/, '');
 

@@ -11,7 +11,7 @@ import { markOf, type CheckerLine } from './summary.ts';
 import { duration, moment, number, shorten } from '../format/values.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { truncateNames } from '../format/truncate.ts';
-import type { Setting } from './subject.ts';
+import type { Setting } from './input.ts';
 import { swatch } from '../html/swatch.ts';
 import type { LineLabel } from '../../src/history/line-label.ts';
 

@@ -3,7 +3,7 @@
 import type { ShownRun } from '../run/shown-run.ts';
 import { leadSentences } from '../run/lead.ts';
 import { shareableRun } from '../run/shareable.ts';
-import { subjectOfRun } from '../run/subject.ts';
+import { inputOfRun } from '../run/input.ts';
 import { markOf, summarise, symbols } from '../run/summary.ts';
 import type { FaultFate } from '../../src/history/nemesis-record.ts';
 import { fateOf, targetsOf } from '../run/fault-intervals.ts';
@@ -51,7 +51,7 @@ const row = (...cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 /** A section of Markdown to append to the summary file, as lines without a last newline. */
 export function renderGithub(data: ShownRun, isOfNight = false): string {
   const run = shareableRun(data);
-  const summary = summarise(subjectOfRun(run));
+  const summary = summarise(inputOfRun(run));
   const { answer, headline, lead, reason, answered, advice, remarks, checkers, counts, callCount, faults, endNs } =
     summary;
   const { test } = run;

@@ -4,7 +4,7 @@ import { fieldsOf, listOf, textOf, type Json } from '../../src/core/json.ts';
 import { idleFate } from '../../src/history/nemesis-record.ts';
 import { count, listed, moment, value } from '../format/values.ts';
 import { faultLabel } from '../run/fault-intervals.ts';
-import type { ReportSubject } from '../run/subject.ts';
+import type { ReportInput } from '../run/input.ts';
 import type { Summary } from '../run/summary.ts';
 
 const faultsMax = 8;
@@ -18,7 +18,7 @@ const places: Readonly<Record<string, string>> = {
 };
 
 /** Empty unless the nodes are servers. */
-export function serverLines({ servers, nodes, trace }: ReportSubject): readonly string[] {
+export function serverLines({ servers, nodes, trace }: ReportInput): readonly string[] {
   if (servers === undefined) return [];
   const { test, records } = servers;
   const reported = trace.filter(
@@ -47,7 +47,7 @@ export function serverLines({ servers, nodes, trace }: ReportSubject): readonly 
 }
 
 /** The last faults that began by `untilNs`, and what their kinds do. */
-export function faultLines({ descriptions }: ReportSubject, { faults }: Summary, untilNs: number): readonly string[] {
+export function faultLines({ descriptions }: ReportInput, { faults }: Summary, untilNs: number): readonly string[] {
   const earlier = faults.filter((fault) => fault.fromNs <= untilNs && idleFate(fault) === undefined);
   const [omitted, shown] = [earlier.slice(0, -faultsMax), earlier.slice(-faultsMax)];
   const kindsOf = (some: typeof faults): readonly string[] => [...new Set(some.map(({ kind }) => kind))];

@@ -5,7 +5,7 @@ import { callsOf } from '../run/evidence.ts';
 import { readableMarkdown } from './github.ts';
 import { leadSentences } from '../run/lead.ts';
 import { clientOf, describeWrong, type Call } from '../run/operations.ts';
-import { settingsFact, type ReportSubject } from '../run/subject.ts';
+import { settingsFact, type ReportInput } from '../run/input.ts';
 import type { Summary } from '../run/summary.ts';
 import { ofSeveralKeys, operation, outcome, shorten, visibleLine } from '../format/values.ts';
 import type { Explanation } from '../explanation/explanation.ts';
@@ -19,21 +19,21 @@ const section = (heading: string, lines: readonly string[]): readonly string[] =
   lines.length === 0 ? [] : ['', heading, '', ...code(lines)];
 
 /** Null where nothing was violated. */
-export function issueText(subject: ReportSubject, summary: Summary, explanation: Explanation | null): string | null {
+export function issueText(input: ReportInput, summary: Summary, explanation: Explanation | null): string | null {
   if (summary.answer !== 'invalid') return null;
   const untilNs = explanation?.steps.at(-1)?.ns ?? summary.endNs;
-  const faults = subject.faults === null ? null : faultLines(subject, summary, untilNs);
+  const faults = input.faults === null ? null : faultLines(input, summary, untilNs);
   return [
-    `**${readableMarkdown(subject.title)}**: ${[...leadSentences(summary.lead, subject.hasTimes), summary.reason].map(readableMarkdown).join(' ')}`,
+    `**${readableMarkdown(input.title)}**: ${[...leadSentences(summary.lead, input.hasTimes), summary.reason].map(readableMarkdown).join(' ')}`,
     ...(explanation?.cause === undefined ? [] : ['', readableMarkdown(explanation.cause)]),
     ...(summary.otherReads === null ? [] : ['', readableMarkdown(summary.otherReads.text)]),
     ...section(
       'The settings:',
-      subject.facts.flatMap(([name, text]) => (name === settingsFact ? text : [])),
+      input.facts.flatMap(([name, text]) => (name === settingsFact ? text : [])),
     ),
-    ...section('The servers:', serverLines(subject)),
+    ...section('The servers:', serverLines(input)),
     ...(explanation?.isKeyStory !== true
-      ? section('The operations involved, in invocation order:', operationLines(subject, summary))
+      ? section('The operations involved, in invocation order:', operationLines(input, summary))
       : []),
     ...(explanation === null
       ? []
@@ -43,12 +43,12 @@ export function issueText(subject: ReportSubject, summary: Summary, explanation:
         )),
     ...(faults?.length === 0 ? ['', 'No fault was injected until then.'] : []),
     ...section('The injected faults until then:', faults ?? []),
-    ...section('To run it again:', [subject.command]),
+    ...section('To run it again:', [input.command]),
   ].join('\n');
 }
 
-function operationLines(subject: ReportSubject, summary: Summary): readonly string[] {
-  const { calls, wrong, finding } = shownBy(subject, summary);
+function operationLines(input: ReportInput, summary: Summary): readonly string[] {
+  const { calls, wrong, finding } = shownBy(input, summary);
   const width = Math.max(0, ...calls.map((call) => clientOf(call).length));
   const keyed = ofSeveralKeys(calls);
   const lines = calls.slice(0, callsMax).map((call) => {
@@ -67,7 +67,7 @@ const code = (lines: readonly string[]): readonly string[] =>
 
 /** The minimal failing history, or else the operations that the first finding names. */
 function shownBy(
-  { history }: ReportSubject,
+  { history }: ReportInput,
   { violation, byIndex }: Summary,
 ): {
   readonly calls: readonly Call[];

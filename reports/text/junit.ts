@@ -7,7 +7,7 @@ import { describeOutcome, describeSeeds, describeUndecided } from '../campaign/s
 import { html as xml, trusted, type Html } from '../html/html.ts';
 import { leadSentences } from '../run/lead.ts';
 import { shareableRun } from '../run/shareable.ts';
-import { subjectOfRun } from '../run/subject.ts';
+import { inputOfRun } from '../run/input.ts';
 import { summarise, type CheckerLine, type Summary } from '../run/summary.ts';
 import { count } from '../format/values.ts';
 import { checkId, type SkippedCheck } from '../../checkers/checks.ts';
@@ -48,7 +48,7 @@ function cases(run: ShownRun, { checkers, skipped, answer, reason }: Summary): r
 /** The text of `junit.xml`. */
 export function renderJunit(data: ShownRun): string {
   const run = shareableRun(data);
-  const summary = summarise(subjectOfRun(run));
+  const summary = summarise(inputOfRun(run));
   const all = cases(run, summary);
   const invalid = summary.checkers.filter(({ answer }) => answer === 'invalid');
   const skipped = invalid.filter(({ name }) => acceptedIn(run.results).checkers.includes(name)).length;

@@ -10,7 +10,7 @@ import type { ShownRun } from '../run/shown-run.ts';
 import { debugCommand } from '../run/debug-command.ts';
 import { describeTraitors } from '../run/fault-intervals.ts';
 import { leadSentences } from '../run/lead.ts';
-import { explainCommand, subjectOfRun, describeWorld } from '../run/subject.ts';
+import { explainCommand, inputOfRun, describeWorld } from '../run/input.ts';
 import { summarise, markOf, symbols, type Summary, type VerdictStatus } from '../run/summary.ts';
 import { count, duration, number, shorten, visibleLine } from '../format/values.ts';
 import { stackLines } from '../stacks/text.ts';
@@ -87,7 +87,7 @@ export function renderTerminal(
 ): string {
   const { bold, dim, yellow } = colours;
   const paint = paintsOf(colours);
-  const summary = summarise(subjectOfRun(run));
+  const summary = summarise(inputOfRun(run));
   const {
     answer,
     lead,

@@ -1,6 +1,6 @@
 /** The overview of a nights file: what is new, and then each failure's rate by commit. */
 
-import { describeSubject, isNews, resultIn, type Night, type Nights } from '../../src/store/nights.ts';
+import { describeOwner, isNews, resultIn, type Night, type Nights } from '../../src/store/nights.ts';
 import { count, number, sentence, shorten } from '../format/values.ts';
 import { html, type Html } from '../html/html.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
@@ -34,7 +34,7 @@ export function nightsSection(
   const card = (failure: FailureSummary): Html => failureCard(failure, linkTo);
   const others = failures.filter(({ status }) => !isNews(status));
   return html`<section class="tracked">
-    <h2>${describeSubject(all)}</h2>
+    <h2>${describeOwner(all)}</h2>
     <p class="subject">${sentence(subject)}</p>
     ${warnings.length > 0 && html`<div class="remarks">${warnings.map((text) => html`<p>${sentence(text)}</p>`)}</div>`}
     ${failures.filter(({ status }) => isNews(status)).map(card)} ${all.failures.length > 0 && ratesByCommit(all)}

@@ -13,7 +13,7 @@ const brokenMost = 8;
 
 /** Runs each seed twice. Prints the first divergence, and every use of the real machine by a simulated program. */
 export async function twice(options: FuzzOptions): Promise<void> {
-  const [{ runTwice }, { drawFor }, { resolveFuzz }, { subjectOf }, { seedsOf }] = await Promise.all([
+  const [{ runTwice }, { drawFor }, { resolveFuzz }, { systemUnderTestOf }, { seedsOf }] = await Promise.all([
     import('../search/fuzz/execute/determinism.ts'),
     import('../search/fuzz/execute/work.ts'),
     import('../search/fuzz/resolve/campaign-options.ts'),
@@ -33,7 +33,7 @@ export async function twice(options: FuzzOptions): Promise<void> {
         signal.throwIfAborted();
         if ((budgetMs !== null && performance.now() - began > budgetMs) || broke.length === brokenMost) break;
         const plan = draw(seed);
-        const found = await runTwice(plan, await subjectOf(plan)).catch((thrown: unknown) => {
+        const found = await runTwice(plan, await systemUnderTestOf(plan)).catch((thrown: unknown) => {
           broke.push(`seed ${seed} broke: ${messageOf(thrown)}`);
           return null;
         });

@@ -46,17 +46,21 @@ export function explainCommand(): Command {
 }
 
 async function explainRun(run: string, flags: Flags): Promise<void> {
-  const [{ subjectOf }, { defaultFutures, explainFailure, planOfRun, toExplain }, { DoesNotFail }, { threadCpuMs }] =
-    await Promise.all([
-      import('../runner/resolve/extensions.ts'),
-      import('../search/fuzz/explain/explain.ts'),
+  const [
+    { systemUnderTestOf },
+    { defaultFutures, explainFailure, planOfRun, toExplain },
+    { DoesNotFail },
+    { threadCpuMs },
+  ] = await Promise.all([
+    import('../runner/resolve/extensions.ts'),
+    import('../search/fuzz/explain/explain.ts'),
 
-      import('../search/shrink/shrinker.ts'),
-      import('../search/fuzz/shrink/shrink-listed.ts'),
-    ]);
+    import('../search/shrink/shrinker.ts'),
+    import('../search/fuzz/shrink/shrink-listed.ts'),
+  ]);
   const budgetMs = parseDuration(flags.budget);
   const given = await planOfRun(run, flags);
-  const subject = await subjectOf(given);
+  const underTest = await systemUnderTestOf(given);
   const shrinkMs = (await isMinimalRun(directoryOf(run), given)) ? null : flags.shrinkBudget * 1000;
   const progressLine = liveLine(onStderr());
   const interrupted = new AbortController();
@@ -66,9 +70,9 @@ async function explainRun(run: string, flags: Flags): Promise<void> {
       progressLine.show(
         () => `shrinking: ${count(operations, 'operation')}, ${count(faults, 'fault')} after ${count(runs, 'run')}`,
       );
-    const found = await toExplain(given, subject, shrinkMs, onShrinking, signal);
-    const record = await explainFailure(found.plan, subject, found.failure, {
-      futures: flags.futures ?? defaultFutures(subject),
+    const found = await toExplain(given, underTest, shrinkMs, onShrinking, signal);
+    const record = await explainFailure(found.plan, underTest, found.failure, {
+      futures: flags.futures ?? defaultFutures(underTest),
       budgetMs,
       now: threadCpuMs,
       signal,
@@ -121,7 +125,7 @@ async function keep(
     import('../store/recording.ts'),
     import('../runner/execute/run-events.ts'),
   ]);
-  const [{ executeAndStore }, { report }, { subjectOf }, { defaults }] = await Promise.all([
+  const [{ executeAndStore }, { report }, { systemUnderTestOf }, { defaults }] = await Promise.all([
     import('../runner/store/execute-and-store.ts'),
     import('../runner/store/write-run.ts'),
     import('../runner/resolve/extensions.ts'),
@@ -132,7 +136,9 @@ async function keep(
   const place = { store: resolve(flags.store ?? defaults.storeDirectory) };
   const { aboutPack } = await import('../runner/replay/replay.ts');
   const about = plan.pack === undefined ? {} : { ...aboutPack(run), ...(isShrunk && { pack: null }) };
-  const kept = isThere ? null : await executeAndStore(plan, await subjectOf(plan), place, silentObserver, { about });
+  const kept = isThere
+    ? null
+    : await executeAndStore(plan, await systemUnderTestOf(plan), place, silentObserver, { about });
   const directory = kept?.directory ?? runDirectory;
   const lost = losses(kept?.lost?.problem);
   const saved = { ...record, outline: await stepLines(directory, flags) };
@@ -143,11 +149,11 @@ async function keep(
 
 /** "What led to it" of the stored run, and its cause. */
 async function stepLines(directory: string, { full = false }: Flags): Promise<readonly string[]> {
-  const [{ readRun }, { forReport }, { subjectOfRun }, { summarise }, { explanationOf }, { explanationLines }] =
+  const [{ readRun }, { forReport }, { inputOfRun }, { summarise }, { explanationOf }, { explanationLines }] =
     await Promise.all([
       import('../store/read.ts'),
       import('../../reports/run/evidence.ts'),
-      import('../../reports/run/subject.ts'),
+      import('../../reports/run/input.ts'),
       import('../../reports/run/summary.ts'),
       import('../../reports/explanation/select.ts'),
       import('../../reports/explanation/text.ts'),
@@ -155,9 +161,9 @@ async function stepLines(directory: string, { full = false }: Flags): Promise<re
   // If the run could not be stored, the command says so afterwards.
   const run = await readRun(directory, forReport).catch(() => null);
   if (run === null) return [];
-  const subject = subjectOfRun(run);
-  const summary = summarise(subject);
-  const explanation = explanationOf(subject, summary);
+  const input = inputOfRun(run);
+  const summary = summarise(input);
+  const explanation = explanationOf(input, summary);
   if (explanation === null) return [];
   const notes = [...explanation.notes, explanation.cause ?? []].flat();
   return explanationLines({ ...explanation, notes }, { withDetails: full });

@@ -8,7 +8,7 @@ import { boundsFor, checkExplorable, spaceOf } from '../search/explore/prepare.t
 import { requestsOf } from '../search/explore/requests.ts';
 import type { Space } from '../search/explore/space.ts';
 import { requirementsOf } from '../runner/resolve/requirements.ts';
-import { loadSubject, subjectOf, type Subject } from '../runner/resolve/extensions.ts';
+import { loadSystemAndWorkload, systemUnderTestOf, type SystemUnderTest } from '../runner/resolve/extensions.ts';
 import type { Omission, RunPlan } from '../store/plan.ts';
 import { currentPlanVersion } from '../store/plan-version.ts';
 import { explorationRules } from '../runner/plan/rules.ts';
@@ -28,7 +28,7 @@ export interface ExplorationOptions {
 export interface Exploration {
   /** The run without its steps. */
   readonly plan: RunPlan;
-  readonly subject: Subject;
+  readonly underTest: SystemUnderTest;
   readonly space: Space;
   readonly bounds: Bounds;
   /** Whether client histories are checked. If operations take several requests, only invariants are. */
@@ -60,19 +60,19 @@ export async function explorationOf(options: ExplorationOptions): Promise<Explor
     ...(without === undefined ? {} : { without: [without] }),
     course: { kind: 'steps', steps: [] },
   };
-  const loaded = await subjectOf(plan);
-  const subject = isWhole ? loaded : { ...loaded, workload: { ...loaded.workload, checkers: () => [] } };
-  const { system, module } = subject;
+  const loaded = await systemUnderTestOf(plan);
+  const underTest = isWhole ? loaded : { ...loaded, workload: { ...loaded.workload, checkers: () => [] } };
+  const { system, module } = underTest;
   if (system.systemKind !== 'protocol') throw new RunError(`${system.name} is not a protocol`);
   if (!isWhole && system.invariants.length === 0) {
     throw new UsageError(
       `can't explore ${system.name} with the workload ${workload}: its operations take several requests, so only invariants can be checked, and the system has none`,
     );
   }
-  const { checkers } = isWhole ? requirementsOf(plan, subject, checkBudgetMs) : { checkers: [] };
+  const { checkers } = isWhole ? requirementsOf(plan, underTest, checkBudgetMs) : { checkers: [] };
   return {
     plan,
-    subject,
+    underTest,
     space: await spaceOf({ system, module, mutant, settings, nodes, requests, checkers }),
     bounds: boundsFor(system, options.bounds),
     checksClients: isWhole,
@@ -86,7 +86,7 @@ export async function explorationOf(options: ExplorationOptions): Promise<Explor
 async function clientsOf(options: ExplorationOptions, nodes: readonly NodeId[]) {
   const { system, mutant = null, workload = null, set: settings = {} } = options;
   const clients = async (planted: string | null) => {
-    const loaded = await loadSubject({ system, mutant: planted, workload, settings });
+    const loaded = await loadSystemAndWorkload({ system, mutant: planted, workload, settings });
     // Reject an unsuitable system first, so that the error does not blame its workload.
     if (loaded.system.systemKind === 'protocol') checkExplorable(loaded.system, nodes.length);
     return { workload: loaded.workloadArgument, ...(await requestsOf(loaded.workload, nodes, options.requests)) };

@@ -37,7 +37,7 @@ export async function reportSuspicion(
   store: string | undefined,
 ): Promise<number> {
   const plan = await confirmSuspicion(exploration, suspicion);
-  const { text } = await runTranscript(planWith(exploration, suspicion.events), exploration.subject);
+  const { text } = await runTranscript(planWith(exploration, suspicion.events), exploration.underTest);
   const title = `Possible liveness bug: after these steps, clients get no response in ${number(livenessTimeoutMs / 1000)} s without faults`;
   return storeAndPrint(exploration, plan, { title, text: text(), store }, exitCodes.unknown);
 }
@@ -45,7 +45,7 @@ export async function reportSuspicion(
 /** Replays the finding in the simulator, and returns its plan, failure and transcript. */
 export async function confirmFinding(exploration: Exploration, { why, events }: Finding) {
   const plan = planWith(exploration, events);
-  const replayed = await runTranscript(plan, exploration.subject);
+  const replayed = await runTranscript(plan, exploration.underTest);
   const [failure] = replayed.outcome.failures;
   if (failure === undefined) throw notConfirmed(exploration, `"${why}"`, events);
   return { plan, title: `violation: ${failure.reason}`, text: replayed.text() };
@@ -54,7 +54,7 @@ export async function confirmFinding(exploration: Exploration, { why, events }: 
 /** Replays the suspected liveness bug in the simulator, including the fault-free period after it. */
 export async function confirmSuspicion(exploration: Exploration, { events, after }: Suspicion): Promise<RunPlan> {
   const plan = planWith(exploration, [...events, ...after]);
-  const { history } = await simulate(plan, exploration.subject);
+  const { history } = await simulate(plan, exploration.underTest);
   const requests = requestsIn(planWith(exploration, events));
   if (history.some(({ type, process }) => type === 'ok' && Number(process) >= requests))
     throw notConfirmed(exploration, 'that clients get no response', events);
@@ -80,12 +80,12 @@ interface Presentation {
 
 /** Stores and prints the run. Returns `code`, or the crash code if the run could not be stored. */
 async function storeAndPrint(
-  { subject }: Exploration,
+  { underTest }: Exploration,
   plan: RunPlan,
   { title, text, store = defaults.storeDirectory }: Presentation,
   code: number,
 ): Promise<number> {
-  const { directory, lost } = await executeAndStore(plan, subject, { store: resolve(store) }, silentObserver);
+  const { directory, lost } = await executeAndStore(plan, underTest, { store: resolve(store) }, silentObserver);
   const { bold, dim, red } = coloursOf(process.stdout);
   const schedule = `${shortPath(runFile(directory, 'schedule'))}${extensionOptions(extensionsOf(plan))}`;
   stdout.write(`${joinLines([red(bold(title))])}\n\n${text.trimEnd()}\n\n`);

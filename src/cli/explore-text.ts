@@ -9,7 +9,7 @@ import type { Exploration } from './exploration.ts';
 
 /** Describes what is explored. */
 export function titleOf({ plan, space, checksClients }: Exploration, afterMs: number): string {
-  const { requests } = space.subject;
+  const { requests } = space.underTest;
   return [
     [plan.system, ...(plan.mutant === null ? [] : [`mutant ${plan.mutant}`]), count(plan.nodes.length, 'node')].join(
       ', ',

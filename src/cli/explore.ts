@@ -171,7 +171,7 @@ async function exploreOnce(
     line.say,
   ).finally(line.end);
   if (result.finding === null)
-    stdout.write(`${text.nothingFound(result, unit, text.limitsOf(space.subject.requests.length, bounds))}\n`);
+    stdout.write(`${text.nothingFound(result, unit, text.limitsOf(space.underTest.requests.length, bounds))}\n`);
   const exitCode = await conclude(exploration, result, boundMax, flags.store);
   if (exitCode !== undefined) process.exitCode = exitCode;
 }

@@ -1,7 +1,7 @@
 /** Runs the regression files of a system before its campaign. */
 
 import { plainMarkdown } from '../../reports/text/github.ts';
-import { subjectOf } from '../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../runner/resolve/extensions.ts';
 import { runAll } from '../runner/run-test.ts';
 import {
   describeRegression,
@@ -43,7 +43,7 @@ export async function runRegressions({
 
 /** Stores a failing variation, and prints it like the run of a test. */
 export async function printFailingRun(plan: RunPlan, store: string, json: boolean): Promise<void> {
-  const run = { plan, subject: await subjectOf(plan), about };
+  const run = { plan, underTest: await systemUnderTestOf(plan), about };
   await runAndReport((observer, signal) => runAll(() => run, { total: 1, store, failFast: true }, observer, signal), {
     json,
     system: plan.system,
@@ -56,7 +56,7 @@ export async function storeFailingRuns(regressions: readonly Regression[], store
   const lines: string[] = [];
   for (const { file, failure, failing } of regressions) {
     if (failing === null) continue;
-    const { directory } = await executeAndStore(failing, await subjectOf(failing), { store }, silentObserver, {
+    const { directory } = await executeAndStore(failing, await systemUnderTestOf(failing), { store }, silentObserver, {
       about,
     });
     const line = `✗ the regression file ${file} fails with "${failing.found?.failure ?? failure}": ${describeReport(directory)}`;

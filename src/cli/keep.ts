@@ -79,11 +79,11 @@ async function measure(
   signal: AbortSignal,
 ): Promise<Measurement | null> {
   if (plan.course.kind === 'steps') return null;
-  const { subjectOf } = await import('../runner/resolve/extensions.ts');
+  const { systemUnderTestOf } = await import('../runner/resolve/extensions.ts');
   const { defaultMeasureMs, measureFailure } = await import('../search/fuzz/fixes/measure.ts');
-  const subject = await subjectOf(plan);
-  return measureFailure(plan, subject, failure, {
-    budgetMs: budget === undefined ? defaultMeasureMs(plan, subject) : 1000 * budget,
+  const underTest = await systemUnderTestOf(plan);
+  return measureFailure(plan, underTest, failure, {
+    budgetMs: budget === undefined ? defaultMeasureMs(plan, underTest) : 1000 * budget,
     signal,
     onProgress: (runs, failures) => line.show(() => `measuring: ${failures} of ${count(runs, 'variation')} failed`),
   });
@@ -106,13 +106,13 @@ async function shortPlan(
     (course.kind === 'listed' && course.operations.length + course.faults.length <= recordsMax)
   )
     return plan;
-  const { subjectOf } = await import('../runner/resolve/extensions.ts');
+  const { systemUnderTestOf } = await import('../runner/resolve/extensions.ts');
   const { simulate } = await import('../search/fuzz/execute/simulate.ts');
   const { shrinkListed } = await import('../search/fuzz/shrink/shrink-listed.ts');
   const { DoesNotFail } = await import('../search/shrink/shrinker.ts');
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   try {
-    const shrunk = await shrinkListed(await simulate(plan, subject, { signal }), subject, failure, {
+    const shrunk = await shrinkListed(await simulate(plan, underTest, { signal }), underTest, failure, {
       budgetMs: 1000 * shrinkBudget,
       signal,
       onProgress: ({ operations, faults }) =>

@@ -5,7 +5,7 @@ import type { Settings } from '../definitions/protocol.ts';
 import { messageOf, UsageError } from '../core/errors.ts';
 import { clewCommand, quote } from '../core/shell.ts';
 import { planAt, withSettings, type OpenOptions } from '../runner/replay/replay.ts';
-import { subjectOf } from '../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../runner/resolve/extensions.ts';
 import { anyOtherFailure, checkFix, type CheckFixOptions } from '../search/fuzz/fixes/check-fix.ts';
 import { describeFix } from '../search/fuzz/fixes/describe-fix.ts';
 import { ratesOf } from '../search/fuzz/fixes/failure-rate.ts';
@@ -36,7 +36,11 @@ export async function bisectStep(
     const opened = await planAt(file, { ...named, currentFiles: true });
     const plan = await withSettings(opened, settings, file);
     await checkOriginal(plan, file, named);
-    const check = await checkFix(plan, await subjectOf(plan), failure, { ...options, ...anyOtherFailure, signal });
+    const check = await checkFix(plan, await systemUnderTestOf(plan), failure, {
+      ...options,
+      ...anyOtherFailure,
+      signal,
+    });
     return [
       check.valid === 'unknown' ? 'skip' : check.valid ? 'good' : 'bad',
       describeFix(check, file, { ...named, settings }).join('; '),

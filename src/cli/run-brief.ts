@@ -7,7 +7,7 @@ import { coverageLine } from '../../reports/run/coverage.ts';
 import { leadSentences } from '../../reports/run/lead.ts';
 import { shortReason } from '../../reports/run/short-reason.ts';
 import type { ShownRun } from '../../reports/run/shown-run.ts';
-import { subjectOfRun } from '../../reports/run/subject.ts';
+import { inputOfRun } from '../../reports/run/input.ts';
 import { describeMissedBug, markOf, summarise, type CheckerLine, type Summary } from '../../reports/run/summary.ts';
 import { likeliestStack } from '../../reports/stacks/text.ts';
 import { verdictLine } from '../../reports/text/terminal.ts';
@@ -27,9 +27,9 @@ const missedBug = 'The planted bug did not show. The next command looks for a ru
 
 /** The reason as the report's headline has it, and the cause as far as it is known. */
 export function violationSentences(run: ShownRun) {
-  const subject = subjectOfRun(run);
-  const summary = summarise(subject);
-  const explanation = explanationOf(subject, summary);
+  const input = inputOfRun(run);
+  const summary = summarise(input);
+  const explanation = explanationOf(input, summary);
   const cause = explanation === null ? summary.answered : (explanation.cause ?? null);
   return { reason: readable(shortReason(summary)), cause: cause && readable(cause), advice: summary.advice };
 }
@@ -57,15 +57,15 @@ export function runBrief(
   colours: Colours,
 ): readonly ScreenLine[] {
   const { bold, yellow } = colours;
-  const subject = subjectOfRun({ ...run, place: quote(directory) });
-  const summary = summarise(subject);
+  const input = inputOfRun({ ...run, place: quote(directory) });
+  const summary = summarise(input);
   const { answer, advice, coverage, counts, callCount, endNs, faults } = summary;
   const { reason, cause } = violationSentences(run);
   const stack = run.stacks === undefined ? null : likeliestStack(run.stacks);
-  const search = answer === 'valid' ? subject.searchCommand : null;
-  const next = subject.explainCommand ?? search ?? subject.command;
+  const search = answer === 'valid' ? input.searchCommand : null;
+  const next = input.explainCommand ?? search ?? input.command;
   const remarks = [...summary.remarks, ...run.notes]
-    .filter((remark) => remark !== subject.cut)
+    .filter((remark) => remark !== input.cut)
     .map((remark) => (search !== null && remark === describeMissedBug(search) ? missedBug : remark));
   return [
     verdictLine(run, summary, colours),
@@ -86,7 +86,7 @@ export function runBrief(
         ]),
     '',
     ...(report === null ? [] : [labelledRow('report', report, colours)]),
-    labelledRow(next === subject.command ? 'again' : next === search ? 'next' : 'why', next, colours),
+    labelledRow(next === input.command ? 'again' : next === search ? 'next' : 'why', next, colours),
     moreLine(store, colours),
   ];
 }

@@ -181,12 +181,12 @@ export interface RunJson {
 
 export async function runJson(data: ShownRun): Promise<RunJson> {
   const { directory, results, test } = data;
-  const [{ leadSentences }, { summarise }, { subjectOfRun }] = await Promise.all([
+  const [{ leadSentences }, { summarise }, { inputOfRun }] = await Promise.all([
     import('../../reports/run/lead.ts'),
     import('../../reports/run/summary.ts'),
-    import('../../reports/run/subject.ts'),
+    import('../../reports/run/input.ts'),
   ]);
-  const { lead, remarks } = summarise(subjectOfRun(data));
+  const { lead, remarks } = summarise(inputOfRun(data));
   return {
     valid: results?.valid ?? null,
     reason: results?.reason ?? null,

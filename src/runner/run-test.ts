@@ -140,10 +140,10 @@ export async function runAll(
   let haveObjected = false;
   for (let i = 0; i < total && !signal.aborted; i++) {
     const number = i + 1;
-    const { plan: drawn, subject, about } = next(i);
+    const { plan: drawn, underTest, about } = next(i);
     const plan = accept.length > 0 ? goingOn(drawn) : drawn;
     observer.onEvent({ kind: 'run', number, total, seed: plan.seed });
-    const summary = await executeAndStore(plan, subject, { store }, observer, {
+    const summary = await executeAndStore(plan, underTest, { store }, observer, {
       about,
       place: { number, total },
       earlierChecks: () => runs.flatMap(({ checks = [] }) => checks),
@@ -155,9 +155,9 @@ export async function runAll(
       evidence,
     });
     runs.push(summary);
-    haveObjected ||= hasObjection(summary.checks ?? [], subject);
+    haveObjected ||= hasObjection(summary.checks ?? [], underTest);
     const { valid, reason, directory, broke } = summary;
-    if (valid === 'unknown') doctor ??= doctorCommandFor(plan, subject.system);
+    if (valid === 'unknown') doctor ??= doctorCommandFor(plan, underTest.system);
     observer.onEvent({ kind: 'done', number, total, valid, reason, directory });
     if (broke !== null) {
       observer.onEvent({ kind: 'message', level: 'warning', text: messageWithPlace(broke), isInResult: true });

@@ -19,14 +19,7 @@ import {
 import { messageOf, UsageError } from '../core/errors.ts';
 import { isDeeperThan, isObject } from '../core/json.ts';
 import { cannot, codeOf, fileName, makeDirectories, readIfThere } from './layout.ts';
-import {
-  describeSubject,
-  emptyNights,
-  failureStatuses,
-  type Nights,
-  type NightsSubject,
-  type Revision,
-} from './nights.ts';
+import { describeOwner, emptyNights, failureStatuses, type Nights, type NightsOwner, type Revision } from './nights.ts';
 import { planLimits } from './read-plan.ts';
 import { writeAtomically, writeJson } from './write.ts';
 import { pairTableCheck } from './pairs.ts';
@@ -118,11 +111,11 @@ export interface OpenedNights {
 const backupOf = (path: string): string => `${path}.damaged`;
 
 /** A missing or damaged file gives a fresh start. Throws a UsageError for an intact file that a fresh start would destroy. */
-export async function openNights(path: string, subject: NightsSubject): Promise<OpenedNights> {
+export async function openNights(path: string, owner: NightsOwner): Promise<OpenedNights> {
   const refusal = (why: string): UsageError => new UsageError(`--nights ${path}: ${why}`);
   if (!path.endsWith('.json')) throw refusal('expected a name that ends with .json');
   const content = await readNightsText(path);
-  const fresh = { path, nights: emptyNights(subject) };
+  const fresh = { path, nights: emptyNights(owner) };
   if (content === null)
     return { ...fresh, problem: `there is no ${path}, so this is the first night`, isDamaged: false };
   let value: unknown;
@@ -138,7 +131,7 @@ export async function openNights(path: string, subject: NightsSubject): Promise<
     const problem = `${path} is damaged, so the nights start again, and it goes to ${backupOf(path)} (${messageOf(thrown)})`;
     return { ...fresh, problem, isDamaged: true };
   }
-  const [stored, requested] = [describeSubject(nights), describeSubject(subject)];
+  const [stored, requested] = [describeOwner(nights), describeOwner(owner)];
   if (stored !== requested) throw refusal(`it has the nights of "${stored}", not of "${requested}": name another file`);
   return { path, nights, problem: null, isDamaged: false };
 }
@@ -167,7 +160,7 @@ export const forPages = (nights: Nights): Nights => ({
 export const nightsSuffix = 'nights.json';
 
 /** Where a store has its copy of the nights, since the file itself may be anywhere. */
-export const copyInStore = (store: string, { system, mutant, command }: NightsSubject): string =>
+export const copyInStore = (store: string, { system, mutant, command }: NightsOwner): string =>
   join(store, fileName(system), fileName(`${command}${mutant === null ? '' : `-${mutant}`}.${nightsSuffix}`));
 
 /** In the directory of each campaign or run that is part of a night. */

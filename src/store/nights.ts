@@ -91,14 +91,14 @@ export interface TrackedFailure {
 }
 
 /** Whose nights they are. */
-export interface NightsSubject {
+export interface NightsOwner {
   /** The `name` in the definition. It is only compared, and never loaded. */
   readonly system: string;
   readonly mutant: string | null;
   readonly command: 'fuzz' | 'test';
 }
 
-export interface Nights extends NightsSubject {
+export interface Nights extends NightsOwner {
   readonly format: 'clew-nights';
   readonly version: 1;
   readonly nextSeed: number;
@@ -110,10 +110,10 @@ export interface Nights extends NightsSubject {
   readonly failures: readonly TrackedFailure[];
 }
 
-export const emptyNights = (subject: NightsSubject): Nights => ({
+export const emptyNights = (owner: NightsOwner): Nights => ({
   format: 'clew-nights',
   version: 1,
-  ...subject,
+  ...owner,
   nextSeed: 1,
   triedSites: [],
   nights: [],
@@ -139,5 +139,5 @@ export const isSameCode = (a: Revision, b: Revision): boolean =>
 export const mayDiffer = (a: Revision, b: Revision): boolean =>
   a.commit === null && b.commit === null ? a.programs !== b.programs : !isSameCode(a, b);
 
-export const describeSubject = ({ command, system, mutant }: NightsSubject): string =>
+export const describeOwner = ({ command, system, mutant }: NightsOwner): string =>
   `${command} ${system}${mutant === null ? '' : ` --mutant ${mutant}`}`;

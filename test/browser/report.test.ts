@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { renderReport } from '../../reports/run/page.ts';
 import { renderTimeline } from '../../reports/timeline/page.ts';
 import { executeAndStore } from '../../src/runner/store/execute-and-store.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import type { RunData } from '../../src/store/read.ts';
 import { hostileRun } from '../reports/hostile-run.ts';
@@ -130,7 +130,7 @@ describe('the space-time diagram of a small run', () => {
   beforeAll(async () => {
     directoryOfRun = join(directory(), 'run');
     const plan = leaderCompletenessPlan();
-    await executeAndStore(plan, await subjectOf(plan), { directory: directoryOfRun }, silentObserver);
+    await executeAndStore(plan, await systemUnderTestOf(plan), { directory: directoryOfRun }, silentObserver);
     drawn = await readFile(join(directoryOfRun, 'report.html'), 'utf8');
   });
 

@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { executeAndStore } from '../../src/runner/store/execute-and-store.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { exportStore } from '../../src/cli/ui/export.ts';
 import { serveStore, type Serving } from '../../src/cli/ui/serve.ts';
@@ -27,7 +27,7 @@ beforeAll(async () => {
   const [store, folder] = [await newFolder(), await newFolder()];
   // The same run with the planted bug and without.
   for (const plan of [leaderCompletenessPlan(), { ...leaderCompletenessPlan(), mutant: null }]) {
-    await executeAndStore(plan, await subjectOf(plan), { store }, silentObserver);
+    await executeAndStore(plan, await systemUnderTestOf(plan), { store }, silentObserver);
   }
   const well = { stats: { valid: true } };
   for (const day of [18, 19, 20]) {

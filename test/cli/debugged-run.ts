@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { executeAndStore } from '../../src/runner/store/execute-and-store.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
@@ -38,7 +38,7 @@ export const requestsPlan = (system: string, faults: readonly object[] = [], see
 
 /** Returns the arguments that name the run, and the last line of a `debug` that has not changed it. */
 export async function storeRun(plan: RunPlan, directory: string) {
-  const { hash, broke } = await executeAndStore(plan, await subjectOf(plan), { directory }, silentObserver);
+  const { hash, broke } = await executeAndStore(plan, await systemUnderTestOf(plan), { directory }, silentObserver);
   if (broke !== null) throw new Error('the run broke', { cause: broke });
   return { run: [directory, '--system', plan.system], same: `the same run, event by event: hash ${hash}` };
 }

@@ -8,7 +8,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
 import { runCampaign } from '../../src/search/fuzz/campaign.ts';
 import { toExplain } from '../../src/search/fuzz/explain/explain.ts';
@@ -183,7 +183,13 @@ describe('an interrupt', { timeout: 180_000 }, () => {
       const course: ListedCourse = { kind: 'listed', operations, faults: [], healMs: [] };
       const long = plan(0, { mutant: 'ack-before-sync', nodes: ['n1', 'n2'], course });
       const interrupt = new AbortController();
-      const found = await toExplain(long, await subjectOf(long), 60_000, () => interrupt.abort(), interrupt.signal);
+      const found = await toExplain(
+        long,
+        await systemUnderTestOf(long),
+        60_000,
+        () => interrupt.abort(),
+        interrupt.signal,
+      );
       expect((found.plan.course as ListedCourse).operations.length).toBeLessThan(50);
       expect(found.plan.found?.failure).toBe(found.failure);
     });

@@ -11,7 +11,7 @@ import { withAssertions } from '../../src/cluster/go/antithesis.ts';
 import type { ServerMachines } from '../../src/cluster/machines/platform.ts';
 import type { Site } from '../../src/cluster/machines/software.ts';
 import { watchAssertions } from '../../src/cluster/servers/assertions.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { running } from '../../src/sim/os/process.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
@@ -178,7 +178,7 @@ describe('a simulated program', () => {
   it('fails by each of its assertions, even with a full disk and a restart, and has "sometimes" as coverage', async () => {
     // Listeners write to real files, which nothing can do during a program's turn.
     const onEvent = (): void => expect(running()).toBeNull();
-    const { failures, coverage } = await simulate(plan, await subjectOf(plan), { onEvent });
+    const { failures, coverage } = await simulate(plan, await systemUnderTestOf(plan), { onEvent });
     expect(failures.map(({ reason }) => reason.replace(/ \(and.*/, ''))).toEqual([
       'the stock is not negative: the assertion at asserting/server.mjs:13 is false on n1, with {"stock":-1}',
       'two items are missing: the assertion at asserting/server.mjs:16 was reached on n1',
@@ -189,7 +189,7 @@ describe('a simulated program', () => {
   it('may assert that its disk never fails', async () => {
     const saving = { ...planOf('', 'sell@100', [full]), system, settings: { saves: true } };
     const lines: string[] = [];
-    const { failures } = await simulate(saving, await subjectOf(saving), {
+    const { failures } = await simulate(saving, await systemUnderTestOf(saving), {
       onEvent: ({ name }) => void lines.push(name),
     });
     expect(failures).toEqual([]);

@@ -10,7 +10,7 @@ import { renderTerminal } from '../../reports/text/terminal.ts';
 import { traitorsIn } from '../../nemesis/faults/byzantine.ts';
 import { shrinkListed } from '../../src/search/fuzz/shrink/shrink-listed.ts';
 import { drawFor, runSeed } from '../../src/search/fuzz/execute/work.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { replay } from '../../src/runner/replay/replay.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
@@ -57,13 +57,13 @@ describe('a campaign with Byzantine nodes', () => {
       draw,
       async (one) =>
         Object.values(traitorsOf(one)).includes('liar') &&
-        (await simulate(one, await subjectOf(one))).failures.some(({ check }) => check === 'echoes'),
+        (await simulate(one, await systemUnderTestOf(one))).failures.some(({ check }) => check === 'echoes'),
     );
-    const subject = await subjectOf(plan);
-    const run = await simulate(plan, subject);
-    expect((await simulate(plan, subject)).hash).toBe(run.hash);
+    const underTest = await systemUnderTestOf(plan);
+    const run = await simulate(plan, underTest);
+    expect((await simulate(plan, underTest)).hash).toBe(run.hash);
 
-    const shrunk = await shrinkListed(run, subject, 'echoes', { budgetMs: 20_000, onProgress: () => undefined });
+    const shrunk = await shrinkListed(run, underTest, 'echoes', { budgetMs: 20_000, onProgress: () => undefined });
     const { course, nodes } = shrunk.plan;
     expect(nodes).toHaveLength(4);
     expect(course).toMatchObject({ faults: [{ kind: 'byzantine', traitor: 'liar' }], operations: [{ f: 'say' }] });

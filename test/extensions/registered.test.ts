@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { rowsOf } from '../../src/cli/catalogue.ts';
 import { executeAndStore } from '../../src/runner/store/execute-and-store.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { drawFor, runSeed, type Draw } from '../../src/search/fuzz/execute/work.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { scenario, ScenarioError } from '../../src/public/scenario.ts';
@@ -93,7 +93,7 @@ it('a report has the checkers’ summaries, and formats messages as the system d
   const plan = (await draw(null))(2);
   await executeAndStore(
     { ...plan, course: { ...plan.course, rate: 20 } as typeof plan.course },
-    await subjectOf(plan),
+    await systemUnderTestOf(plan),
     { directory },
     silentObserver,
   );

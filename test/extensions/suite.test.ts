@@ -14,7 +14,7 @@ import {
   type CheckedRun,
   type InheritedOperations,
 } from '../../src/public/workload.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
@@ -90,18 +90,18 @@ describe('a workload of defineWorkload', () => {
   });
 
   it('is shrunk to a run that passes on the correct server', async () => {
-    const { plan, subject } = (
+    const { plan, underTest } = (
       await prepareTest({ system, cluster: 'sim', seed: 1, ...short, settings: { bug: 'lags' } })
     ).next(0);
-    const failing = await simulate(plan, subject);
-    const shrunk = await shrinkListed(failing, subject, 'visible: violation', {
+    const failing = await simulate(plan, underTest);
+    const shrunk = await shrinkListed(failing, underTest, 'visible: violation', {
       budgetMs: 60_000,
       onProgress: () => undefined,
     });
     expect(shrunk.plan.course).toMatchObject({ operations: [{ f: 'put' }, { f: 'list' }], faults: [] });
     const stored = planFrom(JSON.parse(formatPlan(shrunk.plan)), 'the plan');
     const failuresWith = async (bug: string) =>
-      (await simulate({ ...stored, settings: { bug } }, await subjectOf(stored))).failures.length;
+      (await simulate({ ...stored, settings: { bug } }, await systemUnderTestOf(stored))).failures.length;
     expect([await failuresWith('lags'), await failuresWith('none')]).toEqual([1, 0]);
   });
 
@@ -121,18 +121,18 @@ describe('a workload of defineWorkload', () => {
         checkers: { visible: (calls) => calls.filter(({ output }) => output?.length === 0).map((call) => ({ call, reason: 'a list is empty' })) },
       });`);
     const options = { system, workload, cluster: 'sim', seed: 1, ...short, rate: 100, concurrency: 1 } as const;
-    const { plan, subject } = (await prepareTest({ ...options, settings: { bug: 'lags' } })).next(0);
-    const failing = await simulate(plan, subject);
-    expect((await simulate(plan, subject)).history).toEqual(failing.history);
+    const { plan, underTest } = (await prepareTest({ ...options, settings: { bug: 'lags' } })).next(0);
+    const failing = await simulate(plan, underTest);
+    expect((await simulate(plan, underTest)).history).toEqual(failing.history);
     const times = failing.history
       .filter(({ type, f }) => type === 'invoke' && /put|list/.test(f))
       .map(({ time }) => time);
     expect(Math.min(...times.slice(2).map((time, i) => time - (times[i + 1] ?? 0)))).toBeGreaterThanOrEqual(50e6);
 
     const shrinking = { budgetMs: 60_000, onProgress: () => undefined };
-    const shrunk = await shrinkListed(failing, subject, 'visible: violation', shrinking);
+    const shrunk = await shrinkListed(failing, underTest, 'visible: violation', shrinking);
     expect(shrunk.plan.course).toMatchObject({ operations: [{ f: 'put' }, { f: 'list' }], faults: [] });
-    expect((await simulate({ ...shrunk.plan, settings: { bug: 'none' } }, subject)).failures).toEqual([]);
+    expect((await simulate({ ...shrunk.plan, settings: { bug: 'none' } }, underTest)).failures).toEqual([]);
   });
 
   it('is drawn by campaigns', async () => {

@@ -4,7 +4,7 @@ import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../src/search/fuzz/execute/work.ts';
 import { findGo } from '../../src/cluster/go/tool.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 
 const hasGo = findGo() !== null;
 
@@ -28,6 +28,6 @@ export async function seedsOf(options: Parameters<typeof resolveFuzz>[0]) {
   const draw = await drawFor((await resolveFuzz(options)).requested);
   return async (seed: number, trace: 'state' | 'full' = 'state') => {
     const plan = draw(seed);
-    return simulate(plan, await subjectOf(plan), { trace });
+    return simulate(plan, await systemUnderTestOf(plan), { trace });
   };
 }

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { formatTrouble, type FaultRecord } from '../../nemesis/target/troubles.ts';
-import { chooseFaults, subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { chooseFaults, systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
 import { stalledLines, stallingOnly } from '../../src/search/shrink/stalls.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
@@ -25,7 +25,7 @@ async function drawn(fixed: boolean): Promise<RunPlan> {
   return { ...plan, progress, course: { kind: 'drawn', rate: 80, mix: {}, schedule: [stall], lasting: [] } };
 }
 const run = async (plan: RunPlan, trace: 'state' | 'full' = 'state') =>
-  simulate(plan, await subjectOf(plan), { trace });
+  simulate(plan, await systemUnderTestOf(plan), { trace });
 const courseOf = ({ course }: RunPlan): ListedCourse => course as ListedCourse;
 
 /** Two calls at once, while goroutines stall at one line. */

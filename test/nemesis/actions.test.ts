@@ -4,7 +4,7 @@
 
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { chooseFaults, loadSubject, subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { chooseFaults, loadSystemAndWorkload, systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { drawPlan } from '../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../src/search/fuzz/plan/draw-setup.ts';
 import { isListed } from '../../src/search/shrink/edits.ts';
@@ -31,9 +31,9 @@ describe.each(['compact', 'compact-tool', 'upgrade'])('the action %s', (action) 
       const plan = failed?.listed();
       if (plan === undefined || !isListed(plan)) throw new Error('no run has failed');
       expect(JSON.stringify(failed?.verdicts['faults'])).toMatch(/n1 was killed \d+ ms into/);
-      const subject = await subjectOf(plan);
+      const underTest = await systemUnderTestOf(plan);
       const shrunk = await shrinkPlan(plan, [repeated(removeFaults)], {
-        classesOf: async (candidate) => (await simulate(candidate, subject)).failures.map(() => 'any'),
+        classesOf: async (candidate) => (await simulate(candidate, underTest)).failures.map(() => 'any'),
         failure: 'any',
         budgetMs: 1,
         now: () => 0,
@@ -58,15 +58,15 @@ it('each command is undone, also on a node that is dead, paused or without power
 });
 
 it('the listed plan of a campaign run with actions gives the same responses', { tags: ['exhaustive'] }, async () => {
-  const { system: definition, workload } = await loadSubject({ system, mutant: null, workload: null });
+  const { system: definition, workload } = await loadSystemAndWorkload({ system, mutant: null, workload: null });
   const faults = await chooseFaults(['compact', 'compact-tool', 'upgrade', 'kill'], definition, workload);
   const kinds = new Set<string>();
   for (const seed of [5, 6, 7, 9]) {
     const drawn = drawPlan(drawSetup({ systemArgument: system, system: definition, mutant: null, faults }, seed));
     const plan = { ...drawn, course: { ...drawn.course, rate: 10 } };
-    const subject = await subjectOf(plan);
-    const first = await simulate(plan, subject);
-    const again = await simulate(first.listed(), subject);
+    const underTest = await systemUnderTestOf(plan);
+    const first = await simulate(plan, underTest);
+    const again = await simulate(first.listed(), underTest);
     const responses = ({ history }: typeof first) =>
       history.filter(({ type }) => type === 'ok').map(({ value }) => value);
     expect(responses(again)).toEqual(responses(first));

@@ -9,7 +9,7 @@ import { realProcesses } from '../../src/cluster/faults.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import type { System } from '../../src/definitions/protocol.ts';
 import { system as benOr } from '../../systems/agreement/ben-or/system.ts';
-import { mixedPlanOf, subjectOf } from '../search/fuzz/plans.ts';
+import { mixedPlanOf, systemUnderTestOf } from '../search/fuzz/plans.ts';
 import { searchSeeds, hasFailed } from '../seeds.ts';
 
 /** A run with the adversary at work for 2 s. */
@@ -20,7 +20,7 @@ async function underAdversary(mutant: string | null, settings: Readonly<Record<s
   const alone = { ...course, rate: 50, lasting: [], schedule: [scheming] };
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const whole = { ...plan, nodes, concurrency: 10, settings, simulator: {}, progress: null, course: alone };
-  return simulate(whole, subjectOf(whole));
+  return simulate(whole, systemUnderTestOf(whole));
 }
 
 const seeds = { first: 3, count: 30 };

@@ -19,7 +19,7 @@ const planned = async (options: TestOptions) => (await prepareTest({ cluster: 's
 
 /** A run whose scenarios with true clocks take all of its time, as on a starved machine. */
 async function withoutTimeForSkew(options: Partial<TestOptions>) {
-  const { plan, subject } = await planned({
+  const { plan, underTest } = await planned({
     system: 'raft',
     rate: 10,
     faults: ['partition', 'kill', 'clock'],
@@ -27,7 +27,7 @@ async function withoutTimeForSkew(options: Partial<TestOptions>) {
   });
   const first = Array.from({ length: 100 }, () => 'bareMajority');
   const changed = withScenarioChanges(withoutCheck(plan, 'final-restart'), { essentials: [], first });
-  const { history, failures, unknown } = await simulate(changed, subject);
+  const { history, failures, unknown } = await simulate(changed, underTest);
   expect([failures, unknown]).toEqual([[], null]);
   return history;
 }
@@ -62,8 +62,8 @@ const trustingClocks = { mutant: 'wall-clock', hints: false, faults: ['clock'], 
 const bounded = './test/nemesis/bounded-skew.clew.ts';
 
 it.each([{}, { faultIntervalS: 0.5 }])('clocks differ by up to maxClockSkewMs, and never drift: %o', async (timing) => {
-  const { plan, subject } = await planned({ system: bounded, ...trustingClocks, ...timing });
-  const { failures, unknown, history } = await simulate(plan, subject);
+  const { plan, underTest } = await planned({ system: bounded, ...trustingClocks, ...timing });
+  const { failures, unknown, history } = await simulate(plan, underTest);
   const skews = nemesisRecord(history).faults.filter(
     (fault) => fault.shape !== 'timers' && listOf(fieldsOf(fault.done)['nodes']).length > 0,
   );
@@ -73,11 +73,11 @@ it.each([{}, { faultIntervalS: 0.5 }])('clocks differ by up to maxClockSkewMs, a
 });
 
 it('a stored failure that needs a larger skew passes once the definition has its bound', async () => {
-  const { plan, subject } = await planned({ system: 'locks', ...trustingClocks });
-  const listed = (await simulate(plan, subject)).listed();
+  const { plan, underTest } = await planned({ system: 'locks', ...trustingClocks });
+  const listed = (await simulate(plan, underTest)).listed();
   const fixed = await planned({ system: bounded, ...trustingClocks });
-  expect((await simulate(listed, subject)).failures).not.toEqual([]);
-  expect((await simulate(listed, fixed.subject)).failures).toEqual([]);
+  expect((await simulate(listed, underTest)).failures).not.toEqual([]);
+  expect((await simulate(listed, fixed.underTest)).failures).toEqual([]);
 });
 
 it('a bound that is large enough to measure a strobe keeps that shape', () => {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { actionFault } from '../../nemesis/faults/command.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 import { executePlan } from '../../src/runner/execute/execute-plan.ts';
-import { scriptedCluster, scriptedPlan, scriptedSubject, type Script } from '../runner/scripted-cluster.ts';
+import { scriptedCluster, scriptedPlan, scriptedSystemUnderTest, type Script } from '../runner/scripted-cluster.ts';
 
 /** `effect` is what n2 does with calls while the fault lasts. */
 async function run(effect: 'refuse' | 'hang' | undefined, actsAs: 'kill' | 'partition' = 'kill', more: Script = {}) {
@@ -27,10 +27,10 @@ async function run(effect: 'refuse' | 'hang' | undefined, actsAs: 'kill' | 'part
     course: { schedule, asked: ['crash'] },
     ...more,
   };
-  const subject = { ...scriptedSubject(script), faults: [fault] };
+  const underTest = { ...scriptedSystemUnderTest(script), faults: [fault] };
   const { history, verdicts, situations, unknown } = await executePlan(
     scriptedPlan(script),
-    subject,
+    underTest,
     scriptedCluster(script).cluster,
   );
   return { fault: nemesisRecord(history).faults[0], verdicts, situations, unknown };

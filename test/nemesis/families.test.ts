@@ -17,8 +17,8 @@ import { withScenarioChanges } from '../../src/store/plan.ts';
 const planned = async (options: TestOptions) => (await prepareTest({ cluster: 'sim', seed: 1, ...options })).next(0);
 
 async function run(options: TestOptions, hooks?: SimulateOptions) {
-  const { plan, subject } = await planned(options);
-  return simulate(plan, subject, hooks);
+  const { plan, underTest } = await planned(options);
+  return simulate(plan, underTest, hooks);
 }
 
 async function runValid(options: TestOptions, hooks?: SimulateOptions) {
@@ -139,7 +139,7 @@ it("the user's time limit bounds the faults, unless it is too short to try each 
     eachKindWithinMs(2),
   ]);
 
-  const { plan, subject } = await planned({ ...options, timeLimitS: 5 });
+  const { plan, underTest } = await planned({ ...options, timeLimitS: 5 });
   const late = withScenarioChanges(plan, {
     essentials: [],
     first: [],
@@ -147,6 +147,6 @@ it("the user's time limit bounds the faults, unless it is too short to try each 
     ending: { triesEachKind: true, lastStartMs: 0 },
   });
   const course = { ...late.course, reactive: { untilMs: 400 } };
-  const { history } = await simulate(withoutCheck({ ...late, course }, 'final-restart'), subject);
+  const { history } = await simulate(withoutCheck({ ...late, course }, 'final-restart'), underTest);
   expect(nemesisRecord(history).faults).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { callsOfWinner } from '../../nemesis/scenarios/elections.ts';
 import { weightOfActivity } from '../../nemesis/scenarios/interruptions.ts';
 import type { ScenarioContext } from '../../nemesis/scenarios/context.ts';
 import type { Site } from '../../src/cluster/sites.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../src/search/fuzz/plan/strategy.ts';
 import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
@@ -46,7 +46,7 @@ it.each([
   const seen = new Set<string>();
   for (let seed = 1; seed <= policy.opening.length && seen.size < 2; seed++) {
     const plan = withScenarioChanges(draw(seed), { first: [], random: [name] });
-    const { failures, pairs } = await simulate(plan, await subjectOf(plan), { countsPairs: true });
+    const { failures, pairs } = await simulate(plan, await systemUnderTestOf(plan), { countsPairs: true });
     expect(failures).toEqual([]);
     for (const pair of pairs?.seen ?? []) if (pair.startsWith(row)) seen.add(pair);
   }

@@ -21,15 +21,15 @@ const planned = async (options: Partial<TestOptions>) =>
   (await prepareTest({ system: 'raft', cluster: 'sim', seed: 1, ...options })).next(0);
 
 async function run(options: Partial<TestOptions>) {
-  const { plan, subject } = await planned(options);
-  const outcome = await simulate(plan, subject);
-  return { ...outcome, subject, faults: nemesisRecord(outcome.history).faults };
+  const { plan, underTest } = await planned(options);
+  const outcome = await simulate(plan, underTest);
+  return { ...outcome, underTest, faults: nemesisRecord(outcome.history).faults };
 }
 
 /** The checks that fail in a short run that begins with these scenarios. */
 async function failedAfter(opening: readonly string[], options: Partial<TestOptions>) {
-  const { plan, subject } = await planned({ timeLimitS: 12, ...options, ...(options.mutant && { hints: false }) });
-  const { failures } = await simulate({ ...plan, opening }, subject);
+  const { plan, underTest } = await planned({ timeLimitS: 12, ...options, ...(options.mutant && { hints: false }) });
+  const { failures } = await simulate({ ...plan, opening }, underTest);
   return [...new Set(failures.map(({ check }) => check))];
 }
 
@@ -83,9 +83,9 @@ it('only a run with packet faults has late duplicates', async () => {
 });
 
 it('late duplicates do not hide the effect of a pause', async () => {
-  const { plan, subject } = await planned({ system: 'failure-detector', faults: ['pause'], timeLimitS: 8, rate: 10 });
+  const { plan, underTest } = await planned({ system: 'failure-detector', faults: ['pause'], timeLimitS: 8, rate: 10 });
   const network = { duplicatePerMille: 1000, copyDelayUs: [2_000_000] };
-  const { unknown, history } = await simulate({ ...plan, simulator: { ...plan.simulator, network } }, subject);
+  const { unknown, history } = await simulate({ ...plan, simulator: { ...plan.simulator, network } }, underTest);
   expect(unknown).toBeNull();
   expect(nemesisRecord(history).faults.map(({ effect }) => effect)).toContain('observed');
 });
@@ -138,8 +138,8 @@ it('a node stays mute until the leader is given up, however long the timeouts ha
 });
 
 it('a stored plan that names a scenario which no longer exists plays its others', async () => {
-  const { plan, subject } = await planned({ faults: ['partition'], timeLimitS: 8 });
-  const { played, failures } = await simulate({ ...plan, opening: ['rapidFaults', 'bareMajority'] }, subject);
+  const { plan, underTest } = await planned({ faults: ['partition'], timeLimitS: 8 });
+  const { played, failures } = await simulate({ ...plan, opening: ['rapidFaults', 'bareMajority'] }, underTest);
   expect([played[0]?.name, failures]).toEqual(['bareMajority', []]);
 });
 
@@ -175,7 +175,7 @@ it('a short run still has an effect of each kind of fault', async () => {
 it.each(['stale-read', 'ack-before-sync', 'prev-term-unchecked'])(
   'the history alone shows %s, and so does the list of what the nemesis did',
   async (mutant) => {
-    const { failures, listed, subject } = await run({
+    const { failures, listed, underTest } = await run({
       mutant,
       seed: 2,
       hints: false,
@@ -183,15 +183,15 @@ it.each(['stale-read', 'ack-before-sync', 'prev-term-unchecked'])(
       failFast: true,
     });
     expect(failures).not.toEqual([]);
-    expect((await simulate(listed(), subject)).failures[0]?.check).toBe(failures[0]?.check);
+    expect((await simulate(listed(), underTest)).failures[0]?.check).toBe(failures[0]?.check);
   },
 );
 
 it('the list gives each response at the same time, also if several nodes crash at once', async () => {
-  const { history, listed, subject } = await run({ timeLimitS: 12 });
+  const { history, listed, underTest } = await run({ timeLimitS: 12 });
   const responses = (operations: typeof history) =>
     operations.filter(({ type, time }) => type === 'ok' && time < 12e9).map(({ time, value }) => [time, value]);
-  expect(responses((await simulate(listed(), subject)).history)).toEqual(responses(history));
+  expect(responses((await simulate(listed(), underTest)).history)).toEqual(responses(history));
 });
 
 it('a majority that can elect no leader violates the claim of progress', async () => {

@@ -12,7 +12,7 @@ import { currentPlanVersion } from '../../src/store/plan-version.ts';
 import { formatPlan, withScenarioChanges, type RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { run } from '../runner/check/races/runs.ts';
-import { loadAnySystem, subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { loadAnySystem, systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { familyMixes } from '../../src/runner/plan/family-mixes.ts';
 import { scenariosOf } from '../../src/runner/plan/resolve-scenarios.ts';
@@ -121,7 +121,7 @@ it('a run whose start has a fault says so in the log of the node, and lists it i
   const simulator = { process: { startUs: [15_000] } };
   const plan = { ...(await planOf('failoversAtSites', ids, course)), simulator, startFault };
   const lines: string[] = [];
-  const outcome = await simulate(plan, await subjectOf(plan), { onEvent: ({ name }) => void lines.push(name) });
+  const outcome = await simulate(plan, await systemUnderTestOf(plan), { onEvent: ({ name }) => void lines.push(name) });
   expect(outcome.failures).toEqual([]);
   expect(outcome.startMs).toBeGreaterThan(3100);
   expect(lines).toContain('n2 is paused for 3000 ms while the cluster forms');

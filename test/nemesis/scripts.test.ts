@@ -5,7 +5,7 @@ import { followersIn } from '../../nemesis/selection/leaders.ts';
 import type { NodeEvent } from '../../src/cluster/cluster.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 import { fieldsOf, listOf } from '../../src/core/json.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
@@ -68,9 +68,9 @@ describe('a script', () => {
       faults: [scriptOf(island)],
       timeLimitS: 12,
     });
-    const { plan, subject } = test.next(0);
+    const { plan, underTest } = test.next(0);
     const stored = planFrom(JSON.parse(formatPlan(plan)), 'the plan');
-    const [first, again] = [await simulate(plan, subject), await simulate(stored, await subjectOf(stored))];
+    const [first, again] = [await simulate(plan, underTest), await simulate(stored, await systemUnderTestOf(stored))];
     expect(again.history).toEqual(first.history);
     expect(first.history.filter(({ f }) => f === 'start-quiet')).toHaveLength(2);
   });
@@ -84,7 +84,7 @@ describe('a script', () => {
     const onEvent = (event: NodeEvent) => {
       if (event.name === 'role') roles.push(event);
     };
-    const outcome = await simulate(stored, await subjectOf(stored), { onEvent });
+    const outcome = await simulate(stored, await systemUnderTestOf(stored), { onEvent });
     const aimed = nemesisRecord(outcome.compactHistory).faults.filter(({ kind }) => kind !== 'kill:leader');
     const hits = aimed.flatMap(({ done, fromNs }) =>
       listOf(fieldsOf(done)['nodes']).map((node) => ({

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { ClusterView } from '../../nemesis/scenarios/view.ts';
 import { Waits } from '../../nemesis/scenarios/waits.ts';
 import { classOf } from '../../src/store/failures.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import { shrinkListed } from '../../src/search/fuzz/shrink/shrink-listed.ts';
 import { withScenarioChanges } from '../../src/store/plan.ts';
@@ -43,7 +43,7 @@ it('a failure in a storm replays from its list, and shrinks to fewer faults', as
     const [failure] = outcome.failures.map(classOf);
     if (failure === undefined || outcome.injected().length < 10) continue;
     expect((await run(outcome.listed())).failures.map(classOf)).toContain(failure);
-    const shrunk = await shrinkListed(outcome, await subjectOf(plan), failure, {
+    const shrunk = await shrinkListed(outcome, await systemUnderTestOf(plan), failure, {
       budgetMs: 15_000,
       onProgress: () => undefined,
     });

@@ -6,7 +6,7 @@ import type { Cluster } from '../../src/cluster/cluster.ts';
 import { serverCluster } from '../../src/cluster/servers/cluster.ts';
 import { netnsPlatform } from '../../src/cluster/netns/platform.ts';
 import { powerSupport } from '../../src/cluster/disks.ts';
-import { subjectOfRun } from '../../reports/run/subject.ts';
+import { inputOfRun } from '../../reports/run/input.ts';
 import { summarise } from '../../reports/run/summary.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { runTest, type RunResult } from '../../src/runner/run-test.ts';
@@ -227,7 +227,7 @@ describe.concurrent('a test of servers', () => {
     const { runs } = await runTest(wrong, silentObserver, new AbortController().signal);
     const data = await readRun(runs[0]?.directory ?? '');
     expect(data.results?.checkers['refusals']?.reason).toMatch(/was reported as failed, with "too soon"/);
-    expect(summarise(subjectOfRun(data)).advice).toMatch(/throws Refused/);
+    expect(summarise(inputOfRun(data)).advice).toMatch(/throws Refused/);
   });
 
   it('can not run on docker', async () => {

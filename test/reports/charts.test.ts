@@ -21,7 +21,7 @@ import type { ExplanationRecord } from '../../src/store/explanation.ts';
 import { badYear } from '../cli/nights/year.ts';
 import { describeFrame } from '../../reports/charts/over-time.ts';
 import { viewOf } from '../../reports/run/page-view.ts';
-import { subjectOfRun } from '../../reports/run/subject.ts';
+import { inputOfRun } from '../../reports/run/input.ts';
 import { latencyTable } from '../../reports/run/tables.ts';
 import type { ResultsRecord } from '../../src/store/run.ts';
 
@@ -103,7 +103,7 @@ describe('a chart', () => {
       const run = sampleRun();
       const checkers = { invariants: { valid: false, reason: 'two', ...evidence } };
       const results = { ...(run.results as ResultsRecord), valid: false, checkers };
-      expect(viewOf(subjectOfRun({ ...run, results }), new PageCharts()).marks).toEqual([4.1e9]);
+      expect(viewOf(inputOfRun({ ...run, results }), new PageCharts()).marks).toEqual([4.1e9]);
     },
   );
 

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { describeClassSkew } from '../../reports/campaign/failure-text.ts';
 import { largestOffset, type ClockFault } from '../../reports/run/clocks.ts';
 import { readShownRun } from '../../reports/run/shown-run.ts';
-import { subjectOfRun } from '../../reports/run/subject.ts';
+import { inputOfRun } from '../../reports/run/input.ts';
 import { summarise } from '../../reports/run/summary.ts';
 import { clew } from '../cli/clew.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -62,7 +62,7 @@ it('a class names its offset and maxClockSkewMs only if it is known to need a cl
 });
 
 it('a run with a skew gets advice only if it is shrunk, or has no other kind of fault', async () => {
-  const shrunk = subjectOfRun(await readShownRun(unpackRun('quorum-clock', store)));
+  const shrunk = inputOfRun(await readShownRun(unpackRun('quorum-clock', store)));
   const kill = { id: 9, kind: 'kill', shape: 'one', done: { nodes: ['n1'] } };
   const killed = [
     { process: 'nemesis', type: 'invoke', f: 'start-kill', value: { id: 9 }, time: 50e6 },

@@ -12,7 +12,7 @@ import { messageOf } from '../../src/core/errors.ts';
 import { executePlan } from '../../src/runner/execute/execute-plan.ts';
 import type { RunEvent, RunHooks } from '../../src/runner/execute/run-events.ts';
 import { testRules } from '../../src/runner/plan/rules.ts';
-import { loadSubject, type Subject } from '../../src/runner/resolve/extensions.ts';
+import { loadSystemAndWorkload, type SystemUnderTest } from '../../src/runner/resolve/extensions.ts';
 import { rollingHash } from '../../src/sim/engine/hash.ts';
 import { timeline } from '../../src/sim/engine/timeline.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
@@ -251,9 +251,13 @@ export function scriptedPlan({ nodes = ['n1', 'n2', 'n3'], faults = [], course, 
 }
 
 /** Any definition of servers will do, since the scripted cluster runs none of its functions. */
-const { system: anyServers } = await loadSubject({ system: './examples/etcd.ts', mutant: null, workload: null });
+const { system: anyServers } = await loadSystemAndWorkload({
+  system: './examples/etcd.ts',
+  mutant: null,
+  workload: null,
+});
 
-export function scriptedSubject({ fields, workload, status, digest }: Script = {}): Subject {
+export function scriptedSystemUnderTest({ fields, workload, status, digest }: Script = {}): SystemUnderTest {
   const system = {
     ...anyServers,
     name: 'scripted',
@@ -272,7 +276,7 @@ export async function runScript(script: Script = {}, plan = scriptedPlan(script)
   const { cluster, journal } = scriptedCluster(script);
   const events: RunEvent[] = [];
   const observer = { onEvent: (event: RunEvent) => void events.push(event) };
-  const outcome = await executePlan(plan, scriptedSubject(script), cluster, { observer, ...script.hooks });
+  const outcome = await executePlan(plan, scriptedSystemUnderTest(script), cluster, { observer, ...script.hooks });
   const { history } = outcome;
   return {
     ...outcome,

@@ -9,7 +9,13 @@ import { createRun } from '../../src/runner/execute/create-run.ts';
 import type { Run } from '../../src/runner/execute/run.ts';
 import { startCluster } from '../../src/runner/execute/start-cluster.ts';
 import { campaignRules } from '../../src/runner/plan/rules.ts';
-import { scriptedCluster, scriptedPlan, scriptedSubject, type Moment, type Script } from './scripted-cluster.ts';
+import {
+  scriptedCluster,
+  scriptedPlan,
+  scriptedSystemUnderTest,
+  type Moment,
+  type Script,
+} from './scripted-cluster.ts';
 
 const hasMajority = ({ peers }: Moment): boolean => peers.length >= 2;
 
@@ -82,7 +88,7 @@ export const constantRandom = (value: number): Random => ({
 
 /** A run whose cluster has not started. */
 export const newRun = (script: Script = {}): Run =>
-  createRun(scriptedPlan(script), scriptedSubject(script), scriptedCluster(script).cluster, script.hooks ?? {});
+  createRun(scriptedPlan(script), scriptedSystemUnderTest(script), scriptedCluster(script).cluster, script.hooks ?? {});
 
 /** Starts the cluster and the watchers of a run, and calls `work` in place of its clients and its nemesis. */
 export function inRun<Result>(script: Script, work: (run: Run) => Promise<Result> | Result): Promise<Result> {

@@ -23,8 +23,8 @@ export async function simulated(
   const machines = await capabilitiesOn({ ...options.plan, cluster: 'sim' }, options, options.faults);
   const outcomes: (Outcome & { readonly seed: number })[] = [];
   for (let i = 0; i < options.runs; i++) {
-    const { plan, subject } = planTest(options, selection, machines, options.plan.seed + i);
-    outcomes.push({ ...(await simulate(plan, subject, { onEvent })), seed: plan.seed });
+    const { plan, underTest } = planTest(options, selection, machines, options.plan.seed + i);
+    outcomes.push({ ...(await simulate(plan, underTest, { onEvent })), seed: plan.seed });
   }
   return outcomes;
 }

@@ -29,9 +29,9 @@ async function run(workload: string, { bug, changed, history = [], ...more }: Va
   const options = await resolveOptions({ system, workload, cluster: 'sim', settings, ...usual, ...more });
   const capabilities = await capabilitiesOn({ ...options.plan, cluster: 'sim' }, options, options.faults);
   const { plan } = planTest(options, { kind: 'sim', reason: 'as asked' }, capabilities, options.plan.seed);
-  const subject = { ...options, workload: { ...options.workload, ...changed } };
-  const cluster = await clusterOf(plan, subject, { runId: 'correct', directory: null });
-  return executePlan(plan, subject, cluster, { onOperation: (operation) => history.push(operation) });
+  const underTest = { ...options, workload: { ...options.workload, ...changed } };
+  const cluster = await clusterOf(plan, underTest, { runId: 'correct', directory: null });
+  return executePlan(plan, underTest, cluster, { onOperation: (operation) => history.push(operation) });
 }
 
 const valid = { failures: [], unknown: null };

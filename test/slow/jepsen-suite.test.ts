@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import { classOf } from '../../src/store/failures.ts';
@@ -47,17 +47,17 @@ describe.for(['netns', 'docker', 'sim'] as const)('on %s', (cluster) => {
 });
 
 it.for(tests)('a shrunk failure of $workload passes on the correct server', { timeout }, async (test) => {
-  const { failing, subject } = await searchSeeds(
+  const { failing, underTest } = await searchSeeds(
     { count: 10 },
     async (seed) => {
-      const { plan, subject } = (await prepareTest({ ...test, cluster: 'sim', ...weak, seed })).next(0);
-      return { failing: await simulate(plan, subject), subject };
+      const { plan, underTest } = (await prepareTest({ ...test, cluster: 'sim', ...weak, seed })).next(0);
+      return { failing: await simulate(plan, underTest), underTest };
     },
     (found) => hasFailed(found.failing),
   );
   const [failure = ''] = failing.failures.map(classOf);
-  const shrunk = await shrinkListed(failing, subject, failure, { budgetMs: 45_000, onProgress: () => undefined });
+  const shrunk = await shrinkListed(failing, underTest, failure, { budgetMs: 45_000, onProgress: () => undefined });
   const correct = { ...shrunk.plan, settings: {} };
-  expect((await simulate(correct, await subjectOf(correct))).failures).toEqual([]);
+  expect((await simulate(correct, await systemUnderTestOf(correct))).failures).toEqual([]);
   expect(shrunk.plan.course.operations.length).toBeLessThan(0.9 * failing.compactHistory.callCount);
 });

@@ -16,7 +16,7 @@ import type { RequestedCampaign } from '../../src/store/campaign.ts';
 import { planOf, several } from '../runner/several/plans.ts';
 import { system } from '../runner/several/several.clew.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { executeAndStore } from '../../src/runner/store/execute-and-store.ts';
 import { readPlan } from '../../src/store/read-plan.ts';
 
@@ -110,7 +110,7 @@ it('the stored reason of a run is that of a failure which is not accepted', { ta
   const directory = mkdtempSync(join(tmpdir(), 'clew-accept-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const plan = planOf('crash+likes', 'ping@10 like@1000 like@1001 likes@1200');
-  const { failures = [] } = await executeAndStore(plan, await subjectOf(plan), { directory }, silentObserver, {
+  const { failures = [] } = await executeAndStore(plan, await systemUnderTestOf(plan), { directory }, silentObserver, {
     accept: [known],
   });
   expect(failures).toMatchObject([{ accepted: known.reason }, { failure: 'promise: wrong answer (like)' }]);

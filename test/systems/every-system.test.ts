@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { systems } from '../../systems/index.ts';
-import { planOf, subjectOf } from '../search/fuzz/plans.ts';
+import { planOf, systemUnderTestOf } from '../search/fuzz/plans.ts';
 
 /** Those that are there to test Clew itself have no mutants. */
 const real = systems.filter(({ mutants }) => mutants.length > 0);
@@ -23,7 +23,7 @@ describe.each(real)('$name', (system) => {
   const keepsItsPromises = async (some: readonly number[]): Promise<void> => {
     for (const seed of some) {
       const plan = planOf(system.name, null, seed);
-      const { failures, unknown } = await simulate(plan, subjectOf(plan));
+      const { failures, unknown } = await simulate(plan, systemUnderTestOf(plan));
       expect({ seed, failures, unknown }).toEqual({ seed, failures: [], unknown: null });
     }
   };

@@ -16,8 +16,8 @@ it.each(['none', 'memory-only', 'wipes-on-term'] as const)(
 
 it('a shutdown that outlasts the time limit leaves a correct server valid', async () => {
   const options = { system: daemonModule, faults: ['kill:shutdown'], settings: { flag: 'ignores-term' } };
-  const { plan, subject } = (await prepareTest({ ...options, cluster: 'sim', seed: 1, timeLimitS: 4, rate: 5 })).next(
+  const { plan, underTest } = (await prepareTest({ ...options, cluster: 'sim', seed: 1, timeLimitS: 4, rate: 5 })).next(
     0,
   );
-  expect(await simulate(plan, subject)).toMatchObject({ failures: [], unknown: null });
+  expect(await simulate(plan, underTest)).toMatchObject({ failures: [], unknown: null });
 });

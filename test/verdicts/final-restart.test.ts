@@ -28,11 +28,11 @@ const define = (changes = '', shape: Shape = 'equal', workload = 'append') =>
 /** A test that allows its faults, but has none before the final restart. */
 async function faultFreeRun(system: string, options: Partial<TestOptions> = {}) {
   const brief = { faults: ['kill'], timeLimitS: 5, faultIntervalS: 2, rate: 10 };
-  const { plan: drawn, subject } = (await prepareTest({ system, cluster: 'sim', seed: 1, ...brief, ...options })).next(
-    0,
-  );
+  const { plan: drawn, underTest } = (
+    await prepareTest({ system, cluster: 'sim', seed: 1, ...brief, ...options })
+  ).next(0);
   const plan = { ...drawn, course: { ...drawn.course, schedule: [] } } as RunPlan;
-  return { plan, subject, outcome: await simulate(plan, subject) };
+  return { plan, underTest, outcome: await simulate(plan, underTest) };
 }
 
 const restarts = ({ history }: Outcome) =>
@@ -42,13 +42,13 @@ const restarts = ({ history }: Outcome) =>
 const checkOf = ({ checks }: Outcome, name = 'final-restart') => checks.find((check) => check.name === name);
 
 it('a wrong log shows only with the final restart, and that failure replays and shrinks', async () => {
-  const { plan, subject, outcome } = await faultFreeRun(define(), { settings: { bug: 'logs-too-little' } });
-  expect((await simulate(withoutCheck(plan, 'final-restart'), subject)).failures).toEqual([]);
+  const { plan, underTest, outcome } = await faultFreeRun(define(), { settings: { bug: 'logs-too-little' } });
+  expect((await simulate(withoutCheck(plan, 'final-restart'), underTest)).failures).toEqual([]);
   const classes = outcome.failures.map(classOf);
   expect(classes).not.toEqual([]);
   const listed = planFrom(JSON.parse(formatPlan(outcome.listed())), 'the list');
-  expect((await simulate(listed, subject)).failures.map(classOf)).toEqual(classes);
-  const shrunk = await shrinkListed(outcome, subject, classes[0] ?? '', {
+  expect((await simulate(listed, underTest)).failures.map(classOf)).toEqual(classes);
+  const shrunk = await shrinkListed(outcome, underTest, classes[0] ?? '', {
     budgetMs: 60_000,
     onProgress: () => undefined,
   });
@@ -100,9 +100,9 @@ it.each([
     client: ({ nodes }) => base.client(nodes[0]),
     replicaDigest: async (node) => String(await base.replicaDigest(node)).replace(/^\\d+$/, '')`;
   const variant = { workload: 'append', shape: 'independent', field: 'replicaDigest' } as const;
-  const { subject, outcome } = await faultFreeRun(writeDefinition(folder, variant, changes));
+  const { underTest, outcome } = await faultFreeRun(writeDefinition(folder, variant, changes));
   expect(restarts(outcome)).toEqual(expected);
-  for (const { failures } of [outcome, await simulate(outcome.listed(), subject)])
+  for (const { failures } of [outcome, await simulate(outcome.listed(), underTest)])
     expect(failures.map(({ check }) => check)).toEqual(['replicas-agree']);
 });
 
@@ -110,7 +110,7 @@ it('a node that exits at the final restart fails the run and its list', async ()
   const program = join(folder, 'exits.mjs');
   writeFileSync(program, 'setTimeout(() => process.exit(3), 500);');
   const changes = `run: (node, isRestart) => isRestart ? { command: ['node', ${JSON.stringify(program)}] } : base.run(node)`;
-  const { subject, outcome } = await faultFreeRun(define(changes), { failFast: true });
-  for (const { failures } of [outcome, await simulate(outcome.listed(), subject)])
+  const { underTest, outcome } = await faultFreeRun(define(changes), { failFast: true });
+  for (const { failures } of [outcome, await simulate(outcome.listed(), underTest)])
     expect(failures.map(({ check }) => check)).toContain('crashes');
 });

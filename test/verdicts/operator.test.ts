@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { CommandWatch } from '../../src/runner/watch/commands.ts';
 import { faultIntervals } from '../../reports/run/fault-intervals.ts';
 import { describeOutageStart } from '../../reports/run/outage-start.ts';
-import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { quorumRuns } from './quorum.ts';
 
@@ -37,7 +37,7 @@ describe('a cluster that needs an operator', () => {
     expect(reason).toBe('');
     expect(outcome.checks.find(({ name }) => name === 'restartGroup')?.status).toBe('passed');
     const plan = outcome.listed();
-    expect((await simulate(plan, await subjectOf(plan))).failures).toEqual([]);
+    expect((await simulate(plan, await systemUnderTestOf(plan))).failures).toEqual([]);
   });
 
   it.for(['minority-crashes', 'operator'] as const)(

@@ -30,11 +30,11 @@ export function writeDefinition(folder: string, variant: Variant, changes = ''):
 type RunOptions = Partial<TestOptions> & { readonly hooks?: RunHooks };
 
 export async function runDefinition(system: string, { hooks, ...options }: RunOptions) {
-  const { plan, subject, about } = (await prepareTest({ system, cluster: 'sim', seed: 1, ...options })).next(0);
+  const { plan, underTest, about } = (await prepareTest({ system, cluster: 'sim', seed: 1, ...options })).next(0);
   const outcome = await executePlan(
     plan,
-    subject,
-    await clusterOf(plan, subject, { runId: 'cell', directory: null }),
+    underTest,
+    await clusterOf(plan, underTest, { runId: 'cell', directory: null }),
     hooks,
   );
   const checks = [...outcome.checks, ...(about.omittedFaults ?? [])];

@@ -6,7 +6,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Check } from '../../checkers/checks.ts';
-import { loadAnySystem, subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { loadAnySystem, systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { planOfSeed } from '../../src/search/fuzz/plan/plan-of-seed.ts';
 import { quorumRuns } from './quorum.ts';
@@ -43,7 +43,7 @@ describe('further runs', exhaustive, () => {
     const { reason, outcome } = await run('rollback', 'new-hangs', options);
     expect(reason).toContain('never became ready after its upgrade');
     const plan = outcome.listed();
-    expect((await simulate(plan, await subjectOf(plan))).failures[0]?.reason).toBe(reason);
+    expect((await simulate(plan, await systemUnderTestOf(plan))).failures[0]?.reason).toBe(reason);
   });
 
   it('a single node has phases too', async () => {
@@ -56,9 +56,9 @@ describe('further runs', exhaustive, () => {
     const systemArgument = moduleOf('with-status');
     const { system } = await loadAnySystem(systemArgument);
     const plan = planOfSeed({ systemArgument, system, mutant: null, nodes: 3 }, 2);
-    const first = await simulate(plan, await subjectOf(plan));
+    const first = await simulate(plan, await systemUnderTestOf(plan));
     expect([first.failures, passedPhases(first)]).toEqual([[], phases]);
-    const again = await simulate(first.listed(), await subjectOf(plan));
+    const again = await simulate(first.listed(), await systemUnderTestOf(plan));
     const responses = ({ history }: typeof first) =>
       history.filter(({ type }) => type === 'ok').map(({ value }) => value);
     expect(responses(again)).toEqual(responses(first));

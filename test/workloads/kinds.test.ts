@@ -5,7 +5,7 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { workloads } from '../../src/workloads/index.ts';
-import { planOf, subjectOf } from '../search/fuzz/plans.ts';
+import { planOf, systemUnderTestOf } from '../search/fuzz/plans.ts';
 
 /** What the checker of each workload says first. The mutants are Raft's. */
 const found: readonly (readonly [workload: string, mutant: string, check: string, kind: string])[] = [
@@ -43,7 +43,7 @@ it.each(found)('%s finds %s', async (name, mutant, check, kind) => {
   if (workload === undefined) throw new Error(`no workload ${name}`);
   const run = async (planted: string | null, seed: number) => {
     const plan = planOf('raft', planted, seed, { workload: { argument: name, workload } });
-    return (await simulate(plan, subjectOf(plan))).failures;
+    return (await simulate(plan, systemUnderTestOf(plan))).failures;
   };
   const first = firstSeeds[name] ?? 1;
   for (let seed = first; ; seed++) {

@@ -25,7 +25,7 @@ await import(`../counter.ts?hits=${encodeURIComponent(hitsFile)}`);
 const { scenarios } = await import('../../../nemesis/scenarios/library.ts');
 const { drawFor } = await import('../../../src/search/fuzz/plan/strategy.ts');
 const { silentObserver } = await import('../../../src/runner/execute/run-events.ts');
-const { subjectOf } = await import('../../../src/runner/resolve/extensions.ts');
+const { systemUnderTestOf } = await import('../../../src/runner/resolve/extensions.ts');
 const { executeAndStore } = await import('../../../src/runner/store/execute-and-store.ts');
 
 Object.assign(scenarios, { [name]: { run, needs: [], minNodes: 3 } });
@@ -63,7 +63,7 @@ for (let seed = 1; seed <= Number(seeds); seed++) {
     valid,
     broke,
     failures = [],
-  } = await executeAndStore({ ...plan, seed }, await subjectOf(plan), { directory }, silentObserver);
+  } = await executeAndStore({ ...plan, seed }, await systemUnderTestOf(plan), { directory }, silentObserver);
   if (broke !== null) throw new Error(`The run in ${directory} broke.`, { cause: broke });
   console.log(`${name}, seed ${seed}: ${valid === true ? 'passes' : valid === false ? 'fails' : 'has no verdict'}`);
   for (const { failure, reason } of failures) console.log(`  ${failure}: ${reason}`);

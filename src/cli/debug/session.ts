@@ -10,7 +10,7 @@ import { arrayOf } from '../../history/compact-history.ts';
 import type { History } from '../../history/operation.ts';
 import { formatOperation } from '../../history/writer.ts';
 import type { Outcome } from '../../runner/execute/outcome.ts';
-import { subjectOf } from '../../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../runner/resolve/extensions.ts';
 import { classOf } from '../../store/failures.ts';
 import { openRun, toItsEnd } from '../../runner/replay/replay.ts';
 import { outcomeOf, recordedOf, type Recorded } from '../../runner/replay/replay-outcome.ts';
@@ -50,7 +50,7 @@ async function makeEmptyFolder(folder: string): Promise<void> {
 export async function debugRun(options: DebugOptions, signal: AbortSignal): Promise<number> {
   const opened = await openRun(options.run, options, signal);
   const plan = toItsEnd(opened.plan);
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   const recorded = recordedOf(
     opened.directory === null ? null : await readRun(opened.directory, { keepTrace: () => false }),
     plan,
@@ -66,13 +66,13 @@ export async function debugRun(options: DebugOptions, signal: AbortSignal): Prom
   if (node !== undefined && !nodes.includes(node)) throw unknownName('node', node, nodes);
   if (wantsDebugger(options) && node === undefined && at.kind !== 'operation' && plan.nodes.length > 1)
     throw new UsageError(`name the node to debug with --node (${nodes.join(', ')})`);
-  if (options.stacks === true && subject.system.systemKind === 'protocol')
-    throw new UsageError(`--stacks: ${subject.system.name} is a protocol, which has no stack between two events`);
+  if (options.stacks === true && underTest.system.systemKind === 'protocol')
+    throw new UsageError(`--stacks: ${underTest.system.name} is a protocol, which has no stack between two events`);
   if (disk !== undefined) await makeEmptyFolder(disk);
 
   for (const note of opened.notes) say(note);
 
-  const replay: Replay = (stop) => replayWithStop(plan, subject, stop, signal);
+  const replay: Replay = (stop) => replayWithStop(plan, underTest, stop, signal);
   const visit = new Visit(options, arrayOf(recorded.history ?? []), plan.nodes);
   const outcome = await replay({ moment: at, visit: (run) => visit.begin(run) }).finally(() => visit.attachment?.end());
   if (visit.pendingStacks.length > 0) await printStacksOfJvms(replay, at, visit.pendingStacks);

@@ -16,7 +16,7 @@ import {
   resultIn,
   type Night,
   type Nights,
-  type NightsSubject,
+  type NightsOwner,
   type WorkflowRun,
 } from '../../store/nights.ts';
 import { writePage } from '../../runner/store/write-page.ts';
@@ -36,7 +36,7 @@ type StepsById = ReadonlyMap<number, NextSteps>;
 
 export async function openNightsOf(
   path: string,
-  command: NightsSubject['command'],
+  command: NightsOwner['command'],
   { system, mutant = null }: { readonly system: string; readonly mutant?: string | null },
 ): Promise<OpenedNights> {
   return openNights(path, { system: (await loadAnySystem(system)).system.name, mutant, command });

@@ -1,7 +1,7 @@
 /** Finds the nights of a store, and those of the earlier exports in it. */
 
 import { join } from 'node:path';
-import { describeSubject, type Nights } from '../../store/nights.ts';
+import { describeOwner, type Nights } from '../../store/nights.ts';
 import { forPages, nightsFrom, readNightsText } from '../../store/nights-file.ts';
 import { dataIn } from '../../store/page-data.ts';
 import type { Places } from './places.ts';
@@ -24,7 +24,7 @@ export async function readStoredNights({
     .flat()
     .filter((one) => one.nights.length > 0)
     .sort((a, b) => lastStart(b).localeCompare(lastStart(a)));
-  return [...Map.groupBy(all, describeSubject).values()].flatMap((same) => same.slice(0, 1).map(forPages));
+  return [...Map.groupBy(all, describeOwner).values()].flatMap((same) => same.slice(0, 1).map(forPages));
 }
 
 async function nightsIn(path: string, parse: (text: string) => unknown): Promise<readonly Nights[]> {

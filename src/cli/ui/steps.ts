@@ -7,7 +7,7 @@ import { callsByIndex } from '../../../reports/run/operations.ts';
 import { shareableRun } from '../../../reports/run/shareable.ts';
 import { faultSpans } from '../../../reports/space-time/fault-spans.ts';
 import { beginnings } from '../../../reports/space-time/messages.ts';
-import { subjectOfRun } from '../../../reports/run/subject.ts';
+import { inputOfRun } from '../../../reports/run/input.ts';
 import { summarise } from '../../../reports/run/summary.ts';
 import { minuteOf, describeSystem } from '../../../reports/ui/entry.ts';
 import { fieldOf } from '../../../reports/ui/steps/state.ts';
@@ -107,8 +107,8 @@ export async function packSteps(
 function aboutRun(run: ShownRun): Omit<TraceAbout, 'fields' | 'steps' | 'perPart' | 'marks' | 'turns'> {
   const { test, history, results } = run;
   const intervals = faultIntervals(history, test.nodes);
-  const subject = subjectOfRun(run);
-  const summary = summarise(subject);
+  const input = inputOfRun(run);
+  const summary = summarise(input);
   const kinds = [...new Set(intervals.map(({ kind }) => kind))];
   const faults = kinds.length === 0 ? 'no faults' : `${count(intervals.length, 'fault')}: ${kinds.join(', ')}`;
   const byIndex = callsByIndex(pairs(history));
@@ -125,7 +125,7 @@ function aboutRun(run: ShownRun): Omit<TraceAbout, 'fields' | 'steps' | 'perPart
     traitors: intervals.flatMap(({ kind, nodes }) => (kind === 'byzantine' ? nodes : [])),
     verdict: { answer: summary.answer, reason: readable(shortReason(summary)), faults },
     checkers: summary.checkers.map(({ name, answer, says }) => [name, `${answer}: ${says}`]),
-    settings: subject.settings.flatMap(([name, text, varies]) => (varies === undefined ? [[name, text] as const] : [])),
+    settings: input.settings.flatMap(([name, text, varies]) => (varies === undefined ? [[name, text] as const] : [])),
     failed: found.map(({ operation }) => byIndex.get(operation)?.invocation.index ?? operation),
   };
 }

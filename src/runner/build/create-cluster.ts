@@ -7,7 +7,7 @@ import type { RealFiles } from '../../cluster/real-files/view.ts';
 import type { SimulatedCluster, SimulatedClusterOptions } from '../../sim/engine/cluster.ts';
 import type { SimulatorKnobs } from '../../sim/engine/knobs.ts';
 import { machinesOf, type RunPlan } from '../../store/plan.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { isRemote, namedHosts } from '../resolve/remote-clusters.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { buildPrograms } from './programs.ts';
@@ -26,7 +26,8 @@ export const simulatorOf = (
   trace,
 });
 
-type LoadedSystem = Pick<Subject, 'system' | 'module' | 'hosts' | 'pods'> & Partial<Pick<Subject, 'workload'>>;
+type LoadedSystem = Pick<SystemUnderTest, 'system' | 'module' | 'hosts' | 'pods'> &
+  Partial<Pick<SystemUnderTest, 'workload'>>;
 
 const workloadClientOf = ({ workload }: LoadedSystem) => workload?.ownClient && { workloadClient: workload.ownClient };
 
@@ -39,7 +40,7 @@ async function engineFor({ faultNeeds }: Pick<ClusterOptions, 'faultNeeds'>) {
 /** The plan's cluster; nothing is started yet. `trace` is for the simulator. */
 export async function clusterOf(
   plan: ClusterPlan,
-  subject: LoadedSystem,
+  underTest: LoadedSystem,
   {
     trace = 'state',
     ...own
@@ -47,8 +48,8 @@ export async function clusterOf(
     Pick<SimulatorKnobs, 'trace'>,
 ): Promise<Cluster> {
   const { cluster: kind = 'sim', mutant, settings, seed } = plan;
-  if (kind === 'sim') return exactCluster(plan, subject, { ...own, simulator: simulatorOf(plan, trace) });
-  const { system, module = '' } = subject;
+  if (kind === 'sim') return exactCluster(plan, underTest, { ...own, simulator: simulatorOf(plan, trace) });
+  const { system, module = '' } = underTest;
   const rest = {
     ...own,
     nodes: machinesOf(plan),
@@ -58,12 +59,12 @@ export async function clusterOf(
   if (isRemote(kind))
     return remoteCluster(
       kind,
-      { ...rest, deployment: { system, module, mutant, settings, ...workloadClientOf(subject) } },
-      subject,
+      { ...rest, deployment: { system, module, mutant, settings, ...workloadClientOf(underTest) } },
+      underTest,
     );
   if (system.systemKind === 'servers') {
     const { serverCluster } = await import('../../cluster/servers/cluster.ts');
-    const options = { ...rest, deployment: { system, module, mutant, settings, ...workloadClientOf(subject) } };
+    const options = { ...rest, deployment: { system, module, mutant, settings, ...workloadClientOf(underTest) } };
     const platform =
       kind === 'docker'
         ? (await import('../../cluster/servers/containers.ts')).containerPlatform(options, await engineFor(own))
@@ -81,7 +82,7 @@ export async function clusterOf(
 /** For `ssh` it logs in to the hosts, to find out what they can do. Nothing is started. */
 async function remoteCluster(
   kind: ClusterKind,
-  options: ClusterOptions<Subject['system']>,
+  options: ClusterOptions<SystemUnderTest['system']>,
   { hosts, pods }: LoadedSystem,
 ): Promise<Cluster> {
   const named = namedHosts(kind, hosts ?? {}) as NamedHosts;
@@ -111,12 +112,12 @@ export type ExactCluster = Pick<SimulatedCluster, 'hash' | 'events' | 'rng'> & C
 /** Always the simulator, also where the plan names another cluster. It loads the code for services only if the system needs it: that is slow. */
 export async function exactCluster(
   plan: ClusterPlan,
-  subject: LoadedSystem,
+  underTest: LoadedSystem,
   own: Pick<SimulatedClusterOptions, 'runId' | 'directory' | 'simulator' | 'onStep'> & {
     readonly realFiles?: RealFiles;
   },
 ): Promise<ExactCluster> {
-  const { system, module = '' } = subject;
+  const { system, module = '' } = underTest;
   const { mutant, settings, seed } = plan;
   const options = { ...own, nodes: machinesOf(plan), seed };
   if (system.systemKind === 'servers') {
@@ -129,7 +130,7 @@ export async function exactCluster(
       ...options,
       startSeed: plan.startSeed,
       realFiles: own.realFiles ?? realFilesFor(plan, { system, module, settings }),
-      deployment: { system, module, mutant, settings, ...workloadClientOf(subject) },
+      deployment: { system, module, mutant, settings, ...workloadClientOf(underTest) },
     });
   }
   const simulated =
@@ -143,11 +144,11 @@ export async function exactCluster(
 /** Which faults the plan's cluster supports on this machine, if `faults` are requested. Nothing is started. */
 export async function capabilitiesOn(
   plan: ClusterPlan,
-  subject: LoadedSystem,
+  underTest: LoadedSystem,
   faults: readonly FaultKind[],
 ): Promise<Capabilities> {
   const options = { runId: 'none', directory: null, ...disksFor(faults) };
-  return (await clusterOf(plan, subject, options)).faults.capabilities;
+  return (await clusterOf(plan, underTest, options)).faults.capabilities;
 }
 
 /** What the faults need of the nodes' disks, which is slow to set up and to probe for. */

@@ -3,19 +3,19 @@
 import type { Acceptance } from '../../store/acceptance.ts';
 import type { Outcome } from '../execute/outcome.ts';
 import type { RunObserver } from '../execute/run-events.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { classOf, type RunFailure } from '../../store/failures.ts';
 import { needsProbing, withCauses } from './probe.ts';
 
 /** The failures of the run, with their causes if `accept` depends on them. Says why an entry does not match. */
 export async function failuresToAccept(
   outcome: Outcome,
-  subject: Subject,
+  underTest: SystemUnderTest,
   observer: RunObserver,
   { accept = [], signal }: { readonly accept?: readonly Acceptance[]; readonly signal?: AbortSignal },
 ): Promise<readonly RunFailure[]> {
   if (!needsProbing(outcome, accept)) return outcome.failures;
-  const failures = await withCauses(outcome, subject, { signal });
+  const failures = await withCauses(outcome, underTest, { signal });
   for (const one of failures.filter(({ cause }) => cause !== undefined))
     observer.onEvent({
       kind: 'message',

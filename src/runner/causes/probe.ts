@@ -11,7 +11,7 @@ import { exactCluster, simulatorOf } from '../build/create-cluster.ts';
 import { executePlan } from '../execute/execute-plan.ts';
 import type { Outcome } from '../execute/outcome.ts';
 import { featuresOfSystem } from '../resolve/features.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { classOf, timeOfFailure, type RunFailure } from '../../store/failures.ts';
 import { factorsOf, withoutFactors, type Factor, type Plan } from './factors.ts';
 import { anomalyOf, isWrongData } from './wrong-data.ts';
@@ -55,25 +55,25 @@ const inFlightMs = 100;
 /** The failures of the run. Those of wrong data are listed with each of their causes, as far as simulated probes show them. */
 export async function withCauses(
   run: FailingRun,
-  subject: Subject,
+  underTest: SystemUnderTest,
   options: ProbeOptions = {},
 ): Promise<readonly RunFailure[]> {
   const { failures, history } = run;
-  const wrong = failures.filter((one) => isWrongData(one, subject));
+  const wrong = failures.filter((one) => isWrongData(one, underTest));
   if (wrong.length === 0) return failures;
   const { course, cluster = 'sim', ...rest } = run.listed();
   if (course.kind !== 'listed' || cluster !== 'sim') return failures;
   // A protocol's invariant would end the run before its clients see anything.
-  const plan = withRules({ ...rest, course }, featuresOfSystem(subject.system).runPrograms ? {} : reactions.continue);
-  const whole = await causesOfPlan(plan, run, subject, options);
+  const plan = withRules({ ...rest, course }, featuresOfSystem(underTest.system).runPrograms ? {} : reactions.continue);
+  const whole = await causesOfPlan(plan, run, underTest, options);
   // A frequent bug that needs no factor fails every probe at some time, and would hide the bug that came first.
   const start = whole[0]?.length === 0 ? untilFirstViolation(plan, run, wrong) : null;
-  const early = start === null ? [] : await causesOfPlan(start, run, subject, options);
+  const early = start === null ? [] : await causesOfPlan(start, run, underTest, options);
   const causes = [...early.filter((needs) => needs !== null && needs.length > 0), ...whole];
   if (options.signal?.aborted === true) return failures;
   return failures.flatMap((one) => {
     if (!wrong.includes(one)) return one;
-    const anomaly = anomalyOf(one, history, subject);
+    const anomaly = anomalyOf(one, history, underTest);
     return causes.map((needs) => (needs === null ? one : { ...one, cause: { anomaly, needs } }));
   });
 }
@@ -91,20 +91,27 @@ function untilFirstViolation(plan: Plan, { verdicts, history }: FailingRun, wron
 }
 
 /** The causes for which this plan shows the wrong data of `run`. */
-function causesOfPlan(plan: Plan, run: FailingRun, subject: Subject, options: ProbeOptions): Promise<readonly Needs[]> {
-  const factors = factorsOf(plan, subject.system);
-  const symptoms = symptomsOf(run, subject);
-  const checks = run.failures.filter((one) => isWrongData(one, subject)).map(({ check }) => check);
+function causesOfPlan(
+  plan: Plan,
+  run: FailingRun,
+  underTest: SystemUnderTest,
+  options: ProbeOptions,
+): Promise<readonly Needs[]> {
+  const factors = factorsOf(plan, underTest.system);
+  const symptoms = symptomsOf(run, underTest);
+  const checks = run.failures.filter((one) => isWrongData(one, underTest)).map(({ check }) => check);
   const comparesReplicas = checks.includes('replicas-agree');
   return causesAmong(factors, async (kept, redraw) => {
     if (options.signal?.aborted === true) return 'unknown';
     options.onProbe?.();
     const removed = factors.filter((one) => !kept.includes(one));
-    const outcome = await rerun(withoutFactors(plan, removed), subject, { ...options, redraw, comparesReplicas }).catch(
-      () => null,
-    );
+    const outcome = await rerun(withoutFactors(plan, removed), underTest, {
+      ...options,
+      redraw,
+      comparesReplicas,
+    }).catch(() => null);
     if (outcome === null) return 'unknown';
-    const shown = symptomsOf(outcome, subject);
+    const shown = symptomsOf(outcome, underTest);
     if (shown.some((one) => symptoms.includes(one))) return 'fails';
     return shown.length === 0 && checks.every((check) => outcome.verdicts[check]?.valid === true)
       ? 'passes'
@@ -118,27 +125,27 @@ export const needsProbing = (
   accept: readonly Acceptance[],
 ): boolean => failures.some((one) => dependsOnCause(accept, classOf(one)));
 
-const symptomsOf = ({ failures, history }: FailingRun, subject: Subject): readonly string[] =>
+const symptomsOf = ({ failures, history }: FailingRun, underTest: SystemUnderTest): readonly string[] =>
   failures
-    .filter((one) => isWrongData(one, subject))
-    .map((one) => withCause(classOf(one), { anomaly: anomalyOf(one, history, subject), needs: [] }));
+    .filter((one) => isWrongData(one, underTest))
+    .map((one) => withCause(classOf(one), { anomaly: anomalyOf(one, history, underTest), needs: [] }));
 
 async function rerun(
   plan: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   {
     signal,
     redraw,
     comparesReplicas,
   }: ProbeOptions & { readonly redraw: Redraw | undefined; readonly comparesReplicas: boolean },
 ): Promise<Outcome> {
-  const cluster = await exactCluster(plan, subject, {
+  const cluster = await exactCluster(plan, underTest, {
     runId: 'probe',
     directory: null,
     simulator: simulatorOf(plan, 'state'),
   });
   // The listed calls go on for as long as the liveness phase of the original took.
-  return executePlan({ ...plan, progress: null }, subject, cluster, {
+  return executePlan({ ...plan, progress: null }, underTest, cluster, {
     ...omitUndefined({ signal }),
     ...(!comparesReplicas && { replicas: 'skip' }),
     onStart() {

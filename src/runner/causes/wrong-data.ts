@@ -6,10 +6,10 @@ import { listOf } from '../../core/json.ts';
 import type { History, Json } from '../../history/operation.ts';
 import { pairs } from '../../history/pairs.ts';
 import { register } from '../../workloads/register.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import type { RunFailure } from '../../store/failures.ts';
 
-export function isWrongData({ check, subclass }: RunFailure, { system, workload }: Subject): boolean {
+export function isWrongData({ check, subclass }: RunFailure, { system, workload }: SystemUnderTest): boolean {
   if (check === 'replicas-agree') return subclass === 'different data';
   // Their classes already name the operation or the command.
   if (system.promises !== undefined || workload.name === testsWorkload) return false;
@@ -20,7 +20,7 @@ export function isWrongData({ check, subclass }: RunFailure, { system, workload 
  * The worst anomaly in a history of registers that is not linearizable; undefined for other failures. A lost write counts as
  * a stale read, since one bug gives either, depending on the next write.
  */
-export function anomalyOf({ check }: RunFailure, history: History, { workload }: Subject): string | undefined {
+export function anomalyOf({ check }: RunFailure, history: History, { workload }: SystemUnderTest): string | undefined {
   if (check !== 'linearizable' || workload.name !== register.name) return undefined;
   const written = new Set<string>();
   const refused = new Set<string>();

@@ -15,22 +15,22 @@ import type { FinishedRun } from './finished-run.ts';
 import type { Verdicts } from './results.ts';
 import { canBeAltered, wrongHistories, type Alterable, type WrongHistory } from './wrong-histories.ts';
 
-type RunParts = Pick<FinishedRun, 'plan' | 'subject' | 'requirements' | 'history'>;
+type RunParts = Pick<FinishedRun, 'plan' | 'underTest' | 'requirements' | 'history'>;
 
 /** No further history is tried after this time. A checker of the user's can't be interrupted, so it may take longer. */
 const defaultBudgetMs = 5000;
 /** A model judges any prefix of a history, so it needs no objects for all operations of a long run. */
 const prefixLength = 20_000;
 
-export const alteredResultsName = (subject: FinishedRun['subject']): string =>
-  nameInWorkload('altered-results', subject);
+export const alteredResultsName = (underTest: FinishedRun['underTest']): string =>
+  nameInWorkload('altered-results', underTest);
 
 /** Whether these checks of a run say that the user's code has objected to a wrong history. */
-export const hasObjection = (checks: readonly Check[], subject: FinishedRun['subject']): boolean =>
-  checks.some(({ name, status }) => name === alteredResultsName(subject) && status === 'passed');
+export const hasObjection = (checks: readonly Check[], underTest: FinishedRun['underTest']): boolean =>
+  checks.some(({ name, status }) => name === alteredResultsName(underTest) && status === 'passed');
 
 /** The calls that only the user's code judges. Null if there are none. */
-function alterableIn({ subject: { system, workload }, requirements }: RunParts): Alterable | null {
+function alterableIn({ underTest: { system, workload }, requirements }: RunParts): Alterable | null {
   if (workload === ownWorkload(system)) return isModelFree(system.promises) ? null : ofService;
   const own = workload.ownClient?.operations ?? [];
   // The checkers of a bundled workload judge the calls that are inherited from it.
@@ -73,11 +73,11 @@ export function alteredResultsChecks(run: RunParts, verdicts: Verdicts): readonl
     .filter((verdict) => verdict?.isChecked !== false);
   // Only a pass needs this check.
   if (own.length === 0 || own.some((verdict) => verdict?.valid !== true)) return [];
-  const { checkers } = requirementsOf(run.plan, run.subject, defaultBudgetMs);
+  const { checkers } = requirementsOf(run.plan, run.underTest, defaultBudgetMs);
   const history = checkers.every(takesCompact) ? run.history.slice(0, prefixLength) : run.history.toArray();
   if (!canBeAltered(history, alterable)) return [];
   const reason = whyNoObjection(checkers, wrongHistories(history, alterable), defaultBudgetMs);
-  return [useCheck('checker', alteredResultsName(run.subject), reason)];
+  return [useCheck('checker', alteredResultsName(run.underTest), reason)];
 }
 
 /** Null as soon as a checker objects to a wrong history. */

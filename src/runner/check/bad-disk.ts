@@ -25,7 +25,7 @@ export const mayBeUnavailable = (run: FinishedRun): boolean =>
   run.watchers.replication.groups
     .filter(({ hasClients }, i) => i === 0 || !hasClients)
     .some(
-      ({ nodes }) => nodes.some((node) => mayStop(run, node)) && !toleratesMinority(run.subject.system, nodes.length),
+      ({ nodes }) => nodes.some((node) => mayStop(run, node)) && !toleratesMinority(run.underTest.system, nodes.length),
     );
 
 /** Adds the last thing that happened to the disk to the reason of a failure. */

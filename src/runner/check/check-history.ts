@@ -24,11 +24,11 @@ export function addErrorCheckers(results: Results, run: FinishedRun): void {
 }
 
 function withBudgetForLength(run: FinishedRun): FinishedRun {
-  const { plan, subject, cluster, requirements, history } = run;
+  const { plan, underTest, cluster, requirements, history } = run;
   const budgets = budgetsFor(history.callCount);
   return budgets <= 1
     ? run
-    : { ...run, requirements: requirementsOf(plan, subject, budgets * requirements.budgetMs, cluster.tests) };
+    : { ...run, requirements: requirementsOf(plan, underTest, budgets * requirements.budgetMs, cluster.tests) };
 }
 
 function addChecker(results: Results, run: FinishedRun, checker: Checker): void {

@@ -95,7 +95,7 @@ export async function checkRun(run: FinishedRun, executor: Executor): Promise<Ch
 
 /** Null unless the service is its own specification. */
 async function checkRaces(run: FinishedRun, { listed, confirm }: Executor): Promise<RacesOutcome<Confirmation> | null> {
-  const { system, workload } = run.subject;
+  const { system, workload } = run.underTest;
   const applies = isModelFree(system.promises) && ownWorkload(system) === workload;
   if (!applies || run.hooks.races === 'skip') return null;
   const { checkWithoutModel } = await import('./races/check-races.ts');
@@ -103,7 +103,7 @@ async function checkRaces(run: FinishedRun, { listed, confirm }: Executor): Prom
 }
 
 /** The verdict on the invariants of a protocol on a real cluster. */
-async function addReexecution(results: Results, { subject: { system }, cluster, time }: FinishedRun): Promise<void> {
+async function addReexecution(results: Results, { underTest: { system }, cluster, time }: FinishedRun): Promise<void> {
   const began = performance.now();
   const invariants = await checkInvariants({ system, cluster, startMs: time.startMs() });
   if (invariants === null) return;

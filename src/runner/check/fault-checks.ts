@@ -25,7 +25,7 @@ export function faultChecks(run: FinishedRun): readonly Check[] {
   const isScheduled = rules.requiresCoverage || plan.course.schedule.length > 0;
   const isMeasured = rules.measuresFaults;
   const byKind = Map.groupBy(nemesisRecord(history).faults, ({ kind }) => kind);
-  const actions = faultActionsOf(run.subject.system);
+  const actions = faultActionsOf(run.underTest.system);
   const resultOf = (name: string): CheckResult | null => {
     const recorded = (byKind.get(name) ?? []).filter(({ shape }) => shape !== finalRestartShape);
     const isAction = Object.hasOwn(actions, baseName(name));

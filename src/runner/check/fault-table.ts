@@ -41,7 +41,7 @@ const counts = ({ rules }: FinishedRun, fault: RecordedFault): boolean =>
 
 /** Undefined for a system with one role. */
 export function faultsByRole(run: FinishedRun): readonly RoleFaults[] | undefined {
-  const groups = roleGroups(run.subject.system, run.plan);
+  const groups = roleGroups(run.underTest.system, run.plan);
   if (groups.length < 2) return undefined;
   const hits = nemesisRecord(run.history)
     .faults.filter((fault) => fault.shape !== finalRestartShape && counts(run, fault))
@@ -73,13 +73,13 @@ function hitsOf(run: FinishedRun): readonly FaultHit[] {
 }
 
 export function faultTable(run: FinishedRun): FaultTable {
-  const { plan, subject, faults, watchers } = run;
+  const { plan, underTest, faults, watchers } = run;
   const isScripted = plan.course.kind === 'drawn' && plan.course.schedule.some(({ step }) => step !== undefined);
   const planned = isScripted ? [] : plannedFaults(plan).filter((name) => plan.avoid?.includes(name) !== true);
   const target: TableTarget = {
     plan,
-    system: subject.system,
-    faults: subject.faults.filter(({ name }) => planned.includes(name)),
+    system: underTest.system,
+    faults: underTest.faults.filter(({ name }) => planned.includes(name)),
     capabilities: faults.target.capabilities,
     hasLeader: (nodes) =>
       watchers.replication.groups.some(({ view }) => view.hasLeaders && view.nodes.join() === nodes.join()),

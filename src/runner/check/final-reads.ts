@@ -10,7 +10,7 @@ import { mayBeUnavailable } from './bad-disk.ts';
 import type { FinishedRun } from './finished-run.ts';
 
 /** The failed final reads of keys with acknowledged calls. Some clients throw when they read a key that does not exist. */
-export function missingReads({ subject: { workload }, history, end }: FinishedRun) {
+export function missingReads({ underTest: { workload }, history, end }: FinishedRun) {
   const from = end.finalPhaseIndex ?? history.length;
   const failed = failedReads(workload, history.calls(from));
   const used = new Set<string>();

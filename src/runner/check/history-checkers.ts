@@ -38,7 +38,7 @@ interface Observations extends Pick<Observed, 'crashes' | 'broken'> {
 
 /** The checkers of the workload, and those that every run has. */
 export function historyCheckers(run: FinishedRun): readonly Checker[] {
-  const { kind, subject, cluster, cutoff, history, statements, watchers, end } = run;
+  const { kind, underTest, cluster, cutoff, history, statements, watchers, end } = run;
   const { crashes, broken, restarts } = watchers.failures;
   const messages = cluster.messages?.();
   const timeLimitS = kind.name === 'test' ? kind.timeLimitS : run.time.nowMs() / 1000;
@@ -48,7 +48,7 @@ export function historyCheckers(run: FinishedRun): readonly Checker[] {
   return checkersOfRun(run, {
     history,
     crashes,
-    broken: hasInvariants(subject.system, cluster.kind) || hasAssertions ? broken : null,
+    broken: hasInvariants(underTest.system, cluster.kind) || hasAssertions ? broken : null,
     invariants,
     restarts,
     hasStatements: statements.size > 0,
@@ -59,15 +59,15 @@ export function historyCheckers(run: FinishedRun): readonly Checker[] {
 
 /** The same without a cluster, so also for a stored run. */
 export function checkersOfRun(
-  run: Pick<FinishedRun, 'plan' | 'rules' | 'subject' | 'requirements' | 'timeouts' | 'supports'>,
+  run: Pick<FinishedRun, 'plan' | 'rules' | 'underTest' | 'requirements' | 'timeouts' | 'supports'>,
   { history, crashes, broken, invariants, restarts, hasStatements, stoppedNodes, traffic }: Observations,
 ): readonly Checker[] {
-  const { plan, rules, subject, requirements } = run;
-  const { system } = subject;
+  const { plan, rules, underTest, requirements } = run;
+  const { system } = underTest;
   const isServer = run.supports.runPrograms;
   const { isPlaced, atLeast, alsoPromised, budgetMs, settling } = requirements;
   const { asked: requestedFaults = [] } = plan.course.kind === 'drawn' ? plan.course : {};
-  const { contention } = subject.workload;
+  const { contention } = underTest.workload;
   const coverage = rules.requiresCoverage && contention !== undefined ? [contentionChecker(contention)] : [];
   const ofSql = hasStatements ? [duplicateRows] : [];
   const misfit = inapplicableModel(run, history);
@@ -77,7 +77,7 @@ export function checkersOfRun(
     servers: isServer
       ? {
           invariants,
-          runsTests: subject.workload.name === testsWorkload,
+          runsTests: underTest.workload.name === testsWorkload,
           restarts,
           ...omitUndefined({ availability: availabilityOf(system, plan.settings) }),
         }
@@ -85,7 +85,7 @@ export function checkersOfRun(
     measured: rules.requiresCoverage
       ? {
           faults: requestedFaults,
-          background: subject.workload.background,
+          background: underTest.workload.background,
           endsEarly: healingOf(history) === undefined,
           ...omitUndefined({ traffic }),
         }
@@ -101,9 +101,9 @@ export function checkersOfRun(
 function inapplicableModel(
   {
     plan,
-    subject: { workload },
+    underTest: { workload },
     requirements: { atLeast, checkers },
-  }: Pick<FinishedRun, 'plan' | 'subject' | 'requirements'>,
+  }: Pick<FinishedRun, 'plan' | 'underTest' | 'requirements'>,
   history: CompactHistory,
 ): readonly Checker[] {
   if (atLeast === null || plan.consistency !== undefined || !isUndeclared(workload) || checkers.length === 0) return [];
@@ -116,17 +116,17 @@ function inapplicableModel(
 const conflictCounts = ({
   rules,
   requirements,
-  subject,
-}: Pick<FinishedRun, 'rules' | 'requirements' | 'subject'>): readonly Checker[] =>
-  rules.requiresCoverage && requirements.isConvergence && subject.workload.finalConflicts !== undefined
+  underTest,
+}: Pick<FinishedRun, 'rules' | 'requirements' | 'underTest'>): readonly Checker[] =>
+  rules.requiresCoverage && requirements.isConvergence && underTest.workload.finalConflicts !== undefined
     ? [finalConflicts]
     : [];
 
 /** The models that were not promised would take the operations of replicated data types for those of registers. */
 const modelsToPlace = ({
-  subject: { workload },
+  underTest: { workload },
   requirements: { atLeast, alsoPromised },
-}: Pick<FinishedRun, 'subject' | 'requirements'>) =>
+}: Pick<FinishedRun, 'underTest' | 'requirements'>) =>
   workload.operatesOn === 'other' && workload.defaultConsistency !== undefined && atLeast !== null
     ? { only: [atLeast, ...alsoPromised] }
     : {};
@@ -135,7 +135,7 @@ const modelsToPlace = ({
 export function errorCheckers({
   plan,
   timeouts,
-  subject: { system },
+  underTest: { system },
   cluster,
   watchers,
 }: FinishedRun): readonly Checker[] {

@@ -17,9 +17,9 @@ const movedHost =
   'Check that each address in --hosts still leads to its server after a fault, which that of a pod or of a forwarded port does not.';
 
 /** Whether the final reads lasted as long as the shortest of their timeouts. */
-function hasWaitedInVain({ history, end, time, timeouts, subject }: FinishedRun): boolean {
+function hasWaitedInVain({ history, end, time, timeouts, underTest }: FinishedRun): boolean {
   const firstNs = history.at(end.finalPhaseIndex ?? history.length)?.time ?? Infinity;
-  const limitS = subject.system.settlesWithinS ?? timeouts.grace.settling * defaultRecoveryS;
+  const limitS = underTest.system.settlesWithinS ?? timeouts.grace.settling * defaultRecoveryS;
   return time.nowMs() - firstNs / 1e6 >= 1000 * limitS;
 }
 
@@ -39,7 +39,7 @@ export const addLimitAdvice = (results: Results, run: FinishedRun): void =>
   results.annotate((verdict, check) => aboutLimit(run, check, verdict));
 
 function aboutLimit(run: FinishedRun, check: string, verdict: Verdict): Pick<Verdict, 'reason' | 'advice'> {
-  const { system } = run.subject;
+  const { system } = run.underTest;
   if (system.systemKind !== 'servers') return {};
   const { restarts } = run.watchers.service;
   const isOutage = outageChecks.includes(check) || check === 'availability';

@@ -22,7 +22,7 @@ export const addClaims = (results: Results, run: FinishedRun): void =>
 
 /** `liveness` is the verdict of the run's liveness phase. A guarantee that is not claimed is listed only if it was checked. */
 export function claimVerdicts(run: FinishedRun, liveness: Verdict | undefined): Readonly<Record<string, Verdict>> {
-  const { system } = run.subject;
+  const { system } = run.underTest;
   const all: Record<Claim, Verdict> = {
     ...run.watchers.replication.termVerdicts(),
     'majority-progress': majorityVerdict(run, liveness),
@@ -36,7 +36,7 @@ export function claimVerdicts(run: FinishedRun, liveness: Verdict | undefined): 
 const describeConflict = ({ problem, atMs }: DigestConflict): string => `at ${duration(atMs * 1e6)}, ${problem}`;
 
 /** Combines the comparison at the end of the run with the digests that were reported during it. */
-function replicasVerdict({ watchers, end, subject: { system } }: FinishedRun): Verdict {
+function replicasVerdict({ watchers, end, underTest: { system } }: FinishedRun): Verdict {
   const { proven, unresolved, suspected } = watchers.replication.digests;
   const final = end.replicas;
   if (!isChecked(system, 'replicas-agree')) return final;
@@ -55,18 +55,18 @@ function replicasVerdict({ watchers, end, subject: { system } }: FinishedRun): V
   return { ...final, warning: `The replicas agreed in the end, but ${describeConflict(suspected)}. ${advice}` };
 }
 
-function majorityVerdict({ plan, watchers, subject }: FinishedRun, liveness: Verdict | undefined): Verdict {
+function majorityVerdict({ plan, watchers, underTest }: FinishedRun, liveness: Verdict | undefined): Verdict {
   const verdict = watchers.service.majority?.verdict() ?? null;
   if (verdict !== null && verdict.isChecked !== false) return verdict;
   if (watchers.replication.groups.every(({ nodes }) => nodes.length < 3))
     return notApplicable('it needs at least three nodes');
   const quorum = plan.progress?.quorum ?? plan.nodes;
-  if (quorum.length < plan.nodes.length && isClaimed(subject.system, 'majority-progress')) {
+  if (quorum.length < plan.nodes.length && isClaimed(underTest.system, 'majority-progress')) {
     if (liveness?.valid !== true)
       return notChecked('the check of progress, which decides it in this run, failed or did not finish');
     return { valid: true, summary: `${quorum.join(', ')} served while the other nodes stayed out.` };
   }
-  const kinds = plannedFaults(plan).map((name) => actingAs(subject.faults, name) ?? baseName(name));
+  const kinds = plannedFaults(plan).map((name) => actingAs(underTest.faults, name) ?? baseName(name));
   if (!kinds.some(isRemoval))
     return notApplicable(`it needs one of the faults ${removalKinds.join(', ')}, or one with "actsAs"`);
   return verdict ?? notChecked('no node stayed out while progress was checked');

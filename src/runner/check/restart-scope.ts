@@ -32,9 +32,9 @@ export const wantsFinalRestart = (run: FinishedRun): boolean =>
   crashKinds.some((kind) => chosenFaults(run, kind).length > 0);
 
 /** The files of dependencies are not under test, and a node that refuses its damaged files stays down. */
-const candidates = ({ plan, subject, faults }: FinishedRun): readonly NodeId[] =>
+const candidates = ({ plan, underTest, faults }: FinishedRun): readonly NodeId[] =>
   machinesOf(plan).filter(
-    (node) => !neededBy(subject.system).includes(node) && faults.target.state(node).status !== 'lost',
+    (node) => !neededBy(underTest.system).includes(node) && faults.target.state(node).status !== 'lost',
   );
 
 /** A node may be in several steps, of which the first counts. */
@@ -42,7 +42,7 @@ export function restartSteps(run: FinishedRun): readonly RestartStep[] {
   const { capabilities } = run.faults.target;
   return crashKinds.flatMap((kind) =>
     chosenFaults(run, kind).flatMap((name) => {
-      const fault = namedFault(name, run.subject.system);
+      const fault = namedFault(name, run.underTest.system);
       const shapes = fault.shapes(machinesOf(run.plan), capabilities);
       const nodes = candidates(run).filter((node) => fault.shapes([node], capabilities).length > 0);
       const isRolling = !shapes.some((shape) => shapesOfAll.includes(shape));
@@ -56,7 +56,7 @@ export function restartSteps(run: FinishedRun): readonly RestartStep[] {
 /** Null if the definition and the faults so far allow a restart. */
 export function whyNoRestart(run: FinishedRun): string | null {
   const {
-    subject: { system },
+    underTest: { system },
     supports,
     cluster,
     faults,

@@ -23,16 +23,16 @@ const resultOf = ({ valid, reason = 'no reason was given' }: Verdict): CheckResu
   valid === true ? { status: 'passed' } : { status: valid === false ? 'failed' : 'not-checked', reason };
 
 export function checksOfVerdicts(
-  run: Pick<FinishedRun, 'plan' | 'subject' | 'requirements' | 'supports'>,
+  run: Pick<FinishedRun, 'plan' | 'underTest' | 'requirements' | 'supports'>,
   verdicts: Readonly<Record<string, Verdict>>,
 ): readonly Check[] {
-  const { plan, subject, requirements } = run;
+  const { plan, underTest, requirements } = run;
   const required = ['consistency', 'invariants', ...requirements.checkers.map(({ name }) => name)];
   const ofVerdicts = Object.entries(verdicts).flatMap(([name, verdict]): readonly Check[] => {
     const claim = claimNames.find((one) => one === name);
     // The user has not asked for the claims of a bundled system.
     const isNamed =
-      claim === undefined ? required.includes(name) : isClaimed(subject.system, claim) && isModulePath(plan.system);
+      claim === undefined ? required.includes(name) : isClaimed(underTest.system, claim) && isModulePath(plan.system);
     // Only the final reads of servers wait for as long as this checker needs.
     const isIncidental = name === 'updates' && !run.supports.runPrograms;
     const isRequired = isNamed && !isIncidental && verdict.isApplicable !== false;
@@ -68,7 +68,7 @@ export function checksOf(run: FinishedRun, verdicts: Readonly<Record<string, Ver
 }
 
 /** Only for a definition that limits its crashes, or needs an operator after them. */
-function fullOutageChecks({ plan, subject: { system }, faults }: FinishedRun): readonly Check[] {
+function fullOutageChecks({ plan, underTest: { system }, faults }: FinishedRun): readonly Check[] {
   if (plan.course.kind !== 'drawn' || !plannedFaults(plan).some((kind) => ['kill', 'power'].includes(baseName(kind))))
     return [];
   const skipped = (name: string, reason: string): Check => ({

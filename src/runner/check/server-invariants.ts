@@ -8,7 +8,7 @@ import type { FinishedRun } from './finished-run.ts';
 export function serverInvariants({
   plan,
   rules,
-  subject: { system },
+  underTest: { system },
   cluster,
   history,
   watchers,

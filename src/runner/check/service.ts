@@ -12,10 +12,14 @@ import type { Results } from './results.ts';
 import { availabilityOf } from '../../definitions/server.ts';
 
 /** Trials make calls only now and then. */
-export const isInOutage = ({ supports, plan, subject, history }: FinishedRun, fromNs: number, toNs: number): boolean =>
+export const isInOutage = (
+  { supports, plan, underTest, history }: FinishedRun,
+  fromNs: number,
+  toNs: number,
+): boolean =>
   supports.observeService &&
   trialsOf(plan) === undefined &&
-  isOutage(history, subject.workload.background ?? [], fromNs, toNs);
+  isOutage(history, underTest.workload.background ?? [], fromNs, toNs);
 
 /** Undefined for a run without a liveness phase. */
 export function progressVerdict(run: FinishedRun): (Verdict & Partial<ProgressFailure>) | undefined {
@@ -73,10 +77,10 @@ function reportedElsewhere(
 }
 
 /** Withholds the verdict of `availability` if the run ends in an outage of its updates, which successful reads hide. */
-export function withFinalOutage({ plan, watchers, subject, timeouts, time }: FinishedRun, verdict: Verdict): Verdict {
+export function withFinalOutage({ plan, watchers, underTest, timeouts, time }: FinishedRun, verdict: Verdict): Verdict {
   const { table, timeline } = watchers.service;
   if (verdict.valid !== true) return { ...verdict, ...outageStart(table, time.nowMs()) };
-  if (subject.workload.updates === undefined || availabilityOf(subject.system, plan.settings) !== undefined)
+  if (underTest.workload.updates === undefined || availabilityOf(underTest.system, plan.settings) !== undefined)
     return verdict;
   const endNs = table.updates.attempts.reduce((last, { completion }) => Math.max(last, completion?.time ?? 0), 0);
   const fromMs = (timeline.healings[0]?.time ?? Infinity) / 1e6;

@@ -10,11 +10,11 @@ import { ownPartsOf } from '../resolve/own-parts.ts';
 import type { FinishedRun } from './finished-run.ts';
 
 /** The nodes of a real protocol read their settings in other processes. */
-const seesReads = ({ subject, cluster }: FinishedRun): boolean =>
-  subject.system.systemKind === 'servers' || cluster.kind === 'sim';
+const seesReads = ({ underTest, cluster }: FinishedRun): boolean =>
+  underTest.system.systemKind === 'servers' || cluster.kind === 'sim';
 
 /** Planning adds these to the user's settings. */
-const plannedSettings = ({ subject: { system } }: FinishedRun): readonly string[] =>
+const plannedSettings = ({ underTest: { system } }: FinishedRun): readonly string[] =>
   [
     system.systemKind === 'protocol' ? system.testSettings : system.badDisk?.settings,
     ...system.mutants.map(({ variations }) => variations),
@@ -22,7 +22,7 @@ const plannedSettings = ({ subject: { system } }: FinishedRun): readonly string[
 
 /** After a misspelling or a forgotten `--set` the wrong system was tested, so the run is no pass. Null if there is none. */
 export function settingsVerdict(run: FinishedRun): Verdict | null {
-  const { system, workload } = run.subject;
+  const { system, workload } = run.underTest;
   const dropped = joinedSettings(run).find(({ isDropped }) => isDropped);
   if (dropped !== undefined) return { valid: 'unknown', reason: `the setting ${dropped.part} is ${dropped.reason}` };
   // With `settingNames`, the names were checked before the run.
@@ -37,7 +37,7 @@ export function settingChecks(run: FinishedRun): readonly Check[] {
     isDropped ? [] : useCheck('setting', part, reason),
   );
   if (!seesReads(run)) return joined;
-  const { system } = run.subject;
+  const { system } = run.underTest;
   const reads = settingReadsOf(system.name);
   // Clew itself reads the setting that chooses the program of a needed server.
   const isRead = (name: string): boolean => reads.has(name) || Object.hasOwn(settingsHere(system, {}), name);
@@ -51,8 +51,8 @@ export function settingChecks(run: FinishedRun): readonly Check[] {
 
 /** The settings that the user has given, and those that a server's definition varies. */
 function expectedSettings(run: FinishedRun): readonly string[] {
-  const { plan, subject } = run;
-  const { system, workload } = subject;
+  const { plan, underTest } = run;
+  const { system, workload } = underTest;
   const isUsersServer = system.systemKind === 'servers' && isModulePath(plan.system);
   const ofOtherWorkloads = (ownPartsOf(system).ownWorkloads ?? []).flatMap(({ settingNames = [] }) => settingNames);
   const optional = [
@@ -63,7 +63,7 @@ function expectedSettings(run: FinishedRun): readonly string[] {
 }
 
 /** `--set batch=8,bug=stale` sets only `batch`. A value that consists of pairs, such as `a=1,b=2`, may be meant as it is. */
-function joinedSettings({ plan: { settings }, subject: { system, workload } }: FinishedRun) {
+function joinedSettings({ plan: { settings }, underTest: { system, workload } }: FinishedRun) {
   return Object.entries(settings).flatMap(([given, value]) => {
     if (typeof value !== 'string' || !value.includes(',')) return [];
     const known = [...settingReadsOf(system.name), ...declaredSettings(system, workload)];

@@ -14,7 +14,7 @@ const checkNames: Readonly<Record<PhaseName, string>> = {
 };
 
 /** A clause, or null if the phase was tested. */
-function whyUntested({ plan, subject, watchers: { service } }: FinishedRun, name: PhaseName): string | null {
+function whyUntested({ plan, underTest, watchers: { service } }: FinishedRun, name: PhaseName): string | null {
   const phase = service.table.phases.get(name);
   if (phase === undefined) return 'the run did not reach this phase';
   if (phase.served === 0) return 'no operation succeeded in this phase';
@@ -22,15 +22,15 @@ function whyUntested({ plan, subject, watchers: { service } }: FinishedRun, name
   if (!phase.hadFault && plannedFaults(plan).some((kind) => baseName(kind) !== 'upgrade'))
     return 'this phase ended before any other fault came';
   const hasOldKeys = [...service.table.writtenMs].some(
-    ([key, atMs]) => atMs < phase.fromMs && subject.workload.reads?.of(key, plan.seed),
+    ([key, atMs]) => atMs < phase.fromMs && underTest.workload.reads?.of(key, plan.seed),
   );
   return hasOldKeys && phase.oldReads === 0 ? 'no data of an earlier phase was read in this phase' : null;
 }
 
 export function phaseChecks(run: FinishedRun): readonly Check[] {
-  const { plan, subject } = run;
+  const { plan, underTest } = run;
   if (plan.course.kind !== 'drawn' || !plannedFaults(plan).map(baseName).includes('upgrade')) return [];
-  return [...new Set(versionPhases(subject.system, machinesOf(plan)).map(({ name }) => name))].map((name): Check => {
+  return [...new Set(versionPhases(underTest.system, machinesOf(plan)).map(({ name }) => name))].map((name): Check => {
     const check = { kind: 'fault', name: checkNames[name], isRequired: false } as const;
     const reason = whyUntested(run, name);
     return reason === null ? { ...check, status: 'passed' } : { ...check, status: 'not-checked', reason };

@@ -47,8 +47,8 @@ export const addChecksWithoutFaults = (results: Results, run: FinishedRun): void
 
 /** A check that the definition does not list has a verdict only if it warns. */
 function verdictsWithoutFaults(run: FinishedRun): Readonly<Record<string, Verdict>> {
-  const { subject, rules, cluster, history, statements, watchers } = run;
-  const { system, workload } = subject;
+  const { underTest, rules, cluster, history, statements, watchers } = run;
+  const { system, workload } = underTest;
   if (system.systemKind !== 'servers' || !rules.checks.includes('without-faults')) return {};
   const { failsOn = [], promises } = system;
   if (workload.name === testsWorkload)

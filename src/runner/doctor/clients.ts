@@ -62,7 +62,7 @@ const neverSucceeded = (table: readonly MethodAtNode[]) =>
 
 export async function checkMethods(session: Session): Promise<readonly Step[]> {
   const { cluster, run } = session;
-  const { name, needs = [], compoundOperations = {} } = run.subject.workload;
+  const { name, needs = [], compoundOperations = {} } = run.underTest.workload;
   const missing = needs.filter((method) => cluster.clients?.methods.has(method) !== true);
   if (missing.length > 0)
     return missing.map((one) => failed('methods', `the workload ${name} needs the method "${one}"`, methodFix(one)));
@@ -109,7 +109,7 @@ function brokenMethod(session: Session, method: string, row: readonly MethodAtNo
     const mayFail = cause?.outcome === 'refused' || system.promises.operations[method]?.mayFail === true;
     return (mayFail ? warning : failed)('methods', detail, { field, advice: 'correct its request, or its arguments' });
   }
-  const { needs = [], compoundOperations = {} } = run.subject.workload;
+  const { needs = [], compoundOperations = {} } = run.underTest.workload;
   const parts = compoundOperations[method];
   if (parts !== undefined) {
     const advice = `it calls the methods ${parts.join(', ')}, which docs/reference/workloads.md describes`;
@@ -200,7 +200,7 @@ const pendingMs = 500;
 export async function checkErrors(session: Session): Promise<Step> {
   const { cluster, run } = session;
   const { faults, clock } = cluster;
-  const { workload } = run.subject;
+  const { workload } = run.underTest;
   const lacking = [faults.capabilities.kill, faults.capabilities.pause].find((one) => one !== true);
   if (lacking !== undefined) return skipped('errors', `this cluster can't pause and kill nodes: ${lacking}`);
   const update = workload.updates === undefined ? null : session.drawUpdate();

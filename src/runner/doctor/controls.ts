@@ -43,7 +43,7 @@ const blindUpdates: readonly unknown[] = ['write', 'append', 'add', 'broadcast',
 
 /** A transaction is reduced to its blind updates. */
 function blindPartOf(call: Call | null, { run, history }: Session): Call | null {
-  if (call !== null && run.subject.workload.ownClient?.operations.includes(call.f) === true)
+  if (call !== null && run.underTest.workload.ownClient?.operations.includes(call.f) === true)
     return returnsNothing(call.f, history.toArray()) ? call : null;
   if (call?.f !== 'txn') return blindUpdates.includes(call?.f) ? call : null;
   const value = listOf(call.value).filter((step) => isList(step) && blindUpdates.includes(step[0]));
@@ -81,7 +81,7 @@ async function readAroundUpdate(session: Session, thread: number): Promise<ReadP
     const update = session.drawUpdate();
     if (update === null) return null;
     const [key] = keysOf(blindPartOf(update, session) ?? update);
-    const read = key === undefined ? null : (session.run.subject.workload.reads?.of(key, attempt) ?? null);
+    const read = key === undefined ? null : (session.run.underTest.workload.reads?.of(key, attempt) ?? null);
     if (read === null) return null;
     const before = await session.call(thread, read);
     if (!isOk(before) || !isOk(await session.call(thread, update))) continue;
@@ -120,9 +120,9 @@ export function checkHistory({ run, history }: Baseline): Step {
   return passed('history', `${count(history.length / 2, 'operation')} without faults passed ${checkers.join(', ')}`);
 }
 
-function guaranteeFix({ subject, requirements }: Run): Fix {
+function guaranteeFix({ underTest, requirements }: Run): Fix {
   const otherwise = 'If the definition is right, this is a bug of the system, and a test gives its report';
-  if (subject.system.promises !== undefined) return { field: 'promise', advice: `check the model. ${otherwise}` };
+  if (underTest.system.promises !== undefined) return { field: 'promise', advice: `check the model. ${otherwise}` };
   if (!requiresLinearizability(requirements))
     return { field: 'client', advice: `check its results, and that the nodes form one cluster. ${otherwise}` };
   const advice = `if replicas may lag, read at the leader, or name a weaker model, as in "consistency: 'eventual'"`;
@@ -157,11 +157,11 @@ const strongerWorkload: Fix = {
 };
 
 /** A weak guarantee forbids losses too. A service's model forbids only what its operations can show. */
-function undetectedLoss(name: StepName, change: string, { requirements, subject }: Run): Step {
+function undetectedLoss(name: StepName, change: string, { requirements, underTest }: Run): Step {
   const detail = `no checker fails ${change}`;
-  if (requirements.isWeakerModel && subject.system.mayLose === true)
+  if (requirements.isWeakerModel && underTest.system.mayLose === true)
     return skipped(name, `${detail}: "mayLose" allows that`);
-  if (subject.system.promises !== undefined)
+  if (underTest.system.promises !== undefined)
     return warning(name, detail, {
       field: 'operations',
       advice: 'add an operation that reads what the others have stored',
@@ -173,7 +173,7 @@ export function droppedWrite({ run, history, finalIndex, unsent }: Baseline): St
   if (unsent.length === 0)
     return skipped(
       'dropped-write',
-      `only a server can acknowledge an update of the workload ${run.subject.workload.name}${adviceOnSingleCalls(run)}`,
+      `only a server can acknowledge an update of the workload ${run.underTest.workload.name}${adviceOnSingleCalls(run)}`,
     );
   const change = 'when one update is acknowledged, but never sent';
   for (const update of unsent) {
@@ -184,11 +184,11 @@ export function droppedWrite({ run, history, finalIndex, unsent }: Baseline): St
 }
 
 export function staleRead({ run, history, reads }: Baseline): Step {
-  const { requirements, subject } = run;
+  const { requirements, underTest } = run;
   if (reads === null)
     return skipped(
       'stale-read',
-      `Clew found no read of the workload ${subject.workload.name} that shows a single update${adviceOnSingleCalls(run)}`,
+      `Clew found no read of the workload ${underTest.workload.name} that shows a single update${adviceOnSingleCalls(run)}`,
     );
   const { before, after } = reads;
   const change = "when one read returns the value from before its client's update";
@@ -199,21 +199,21 @@ export function staleRead({ run, history, reads }: Baseline): Step {
     return failed('stale-read', detail, strongerWorkload);
   return skipped(
     'stale-read',
-    `${detail}: ${requirements.atLeast ?? `the workload ${subject.workload.name}`} allows that`,
+    `${detail}: ${requirements.atLeast ?? `the workload ${underTest.workload.name}`} allows that`,
   );
 }
 
 async function readAtEachNode(session: Session, keys: readonly string[]): Promise<readonly CompletedCall[]> {
-  const { plan, subject } = session.run;
+  const { plan, underTest } = session.run;
   const calls: CompletedCall[] = [];
-  for (const read of keys.flatMap((key) => subject.workload.reads?.of(key, plan.seed) ?? []))
+  for (const read of keys.flatMap((key) => underTest.workload.reads?.of(key, plan.seed) ?? []))
     for (const thread of plan.nodes.slice(0, plan.concurrency).keys()) calls.push(await session.call(thread, read));
   return calls;
 }
 
 /** `session` is a new cluster that no client has used. Its final reads take the place of the baseline's. */
 export async function wipedDisks({ run, history, finalIndex, reads }: Baseline, session: Session): Promise<Step> {
-  const { workload } = run.subject;
+  const { workload } = run.underTest;
   if (workload.isStateless === true) return skipped('wiped-disks', `the workload ${workload.name} stores no data`);
   const keys = [...run.watchers.keys.used];
   for (const key of keys) session.run.watchers.keys.used.add(key);

@@ -25,7 +25,7 @@ function looksAlive(field: Observer, before: CallResult | undefined, after: Call
 }
 
 async function checkClient(session: Session, node: NodeId): Promise<readonly Step[]> {
-  const { plan, subject, supports } = session.run;
+  const { plan, underTest, supports } = session.run;
   if (!supports.observeService || !plan.nodes.includes(node)) return [];
   const calls = await session.load(loadMs, () => false);
   // Other methods, such as `assign`, may need no server. A client with `host` says where it went.
@@ -34,7 +34,7 @@ async function checkClient(session: Session, node: NodeId): Promise<readonly Ste
       call.node === node &&
       isOk(call) &&
       (call.completion.node ?? node) === node &&
-      (session.changesData(call.invocation) || subject.workload.reads?.isRead(call.invocation) === true),
+      (session.changesData(call.invocation) || underTest.workload.reads?.isRead(call.invocation) === true),
   );
   if (served === undefined) return [];
   return [

@@ -84,14 +84,14 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
   });
   if (prepared === null) return;
   const planned = prepared.next(0);
-  const { plan, subject } = planned;
+  const { plan, underTest } = planned;
   report(
     passed(
       'definition',
-      `${system.name}, workload ${subject.workload.name}, cluster ${plan.cluster ?? 'sim'}, seed ${plan.seed}`,
+      `${system.name}, workload ${underTest.workload.name}, cluster ${plan.cluster ?? 'sim'}, seed ${plan.seed}`,
     ),
   );
-  if (subject.pods !== undefined) report(...checkPods(subject.pods));
+  if (underTest.pods !== undefined) report(...checkPods(underTest.pods));
   const unused = unusedDeclarations({
     system,
     command: 'doctor',
@@ -101,7 +101,7 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
   for (const [reason, fields] of Map.groupBy(neverChecked(unused), (field) => field.reason))
     report(skipped('fields', `${fields.map(({ name }) => name).join(', ')}: ${reason}`));
   const examination = { ...planned, system, hooks, report };
-  if (subject.workload.name === testsWorkload) {
+  if (underTest.workload.name === testsWorkload) {
     await onCluster(examination, 'start', async (session) => {
       const reason = "the project's test commands make and judge their own calls";
       report(...(['methods', ...controls] as const).map((name) => skipped(name, reason)));
@@ -112,7 +112,7 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
   const baseline = await onCluster(examination, 'start', (session) => withoutFaults(examination, session));
   if (baseline === null) return;
   report(droppedWrite(baseline), staleRead(baseline));
-  if (subject.pods !== undefined) {
+  if (underTest.pods !== undefined) {
     report(
       ...(['errors', 'wiped-disks', 'kill'] as const).map((name) => skipped(name, 'doctor injects no fault into pods')),
     );
@@ -129,7 +129,7 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
 }
 
 /** Null if later steps would only repeat a failure. */
-async function withoutFaults({ report, subject }: Examination, session: Session): Promise<Baseline | null> {
+async function withoutFaults({ report, underTest }: Examination, session: Session): Promise<Baseline | null> {
   report(...(await checkStatus(session)));
   const checkDigests = await watchDigests(session);
   const methods = await checkMethods(session);
@@ -144,7 +144,7 @@ async function withoutFaults({ report, subject }: Examination, session: Session)
   const hasNoExits = report(...checkExits(session));
   // The next step kills all nodes.
   await checkTeardown(report, session);
-  const hasRightErrors = subject.pods !== undefined || report(await checkErrors(session));
+  const hasRightErrors = underTest.pods !== undefined || report(await checkErrors(session));
   return hasRightErrors && isValid && hasNoExits ? baseline : null;
 }
 
@@ -186,16 +186,16 @@ function checkExits({ run, system }: Session, reported: readonly string[] = []):
 
 /** Null if the cluster does not start, which fails the step `name`. */
 async function onCluster<Result>(
-  { plan, subject, system, hooks, report }: Examination,
+  { plan, underTest, system, hooks, report }: Examination,
   name: 'start' | 'wiped-disks' | 'upgrade',
   work: (session: Session) => Promise<Result>,
 ): Promise<Result | null> {
-  const cluster = await clusterOf(plan, subject, {
+  const cluster = await clusterOf(plan, underTest, {
     runId: `doctor-${randomUUID().slice(0, 8)}`,
     directory: null,
     ...disksFor([]),
   });
-  const run = createRun(plan, subject, cluster, hooks);
+  const run = createRun(plan, underTest, cluster, hooks);
   try {
     return await cluster.drive(async () => {
       const beganMs = cluster.clock.now();
@@ -217,8 +217,8 @@ async function onCluster<Result>(
       }
       const tookMs = Math.round(run.time.start() - beganMs);
       run.feed.start();
-      if (subject.pods !== undefined)
-        report(passed('agent-image', `${subject.pods.named.agentImage} runs in each pod`));
+      if (underTest.pods !== undefined)
+        report(passed('agent-image', `${underTest.pods.named.agentImage} runs in each pod`));
       if (name === 'start')
         report({ ...passed(name, `${describeMachines(run)}: ready after ${seconds(tookMs)}`), tookMs });
       return work(new Session(run, system));

@@ -85,7 +85,9 @@ function whyNot({ system, run, cluster }: Session, fault: 'kill' | 'partition', 
   const isSpared = typeof needed === 'object' && needed.survives?.includes(fault) === false;
   if (
     isSpared ||
-    !survivedFaults(run.subject.system).some(({ name }) => [fault, `${fault}:one`, `${fault}:minority`].includes(name))
+    !survivedFaults(run.underTest.system).some(({ name }) =>
+      [fault, `${fault}:one`, `${fault}:minority`].includes(name),
+    )
   )
     return `the definition does not claim to survive "${fault}"`;
   const capability = cluster.faults.capabilities[fault === 'kill' ? 'kill' : 'cut'];
@@ -103,7 +105,7 @@ async function victimOf(session: Session, group: MachineGroup): Promise<Victim> 
   return { group, node: group.nodes.find((node) => node === serving) ?? group.nodes[0] ?? '', shards: [] };
 }
 
-export const hasClients = ({ run }: Session): boolean => run.subject.workload.name !== testsWorkload;
+export const hasClients = ({ run }: Session): boolean => run.underTest.workload.name !== testsWorkload;
 
 /** Null for a compose service that Clew has no readiness check for. */
 function readinessOf(session: Session, { group, node }: Victim): Pick<Runs, 'ready' | 'port'> | null {
@@ -115,7 +117,7 @@ function readinessOf(session: Session, { group, node }: Victim): Pick<Runs, 'rea
 /** Runs the workload until it succeeds at one of `nodes`. Returns the time of that, or null. */
 export async function untilServed(session: Session, nodes = session.run.plan.nodes, timeoutMs = patienceMs(session)) {
   if (!hasClients(session)) return { atMs: session.nowMs(), error: '' };
-  const { updates, needs = [], compoundOperations = {} } = session.run.subject.workload;
+  const { updates, needs = [], compoundOperations = {} } = session.run.underTest.workload;
   const successOf = (calls: readonly CompletedCall[]): CompletedCall | undefined => {
     // Where a workload names no updates, some of its methods may need no server.
     const missing = new Set(updates === undefined ? needs : []);

@@ -58,7 +58,7 @@ export async function checkFullOutage(session: Session, group: MachineGroup): Pr
   const nodes = group.isNeeded ? group.nodes : group.nodes.slice(0, crashLimitOf(system, group.nodes));
   if (nodes.length < 2)
     return skipped('full-outage', `"crashesAtOnce" lets only one of ${group.nodes.join(', ')} be down`);
-  const survived = survivedFaults(run.subject.system).map(({ name }) => name);
+  const survived = survivedFaults(run.underTest.system).map(({ name }) => name);
   const possible = outages.filter(({ faults }) => faults.some((name) => survived.includes(name)));
   if (possible.length === 0)
     return skipped('full-outage', 'the definition does not claim to survive a crash of all nodes');

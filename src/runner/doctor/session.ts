@@ -70,7 +70,7 @@ export class Session {
   #setUp: Promise<void> | null = null;
 
   constructor(run: Run, system: ServerSystem) {
-    const { plan, cluster, subject, history, recorder } = run;
+    const { plan, cluster, underTest, history, recorder } = run;
     const { nodes, concurrency, seed } = plan;
     this.run = run;
     this.system = system;
@@ -87,8 +87,8 @@ export class Session {
       open: (thread, process) => ({
         node: nodeOf(thread),
         client: withStatedCompletions(
-          subject.workload,
-          subject.workload.open(this.#clusterFor(process), nodeOf(thread), process),
+          underTest.workload,
+          underTest.workload.open(this.#clusterFor(process), nodeOf(thread), process),
         ),
       }),
       nemesis: run.faults.nemesis,
@@ -201,7 +201,7 @@ export class Session {
 
   /** Takes the next update out of the workload. Null unless the workload allows its calls to be left out. */
   drawUpdate(): Call | null {
-    if (this.run.subject.workload.reads === undefined) return null;
+    if (this.run.underTest.workload.reads === undefined) return null;
     const context = { ...this.#context, free: this.#context.free.filter((thread) => thread !== 'nemesis') };
     for (let draws = 0; draws < drawsMax; draws++) {
       const step = this.#generator().next(context);
@@ -216,14 +216,14 @@ export class Session {
 
   /** Later calls use other keys, if the workload allows that. */
   retireKeys(): void {
-    const { subject, watchers } = this.run;
-    if (subject.workload.reads === undefined || subject.workload.reads.showsAllUpdates === true) return;
+    const { underTest, watchers } = this.run;
+    if (underTest.workload.reads === undefined || underTest.workload.reads.showsAllUpdates === true) return;
     const threads = this.#context.threads.filter((thread) => thread !== 'nemesis');
     this.#workload = beyondKeys(this.#generator(), { ...this.#context, threads }, watchers.keys.used);
   }
 
   isUpdate(call: Call): boolean {
-    const { workload } = this.run.subject;
+    const { workload } = this.run.underTest;
     const { updates, background = [] } = workload;
     if (updates !== undefined) return isAmong(updates, call);
     return !isRead(workload, call) && !background.includes(call.f);
@@ -231,7 +231,7 @@ export class Session {
 
   /** Unlike `isUpdate`, it is false where the workload does not say. */
   changesData(call: Call): boolean {
-    const { updates = [], contention } = this.run.subject.workload;
+    const { updates = [], contention } = this.run.underTest.workload;
     return isAmong(updates, call) || (contention?.keysOf(call).length ?? 0) > 0;
   }
 
@@ -253,7 +253,7 @@ export class Session {
   }
 
   #generator(): Generator {
-    const { workload } = this.run.subject;
+    const { workload } = this.run.underTest;
     const methods = this.cluster.clients?.methods ?? new Set();
     return (this.#workload ??= withMethods(workload, workload.generator(optionsOf(this.run, {})), methods));
   }

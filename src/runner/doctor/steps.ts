@@ -59,7 +59,7 @@ export const warning = (name: StepName, detail: string, fix: Fix): Step => ({ na
 export const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))} s`;
 
 /** For a step that was skipped because Clew makes no calls of its own in a workload of `defineWorkload`. */
-export const adviceOnSingleCalls = ({ subject: { workload } }: Run): string =>
+export const adviceOnSingleCalls = ({ underTest: { workload } }: Run): string =>
   workload.ownClient !== undefined && workload.reads === undefined
     ? '; if its checkers accept any subset of the calls, set "independentCalls"'
     : '';

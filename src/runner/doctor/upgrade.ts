@@ -53,7 +53,7 @@ async function changeAll(session: Session, nodes: readonly NodeId[], to: Version
     if (problem !== null) return failure(problem, node);
   }
   // The final reads of other workloads can't be repeated: they drain a queue, or end a stream.
-  const { reads, background } = run.subject.workload;
+  const { reads, background } = run.underTest.workload;
   const mayRead = isLast || (reads !== undefined && reads.needsFinalReads !== true && background === undefined);
   if (mayRead) {
     const unserved = await session.unservedDuring(() => session.finalReads());

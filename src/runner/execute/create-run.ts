@@ -10,7 +10,7 @@ import { runKindOf } from '../plan/run-kind.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { featuresOfPlan } from '../resolve/features.ts';
 import { requirementsOf } from '../resolve/requirements.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { createAbort } from './abort.ts';
 import { CutoffState } from './cutoff.ts';
 import { recorder as createRecorder } from './recorder.ts';
@@ -23,18 +23,18 @@ import { watcherList, namedWatchers } from './watchers/list.ts';
 
 const defaultBudgetMs = 20_000;
 
-export function createRun(plan: RunPlan, subject: Subject, cluster: Cluster, hooks: RunHooks): Run {
+export function createRun(plan: RunPlan, underTest: SystemUnderTest, cluster: Cluster, hooks: RunHooks): Run {
   const time = stopwatch(cluster.clock);
-  const supports = featuresOfPlan(plan, subject);
+  const supports = featuresOfPlan(plan, underTest);
   const setup: RunSetup = {
     plan,
-    subject,
+    underTest,
     cluster,
     kind: runKindOf(plan),
     supports,
     rules: plan.rules,
-    timeouts: timeoutsOf(subject.system),
-    requirements: requirementsOf(plan, subject, hooks.checkBudgetMs ?? defaultBudgetMs, cluster.tests),
+    timeouts: timeoutsOf(underTest.system),
+    requirements: requirementsOf(plan, underTest, hooks.checkBudgetMs ?? defaultBudgetMs, cluster.tests),
     scenarios: scenariosOf(plan),
     time,
   };

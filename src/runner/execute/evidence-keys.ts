@@ -20,7 +20,7 @@ const writeWait = { pollMs: 0.125, forEachCountMs: 30 } as const;
 const servingWithinMs = 1000;
 
 /** Whether an update can hide the loss of an earlier one. The invariants of a protocol show such a loss anyway. */
-export const mayHideLoss = ({ supports, subject: { workload } }: Run): boolean =>
+export const mayHideLoss = ({ supports, underTest: { workload } }: Run): boolean =>
   supports.runPrograms && workload.reads !== undefined && workload.reads.showsAllUpdates !== true;
 
 export class EvidenceKeys {

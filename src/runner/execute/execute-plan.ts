@@ -6,7 +6,7 @@ import { messageOf } from '../../core/errors.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { clusterOf } from '../build/create-cluster.ts';
 import { checkRun, type CheckedRun } from '../check/check-run.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { withCourse, type Course } from './courses/course.ts';
 import { createRun } from './create-run.ts';
 import { stoppedNodes, checkReplicas } from './ending/compare-replicas.ts';
@@ -27,12 +27,12 @@ import { recordViolations } from './watchers/violations.ts';
  */
 export async function executePlan(
   plan: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   cluster: Cluster,
   hooks: RunHooks = {},
 ): Promise<Outcome> {
   const began = performance.now();
-  const run = createRun(plan, subject, cluster, hooks);
+  const run = createRun(plan, underTest, cluster, hooks);
   try {
     await cluster.drive(async () => {
       // 1. Start the nodes.
@@ -118,11 +118,11 @@ async function removeCluster(run: Run): Promise<void> {
 }
 
 function check(run: Run): Promise<CheckedRun> {
-  const { subject, history } = run;
+  const { underTest, history } = run;
   return checkRun(run, {
     listed: () => listedPlan(run),
     confirm: async (plan) =>
-      executePlan(plan, subject, await clusterOf(plan, subject, { runId: 'confirm', directory: null })),
+      executePlan(plan, underTest, await clusterOf(plan, underTest, { runId: 'confirm', directory: null })),
     onChecking: () => run.emit({ kind: 'phase', phase: 'check', detail: count(history.callCount, 'operation') }),
   });
 }

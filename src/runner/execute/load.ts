@@ -15,7 +15,7 @@ const overdueNs = 5e9;
 
 /** Shrinking runs the generator of dependent calls again, where it has to make the same random choices. */
 export function loadOf(run: Run, options: WorkloadOptions): Generator {
-  const { workload } = run.subject;
+  const { workload } = run.underTest;
   const given = workload.generator(options);
   const load = isUsersWorkload(workload) ? notingEnd(run, given) : given;
   return hasDependentCalls(workload) ? withSeed(key(run.plan.seed, 'load'), load) : load;
@@ -46,10 +46,10 @@ function notingEnd(run: Run, inner: Generator): Generator {
 }
 
 /** Without the calls for which a server's client has no method. */
-export const callable = ({ cluster, subject, load }: Run, calls: Generator): Generator =>
+export const callable = ({ cluster, underTest, load }: Run, calls: Generator): Generator =>
   cluster.clients === undefined
     ? calls
-    : withMethods(subject.workload, calls, cluster.clients.methods, load.withoutMethod);
+    : withMethods(underTest.workload, calls, cluster.clients.methods, load.withoutMethod);
 
 /** Takes one call from `load` at the time of each record, and offers it to that record's thread first. `records` are sorted by time. */
 export function atTimesOf(records: readonly OperationRecord[], load: Generator, position = 0): Generator {

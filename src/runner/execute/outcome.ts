@@ -122,7 +122,7 @@ export function outcomeOf(run: Run, ranMs: number, checked: CheckedRun): Outcome
 }
 
 /** The `sometimes` statements of a service that came true in this run. */
-function satisfiedSometimes({ subject: { system }, history }: Run): readonly (readonly [string, number])[] {
+function satisfiedSometimes({ underTest: { system }, history }: Run): readonly (readonly [string, number])[] {
   const { promises } = system;
   return promises === undefined ? [] : cameTrue(promises, history.toArray()).map((sentence) => [sentence, 1]);
 }

@@ -64,7 +64,7 @@ const firstUnplannedId = 1_000_000;
 /** `onViolation` gets the violations that the commands of the user's faults report. */
 export function runFaults(run: RunSetup, onViolation: (event: NodeEvent) => void): RunFaults {
   const { plan, cluster, time } = run;
-  const { system, faults: kinds } = run.subject;
+  const { system, faults: kinds } = run.underTest;
   const { course } = plan;
   const { schedule, lasting } = course.kind === 'drawn' ? course : { schedule: [], lasting: [] };
   const isMeasured = plan.rules.measuresFaults;

@@ -17,7 +17,7 @@ const simulatedQuietMs = 5000;
 
 /** Resolves when clients and faults may begin. */
 export async function startCluster(run: Run, waiting: Waiting = {}): Promise<void> {
-  const { plan, subject, cluster, hooks } = run;
+  const { plan, underTest, cluster, hooks } = run;
   run.emit({ kind: 'phase', phase: 'start', detail: describeMachines(run) });
   const isSimulated = cluster.kind === 'sim';
   const began = realNow();
@@ -32,8 +32,8 @@ export async function startCluster(run: Run, waiting: Waiting = {}): Promise<voi
   };
   const ofCluster = isSimulated ? omitUndefined({ fault: plan.startFault }) : omitUndefined({ signal: hooks.signal });
   await cluster.start(traitorsOf(plan), { say, onFault, ...ofCluster, ...waiting });
-  if (subject.workload.beforeFaults !== undefined)
-    await subject.workload.beforeFaults(cluster, plan.seed, plan.startSeed ?? plan.seed);
+  if (underTest.workload.beforeFaults !== undefined)
+    await underTest.workload.beforeFaults(cluster, plan.seed, plan.startSeed ?? plan.seed);
   cluster.endStart?.();
 }
 
@@ -44,7 +44,7 @@ export function reportFailedStart({ time, feed }: Run): void {
 }
 
 /** Such as `4 nodes (3 broker, 1 controller), with redis`. */
-export function describeMachines({ plan, subject: { system } }: Pick<Run, 'plan' | 'subject'>): string {
+export function describeMachines({ plan, underTest: { system } }: Pick<Run, 'plan' | 'underTest'>): string {
   const needed = neededBy(system);
   const nodes = machinesOf(plan).filter((node) => !needed.includes(node));
   const roles = [...Map.groupBy(nodes, (node) => roleOf(system, node))].flatMap(([role, { length }]) =>

@@ -9,7 +9,7 @@ import { settingsFor } from '../resolve/requirements.ts';
 import type { Run } from './run.ts';
 
 export function optionsOf(
-  { plan, subject: { system }, cluster, supports, requirements, history, watchers, timeouts }: Run,
+  { plan, underTest: { system }, cluster, supports, requirements, history, watchers, timeouts }: Run,
   mix: DrawnCourse['mix'],
 ): WorkloadOptions {
   const { isConvergence, isWeakerModel, settling } = requirements;

@@ -19,7 +19,7 @@ import { extensionsOf, formatPlan, type RunPlan } from '../../store/plan.ts';
 import { readCompactRun } from '../../store/read.ts';
 import { runFiles } from '../../store/run.ts';
 import { executePlan } from '../execute/execute-plan.ts';
-import { subjectOf } from '../resolve/extensions.ts';
+import { systemUnderTestOf } from '../resolve/extensions.ts';
 import { ownPartsOf } from '../resolve/own-parts.ts';
 import { classOf } from '../../store/failures.ts';
 import { isModulePath, type NamedExtensions } from '../resolve/modules.ts';
@@ -60,7 +60,7 @@ export async function packRun({ run, named, output, codeOf, allowsSecrets, signa
   const { plan, directory } = await openRun(run, named, signal);
   if (directory === null)
     throw refusal(`a schedule has no results: pack the run that "${clewCommand()} replay" makes of it`);
-  const { system, module } = await subjectOf(plan);
+  const { system, module } = await systemUnderTestOf(plan);
   const isServers = system.systemKind === 'servers';
   if ((plan.cluster ?? 'sim') !== 'sim')
     throw refusal(`it ran on ${plan.cluster}, and only a simulated run can be repeated exactly`);
@@ -159,10 +159,10 @@ const processorOf = ({ installation }: RunPlan) =>
 
 async function repeat(stored: RunPlan, signal: AbortSignal, realFiles?: RealFiles) {
   const plan = toItsEnd(stored);
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   const options = { runId: 'pack', directory: null, simulator: simulatorOf(plan, 'state') };
-  const cluster = await exactCluster(plan, subject, { ...options, ...(realFiles && { realFiles }) });
-  const { compactHistory, failures, hash } = await executePlan(plan, subject, cluster, { signal });
+  const cluster = await exactCluster(plan, underTest, { ...options, ...(realFiles && { realFiles }) });
+  const { compactHistory, failures, hash } = await executePlan(plan, underTest, cluster, { signal });
   signal.throwIfAborted();
   const installation = cluster.native?.()?.installation();
   // As a stored history has it.

@@ -18,7 +18,7 @@ import { random } from '../../core/random.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { machinesOf, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
 import type { TestRecord } from '../../store/run.ts';
-import { withPlannedInvariants, systemUnder, type Subject } from '../resolve/extensions.ts';
+import { withPlannedInvariants, systemUnder, type SystemUnderTest } from '../resolve/extensions.ts';
 import { faultsFor, omittedFaults, type FaultTarget } from '../resolve/fault-selection.ts';
 import type { ResolvedOptions } from '../resolve/resolve-test.ts';
 import type { Selection } from '../resolve/select-cluster.ts';
@@ -110,7 +110,11 @@ function withVariety(
 }
 
 /** Omits a real protocol's disk faults if they don't fit. A short test may have time only for the other kinds. */
-function withinTimeLimit(options: ResolvedOptions, system: Subject['system'], target: FaultTarget): FaultTarget {
+function withinTimeLimit(
+  options: ResolvedOptions,
+  system: SystemUnderTest['system'],
+  target: FaultTarget,
+): FaultTarget {
   if (target.kind === 'sim' || options.faultSource === 'user') return target;
   const { length } = faultsFor(options, system, target).filter(({ isInborn }) => isInborn !== true);
   if (healingTimeMs(options.plan.course.timeLimitS) >= shortestLimitMs(length)) return target;
@@ -184,7 +188,7 @@ export type AboutPlan = Partial<Pick<TestRecord, 'clusterReason' | 'command' | '
 /** One run: its plan, its loaded system and workload, and metadata for its record. */
 export interface PlannedRun {
   readonly plan: RunPlan;
-  readonly subject: Subject;
+  readonly underTest: SystemUnderTest;
   readonly about: AboutPlan;
 }
 
@@ -226,7 +230,7 @@ export function planTest(
     ...(kind === 'sim' && { world: { kind: ofRun.world, traits: traitsOf(plan.simulator) } }),
   };
   const faultKinds = [...withScriptedKinds(ofRun.faults), ...(disks.areLast ? declaredDiskFaults(options) : [])];
-  return { plan, subject: withPlannedInvariants(plan, { ...ofRun, faults: faultKinds }), about };
+  return { plan, underTest: withPlannedInvariants(plan, { ...ofRun, faults: faultKinds }), about };
 }
 
 function drawCourse(run: ResolvedRun, { intervalS, scenarios, isTimed }: FaultPlan): DrawnCourse {

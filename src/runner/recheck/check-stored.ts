@@ -24,12 +24,12 @@ import { timeoutsOf } from '../plan/timeouts.ts';
 import { featuresOfPlan } from '../resolve/features.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import { checkersOfLess, requirementsOf } from '../resolve/requirements.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { healingOf } from '../../history/nemesis-record.ts';
 
 export interface StoredRun {
   readonly plan: RunPlan;
-  readonly subject: Subject;
+  readonly underTest: SystemUnderTest;
   readonly history: CompactHistory;
   /** At least its crashes and violations. */
   readonly trace: readonly TraceRecord[];
@@ -44,9 +44,9 @@ type Parts = ReturnType<typeof partsOf>;
 const partsOf = (run: StoredRun, budgetMs: number) => ({
   ...run,
   rules: run.plan.rules,
-  timeouts: timeoutsOf(run.subject.system),
-  supports: featuresOfPlan(run.plan, run.subject),
-  requirements: requirementsOf(run.plan, run.subject, budgetMs * budgetsFor(run.history.callCount)),
+  timeouts: timeoutsOf(run.underTest.system),
+  supports: featuresOfPlan(run.plan, run.underTest),
+  requirements: requirementsOf(run.plan, run.underTest, budgetMs * budgetsFor(run.history.callCount)),
   earlier: run.original?.checkers ?? run.violations,
   /** The run was neither killed nor broken, except by a checker, so it has judged what it saw. */
   wasChecked: run.original !== null && (run.original.end !== undefined || !('run' in run.original.checkers)),
@@ -86,7 +86,7 @@ export function checkStored(stored: StoredRun, budgetMs: number) {
 
 /** The user may have corrected a checker that objected to nothing. */
 function triedAgain(run: Parts, fresh: Verdicts): readonly Check[] {
-  const earlier = run.original?.checks?.find(({ name }) => name === alteredResultsName(run.subject));
+  const earlier = run.original?.checks?.find(({ name }) => name === alteredResultsName(run.underTest));
   if (earlier === undefined) return [];
   return alteredResultsChecks(run, fresh).map((check) => ({ ...check, isRequired: earlier.isRequired }));
 }
@@ -107,8 +107,8 @@ function repeatChecks(run: Parts) {
 }
 
 /** The run's checkers that belong to another consistency model than the present one. */
-function withdrawnCheckers({ subject, requirements, earlier }: Parts): readonly string[] {
-  const all = subject.workload.checkers(0);
+function withdrawnCheckers({ underTest, requirements, earlier }: Parts): readonly string[] {
+  const all = underTest.workload.checkers(0);
   const variants = [all, checkersOfLess(all, { mayLose: false })].flatMap(withDistinctNames);
   const names = new Set([...variants.map(({ name }) => name), ...(requirements.isPlaced ? [] : ['consistency'])]);
   return [...names].filter((name) => name in earlier && requirements.checkers.every((one) => one.name !== name));
@@ -177,11 +177,11 @@ function storedStarvationExcuse({ history, timeouts, earlier }: Parts): Excuse {
 }
 
 /** A run may have been killed during its final reads, when a message or a stale replica's update was only late. */
-function markUnsettled({ subject, requirements }: Parts, { name }: Checker, verdict: WithFindings): WithFindings {
+function markUnsettled({ underTest, requirements }: Parts, { name }: Checker, verdict: WithFindings): WithFindings {
   // Its only doubts are about final reads.
   if (name === 'updates' && verdict.valid === 'unknown') return notChecked('the run did not complete its final reads');
   const mayBeLate = (kind: string): boolean =>
-    (requirements.isWeakerModel && kind === 'lost') || (subject.workload.settledFor?.(name, kind) ?? null) !== null;
+    (requirements.isWeakerModel && kind === 'lost') || (underTest.workload.settledFor?.(name, kind) ?? null) !== null;
   if (!findingsIn(verdict).some(({ kind }) => mayBeLate(kind))) return verdict;
   const findings = findingsIn(verdict).map((one) =>
     mayBeLate(one.kind) ? { ...one, needsFinalState: true as const } : one,
@@ -209,7 +209,7 @@ function liveChecks(run: Parts, fresh: Verdicts, repeated: readonly Check[]): re
   const { original, earlier } = run;
   if (!run.wasChecked) {
     const needsRun = notChecked('only the live run can check that');
-    const claims = claimNames.filter((name) => isClaimed(run.subject.system, name));
+    const claims = claimNames.filter((name) => isClaimed(run.underTest.system, name));
     const failed = Object.keys(earlier).filter((name) => earlier[name]?.valid === false && !(name in fresh));
     const names = ['availability', 'progress', 'final-reads', ...claims, ...failed];
     return checksOfVerdicts(run, Object.fromEntries(names.map((name) => [name, earlier[name] ?? needsRun])));
@@ -217,7 +217,7 @@ function liveChecks(run: Parts, fresh: Verdicts, repeated: readonly Check[]): re
   // A part that the run could not check may be missing from the history, as a test command that never started is.
   const parts = Object.keys(fresh).flatMap((name) => earlier[name]?.checks ?? []);
   const outdated = parts.filter(({ status, kind }) => status !== 'not-checked' || kind === 'checker');
-  const tried = { kind: 'checker', name: alteredResultsName(run.subject) } as const;
+  const tried = { kind: 'checker', name: alteredResultsName(run.underTest) } as const;
   const replaced = new Set([...repeated, ...outdated, tried].map(checkId));
   return (original?.checks ?? checksOfVerdicts(run, earlier)).filter((check) => !replaced.has(checkId(check)));
 }

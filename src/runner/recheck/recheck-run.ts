@@ -20,7 +20,7 @@ import { decide } from '../check/decide.ts';
 import { failuresIn, leadingWith } from '../../store/failures.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import { storedPlan } from '../replay/replay.ts';
-import { withPlannedInvariants, loadSubject } from '../resolve/extensions.ts';
+import { withPlannedInvariants, loadSystemAndWorkload } from '../resolve/extensions.ts';
 import { trustedExtensions, type NamedExtensions } from '../resolve/modules.ts';
 import { shownRuns, type RunSummary } from '../store/execute-and-store.ts';
 import { picturesBy } from '../store/render-pictures.ts';
@@ -36,7 +36,7 @@ export interface RecheckOptions extends Pick<NamedExtensions, 'system' | 'worklo
 
 /** Throws a UsageError if `path` has no run, or if the run names a module that may not be loaded. */
 export async function recheckRun(path: string, options: RecheckOptions, observer: RunObserver): Promise<RunSummary> {
-  const { plan, subject } = await openTrusted(path, options);
+  const { plan, underTest } = await openTrusted(path, options);
   const run = await readCompactRun(path, { keepTrace: wentWrong });
   const { directory, trace, results: last, history } = run;
   const original = await readOriginalResults(run);
@@ -47,7 +47,7 @@ export async function recheckRun(path: string, options: RecheckOptions, observer
   observer.onEvent({ kind: 'phase', phase: 'check', detail: count(history.callCount, 'operation') });
   const violations = original === null ? await readViolations(directory) : {};
   const { checks, tookMs, ...checked } = checkStored(
-    { plan, subject, history, trace, original, violations },
+    { plan, underTest, history, trace, original, violations },
     options.budgetMs,
   );
 
@@ -56,7 +56,7 @@ export async function recheckRun(path: string, options: RecheckOptions, observer
   const accept = (original?.accepted?.failures ?? []).map((one) => ({ ...one, failure: withoutCause(one.failure) }));
   const { verdict, failures, accepted } = decide(verdicts, found, [...accept, ...(options.accept ?? [])]);
   const warn = (text: string): void => observer.onEvent({ kind: 'message', level: 'warning', text });
-  const pictures = picturesBy(subject.workload, history, verdicts, warn);
+  const pictures = picturesBy(underTest.workload, history, verdicts, warn);
   const {
     reason: _reason,
     accepted: _accepted,
@@ -111,6 +111,6 @@ async function openTrusted(path: string, named: NamedExtensions) {
   const plan = { ...stored, system, workload: workload ?? stored.workload };
   return {
     plan,
-    subject: withPlannedInvariants(plan, { ...(await loadSubject({ ...plan, mutant: null })), faults: [] }),
+    underTest: withPlannedInvariants(plan, { ...(await loadSystemAndWorkload({ ...plan, mutant: null })), faults: [] }),
   };
 }

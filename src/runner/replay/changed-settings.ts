@@ -7,7 +7,7 @@ import { nodeNames } from '../../definitions/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import { quote, settingArg } from '../../core/shell.ts';
 import type { RunPlan } from '../../store/plan.ts';
-import { checkSettingNames, subjectOf } from '../resolve/extensions.ts';
+import { checkSettingNames, systemUnderTestOf } from '../resolve/extensions.ts';
 
 /** Those of `given` that the plan lacks, or has with another value. */
 export const changedSettings = ({ settings }: RunPlan, given: Settings): Settings =>
@@ -29,7 +29,7 @@ export function describeChanges({ settings }: RunPlan, changed: Settings): strin
 /** Throws a UsageError for a setting that the system does not take, or with which it has other nodes. */
 export async function withChangedSettings(stored: RunPlan, changed: Settings): Promise<RunPlan> {
   const plan = { ...stored, settings: { ...stored.settings, ...changed } };
-  const { system, workload } = await subjectOf(plan);
+  const { system, workload } = await systemUnderTestOf(plan);
   checkSettingNames(system, changed, workload);
   // A shrunk plan may lack nodes, so its own can't be compared with those of the definition.
   const count = requestedCount(system, stored.nodes, stored.settings) ?? stored.nodes.length;

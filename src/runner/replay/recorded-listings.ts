@@ -7,7 +7,7 @@ import { dirname, extname, join } from 'node:path';
 import type { Installation } from '../../cluster/cluster.ts';
 import type { RealFiles } from '../../cluster/real-files/view.ts';
 import { extensionsOf, type ModuleRecords, type RunPlan } from '../../store/plan.ts';
-import { subjectOf } from '../resolve/extensions.ts';
+import { systemUnderTestOf } from '../resolve/extensions.ts';
 import { moduleRecords } from '../resolve/modules.ts';
 import { listed } from '../build/native-programs.ts';
 
@@ -20,7 +20,7 @@ export async function withRecordedListings(
   if (plan.installation?.listings === undefined) return { plan, notes: [] };
   const { listings, ...installation } = plan.installation;
   const current = { plan: { ...plan, installation }, notes: [] };
-  const { system, module } = await subjectOf(plan);
+  const { system, module } = await systemUnderTestOf(plan);
   if (isCurrent || system.systemKind !== 'servers') return current;
   const { realFilesFor } = await import('../../sim/programs/index.ts');
   const realFiles = realFilesFor({}, { system, module, settings: plan.settings });

@@ -17,7 +17,7 @@ import { planFrom, readPlan } from '../../store/read-plan.ts';
 import { arrayOf } from '../../history/compact-history.ts';
 import { readCompactRun, readRun, type CompactRun, type RunData } from '../../store/read.ts';
 import { requirementsOf } from '../resolve/requirements.ts';
-import { subjectOf } from '../resolve/extensions.ts';
+import { systemUnderTestOf } from '../resolve/extensions.ts';
 import { requireInjectable } from '../resolve/fault-selection.ts';
 import { isPack } from '../pack/name.ts';
 import { changedSettings, describeChanges, settingOptions, withChangedSettings } from './changed-settings.ts';
@@ -110,17 +110,17 @@ export async function replayPlan(
   else if (Object.keys(settings).length > 0) notes.push('--set changes nothing: the stored run has these values');
   for (const text of notes) observer.onEvent({ kind: 'message', level: 'info', text });
   const { description, ...place } = await placeOf(plan, remote);
-  const subject = { ...(await subjectOf(plan)), ...place };
+  const underTest = { ...(await systemUnderTestOf(plan)), ...place };
   const source = original === null ? 'as in the schedule' : `as in ${isPack(run) ? run : original.directory}`;
   const clusterReason = description === undefined ? source : `${source}; ${description}`;
   const { kind } = await selectCluster({ kind: plan.cluster ?? 'sim', reason: clusterReason });
   observer.onEvent({ kind: 'phase', phase: 'cluster', detail: `${kind} (${clusterReason})` });
   const { asked: requested = [] } = plan.course.kind === 'drawn' ? plan.course : {};
-  const faults = subject.faults.filter(({ name }) => requested.includes(name));
-  const machines = await capabilitiesOn(plan, subject, faults);
+  const faults = underTest.faults.filter(({ name }) => requested.includes(name));
+  const machines = await capabilitiesOn(plan, underTest, faults);
   requireInjectable(faults, { kind, machines: machinesOf(plan), capabilities: machines });
   const about = { clusterReason, ...(plan.pack && aboutPack(run, changed)) };
-  const next = (): PlannedRun => ({ plan, subject, about });
+  const next = (): PlannedRun => ({ plan, underTest, about });
   const result = await runAll(next, { total, store: resolve(storeDirectory), failFast }, observer, signal);
   /** The failure recorded with the plan, if any. */
   const found = omitUndefined({ found: plan.found });
@@ -189,7 +189,7 @@ async function openStored(path: string, named: OpenOptions): Promise<OpenedRun> 
     workload: workload ?? read.workload,
     course: course.kind === 'drawn' && faults.length > 0 ? { ...course, faultModules: faults } : course,
   };
-  if (named.system === undefined) await refuseChosenCommands(plan, await subjectOf(plan), path);
+  if (named.system === undefined) await refuseChosenCommands(plan, await systemUnderTestOf(plan), path);
   await checkPlan(plan, path);
   const folder = resolve(runFile(dirname(path), 'schedule')) === resolve(path) ? dirname(path) : path;
   const directory = existsSync(runFile(folder, 'test')) ? folder : null;
@@ -213,24 +213,24 @@ export async function storedPlan(path: string): Promise<RunPlan> {
  */
 export async function checkPlan(plan: RunPlan, path: string): Promise<void> {
   const { course, cluster = 'sim', nodes, needs = [] } = plan;
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   // A pack has its programs, built already.
   if (plan.pack === undefined) {
-    await clusterFor(subject, cluster, plan.settings);
-    await buildPrograms(subject, cluster, plan.settings);
+    await clusterFor(underTest, cluster, plan.settings);
+    await buildPrograms(underTest, cluster, plan.settings);
   }
-  const services = subject.system.compose?.nodes ?? nodes;
+  const services = underTest.system.compose?.nodes ?? nodes;
   if (services.join() !== nodes.join()) throw new UsageError(`the nodes of ${plan.system} are ${services.join(', ')}`);
-  const needed = machinesWithoutClients(subject.system, plan.settings);
+  const needed = machinesWithoutClients(underTest.system, plan.settings);
   if (needed.join() !== needs.join()) {
     throw new UsageError(
       `the servers that ${plan.system} needs have changed: it now needs ${needed.join(', ') || 'nothing'}, but the run was recorded with ${needs.join(', ') || 'nothing'}`,
     );
   }
-  requirementsOf(plan, subject, 0);
+  requirementsOf(plan, underTest, 0);
   checkLike(simulatorDefaults, plan.simulator, path, 'simulator');
   if (course.kind !== 'drawn') return;
-  const known = subject.faults.map(({ name }) => name);
+  const known = underTest.faults.map(({ name }) => name);
   const unknown = [...course.schedule.map(({ kind }) => kind), ...(course.asked ?? [])].find(
     (kind) => !known.includes(kind),
   );

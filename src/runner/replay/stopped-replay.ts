@@ -6,7 +6,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { executePlan } from '../execute/execute-plan.ts';
 import type { Outcome } from '../execute/outcome.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { clusterOf } from '../build/create-cluster.ts';
 
 export type Moment =
@@ -36,11 +36,11 @@ export const formatMoment = (ms: number): string => `${Number((ms / 1000).toFixe
 /** Rejects with a UsageError if the run has no such moment, with the error of `visit`, and with the reason of `signal`. */
 export async function replayWithStop(
   plan: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   { moment, visit }: ReplayStop,
   signal: AbortSignal,
 ): Promise<Outcome> {
-  const cluster = await clusterOf(plan, subject, { runId: 'debug', directory: null });
+  const cluster = await clusterOf(plan, underTest, { runId: 'debug', directory: null });
   const { clock } = cluster;
   const history: Operation[] = [];
   const failure = Promise.withResolvers<never>();
@@ -77,7 +77,7 @@ export async function replayWithStop(
   signal.throwIfAborted();
   signal.addEventListener('abort', abort);
   try {
-    return await executePlan(plan, subject, cluster, {
+    return await executePlan(plan, underTest, cluster, {
       races: 'skip',
       onStart() {
         startMs = clock.now();

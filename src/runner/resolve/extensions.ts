@@ -202,7 +202,7 @@ type Naming = Pick<RequestedCampaign, 'system' | 'mutant' | 'workload'> & Partia
  * Loads the system with its settings applied, the mutant, and the workload. The default workload is the mutant's, or
  * the system's first.
  */
-export async function loadSubject(options: Naming & { readonly hints?: boolean }) {
+export async function loadSystemAndWorkload(options: Naming & { readonly hints?: boolean }) {
   const { system: loaded, module } = await loadAnySystem(options.system);
   const system = systemUnder(loaded, options.settings ?? {});
   const planted = options.mutant === null ? null : named(`mutant of ${system.name}`, options.mutant, system.mutants);
@@ -324,7 +324,7 @@ export async function chooseFaults(
 }
 
 /** The system under test, workload and faults of a plan, loaded. */
-export interface Subject {
+export interface SystemUnderTest {
   readonly system: Definition;
   /** The module from which nodes load the system. Simulated protocols do not need it. */
   readonly module?: string;
@@ -340,8 +340,8 @@ export interface Subject {
 }
 
 /** A UsageError where there is no such system, mutant, workload or fault. */
-export async function subjectOf(plan: RunPlan) {
-  const { system: defined, module, workload } = await loadSubject(plan);
+export async function systemUnderTestOf(plan: RunPlan) {
+  const { system: defined, module, workload } = await loadSystemAndWorkload(plan);
   const system = plan.cluster === 'kubernetes' ? onPods(defined, true) : defined;
   // Faults for a single host are loaded only for the runs that schedule them.
   const scheduled = plan.course.kind === 'drawn' ? plan.course.schedule.map(({ kind }) => kind) : [];
@@ -353,12 +353,14 @@ export async function subjectOf(plan: RunPlan) {
     workload,
     faults: withScriptedKinds([...faultKindsOf(system), ...kinds]),
     faultModules: modules,
-  } satisfies Subject);
+  } satisfies SystemUnderTest);
 }
 
 /** Removes the system's invariants if the plan turns them off. */
-export const withPlannedInvariants = <Loaded extends Subject>(
+export const withPlannedInvariants = <Loaded extends SystemUnderTest>(
   { without }: Pick<RunPlan, 'without'>,
-  subject: Loaded,
+  underTest: Loaded,
 ): Loaded =>
-  without?.includes('invariants') !== true ? subject : { ...subject, system: { ...subject.system, invariants: [] } };
+  without?.includes('invariants') !== true
+    ? underTest
+    : { ...underTest, system: { ...underTest.system, invariants: [] } };

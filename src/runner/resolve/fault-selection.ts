@@ -6,7 +6,7 @@ import { whyImpossible } from '../../../nemesis/schedule.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import type { Capabilities } from '../../cluster/faults.ts';
 import { UsageError } from '../../core/errors.ts';
-import type { Subject } from './extensions.ts';
+import type { SystemUnderTest } from './extensions.ts';
 import type { Check } from '../../../checkers/checks.ts';
 import { declaredFaults } from '../../definitions/server.ts';
 import { baseName } from '../../history/nemesis-record.ts';
@@ -30,7 +30,7 @@ export interface FaultTarget {
  */
 export function faultsFor(
   { faults, faultSource }: FaultRequest,
-  system: Subject['system'],
+  system: SystemUnderTest['system'],
   cluster: FaultTarget,
 ): readonly FaultKind[] {
   if (faultSource === 'user') return requireInjectable(faultsUnder(system, faults), cluster);
@@ -56,7 +56,7 @@ export function requireInjectable(faults: readonly FaultKind[], cluster: FaultTa
 }
 
 /** The faults that `--faults all` leaves out although the definition has them, each with its reason. */
-export function omittedFaults(system: Subject['system'], cluster: FaultTarget): readonly Check[] {
+export function omittedFaults(system: SystemUnderTest['system'], cluster: FaultTarget): readonly Check[] {
   const { machines, capabilities } = cluster;
   const omitted = (name: string, reason: string): Check => ({
     kind: 'fault',

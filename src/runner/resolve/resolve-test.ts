@@ -15,7 +15,7 @@ import { planLimits } from '../../store/read-plan.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { checkModels } from './checkable-models.ts';
-import { chooseFaults, checkSettingNames, loadSubject } from './extensions.ts';
+import { chooseFaults, checkSettingNames, loadSystemAndWorkload } from './extensions.ts';
 import { defaultFaults, isScripted, withTimeForScript } from './scripts.ts';
 import type { FaultRequest } from './fault-selection.ts';
 import { namedPods, namesDeletion, onPods, resolvePods, withPodDefaults } from './kubernetes.ts';
@@ -108,7 +108,7 @@ async function placeOf(loaded: Parameters<typeof clusterFor>[0], options: TestOp
 
 /** Checks the options and fills in the defaults. Throws a UsageError that names the mistake, and the nearest valid name. */
 export async function resolveOptions(options: TestOptions): Promise<ResolvedOptions> {
-  const loaded = await loadSubject({ mutant: null, workload: null, ...options });
+  const loaded = await loadSystemAndWorkload({ mutant: null, workload: null, ...options });
   const { module, mutant, workload } = loaded;
   checkSettingNames(loaded.system, options.settings, workload);
   if (isModelFree(loaded.system.promises) && workload === ownWorkload(loaded.system)) {

@@ -4,7 +4,7 @@ import { useCheck, type Check, type SkippedCheck } from '../../../checkers/check
 import type { Definition } from '../../definitions/definition.ts';
 import { campaignWorkloads } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import type { Subject } from './extensions.ts';
+import type { SystemUnderTest } from './extensions.ts';
 
 const hasSeveralWorkloads = ({ systemKind, workloads }: Definition): boolean =>
   systemKind === 'servers' && workloads.length > 1;
@@ -20,7 +20,7 @@ export function expectedWorkloads(system: Definition): readonly SkippedCheck[] {
 }
 
 /** Says that a run of a campaign had its workload, where it might have had another. */
-export const workloadChecks = ({ system, workload }: Subject): readonly Check[] =>
+export const workloadChecks = ({ system, workload }: SystemUnderTest): readonly Check[] =>
   hasSeveralWorkloads(system) ? [useCheck('workload', workload.name, null)] : [];
 
 /** For a test that has taken the first workload of the user's definition by default. */
@@ -30,5 +30,7 @@ export const omittedWorkloads = ({ workloads }: Definition, tested: Workload): r
     .map((name) => useCheck('workload', name, 'a test runs only the first; use --workload, or the command test-all'));
 
 /** The name of a check that each workload has for itself. A campaign would otherwise add them up. */
-export const nameInWorkload = (name: string, { system, workload }: Pick<Subject, 'system' | 'workload'>): string =>
-  system.workloads.length > 1 ? `${name} (${workload.name})` : name;
+export const nameInWorkload = (
+  name: string,
+  { system, workload }: Pick<SystemUnderTest, 'system' | 'workload'>,
+): string => (system.workloads.length > 1 ? `${name} (${workload.name})` : name);

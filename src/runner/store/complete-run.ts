@@ -13,14 +13,14 @@ import type { OpenedRun } from './open-run.ts';
 import { recordMessages, repeatRun, type Execution, type Repetition } from './record-run.ts';
 
 export async function completeRun(run: OpenedRun, execution: Execution, results: ResultsRecord): Promise<void> {
-  const { subject, place, observer, directory, warn, signal } = run;
+  const { underTest, place, observer, directory, warn, signal } = run;
   const { cluster, outcome, traceGaps } = execution;
   const isOfSeries = place.total > 1;
   if (outcome === null || (isOfSeries && results.valid !== false)) return;
   const violationNs = firstViolationNs({ history: outcome.compactHistory, results });
   const isSimulated = cluster.kind === 'sim';
   if (!isSimulated) {
-    const recorded = { system: subject.system, cluster, startMs: outcome.startMs };
+    const recorded = { system: underTest.system, cluster, startMs: outcome.startMs };
     await writeFullTrace(recorded, outcome.verdicts['invariants'], violationNs, directory, warn);
   }
   // A run that was cut short at a limit has no room for a second history or trace.
@@ -45,17 +45,17 @@ export async function completeRun(run: OpenedRun, execution: Execution, results:
 
 /** Those of the finding that the report leads with. */
 function valuesToFollow(
-  { subject, followsValues = true }: OpenedRun,
+  { underTest, followsValues = true }: OpenedRun,
   outcome: Outcome,
   { checkers }: ResultsRecord,
   isSimulated: boolean,
 ): DamagedValues | null {
-  if (subject.system.systemKind !== 'servers' || !followsValues || process.env['CLEW_FOLLOW_VALUES'] === '0')
+  if (underTest.system.systemKind !== 'servers' || !followsValues || process.env['CLEW_FOLLOW_VALUES'] === '0')
     return null;
   const verdicts = Object.values(checkers);
   const finding = quotedFinding(verdicts);
   // The files after a run can't show why a session saw an older value at one moment.
   if (!isSimulated && finding !== null && chainOf(finding).length > 0) return null;
   const failure = finding ?? verdicts.find(({ valid }) => valid === false) ?? null;
-  return failure && damagedValues(failure, outcome.compactHistory, subject.workload);
+  return failure && damagedValues(failure, outcome.compactHistory, underTest.workload);
 }

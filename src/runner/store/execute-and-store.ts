@@ -6,7 +6,7 @@ import { CompactHistory } from '../../history/compact-history.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { CompactRun, RunData } from '../../store/read.ts';
 import { describeKept } from '../execute/evidence.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import type { Check } from '../../../checkers/checks.ts';
 import { type OpenedRun, openRunDirectory, type StoreOptions, type RunPlace } from './open-run.ts';
@@ -39,18 +39,18 @@ export interface RunSummary {
 /** Rejects only if nothing could start. Every other outcome is recorded in the run's directory. */
 export async function executeAndStore(
   plan: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   where: RunPlace,
   observer: RunObserver,
   options: StoreOptions = {},
 ): Promise<RunSummary> {
-  const run = await openRunDirectory(plan, subject, where, observer, options);
+  const run = await openRunDirectory(plan, underTest, where, observer, options);
   const execution = await recordRun(run);
   const { outcome } = execution;
   const found =
     outcome === null || execution.error !== null
       ? undefined
-      : await failuresToAccept(outcome, subject, run.observer, run);
+      : await failuresToAccept(outcome, underTest, run.observer, run);
   const final = finalVerdict(run, execution, found);
   const { kept, error } = await releaseCluster(run, execution, final.hasFailed);
   const { results, shown } = await writeRun(run, execution, final, kept);

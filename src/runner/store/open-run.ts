@@ -10,7 +10,7 @@ import type { TestRecord } from '../../store/run.ts';
 import { writeJson, writePlan } from '../../store/write.ts';
 import type { EvidenceOptions } from '../execute/evidence.ts';
 import type { AboutPlan } from '../plan/test-plan.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { moduleRecords } from '../resolve/modules.ts';
 import type { RunHooks, RunObserver } from '../execute/run-events.ts';
 import { recordOf } from './test-record.ts';
@@ -44,7 +44,7 @@ export interface StoreOptions extends Pick<RunHooks, 'confirms' | 'triesCheckers
 export interface OpenedRun extends StoreOptions {
   /** With the hashes of the user's modules. */
   readonly plan: RunPlan;
-  readonly subject: Subject;
+  readonly underTest: SystemUnderTest;
   readonly about: AboutPlan;
   readonly place: NonNullable<StoreOptions['place']>;
   readonly observer: RunObserver;
@@ -64,7 +64,7 @@ let runsBegun = 0;
 
 export async function openRunDirectory(
   drawn: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   where: RunPlace,
   observer: RunObserver,
   options: StoreOptions,
@@ -73,20 +73,20 @@ export async function openRunDirectory(
   const plan = drawn.modules === undefined ? { ...drawn, ...(await moduleRecords(extensionsOf(drawn))) } : drawn;
   const warn = (text: string): void => observer.onEvent({ kind: 'message', level: 'warning', text });
   const startedAt = new Date();
-  const { directory, problem } = await directoryFor(plan, subject, where, startedAt);
+  const { directory, problem } = await directoryFor(plan, underTest, where, startedAt);
   if (problem !== null) warn(`${messageOf(problem)}; the data of this run goes to ${directory}`);
   const writes = losses(problem);
   const runId = `${startedAt.getTime().toString(36)}-${process.pid.toString(36)}-${++runsBegun}`;
-  const test = recordOf(plan, subject, { runId, startedAt, directory }, about);
+  const test = recordOf(plan, underTest, { runId, startedAt, directory }, about);
   await writes.attempt(() => writeJson(runFile(directory, 'test'), test));
   await writes.attempt(() => writePlan(directory, plan));
   if ('store' in where && problem === null) await markLatest(where.store, directory, observer);
-  return { ...options, about, place, plan, subject, observer, warn, runId, directory, test, writes };
+  return { ...options, about, place, plan, underTest, observer, warn, runId, directory, test, writes };
 }
 
 async function directoryFor(
   { seed }: RunPlan,
-  { system }: Subject,
+  { system }: SystemUnderTest,
   where: RunPlace,
   startedAt: Date,
 ): Promise<{ readonly directory: string; readonly problem: unknown }> {

@@ -18,7 +18,7 @@ import { outlasting, type Ended } from '../execute/evidence.ts';
 import { executePlan } from '../execute/execute-plan.ts';
 import { agreementWatch, type AgreementWatch } from '../check/agreement.ts';
 import type { Outcome } from '../execute/outcome.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import type { RunHooks } from '../execute/run-events.ts';
 import { clusterOf, disksFor } from '../build/create-cluster.ts';
 import { stackRecorder } from '../execute/stuck-nodes.ts';
@@ -53,15 +53,15 @@ export interface Execution {
 }
 
 export async function recordRun(run: OpenedRun): Promise<Execution> {
-  const { plan, subject, observer, place, signal, confirms, triesCheckers, logs = false, evidence = {} } = run;
+  const { plan, underTest, observer, place, signal, confirms, triesCheckers, logs = false, evidence = {} } = run;
   const hasFullTrace = place.total === 1;
   const cluster = await createCluster(run, hasFullTrace ? 'full' : 'state');
   const stuck = stackRecorder(cluster);
   const { during, finish } = outlasting(stuck.during, evidence, signal);
   let isRecording = true;
   const recording = openRecording(run.directory, run.writes);
-  const recordsOf = traceRecords(subject.system, () => (hasFullTrace ? (cluster.state ?? null) : null));
-  const agreement = agreementWatch(subject.system, cluster.state ?? null);
+  const recordsOf = traceRecords(underTest.system, () => (hasFullTrace ? (cluster.state ?? null) : null));
+  const agreement = agreementWatch(underTest.system, cluster.state ?? null);
   let error: unknown = null;
   const hooks: RunHooks = {
     observer: {
@@ -88,7 +88,7 @@ export async function recordRun(run: OpenedRun): Promise<Execution> {
   const began = performance.now();
   let outcome: Outcome | null = null;
   try {
-    outcome = await executePlan(plan, subject, during, hooks);
+    outcome = await executePlan(plan, underTest, during, hooks);
   } catch (thrown) {
     error = thrown instanceof SettingError ? new UsageError(thrown.message) : thrown;
   } finally {
@@ -121,9 +121,10 @@ export interface Repetition {
 
 /** Repeats a simulated run without writing its trace or logs, and returns its hash. */
 export async function repeatRun(run: OpenedRun, { signal, onCluster }: Repetition): Promise<string | null> {
-  const cluster = await clusterOf(run.plan, run.subject, { runId: run.runId, directory: null });
+  const cluster = await clusterOf(run.plan, run.underTest, { runId: run.runId, directory: null });
   onCluster?.(cluster);
-  return (await executePlan(run.plan, run.subject, cluster, { ...withoutVerdict, ...omitUndefined({ signal }) })).hash;
+  return (await executePlan(run.plan, run.underTest, cluster, { ...withoutVerdict, ...omitUndefined({ signal }) }))
+    .hash;
 }
 
 /**
@@ -135,15 +136,15 @@ export async function recordMessages(
   violationNs: number | null,
   { signal, onCluster }: Repetition,
 ): Promise<string | null> {
-  const { plan, subject, directory } = run;
+  const { plan, underTest, directory } = run;
   const cluster = await createCluster(run, 'full');
   onCluster?.(cluster);
   const temporary = await mkdtemp(join(directory, 'trace-'));
   await using cleanUp = new AsyncDisposableStack();
   cleanUp.defer(() => rm(temporary, { recursive: true, force: true }));
   const trace = openTrace(temporary, { violationNs });
-  const recordsOf = traceRecords(subject.system, () => cluster.state ?? null, violationNs);
-  const { hash } = await executePlan(plan, subject, cluster, {
+  const recordsOf = traceRecords(underTest.system, () => cluster.state ?? null, violationNs);
+  const { hash } = await executePlan(plan, underTest, cluster, {
     ...withoutVerdict,
     ...omitUndefined({ signal }),
     onEvent(event, atMs) {
@@ -155,15 +156,18 @@ export async function recordMessages(
 }
 
 function createCluster(
-  { plan, subject, runId, directory, evidence }: OpenedRun,
+  { plan, underTest, runId, directory, evidence }: OpenedRun,
   trace: 'full' | 'state',
 ): Promise<Cluster> {
-  const disks = disksFor(scheduledFaults(plan, subject));
-  return clusterOf(plan, subject, { runId, directory, ...disks, capturesPackets: evidence?.capture === true, trace });
+  const disks = disksFor(scheduledFaults(plan, underTest));
+  return clusterOf(plan, underTest, { runId, directory, ...disks, capturesPackets: evidence?.capture === true, trace });
 }
 
 /** The fault kinds of the plan. */
-function scheduledFaults({ course, badDisk }: RunPlan, { faults }: Pick<Subject, 'faults'>): readonly FaultKind[] {
+function scheduledFaults(
+  { course, badDisk }: RunPlan,
+  { faults }: Pick<SystemUnderTest, 'faults'>,
+): readonly FaultKind[] {
   const all = course.kind === 'drawn' ? course.schedule : course.kind === 'listed' ? course.faults : [];
   const scheduled = new Set([...all.map(({ kind }) => kind), ...faultsOfClasses(badDisk)]);
   return faults.filter(({ name }) => scheduled.has(name));

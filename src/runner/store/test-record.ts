@@ -12,7 +12,7 @@ import type { TestRecord, World } from '../../store/run.ts';
 import { runKindOf } from '../plan/run-kind.ts';
 import type { AboutPlan } from '../plan/test-plan.ts';
 import { promisedBy } from '../resolve/requirements.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { extensionOptions } from '../resolve/modules.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
@@ -20,15 +20,15 @@ import { isUsersWorkload } from '../../workloads/declared.ts';
 
 export function recordOf(
   plan: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   run: { readonly runId: string; readonly startedAt: Date; readonly directory: string },
   { omittedFaults: _omittedFaults, ...about }: AboutPlan,
 ): TestRecord {
   const { course, cluster = 'sim', modules, failFast, consistency } = plan;
   const { rate, mix = {}, schedule } = course.kind === 'drawn' ? course : { rate: 0, schedule: [] };
   const faults = faultsOf(plan);
-  const kinds = subject.faults.filter(({ name }) => faults.includes(name));
-  const { faultModules = {} } = subject;
+  const kinds = underTest.faults.filter(({ name }) => faults.includes(name));
+  const { faultModules = {} } = underTest;
   const { pack: _, ...stored } = plan;
   return {
     version: 1,
@@ -39,7 +39,7 @@ export function recordOf(
     ...omitUndefined({ modules }),
     mutant: plan.mutant,
     workload: plan.workload,
-    ...ownWorkloadOf(subject),
+    ...ownWorkloadOf(underTest),
     cluster,
     clusterReason: 'as the plan says',
     nodes: machinesOf(plan),
@@ -56,11 +56,11 @@ export function recordOf(
     colours: Object.fromEntries(kinds.map(({ name, colour }) => [name, colour])),
     descriptions: Object.fromEntries(kinds.map(({ name, description }) => [name, description])),
     ...(Object.keys(faultModules).length === 0 ? {} : { faultModules }),
-    ...idiomOf(subject.system),
+    ...idiomOf(underTest.system),
     ...(failFast === true ? { failFast } : {}),
     ...omitUndefined({ consistency }),
-    ...promiseOf(plan, subject),
-    ...invariantsOf(subject),
+    ...promiseOf(plan, underTest),
+    ...invariantsOf(underTest),
     plan: stored,
     command: `${clewCommand()} replay ${quote(runFile(run.directory, 'schedule'))}${extensionOptions(extensionsOf(plan))}`,
     host: { node: process.version, platform: `${process.platform} ${process.arch}`, cpus: cpus().length },
@@ -69,7 +69,7 @@ export function recordOf(
 }
 
 /** What reports need of a user's workload, since they load no module. */
-function ownWorkloadOf({ workload }: Subject): Pick<TestRecord, 'ownWorkload'> {
+function ownWorkloadOf({ workload }: SystemUnderTest): Pick<TestRecord, 'ownWorkload'> {
   if (!isUsersWorkload(workload)) return {};
   const { updates, conditionalUpdates = [], declaredOperations, extended } = workload;
   const isDeclared = (updates ?? declaredOperations) !== undefined;
@@ -113,7 +113,7 @@ function worldOf({ simulator }: RunPlan): World {
   return { kind: traits.length === 0 ? 'plain' : 'drawn', traits };
 }
 
-function promiseOf({ settings }: RunPlan, { system, workload }: Subject): Pick<TestRecord, 'promise'> {
+function promiseOf({ settings }: RunPlan, { system, workload }: SystemUnderTest): Pick<TestRecord, 'promise'> {
   if (system.systemKind === 'protocol') return {};
   const { promise: words = null, paper: source = null, promises } = system;
   if (workload.name === testsWorkload) return { promise: { model: 'its tests', words, source } };
@@ -131,7 +131,7 @@ function promiseOf({ settings }: RunPlan, { system, workload }: Subject): Pick<T
 }
 
 /** The invariants by which the run is judged. */
-function invariantsOf({ system }: Subject): Pick<TestRecord, 'rules'> {
+function invariantsOf({ system }: SystemUnderTest): Pick<TestRecord, 'rules'> {
   const { promise = null, invariants } = system;
   if (invariants.length === 0) return {};
   const losses = invariants.flatMap(({ name, otherwise }) => (otherwise === undefined ? [] : [[name, otherwise]]));

@@ -58,7 +58,7 @@ export async function writeRun(
   if (mayHaveSecrets(run.test))
     await writes.attempt(async () => {
       const { recordSecrets } = await import('../secrets/project-secrets.ts');
-      await recordSecrets(directory, run.subject, plan.settings);
+      await recordSecrets(directory, run.underTest, plan.settings);
     });
   if (!hasReport) return { results };
   let shown: ShownRun | undefined;
@@ -67,7 +67,7 @@ export async function writeRun(
 }
 
 async function serversOf({
-  subject: { system, module = '' },
+  underTest: { system, module = '' },
   test,
   warn,
 }: OpenedRun): Promise<ResultsRecord['servers']> {
@@ -81,12 +81,12 @@ async function serversOf({
 }
 
 function resultsOf(
-  { subject, warn }: OpenedRun,
+  { underTest, warn }: OpenedRun,
   { outcome, tookMs, agreement }: Execution,
   { verdicts, checks, accepted }: FinalVerdict,
 ): ResultsRecord {
   const { hash = null, situations, roles, polledRoles, scenarios = [] } = outcome ?? {};
-  const pictures = outcome === null ? [] : picturesBy(subject.workload, outcome.compactHistory, verdicts, warn);
+  const pictures = outcome === null ? [] : picturesBy(underTest.workload, outcome.compactHistory, verdicts, warn);
   return {
     version: 1,
     ...compose(verdicts),

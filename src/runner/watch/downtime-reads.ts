@@ -15,7 +15,7 @@ export interface DowntimeReads extends Watcher {
 const readsMin = 3;
 
 /** Whether Clew can learn what a node holds only from the ordinary reads of the user's client. */
-function comparesByReads({ plan, subject: { system }, cluster }: RunSetup): boolean {
+function comparesByReads({ plan, underTest: { system }, cluster }: RunSetup): boolean {
   if (system.systemKind !== 'servers' || !isModulePath(plan.system) || plan.nodes.length < 2) return false;
   // The nodes of a service keep their data in the servers that it needs.
   const isService = system.needs !== undefined || system.promises !== undefined;

@@ -5,22 +5,22 @@ import { mayMatchCheck } from '../../store/acceptance.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { isServerCluster } from '../resolve/features.ts';
 import type { Requirements } from '../resolve/requirements.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 import type { AnyHistory } from '../../history/compact-history.ts';
 
 interface RunParts {
   readonly plan: RunPlan;
-  readonly subject: Subject;
+  readonly underTest: SystemUnderTest;
   readonly requirements: Requirements;
 }
 
 /** Whether a failure of this check cuts the run short. */
-export function isFatalCheck({ plan, subject }: RunParts, check: string): boolean {
+export function isFatalCheck({ plan, underTest }: RunParts, check: string): boolean {
   const { endsEarly } = plan.rules;
   return (
     endsEarly !== undefined &&
-    isServerCluster(subject.system, plan.nodes.length) &&
-    subject.workload.nonFatalChecks?.includes(check) !== true &&
+    isServerCluster(underTest.system, plan.nodes.length) &&
+    underTest.workload.nonFatalChecks?.includes(check) !== true &&
     !endsEarly.accepted.some((pattern) => mayMatchCheck(pattern, check))
   );
 }

@@ -31,7 +31,7 @@ interface Entry {
 }
 
 /** Watches the user's own servers. A protocol's exception is a crash. */
-export const exceptionWatch = ({ subject: { system }, cluster, supports }: RunSetup): ExceptionWatch =>
+export const exceptionWatch = ({ underTest: { system }, cluster, supports }: RunSetup): ExceptionWatch =>
   new ExceptionWatch(supports.runPrograms ? cluster.nodes.filter((node) => !neededBy(system).includes(node)) : []);
 
 export class ExceptionWatch implements Watcher {

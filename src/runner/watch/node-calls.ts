@@ -13,10 +13,10 @@ export interface NodeCallsWatch extends Watcher {
 const none: NodeCalls = { invokedMs: -Infinity, servedMs: -Infinity, failedMs: -Infinity };
 
 /** Null if the run has no such fault, or does not measure it. */
-export function nodeCallsWatch({ subject, rules, supports, cluster }: RunSetup): NodeCallsWatch | null {
-  if (!rules.measuresFaults || !supports.observeService || subject.faults.every(({ actsAs }) => actsAs === undefined))
+export function nodeCallsWatch({ underTest, rules, supports, cluster }: RunSetup): NodeCallsWatch | null {
+  if (!rules.measuresFaults || !supports.observeService || underTest.faults.every(({ actsAs }) => actsAs === undefined))
     return null;
-  const { refusals = [] } = subject.workload;
+  const { refusals = [] } = underTest.workload;
   const byNode = new Map<NodeId, NodeCalls>();
   const invoked = new Map<Operation['process'], number>();
   const callsAt = (node: NodeId): NodeCalls => byNode.get(node) ?? none;

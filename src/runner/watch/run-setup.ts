@@ -8,13 +8,13 @@ import type { RunKind } from '../plan/run-kind.ts';
 import type { Timeouts } from '../plan/timeouts.ts';
 import type { Features } from '../resolve/features.ts';
 import type { Requirements } from '../resolve/requirements.ts';
-import type { Subject } from '../resolve/extensions.ts';
+import type { SystemUnderTest } from '../resolve/extensions.ts';
 
 export interface RunSetup {
   /** The nodes, the operations and the faults of the run, as `schedule.json` stores them. */
   readonly plan: RunPlan;
   /** The code that the plan names: the system under test, the workload and the kinds of fault. */
-  readonly subject: Subject;
+  readonly underTest: SystemUnderTest;
   /** The nodes, real or simulated. */
   readonly cluster: Cluster;
   /** Whether this is a test, a run of a campaign, or the replay of a list. */

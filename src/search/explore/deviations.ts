@@ -61,8 +61,8 @@ export function* deviations(space: Space, bounds: Bounds, start = new Run(space)
 
 /** The set of states reached from `start`, and functions that expand the current one. */
 function statesFrom(space: Space, bounds: Bounds, start: Run) {
-  const { table, histories, invariants, lists, subject } = space;
-  const { length: count } = subject.nodes;
+  const { table, histories, invariants, lists, underTest } = space;
+  const { length: count } = underTest.nodes;
   // The layout of a state: node states, messages in flight, delayed messages, client history, used bounds.
   const [queue, late, history, used] = [count, count + 1, count + 2, count + 3];
   const states = new Tuples(count + 4);
@@ -112,7 +112,7 @@ function statesFrom(space: Space, bounds: Bounds, start: Run) {
     const may = leftOf(state[used] ?? 0, bounds);
     const request = histories.made(state[history] ?? 0);
     for (let node = 0; node < count; node++) {
-      if (request < subject.requests.length) act(eventOf(node, kinds.request + also, request), 0, left);
+      if (request < underTest.requests.length) act(eventOf(node, kinds.request + also, request), 0, left);
       if (also !== 0 || !table.state(state[node] ?? 0).isSyncing) continue;
       act(eventOf(node, kinds.synced), 0, left);
       if (may.crash) act(eventOf(node, kinds.crash), 0, left);

@@ -14,8 +14,8 @@ const yieldEvery = 1024;
 
 /** Searches runs of 1, 2, 3, … steps. Yields after each depth, and regularly in between. */
 export function* everyOrder(space: Space, bounds: Bounds, start = new Run(space)): Generator<Seen, void> {
-  const { table, histories, invariants, lists, subject } = space;
-  const { length: count } = subject.nodes;
+  const { table, histories, invariants, lists, underTest } = space;
+  const { length: count } = underTest.nodes;
   // The layout of a state: node states, all messages ever sent, client history, used bounds.
   const [network, history, used] = [count, count + 1, count + 2];
   const states = new Tuples(count + 3);
@@ -69,7 +69,7 @@ export function* everyOrder(space: Space, bounds: Bounds, start = new Run(space)
       if (hasTimer && may.timer) for (const passMs of [0, longMs]) actAnyhow(node, kinds.timer, passMs);
       if (isSyncing) act(eventOf(node, kinds.synced));
       if (may.crash) act(eventOf(node, kinds.crash));
-      if (request < subject.requests.length) actAnyhow(node, kinds.request, request);
+      if (request < underTest.requests.length) actAnyhow(node, kinds.request, request);
     }
   };
 

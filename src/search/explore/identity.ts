@@ -14,7 +14,7 @@ export interface Comparison {
 
 /** Compares about `most` merged states, evenly sampled. */
 export function compareMerged(table: NodeTable, most: number): Comparison {
-  const { merged, subject } = table;
+  const { merged, underTest } = table;
   let compared = 0;
   for (let i = 0; i < merged.length; i += Math.max(1, Math.floor(merged.length / most))) {
     const way = merged[i];
@@ -30,7 +30,7 @@ export function compareMerged(table: NodeTable, most: number): Comparison {
       );
       compared++;
       if (known === other) continue;
-      const node = subject.nodes[into.position] ?? '';
+      const node = underTest.nodes[into.position] ?? '';
       return { compared, difference: `${node} did ${known ?? ''} in one case and ${other ?? ''} in the other` };
     }
   }

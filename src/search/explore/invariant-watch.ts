@@ -7,7 +7,7 @@ import type { ClusterState, CreateProtocol, Invariant } from '../../definitions/
 import { invariantChecks, type InvariantChecks } from '../../sim/engine/invariants.ts';
 import { emptyImage } from '../../cluster/protocol-host/disk-image.ts';
 import { crashes, isLost, isSlow, kindOf, kinds, nodeOf, type Event } from './events.ts';
-import { LiveNode, type Subject } from './live-node.ts';
+import { LiveNode, type ProtocolUnderTest } from './live-node.ts';
 import type { NodeTable, Transition } from './node-table.ts';
 import type { Paths } from './paths.ts';
 import { violationOf, type Violation } from './violation.ts';
@@ -15,7 +15,7 @@ import { violationOf, type Violation } from './violation.ts';
 export class InvariantWatch {
   readonly #invariants: readonly Invariant[];
   readonly #table: NodeTable;
-  readonly #subject: Subject;
+  readonly #underTest: ProtocolUnderTest;
   /** A trie: maps a sequence and the next observation to the longer sequence. */
   readonly #next: Map<number, number>[] = [];
   #sequences = 1;
@@ -28,7 +28,7 @@ export class InvariantWatch {
   constructor(invariants: readonly Invariant[], create: CreateProtocol, table: NodeTable) {
     this.#invariants = invariants;
     this.#table = table;
-    this.#subject = { ...table.subject, create };
+    this.#underTest = { ...table.underTest, create };
   }
 
   /** The id of the observation sequence after one more event at a node. Equal sequences get equal ids. */
@@ -57,7 +57,7 @@ export class InvariantWatch {
     if (!this.isNew(seen)) return null;
     // Usually the live nodes can continue from the previous state.
     const more = this.#life === null ? null : paths.between(this.#at, at);
-    this.#life = more === null || this.#life === null ? new Life(this.#subject, this.#invariants) : this.#life;
+    this.#life = more === null || this.#life === null ? new Life(this.#underTest, this.#invariants) : this.#life;
     this.#at = at;
     for (const event of more ?? paths.to(at)) this.#life.happen(event, this.#table);
     return this.#life.violation;
@@ -66,7 +66,7 @@ export class InvariantWatch {
   /** Starts checking a separate run. The returned function applies an event, and returns any violation. */
   begin(): (event: Event) => Violation | null {
     if (this.#invariants.length === 0) return () => null;
-    const life = new Life(this.#subject, this.#invariants);
+    const life = new Life(this.#underTest, this.#invariants);
     return (event) => {
       life.happen(event, this.#table);
       return life.violation;
@@ -77,16 +77,16 @@ export class InvariantWatch {
 /** All nodes from their first start on, and the invariants that watch them. */
 class Life {
   violation: Violation | null = null;
-  readonly #subject: Subject;
+  readonly #underTest: ProtocolUnderTest;
   readonly #nodes: LiveNode[];
   readonly #lives: number[];
   readonly #cluster: ClusterState;
   readonly #checks: InvariantChecks;
 
-  constructor(subject: Subject, invariants: readonly Invariant[]) {
-    const { nodes } = subject;
-    this.#subject = subject;
-    this.#nodes = nodes.map((_, position) => new LiveNode(subject, position, emptyImage(), 0));
+  constructor(underTest: ProtocolUnderTest, invariants: readonly Invariant[]) {
+    const { nodes } = underTest;
+    this.#underTest = underTest;
+    this.#nodes = nodes.map((_, position) => new LiveNode(underTest, position, emptyImage(), 0));
     this.#lives = nodes.map(() => 0);
     this.#cluster = {
       nodes,
@@ -105,20 +105,20 @@ class Life {
     const position = nodeOf(event);
     const node = this.#at(position);
     if (kindOf(event) !== kinds.crash) {
-      const { requests } = this.#subject;
+      const { requests } = this.#underTest;
       const input = table.input(event);
       const turned = input.kind === 'request' ? requests[input.request % requests.length] : undefined;
-      if (turned !== undefined) this.#checks.onRequest(this.#subject.nodes[position] ?? '', turned);
+      if (turned !== undefined) this.#checks.onRequest(this.#underTest.nodes[position] ?? '', turned);
       const { replies } = node.take(input, isLost(event) || isSlow(event));
       for (const { request, response } of replies) {
         const sent = requests[request % requests.length];
-        if (sent !== undefined) this.#checks.answered(this.#subject.nodes[position] ?? '', sent, response);
+        if (sent !== undefined) this.#checks.answered(this.#underTest.nodes[position] ?? '', sent, response);
       }
       this.#happened(position);
     }
     if (!crashes(event)) return;
     const life = (this.#lives[position] = (this.#lives[position] ?? 0) + 1);
-    this.#nodes[position] = new LiveNode(this.#subject, position, node.durable(), life);
+    this.#nodes[position] = new LiveNode(this.#underTest, position, node.durable(), life);
     this.#start(position);
   }
 
@@ -134,7 +134,7 @@ class Life {
   }
 
   #happened(position: number): void {
-    const id = this.#subject.nodes[position] ?? '';
+    const id = this.#underTest.nodes[position] ?? '';
     this.#checks.happened(id, this.#cluster.node(id), this.#cluster.disk(id));
   }
 }

@@ -18,7 +18,7 @@ import { notingWrites, snapshot } from '../../cluster/protocol-host/disk-image.t
 import { violationOf, type Violation } from './violation.ts';
 
 /** What is explored. */
-export interface Subject {
+export interface ProtocolUnderTest {
   readonly create: CreateProtocol;
   readonly settings: Readonly<Record<string, Json>>;
   readonly nodes: readonly NodeId[];
@@ -55,7 +55,7 @@ export class LiveNode {
   nowMs = 0;
   readsClock = false;
   draws = 0;
-  readonly #subject: Subject;
+  readonly #underTest: ProtocolUnderTest;
   readonly #storage: SimulatedDisk;
   readonly #syncing: number[] = [];
   /**
@@ -66,13 +66,13 @@ export class LiveNode {
   #output = nothing();
 
   /** `found` is the initial disk content. `life` counts the node's restarts. */
-  constructor(subject: Subject, position: number, found: DiskImage, life: number) {
-    this.#subject = subject;
+  constructor(underTest: ProtocolUnderTest, position: number, found: DiskImage, life: number) {
+    this.#underTest = underTest;
     this.#storage = simulatedDisk({ onSync: (ticket) => void this.#syncing.push(ticket), freeze: unchanged, found });
-    const self = subject.nodes[position] ?? '';
+    const self = underTest.nodes[position] ?? '';
     const env: Env<Json> = {
       self,
-      peers: subject.nodes.filter((node) => node !== self),
+      peers: underTest.nodes.filter((node) => node !== self),
       send: (to, message) => void this.#output.sent.push({ to, message }),
       setTimer: (name, afterMs) => {
         // The last one set comes last among those that are due at the same time.
@@ -89,8 +89,8 @@ export class LiveNode {
       probe: () => undefined,
       buggify: () => false,
     };
-    this.world = [env, env.disk, env.peers, subject.settings];
-    this.protocol = subject.create(env, subject.settings);
+    this.world = [env, env.disk, env.peers, underTest.settings];
+    this.protocol = underTest.create(env, underTest.settings);
   }
 
   start(): Output {
@@ -128,7 +128,7 @@ export class LiveNode {
           this.#isSlow = false;
           break;
         case 'request': {
-          const { requests } = this.#subject;
+          const { requests } = this.#underTest;
           const request = requests[input.request % requests.length];
           if (request !== undefined) this.protocol.onRequest(input.request + 1, request);
         }

@@ -9,7 +9,7 @@ import type { DiskImage, Json, Response } from '../../definitions/protocol.ts';
 import { copyOf, emptyImage } from '../../cluster/protocol-host/disk-image.ts';
 import { eventOf, isLost, isSlow, kindOf, kinds, whatOf, type Event } from './events.ts';
 import type { Lists } from './lists.ts';
-import { LiveNode, type Input, type Output, type Subject } from './live-node.ts';
+import { LiveNode, type Input, type Output, type ProtocolUnderTest } from './live-node.ts';
 import { StateTexts } from './state-text.ts';
 import type { Violation } from './violation.ts';
 
@@ -67,15 +67,15 @@ export class NodeTable {
   readonly states: NodeState[] = [];
   readonly messages: Message[] = [];
   readonly merged: Merged[] = [];
-  readonly subject: Subject;
+  readonly underTest: ProtocolUnderTest;
   readonly #lists: Lists;
   readonly #texts = new StateTexts();
   readonly #disks: DiskImage[] = [];
   readonly #ids = new Map<string, number>();
   readonly #starts = new Map<string, Transition>();
 
-  constructor(subject: Subject, lists: Lists) {
-    this.subject = subject;
+  constructor(underTest: ProtocolUnderTest, lists: Lists) {
+    this.underTest = underTest;
     this.#lists = lists;
   }
 
@@ -106,7 +106,11 @@ export class NodeTable {
     switch (kindOf(event)) {
       case kinds.message: {
         const message = this.messages[whatOf(event)];
-        return { kind: 'message', from: this.subject.nodes[message?.from ?? 0] ?? '', message: message?.body ?? null };
+        return {
+          kind: 'message',
+          from: this.underTest.nodes[message?.from ?? 0] ?? '',
+          message: message?.body ?? null,
+        };
       }
       case kinds.timer:
         return { kind: 'timer', passMs: whatOf(event) };
@@ -128,7 +132,7 @@ export class NodeTable {
     }
     const events: Event[] = [];
     for (let at = state; at.parent !== null; at = at.parent) events.push(at.event);
-    const again = new LiveNode(this.subject, state.position, this.#disk(state.found), state.life);
+    const again = new LiveNode(this.underTest, state.position, this.#disk(state.found), state.life);
     again.start();
     for (const event of events.reverse()) again.take(this.input(event), isSlow(event));
     // Give its closures the identities that they had the first time.
@@ -162,7 +166,7 @@ export class NodeTable {
     const name = `${position}/${found}/${life}`;
     let known = this.#starts.get(name);
     if (known === undefined) {
-      const live = new LiveNode(this.subject, position, this.#disk(found), life);
+      const live = new LiveNode(this.underTest, position, this.#disk(found), life);
       const output = live.start();
       const start = { position, found, life };
       this.#starts.set(name, (known = this.#transition(position, this.#enter(live, start), output)));
@@ -171,7 +175,7 @@ export class NodeTable {
   }
 
   #transition(from: number, to: number, { sent, replies, crash }: Output): Transition {
-    const ids = sent.map(({ to: node, message }) => this.#messageId(from, this.subject.nodes.indexOf(node), message));
+    const ids = sent.map(({ to: node, message }) => this.#messageId(from, this.underTest.nodes.indexOf(node), message));
     return { to, sent: this.#lists.idOf([...new Set(ids)]), replies, crash };
   }
 

@@ -93,7 +93,7 @@ export async function runSearch(space: Space, bounds: Bounds, options: SearchOpt
       },
     );
   }
-  if (mayGoOn() && last.reached !== null && space.subject.requests.length > 0) {
+  if (mayGoOn() && last.reached !== null && space.underTest.requests.length > 0) {
     const stoppedBy = await work.run(stuckStates(space, last.reached), budgetMs, (tried) => {
       result.answered = { states: tried.states, isAll: false };
       result.suspicion = tried.suspicion;

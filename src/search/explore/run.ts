@@ -19,7 +19,7 @@ export class Run {
     this.nodes = [...(from?.nodes ?? [])];
     this.sent = new Set(from?.sent);
     if (from !== null) return;
-    for (const position of space.subject.nodes.keys()) {
+    for (const position of space.underTest.nodes.keys()) {
       const { to, sent } = space.table.first(position);
       this.nodes.push(to);
       this.#send(sent);

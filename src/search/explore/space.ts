@@ -7,7 +7,7 @@ import { ClientHistories } from './client-histories.ts';
 import { isLost, isSlow, kindOf, kinds, nodeOf, whatOf, type Event } from './events.ts';
 import { InvariantWatch } from './invariant-watch.ts';
 import { Lists } from './lists.ts';
-import type { Subject } from './live-node.ts';
+import type { ProtocolUnderTest } from './live-node.ts';
 import { NodeTable } from './node-table.ts';
 import type { Violation } from './violation.ts';
 
@@ -23,17 +23,17 @@ export interface Checks {
 }
 
 export class Space {
-  readonly subject: Subject;
+  readonly underTest: ProtocolUnderTest;
   readonly lists = new Lists();
   readonly table: NodeTable;
   readonly histories: ClientHistories;
   readonly invariants: InvariantWatch;
 
   /** The second argument has the checks; its `create` builds the nodes that invariants observe. */
-  constructor(subject: Subject, { invariants, create, checkers }: Checks) {
-    this.subject = subject;
-    this.table = new NodeTable(subject, this.lists);
-    this.histories = new ClientHistories(subject.requests, checkers);
+  constructor(underTest: ProtocolUnderTest, { invariants, create, checkers }: Checks) {
+    this.underTest = underTest;
+    this.table = new NodeTable(underTest, this.lists);
+    this.histories = new ClientHistories(underTest.requests, checkers);
     this.invariants = new InvariantWatch(invariants, create, this.table);
   }
 
@@ -43,7 +43,7 @@ export class Space {
   }
 
   #step(event: Event): Step {
-    const { nodes, requests } = this.subject;
+    const { nodes, requests } = this.underTest;
     const disk = isSlow(event) ? ({ disk: 'slow' } as const) : isLost(event) ? ({ disk: 'lost' } as const) : {};
     const at = { node: nodes[nodeOf(event)] ?? '', ...disk };
     const what = whatOf(event);

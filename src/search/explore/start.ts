@@ -41,7 +41,7 @@ export function defaultStartMs(space: Space): number {
 
 /** How many of the requests some node would serve now, without any timer firing. */
 export function answered(space: Space, from: Run): number {
-  return space.subject.requests.filter((_, request) =>
+  return space.underTest.requests.filter((_, request) =>
     from.nodes.some((_id, node) => isAnswered(space, from, request, node)),
   ).length;
 }

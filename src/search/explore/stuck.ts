@@ -40,7 +40,7 @@ export function* stuckStates(space: Space, { states, paths }: Reached): Generato
     states.read(index, tuple);
     const run = new Run(space, {
       events: [],
-      nodes: [...tuple.subarray(0, space.subject.nodes.length)],
+      nodes: [...tuple.subarray(0, space.underTest.nodes.length)],
       sent: new Set(),
     });
     if (good.has(run.nodes.join())) continue;
@@ -70,7 +70,7 @@ function isAnswered(space: Space, run: Run, good: Set<string>): boolean {
   const faultFree = new FaultFreeRun(space, run, []);
   const way: string[] = [];
   const count = run.nodes.length;
-  const requests = space.subject.requests.length;
+  const requests = space.underTest.requests.length;
   for (let sent = 0; faultFree.nowMs < livenessTimeoutMs && run.events.length < eventsMost;) {
     const askMs = Math.floor(sent / count) * roundMs;
     let isReached = false;

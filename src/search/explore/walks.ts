@@ -23,7 +23,7 @@ export function* randomWalks(space: Space, bounds: Bounds, start: Run): Generato
 }
 
 function walk(space: Space, bounds: Bounds, start: Run, draw: Random): Finding | null {
-  const { table, lists, histories, invariants, subject } = space;
+  const { table, lists, histories, invariants, underTest } = space;
   const run = new ClientRun(space, start);
   const [faults, disorder, haste] = [draw.next() ** 2 / 5, draw.next(), draw.next()];
   const steps = 10 + draw.int(stepsMost);
@@ -44,7 +44,7 @@ function walk(space: Space, bounds: Bounds, start: Run, draw: Random): Finding |
     if (isSyncing && draw.next() < 0.3) return eventOf(node, kinds.synced);
     const disk = draw.next() >= faults ? 0 : draw.next() < 0.5 ? (may.crash ? lost : 0) : may.slowSync ? slow : 0;
     const request = histories.made(run.history);
-    if (request < subject.requests.length && (fresh.length === 0 || draw.next() < haste / 4))
+    if (request < underTest.requests.length && (fresh.length === 0 || draw.next() < haste / 4))
       return eventOf(node, kinds.request + disk, request);
     const again = old.length > 0 && draw.next() < disorder / 10;
     const from = again ? old : fresh;

@@ -9,7 +9,7 @@ import type { Mutant, System } from '../../definitions/protocol.ts';
 import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { packageVersion } from '../../core/package.ts';
-import { loadSystem, subjectOf } from '../../runner/resolve/extensions.ts';
+import { loadSystem, systemUnderTestOf } from '../../runner/resolve/extensions.ts';
 import { seedsOf } from '../../store/campaign.ts';
 import { fileName } from '../../store/layout.ts';
 import type { ControlRecord, HuntRecord, Kill, MatrixRecord, MutantRecord, SmallestKill } from '../../store/matrix.ts';
@@ -238,7 +238,7 @@ async function smallestOf(
   const { plan } = best;
   const seconds = (performance.now() - began) / 1000;
   const kept = fileName(mutant);
-  await executeAndStore(plan, await subjectOf(plan), { directory: join(directory, kept) }, silentObserver);
+  await executeAndStore(plan, await systemUnderTestOf(plan), { directory: join(directory, kept) }, silentObserver);
   return { failure, ...smallestFrom(best, kept), seconds };
 }
 

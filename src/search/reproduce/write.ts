@@ -5,7 +5,7 @@ import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { RunError, UsageError } from '../../core/errors.ts';
 import { beginsWith, requireReplaceable } from '../../core/output-file.ts';
-import { subjectOf } from '../../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../runner/resolve/extensions.ts';
 import type { NamedExtensions } from '../../runner/resolve/modules.ts';
 import { planOfRun, toExplain } from '../fuzz/explain/explain.ts';
 import { shrinkListed } from '../fuzz/shrink/shrink-listed.ts';
@@ -32,8 +32,8 @@ export async function writeReproducer(
   signal: AbortSignal,
 ): Promise<string> {
   const given = await planOfRun(path, options);
-  const subject = await subjectOf(given);
-  const { system, module } = subject;
+  const underTest = await systemUnderTestOf(given);
+  const { system, module } = underTest;
   const library = libraryOf(system.systemKind === 'servers' ? system : null, given);
   if (library.servers.length > 0 && spawnSync('redis-server', ['--version']).error !== undefined)
     throw new RunError('the script needs the program redis-server (apt install redis-server)');
@@ -45,13 +45,13 @@ export async function writeReproducer(
     isOwn: beginsWith(new RegExp(`^${RegExp.escape(scriptHeading)}`)),
   });
   const [budgetMs, quiet] = [1000 * options.shrinkBudget, (): void => undefined];
-  const { plan, failure, isShrunk, run } = await toExplain(given, subject, budgetMs, quiet, signal);
+  const { plan, failure, isShrunk, run } = await toExplain(given, underTest, budgetMs, quiet, signal);
   const shows = shownFor(failure);
   // A plan that is short enough to be explained may still have steps that the script does not need.
   const isSmallest = isShrunk || plan.course.kind !== 'listed';
   const { nodes, course } = isSmallest
     ? plan
-    : (await shrinkListed(run, subject, failure, { budgetMs, onProgress: quiet, signal })).plan;
+    : (await shrinkListed(run, underTest, failure, { budgetMs, onProgress: quiet, signal })).plan;
   signal.throwIfAborted();
   if (course.kind !== 'listed') throw new CannotForce('the failure has no list of operations and faults');
   // Shrinking keeps a fault even if it only changes a crash message. The real processes show whether it is needed.

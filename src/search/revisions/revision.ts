@@ -14,7 +14,7 @@ import { attempt } from '../../core/errors.ts';
 import { canonical } from '../../core/json.ts';
 import { exactCluster, simulatorOf } from '../../runner/build/create-cluster.ts';
 import { executePlan } from '../../runner/execute/execute-plan.ts';
-import { loadAnySystem, subjectOf } from '../../runner/resolve/extensions.ts';
+import { loadAnySystem, systemUnderTestOf } from '../../runner/resolve/extensions.ts';
 import { isModulePath } from '../../runner/resolve/module-path.ts';
 import type { Revision } from '../../store/nights.ts';
 import type { RunPlan } from '../../store/plan.ts';
@@ -79,13 +79,13 @@ export async function namedFiles(system: ServerSystem, module: string, settings:
 
 /** Runs the plan, and returns the files of this machine that its programs have read. */
 export async function filesReadBy(plan: RunPlan, signal: AbortSignal): Promise<readonly string[]> {
-  const subject = await subjectOf(plan);
-  const { system, module } = subject;
+  const underTest = await systemUnderTestOf(plan);
+  const { system, module } = underTest;
   if (system.systemKind === 'protocol') return [];
   const { realFilesFor } = await import('../../sim/programs/index.ts');
   const realFiles = realFilesFor(plan, { system, module, settings: plan.settings }, true);
   const options = { runId: 'night', directory: null, simulator: simulatorOf(plan, 'state'), realFiles };
-  await executePlan(plan, subject, await exactCluster(plan, subject, options), { signal });
+  await executePlan(plan, underTest, await exactCluster(plan, underTest, options), { signal });
   return [...realFiles.used.read].filter(isFile);
 }
 

@@ -6,7 +6,7 @@ import { describeStep } from '../../../reports/ui/steps/describe.ts';
 import { stepView, type StepView } from '../../../reports/ui/steps/step-view.ts';
 import type { TraceAbout, TracePart } from '../../../reports/ui/steps/trace-part.ts';
 import { executeAndStore } from '../../../src/runner/store/execute-and-store.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { dataIn } from '../../../src/store/page-data.ts';
@@ -39,14 +39,14 @@ describe('the steps of a small run', () => {
   beforeAll(async () => {
     run = join(await newFolder(), 'run');
     const listed = leaderCompletenessPlan();
-    const subject = await subjectOf(listed);
+    const underTest = await systemUnderTestOf(listed);
     // The right nodes have to win four elections.
     const plan = await searchSeeds(
       { first: listed.seed, count: 3000 },
       (seed) => ({ ...listed, seed }),
-      async (one) => hasFailed(await simulate(one, subject)),
+      async (one) => hasFailed(await simulate(one, underTest)),
     );
-    await executeAndStore(plan, subject, { directory: run }, silentObserver);
+    await executeAndStore(plan, underTest, { directory: run }, silentObserver);
   });
 
   it('show each event and the state of the nodes after it', async () => {

@@ -15,13 +15,13 @@ it.each([
   { hasFaults: true, kind: 'wrong answer', isShown: true, isBlamed: true },
 ])('a race is the cause, unless a fault may explain an answer outside it: %o', async (row) => {
   const { hasFaults, kind, isShown, isBlamed } = row;
-  const { subject, summary, quoted } = viewOfRun(await readShownRun(unpackRun('sql-lost-update', folder)));
-  const analysis = analyse(subject, summary, quoted);
+  const { input, summary, quoted } = viewOfRun(await readShownRun(unpackRun('sql-lost-update', folder)));
+  const analysis = analyse(input, summary, quoted);
   const { sentences } = selectCause({
     ...analysis,
     overlapping: analysis.overlapping && { ...analysis.overlapping, isShown },
     evidence: { required: [], optional: [], isTraced: false, untilNs: summary.endNs, notes: [] },
-    records: subject.recording?.records ?? [],
+    records: input.recording?.records ?? [],
     finding: { kind, reason: 'it is wrong', operation: 0, others: [] },
     hasFaults,
     isKept: false,

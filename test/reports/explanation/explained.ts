@@ -1,5 +1,5 @@
 import { explanationOf } from '../../../reports/explanation/select.ts';
-import { subjectOfRun } from '../../../reports/run/subject.ts';
+import { inputOfRun } from '../../../reports/run/input.ts';
 import { summarise } from '../../../reports/run/summary.ts';
 import type { TraceRecord } from '../../../src/store/run.ts';
 import { history, type Line } from '../../checkers/build.ts';
@@ -10,7 +10,7 @@ export function explained(course: readonly TraceRecord[], lines: readonly Line[]
   const sample = sampleRun({ ratePerS: 1 });
   const finding = { kind: 'wrong', reason: 'it is wrong', operation: 0, others: [] };
   const checkers = { check: { valid: false, reason: finding.reason, findings: [finding] } };
-  const run = subjectOfRun({
+  const run = inputOfRun({
     ...sample,
     test: { ...sample.test, nodes, promise: { model: 'linearizable', words: null, source: null } },
     history: history(...lines),

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../checkers/finding.ts';
 import { explanationOf } from '../../../reports/explanation/select.ts';
 import { quotedFinding } from '../../../reports/run/evidence.ts';
-import { subjectOfRun } from '../../../reports/run/subject.ts';
+import { inputOfRun } from '../../../reports/run/input.ts';
 import { summarise } from '../../../reports/run/summary.ts';
 import { issueText } from '../../../reports/text/issue-text.ts';
 import type { Json } from '../../../src/core/json.ts';
@@ -98,7 +98,7 @@ function explain({
     ...(action === 'send' || action === 'receive' ? { peer: where } : { file: where }),
     ...(['lost', 'remove', 'replace'].includes(action) && { isLastCopy: true }),
   }));
-  const subject = subjectOfRun({
+  const input = inputOfRun({
     ...base,
     history,
     trace,
@@ -123,8 +123,8 @@ function explain({
       },
     }),
   });
-  const summary = summarise(subject);
-  const explanation = explanationOf(subject, summary, finding);
+  const summary = summarise(input);
+  const explanation = explanationOf(input, summary, finding);
   const rows = explanation?.steps.map(({ ns, node, text }) => `${ns / 1e6} ${node} ${text}`) ?? [];
   return {
     values,
@@ -136,9 +136,9 @@ function explain({
     ],
     notes: explanation?.notes,
     cause: explanation?.cause,
-    debug: subject.debugCommand(summary),
-    atDamage: explanation?.focus && subject.debugCommand(summary, explanation.focus),
-    issue: issueText(subject, summary, explanation),
+    debug: input.debugCommand(summary),
+    atDamage: explanation?.focus && input.debugCommand(summary, explanation.focus),
+    issue: issueText(input, summary, explanation),
   };
 }
 

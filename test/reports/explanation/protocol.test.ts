@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { chainTo, stepsOf } from '../../../reports/explanation/graph.ts';
 import { explanationOf } from '../../../reports/explanation/select.ts';
 import { labelOf, plainSentence, wordCount } from '../../../reports/explanation/wording.ts';
-import { subjectOfRun } from '../../../reports/run/subject.ts';
+import { inputOfRun } from '../../../reports/run/input.ts';
 import { summarise } from '../../../reports/run/summary.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { ViolationSubject } from '../../../src/history/violation-subject.ts';
@@ -42,7 +42,7 @@ function explain(
   const course = [...records, { ...at(900, 'n2', 'violation', 'rule', reason), ...(subject && { subject }) }];
   const broken = [{ node: 'n2', atMs: 900, name: 'rule', message: reason }];
   const invariants = { valid: false, reason, broken };
-  const run = subjectOfRun({
+  const run = inputOfRun({
     ...sample,
     test: { ...sample.test, nodes, holdings: { place: 'slot', legend: '' } },
     history,
@@ -336,7 +336,7 @@ it('a stall has the message that was lost for good, and not a heartbeat that lat
   const call = { process: 0, f: 'write', key: 'k1', value: 1, node: 'n2' } as const;
   const finding = { kind: 'no-progress', reason: 'nothing succeeds', operation: 0, others: [] };
   const checkers = { progress: { valid: false, findings: [finding] } };
-  const run = subjectOfRun({
+  const run = inputOfRun({
     ...sample,
     history: [
       { ...call, index: 0, type: 'invoke', time: 7e9 },

@@ -10,7 +10,7 @@ import { PageCharts } from '../../../reports/charts/page-charts.ts';
 import type { Explanation } from '../../../reports/explanation/explanation.ts';
 import { viewOf, type View } from '../../../reports/run/page-view.ts';
 import { readShownRun } from '../../../reports/run/shown-run.ts';
-import { subjectOfRun } from '../../../reports/run/subject.ts';
+import { inputOfRun } from '../../../reports/run/input.ts';
 import { textOf } from '../../../src/core/json.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { pairs, type Pair } from '../../../src/history/pairs.ts';
@@ -36,7 +36,7 @@ describe.each(storedRunNames)('the explanation of %s', (name) => {
   let trace: readonly TraceRecord[];
   beforeAll(async () => {
     const directory = unpackRun(name, folder);
-    view = viewOf(subjectOfRun(await readShownRun(directory)), new PageCharts());
+    view = viewOf(inputOfRun(await readShownRun(directory)), new PageCharts());
     if (view.explanation === null) throw new Error(`${name} has no explanation`);
     explanation = view.explanation;
     history = recordsIn(directory, 'history.jsonl') as readonly Operation[];
@@ -70,7 +70,7 @@ describe.each(storedRunNames)('the explanation of %s', (name) => {
 
   it('dates each other step by a record of its node, or of the nemesis', () => {
     const faultTimes = history.filter(({ process }) => process === 'nemesis').map(({ time }) => time);
-    const observations = view.subject.valuePath?.sightings ?? [];
+    const observations = view.input.valuePath?.sightings ?? [];
     // A program's request is dated by its arrival at the peer.
     const records = [
       ...trace.flatMap(({ time, node, kind, name: peer }) =>
@@ -100,7 +100,7 @@ describe.each(storedRunNames)('the explanation of %s', (name) => {
         for (const ns of [fromNs, (fromNs + toNs) / 2]) {
           const term = reportedAt(node, 'term', ns);
           expect(label).toBe(
-            `${textOf(reportedAt(node, 'role', ns))}${typeof term === 'number' ? `, ${view.subject.term} ${term}` : ''}`,
+            `${textOf(reportedAt(node, 'role', ns))}${typeof term === 'number' ? `, ${view.input.term} ${term}` : ''}`,
           );
         }
       }
@@ -108,7 +108,7 @@ describe.each(storedRunNames)('the explanation of %s', (name) => {
         (step) => step.kind === 'step' && step.node === node && reportedAt(node, 'role', step.ns) === 'leader',
       );
       // A server's bar ends with the last poll that saw it lead, and a single node has no bar.
-      const hasAllBars = view.subject.servers === undefined && view.subject.nodes.length > 1;
+      const hasAllBars = view.input.servers === undefined && view.input.nodes.length > 1;
       for (const { ns, text } of hasAllBars ? asLeader : [])
         expect(
           bars.some(({ fromNs, toNs }) => fromNs <= ns && ns <= toNs),

@@ -11,8 +11,8 @@ import type { Width } from '../../../reports/html/axis.ts';
 import { explanationSection } from '../../../reports/run/failure-sections.ts';
 import type { View } from '../../../reports/run/page-view.ts';
 
-export const lanesIn = ({ subject, faults, summary: { stories } }: View, explanation: Explanation): readonly Lane[] =>
-  lanesOf(explanation, { ...subject, faults, stories });
+export const lanesIn = ({ input, faults, summary: { stories } }: View, explanation: Explanation): readonly Lane[] =>
+  lanesOf(explanation, { ...input, faults, stories });
 
 const section = (title: string, lines: readonly string[]): readonly string[] =>
   lines.length === 0 ? [] : ['', `# ${title}`, ...lines];

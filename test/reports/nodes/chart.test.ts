@@ -230,7 +230,7 @@ it('the chart stands directly below what went wrong, and on top of a valid run',
 
 it('the diagram of the steps draws each node as down that lost power, whatever other faults it had', () => {
   const nodes = ['n1', 'n2', 'n3', 'n4'];
-  const { explanation, subject, faults, summary } = viewWith({
+  const { explanation, input, faults, summary } = viewWith({
     nodes,
     calls: [
       [100, 'n1', 'write', 1],
@@ -242,7 +242,7 @@ it('the diagram of the steps draws each node as down that lost power, whatever o
     ],
     trace: nodes.flatMap((node, i) => restart(node, 1000 + 50 * i, 2000)),
   });
-  const lanes = explanation === null ? [] : lanesOf(explanation, { ...subject, faults, stories: summary.stories });
+  const lanes = explanation === null ? [] : lanesOf(explanation, { ...input, faults, stories: summary.stories });
   expect(lanes.filter(({ periods }) => periods.some(({ label }) => label === 'down')).map(({ node }) => node)).toEqual(
     nodes,
   );

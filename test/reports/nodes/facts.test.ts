@@ -12,8 +12,8 @@ const staleRead: readonly TestCall[] = [
 
 function factsOf(parts: Partial<RunParts>, calls = staleRead) {
   const view = viewOfRun(serverRun({ ...parts, calls: [...calls, ...(parts.calls ?? [])] }));
-  const { summary, subject } = view;
-  const rows = summary.facts === null ? {} : Object.fromEntries(factRows(summary.facts, subject));
+  const { summary, input } = view;
+  const rows = summary.facts === null ? {} : Object.fromEntries(factRows(summary.facts, input));
   return { rows, note: summary.answered, remarks: summary.remarks, view };
 }
 

@@ -50,7 +50,7 @@ const near = (ns = Number.NaN): unknown => expect.closeTo(ns, -6.5);
 
 async function expectOneViolation(run: ShownRun): Promise<void> {
   const view = viewOfRun(run);
-  const { quoted, summary, explanation, subject } = view;
+  const { quoted, summary, explanation, input } = view;
   const page = await renderReport(run);
   const { headline, card, diagram, issue, facts } = partsOf(page);
   const colours = createColors(false);
@@ -61,7 +61,7 @@ async function expectOneViolation(run: ShownRun): Promise<void> {
   expect(issue).toContain(`✗ ${diagram}`);
 
   const debug = debugIn(page, 'Look inside the node');
-  expect(debug !== null).toBe(subject.servers !== undefined);
+  expect(debug !== null).toBe(input.servers !== undefined);
   expect(debugIn(renderTerminal(run, { colours, report: null, history: 'run/history.jsonl' }))).toEqual(debug);
   const damage = debug === null ? undefined : explanation?.steps[explanation.damage ?? -1];
   const atDamage = debugIn(page, 'Look where it goes wrong');
@@ -112,8 +112,8 @@ it('a node that never becomes ready is debugged while it hangs, and not before i
     trace: restart('n2', 200, 300),
     checkers: { crashes: verdict },
   });
-  const { subject, summary } = viewOfRun(run);
-  expect(subject.debugCommand(summary)).toMatch(/--node n2 --at 4\.99s$/);
+  const { input, summary } = viewOfRun(run);
+  expect(input.debugCommand(summary)).toMatch(/--node n2 --at 4\.99s$/);
 });
 
 it('a page shows the chosen settings at its top, and says its reason once', async () => {

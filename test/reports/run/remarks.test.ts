@@ -4,7 +4,7 @@ import type { AvailabilityVerdict } from '../../../checkers/availability.ts';
 import { renderGithub } from '../../../reports/text/github.ts';
 import { renderJunit } from '../../../reports/text/junit.ts';
 import { renderReport } from '../../../reports/run/page.ts';
-import { subjectOfRun } from '../../../reports/run/subject.ts';
+import { inputOfRun } from '../../../reports/run/input.ts';
 import { summarise } from '../../../reports/run/summary.ts';
 import { renderTerminal } from '../../../reports/text/terminal.ts';
 import { runJson } from '../../../src/cli/run-output.ts';
@@ -13,7 +13,7 @@ import type { RunData } from '../../../src/store/read.ts';
 import { sampleRun } from '../sample-run.ts';
 
 const valid = sampleRun();
-const remarksOf = (run: RunData): readonly string[] => summarise(subjectOfRun(run)).remarks;
+const remarksOf = (run: RunData): readonly string[] => summarise(inputOfRun(run)).remarks;
 
 const everywhere = async (run: RunData): Promise<readonly string[]> => [
   renderTerminal(run, { colours: createColors(false) }),

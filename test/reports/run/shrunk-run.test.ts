@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { executeAndStore } from '../../../src/runner/store/execute-and-store.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
@@ -41,7 +41,7 @@ const written: RunPlan = planFrom(
 
 async function sectionsOf(plan: RunPlan, name: string) {
   const directory = join(folder, name);
-  await executeAndStore(plan, await subjectOf(plan), { directory }, silentObserver);
+  await executeAndStore(plan, await systemUnderTestOf(plan), { directory }, silentObserver);
   const page = await readFile(join(directory, 'report.html'), 'utf8');
   const section = (id: string) => new RegExp(`<section id="${id}">[^]*?</section>`).exec(page)?.[0] ?? '';
   return { symptom: section('failure'), explanation: section('sequence') };

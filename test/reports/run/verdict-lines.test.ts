@@ -8,7 +8,7 @@ import { findingLines } from '../../../checkers/explanation/lines.ts';
 import { isolation } from '../../../checkers/spectrum/isolation.ts';
 import { consistency } from '../../../checkers/spectrum/spectrum.ts';
 import { compose, runChecker, type Checker } from '../../../checkers/verdict.ts';
-import { subjectOfRun } from '../../../reports/run/subject.ts';
+import { inputOfRun } from '../../../reports/run/input.ts';
 import { leadOf, leadSentences } from '../../../reports/run/lead.ts';
 import { renderReport } from '../../../reports/run/page.ts';
 import { renderTerminal } from '../../../reports/text/terminal.ts';
@@ -261,7 +261,7 @@ it('the report names the model with which --consistency replaced the guarantee',
   const run = sampleRun({ ratePerS: 1 });
   const promise = { model: 'linearizable', words: null, source: null };
   const factsOf = (atLeast: string | null) =>
-    subjectOfRun({ ...run, test: { ...run.test, promise, consistency: { atLeast } } }).facts;
+    inputOfRun({ ...run, test: { ...run.test, promise, consistency: { atLeast } } }).facts;
   expect(factsOf(null).at(-1)).toEqual(['Guarantees', 'linearizable']);
   expect(factsOf('snapshot-isolation').at(-1)).toEqual(['Checked against', 'snapshot-isolation']);
 });

@@ -3,7 +3,7 @@ import { issueText } from '../../../reports/text/issue-text.ts';
 import { serverRun, viewOfRun } from '../server-run.ts';
 
 it('an issue lists the operations of a violation, unless the story of their key has them', () => {
-  const { subject, summary, explanation } = viewOfRun(
+  const { input, summary, explanation } = viewOfRun(
     serverRun({
       calls: [
         [100, 'n1', 'write', 1],
@@ -12,8 +12,8 @@ it('an issue lists the operations of a violation, unless the story of their key 
     }),
   );
   const heading = 'The operations involved';
-  expect(issueText(subject, summary, null)).toContain(heading);
-  const withStory = issueText(subject, summary, explanation);
+  expect(issueText(input, summary, null)).toContain(heading);
+  const withStory = issueText(input, summary, explanation);
   expect(withStory).toContain('Acknowledges the write of 1');
   expect(withStory).not.toContain(heading);
 });

@@ -5,8 +5,8 @@ import type { Installation } from '../../../src/cluster/cluster.ts';
 import { capabilitiesOn, clusterOf, disksFor } from '../../../src/runner/build/create-cluster.ts';
 import { installationChange, withContainers, withInstallation } from '../../../src/runner/build/native-programs.ts';
 import { buildForCampaign, buildPrograms } from '../../../src/runner/build/programs.ts';
-import { chooseFaults, subjectOf } from '../../../src/runner/resolve/extensions.ts';
-import { scriptedPlan, scriptedSubject } from '../scripted-cluster.ts';
+import { chooseFaults, systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
+import { scriptedPlan, scriptedSystemUnderTest } from '../scripted-cluster.ts';
 
 const recorded: Installation = { processor: 'A', features: 'sse avx', files: { '/bin/a': '1', '/lib/b': '2' } };
 
@@ -44,28 +44,28 @@ it('a plan records what its run has used, and the user hears of other containers
 
 it('a plan without a cluster is simulated, and one of steps does nothing by itself', async () => {
   const plan = scriptedPlan({ plan: { system: 'raft' } });
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   const options = { runId: 'test', directory: null };
   const clusters = [
-    await clusterOf(plan, subject, options),
-    await clusterOf({ ...plan, course: { kind: 'steps', steps: [] } }, subject, options),
+    await clusterOf(plan, underTest, options),
+    await clusterOf({ ...plan, course: { kind: 'steps', steps: [] } }, underTest, options),
   ];
   expect(clusters.map(({ kind, play }) => [kind, play !== undefined])).toEqual([
     ['sim', false],
     ['sim', true],
   ]);
-  expect(await capabilitiesOn(plan, subject, [])).toMatchObject({ kill: true, adversary: true });
-  expect(await buildForCampaign(subject, {} as never)).toEqual({});
+  expect(await capabilitiesOn(plan, underTest, [])).toMatchObject({ kill: true, adversary: true });
+  expect(await buildForCampaign(underTest, {} as never)).toEqual({});
 });
 
 it('nodes get disks of their own only for the faults that need them', async () => {
-  const { system } = scriptedSubject();
+  const { system } = scriptedSystemUnderTest();
   const losesPower = async (name: string) => disksFor((await chooseFaults([name], system)).kinds).losesPower;
   expect([await losesPower('power'), await losesPower('kill')]).toEqual([true, false]);
 });
 
 it('programs for containers are not built on this machine', async () => {
-  const { system } = scriptedSubject({
+  const { system } = scriptedSystemUnderTest({
     fields: { run: () => expect.fail('the definition was asked for its programs') },
   });
   await expect(buildPrograms({ system, module: '' }, 'docker')).resolves.toBeUndefined();

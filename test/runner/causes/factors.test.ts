@@ -4,15 +4,15 @@ import { expect, it } from 'vitest';
 import type { Json } from '../../../src/core/json.ts';
 import { factorsOf, withoutFactors, type Plan } from '../../../src/runner/causes/factors.ts';
 import { anomalyOf, isWrongData } from '../../../src/runner/causes/wrong-data.ts';
-import { scriptedSubject } from '../scripted-cluster.ts';
+import { scriptedSystemUnderTest } from '../scripted-cluster.ts';
 
-const subject = scriptedSubject({
+const underTest = scriptedSystemUnderTest({
   fields: { variations: { cache: ['off', 'on'], sync: [true, false], every: [100, 10] } },
 });
 const planOf = (faults: readonly object[], settings = {}, nodes = ['n1', 'n2']) =>
   ({ nodes, settings, course: { kind: 'listed', faults } }) as unknown as Plan;
 const at = (atMs: number, kind: string, fields = {}) => ({ kind, node: 'n1', atMs, untilMs: atMs + 10, ...fields });
-const namesIn = (plan: Plan) => factorsOf(plan, subject.system).map(({ name }) => name);
+const namesIn = (plan: Plan) => factorsOf(plan, underTest.system).map(({ name }) => name);
 const hold = (fields = {}) => at(100, 'hold', { site: 'rename', ...fields });
 
 it.each<[object[], string[]]>([
@@ -49,7 +49,7 @@ it('a setting is a factor unless it has its default, and its value counts unless
 });
 
 function without(name: string, plan: Plan) {
-  const factors = factorsOf(plan, subject.system, ['pause', 'partition']).filter((factor) => factor.name === name);
+  const factors = factorsOf(plan, underTest.system, ['pause', 'partition']).filter((factor) => factor.name === name);
   return withoutFactors(plan, factors).course.faults;
 }
 
@@ -63,7 +63,7 @@ it('without its factor, a power cut becomes a kill, and a crash an outage that k
 });
 
 it('a run without a factor is the same until its first fault', () => {
-  expect(factorsOf(planOf([at(30, 'clock'), at(20, 'clock')]), subject.system)[0]?.fromMs).toBe(20);
+  expect(factorsOf(planOf([at(30, 'clock'), at(20, 'clock')]), underTest.system)[0]?.fromMs).toBe(20);
 });
 
 it.each([
@@ -75,7 +75,7 @@ it.each([
   ['linearizable', undefined, { promises: {} }, false],
 ])('only wrong data gets a cause: %s, %s, %j', (check, subclass, fields, expected) => {
   const failure = { check, kind: '', reason: '', ...(subclass && { subclass }) };
-  expect(isWrongData(failure, scriptedSubject({ fields }))).toBe(expected);
+  expect(isWrongData(failure, scriptedSystemUnderTest({ fields }))).toBe(expected);
 });
 
 function anomalyAfter(readValue: Json, check = 'linearizable') {
@@ -90,7 +90,7 @@ function anomalyAfter(readValue: Json, check = 'linearizable') {
     { index: 2 * process, process, type: 'invoke', f, key: 'k', value: f === 'read' ? null : value, time: 0 } as const,
     { index: 2 * process + 1, process, type, f, key: 'k', value, time: 0 },
   ]);
-  return anomalyOf({ check, kind: '', reason: '' }, history, subject);
+  return anomalyOf({ check, kind: '', reason: '' }, history, underTest);
 }
 
 it('a wrong read of a register is stale, aborted or garbage, by who wrote its value', () => {

@@ -8,7 +8,7 @@ import { classOf } from '../../../src/store/failures.ts';
 import { clusterOf } from '../../../src/runner/build/create-cluster.ts';
 import { executePlan } from '../../../src/runner/execute/execute-plan.ts';
 import type { RunEvent } from '../../../src/runner/execute/run-events.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { scriptedPlan } from '../scripted-cluster.ts';
 
 describe('probes', () => {
@@ -78,16 +78,16 @@ describe('a simulated register that keeps its value only in memory', () => {
       rules: { checks: [], checksIncrementally: false, measuresFaults: false, requiresCoverage: false },
       plan: { system: `${import.meta.dirname}/forgetful.ts`, settings, course },
     });
-    const subject = await subjectOf(plan);
+    const underTest = await systemUnderTestOf(plan);
     const outcome = await executePlan(
       plan,
-      subject,
-      await clusterOf(plan, subject, { runId: 'test', directory: null }),
+      underTest,
+      await clusterOf(plan, underTest, { runId: 'test', directory: null }),
     );
-    return { outcome, subject };
+    return { outcome, underTest };
   }
-  const classesOf = async ({ outcome, subject }: Awaited<ReturnType<typeof failingRun>>, options = {}) =>
-    (await withCauses(outcome, subject, options)).map(classOf);
+  const classesOf = async ({ outcome, underTest }: Awaited<ReturnType<typeof failingRun>>, options = {}) =>
+    (await withCauses(outcome, underTest, options)).map(classOf);
   const lostInCrash = () => failingRun([write, read(1000)], [skew, crash(500)]);
 
   it('needs its crash, and not the clock fault before it', async () => {
@@ -114,13 +114,13 @@ describe('a simulated register that keeps its value only in memory', () => {
   });
 
   it('is repeated in a test only if "accept" names a cause, and the user hears the result', async () => {
-    const { outcome, subject } = await lostInCrash();
+    const { outcome, underTest } = await lostInCrash();
     const messagesWith = async (failure: string, signal = new AbortController().signal) => {
       const texts: string[] = [];
       const onEvent = (event: RunEvent): void => {
         if (event.kind === 'message') texts.push(event.text);
       };
-      await failuresToAccept(outcome, subject, { onEvent }, { accept: [{ failure, reason: 'known' }], signal });
+      await failuresToAccept(outcome, underTest, { onEvent }, { accept: [{ failure, reason: 'known' }], signal });
       return texts;
     };
     expect(await messagesWith('linearizable')).toEqual([]);

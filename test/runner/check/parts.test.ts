@@ -35,7 +35,7 @@ describe('a bad disk', () => {
   };
 
   it('may lose data only where a majority goes on without its node', () => {
-    const { system } = newRun({ fields: tolerant }).subject;
+    const { system } = newRun({ fields: tolerant }).underTest;
     expect([3, 2].map((nodes) => possibleClasses(['errors', 'loss'], system, nodes))).toEqual([
       ['errors', 'loss'],
       ['errors'],

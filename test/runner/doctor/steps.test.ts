@@ -17,7 +17,7 @@ import type { Step } from '../../../src/runner/doctor/steps.ts';
 import { checkUpgrade } from '../../../src/runner/doctor/upgrade.ts';
 import type { ServerSystem } from '../../../src/definitions/server.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
-import { scriptedSubject, type Script } from '../scripted-cluster.ts';
+import { scriptedSystemUnderTest, type Script } from '../scripted-cluster.ts';
 import { inRun, newRun, withVersions } from '../scripts.ts';
 
 const folder = temporaryFolder('doctor-steps');
@@ -26,7 +26,7 @@ type Check = (session: Session, group: MachineGroup) => Promise<Step | readonly 
 /** Such as `passed: n1 leads`, for each step. */
 async function stepsOf(check: Check, script: Script = {}): Promise<readonly string[]> {
   const steps = await inRun({ ...script, fields: { recoversWithinS: 1, ...script.fields } }, (run) => {
-    const session = new Session(run, run.subject.system as ServerSystem);
+    const session = new Session(run, run.underTest.system as ServerSystem);
     return check(session, session.groups()[0] as MachineGroup);
   });
   return [steps ?? []].flat().map(({ status, detail }) => `${status}: ${detail}`);
@@ -176,7 +176,7 @@ describe('the methods of the clients', () => {
     const adviceAfter = (ms: number) =>
       inRun(
         failingAt(all, 'write', true, ms),
-        async (run) => (await checkMethods(new Session(run, run.subject.system as ServerSystem)))[0]?.fix?.advice,
+        async (run) => (await checkMethods(new Session(run, run.underTest.system as ServerSystem)))[0]?.fix?.advice,
       );
     expect(await adviceAfter(1000)).toContain('answersWithinS');
     expect(await adviceAfter(10)).toContain('write(key, value) resolves');
@@ -243,7 +243,7 @@ it.each<[Script, RegExp | null]>([
 });
 
 it("a run points to doctor only for a user's own servers on this machine, with its options", () => {
-  const { system } = scriptedSubject();
+  const { system } = scriptedSystemUnderTest();
   const commandFor = (target: object, fields = {}) =>
     doctorCommandFor({ system: './a.ts', settings: {}, workload: null, ...target }, { ...system, ...fields })?.replace(
       /.* doctor /,
@@ -314,7 +314,7 @@ it(
 it('doctor knows which calls are updates, also of a workload that does not list them', () => {
   const kindsOf = (workload: object) => {
     const run = newRun({ workload });
-    const session = new Session(run, run.subject.system as ServerSystem);
+    const session = new Session(run, run.underTest.system as ServerSystem);
     const calls = ['read', 'write', 'ping'].map((f) => ({ f, key: 'k', value: 1 }));
     return [calls.filter((call) => session.isUpdate(call)), calls.filter((call) => session.changesData(call))].map(
       (some) => some.map(({ f }) => f).join(),
@@ -330,6 +330,6 @@ it('doctor knows which calls are updates, also of a workload that does not list 
 
 it('doctor stops calling as soon as it knows what each node serves', () =>
   inRun({}, async (run) => {
-    await checkMethods(new Session(run, run.subject.system as ServerSystem));
+    await checkMethods(new Session(run, run.underTest.system as ServerSystem));
     expect(run.time.nowMs()).toBeLessThan(5000);
   }));

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { Operation } from '../../../src/history/operation.ts';
 import { executePlan } from '../../../src/runner/execute/execute-plan.ts';
 import { pendingWork } from '../../../src/runner/execute/ticks.ts';
-import { runScript, scriptedCluster, scriptedPlan, scriptedSubject, type Script } from '../scripted-cluster.ts';
+import { runScript, scriptedCluster, scriptedPlan, scriptedSystemUnderTest, type Script } from '../scripted-cluster.ts';
 import { inRun } from '../scripts.ts';
 
 const faults = [{ kind: 'kill', nodes: ['n2'], s: 2, forS: 1 }];
@@ -73,7 +73,7 @@ it('an interrupted run has no final reads and no verdict, and its restarts are n
 
 async function brokenRun(script: Script) {
   const { cluster, journal } = scriptedCluster(script);
-  const running = executePlan(scriptedPlan(script), scriptedSubject(script), cluster, script.hooks);
+  const running = executePlan(scriptedPlan(script), scriptedSystemUnderTest(script), cluster, script.hooks);
   return { error: await running.catch((thrown: unknown) => (thrown as Error).message), journal };
 }
 

@@ -3,7 +3,7 @@
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import type { ShrinkProgress } from '../../../src/search/shrink/shrinker.ts';
 import { classesOf, planOf, runOf } from '../several/plans.ts';
@@ -41,9 +41,9 @@ describe('after a crash', () => {
   it('the later failure shrinks to a schedule without the crash', async () => {
     const enough = new AbortController();
     const onProgress = ({ operations }: ShrinkProgress): void => (operations < 4 ? enough.abort() : undefined);
-    const subject = await subjectOf(afterCrash);
+    const underTest = await systemUnderTestOf(afterCrash);
     const options = { budgetMs: 1e9, onProgress, signal: enough.signal };
-    const { plan } = await shrinkListed(await runOf(afterCrash), subject, lostLike, options);
+    const { plan } = await shrinkListed(await runOf(afterCrash), underTest, lostLike, options);
     expect(plan.course.operations.map(({ f }) => f)).toEqual(['like', 'like', 'likes']);
     expect(await classesOf(plan)).toEqual([lostLike]);
   });

@@ -28,7 +28,7 @@ export function inTrial<Result>(script: TrialScript, chance: number, work: (part
     const trials = { count: 1, violations: 1, moves: [], faults: {}, ...script.trials };
     const open = (thread: number, process: number) => {
       const node = nodes[thread % nodes.length] ?? '';
-      return { node, client: run.subject.workload.open(run.cluster, node, process) };
+      return { node, client: run.underTest.workload.open(run.cluster, node, process) };
     };
     const { nemesis } = run.faults;
     const options = { clock: run.cluster.clock, concurrency, seed, open, nemesis, record: run.recorder, log: run.say };

@@ -9,7 +9,7 @@ import { campaignRules, testRules } from '../../../src/runner/plan/rules.ts';
 import { scenarioMixes, withClockSkew, type ScenarioMix } from '../../../nemesis/scenarios/mixes.ts';
 import { timeoutsOf } from '../../../src/runner/plan/timeouts.ts';
 import { drawVariations } from '../../../src/runner/plan/variations.ts';
-import { scriptedPlan, scriptedSubject } from '../scripted-cluster.ts';
+import { scriptedPlan, scriptedSystemUnderTest } from '../scripted-cluster.ts';
 import { scenarioPlan } from '../scripts.ts';
 import { reactions } from '../../../src/store/rules.ts';
 
@@ -115,7 +115,7 @@ it.each<[object, number[], string]>([
   [{ settlesWithinS: 5 }, [10, 5, 35, 5], 'failover unserved start'],
   [{ settlesWithinS: 40 }, [10, 40, 40, 40], 'failover start'],
 ])('servers get the limits of their definition, and three times each default: %j', (fields, seconds, extended) => {
-  const { system } = scriptedSubject({ fields });
+  const { system } = scriptedSystemUnderTest({ fields });
   const { failoverMs, afterHealingMs, unservedMs, replicasMs, grace } = timeoutsOf(system);
   expect([failoverMs, afterHealingMs, unservedMs, replicasMs].map((ms) => ms / 1000)).toEqual(seconds);
   expect(
@@ -128,7 +128,7 @@ it.each<[object, number[], string]>([
 describe('the settings that servers vary', () => {
   const valuesOf = (values: unknown[], places: number[], run = {}) =>
     places.map((place) => {
-      const { system } = scriptedSubject({ fields: { variations: { every: values } } });
+      const { system } = scriptedSystemUnderTest({ fields: { variations: { every: values } } });
       return drawVariations(system, { policy: { off: [] }, seed: 5 * place, place, fixed: {}, mutant: null, ...run })[
         'every'
       ];

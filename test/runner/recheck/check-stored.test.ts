@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { compose, type Verdict } from '../../../checkers/verdict.ts';
 import { checkStored, type StoredRun } from '../../../src/runner/recheck/check-stored.ts';
 import type { ResultsRecord } from '../../../src/store/run.ts';
-import { runScript, scriptedPlan, scriptedSubject, type Script } from '../scripted-cluster.ts';
+import { runScript, scriptedPlan, scriptedSystemUnderTest, type Script } from '../scripted-cluster.ts';
 
 const short: Script = { course: { timeLimitS: 2 } };
 const live = await runScript(short);
@@ -33,7 +33,7 @@ function judgeAgain({ had = {}, results = {}, stored = {}, script = {} }: Change
   const judged = checkStored(
     {
       plan,
-      subject: scriptedSubject(script),
+      underTest: scriptedSystemUnderTest(script),
       history: live.compactHistory,
       trace: [],
       original,

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { compareReplay } from '../../../src/runner/replay/replay-outcome.ts';
 import { checkPlan, storedPlan, toItsEnd } from '../../../src/runner/replay/replay.ts';
 import { replayWithStop, type Moment } from '../../../src/runner/replay/stopped-replay.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { runFile } from '../../../src/store/layout.ts';
 import { unpackRun } from '../../reports/stored-runs.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
@@ -22,7 +22,7 @@ async function stateAt(moment: Moment) {
   const visits: number[][] = [];
   const visit = ({ nowMs, history }: { nowMs: () => number; history: readonly unknown[] }) =>
     void visits.push([Math.floor(nowMs()), history.length]);
-  await replayWithStop(plan, await subjectOf(plan), { moment, visit }, new AbortController().signal);
+  await replayWithStop(plan, await systemUnderTestOf(plan), { moment, visit }, new AbortController().signal);
   return visits;
 }
 

@@ -9,10 +9,10 @@ import { loadAnySystem } from '../../../src/runner/resolve/extensions.ts';
 import { namedHosts } from '../../../src/runner/resolve/remote-clusters.ts';
 import { clusterFor, selectCluster } from '../../../src/runner/resolve/select-cluster.ts';
 import { register } from '../../../src/workloads/register.ts';
-import { scriptedSubject } from '../scripted-cluster.ts';
+import { scriptedSystemUnderTest } from '../scripted-cluster.ts';
 
 /** Servers with `run` and `ready`, and without a status or claims. */
-const servers = (fields: object = {}) => scriptedSubject({ fields: { claims: undefined, ...fields } }).system;
+const servers = (fields: object = {}) => scriptedSystemUnderTest({ fields: { claims: undefined, ...fields } }).system;
 const { system: raft } = await loadAnySystem('raft');
 const status = () => ({});
 const run = () => ({ command: ['server'] });

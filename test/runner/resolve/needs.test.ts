@@ -7,7 +7,7 @@ import { checkWorkload, loadOwnParts } from '../../../src/runner/resolve/own-par
 import { defineWorkload } from '../../../src/workloads/definition.ts';
 import { workloads } from '../../../src/workloads/index.ts';
 import { defineSystem } from '../../../src/definitions/define.ts';
-import { scriptedSubject } from '../scripted-cluster.ts';
+import { scriptedSystemUnderTest } from '../scripted-cluster.ts';
 
 const run = () => ({ command: ['server'] });
 const start = () => ['command'];
@@ -44,7 +44,7 @@ it.each<[object, string | null]>([
 it('a workload may extend only one that fits its system', async () => {
   const extending = (name: string) => defineWorkload({ name: 'mine', extends: name });
   const ofProtocols = workloads.find(({ needs }) => needs === undefined)?.name ?? '';
-  const servers = scriptedSubject().system;
+  const servers = scriptedSystemUnderTest().system;
   const { system: raft } = await loadAnySystem('raft');
   expect([
     checkWorkload(extending('register'), servers, 'a.ts').name,
@@ -56,7 +56,7 @@ it('a workload may extend only one that fits its system', async () => {
 });
 
 it('a definition has parts of its own only if it lists some', async () => {
-  const partsOf = (fields: object) => loadOwnParts(scriptedSubject({ fields }).system, 'mine.ts');
+  const partsOf = (fields: object) => loadOwnParts(scriptedSystemUnderTest({ fields }).system, 'mine.ts');
   expect(await partsOf({})).toBeNull();
   expect((await partsOf({ checkers: [{ name: 'own', check: () => ({ valid: true }) }] }))?.ownCheckers).toMatchObject([
     { name: 'own' },

@@ -11,9 +11,9 @@ import {
   checkSettingNames,
   chooseFaults,
   withPlannedInvariants,
-  loadSubject,
+  loadSystemAndWorkload,
   loadSystem,
-  subjectOf,
+  systemUnderTestOf,
   systemUnder,
 } from '../../../src/runner/resolve/extensions.ts';
 import { faultsFor, omittedFaults, type FaultRequest } from '../../../src/runner/resolve/fault-selection.ts';
@@ -23,12 +23,12 @@ import { resolveOptions } from '../../../src/runner/resolve/resolve-test.ts';
 import { defaultFaults, withTimeForScript } from '../../../src/runner/resolve/scripts.ts';
 import { commandOf, tooFewNodes, type TestOptions } from '../../../src/runner/resolve/test-options.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
-import { scriptedCluster, scriptedPlan, scriptedSubject } from '../scripted-cluster.ts';
+import { scriptedCluster, scriptedPlan, scriptedSystemUnderTest } from '../scripted-cluster.ts';
 
 const folder = temporaryFolder('options');
 const resolve = (options: Partial<TestOptions>) =>
   resolveOptions({ system: 'raft', cluster: 'sim', seed: 1, faults: ['kill'], ...options });
-const servers = (fields: object = {}) => scriptedSubject({ fields }).system;
+const servers = (fields: object = {}) => scriptedSystemUnderTest({ fields }).system;
 const namesOf = (faults: readonly { readonly name: string }[]) => faults.map(({ name }) => name);
 
 it.each<[Partial<TestOptions>, string]>([
@@ -89,7 +89,7 @@ it('a mutant chooses its faults, unless the user names others or wants no hints'
 });
 
 it('a system with too few nodes gets a warning that says what it no longer survives', async () => {
-  const { system } = await loadSubject({ system: 'raft', mutant: null, workload: null });
+  const { system } = await loadSystemAndWorkload({ system: 'raft', mutant: null, workload: null });
   const tolerant = {
     ...system,
     sizes: [5],
@@ -163,11 +163,11 @@ describe('the faults of a run', () => {
       faults: [{ kind: 'kill:one', nodes: ['n1'], s: 1, forS: 1 }],
       plan: { system: 'raft' },
     });
-    const subject = await subjectOf(plan);
-    expect(namesOf(subject.faults)).toEqual(expect.arrayContaining(['kill', 'kill:one']));
+    const underTest = await systemUnderTestOf(plan);
+    expect(namesOf(underTest.faults)).toEqual(expect.arrayContaining(['kill', 'kill:one']));
     expect([
-      subject.system.invariants.length > 0,
-      withPlannedInvariants({ without: ['invariants'] }, subject).system.invariants,
+      underTest.system.invariants.length > 0,
+      withPlannedInvariants({ without: ['invariants'] }, underTest).system.invariants,
     ]).toEqual([true, []]);
   });
 });

@@ -9,7 +9,7 @@ import { secretsAmong, settingsOfCommand } from '../../../src/runner/secrets/kno
 import { maskerOf } from '../../../src/runner/secrets/project-secrets.ts';
 import { secretFinder } from '../../../src/runner/secrets/secrets.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
-import { scriptedSubject } from '../scripted-cluster.ts';
+import { scriptedSystemUnderTest } from '../scripted-cluster.ts';
 
 const folder = temporaryFolder('secret-sources');
 
@@ -24,7 +24,7 @@ it("the passwords of a definition's command, variables and files are masked, unl
     command: ['server', '--password', 'in-its-command', 'server.conf'],
     env: { DB_PASS: 'in-its-variable', OWN_PASS: 'my-project' },
   });
-  const { system } = scriptedSubject({ fields: { name: 'my-project', run } });
+  const { system } = scriptedSystemUnderTest({ fields: { name: 'my-project', run } });
   const masker = await maskerOf({ system, module: join(folder, 'definition.ts') });
   const words = ['in-its-command', 'in-its-variable', 'in-its-file', 'my-project'];
   expect(words.filter((word) => !masker.occursIn(word))).toEqual(['my-project']);

@@ -1,7 +1,7 @@
 /** Hand-written schedules for the service with several bugs. */
 
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../src/store/failures.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
@@ -36,5 +36,6 @@ export function planOf(bugs: string, calls: string, faults: readonly FaultRecord
 }
 
 /** Checkers have no time limit, or a busy machine would turn a failure that takes seconds to find into `unknown`. */
-export const runOf = async (plan: RunPlan) => simulate(plan, await subjectOf(plan), { checkBudgetMs: Infinity });
+export const runOf = async (plan: RunPlan) =>
+  simulate(plan, await systemUnderTestOf(plan), { checkBudgetMs: Infinity });
 export const classesOf = async (plan: RunPlan) => (await runOf(plan)).failures.map(classOf);

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/runner/execute/run-events.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { executeAndStore } from '../../../src/runner/store/execute-and-store.ts';
 import type { StoreOptions } from '../../../src/runner/store/open-run.ts';
 import { runFile } from '../../../src/store/layout.ts';
@@ -37,7 +37,7 @@ async function store(changes: object, options: StoreOptions = {}) {
     if (event.kind === 'message' && event.text !== 'the end') messages.push(event.text);
   };
   const directory = join(folder, 'run');
-  const summary = await executeAndStore(plan, await subjectOf(plan), { directory }, { onEvent }, options);
+  const summary = await executeAndStore(plan, await systemUnderTestOf(plan), { directory }, { onEvent }, options);
   const text = (file: 'schedule' | 'trace') => readFileSync(runFile(directory, file), 'utf8');
   const files = readdirSync(directory).filter((name) =>
     /^(?:report\.html|failing.*|violations.*|listed.*)$/.test(name),

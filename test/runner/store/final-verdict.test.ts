@@ -15,7 +15,7 @@ import { writeRun } from '../../../src/runner/store/write-run.ts';
 import { runFile } from '../../../src/store/layout.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
-import { runScript, scriptedCluster, scriptedPlan, scriptedSubject, type Script } from '../scripted-cluster.ts';
+import { runScript, scriptedCluster, scriptedPlan, scriptedSystemUnderTest, type Script } from '../scripted-cluster.ts';
 
 const folder = temporaryFolder('final-verdict');
 const short: Script = { course: { timeLimitS: 2 } };
@@ -75,7 +75,7 @@ it('a valid run of a simulated series gets its results and its final plan, and n
     const series = { place: { number: 1, total: 2 }, ...options };
     const run = await openRunDirectory(
       { ...scriptedPlan(short), modules: {} },
-      scriptedSubject(),
+      scriptedSystemUnderTest(),
       { directory },
       silentObserver,
       series,
@@ -109,7 +109,7 @@ describe('the record of a test', () => {
   const recordFor = (script: Script) =>
     recordOf(
       scriptedPlan(script),
-      scriptedSubject(script),
+      scriptedSystemUnderTest(script),
       { runId: 'a', startedAt: new Date(), directory: 'run' },
       {},
     );

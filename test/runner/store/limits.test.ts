@@ -5,7 +5,7 @@ import { MiB } from '../../../src/core/real-memory.ts';
 import { clusterOf } from '../../../src/runner/build/create-cluster.ts';
 import { executePlan } from '../../../src/runner/execute/execute-plan.ts';
 import type { RunEvent, RunHooks } from '../../../src/runner/execute/run-events.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../../src/runner/run-test.ts';
 import { limitWatch, type Gauges } from '../../../src/runner/store/limits.ts';
@@ -15,8 +15,8 @@ import type { RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 
 async function execute(plan: RunPlan, hooks: RunHooks = {}) {
-  const subject = await subjectOf(plan);
-  return executePlan(plan, subject, await clusterOf(plan, subject, { runId: 'limits', directory: null }), hooks);
+  const underTest = await systemUnderTestOf(plan);
+  return executePlan(plan, underTest, await clusterOf(plan, underTest, { runId: 'limits', directory: null }), hooks);
 }
 
 async function longTest(options: Partial<TestOptions>): Promise<RunPlan> {

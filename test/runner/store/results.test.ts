@@ -11,7 +11,7 @@ import { finalVerdict } from '../../../src/runner/store/final-verdict.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { withRules } from '../../../src/runner/plan/rules.ts';
 import { checkStored } from '../../../src/runner/recheck/check-stored.ts';
-import type { Subject } from '../../../src/runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../src/runner/resolve/extensions.ts';
 import { sumUp } from '../../../src/runner/run-test.ts';
 import { openRunDirectory } from '../../../src/runner/store/open-run.ts';
 import { recordRun } from '../../../src/runner/store/record-run.ts';
@@ -35,14 +35,14 @@ const options = await resolveOptions({
   seed: 1,
 });
 const machines = await capabilitiesOn({ ...options.plan, cluster: 'sim' }, options, options.faults);
-const { plan, subject } = planTest(options, await selectCluster(options.cluster), machines, 1);
+const { plan, underTest } = planTest(options, await selectCluster(options.cluster), machines, 1);
 
 const checker = (name: string, verdict: Verdict): Checker => ({ name, check: () => verdict });
 const failing = (name: string): Checker => checker(name, { valid: false, reason: `${name} is violated` });
 const passing = (name: string): Checker => checker(name, { valid: true });
 const judgedBy = (checkers: readonly Checker[]) => ({
-  ...subject,
-  workload: { ...subject.workload, checkers: () => checkers },
+  ...underTest,
+  workload: { ...underTest.workload, checkers: () => checkers },
 });
 
 describe('a violation', () => {
@@ -86,7 +86,7 @@ async function run(checkers: readonly Checker[], accepted: readonly string[] = [
   const stored = { plan: planned, history: outcome.compactHistory, trace: [], violations: {}, original };
   return {
     ...sumUp([{ ...verdict, seed: 1, directory: store, hash: null, broke: error }], 1, false),
-    again: (now: Subject) => compose(checkStored({ ...stored, subject: now }, 10_000).verdicts),
+    again: (now: SystemUnderTest) => compose(checkStored({ ...stored, underTest: now }, 10_000).verdicts),
   };
 }
 
@@ -166,7 +166,7 @@ describe('a run that is judged again', () => {
   it('drops the checker of a model that the system no longer promises', async () => {
     const checkers = [{ ...failing('mine'), holdsIf: 'linearizable' } as const];
     const { valid, again } = await run(checkers);
-    const system = { ...subject.system, consistency: 'sequential' } as const;
+    const system = { ...underTest.system, consistency: 'sequential' } as const;
     expect([valid, again({ ...judgedBy(checkers), system }).valid]).toEqual([false, true]);
   });
 });
@@ -179,7 +179,7 @@ describe('a workload without checkers', () => {
     [passes(undecided('mine')), { mine: { valid: 'unknown' } }],
     [{ statement: 'all is well', problem: () => 'it is not' }, { 'workload-promise': { valid: false } }],
   ])('is judged by its promise (%#)', async (promise, expected) => {
-    const { verdicts } = await simulate(plan, { ...subject, workload: withPromiseChecked({ ...workload, promise }) });
+    const { verdicts } = await simulate(plan, { ...underTest, workload: withPromiseChecked({ ...workload, promise }) });
     expect(verdicts).toMatchObject(expected);
   });
 });

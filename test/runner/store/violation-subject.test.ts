@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { traceRecords } from '../../../src/runner/store/trace-record.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
@@ -48,8 +48,8 @@ const withAssertion = (violation: Violation): System => ({
 async function outcomeOf(system: System) {
   const trace: TraceRecord[] = [];
   const recordsOf = traceRecords(system, () => null);
-  const subject = { ...(await subjectOf(plan)), system: normalize(system) };
-  const { failures, verdicts } = await simulate(plan, subject, {
+  const underTest = { ...(await systemUnderTestOf(plan)), system: normalize(system) };
+  const { failures, verdicts } = await simulate(plan, underTest, {
     onEvent: (event, atMs) => void trace.push(...recordsOf(event, atMs)),
   });
   return { failures, verdicts, trace };

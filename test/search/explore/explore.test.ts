@@ -12,7 +12,7 @@ import { answered, settled } from '../../../src/search/explore/start.ts';
 import { stuckStates } from '../../../src/search/explore/stuck.ts';
 import { randomWalks } from '../../../src/search/explore/walks.ts';
 import { scenario, ScenarioError } from '../../../src/public/scenario.ts';
-import { loadSubject } from '../../../src/runner/resolve/extensions.ts';
+import { loadSystemAndWorkload } from '../../../src/runner/resolve/extensions.ts';
 import type { Invariant, System } from '../../../src/definitions/protocol.ts';
 import { system as sharded } from './sharded.ts';
 
@@ -20,9 +20,9 @@ const nodes = ['n1', 'n2', 'n3'];
 const unbounded = { crashes: Infinity, timers: Infinity, slowSyncs: 1 };
 
 async function explored(name: string, mutant: string | null, requests: number, more: Partial<System> = {}) {
-  const subject = await loadSubject({ system: name, mutant, workload: null });
-  const { module, workload } = subject;
-  const system = { ...subject.system, ...more };
+  const underTest = await loadSystemAndWorkload({ system: name, mutant, workload: null });
+  const { module, workload } = underTest;
+  const system = { ...underTest.system, ...more };
   const space = await spaceOf({
     system: system as System,
     module,
@@ -149,6 +149,6 @@ it('a system is not stuck if each request has a node that serves it', async () =
 });
 
 it('a system that assumes bounded clock drift is rejected', async () => {
-  const { system } = await loadSubject({ system: 'quorum-lock', mutant: null, workload: null });
+  const { system } = await loadSystemAndWorkload({ system: 'quorum-lock', mutant: null, workload: null });
   expect(() => checkExplorable(system as System, 3)).toThrow('assumes bounded clock drift');
 });

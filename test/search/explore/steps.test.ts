@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { scenario, type Step } from '../../../src/public/scenario.ts';
 import { planAt } from '../../../src/runner/replay/replay.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { formatPlan, type RunPlan } from '../../../src/store/plan.ts';
 import { system as paxos } from '../../../systems/agreement/paxos/system.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
@@ -59,7 +59,7 @@ async function outcomeOf(written: RunPlan) {
   expect(read).toEqual(written);
   const said: string[] = [];
   const onEvent = (event: { readonly kind: string }): void => void said.push(JSON.stringify(event));
-  const { failures, history } = await simulate(read, await subjectOf(read), { observer: { onEvent } });
+  const { failures, history } = await simulate(read, await systemUnderTestOf(read), { observer: { onEvent } });
   return { failures: failures.map(({ reason }) => reason), history, said: said.join('\n') };
 }
 

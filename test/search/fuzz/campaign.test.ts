@@ -7,7 +7,7 @@ import type { CampaignOptions, CampaignProgress } from '../../../src/search/fuzz
 import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../../src/search/fuzz/plan/strategy.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { commandToRepeat } from '../../../reports/campaign/summary.ts';
 import { readCampaign } from '../../../src/store/campaign.ts';
 import { readPlan } from '../../../src/store/read-plan.ts';
@@ -157,7 +157,7 @@ describe('a failing run whose plan a strategy proposed', () => {
     expect(record).toMatchObject({ failures: [{ seeds: [500] }], proposed: [500] });
     expect(commandToRepeat(500, record, 'there')).toMatch(/ replay there\/plans\/500.json$/);
     const plan = await readPlan(join(directory, 'plans/500.json'));
-    const { hash } = await simulate(plan, await subjectOf(plan));
+    const { hash } = await simulate(plan, await systemUnderTestOf(plan));
     expect(JSON.parse(await bytes('results.jsonl'))).toMatchObject({ seed: 500, hash, plan: { seed: 1 } });
 
     const later = await runCampaign({ ...first, shrinkMs: 0 }, () => undefined, quiet);

@@ -3,12 +3,12 @@
 import { expect, it } from 'vitest';
 import { runTwice } from '../../../src/search/fuzz/execute/determinism.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { mixedPlanOf, planOf, subjectOf, systemNamed } from './plans.ts';
+import { mixedPlanOf, planOf, systemUnderTestOf, systemNamed } from './plans.ts';
 
 it('two runs of one plan are identical', { tags: ['exhaustive'] }, async () => {
   for (const seed of [1, 2, 3]) {
     const plan = planOf('raft', null, seed);
-    expect((await runTwice(plan, subjectOf(plan))).divergence).toBeNull();
+    expect((await runTwice(plan, systemUnderTestOf(plan))).divergence).toBeNull();
   }
 });
 
@@ -23,7 +23,7 @@ it('a nondeterministic protocol is reported with its first differing event and t
       return raft.create({ ...env, random: () => (env.random() + order / 1000) % 1 }, settings);
     },
   };
-  const { divergence: difference } = await runTwice(plan, subjectOf(plan, careless));
+  const { divergence: difference } = await runTwice(plan, systemUnderTestOf(plan, careless));
   expect(difference?.after).toBeGreaterThan(5);
   expect(difference?.before).toHaveLength(5);
   expect(difference?.first).not.toBe(difference?.second);
@@ -38,7 +38,7 @@ it('these seeds give the pinned hashes on every machine', { tags: ['pinned'] }, 
     ['causal-store', 3],
   ] as const) {
     const plan = mixedPlanOf(system, null, seed);
-    hashes[`${system} ${seed}`] = (await simulate(plan, subjectOf(plan))).hash;
+    hashes[`${system} ${seed}`] = (await simulate(plan, systemUnderTestOf(plan))).hash;
   }
   expect(hashes).toMatchInlineSnapshot(`
     {

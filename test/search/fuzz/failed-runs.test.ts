@@ -9,7 +9,7 @@ import { renderCampaign } from '../../../reports/campaign/page.ts';
 import { renderGithubCampaign } from '../../../reports/text/github.ts';
 import { campaignText } from '../../../src/cli/campaign-text.ts';
 import { withRules } from '../../../src/runner/plan/rules.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { seedFailures } from '../../../src/search/fuzz/check/seed-failures.ts';
 import { campaignStatistics } from '../../../src/search/fuzz/check/statistics.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
@@ -58,10 +58,10 @@ it.each([
 ])('with %j accepted, replicas that differ after an invalid history fail %s', async (accepted, when) => {
   const { draw } = await campaignWith('diverges');
   const plan = withRules({ ...draw(1), ...twoCalls }, { endsEarly: { accepted } });
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   const checkers = () => [{ name: 'always', check: () => ({ valid: false, reason: 'it always fails' }) }];
-  const workload = { ...subject.workload, checkers };
-  const { verdicts } = await simulate(plan, { ...subject, workload }, { replicas: { timeoutMs: 10_000 } });
+  const workload = { ...underTest.workload, checkers };
+  const { verdicts } = await simulate(plan, { ...underTest, workload }, { replicas: { timeoutMs: 10_000 } });
   expect(verdicts['replicas-agree']?.reason).toContain(when);
 });
 
@@ -91,11 +91,11 @@ it.each([
   const course = { kind: 'drawn', rate: 20, mix: { activeKeys: 1 }, schedule: [], lasting: [] } as const;
   const progress = { fromMs: 6000, settleMs: 1000, quorum: drawn.nodes };
   const plan = withRules({ ...drawn, course, progress }, { endsEarly: { accepted } });
-  const subject = await subjectOf(plan);
-  const outcome = await simulate(plan, subject, { replicas: 'skip' });
+  const underTest = await systemUnderTestOf(plan);
+  const outcome = await simulate(plan, underTest, { replicas: 'skip' });
   expect(outcome.lastedMs).toBeGreaterThan(1000);
   expect(outcome.lastedMs < progress.fromMs).toBe(ends);
-  for (const { failures } of [outcome, await simulate(outcome.listed(), subject, { replicas: 'skip' })])
+  for (const { failures } of [outcome, await simulate(outcome.listed(), underTest, { replicas: 'skip' })])
     expect(failures.map(({ check }) => check).sort()).toEqual(['invariants', 'linearizable']);
 });
 
@@ -103,7 +103,11 @@ it('the actions before a failure begin at its scenario, and not at an extra step
   const plan = { ...(await campaignWith('same-id')).draw(1), ...twoCalls };
   const played = ['storm', 'rollingRestart', 'delayMessages'].map((name, i) => ({ name, atMs: i / 10 }));
   const scenarios = played.slice(0, 2).map(({ name, atMs }) => ({ name, fromMs: atMs, toMs: null }));
-  const [first] = seedFailures(plan, (await subjectOf(plan)).system, { ...(await runOf(plan)), played, scenarios });
+  const [first] = seedFailures(plan, (await systemUnderTestOf(plan)).system, {
+    ...(await runOf(plan)),
+    played,
+    scenarios,
+  });
   expect(first?.after).toEqual(['rollingRestart', 'delayMessages']);
 });
 

@@ -6,7 +6,7 @@ import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../../src/search/fuzz/plan/strategy.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
-import { subjectOf } from './plans.ts';
+import { systemUnderTestOf } from './plans.ts';
 
 const { requested } = await resolveFuzz({ system: 'raft' });
 const { rules } = (await drawFor(requested))(1);
@@ -31,8 +31,8 @@ async function runs(rate: number, schedule: readonly object[] = [], changes: Par
     ...changes,
   } as RunPlan;
   const { skipsIdleWork: _left, ...earlier } = plan.rules;
-  const subject = subjectOf(plan);
-  return { now: await simulate(plan, subject), before: await simulate({ ...plan, rules: earlier }, subject) };
+  const underTest = systemUnderTestOf(plan);
+  return { now: await simulate(plan, underTest), before: await simulate({ ...plan, rules: earlier }, underTest) };
 }
 
 const between = ({ history }: Outcome, fromMs: number, toMs: number) =>

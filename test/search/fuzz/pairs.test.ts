@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { pairsSection } from '../../../reports/campaign/observations.ts';
 import { pairLines } from '../../../reports/campaign/pairs.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { expectedPairs } from '../../../src/search/fuzz/check/expected-pairs.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
@@ -28,7 +28,7 @@ it('counting leaves runs unchanged, and kills alone give only losses', async () 
   const seen: string[] = [];
   for (let seed = 1; seed <= 20 && seen.length === 0; seed++) {
     const result = await runSeed(draw, seed);
-    expect(result.hash).toBe((await simulate(draw(seed), await subjectOf(draw(seed)))).hash);
+    expect(result.hash).toBe((await simulate(draw(seed), await systemUnderTestOf(draw(seed)))).hash);
     seen.push(...(result.pairs?.seen ?? []));
   }
   expect(new Set(seen.map((pair) => pair.endsWith('Loss')))).toEqual(new Set([true]));

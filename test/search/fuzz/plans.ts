@@ -8,7 +8,7 @@ import type { ProfileName } from '../../../src/search/fuzz/plan/campaign-policy.
 import { profiles } from '../../../src/search/fuzz/plan/profiles.ts';
 import { swarmOptionsOf } from '../../../src/search/fuzz/plan/strategy.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
-import type { Subject } from '../../../src/runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../src/runner/resolve/extensions.ts';
 import { systemUnder } from '../../../src/runner/resolve/extensions.ts';
 import { workloads } from '../../../src/workloads/index.ts';
 import { systems } from '../../../systems/index.ts';
@@ -21,7 +21,7 @@ export function systemNamed(name: string): System {
   return system;
 }
 
-export function subjectOf(plan: RunPlan, system: System = systemNamed(plan.system)): Subject {
+export function systemUnderTestOf(plan: RunPlan, system: System = systemNamed(plan.system)): SystemUnderTest {
   const workload = workloads.find(({ name }) => name === plan.workload);
   if (workload === undefined) throw new Error(`no workload ${plan.workload}`);
   const under = systemUnder(normalize(system), plan.settings);

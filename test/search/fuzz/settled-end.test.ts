@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { DoesNotFail } from '../../../src/search/shrink/shrinker.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { checkOf, classOf, kindOfClass } from '../../../src/store/failures.ts';
 import type { ListedCourse, RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
@@ -43,10 +43,13 @@ const planOf = (operations: ListedCourse['operations'], faults: ListedCourse['fa
     },
     'the plan',
   );
-const classesOf = async (plan: RunPlan) => (await simulate(plan, await subjectOf(plan))).failures.map(classOf);
+const classesOf = async (plan: RunPlan) => (await simulate(plan, await systemUnderTestOf(plan))).failures.map(classOf);
 async function shrunk(plan: RunPlan) {
-  const subject = await subjectOf(plan);
-  return shrinkListed(await simulate(plan, subject), subject, failure, { budgetMs: 500, onProgress: () => undefined });
+  const underTest = await systemUnderTestOf(plan);
+  return shrinkListed(await simulate(plan, underTest), underTest, failure, {
+    budgetMs: 500,
+    onProgress: () => undefined,
+  });
 }
 
 it('two orders and one read are not a counterexample', async () => {

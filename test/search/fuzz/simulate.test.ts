@@ -7,13 +7,13 @@ import type { ListedCourse, RunPlan } from '../../../src/store/plan.ts';
 import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { mixedPlanOf, planOf, subjectOf, swarmOptions, systemNamed } from './plans.ts';
+import { mixedPlanOf, planOf, systemUnderTestOf, swarmOptions, systemNamed } from './plans.ts';
 
 /** Everything that happens at nodes, and what clients saw, without the nemesis's own words. */
 async function course(plan: RunPlan) {
   const nodes: string[] = [];
   const clients: string[] = [];
-  const outcome = await simulate(plan, subjectOf(plan), {
+  const outcome = await simulate(plan, systemUnderTestOf(plan), {
     trace: 'full',
     onEvent: ({ node, kind, name, detail }, atMs) => nodes.push(JSON.stringify([atMs, node, kind, name, detail])),
     onOperation({ index: _index, ...operation }: Operation) {
@@ -26,11 +26,11 @@ async function course(plan: RunPlan) {
 describe('a plan', () => {
   it('is the same run every time, also after it was written and read', async () => {
     const plan = planOf('raft', null, 3);
-    const first = await simulate(plan, subjectOf(plan));
-    const again = await simulate(JSON.parse(JSON.stringify(plan)) as RunPlan, subjectOf(plan));
+    const first = await simulate(plan, systemUnderTestOf(plan));
+    const again = await simulate(JSON.parse(JSON.stringify(plan)) as RunPlan, systemUnderTestOf(plan));
     expect(again.hash).toBe(first.hash);
     expect(first.events).toBeGreaterThan(1000);
-    expect((await simulate({ ...plan, seed: 4 }, subjectOf(plan))).hash).not.toBe(first.hash);
+    expect((await simulate({ ...plan, seed: 4 }, systemUnderTestOf(plan))).hash).not.toBe(first.hash);
   });
 
   it('records every operation and fault, so that the list replays the run event by event', async () => {
@@ -79,7 +79,7 @@ describe('progress', () => {
 
   it('fails if no client is served although a quorum is healthy', async () => {
     const plan = hopeless();
-    const { failures } = await simulate(plan, subjectOf(plan));
+    const { failures } = await simulate(plan, systemUnderTestOf(plan));
     expect(failures.map(classOf)).toEqual(['progress: no-progress › a node is down']);
     expect(failures[0]?.reason).toMatch(/^none of \d+ operations succeeded from 10 s to 20 s after .* were healed: /);
     // Who waits for whom.
@@ -98,14 +98,14 @@ describe('progress', () => {
       course: { ...base.course, mix: {} },
       progress: { ...base.progress, quorum: ['n1', 'n2'] },
     };
-    const { failures } = await simulate(plan, subjectOf(plan));
+    const { failures } = await simulate(plan, systemUnderTestOf(plan));
     expect(failures[0]?.reason).toMatch(/^none of \d+ write operations succeeded/);
   });
 
   it('also fails when the run is replayed from its list', async () => {
     const plan = hopeless();
-    const { listed } = await simulate(plan, subjectOf(plan));
-    expect((await simulate(listed(), subjectOf(plan))).failures.map(classOf)).toEqual([
+    const { listed } = await simulate(plan, systemUnderTestOf(plan));
+    expect((await simulate(listed(), systemUnderTestOf(plan))).failures.map(classOf)).toEqual([
       'progress: no-progress › a node is down',
     ]);
   });
@@ -113,7 +113,7 @@ describe('progress', () => {
   it('holds with as many permanently faulty nodes as the system claims to survive', async () => {
     for (let seed = 100; seed < 110; seed++) {
       const plan = planOf('raft', null, seed);
-      const { failures, unknown } = await simulate(plan, subjectOf(plan));
+      const { failures, unknown } = await simulate(plan, systemUnderTestOf(plan));
       expect([seed, failures, unknown]).toEqual([seed, [], null]);
     }
   });
@@ -124,7 +124,7 @@ describe('progress', () => {
     const drawn = drawPlan(setup, { kinds: setup.kinds, lengthMs: 40_000, intervalMs: 150, rate: 20 });
     const plan = { ...drawn, simulator: { process: { killWaitMs: 300 } } };
     expect(plan.course.schedule.length).toBeGreaterThan(100);
-    expect((await simulate(plan, subjectOf(plan))).failures).toEqual([]);
+    expect((await simulate(plan, systemUnderTestOf(plan))).failures).toEqual([]);
   });
 
   it('fails if the leader keeps changing', async () => {
@@ -149,7 +149,7 @@ describe('progress', () => {
         };
       },
     };
-    const { failures } = await simulate(plan, subjectOf(plan, restless));
+    const { failures } = await simulate(plan, systemUnderTestOf(plan, restless));
     expect(failures.map(classOf)).toEqual(['progress: no-stable-leader']);
     expect(failures[0]?.reason).toMatch(/roles changed \d+ times .* led in turn/);
   });

@@ -6,14 +6,14 @@ import { renumberedPlan, rounded, withNodes, type ListedPlan } from '../../../sr
 import { protocolPasses, shortenPauses } from '../../../src/search/shrink/passes.ts';
 import { shrinkPlan } from '../../../src/search/shrink/shrinker.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
-import { planOf, subjectOf } from '../fuzz/plans.ts';
+import { planOf, systemUnderTestOf } from '../fuzz/plans.ts';
 import { searchSeeds } from '../../seeds.ts';
 
 /** Its time is never up. */
 const patient = { budgetMs: 1, now: () => 0 };
 
 async function classesOf(plan: RunPlan): Promise<readonly string[]> {
-  return (await simulate(plan, subjectOf(plan))).failures.map(classOf);
+  return (await simulate(plan, systemUnderTestOf(plan))).failures.map(classOf);
 }
 
 /** The run of the first seed that fails by faults alone. */
@@ -21,7 +21,7 @@ async function firstFailing(system: string, mutant: string, first = 1) {
   for (let seed = first; ; seed++) {
     const plan = planOf(system, mutant, seed);
     if ((plan.simulator.buggify?.live ?? 0) > 0) continue;
-    const run = await simulate(plan, subjectOf(plan));
+    const run = await simulate(plan, systemUnderTestOf(plan));
     const [failure] = run.failures.map(classOf);
     if (failure !== undefined) return { run, listed: run.listed(), failure };
   }
@@ -30,7 +30,7 @@ async function firstFailing(system: string, mutant: string, first = 1) {
 async function shrunk(system: string, mutant: string, first = 1) {
   const { run, listed, failure } = await firstFailing(system, mutant, first);
   const options = { budgetMs: Infinity, onProgress: () => undefined };
-  return { failure, ...(await shrinkListed(run, subjectOf(listed), failure, options)) };
+  return { failure, ...(await shrinkListed(run, systemUnderTestOf(listed), failure, options)) };
 }
 
 describe('shrinking a run that fails', () => {
@@ -62,7 +62,7 @@ describe('shrinking a run that fails', () => {
   ] as const)(littleIsLeft, { tags: ['long', 'exhaustive'] }, leavesLittle);
 
   it('removes drawn settings, but none that the user chose', { tags: ['long'] }, async () => {
-    const plan = { ...(await simulate(planOf('raft', null, 1), subjectOf(planOf('raft', null, 1)))).listed() };
+    const plan = { ...(await simulate(planOf('raft', null, 1), systemUnderTestOf(planOf('raft', null, 1)))).listed() };
     const settings = { fixed: true, order: 'raft', level: 2 };
     const always = { classesOf: () => Promise.resolve(['always']), failure: 'always', ...patient };
     const { plan: small } = await shrinkPlan({ ...plan, settings }, protocolPasses, {
@@ -75,7 +75,7 @@ describe('shrinking a run that fails', () => {
 
   it('preserves the failure class, and rejects a plan that does not show it', { tags: ['long'] }, async () => {
     const plan = planOf('raft', null, 1);
-    const { listed } = await simulate(plan, subjectOf(plan));
+    const { listed } = await simulate(plan, systemUnderTestOf(plan));
     const asked = { classesOf, failure: 'linearizable', ...patient };
     await expect(shrinkPlan(listed(), protocolPasses, asked)).rejects.toThrow(
       'the plan does not fail with "linearizable"',

@@ -4,7 +4,7 @@
 
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../src/store/failures.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
@@ -50,7 +50,7 @@ it.each(['progress', 'replicas-agree'] as const)(
     const [failure = ''] = failing.failures.map(classOf);
     expect(failure).toContain(check);
     const reasons: (string | undefined)[] = [];
-    const { plan, isMinimal } = await shrinkListed(failing, await subjectOf(original), failure, {
+    const { plan, isMinimal } = await shrinkListed(failing, await systemUnderTestOf(original), failure, {
       budgetMs: 300_000,
       onProgress: (_, smaller) => reasons.push(smaller.plan.found?.reason),
     });

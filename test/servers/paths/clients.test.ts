@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { NodeEvent } from '../../../src/cluster/cluster.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../../src/search/fuzz/execute/work.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
@@ -29,7 +29,9 @@ describe('in a run of a campaign', () => {
     const { requested } = await resolveFuzz({ system, workload, faults: ['pause'], storeDirectory: folder });
     const plan = (await drawFor(requested))(1);
     const events: NodeEvent[] = [];
-    const outcome = await simulate(plan, await subjectOf(plan), { onEvent: (event) => void events.push(event) });
+    const outcome = await simulate(plan, await systemUnderTestOf(plan), {
+      onEvent: (event) => void events.push(event),
+    });
     expect(outcome.failures).toEqual([]);
     expectRow(path, outcome.history, events);
   });

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/runner/execute/run-events.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../../src/search/fuzz/execute/work.ts';
@@ -60,7 +60,7 @@ describe('a server that is locked after each start', () => {
       const onEvent = ({ kind }: { kind: string }, atMs: number) => {
         if (kind === 'start' && atMs > 0) restarts++;
       };
-      expect((await simulate(plan, await subjectOf(plan), { onEvent })).failures).toEqual([]);
+      expect((await simulate(plan, await systemUnderTestOf(plan), { onEvent })).failures).toEqual([]);
       return restarts;
     };
     await searchSeeds({ count: 20 }, restartsIn, (restarts) => restarts > 0);

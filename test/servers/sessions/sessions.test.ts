@@ -24,8 +24,8 @@ async function run(more: Partial<TestOptions>, replacingWorkload = '') {
   const options = await resolveOptions({ system, cluster: 'sim', ...usual, ...more });
   const capabilities = await capabilitiesOn({ ...options.plan, cluster: 'sim' }, options, options.faults);
   const { plan } = planTest(options, { kind: 'sim', reason: 'as asked' }, capabilities, options.plan.seed);
-  const subject = { ...options, workload: workloadOf(options.system, replacingWorkload) ?? options.workload };
-  return executePlan(plan, subject, await clusterOf(plan, subject, { runId: 'sessions', directory: null }), {});
+  const underTest = { ...options, workload: workloadOf(options.system, replacingWorkload) ?? options.workload };
+  return executePlan(plan, underTest, await clusterOf(plan, underTest, { runId: 'sessions', directory: null }), {});
 }
 
 function testClaims(workload: string): void {

@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { thread } from '../../../src/sim/thread.ts';
 import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
@@ -63,13 +63,13 @@ describe.runIf(canCompile)('a server in C', () => {
 
   it('shows its race without the lock, and again with a full trace', async () => {
     const plan = planOf('racy');
-    const subject = await subjectOf(plan);
+    const underTest = await systemUnderTestOf(plan);
     const files: string[] = [];
     const { programsCpuMs } = thread;
-    const first = await simulate(plan, subject);
+    const first = await simulate(plan, underTest);
     // The budget of shrinking counts it.
     expect(thread.programsCpuMs).toBeGreaterThan(programsCpuMs);
-    const again = await simulate(plan, subject, { trace: 'full', onEvent: ({ name }) => files.push(name) });
+    const again = await simulate(plan, underTest, { trace: 'full', onEvent: ({ name }) => files.push(name) });
     expect(first.failures).toMatchObject([{ check: 'unique-ids', kind: 'duplicate' }]);
     // The server has also made a system call that is not simulated, which has nothing to do with its race.
     expect(first.failures[0]?.reason).not.toContain('ENOSYS');
@@ -84,13 +84,13 @@ describe.runIf(canCompile)('a server in C', () => {
       { moves: ['overtake'] },
     );
     const seen: string[] = [];
-    const { failures, hash } = await simulate(trials, await subjectOf(trials), {
+    const { failures, hash } = await simulate(trials, await systemUnderTestOf(trials), {
       trace: 'full',
       onEvent: ({ name }) => seen.push(name),
       onOperation: ({ value }) => seen.push(JSON.stringify(value)),
     });
     expect(failures).toMatchObject([{ check: 'unique-ids', kind: 'duplicate' }]);
-    expect((await simulate(trials, await subjectOf(trials))).hash).toBe(hash);
+    expect((await simulate(trials, await systemUnderTestOf(trials))).hash).toBe(hash);
     expect(seen.join()).toContain('held before the write to log on n1');
     expect(seen.join()).toMatch(/switches to thread \d+, while thread \d+ of process \d+ waits in write\(\)/);
   });
@@ -140,9 +140,9 @@ describe.runIf(canCompile)('a server in C that crashes', () => {
   it('has other files once a folder that it lists has changed', async () => {
     const listed = join(folder, 'listed');
     mkdirSync(listed);
-    const subject = await subjectOf({ ...planOf('plain'), system: crashing });
+    const underTest = await systemUnderTestOf({ ...planOf('plain'), system: crashing });
     const plan = withRules({ ...planOf(listed), system: crashing, concurrency: 1 }, reactions.stop);
-    const { native } = await simulate(plan, subject);
+    const { native } = await simulate(plan, underTest);
     const before = native?.installation().files[listed];
     writeFileSync(join(listed, 'unrelated'), '');
     expect(native?.installation().files[listed]).not.toBe(before);

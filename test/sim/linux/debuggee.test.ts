@@ -4,7 +4,7 @@
 
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { replayWithStop, type ReplayStop } from '../../../src/runner/replay/stopped-replay.ts';
 import { Debuggee, type Resumption, type Stop } from '../../../src/sim/linux/debug/debuggee.ts';
 import type { Thread } from '../../../src/sim/linux/kernel.ts';
@@ -39,10 +39,16 @@ it.runIf(canCompile)(
     // Only some seeds preempt threads between two system calls.
     for (let seed = 1; counts.preemptions === 0 && seed < 30; seed++) {
       const plan = requestsPlan(system, [{ kind: 'kill', node: 'n1', atMs: 650, untilMs: 750 }], seed);
-      const subject = await subjectOf(plan);
+      const underTest = await systemUnderTestOf(plan);
       const hashWith = async (visit: ReplayStop['visit']) =>
-        (await replayWithStop(plan, subject, { moment: { kind: 'time', ms: 0 }, visit }, new AbortController().signal))
-          .hash;
+        (
+          await replayWithStop(
+            plan,
+            underTest,
+            { moment: { kind: 'time', ms: 0 }, visit },
+            new AbortController().signal,
+          )
+        ).hash;
       expect(await hashWith(stepThrough)).toBe(await hashWith(() => undefined));
     }
     expect(counts.steps).toBeGreaterThan(10_000);

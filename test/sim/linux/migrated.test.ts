@@ -3,7 +3,7 @@
 import { globSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { installed } from '../../../src/sim/servers/postgres/installed.ts';
 import { trialPlan } from '../../runner/check/races/runs.ts';
@@ -14,7 +14,7 @@ async function start(seed: number, also = '', file = 'migrated.clew.ts') {
   const plan = await trialPlan({ system: join(import.meta.dirname, file), settings: { also } });
   const course = { kind: 'listed', operations: [], faults: [], healMs: [] } as const;
   const printed: string[] = [];
-  const { hash } = await simulate({ ...plan, seed, startSeed: seed, course }, await subjectOf(plan), {
+  const { hash } = await simulate({ ...plan, seed, startSeed: seed, course }, await systemUnderTestOf(plan), {
     onEvent: ({ node, kind, name }) => node === 'n1' && kind === 'log' && printed.push(name),
   });
   return { hash, receipt: printed.find((line) => /^[\da-f]{32}$/.test(line)), next: printed.at(-1) };

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
@@ -22,7 +22,7 @@ async function run(seed: number, settings: RunPlan['settings'] = {}) {
     course: { kind: 'drawn', rate: 2, mix: {}, schedule: [cut], lasting: [] },
   };
   const printed: Record<string, string[]> = { keeper1: [], reader1: [] };
-  const { hash } = await simulate(plan, await subjectOf(plan), {
+  const { hash } = await simulate(plan, await systemUnderTestOf(plan), {
     onEvent: ({ node, kind, name }) => {
       if (kind === 'log') printed[node]?.push(name);
     },

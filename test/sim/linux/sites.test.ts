@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { isSiteHold, siteHoldsIn } from '../../../nemesis/target/troubles.ts';
 import { describeSites } from '../../../reports/campaign/observations.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { checkFix } from '../../../src/search/fuzz/fixes/check-fix.ts';
 import { withRates } from '../../../src/search/fuzz/fixes/failure-rate.ts';
 import { measureFailure } from '../../../src/search/fuzz/fixes/measure.ts';
@@ -73,11 +73,11 @@ describe.runIf(canCompile)('trials at sites', () => {
   let fixed: string;
   let minimal: ListedPlan;
   const checkWith = async (system: string) =>
-    checkFix({ ...minimal, system }, await subjectOf({ ...minimal, system }), failure, { variations: 0 });
+    checkFix({ ...minimal, system }, await systemUnderTestOf({ ...minimal, system }), failure, { variations: 0 });
   const sitesOf = async (system: string): Promise<readonly string[]> => {
     const names = new Set<string>();
     const plan = { ...minimal, system, nodes: ['n1', 'n2'], course: { ...minimal.course, faults: [], healMs: [2000] } };
-    await simulate(plan, await subjectOf(plan), { onSite: (_node, { name }) => names.add(name) });
+    await simulate(plan, await systemUnderTestOf(plan), { onSite: (_node, { name }) => names.add(name) });
     return [...names];
   };
   const firstFailingRun = () =>
@@ -95,7 +95,7 @@ describe.runIf(canCompile)('trials at sites', () => {
     fixed = build('fixed', '-DFIXED');
     const plan = killedInGap(broken);
     const options = { budgetMs: Infinity, onProgress: () => undefined };
-    minimal = (await shrinkListed(await run(plan), await subjectOf(plan), failure, options)).plan;
+    minimal = (await shrinkListed(await run(plan), await systemUnderTestOf(plan), failure, options)).plan;
   }, 240_000);
 
   it('find the bug, and replay from their listed plan with the same responses at the same times', async () => {
@@ -137,14 +137,14 @@ describe.runIf(canCompile)('trials at sites', () => {
 
   it('check a fix with their scenario where a site is lost', { tags: ['long', 'exhaustive'] }, async () => {
     const { drawn } = await firstFailingRun();
-    const subject = await subjectOf(minimal);
-    const { plan } = await measureFailure(withOriginal(minimal, drawn), subject, failure, { budgetMs: Infinity });
+    const underTest = await systemUnderTestOf(minimal);
+    const { plan } = await measureFailure(withOriginal(minimal, drawn), underTest, failure, { budgetMs: Infinity });
     expect(plan.measured?.rates.map(({ of }) => of).sort()).toEqual(['scenario', 'schedule']);
     // The stored site has another name, as after an edit.
     const faults = minimal.course.faults.map((fault) => (isSiteHold(fault) ? { ...fault, site: 'elsewhere' } : fault));
     const lost = withRates({ ...plan, course: { ...minimal.course, faults } }, plan.measured?.rates ?? []);
     const check = async (system: string) =>
-      checkFix({ ...lost, system }, await subjectOf({ ...lost, system }), failure, { variations: 0 });
+      checkFix({ ...lost, system }, await systemUnderTestOf({ ...lost, system }), failure, { variations: 0 });
     expect(await check(minimal.system)).toMatchObject({ valid: false, failing: { course: { kind: 'drawn' } } });
     expect(await check(fixed)).toMatchObject({ valid: true, evidence: { rate: { of: 'scenario' } } });
   });

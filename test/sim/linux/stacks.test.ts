@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { likeliestStack } from '../../../reports/stacks/text.ts';
 import type { ProcessStacks } from '../../../src/core/stacks.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { executeAndStore } from '../../../src/runner/store/execute-and-store.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
@@ -109,10 +109,10 @@ describe.runIf(canCompile)('a simulated Linux program', () => {
       },
       'the plan',
     );
-    const subject = await subjectOf(plan);
+    const underTest = await systemUnderTestOf(plan);
     const { directory, hash, failures } = await executeAndStore(
       plan,
-      subject,
+      underTest,
       { directory: join(folder, 'run') },
       silentObserver,
     );
@@ -120,7 +120,7 @@ describe.runIf(canCompile)('a simulated Linux program', () => {
     expect(failures?.map(({ failure }) => failure)).toContain('progress: no-progress');
     expect(stacks?.atMs).toBe(3500);
     expect(stacks && likeliestStack(stacks)).toMatch(/^n1, n2: 2 threads, waits for a lock, at append /);
-    expect((await simulate(plan, subject)).hash).toBe(hash);
+    expect((await simulate(plan, underTest)).hash).toBe(hash);
   });
 
   it('that crashes has its whole stack in the report', async () => {

@@ -3,7 +3,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { readRun } from '../../../src/store/read.ts';
@@ -30,7 +30,7 @@ export async function stuckRun(parent: string, command: readonly string[]) {
   /** The same plan as a campaign runs it, without stacks. */
   const unobserved = async () => {
     const plan = planFrom(JSON.parse(file('schedule.json')), 'the schedule');
-    return simulate(plan, await subjectOf(plan));
+    return simulate(plan, await systemUnderTestOf(plan));
   };
   return { stdout, run, file, unobserved };
 }

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { chooseFaults, loadSubject, subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { chooseFaults, loadSystemAndWorkload, systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { settingsHere } from '../../../src/definitions/server.ts';
 
 interface Asked {
@@ -17,13 +17,13 @@ interface Asked {
 /** `path` is relative to this folder. */
 export async function run(path: string, { faults: named, seed, settings: given = {} }: Asked) {
   const system = resolve(import.meta.dirname, path);
-  const subject = await loadSubject({ system, mutant: null, workload: null, settings: given });
-  const settings = settingsHere(subject.system, given);
-  const faults = named === undefined ? null : await chooseFaults([...named], subject.system);
+  const underTest = await loadSystemAndWorkload({ system, mutant: null, workload: null, settings: given });
+  const settings = settingsHere(underTest.system, given);
+  const faults = named === undefined ? null : await chooseFaults([...named], underTest.system);
   const plan = drawPlan(
-    drawSetup({ systemArgument: system, system: subject.system, mutant: null, faults, settings }, seed),
+    drawSetup({ systemArgument: system, system: underTest.system, mutant: null, faults, settings }, seed),
   );
-  const { failures, hash } = await simulate(plan, await subjectOf(plan));
+  const { failures, hash } = await simulate(plan, await systemUnderTestOf(plan));
   return { seed, hash, failed: failures.map(({ check }) => check), settings: plan.settings };
 }
 export const tours = '../../../examples/services/tours.clew.ts';

@@ -15,7 +15,7 @@ test.each([
   ['monotonic', 'valid'],
 ])('a server that orders writes by the clock %s is %s under clock faults', async (clock, verdict) => {
   const options = { system, faults: ['clock'], timeLimitS: 20, faultIntervalS: 2, settings: { clock } };
-  const { plan, subject } = (await prepareTest({ cluster: 'sim', seed: 1, ...options })).next(0);
-  const { failures, unknown } = await simulate(plan, subject);
+  const { plan, underTest } = (await prepareTest({ cluster: 'sim', seed: 1, ...options })).next(0);
+  const { failures, unknown } = await simulate(plan, underTest);
   expect([failures.length === 0 ? 'valid' : 'invalid', unknown]).toEqual([verdict, null]);
 });

@@ -7,14 +7,14 @@ import { runTwice, type Twice } from '../../../src/search/fuzz/execute/determini
 import { drawFor } from '../../../src/search/fuzz/execute/work.ts';
 import { watchLeaks, type Leak } from '../../../src/sim/os/isolation/leaks.ts';
 import { sharedCount } from '../../../src/sim/os/isolation/shared.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { simulated } from './programs.ts';
 
 async function twice(module: string): Promise<Twice> {
   const system = fileURLToPath(new URL(module, import.meta.url));
   const { requested } = await resolveFuzz({ system, faults: ['none'] });
   const plan = (await drawFor(requested))(1);
-  return runTwice(plan, await subjectOf(plan));
+  return runTwice(plan, await systemUnderTestOf(plan));
 }
 
 test('a service that uses the real machine is reported with the source location and the first diverging event', async () => {

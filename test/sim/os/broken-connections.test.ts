@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import type { ConnectionTrouble } from '../../../src/cluster/faults.ts';
 import type { ServerMachine } from '../../../src/cluster/machines/platform.ts';
-import { chooseFaults, loadSimulated, subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { chooseFaults, loadSimulated, systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { servicePlatform } from '../../../src/sim/programs/platform.ts';
@@ -121,13 +121,13 @@ it('broken connections are recorded, and replay with the same history', async ()
   const course = { ...(drawn.course as DrawnCourse), rate: 20, schedule: [{ ...fault, atMs: 0, forMs: 6000 }] };
   // After each round the nemesis counts its hits, which the replay does not.
   const plan = { ...drawn, progress: null, course };
-  const subject = await subjectOf(plan);
-  const first = await simulate(plan, subject);
+  const underTest = await systemUnderTestOf(plan);
+  const first = await simulate(plan, underTest);
   const listed = planFrom(JSON.parse(JSON.stringify(first.listed())), 'the plan');
   expect((listed.course as ListedCourse).faults).toContainEqual(expect.objectContaining({ hits: 'handshake' }));
   const responses = ({ history }: typeof first) =>
     history.filter(({ process }) => process !== 'nemesis').map(({ type, value, time }) => [type, value, time]);
-  expect(responses(await simulate(listed, subject))).toEqual(responses(first));
+  expect(responses(await simulate(listed, underTest))).toEqual(responses(first));
 });
 
 it('a short campaign on a service has many clients, broken connections, a downtime and a full store', async () => {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import type { ListedCourse } from '../../../src/store/plan.ts';
 import { normalize } from '../../../src/definitions/definition.ts';
 import { module, system } from '../os/store/with-store.ts';
@@ -12,12 +12,12 @@ it(
   { tags: ['long', 'exhaustive'] },
   async () => {
     const plan = drawPlan(drawSetup({ systemArgument: module, system: normalize(system), mutant: null, nodes: 3 }, 1));
-    const subject = await subjectOf(plan);
-    const listed = (await simulate({ ...plan, progress: null }, subject)).listed();
+    const underTest = await systemUnderTestOf(plan);
+    const listed = (await simulate({ ...plan, progress: null }, underTest)).listed();
     const course = listed.course as ListedCourse;
     /** What all but the first client see. Only that one uses its key. */
     const seen = async (operations: ListedCourse['operations']): Promise<readonly string[]> => {
-      const { history } = await simulate({ ...listed, progress: null, course: { ...course, operations } }, subject);
+      const { history } = await simulate({ ...listed, progress: null, course: { ...course, operations } }, underTest);
       return history.flatMap(({ process, time, type, f, key, value }) => {
         const isOther = process !== 'nemesis' && process % plan.concurrency !== 0;
         return isOther ? [JSON.stringify([time, process, type, f, key, value])] : [];

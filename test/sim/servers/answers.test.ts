@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { chooseFaults, loadSimulated, subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { chooseFaults, loadSimulated, systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { searchSeeds } from '../../seeds.ts';
 
 const path = resolve(import.meta.dirname, '../../../examples/services/letters.clew.ts');
@@ -16,9 +16,9 @@ async function failuresOf(seed: number, settings: Readonly<Record<string, boolea
   const { system } = await loadSimulated(path, settings);
   const faults = await chooseFaults(['answer'], system);
   const plan = drawPlan(drawSetup({ systemArgument: path, system, mutant: null, settings, faults }, seed));
-  const run = await simulate(plan, await subjectOf(plan));
+  const run = await simulate(plan, await systemUnderTestOf(plan));
   // Replaying the recorded faults gives the same run.
-  const again = await simulate(run.listed(), await subjectOf(plan));
+  const again = await simulate(run.listed(), await systemUnderTestOf(plan));
   return [run, again].map(({ failures }) => failures.map(({ check, kind }) => `${check}: ${kind}`));
 }
 

@@ -7,7 +7,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { chooseFaults, loadSubject } from '../../../src/runner/resolve/extensions.ts';
+import { chooseFaults, loadSystemAndWorkload } from '../../../src/runner/resolve/extensions.ts';
 import { postgres } from '../../../src/sim/servers/postgres.ts';
 import type { ServerNode } from '../../../src/definitions/server.ts';
 import { simulated } from '../nodejs/programs.ts';
@@ -37,12 +37,12 @@ it("clients connect over TLS with each of their libraries' options", async () =>
 });
 
 async function run(seed: number, settings: Readonly<Record<string, string>> = {}) {
-  const subject = await loadSubject({ system, mutant: null, workload: null, settings });
-  const faults = await chooseFaults(['power'], subject.system);
+  const underTest = await loadSystemAndWorkload({ system, mutant: null, workload: null, settings });
+  const faults = await chooseFaults(['power'], underTest.system);
   const plan = drawPlan(
-    drawSetup({ systemArgument: system, system: subject.system, mutant: null, faults, settings }, seed),
+    drawSetup({ systemArgument: system, system: underTest.system, mutant: null, faults, settings }, seed),
   );
-  return { seed, ...(await simulate(plan, { ...subject, faults: faults.kinds })) };
+  return { seed, ...(await simulate(plan, { ...underTest, faults: faults.kinds })) };
 }
 
 it(

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { capabilities } from '../../../src/sim/capabilities.ts';
 import { random } from '../../../src/core/random.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { chooseFaults, loadSimulated, subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { chooseFaults, loadSimulated, systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import type { DrawnCourse, RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 
@@ -33,7 +33,7 @@ async function failuresOf(workload: string, fault: Omit<DrawnCourse['schedule'][
     },
     'the plan',
   );
-  const { failures } = await simulate(plan, await subjectOf(plan));
+  const { failures } = await simulate(plan, await systemUnderTestOf(plan));
   return failures.map(({ check }) => check);
 }
 

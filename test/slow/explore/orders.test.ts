@@ -2,13 +2,13 @@ import { expect, it } from 'vitest';
 import { runSearch } from '../../../src/search/explore/run-search.ts';
 import { spaceOf } from '../../../src/search/explore/prepare.ts';
 import { requestsOf } from '../../../src/search/explore/requests.ts';
-import { loadSubject } from '../../../src/runner/resolve/extensions.ts';
+import { loadSystemAndWorkload } from '../../../src/runner/resolve/extensions.ts';
 import type { System } from '../../../src/definitions/protocol.ts';
 import { tell } from '../print.ts';
 
 /** Up to three things that go otherwise. */
 async function threeDeviations(name: string, mutant: string | null, requests: number, judged: 'all' | 'clients') {
-  const { system, module, workload } = await loadSubject({ system: name, mutant, workload: null });
+  const { system, module, workload } = await loadSystemAndWorkload({ system: name, mutant, workload: null });
   const nodes = ['n1', 'n2', 'n3'];
   const space = await spaceOf({
     system: { ...(system as System), ...(judged === 'all' ? {} : { invariants: [] }) },

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { runChecker } from '../../../checkers/verdict.ts';
 import { fieldsOf } from '../../../src/core/json.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../src/store/failures.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { trialsOf, withScenarioChanges, type RunPlan } from '../../../src/store/plan.ts';
@@ -20,12 +20,12 @@ it.runIf(hasOldEtcd)('nodes crash at syncs of a compaction, and the run goes on 
     const drawn = withScenarioChanges(await planOfProfile('failoversAtSites', options, seed), { first: opening });
     const trials = { ...trialsOf(drawn), count: opening.length };
     const plan = { ...drawn, course: { ...drawn.course, trials } } as RunPlan;
-    const subject = await subjectOf(plan);
-    const outcome = await simulate(plan, subject);
+    const underTest = await systemUnderTestOf(plan);
+    const outcome = await simulate(plan, underTest);
     // Replicas that diverge, or too many restarts, may still end the run before its third scenario.
     const lastStartMs = outcome.played.findLast(({ name }) => name === 'crashInMaintenance')?.atMs ?? 0;
     const earlier = outcome.history.filter(({ time }) => time < lastStartMs * 1e6);
-    const hasContinued = subject.workload
+    const hasContinued = underTest.workload
       .checkers(10_000)
       .some((checker) => runChecker(checker, earlier).valid === false);
     return { plan, hasContinued, ...outcome };

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/definitions/protocol.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { findNative } from '../../../src/sim/servers/native.ts';
 import type { OperationRecord } from '../../../src/store/plan.ts';
@@ -24,7 +24,7 @@ async function resultsOf(system: string, settings: Record<string, Json>, calls: 
   });
   const course = { kind: 'listed', operations, faults: [], healMs: [] } as const;
   const sent: unknown[] = [];
-  const { history } = await simulate({ ...plan, course }, await subjectOf(plan), {
+  const { history } = await simulate({ ...plan, course }, await systemUnderTestOf(plan), {
     races: 'skip',
     trace: 'full',
     onEvent: ({ kind, detail }) => kind === 'send' && sent.push(detail),

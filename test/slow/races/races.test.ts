@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../src/store/failures.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
@@ -60,7 +60,7 @@ it('a restore and a restart both give PostgreSQL, Redis and MongoDB the data tha
     return { atMs: 1000 * (i + 1), thread: 0, ...call };
   });
   const course = { kind: 'listed', operations, faults: [], healMs: [] } as const;
-  const { history } = await simulate({ ...plan, course }, await subjectOf(plan), { races: 'skip' });
+  const { history } = await simulate({ ...plan, course }, await systemUnderTestOf(plan), { races: 'skip' });
   const [first, second, ...later] = history
     .filter(({ f, type }) => f === 'add' && type === 'ok')
     .map(({ value }) => value);
@@ -81,7 +81,7 @@ it('the changed rows of PostgreSQL and MongoDB are read, without their counters'
     return { atMs: 1000 * (i + 1), thread: 0, f, key: 'trial1', value: { n: i + 1, args: [], user: 'user1' } };
   });
   const course = { kind: 'listed', operations, faults: [], healMs: [] } as const;
-  const { history } = await simulate({ ...plan, course }, await subjectOf(plan), { races: 'skip' });
+  const { history } = await simulate({ ...plan, course }, await systemUnderTestOf(plan), { races: 'skip' });
   const data = JSON.stringify(history.at(-1)?.value);
   expect(data).toContain('"db.shop.items":[{"name":"next","size":4}]');
   expect(data).toMatch(/"mongo\.\w+\.notes":\[\{[^{}]*"_id":"[\da-f]{24}"[^{}]*\}\]/);
@@ -96,7 +96,7 @@ it('a restart succeeds although a power cut has left a session with locks in the
   ];
   const faults = [{ kind: 'power', node: 'n1', atMs: 2000, untilMs: 3000 }] as const;
   const course = { kind: 'listed', operations, faults, healMs: [] } as const;
-  const { history } = await simulate({ ...plan, course }, await subjectOf(plan), { races: 'skip' });
+  const { history } = await simulate({ ...plan, course }, await systemUnderTestOf(plan), { races: 'skip' });
   expect(history.filter(({ type }) => type === 'ok').map(({ f }) => f)).toEqual(['lock', '(reset)', 'add']);
 });
 
@@ -111,7 +111,7 @@ it('a race is shrunk to the calls that it needs', async () => {
   const [failure = ''] = outcome.failures.map(classOf);
   expect(failure).toMatch(/^races: wrong /);
   const options = { budgetMs: Infinity, onProgress: () => undefined };
-  const shrunk = await shrinkListed(outcome, await subjectOf(outcome.listed()), failure, options);
+  const shrunk = await shrinkListed(outcome, await systemUnderTestOf(outcome.listed()), failure, options);
   expect(shrunk.plan.course.operations.length).toBeLessThanOrEqual(4);
   expect((await run(shrunk.plan)).failures.map(classOf)).toContain(failure);
 });

@@ -13,7 +13,7 @@ import { runTest } from '../../../src/runner/run-test.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { byFamily } from '../../../src/definitions/families.ts';
 import { systems } from '../../../systems/index.ts';
-import { planOf, subjectOf, systemNamed } from '../../search/fuzz/plans.ts';
+import { planOf, systemUnderTestOf, systemNamed } from '../../search/fuzz/plans.ts';
 import { expectToTell } from '../../reports/first-screen.ts';
 import { testSeeds } from './seeds.ts';
 import { sample } from '../../sample.ts';
@@ -49,9 +49,14 @@ async function testOf({ system, mutant }: Killed, seed: number): Promise<string 
 async function campaignOf({ system, mutant }: Killed): Promise<string | null> {
   for (let next = 1; next <= 1000; next++) {
     const plan = planOf(system, mutant, next);
-    if ((await simulate(plan, subjectOf(plan, systemNamed(system)))).failures.length === 0) continue;
+    if ((await simulate(plan, systemUnderTestOf(plan, systemNamed(system)))).failures.length === 0) continue;
     const directory = join(storeDirectory, `${system}-${mutant}-${String(next)}`);
-    const { valid } = await executeAndStore(plan, subjectOf(plan, systemNamed(system)), { directory }, silentObserver);
+    const { valid } = await executeAndStore(
+      plan,
+      systemUnderTestOf(plan, systemNamed(system)),
+      { directory },
+      silentObserver,
+    );
     if (valid === false) return directory;
   }
   return null;

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../../src/search/fuzz/execute/work.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { inRepository, withGo } from '../../go/go.ts';
 import { tell } from '../print.ts';
@@ -31,7 +31,7 @@ async function staysFlat(node: string): Promise<void> {
   let answered = 0;
   for (let seed = 1; seed <= 1000; seed++) {
     const plan = { ...draw(seed), progress: null, course };
-    const { history } = await simulate(plan, await subjectOf(plan));
+    const { history } = await simulate(plan, await systemUnderTestOf(plan));
     answered += history.filter(({ type }) => type === 'ok').length;
     if (seed % 250 !== 0) continue;
     at.set(seed, heldMb());

@@ -20,7 +20,7 @@ import type {
 } from '../../../src/definitions/protocol.ts';
 import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { normalize } from '../../../src/definitions/definition.ts';
-import { subjectOf } from '../../search/fuzz/plans.ts';
+import { systemUnderTestOf } from '../../search/fuzz/plans.ts';
 
 /** Numbers that were seen, in any order. */
 class Seen implements Machine {
@@ -71,7 +71,7 @@ it('several parts on one node keep their guarantees under faults', { tags: ['lon
   const reached = new Set<string>();
   for (let seed = 1; seed <= 4; seed++) {
     const plan = planOfSeed({ systemArgument: system.name, system: normalize(system), mutant: null }, seed);
-    const { failures, unknown, coverage } = await simulate(plan, subjectOf(plan, system));
+    const { failures, unknown, coverage } = await simulate(plan, systemUnderTestOf(plan, system));
     expect({ seed, failures, unknown }).toEqual({ seed, failures: [], unknown: null });
     for (const probe of Object.keys(coverage)) reached.add(probe);
   }

@@ -8,7 +8,7 @@ import type { Command, Machine } from '../../../systems/machines/machine.ts';
 import type { Json, Response, System } from '../../../src/definitions/protocol.ts';
 import { onAnyOrder, type Service } from '../../../systems/services/on-any-order.ts';
 import { normalize } from '../../../src/definitions/definition.ts';
-import { subjectOf } from '../../search/fuzz/plans.ts';
+import { systemUnderTestOf } from '../../search/fuzz/plans.ts';
 
 /** Answers reads from the state of its first command. */
 class Frozen extends KeyValue {
@@ -66,10 +66,10 @@ describe('a service', () => {
     { tags: ['long'] },
     async (order) => {
       const plan = planFor(service, 1, order);
-      const { failures: none, unknown } = await simulate(plan, subjectOf(plan, service));
+      const { failures: none, unknown } = await simulate(plan, systemUnderTestOf(plan, service));
       expect({ none, unknown }).toEqual({ none: [], unknown: null });
       const broken = planFor(service, 1, order, 'frozen');
-      const { failures } = await simulate(broken, subjectOf(broken, service));
+      const { failures } = await simulate(broken, systemUnderTestOf(broken, service));
       expect(failures.map(({ check }) => check)).toContain('linearizable');
     },
   );

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { fieldsOf, listOf } from '../../../src/core/json.ts';
 import { checkDefinition } from '../../../src/runner/resolve/definition.ts';
 import { executePlan } from '../../../src/runner/execute/execute-plan.ts';
-import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../src/store/failures.ts';
 import { resolveOptions } from '../../../src/runner/resolve/resolve-test.ts';
 import { capabilitiesOn, clusterOf } from '../../../src/runner/build/create-cluster.ts';
@@ -26,8 +26,8 @@ const system = `${import.meta.dirname}/store.clew.ts`;
 const seeds = { first: 6, count: 30 };
 
 async function execute(plan: RunPlan) {
-  const subject = await subjectOf(plan);
-  return executePlan(plan, subject, await clusterOf(plan, subject, { runId: 'feed', directory: null }));
+  const underTest = await systemUnderTestOf(plan);
+  return executePlan(plan, underTest, await clusterOf(plan, underTest, { runId: 'feed', directory: null }));
 }
 
 async function run(settings: RunPlan['settings'], seed = seeds.first) {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { OperationRecord, RunPlan } from '../../../src/store/plan.ts';
-import { planOf, subjectOf } from '../../search/fuzz/plans.ts';
+import { planOf, systemUnderTestOf } from '../../search/fuzz/plans.ts';
 
 const record = (atMs: number, thread: number, f: string, value: OperationRecord['value']): OperationRecord => {
   return { atMs, thread, f, key: 'x', value };
@@ -27,7 +27,7 @@ it.each([
       concurrency: 2,
       course: { kind: 'listed', operations, faults: [], healMs: [] },
     };
-    const { history, failures } = await simulate(plan, subjectOf(plan));
+    const { history, failures } = await simulate(plan, systemUnderTestOf(plan));
     const [first, second] = history.flatMap(({ f, type, value }) => (f === 'acquire' && type === 'ok' ? [value] : []));
     const sent = history.flatMap(({ f, value }) => (f === 'acquire' ? [] : [value]));
     expect(sent).toEqual([first, first, second, second]);

@@ -6,7 +6,7 @@ import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { columnsWithLists } from '../../../src/history/columns-builder.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { workloads } from '../../../src/workloads/index.ts';
-import { planOf, subjectOf } from '../../search/fuzz/plans.ts';
+import { planOf, systemUnderTestOf } from '../../search/fuzz/plans.ts';
 
 const seeds = [1, 2, 3];
 
@@ -17,7 +17,9 @@ test('some run with local reads is not linearizable, and each is sequential', as
   for (const seed of seeds) {
     const plan = planOf('zab', null, seed, { workload: { argument: workload.name, workload } });
     const history: Operation[] = [];
-    const { failures } = await simulate(plan, subjectOf(plan), { onOperation: (operation) => history.push(operation) });
+    const { failures } = await simulate(plan, systemUnderTestOf(plan), {
+      onOperation: (operation) => history.push(operation),
+    });
     expect(failures).toEqual([]);
     const { models } = checkSpectrum(columnsWithLists(history), {
       only: ['linearizable', 'sequential'],

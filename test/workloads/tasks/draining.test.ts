@@ -11,8 +11,8 @@ it('the queues are drained although a request takes longer than the shortest lea
     nodes: 3,
     seed: 1,
   });
-  const { plan, subject } = test.next(0);
+  const { plan, underTest } = test.next(0);
   const client = { ...plan.simulator.client, latencyUs: [200_000] };
-  const { verdicts } = await simulate({ ...plan, simulator: { ...plan.simulator, client } }, subject);
+  const { verdicts } = await simulate({ ...plan, simulator: { ...plan.simulator, client } }, underTest);
   expect(verdicts['tasks']).toMatchObject({ valid: true });
 });

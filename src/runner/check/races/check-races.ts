@@ -137,9 +137,9 @@ export async function checkWithoutModel<Outcome extends { readonly failures: rea
   listed: () => RunPlan,
   execute: (plan: RunPlan) => Promise<Outcome>,
 ): Promise<RacesOutcome<Outcome>> {
-  const { plan, watchers, hooks, subject } = run;
+  const { plan, watchers, hooks, underTest } = run;
   const history = run.history.toArray();
-  const promises = (subject.system as ServerSystem).promises as AnyPromises;
+  const promises = (underTest.system as ServerSystem).promises as AnyPromises;
   const crashesMs = watchers.failures.crashes.map(({ atMs }) => atMs);
   const all = trialsIn(history, {
     hasObjects: promises.each !== undefined,

@@ -6,7 +6,7 @@ import { canonical, type Json } from '../../../core/json.ts';
 import { thread } from '../../../sim/thread.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { absent, withAnswers } from '../../../workloads/service/earlier-answers.ts';
-import type { Subject } from '../../resolve/extensions.ts';
+import type { SystemUnderTest } from '../../resolve/extensions.ts';
 import { exactCluster, simulatorOf } from '../../build/create-cluster.ts';
 import { withReferences } from '../../../workloads/service/references.ts';
 import { gapMs, responseOf, restMs, startMs, type Execution, type Response, type TrialCall } from './calls.ts';
@@ -100,7 +100,7 @@ const keyOf = (steps: readonly Step[]): string =>
 
 const isRateLimit = (response: Response): boolean => response.kind === 'rejected' && response.status === 429;
 
-type Service = Pick<Subject, 'system' | 'module' | 'workload'>;
+type Service = Pick<SystemUnderTest, 'system' | 'module' | 'workload'>;
 type Configuration = Pick<RunPlan, 'mutant' | 'settings' | 'nodes' | 'needs'>;
 
 interface ReferenceOptions {

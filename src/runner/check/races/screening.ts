@@ -37,10 +37,10 @@ export class Screening {
   constructor(trials: readonly Trial[], run: FinishedRun, { isAlone, startsFresh }: ScreeningOptions) {
     this.#trials = trials;
     this.#run = run;
-    this.#system = run.subject.system as ServerSystem;
+    this.#system = run.underTest.system as ServerSystem;
     this.#isAlone = isAlone;
     const promises = this.#system.promises as AnyPromises;
-    const reference = new Reference(run.plan, run.subject, { startsFresh, instance: run.hooks.reference });
+    const reference = new Reference(run.plan, run.underTest, { startsFresh, instance: run.hooks.reference });
     this.oracle = { promises, noise: initialNoise(promises), reference };
     this.effects = new Effects(this.oracle);
   }
@@ -88,7 +88,7 @@ export class Screening {
   }
 
   #freshOracle(): SequentialOracle {
-    return { ...this.oracle, reference: new Reference(this.#run.plan, this.#run.subject, { startsFresh: true }) };
+    return { ...this.oracle, reference: new Reference(this.#run.plan, this.#run.underTest, { startsFresh: true }) };
   }
 
   #count(verdict: TrialVerdict): void {

@@ -5,7 +5,7 @@ import type { DefinitionUse } from '../../../cluster/cluster.ts';
 import { isCalledInEachRun } from '../../resolve/declarations.ts';
 import type { FinishedRun } from '../finished-run.ts';
 
-export function callbackChecks({ subject: { system } }: FinishedRun, { callbacks }: DefinitionUse): readonly Check[] {
+export function callbackChecks({ underTest: { system } }: FinishedRun, { callbacks }: DefinitionUse): readonly Check[] {
   // A needed server has functions for each kind of cluster, and a run uses one set of them.
   const mocks = Object.entries(system.needs ?? {}).flatMap(([host, needed]) =>
     typeof needed === 'function' ? `needs.${host}` : [],

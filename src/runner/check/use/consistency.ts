@@ -7,7 +7,7 @@ import type { FinishedRun } from '../finished-run.ts';
 
 export function consistencyChecks({
   plan,
-  subject: { system, workload },
+  underTest: { system, workload },
   requirements,
 }: FinishedRun): readonly Check[] {
   if (workload.ignoresConsistency !== true || system.consistency === undefined || !isModulePath(plan.system)) return [];

@@ -11,20 +11,20 @@ import type { FinishedRun } from '../finished-run.ts';
 const diskFaults = ['power', 'disk', 'damage'];
 
 /** By the definition or the workload, the nodes need not store anything. */
-const mayStoreNothing = ({ subject: { system, workload } }: FinishedRun): boolean =>
+const mayStoreNothing = ({ underTest: { system, workload } }: FinishedRun): boolean =>
   workload.isStateless === true ||
   system.budget?.amnesia !== undefined ||
   Object.values(system.needs ?? {}).some((needed) => typeof needed !== 'function');
 
 export function diskChecks(run: FinishedRun, { disks }: DefinitionUse): readonly Check[] {
-  const { plan, subject, cluster } = run;
+  const { plan, underTest, cluster } = run;
   const hasDiskFaults =
     plan.badDisk !== undefined || plannedFaults(plan).some((kind) => diskFaults.includes(baseName(kind)));
   if (!isModulePath(plan.system) || !hasDiskFaults || mayStoreNothing(run)) return [];
   // All paths of a simulated machine are on its disk.
   const where = cluster.kind === 'sim' ? '' : ' under node.directory';
   const reason = `no file was written${where} after the start, so power cuts and disk faults reached no data`;
-  const nodes = [...disks.keys()].filter((node) => !neededBy(subject.system).includes(node));
+  const nodes = [...disks.keys()].filter((node) => !neededBy(underTest.system).includes(node));
   // Some nodes, such as proxies and standbys, rightly store nothing.
   const isUsed = nodes.some((node) => disks.get(node) === true);
   return nodes.map((node) => useCheck('disk', node, isUsed ? null : reason));

@@ -11,8 +11,8 @@ const advice =
   'Make the generator endless, since Clew decides when the calls end. A single call is made once: wrap it in "repeat", as in repeat(call.read()).';
 
 /** Trials and lists take only as many calls as they need. */
-const needsEndlessLoad = ({ kind, subject }: FinishedRun): boolean =>
-  (kind.name === 'test' || kind.name === 'campaign') && isUsersWorkload(subject.workload);
+const needsEndlessLoad = ({ kind, underTest }: FinishedRun): boolean =>
+  (kind.name === 'test' || kind.name === 'campaign') && isUsersWorkload(underTest.workload);
 
 /** Null if it has not ended. */
 const describeEnd = ({ load: { endedAfterCalls } }: FinishedRun): string | null =>
@@ -22,7 +22,7 @@ export function generatorChecks(run: FinishedRun): readonly Check[] {
   if (!needsEndlessLoad(run)) return [];
   const end = describeEnd(run);
   const reason = end && `it ${end}, so the rest of the run had no load`;
-  return [useCheck('callback', nameInWorkload('generator', run.subject), reason)];
+  return [useCheck('callback', nameInWorkload('generator', run.underTest), reason)];
 }
 
 /** Without calls, several checks can't decide, and their own advice would not help. */

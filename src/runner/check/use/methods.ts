@@ -18,7 +18,7 @@ const methodsOf = (workload: Workload): readonly string[] => [
 ];
 
 export function methodChecks(run: FinishedRun, { methods }: DefinitionUse): readonly Check[] {
-  const { system, workload } = run.subject;
+  const { system, workload } = run.underTest;
   if (!isModulePath(run.plan.system) && workload.ownClient?.replacesClient !== true) return [];
   const others = listedWorkloads(system).filter(({ name }) => name !== workload.name);
   const hasOtherCheck = new Set([

@@ -9,13 +9,13 @@ import { nameInWorkload } from '../../resolve/workload-checks.ts';
 import type { FinishedRun } from '../finished-run.ts';
 
 /** The operations of a service that another of its workloads calls are left to the check of that workload. */
-function operationsOfService({ subject: { system, workload } }: FinishedRun): readonly string[] {
+function operationsOfService({ underTest: { system, workload } }: FinishedRun): readonly string[] {
   const isLeftToOther = workload !== ownWorkload(system) && system.workloads.includes('promise');
   return isLeftToOther ? [] : Object.keys(system.promises?.operations ?? {});
 }
 
 export const declaredOperations = (run: FinishedRun): readonly string[] => [
-  ...(run.subject.workload.ownClient?.operations ?? []),
+  ...(run.underTest.workload.ownClient?.operations ?? []),
   ...operationsOfService(run),
 ];
 
@@ -23,7 +23,7 @@ export const declaredOperations = (run: FinishedRun): readonly string[] => [
 const emptyReadsMin = 20;
 
 /** The user's reads that found nothing in any call, as when no key is used twice. No stale or lost value could show in them. */
-function readsOfNothing({ subject: { workload }, history }: FinishedRun): readonly string[] {
+function readsOfNothing({ underTest: { workload }, history }: FinishedRun): readonly string[] {
   const own = workload.ownClient?.operations ?? [];
   const reads = own.filter((f) => workload.declaredOperations?.[f]?.kind === 'read');
   // A workload that only reads has nothing to find.
@@ -39,8 +39,8 @@ function readsOfNothing({ subject: { workload }, history }: FinishedRun): readon
 }
 
 export function operationChecks(run: FinishedRun): readonly Check[] {
-  const { plan, subject, history, load } = run;
-  if (!isModulePath(plan.system) && !isUsersWorkload(subject.workload)) return [];
+  const { plan, underTest, history, load } = run;
+  if (!isModulePath(plan.system) && !isUsersWorkload(underTest.workload)) return [];
   const operations = new Set([...declaredOperations(run), ...load.withoutMethod]);
   if (operations.size === 0) return [];
   // The checker `stats` reports an operation whose calls all fail.
@@ -51,5 +51,5 @@ export function operationChecks(run: FinishedRun): readonly Check[] {
     if (called.includes(f)) return null;
     return load.withoutMethod.has(f) ? 'the client has no such method' : 'never called';
   };
-  return [...operations].map((f) => useCheck('operation', nameInWorkload(f, subject), whyUnused(f)));
+  return [...operations].map((f) => useCheck('operation', nameInWorkload(f, underTest), whyUnused(f)));
 }

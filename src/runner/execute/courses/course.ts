@@ -48,9 +48,9 @@ export function withCourse(run: Run, work: (course: Course) => Promise<void>): P
 }
 
 function clientOptions(run: Run): ClientOptions {
-  const { plan, subject, cluster, faults } = run;
+  const { plan, underTest, cluster, faults } = run;
   const { nodes, concurrency, seed } = plan;
-  const { workload } = subject;
+  const { workload } = underTest;
   return {
     clock: cluster.clock,
     startMs: run.time.startMs(),

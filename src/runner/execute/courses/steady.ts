@@ -107,13 +107,13 @@ function withReaders(run: Run, mix: DrawnCourse['mix']): WorkloadOptions {
   const { concurrency, nodes } = run.plan;
   const options = optionsOf(run, mix);
   const isMixed = options.mix?.readers !== undefined || options.mix?.reads !== undefined;
-  if (isMixed || concurrency < 2 * nodes.length || run.subject.workload.mixes?.includes('readers') !== true)
+  if (isMixed || concurrency < 2 * nodes.length || run.underTest.workload.mixes?.includes('readers') !== true)
     return options;
   return { ...options, mix: { ...mix, reads: readsOfWriters }, firstReader: concurrency - nodes.length };
 }
 
-function withConflicts({ plan, subject, history }: Run, operations: Generator): Generator {
-  const { contention } = subject.workload;
+function withConflicts({ plan, underTest, history }: Run, operations: Generator): Generator {
+  const { contention } = underTest.workload;
   if (contention === undefined) return operations;
   let seen = 0;
   let lastIndex = -1;
@@ -133,8 +133,8 @@ function withConflicts({ plan, subject, history }: Run, operations: Generator): 
 
 /** Ends keys with conflicting updates, or leaves them alone after a fault. */
 function withEndingKeys(run: Run, course: DrawnCourse, operations: Generator, { isRetired }: EvidenceKeys): Generator {
-  const { plan, subject, requirements, scenarios } = run;
-  const { finalConflicts } = subject.workload;
+  const { plan, underTest, requirements, scenarios } = run;
+  const { finalConflicts } = underTest.workload;
   // The phases of an upgrade retire keys by their names.
   if (finalConflicts === undefined || scenarios?.hasVersionPhases === true) return operations;
   // Without a conflict, a key says little about convergence.

@@ -32,7 +32,7 @@ export interface Caller {
 export const drawsMax = 64;
 
 /** Whether Clew chooses calls in this run. It then leaves others out, so no call may depend on an earlier one. */
-export const choosesCalls = ({ supports, plan, subject: { system, workload } }: Run): boolean =>
+export const choosesCalls = ({ supports, plan, underTest: { system, workload } }: Run): boolean =>
   supports.observeService &&
   (workload.reads !== undefined || workload.hasMovingSessions === true) &&
   // The calls of a service's trials refer to the data of their trial.
@@ -42,19 +42,20 @@ export const choosesCalls = ({ supports, plan, subject: { system, workload } }: 
 export const serversOf = ({ watchers }: Run): readonly NodeId[] => watchers.service.servers;
 
 /** Null if the workload can't read a key without changing it. */
-export function readOf({ plan, subject: { workload }, cluster }: Run, key: string): What | null {
+export function readOf({ plan, underTest: { workload }, cluster }: Run, key: string): What | null {
   const read = (workload.reads ?? plainReads).of(key, plan.seed);
   return read === null || cluster.clients?.methods.has(read.f) === false ? null : read;
 }
 
-export const isForeground = ({ subject }: Run, { f }: What): boolean =>
-  subject.workload.background?.includes(f) !== true;
+export const isForeground = ({ underTest }: Run, { f }: What): boolean =>
+  underTest.workload.background?.includes(f) !== true;
 
 export const isForegroundUpdate = (run: Run, call: What): boolean =>
   isForeground(run, call) && run.watchers.service.table.isUpdate(call);
 
 /** The updates that may go to any key. */
-export const movableUpdates = ({ subject }: Run): readonly string[] => subject.workload.finalConflicts?.updates ?? [];
+export const movableUpdates = ({ underTest }: Run): readonly string[] =>
+  underTest.workload.finalConflicts?.updates ?? [];
 
 export const withKey = <Call extends What>(run: Run, call: Call, key: string | undefined): Call =>
   key !== undefined && movableUpdates(run).includes(call.f) ? { ...call, key } : call;
@@ -62,7 +63,7 @@ export const withKey = <Call extends What>(run: Run, call: Call, key: string | u
 /** The call as the request wants it. A session that moves names its node in each call. */
 export const aimed = (run: Run, call: What, { node, key }: CallRequest): What => ({
   ...withKey(run, call, key),
-  ...(run.subject.workload.hasMovingSessions === true && { node }),
+  ...(run.underTest.workload.hasMovingSessions === true && { node }),
 });
 
 /** The same caller for a scenario, whose waits end at its deadline. */

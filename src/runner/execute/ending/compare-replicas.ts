@@ -28,7 +28,7 @@ const shortWaitMinMs = 3000;
 
 /** Call it after the last operation. */
 export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promise<Verdict> {
-  const { system } = run.subject;
+  const { system } = run.underTest;
   if (!isChecked(system, claim)) return notApplicable('it is not claimed');
   if (run.watchers.replication.digests.proven !== null) return notChecked('the digests have already differed');
   const sources = replicaSources(run);
@@ -101,7 +101,7 @@ function disagreement(
   // A lag decides the subclass, and may explain why the data differs.
   const quoted = [...new Set([lag ?? problems[0], problems[0]])];
   const reason = `${when}, ${quoted.join('; ')}${andMore(problems.length - quoted.length + 1)}`;
-  return failedClaim(run.subject.system, claim, reason, {
+  return failedClaim(run.underTest.system, claim, reason, {
     subclass,
     subject,
     ...(stuckNodes.length > 0 && { stuckNodes }),
@@ -115,7 +115,7 @@ function subclassOf(replicas: readonly Replica[], disagreements: readonly Disagr
 }
 
 /** A node that shows no data while its peers do may be an arbiter, or a replica that has lost everything. */
-function aboutOmitted({ subject: { system } }: Run, nodes: readonly NodeId[]): Pick<Verdict, 'checks' | 'warning'> {
+function aboutOmitted({ underTest: { system } }: Run, nodes: readonly NodeId[]): Pick<Verdict, 'checks' | 'warning'> {
   const hasDigest = system.replicaDigest !== undefined;
   if (nodes.length === 0 || !(hasDigest || isClaimed(system, claim))) return {};
   const reason = `the node ${hasDigest ? 'returned no digest' : 'showed no data of its own'}, unlike others of its role`;
@@ -150,9 +150,9 @@ async function untilAgreedAtRest(run: Run, nodes: readonly NodeId[], timeoutMs: 
  * replay without it is the same run. A node that is down or has left has no status.
  */
 export function statusAgreement(run: Run): () => boolean {
-  if (!isClaimed(run.subject.system, claim)) return () => true;
+  if (!isClaimed(run.underTest.system, claim)) return () => true;
   const compare = replicaComparison();
-  const nodes = run.cluster.nodes.filter((node) => !neededBy(run.subject.system).includes(node));
+  const nodes = run.cluster.nodes.filter((node) => !neededBy(run.underTest.system).includes(node));
   return () => compare(nodes.flatMap((node) => [...lastPositions(run, node), ...lastMembers(run, node)])).length === 0;
 }
 
@@ -175,7 +175,7 @@ function whyUnhealthy({ plan, watchers, abort, time, faults }: Run): string | nu
 /** The nodes that have to agree: the honest members that can still start. None if too few are left to repair each other. */
 async function replicaNodes(run: Run): Promise<readonly NodeId[]> {
   const { plan, cluster, faults } = run;
-  const { system } = run.subject;
+  const { system } = run.underTest;
   const members = await membersOf(
     run,
     cluster.nodes.filter((node) => !neededBy(system).includes(node)),
@@ -186,7 +186,7 @@ async function replicaNodes(run: Run): Promise<readonly NodeId[]> {
 }
 
 /** Healing lets servers join again. A protocol's node that has left keeps running, and gets no more entries. */
-async function membersOf({ subject: { system }, cluster, faults }: Run, nodes: readonly NodeId[]) {
+async function membersOf({ underTest: { system }, cluster, faults }: Run, nodes: readonly NodeId[]) {
   if (system.systemKind === 'servers') return nodes.filter((node) => cluster.faults.hasLeft?.(node) !== true);
   if (system.membership === undefined || !faults.target.records().some(({ kind }) => kind === 'membership'))
     return nodes;
@@ -221,7 +221,7 @@ async function untilAgreed(
   { compare = replicaComparison(), classify = subclassOf } = {},
 ) {
   const { clock } = run.cluster;
-  const { system } = run.subject;
+  const { system } = run.underTest;
   const hasExpired = startTimeout(clock, timeoutMs);
   const shortDeadline = clock.now() + shortWaitMs(run);
   const agreed = new Set<string>();

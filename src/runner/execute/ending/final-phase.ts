@@ -34,11 +34,11 @@ export const finalReads = (run: Run, options: WorkloadOptions): Generator =>
 
 /** Marks the start of the phase, and returns its operations. `finalRetries` follows when they have completed. */
 export function beginFinalPhase(run: Run, options: WorkloadOptions, keys: readonly string[]): Generator {
-  const { subject, history, end } = run;
+  const { underTest, history, end } = run;
   end.finalPhaseIndex = history.length;
   // As the history has its times.
   end.finalPhaseMs ??= Math.round(run.time.nowMs() * 1e6) / 1e6;
-  const reads = subject.workload.finalGenerator(
+  const reads = underTest.workload.finalGenerator(
     {
       ...options,
       // Few workloads need the objects.
@@ -53,7 +53,7 @@ export function beginFinalPhase(run: Run, options: WorkloadOptions, keys: readon
 }
 
 /** Convergence is judged by the operation `read` at every node, and a user's final reads may ask only one. */
-function comparesByRead({ subject: { workload }, requirements, cluster }: Run): boolean {
+function comparesByRead({ underTest: { workload }, requirements, cluster }: Run): boolean {
   if (!requirements.isConvergence || !isUsersWorkload(workload) || workload.extended !== undefined) return false;
   return cluster.clients?.methods.has('read') === true;
 }
@@ -61,11 +61,11 @@ function comparesByRead({ subject: { workload }, requirements, cluster }: Run): 
 /** A standby would refuse each key in turn. */
 function withoutStandbys(run: Run, reads: Generator, keys: readonly string[]): Generator {
   const [key] = keys;
-  const { plan, subject, requirements, watchers, supports } = run;
+  const { plan, underTest, requirements, watchers, supports } = run;
   const { standbys, faultFree } = watchers.service;
   // A workload's own final phase may need the client of each node.
   const mayChoose = choosesCalls(run) && supports.runPrograms && !requirements.isConvergence;
-  const isPlain = subject.system.promises === undefined && subject.workload.background === undefined;
+  const isPlain = underTest.system.promises === undefined && underTest.workload.background === undefined;
   const read = mayChoose && isPlain && key !== undefined ? readOf(run, key) : null;
   if (read === null) return reads;
   const serving = () => standbys.nodesServing(operationOf(read), faultFree()?.sinceMs ?? Infinity);
@@ -96,7 +96,7 @@ export interface FinalCalls {
   readonly isRepeatable: boolean;
 }
 
-export function finalCalls({ subject: { workload }, history, end }: Run): FinalCalls {
+export function finalCalls({ underTest: { workload }, history, end }: Run): FinalCalls {
   const calls = [...history.calls(end.finalPhaseIndex ?? history.length)];
   const all = calls.filter(({ invocation }) => isFinalReadOf(workload, invocation));
   const reads = new Map<string, What>();

@@ -55,7 +55,7 @@ export async function finalRestart(run: Run, clients: FinalClients): Promise<boo
   return true;
 }
 
-const withoutReads = ({ end, history, subject: { workload } }: Run): string =>
+const withoutReads = ({ end, history, underTest: { workload } }: Run): string =>
   isUndeclared(workload) && (end.finalPhaseIndex ?? Infinity) < history.length
     ? 'no final call of the workload may be repeated; "isFinalRead" allows that'
     : 'the workload has no final reads to repeat';

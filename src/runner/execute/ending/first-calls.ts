@@ -15,7 +15,7 @@ const updatesInRow = { ofOneKey: 3, ofAnyKeys: 5 } as const;
 const retries = { count: 3, pauseMs: 300 } as const;
 
 export const asksServers = (run: Run): boolean =>
-  choosesCalls(run) && serversOf(run).length > 1 && run.subject.system.everyNodeRecovers !== false;
+  choosesCalls(run) && serversOf(run).length > 1 && run.underTest.system.everyNodeRecovers !== false;
 
 /** Gives up at `untilMs`. What the nodes owe is then judged by the calls of the load. */
 export async function learnWhoServes(run: Run, caller: Caller, untilMs: number): Promise<void> {

@@ -20,7 +20,7 @@ export const isLinearizable = ({ requirements }: Run): boolean =>
 
 /** Servers that Clew can ask need not serve yet, since some may be standbys. */
 function isServing(run: Run, healedMs: number): boolean {
-  const { plan, subject, watchers } = run;
+  const { plan, underTest, watchers } = run;
   const { table, timeline } = watchers.service;
   const lost = lostNodes(timeline.healings);
   const haveServed = (node: string) => lost.includes(node) || table.nodes.get(node)?.hasServedSince(healedMs);
@@ -30,7 +30,8 @@ function isServing(run: Run, healedMs: number): boolean {
       : plan.nodes.slice(0, plan.concurrency).every(haveServed);
   return (
     areNodesServing &&
-    (!subject.workload.updates?.length || [...table.updatesByKind.values()].some((row) => row.hasServedSince(healedMs)))
+    (!underTest.workload.updates?.length ||
+      [...table.updatesByKind.values()].some((row) => row.hasServedSince(healedMs)))
   );
 }
 
@@ -76,7 +77,7 @@ export async function untilRecovered(run: Run, caller: Caller): Promise<void> {
  */
 export async function checkPromisedStarts(run: Run, caller: Caller): Promise<void> {
   const { restarts, table } = run.watchers.service;
-  if (run.subject.system.startsWithinS === undefined || !run.rules.checks.includes('stops-waiting')) return;
+  if (run.underTest.system.startsWithinS === undefined || !run.rules.checks.includes('stops-waiting')) return;
   if ([...restarts.silentSinceMs].every(([node, atMs]) => table.nodes.get(node)?.hasServedSince(atMs))) return;
   let isChecked = false;
   await Promise.all([checkFailedRestarts(run).then(() => (isChecked = true)), caller.load(() => isChecked)]);
@@ -84,9 +85,9 @@ export async function checkPromisedStarts(run: Run, caller: Caller): Promise<voi
 
 /** Only `ready` shows that a server without a status is still starting. Its time to recover begins afterwards. */
 async function untilStarted(run: Run, caller: Caller): Promise<void> {
-  const { watchers, subject, time, timeouts } = run;
+  const { watchers, underTest, time, timeouts } = run;
   const { restarts, table } = watchers.service;
-  if (subject.system.startsWithinS !== undefined || watchers.service.hasStalled()) return;
+  if (underTest.system.startsWithinS !== undefined || watchers.service.hasStalled()) return;
   for (const [node, sinceMs] of [...restarts.silentSinceMs]) {
     const mayStart = (): boolean =>
       !restarts.withStatus.has(node) &&

@@ -10,10 +10,10 @@ const readsMax = 3000;
 
 /** Returns a function that resolves to whether all servers return the same data. It skips the keys on which they have agreed. */
 export function replicaReads(run: Run, caller: Caller): () => Promise<boolean> {
-  const { history, watchers, requirements, subject, cluster } = run;
+  const { history, watchers, requirements, underTest, cluster } = run;
   const { table } = watchers.service;
   const servers = serversOf(run);
-  const type = typesByUpdate.get(subject.workload.updates?.[0] ?? '');
+  const type = typesByUpdate.get(underTest.workload.updates?.[0] ?? '');
   const agreed = new Set<string>();
   let seen = history.length;
   const agreeOn = async (key: string): Promise<boolean> => {

@@ -22,7 +22,7 @@ const retryPauseMs = 200;
 
 /** Empty if the run's own final reads have compared the nodes, or if the nodes are no replicas. */
 export function replicaSources(run: Run, keysMax = Infinity): readonly ReplicaSource[] {
-  const { system, workload } = run.subject;
+  const { system, workload } = run.underTest;
   const isCompared = run.requirements.isConvergence || workload.comparesNodes === true;
   if (system.systemKind === 'protocol') return isCompared ? [] : [positions(run)];
   const reported = system.status === undefined && system.roles === undefined ? [] : [positions(run)];
@@ -34,15 +34,15 @@ export function replicaSources(run: Run, keysMax = Infinity): readonly ReplicaSo
 }
 
 /** The positions in the status that a server has last reported. It sends nothing. */
-export const lastPositions = ({ watchers, subject }: Run, node: NodeId): readonly Replica[] =>
-  positionsIn(watchers.replication.probesOf(node), subject.system, node);
+export const lastPositions = ({ watchers, underTest }: Run, node: NodeId): readonly Replica[] =>
+  positionsIn(watchers.replication.probesOf(node), underTest.system, node);
 
 /** The `members` in the status that a server has last reported, in any order. A joint configuration is a list of lists. */
 export function lastMembers(run: Run, node: NodeId): readonly Replica[] {
   const { members = null } = run.watchers.replication.probesOf(node);
   if (!isList(members) || !mustKnowMembers(run, node)) return [];
   const sets = members.length > 0 && members.every(isList) ? members.map(sorted) : [sorted(members)];
-  const role = roleOf(run.subject.system, node);
+  const role = roleOf(run.underTest.system, node);
   const group = role === undefined ? 'the members' : `the members of ${role}`;
   return [{ node, group, value: sets.length === 1 ? (sets[0] ?? null) : sorted(sets) }];
 }
@@ -60,7 +60,7 @@ function mustKnowMembers({ cluster: { faults, nodes }, watchers }: Run, node: No
 
 const sorted = (values: readonly Json[]): Json => values.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
 
-function positions({ cluster, subject: { system } }: Run): ReplicaSource {
+function positions({ cluster, underTest: { system } }: Run): ReplicaSource {
   return async (node) => {
     const observation = await cluster.faults.observe(node);
     if (observation === null) throw new NoAnswer(`${node} does not respond`, false);
@@ -69,7 +69,7 @@ function positions({ cluster, subject: { system } }: Run): ReplicaSource {
   };
 }
 
-function digests({ cluster, subject: { system } }: Run): ReplicaSource {
+function digests({ cluster, underTest: { system } }: Run): ReplicaSource {
   return async (node) => {
     const value = (await cluster.replicaDigest?.(node)) ?? null;
     if (value === null) return [];
@@ -88,7 +88,7 @@ function hasPlainRead(workload: Workload): boolean {
 
 /** These reads stay out of the history: a follower's own copy may be stale without breaking linearizability. */
 function reads(
-  { cluster, plan, history, watchers, abort, end, subject: { system, workload } }: Run,
+  { cluster, plan, history, watchers, abort, end, underTest: { system, workload } }: Run,
   keysMax: number,
 ): ReplicaSource {
   const used = new Set(history.callColumns().names);

@@ -106,7 +106,7 @@ function failRestart(
 }
 
 function mustBeReady(
-  { plan, subject: { system }, supports, watchers, cluster, time }: Run,
+  { plan, underTest: { system }, supports, watchers, cluster, time }: Run,
   node: NodeId,
   sinceMs: number,
 ): boolean {

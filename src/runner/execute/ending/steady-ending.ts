@@ -37,7 +37,7 @@ export function steadyEnding(run: Run, course: DrawnCourse, caller: SteadyCaller
   const period = kind.name === 'test' ? periodAfterFaults(run, kind) : livenessPhase(run, course);
   const isOver = asksAtEnd(run) ? askingEnd(run, caller, period) : passiveEnd(run, period);
   // A call that hangs now and then shows only among many.
-  const maySlowDown = asksAtEnd(run) && run.subject.system.everyCallReturns !== true;
+  const maySlowDown = asksAtEnd(run) && run.underTest.system.everyCallReturns !== true;
   const { progress } = run.watchers.service;
   const slowsForRoles = run.rules.skipsIdleWork === true && !run.supports.runPrograms && progress !== null;
   return {
@@ -99,9 +99,9 @@ function passiveEnd(run: Run, period: Period): () => boolean {
 
 /** Clients run for the whole time limit. Faults that end late don't shorten their time without any. */
 function periodAfterFaults(run: Run, { timeLimitS, healAtMs }: TestKind): Period {
-  const { cutoff, time, subject } = run;
+  const { cutoff, time, underTest } = run;
   const faultFreeMs = recoveryMs(timeLimitS);
-  const checksReturns = subject.system.everyCallReturns === true;
+  const checksReturns = underTest.system.everyCallReturns === true;
   const endMs = (): number => {
     const plannedMs = Math.min(timeLimitS * 1000, cutoff.atMs + faultFreeMs);
     // Servers may need seconds to restart, while a protocol's nodes are back at once.

@@ -28,7 +28,7 @@ export const hasVersionPhases = ({ plan, scenarios }: Run): boolean =>
 
 /** The run's faults, and the variants of them that its cluster has. */
 function allowedKinds(
-  { plan, subject, rules, supports, faults, scenarios }: Run,
+  { plan, underTest, rules, supports, faults, scenarios }: Run,
   hasLinks: boolean,
 ): ReadonlySet<string> {
   const { capabilities } = faults.target;
@@ -45,7 +45,8 @@ function allowedKinds(
   // A lost retransmission doubles TCP's backoff after a partition, which the check after each scenario can't know.
   if (scenarios?.faults === 'primitive') kinds.delete('packet.loss');
   if (kinds.has('clock') && capabilities.clock === true) kinds.add('clock.jump');
-  if (kinds.has('clock.jump')) kinds.add(subject.system.maxClockSkewMs === undefined ? 'clock.drift' : 'clock.bounded');
+  if (kinds.has('clock.jump'))
+    kinds.add(underTest.system.maxClockSkewMs === undefined ? 'clock.drift' : 'clock.bounded');
   if (kinds.has('kill') && supports.runPrograms) kinds.add('shutdown');
   if (kinds.has('pause') && slow === true) kinds.add('slowNode');
   // A slow sync only pauses a thread. But a test reports on exactly the faults that it has named.
@@ -54,9 +55,9 @@ function allowedKinds(
   return kinds;
 }
 
-function transientKinds({ plan, subject, faults }: Run, allowed: ReadonlySet<string>): Injector['transient'] {
+function transientKinds({ plan, underTest, faults }: Run, allowed: ReadonlySet<string>): Injector['transient'] {
   // In the order of the plan, since a replay loads the kinds in another.
-  const kinds = [...allowed].flatMap((wanted) => subject.faults.find(({ name }) => name === wanted) ?? []);
+  const kinds = [...allowed].flatMap((wanted) => underTest.faults.find(({ name }) => name === wanted) ?? []);
   return kinds.flatMap((kind): Injector['transient'] => {
     const { isInborn = false, isSolitary = false, takesMs, damaging = [] } = kind;
     if (isInborn || isSolitary || takesMs !== undefined) return [];
@@ -69,7 +70,7 @@ function transientKinds({ plan, subject, faults }: Run, allowed: ReadonlySet<str
 
 export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOperations): Injector {
   const { plan, faults } = run;
-  const { system } = run.subject;
+  const { system } = run.underTest;
   const { needs = {} } = system;
   const machines = machinesOf(plan).filter(
     (name) => needs[name] === undefined || needSurvives(needs[name], 'partition'),

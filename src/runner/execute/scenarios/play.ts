@@ -105,15 +105,15 @@ async function play(
   scenarios: ScenarioPlan,
   { schedule, pause, primitives, caller, loadOf, earlierData, ...forDriver }: PlayOptions,
 ): Promise<void> {
-  const { plan, subject, cluster, time, played, supports } = run;
+  const { plan, underTest, cluster, time, played, supports } = run;
   const { triedSites, ending } = scenarios;
   const nemesis = nemesisOperations(run);
   const isInitial = ({ kind }: ScheduledFault): boolean =>
-    subject.faults.some(({ name, isInborn }) => name === kind && isInborn === true);
+    underTest.faults.some(({ name, isInborn }) => name === kind && isInborn === true);
   const later = schedule.filter((fault) => !isInitial(fault));
   // With a Byzantine node, one more fault may rightly stop the system. Waiting for it would use up the run.
   const mayStall = later.length < schedule.length;
-  const recoveryMs = supports.observeService && !mayStall ? timeoutsOf(subject.system).failoverMs : blindWaitMs;
+  const recoveryMs = supports.observeService && !mayStall ? timeoutsOf(underTest.system).failoverMs : blindWaitMs;
   const groups = groupsOf(run, { pause, loadOf, recoveryMs, mayStall, faults: injectorOf(run, primitives, nemesis) });
   const [{ wait }] = groups;
   const catalog = new Catalog(triedSites ?? []);
@@ -140,7 +140,7 @@ async function play(
     untilAllServed: () => retryUnserved(run, within(caller, wait)),
     affected: new Set(),
     disk: harmedDisk(run, primitives, nemesis),
-    toleratesOneWayCuts: toleratesOneWayCuts(subject.system),
+    toleratesOneWayCuts: toleratesOneWayCuts(underTest.system),
     isHardest: false,
     hasOptionalSteps: false,
     emptyPairs: scenarios.emptyPairs ?? [],
@@ -193,7 +193,7 @@ function phaseOptions(
   { wait, untilAllServed }: ScenarioContext,
   { readBack, nemesis, caller }: { readBack: ReadBack; nemesis: NemesisOperations; caller: Caller },
 ): PhaseOptions {
-  const { plan, subject, cluster } = run;
+  const { plan, underTest, cluster } = run;
   const { versions } = cluster.faults;
   const { hasStalled } = run.watchers.service;
   const prng = random(plan.seed, 'version phases');
@@ -204,7 +204,7 @@ function phaseOptions(
     await untilAllServed();
   };
   return {
-    phases: versionPhases(subject.system, prng.shuffle(machinesOf(plan)), (nodes) => 1 + prng.int(nodes - 1)),
+    phases: versionPhases(underTest.system, prng.shuffle(machinesOf(plan)), (nodes) => 1 + prng.int(nodes - 1)),
     hasVersion: async (node, version) => versions?.of(node) === version && (await versions.serving(node)) !== null,
     retireKeys: readBack.retireKeys,
     async readEarlierData({ leavesSome }) {
@@ -239,7 +239,7 @@ interface GroupOptions extends Pick<WaitOptions, 'pause' | 'recoveryMs'> {
 }
 
 function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOptions): ScenarioContext['groups'] {
-  const { subject, time, supports } = run;
+  const { underTest, time, supports } = run;
   const { groups } = run.watchers.replication;
   const { backoffMs, majority } = run.watchers.service;
   const [first, ...others] = groups;
@@ -262,7 +262,7 @@ function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOpti
       load: loadOf(wait),
       // A change of the members names all nodes with clients.
       faults: view === first.view ? faults : withoutMembership(faults),
-      toleratesMinority: !mayStall && toleratesMinority(subject.system, view.nodes.length),
+      toleratesMinority: !mayStall && toleratesMinority(underTest.system, view.nodes.length),
     };
   };
   return [groupOf(first), ...others.map(groupOf)];

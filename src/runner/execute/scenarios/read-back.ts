@@ -78,7 +78,7 @@ export function readBack(run: Run, options: WorkloadOptions) {
   });
   const read = async (keys: readonly string[], during: During, retries = options): Promise<void> => {
     const reads = keys
-      .flatMap((key) => run.subject.workload.reads?.of(key, run.plan.seed) ?? [])
+      .flatMap((key) => run.underTest.workload.reads?.of(key, run.plan.seed) ?? [])
       .filter(({ f }) => run.cluster.clients?.methods.has(f) !== false);
     if (reads.length === 0) return;
     request = retryReads(retries, reads);

@@ -244,7 +244,7 @@ export const moves: Readonly<Record<Exclude<Trials['moves'][number], 'together' 
       const { clients, faults, prng } = trial;
       const node = prng.pick(serversFor(trial, held.step, 'downtime'));
       const cut = { kind: 'partition', edges: edgesOf(node, [nodeOf(trial, held.call), node]) } as const;
-      const { system } = trial.run.subject;
+      const { system } = trial.run.underTest;
       const isOutage = isServerSystem(system) && faults.allows(node, 'outage') && prng.next() < 0.5;
       const ms = isOutage ? 1000 * (system.outageS ?? defaultOutageS) : prng.pick(awayMs);
       const end = await faults.inject(prng.next() < 0.3 ? cut : { kind: 'kill', node });

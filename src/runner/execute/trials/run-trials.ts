@@ -47,10 +47,10 @@ export async function runTrials(
   mix: DrawnCourse['mix'],
   clients: TrialClients,
 ): Promise<FinalClients | null> {
-  const { plan, watchers, subject, scenarios } = run;
+  const { plan, watchers, underTest, scenarios } = run;
   const prng = random(plan.seed, 'trials');
   const options = optionsOf(run, mix);
-  const { system, workload } = subject;
+  const { system, workload } = underTest;
   const promises = ownWorkload(system) === workload ? system.promises : undefined;
   // In some workloads each client reads each key, and trials at sites have many of both.
   const readers = scenarios === null ? plan.concurrency : plan.nodes.length;

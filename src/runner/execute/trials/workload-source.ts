@@ -50,11 +50,11 @@ function drawer({ history }: Run, clients: TrialClients, first: Generator) {
 
 /** Starts the workload's background calls as they are drawn, on clients that are to spare, and returns the next other call. */
 const startingBackground =
-  ({ plan, subject }: Run, clients: TrialClients, prng: Random, next: ReturnType<typeof drawer>) =>
+  ({ plan, underTest }: Run, clients: TrialClients, prng: Random, next: ReturnType<typeof drawer>) =>
   (thread: number): What | null => {
     for (let left = backgroundMax; left > 0; left--) {
       const what = next(thread);
-      if (what === null || subject.workload.background?.includes(what.f) !== true) return what;
+      if (what === null || underTest.workload.background?.includes(what.f) !== true) return what;
       const spare = clients.spareAt(prng.int(plan.nodes.length), thread);
       if (spare !== undefined) clients.start(spare, what);
     }
@@ -83,7 +83,7 @@ export function workloadSource(
   prng: Random,
 ): WorkloadSource {
   const { plan, cluster, requirements, history } = run;
-  const { workload } = run.subject;
+  const { workload } = run.underTest;
   const next = drawer(run, clients, callable(run, loadOf(run, options)));
   const draw = startingBackground(run, clients, prng, next);
   const { reads, updates } = workload;

@@ -23,16 +23,16 @@ export function lastCallWatch({ plan: { course }, cluster, abort }: Run): Watche
 
 /** Aborts at a crash, a broken invariant or a broken claim, if the rules of the run say so. */
 export function nodeFailureAbort(run: Run): Watcher {
-  const { plan, subject, cluster, supports, rules, history, abort } = run;
+  const { plan, underTest, cluster, supports, rules, history, abort } = run;
   const { replication } = run.watchers;
-  const survivesCrash = crashHandler(plan, subject.system, cluster, history);
+  const survivesCrash = crashHandler(plan, underTest.system, cluster, history);
   const onViolation = supports.runPrograms ? rules.onServerViolation : rules.onViolation;
   const isFatal = (event: NodeEvent): boolean => {
     if (event.kind === 'crash') return event.name === outOfMemory || !survivesCrash(event.node);
     if (event.kind !== 'violation') return false;
     return onViolation === 'stop' || (isPolled(event) && isFatalCheck(run, 'invariants'));
   };
-  const stopsAtDivergence = rules.onViolation === 'stop' && isClaimed(subject.system, 'replicas-agree');
+  const stopsAtDivergence = rules.onViolation === 'stop' && isClaimed(underTest.system, 'replicas-agree');
   return {
     onNodeEvent(event) {
       if (supports.runPrograms && replication.brokenTermClaims().some((claim) => isFatalCheck(run, claim)))

@@ -16,7 +16,7 @@ export function hookCaller({ hooks, watchers: { service }, time }: Run): Watcher
   };
 }
 
-export function healingWatch({ plan, subject: { workload }, cluster }: Run): Watcher | null {
+export function healingWatch({ plan, underTest: { workload }, cluster }: Run): Watcher | null {
   if (workload.onHealing === undefined) return null;
   return {
     onOperation(operation) {

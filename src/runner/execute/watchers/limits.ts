@@ -6,14 +6,14 @@ import type { Watcher } from '../../watch/watcher.ts';
 import type { Run } from '../run.ts';
 
 export function cutoffWatch(run: Run): Watcher | null {
-  const { plan, kind, subject, cluster, hooks, cutoff, faults, history, time, emit } = run;
+  const { plan, kind, underTest, cluster, hooks, cutoff, faults, history, time, emit } = run;
   const recorded = plan.course.kind === 'drawn' ? plan.course.cutoff : undefined;
   // The replay of a simulated run comes as close to the limit as the run did, and must not end a moment sooner.
   const shortage = recorded !== undefined && cluster.kind === 'sim' ? undefined : hooks.shortage;
   // Other runs are short, and their liveness phase has a fixed time.
   const mayBeLong = kind.name === 'test' || kind.name === 'trials';
   if (!mayBeLong || (recorded ?? shortage) === undefined) return null;
-  const needsObjects = subject.workload.picture !== undefined || !run.requirements.checkers.every(takesCompact);
+  const needsObjects = underTest.workload.picture !== undefined || !run.requirements.checkers.every(takesCompact);
   return {
     poll() {
       if (cutoff.record !== null || faults.healMs.length > 0) return;

@@ -12,9 +12,9 @@ export interface ProbeWatch extends Watcher {
   readonly figures: ReadonlyMap<string, ReadonlyMap<number, number>>;
 }
 
-export function probeWatch({ subject, faults }: RunSetup & { readonly faults: RunFaults }): ProbeWatch {
+export function probeWatch({ underTest, faults }: RunSetup & { readonly faults: RunFaults }): ProbeWatch {
   const counts = new Map<string, number>();
-  const figures = new Map(subject.system.figures.map(({ probe }) => [probe, new Map<number, number>()]));
+  const figures = new Map(underTest.system.figures.map(({ probe }) => [probe, new Map<number, number>()]));
   return {
     counts,
     figures,

@@ -21,7 +21,7 @@ const runMsMax = 120_000;
 const slowdownMax = 3;
 const filesMsMax = 20_000;
 
-export interface FailedRun extends Pick<OpenedRun, 'plan' | 'subject' | 'directory' | 'observer' | 'signal'> {
+export interface FailedRun extends Pick<OpenedRun, 'plan' | 'underTest' | 'directory' | 'observer' | 'signal'> {
   readonly outcome: Pick<Outcome, 'hash' | 'startMs' | 'cutoff' | 'tookMs'>;
   /** The time of the history's last record. */
   readonly endNs: number;
@@ -40,7 +40,7 @@ const nothing = { observations: [], omitted: 0 };
 export async function followValues(run: FailedRun, { key, values: all, fromNs }: DamagedValues): Promise<ValuePath> {
   const values = all.filter(isRecognizable);
   const search = new ValueSearch(values, key);
-  const { system, module = '' } = run.subject;
+  const { system, module = '' } = run.underTest;
   const lacksField = system.systemKind === 'servers' && system.recognizableValues !== true && system.isCarried !== true;
   const why = lacksField
     ? '"recognizableValues: true" in the definition lets Clew follow them'

@@ -9,11 +9,11 @@ import { familyOf } from '../../../definitions/families.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { RunPairs } from '../../../store/pairs.ts';
 import type { Features } from '../../resolve/features.ts';
-import type { Subject } from '../../resolve/extensions.ts';
+import type { SystemUnderTest } from '../../resolve/extensions.ts';
 import type { Watcher } from '../watcher.ts';
 
 interface WatchedRun {
-  readonly subject: Subject;
+  readonly underTest: SystemUnderTest;
   readonly cluster: Cluster;
   readonly supports: Pick<Features, 'runPrograms' | 'failOver' | 'observeService'>;
   readonly scenarios: Pick<ScenarioPlan, 'triedSites'> | null;
@@ -29,13 +29,13 @@ const distinct = <Name extends string>(names: readonly Name[]): readonly Name[] 
 
 /** Null unless the system is a cluster. Call it before the nodes start. */
 export function pairsWatch(
-  { subject, cluster, supports, scenarios, faults }: WatchedRun,
+  { underTest, cluster, supports, scenarios, faults }: WatchedRun,
   tiers: readonly ClusterView[],
 ): PairsWatch | null {
   const groups = tiers.filter(({ nodes }) => nodes.length > 1);
   const [first] = groups;
   if (first === undefined || !supports.failOver) return null;
-  const family = familyOf(subject.system);
+  const family = familyOf(underTest.system);
   const readings = { ...cluster.faults, listens: (node: string) => cluster.listens?.(node) };
   const watches = groups.map(
     ({ nodes }) => new ActivityWatch(new GroupState(nodes, readings, supports.runPrograms), family),

@@ -57,7 +57,7 @@ export function replicationWatch(
   run: RunSetup & { readonly faults: { readonly target: NemesisTarget } },
 ): ReplicationWatch {
   const { plan, cluster, supports, rules, scenarios } = run;
-  const { system, workload, faults } = run.subject;
+  const { system, workload, faults } = run.underTest;
   const { updates } = workload;
   const outages = new DeclaredOutages(run.faults.target, faults);
   /** In a workload that only reads, reads have to show that the system serves. */

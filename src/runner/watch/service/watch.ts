@@ -62,7 +62,7 @@ export interface ServiceWatch extends Watcher {
 }
 
 function timelineOf(
-  { plan, subject, cluster, supports, faults: { target } }: Parts,
+  { plan, underTest, cluster, supports, faults: { target } }: Parts,
   { tiers, groups, outages }: ReplicationWatch,
 ): Timeline {
   // If both ends lose power, no connection is left to back off.
@@ -73,19 +73,19 @@ function timelineOf(
     target.hasBlackhole([a, b]) ||
     target.hasBlackhole([b, a]) ||
     target.isOff(a) !== target.isOff(b);
-  return new Timeline(subject.system, {
+  return new Timeline(underTest.system, {
     tiers,
-    faults: subject.faults,
+    faults: underTest.faults,
     losesPackets: supports.runPrograms ? losesPackets : undefined,
     hasBadDisk: plan.badDisk !== undefined,
-    isSkewDeclared: subject.system.maxClockSkewMs !== undefined,
+    isSkewDeclared: underTest.system.maxClockSkewMs !== undefined,
     awaitsOperator: () => groups.some(({ nodes }) => nodes.every((node) => cluster.faults.isBack?.(node) === false)),
     areAllMembers: () => cluster.faults.areAllMembers?.() === true,
   });
 }
 
 /** Null for a run without a liveness phase. */
-function livenessOf({ plan, subject: { system }, supports }: Parts, table: ServiceTable) {
+function livenessOf({ plan, underTest: { system }, supports }: Parts, table: ServiceTable) {
   const { progress: phase } = plan;
   if (phase === null) return null;
   const progress = progressWatch(table, phase, {
@@ -109,7 +109,7 @@ function postponeLiveness(progress: NonNullable<Liveness>, seen: Observations, n
 }
 
 function faultFreePeriodOf(
-  { plan, rules, subject: { system } }: Parts,
+  { plan, rules, underTest: { system } }: Parts,
   seen: Observations,
   progress: Liveness,
   hasCrashed: boolean,
@@ -127,7 +127,7 @@ function faultFreePeriodOf(
   return faultFreeSince(seen, sinceMs, isDamaged);
 }
 
-const checksMajority = ({ rules, supports, subject: { system } }: Parts, { tiers }: ReplicationWatch): boolean =>
+const checksMajority = ({ rules, supports, underTest: { system } }: Parts, { tiers }: ReplicationWatch): boolean =>
   rules.checks.includes('majority-progress') &&
   supports.observeService &&
   tiers.some(({ nodes }) => toleratesMinority(system, nodes.length));
@@ -157,8 +157,8 @@ export function serviceWatch(
   replication: ReplicationWatch,
   lastCrashMs: () => number | undefined,
 ): ServiceWatch {
-  const { plan, subject, timeouts, supports } = run;
-  const { system, workload } = subject;
+  const { plan, underTest, timeouts, supports } = run;
+  const { system, workload } = underTest;
   const { checks } = run.rules;
   const { view } = replication;
   const hasMajority = checksMajority(run, replication);

@@ -6,7 +6,7 @@ import { needsProbing, withCauses } from '../../../runner/causes/probe.ts';
 import { anomalyOf, isWrongData } from '../../../runner/causes/wrong-data.ts';
 import { checkOf, classOf } from '../../../store/failures.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
-import { subjectOf, type Subject } from '../../../runner/resolve/extensions.ts';
+import { systemUnderTestOf, type SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import { thread } from '../../../sim/thread.ts';
 import { acceptanceOf, acceptedFor, type Acceptance } from '../../../store/acceptance.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -22,13 +22,13 @@ interface ProbeResult {
   readonly probes: number;
 }
 
-async function probe(outcome: Outcome, subject: Subject): Promise<ProbeResult> {
+async function probe(outcome: Outcome, underTest: SystemUnderTest): Promise<ProbeResult> {
   let probes = 0;
   const onProbe = (): void => {
     probes++;
     thread.onProgress();
   };
-  return { classes: (await withCauses(outcome, subject, { onProbe })).map(classOf), probes };
+  return { classes: (await withCauses(outcome, underTest, { onProbe })).map(classOf), probes };
 }
 
 export interface ProbedPlan extends ProbeResult {
@@ -40,9 +40,9 @@ export interface ProbedPlan extends ProbeResult {
 
 export async function probePlan(plan: RunPlan): Promise<ProbedPlan> {
   const beganMs = threadCpuMs();
-  const subject = await subjectOf(plan);
-  const outcome = await simulate(plan, subject);
-  const { classes, probes } = await probe(outcome, subject);
+  const underTest = await systemUnderTestOf(plan);
+  const outcome = await simulate(plan, underTest);
+  const { classes, probes } = await probe(outcome, underTest);
   return { classes, probes: probes + 1, hash: outcome.hash, cpuMs: threadCpuMs() - beganMs };
 }
 
@@ -62,15 +62,15 @@ export const withProbeResult = (result: SeedResult, { classes, probes }: ProbeRe
 export async function withTraits(
   result: SeedResult,
   outcome: Outcome,
-  subject: Subject,
+  underTest: SystemUnderTest,
   entries: readonly Acceptance[],
   beforeProbes?: (result: SeedResult) => void,
 ): Promise<SeedResult> {
-  const wrong = outcome.failures.filter((one) => isWrongData(one, subject));
+  const wrong = outcome.failures.filter((one) => isWrongData(one, underTest));
   const first = result.failures.find(({ failure }) => wrong.map(classOf).includes(failure));
   const plan = first === undefined ? null : outcome.listed();
   if (first === undefined || plan === null || !isListed(plan)) return result;
-  const accept = acceptedFor(entries, subject.system.name);
+  const accept = acceptedFor(entries, underTest.system.name);
   const isUrgent = needsProbing(outcome, accept);
   // An earlier crash or invariant says more about the bug.
   const isExplained = result.failures.some(
@@ -81,10 +81,10 @@ export async function withTraits(
   );
   if (!isUrgent && (isExplained || wrong.every((one) => acceptanceOf(accept, classOf(one)) !== undefined)))
     return result;
-  const factors = factorsOf(plan, subject.system).map(({ name }) => name);
-  const anomalies = wrong.map((one) => anomalyOf(one, outcome.history, subject) ?? classOf(one));
+  const factors = factorsOf(plan, underTest.system).map(({ name }) => name);
+  const anomalies = wrong.map((one) => anomalyOf(one, outcome.history, underTest) ?? classOf(one));
   const noted = { ...result, traits: [...anomalies, ...factors] };
   if (factors.length > 0 && !isUrgent) return noted;
   if (factors.length > 0) beforeProbes?.(noted);
-  return withProbeResult(noted, await probe(outcome, subject));
+  return withProbeResult(noted, await probe(outcome, underTest));
 }

@@ -1,7 +1,7 @@
 /** The suspects of a campaign that no run has confirmed. The first run of each class is stored with a report. */
 
 import { join } from 'node:path';
-import { subjectOf } from '../../../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../runner/resolve/extensions.ts';
 import { silentObserver } from '../../../runner/execute/run-events.ts';
 import type { CampaignRecord, Suspect } from '../../../store/campaign.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -47,7 +47,7 @@ export function suspectList(isAccepted: (failure: string) => boolean): SuspectLi
         directory = `suspects/${suspect.seed}`;
         const { executeAndStore } = await import('../../../runner/store/execute-and-store.ts');
         const where = { directory: join(campaignDirectory, directory) };
-        const { lost } = await executeAndStore(plan, await subjectOf(plan), where, silentObserver, { signal });
+        const { lost } = await executeAndStore(plan, await systemUnderTestOf(plan), where, silentObserver, { signal });
         if (lost !== undefined) throw lost.problem;
       }
       if (!signal.aborted) firsts.set(suspect.failure, { ...suspect, directory });

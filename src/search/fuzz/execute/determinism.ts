@@ -4,7 +4,7 @@ import type { NodeEvent } from '../../../cluster/cluster.ts';
 import type { Leak } from '../../../sim/programs/index.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { RunPlan } from '../../../store/plan.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import { simulate, type SimulateOptions } from './simulate.ts';
 import { featuresOfSystem } from '../../../runner/resolve/features.ts';
 
@@ -22,17 +22,17 @@ const contextLength = 5;
 
 export type Twice = Awaited<ReturnType<typeof runTwice>>;
 
-export async function runTwice(plan: RunPlan, subject: Subject) {
+export async function runTwice(plan: RunPlan, underTest: SystemUnderTest) {
   /** One entry per call site. Protocols have none, since they can't reach the real machine. */
   const leaks: Leak[] = [];
-  const { runPrograms } = featuresOfSystem(subject.system);
+  const { runPrograms } = featuresOfSystem(underTest.system);
   const programs = runPrograms ? await import('../../../sim/programs/index.ts') : null;
   const stop = programs?.watchLeaks((leak) => leaks.push(leak));
   try {
-    const first = await eventLogOf(plan, subject);
+    const first = await eventLogOf(plan, underTest);
     programs?.prepareAgain();
     programs?.migrateAgain();
-    const second = await eventLogOf(plan, subject);
+    const second = await eventLogOf(plan, underTest);
     return { divergence: compare(first, second), leaks };
   } finally {
     stop?.();
@@ -43,7 +43,7 @@ export async function runTwice(plan: RunPlan, subject: Subject) {
 const prefixLength = 40;
 
 /** Observes a run through `hooks`. Afterwards, `isRepeatable` runs only its beginning again, and compares the hashes. */
-export function prefixCheck(plan: RunPlan, subject: Subject) {
+export function prefixCheck(plan: RunPlan, underTest: SystemUnderTest) {
   const watch = (onEnd?: () => void) => {
     const hashes: string[] = [];
     let hash = (): string => '';
@@ -63,7 +63,7 @@ export function prefixCheck(plan: RunPlan, subject: Subject) {
       (await import('../../../sim/programs/index.ts')).prepareAgain();
       const end = new AbortController();
       const second = watch(() => end.abort());
-      await simulate(plan, subject, { ...options, ...second.hooks, signal: end.signal, races: 'skip' });
+      await simulate(plan, underTest, { ...options, ...second.hooks, signal: end.signal, races: 'skip' });
       return second.hashes.join() === first.hashes.join();
     },
   };
@@ -72,7 +72,7 @@ export function prefixCheck(plan: RunPlan, subject: Subject) {
 type EventLog = Awaited<ReturnType<typeof eventLogOf>>;
 
 /** The events of a run in order, and its hash. For protocols these are node events; for programs, simulator steps. */
-async function eventLogOf(plan: RunPlan, subject: Subject) {
+async function eventLogOf(plan: RunPlan, underTest: SystemUnderTest) {
   const lines: string[] = [];
   /** The running hash at each line, which also covers content that the lines omit. */
   const marks: number[] = [];
@@ -87,7 +87,11 @@ async function eventLogOf(plan: RunPlan, subject: Subject) {
     onEvent: (event, atMs) => lines.push(formatEvent(event, atMs)),
     onOperation: (operation) => lines.push(operationSentence(operation)),
   };
-  const { hash } = await simulate(plan, subject, featuresOfSystem(subject.system).runPrograms ? ofPrograms : ofNodes);
+  const { hash } = await simulate(
+    plan,
+    underTest,
+    featuresOfSystem(underTest.system).runPrograms ? ofPrograms : ofNodes,
+  );
   return { lines, marks, hash };
 }
 

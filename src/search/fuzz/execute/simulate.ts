@@ -5,7 +5,7 @@ import type { FunctionCoverage, SiteListener } from '../../../cluster/sites.ts';
 import type { OnStep } from '../../../sim/engine/timeline.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { executePlan } from '../../../runner/execute/execute-plan.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import type { RunHooks } from '../../../runner/execute/run-events.ts';
 import { exactCluster, simulatorOf } from '../../../runner/build/create-cluster.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -29,12 +29,12 @@ export interface SimulateOptions extends RunHooks {
 
 export async function simulate(
   plan: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   { trace = 'state', anew, onNodes, onStep, onHash, onSite, afterHold, functions, ...hooks }: SimulateOptions = {},
 ) {
   const simulator = simulatorOf(plan, trace);
   const own = { runId: 'fuzz', directory: null, simulator, ...omitUndefined({ onStep }) };
-  const cluster = await exactCluster(plan, subject, own);
+  const cluster = await exactCluster(plan, underTest, own);
   if (cluster.state !== undefined) onNodes?.(cluster.state);
   if (functions !== undefined) cluster.measureFunctions?.(functions);
   onHash?.(() => cluster.hash());
@@ -43,6 +43,6 @@ export async function simulate(
     if (afterHold !== undefined) cluster.faults.sites?.listen({ onHeld: () => void cluster.clock.after(0, afterHold) });
     if (anew !== undefined) cluster.clock.after(anew.atMs, () => cluster.rng.reseed(anew.salt));
   };
-  const outcome = await executePlan(plan, subject, cluster, { ...hooks, onStart });
+  const outcome = await executePlan(plan, underTest, cluster, { ...hooks, onStart });
   return { ...outcome, hash: outcome.hash ?? cluster.hash(), events: cluster.events() };
 }

@@ -8,7 +8,7 @@ import type { Outcome } from '../../../runner/execute/outcome.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
 import { callCountsOf } from '../../../store/exercised.ts';
 import { figuresIn } from '../../../store/figures.ts';
-import { subjectOf } from '../../../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../runner/resolve/extensions.ts';
 import { checkOf, isOfClass, classOf } from '../../../store/failures.ts';
 import type { RunHooks } from '../../../runner/execute/run-events.ts';
 import { shrinkListed } from '../shrink/shrink-listed.ts';
@@ -104,18 +104,18 @@ export async function runSeed(
   }: SeedOptions = {},
 ): Promise<SeedResult> {
   const plan = draw(seed);
-  const subject = await subjectOf(plan);
-  if (isOfLongCampaign && subject.system.systemKind === 'protocol') optimizeEarly(turbofanCalls);
+  const underTest = await systemUnderTestOf(plan);
+  if (isOfLongCampaign && underTest.system.systemKind === 'protocol') optimizeEarly(turbofanCalls);
   const reached = hasFeedback ? milestones(plan) : undefined;
-  const prefix = checksExactness ? prefixCheck(plan, subject) : null;
-  const nodes = machinesOf(plan).filter((node) => subject.system.needs?.[node] === undefined);
+  const prefix = checksExactness ? prefixCheck(plan, underTest) : null;
+  const nodes = machinesOf(plan).filter((node) => underTest.system.needs?.[node] === undefined);
   const newCoverage = (): FunctionCoverage | undefined =>
     measuresFunctions ? { nodes, programs: new Map() } : undefined;
   const functions = newCoverage();
   const progress = progressHooks(onActivity);
   const log = runLog();
   if (checksExactness) onActivity?.({ text: 'starting the nodes' });
-  const outcome = await simulate(plan, subject, {
+  const outcome = await simulate(plan, underTest, {
     functions,
     ...prefix?.hooks,
     onActivity: progress.onActivity,
@@ -125,7 +125,7 @@ export async function runSeed(
     },
     countsSuspects: true,
     countsPairs: true,
-    triesCheckers: openingPlace < runsThatTryCheckers(subject.system),
+    triesCheckers: openingPlace < runsThatTryCheckers(underTest.system),
     onEvent(event, atMs) {
       reached?.onEvent(event, atMs);
       if (onLog !== undefined) log.onEvent(event, atMs);
@@ -136,15 +136,15 @@ export async function runSeed(
   const advice = unknown === null ? undefined : outcome.verdicts['races']?.advice;
   if (failures.length > 0) lastFailed = { plan: JSON.stringify(plan), outcome };
   if (failures.length > 0) onLog?.(log.text(outcome));
-  const wrongData = failures.filter((one) => isWrongData(one, subject)).map(classOf);
+  const wrongData = failures.filter((one) => isWrongData(one, underTest)).map(classOf);
   const plain: SeedResult = {
     seed,
     ...(mayNeedStrictDisk(plan, outcome) ? { syncScope: 'file' } : {}),
-    failures: seedFailures(plan, subject.system, outcome).map(({ after, ...failure }) => ({
+    failures: seedFailures(plan, underTest.system, outcome).map(({ after, ...failure }) => ({
       ...failure,
       ...(wrongData.includes(failure.failure) && { isWrongData: true as const }),
       // Later runs avoid these actions, which pays only if the failure has ended this run.
-      ...(after && subject.workload.nonFatalChecks?.includes(checkOf(failure.failure)) !== true && { after }),
+      ...(after && underTest.workload.nonFatalChecks?.includes(checkOf(failure.failure)) !== true && { after }),
     })),
     unknown,
     ...omitUndefined({ unknownIfAccepted: outcome.unknownIfAccepted }),
@@ -155,12 +155,12 @@ export async function runSeed(
     coverage,
     ...encodeFunctions(functions),
     calls: callCountsOf(history),
-    ...observationsOf({ ...outcome, checks: [...outcome.checks, ...workloadChecks(subject)] }),
-    ...figuresIn(outcome.figures, subject.system.figures, plan.settings),
+    ...observationsOf({ ...outcome, checks: [...outcome.checks, ...workloadChecks(underTest)] }),
+    ...figuresIn(outcome.figures, underTest.system.figures, plan.settings),
     ...(outcome.pairs && { pairs: outcome.pairs }),
     ...omitUndefined({ milestones: reached?.all(), compared: outcome.compared, advice }),
   };
-  const result = accept === undefined ? plain : await withTraits(plain, outcome, subject, accept, onProvisional);
+  const result = accept === undefined ? plain : await withTraits(plain, outcome, underTest, accept, onProvisional);
   if (prefix === null || native === null) return result;
   const repeatable = 'the campaign stopped before it had checked that this run repeats, so failures may not replay';
   onProvisional?.({ ...result, warnings: { ...result.warnings, repeatable } });
@@ -224,10 +224,10 @@ export async function shrinkSeed(
   onProgress: (progress: ShrinkProgress, smallest: ShrunkSeed) => void,
 ): Promise<Shrinking> {
   const plan = draw(seed);
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   const failsWith = ({ failures }: Outcome): boolean => failures.some((each) => isOfClass(each, failure));
   const remembered = lastFailed?.plan === JSON.stringify(plan) ? lastFailed.outcome : null;
-  const run = remembered ?? (await simulate(plan, subject));
+  const run = remembered ?? (await simulate(plan, underTest));
   // The failure may have been recorded by an earlier session, with other code.
   if (!failsWith(run)) return { shrunk: null, why: notAgain };
   const ofSeed = (shrunk: ShrunkPlan): ShrunkSeed => ({
@@ -239,17 +239,17 @@ export async function shrinkSeed(
   });
   try {
     const report = (progress: ShrinkProgress, smallest: ShrunkPlan): void => onProgress(progress, ofSeed(smallest));
-    const shrunk = await shrinkListed(run, subject, failure, { budgetMs, onProgress: report });
+    const shrunk = await shrinkListed(run, underTest, failure, { budgetMs, onProgress: report });
     const lacksCause =
       causeIn(failure) === undefined &&
-      run.failures.some((one) => isOfClass(one, failure) && isWrongData(one, subject));
+      run.failures.some((one) => isOfClass(one, failure) && isWrongData(one, underTest));
     // A run that could not be shrunk in time is too costly to probe.
     const classes = lacksCause && shrunk.isMinimal ? (await probePlan(shrunk.plan)).classes : [];
     const narrowClass = classes.find((name) => name !== failure && withoutCause(name) === failure);
     return { shrunk: { ...ofSeed(shrunk), ...omitUndefined({ narrowClass }) } };
   } catch (thrown) {
     if (!(thrown instanceof DoesNotFail)) throw thrown;
-    if (remembered !== null && !failsWith(await simulate(plan, subject))) return { shrunk: null, why: notAgain };
+    if (remembered !== null && !failsWith(await simulate(plan, underTest))) return { shrunk: null, why: notAgain };
     // The listed run may differ from the drawn one: a kill that waits for a trigger may hit another moment, for
     // example.
     return { shrunk: null, why: notListed };

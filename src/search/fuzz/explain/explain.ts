@@ -18,7 +18,7 @@ import type { RunPlan } from '../../../store/plan.ts';
 import type { Line } from '../../../store/transcript/transcript.ts';
 import { requirementsOf } from '../../../runner/resolve/requirements.ts';
 import { classOf, isOfClass } from '../../../store/failures.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import { planAt, type OpenOptions } from '../../../runner/replay/replay.ts';
 import { DoesNotFail, type ShrinkProgress } from '../../shrink/shrinker.ts';
 import { shrinkListed } from '../shrink/shrink-listed.ts';
@@ -54,12 +54,12 @@ export async function planOfRun(path: string, named: OpenOptions = {}): Promise<
  */
 export async function toExplain(
   plan: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   budgetMs: number | null,
   onProgress: (progress: ShrinkProgress) => void,
   signal?: AbortSignal,
 ) {
-  const run = await simulate(plan, subject, omitUndefined({ signal }));
+  const run = await simulate(plan, underTest, omitUndefined({ signal }));
   signal?.throwIfAborted();
   const stored = plan.found?.failure ?? '';
   const same = run.failures.find((one) => isOfClass(one, stored));
@@ -70,10 +70,10 @@ export async function toExplain(
     throw new UsageError(`the run does not fail, so there is nothing to explain.${was}`);
   }
   const { course } = plan;
-  const most = featuresOfSystem(subject.system).runPrograms ? readable.services : readable.protocols;
+  const most = featuresOfSystem(underTest.system).runPrograms ? readable.services : readable.protocols;
   const isShort = course.kind === 'listed' && course.operations.length + course.faults.length <= most;
   if (isShort || budgetMs === null || course.kind === 'steps') return { plan, failure, isShrunk: false, run };
-  const shrunk = await shrinkListed(run, subject, failure, { budgetMs, onProgress, signal }).catch(
+  const shrunk = await shrinkListed(run, underTest, failure, { budgetMs, onProgress, signal }).catch(
     (thrown: unknown) => {
       signal?.throwIfAborted();
       if (!(thrown instanceof RangeError)) throw thrown;
@@ -98,7 +98,8 @@ export interface ExplainFailureOptions {
 }
 
 /** A run of a service takes many times as long as one of a protocol. */
-export const defaultFutures = ({ system }: Subject): number => (featuresOfSystem(system).affordManyRuns ? 40 : 16);
+export const defaultFutures = ({ system }: SystemUnderTest): number =>
+  featuresOfSystem(system).affordManyRuns ? 40 : 16;
 
 /** A smaller rise in the failure probability is not reported. */
 const leastRise = 0.2;
@@ -108,24 +109,24 @@ const eventsMax = 8;
 /** `plan` must be listed. Throws DoesNotFail unless it fails with the class `failure`. */
 export async function explainFailure(
   plan: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   failure: string,
   { futures, budgetMs, now, onProgress, signal }: ExplainFailureOptions,
 ): Promise<ExplanationRecord> {
-  const recorded = await runTranscript(plan, subject);
+  const recorded = await runTranscript(plan, underTest);
   const found = recorded.outcome.failures.find((each) => isOfClass(each, failure));
   if (found === undefined) throw new DoesNotFail(`the plan does not fail with "${failure}"`);
   const { history, verdicts } = recorded.outcome;
-  const checker = checkerNamed(found.check, plan, subject);
+  const checker = checkerNamed(found.check, plan, underTest);
   const step = await wrongStep({
     plan,
     history,
     failure: found,
     verdict: verdicts[found.check] ?? { valid: false },
     records: recorded.records,
-    again: async (longer) => (await simulate(longer, subject)).history,
+    again: async (longer) => (await simulate(longer, underTest)).history,
     check: (changed) => checker?.check(changed).valid ?? 'unknown',
-    lastQuestions: (keys) => subject.workload.finalGenerator(plan, keys),
+    lastQuestions: (keys) => underTest.workload.finalGenerator(plan, keys),
   });
   const marks = step === null ? [] : [{ atMs: step.atMs, text: `${wrongStepTitle(step)}: ${step.text}` }];
   if (plan.course.kind === 'steps') {
@@ -137,7 +138,7 @@ export async function explainFailure(
   const isOver = (share: number): boolean => now() >= began + share * budgetMs || signal?.aborted === true;
   const events = [...recorded.lines, ...recorded.questions].sort((a, b) => a.atMs - b.atMs);
   const moments = [...new Set(events.map(({ atMs }) => Math.max(0, atMs)))].sort((a, b) => a - b);
-  const sampling = { subject, failure, futures, isOver, ...omitUndefined({ onProgress }) };
+  const sampling = { underTest, failure, futures, isOver, ...omitUndefined({ onProgress }) };
   const { withoutOne, result } = await sampleFutures(plan, moments, sampling);
   const { jump, why } = jumpOf(result, events);
   const [whole] = result.points;
@@ -155,10 +156,10 @@ export async function explainFailure(
     wrongAtMs,
     likelihoods: result.points,
     // Messages of protocols are about many keys at once.
-    key: featuresOfSystem(subject.system).runPrograms ? (answer?.invocation.key ?? null) : null,
+    key: featuresOfSystem(underTest.system).runPrograms ? (answer?.invocation.key ?? null) : null,
     faults: faults.toSorted((a, b) => shareOf(a) - shareOf(b)),
     async tryRun({ plan: variant, anew }) {
-      const other = await runTranscript(variant, subject, omitUndefined({ anew })).catch(() => null);
+      const other = await runTranscript(variant, underTest, omitUndefined({ anew })).catch(() => null);
       return other === null || other.outcome.failures.length > 0 ? null : other.lines;
     },
     // This takes only a few runs, which are more informative than as many futures.
@@ -185,8 +186,8 @@ export async function explainFailure(
 const checkMs = 100;
 
 /** Null for a checker that needs more than the history. */
-function checkerNamed(check: string, plan: RunPlan, subject: Subject): Checker | null {
-  const { checkers, atLeast, alsoPromised, isPlaced, settling } = requirementsOf(plan, subject, checkMs);
+function checkerNamed(check: string, plan: RunPlan, underTest: SystemUnderTest): Checker | null {
+  const { checkers, atLeast, alsoPromised, isPlaced, settling } = requirementsOf(plan, underTest, checkMs);
   const placed = isPlaced ? [consistency(atLeast, { alsoPromised, timeBudgetMs: checkMs, ...settling })] : [];
   return [...checkers, ...placed].find(({ name }) => name === check) ?? null;
 }

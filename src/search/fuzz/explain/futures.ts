@@ -2,7 +2,7 @@
 
 import { formatTrouble } from '../../../../nemesis/target/troubles.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import { isOfClass } from '../../../store/failures.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { simulate } from '../execute/simulate.ts';
@@ -11,7 +11,7 @@ import { likelihoods, type LikelihoodOptions, type Likelihoods } from './likelih
 import { featuresOfSystem } from '../../../runner/resolve/features.ts';
 
 interface Sampling extends Pick<LikelihoodOptions, 'futures' | 'onProgress'> {
-  readonly subject: Subject;
+  readonly underTest: SystemUnderTest;
   readonly failure: string;
   /** Whether this share of the budget is used up. */
   readonly isOver: (share: number) => boolean;
@@ -24,11 +24,11 @@ const certainAfter = 10;
 export async function sampleFutures(
   plan: RunPlan,
   moments: readonly number[],
-  { subject, failure, futures, isOver, onProgress }: Sampling,
+  { underTest, failure, futures, isOver, onProgress }: Sampling,
 ): Promise<{ readonly result: Likelihoods; readonly withoutOne: readonly PlacedFault[] }> {
   const fails = async (variant: RunPlan, atMs: number, salt: number): Promise<boolean> => {
     // A future that breaks counts as not failing; the others give enough evidence.
-    const future = await simulate(variant, subject, { anew: { atMs, salt } }).catch(() => null);
+    const future = await simulate(variant, underTest, { anew: { atMs, salt } }).catch(() => null);
     return future?.failures.some((each) => isOfClass(each, failure)) ?? false;
   };
   const few = Math.ceil(futures / 4);
@@ -40,7 +40,7 @@ export async function sampleFutures(
     onProgress?.({ runs: whole.length, moments: 1 });
   }
   const isCertain = whole.length === enough && whole.every(Boolean);
-  const isFrugal = !featuresOfSystem(subject.system).affordManyRuns;
+  const isFrugal = !featuresOfSystem(underTest.system).affordManyRuns;
   // Against a certain failure, a few futures that all pass are a clear difference.
   const stopsEarly = isCertain && isFrugal;
   // If no future of the unchanged plan fails, removing a fault can't make a difference.

@@ -16,21 +16,25 @@ import { machinesOf, type RunPlan } from '../../../store/plan.ts';
 import { idiomOf, nothingSeen } from '../../../store/transcript/idiom.ts';
 import { observer, type Stamp } from '../../../store/transcript/observer.ts';
 import { transcript, type Kind, type Line, type Transcript } from '../../../store/transcript/transcript.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import { traceRecords } from '../../../runner/store/trace-record.ts';
 import type { TraceRecord } from '../../../store/run.ts';
 import { simulate, type SimulateOptions } from '../execute/simulate.ts';
 
 /** Simulates the plan, which must be listed, and records its transcript. */
-export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: Pick<SimulateOptions, 'anew'> = {}) {
-  const idiom = idiomOf(subject.system);
+export async function runTranscript(
+  plan: RunPlan,
+  underTest: SystemUnderTest,
+  { anew }: Pick<SimulateOptions, 'anew'> = {},
+) {
+  const idiom = idiomOf(underTest.system);
   const machines = machinesOf(plan);
   const entries: (Line | 'fold')[] = [];
   const { up, probes, follow } = followNodes();
   const paused = new Set<NodeId>();
   let nodes: ClusterState | null = null;
   let nowMs = 0;
-  const trace = wholeTrace(subject);
+  const trace = wholeTrace(underTest);
 
   const view = (node: NodeId): NodeView =>
     nodes === null || !up.has(node)
@@ -87,7 +91,7 @@ export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: P
     writeLine('', begins ? '≁' : '~', `${formatTrouble(fault, plan.nodes)}${begins ? '' : ': over'}`);
   };
 
-  const outcome = await simulate(plan, subject, {
+  const outcome = await simulate(plan, underTest, {
     ...omitUndefined({ anew }),
     trace: 'full',
     onNodes(state) {
@@ -156,7 +160,7 @@ function followNodes() {
   return { up, probes, follow };
 }
 
-function wholeTrace({ system }: Subject) {
+function wholeTrace({ system }: SystemUnderTest) {
   const records: TraceRecord[] = [];
   const recordsOf = traceRecords(system, () => null);
   const add = (event: NodeEvent, atMs: number): void => {

@@ -7,7 +7,7 @@ import type { Valid } from '../../../../checkers/verdict.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
 import { featuresOfSystem } from '../../../runner/resolve/features.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import {
   checkOf,
   classOf,
@@ -97,17 +97,17 @@ export const hasVariations = ({ cluster = 'sim', course }: RunPlan): boolean =>
  */
 export async function checkFix(
   stored: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   failure: string,
   options: VariationOptions = {},
   onProgress?: (tried: number) => void,
 ): Promise<FixCheck> {
   const rates = ratesOf(stored);
   const isMeasured = rates.length > 0;
-  const { variations = featuresOfSystem(subject.system).affordManyRuns ? 200 : 20 } = options;
+  const { variations = featuresOfSystem(underTest.system).affordManyRuns ? 200 : 20 } = options;
   const { budgetS = isMeasured ? 600 : 120, signal } = options;
-  const suite = subject.system.compose?.tests;
-  const plan = withOpenEnd(withRates(stored, []), subject, failure);
+  const suite = underTest.system.compose?.tests;
+  const plan = withOpenEnd(withRates(stored, []), underTest, failure);
   const hasHolds = isListed(plan) && holdsIn(plan.course.faults).length > 0;
   const hasSites = isListed(plan) && plan.course.faults.some(isSiteHold);
   const startMs = threadCpuMs();
@@ -115,14 +115,14 @@ export async function checkFix(
   const state = { tried: 0, passed: 0, isOutOfTime: false, failing: null as RunPlan | null };
   const undecided = new Set<string>();
   let decided = 0;
-  const runner = variationRunner(subject, failure, signal);
+  const runner = variationRunner(underTest, failure, signal);
 
   const execute = async (variation: RunPlan, trace: 'state' | 'full' = 'state') => {
     if (state.failing !== null) return null;
     state.isOutOfTime ||= signal?.aborted === true || (state.tried > 0 && usedS() >= budgetS);
     if (state.isOutOfTime) return null;
     const { outcome, doubt } = await runner.run(variation, trace);
-    const { all, counted: failures } = await failuresIn(outcome, subject, failure, options);
+    const { all, counted: failures } = await failuresIn(outcome, underTest, failure, options);
     options.onRun?.(variation, all.map(classOf));
     const found = failures.find(({ check }) => check === checkOf(failure)) ?? failures[0];
     if (found !== undefined) state.failing = { ...variation, found: namedFailure(found) };
@@ -144,9 +144,9 @@ export async function checkFix(
   const probe: SiteRuns['probe'] = async (variation, onSite) =>
     state.failing !== null || state.isOutOfTime
       ? []
-      : (await simulate(variation, subject, { onSite, replicas: 'skip' })).injected();
+      : (await simulate(variation, underTest, { onSite, replicas: 'skip' })).injected();
 
-  const situation = new Situation(plan, isMeasured ? stored.measured?.calls : undefined, subject, execute);
+  const situation = new Situation(plan, isMeasured ? stored.measured?.calls : undefined, underTest, execute);
   const attempt = (variation: RunPlan) => situation.attempt(variation);
 
   const vary = async () => {
@@ -177,7 +177,7 @@ export async function checkFix(
     // These leave out the runs on more nodes, where a call may go to one that is down on purpose.
     const hasMostlyPassed = !state.isOutOfTime && decided >= state.tried / 2;
     const refused = [...situation.refused];
-    const originalSize = scenario && (await checkUnshrunk(moved.plan, scenario, subject, situation));
+    const originalSize = scenario && (await checkUnshrunk(moved.plan, scenario, underTest, situation));
     if (scenario !== null && isMeasured && !isSufficient(evidence))
       for (const variation of randomVariations(scenario, scenarioVariations, suite)) await execute(variation);
     return { holds: moved.holds, sites, evidence, refused, originalSize, hasMostlyPassed };
@@ -198,7 +198,7 @@ export async function checkFix(
     misses: [...situation.misses],
     originalSize,
     ...changes,
-    failing: failing !== null && isListed(failing) ? await withNamedHolds(failing, subject) : failing,
+    failing: failing !== null && isListed(failing) ? await withNamedHolds(failing, underTest) : failing,
   };
 }
 
@@ -216,13 +216,13 @@ function variationRunOf({ history, injected, failures, unknown }: Outcome, doubt
 /** A failure counts if it may be the stored one, or is not accepted. Failures are probed if that depends on their cause. */
 async function failuresIn(
   outcome: Outcome,
-  subject: Subject,
+  underTest: SystemUnderTest,
   stored: string,
   { accept = [], mayHaveMoved = false, signal }: VariationOptions,
 ) {
   const hasCause = causeIn(stored) !== undefined;
   const failures =
-    hasCause || needsProbing(outcome, accept) ? await withCauses(outcome, subject, { signal }) : outcome.failures;
+    hasCause || needsProbing(outcome, accept) ? await withCauses(outcome, underTest, { signal }) : outcome.failures;
   const mayBeStored = (one: RunFailure): boolean =>
     hasCause ? isSameFailure(classOf(one), stored) : (mayHaveMoved ? isOfClassAnywhere : isOfClass)(one, stored);
   const counted = failures.filter((one) => mayBeStored(one) || acceptanceOf(accept, classOf(one)) === undefined);
@@ -235,7 +235,7 @@ const isSufficient = (evidence: Evidence | null): boolean => evidence !== null &
 async function checkUnshrunk(
   plan: RunPlan,
   scenario: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   situation: Situation,
 ): Promise<FixCheck['originalSize']> {
   const { nodes } = scenario;
@@ -244,7 +244,7 @@ async function checkUnshrunk(
   const count = isSmaller && plan.progress === null ? originalSizeVariations : 0;
   const larger = [...perturbations(plan, 'check', count)]
     .filter(isListed)
-    .flatMap((variation) => addedNodeRoles.map((role) => onAllNodes(variation, nodes, role, subject)));
+    .flatMap((variation) => addedNodeRoles.map((role) => onAllNodes(variation, nodes, role, underTest)));
   let passed = 0;
   for (const variation of [...larger, scenario]) if ((await situation.attempt(variation)) === true) passed++;
   if (!isSmaller) return null;

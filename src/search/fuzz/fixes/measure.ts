@@ -5,7 +5,7 @@ import { isScenarioName, scenarios } from '../../../../nemesis/scenarios/library
 import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import { timingKinds } from '../../../runner/causes/factors.ts';
 import { isServerCluster } from '../../../runner/resolve/features.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import { isOfClass } from '../../../store/failures.ts';
 import { originalPlan, withOriginal } from '../../../store/original-plan.ts';
 import { plannedFaults, type FailureRate, type RunPlan } from '../../../store/plan.ts';
@@ -62,7 +62,7 @@ const doubtfulShare = 0.25;
 /** If the scenario has not failed without its other faults within this share of the budget, it is also tried with them. */
 const isolatedShare = 0.5;
 
-export const defaultMeasureMs = (plan: RunPlan, { system }: Subject): number =>
+export const defaultMeasureMs = (plan: RunPlan, { system }: SystemUnderTest): number =>
   isServerCluster(system, (plan.scenario ?? plan).nodes.length) ? 300_000 : 60_000;
 
 const broken = { counts: false, fails: false };
@@ -75,13 +75,13 @@ const msPerFailure = ({ cpuMs, failures }: Candidate): number => cpuMs / (1 + fa
  */
 export async function measureFailure(
   stored: RunPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   failure: string,
   { budgetMs, signal, onProgress }: MeasureOptions,
 ): Promise<Measurement> {
   const startMs = threadCpuMs();
-  const runner = variationRunner(subject, failure, signal);
-  const schedule = withOpenEnd(stored, subject, failure);
+  const runner = variationRunner(underTest, failure, signal);
+  const schedule = withOpenEnd(stored, underTest, failure);
   const faults = isListed(schedule) ? schedule.course.faults : [];
   const hasSites = faults.some(isSiteHold);
   const candidates: Candidate[] = [];
@@ -90,7 +90,7 @@ export async function measureFailure(
   const isAborted = (): boolean => signal?.aborted === true;
 
   const add = (of: Candidate['of'], plan: RunPlan): Candidate => {
-    const variations = perturbations(plan, 'measure', Infinity, subject.system.compose?.tests);
+    const variations = perturbations(plan, 'measure', Infinity, underTest.system.compose?.tests);
     const candidate = { of, plan, variations, tried: 0, runs: 0, failures: 0, cpuMs: 0 };
     candidates.push(candidate);
     return candidate;
@@ -136,7 +136,7 @@ export async function measureFailure(
     const scenario = originalPlan(stored);
     if (scenario !== null && !isDone() && hasTime()) {
       const original =
-        scenariosOf(scenario) === null ? [] : seedFailures(scenario, subject.system, (await run(scenario)).outcome);
+        scenariosOf(scenario) === null ? [] : seedFailures(scenario, underTest.system, (await run(scenario)).outcome);
       const { after = [] } = original.find((one) => isSameFailure(one.failure, failure)) ?? {};
       const plans = [narrowed(scenario, after) ?? [], scenario].flat();
       const isolated = plans

@@ -3,7 +3,7 @@
 import type { FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { random } from '../../../core/random.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import { plainReads } from '../../../workloads/reads.ts';
 import { isOwnCall } from '../../../workloads/service/calls.ts';
 import { calledNodes, calling, momentsOf, withCourse, type ListedPlan } from '../../shrink/edits.ts';
@@ -25,7 +25,7 @@ export function onAllNodes(
   plan: ListedPlan,
   nodes: readonly NodeId[],
   role: (typeof addedNodeRoles)[number],
-  { workload }: Subject,
+  { workload }: SystemUnderTest,
 ): ListedPlan {
   const prng = random(plan.seed, 'original size');
   const added = nodes.filter((node) => !plan.nodes.includes(node));

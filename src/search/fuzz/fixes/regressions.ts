@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import type { Settings } from '../../../definitions/protocol.ts';
 import { messageOf, UsageError } from '../../../core/errors.ts';
 import { clewCommand, quote } from '../../../core/shell.ts';
-import { loadAnySystem, subjectOf } from '../../../runner/resolve/extensions.ts';
+import { loadAnySystem, systemUnderTestOf } from '../../../runner/resolve/extensions.ts';
 import { isModulePath, moduleRecords, type NamedExtensions } from '../../../runner/resolve/modules.ts';
 import { refuseChosenCommands } from '../../../runner/build/native-programs.ts';
 import { checkPlan, planAt } from '../../../runner/replay/replay.ts';
@@ -72,7 +72,7 @@ export async function checkOriginal(plan: RunPlan, path: string, named: NamedExt
   const scenario = originalPlan(plan);
   if (scenario === null) return;
   const source = `the original run of ${path}`;
-  if (named.system === undefined) await refuseChosenCommands(scenario, await subjectOf(scenario), source);
+  if (named.system === undefined) await refuseChosenCommands(scenario, await systemUnderTestOf(scenario), source);
   await checkPlan(scenario, source);
 }
 
@@ -109,10 +109,10 @@ export async function* regressionsOf(system: string, options: RegressionOptions)
       const stored = await readRegression(file, system, workload, settings);
       const { found } = stored;
       const plan = { ...stored, mutant, settings: { ...stored.settings, ...settings } };
-      const subject = await subjectOf(plan);
-      const known = acceptedFor(accept, subject.system.name);
+      const underTest = await systemUnderTestOf(plan);
+      const known = acceptedFor(accept, underTest.system.name);
       if (acceptanceOf(known, found.failure) !== undefined) continue;
-      const check = await checkFix(plan, subject, found.failure, { ...options, accept: known });
+      const check = await checkFix(plan, underTest, found.failure, { ...options, accept: known });
       // The file may have been kept without its cause.
       const again = check.failing?.found;
       if (again !== undefined && acceptanceOf(known, again.failure) !== undefined) continue;

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Settings } from '../../../definitions/protocol.ts';
 import { exitCodes, messageOf, UsageError } from '../../../core/errors.ts';
-import { subjectOf, type Subject } from '../../../runner/resolve/extensions.ts';
+import { systemUnderTestOf, type SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import { executeAndStore } from '../../../runner/store/execute-and-store.ts';
 import { replayPlan, type ReplayOptions } from '../../../runner/replay/replay.ts';
 import type { RunObserver } from '../../../runner/execute/run-events.ts';
@@ -35,14 +35,14 @@ export async function replayFix(
   if (valid === false || exitCode === exitCodes.crash) return replayed;
   const say = (text: string): void => observer.onEvent({ kind: 'message', level: 'info', text });
   say('the stored schedule no longer fails: trying variations');
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   let saidMs = performance.now();
   await checkOriginal(plan, options.run, options.named);
-  const kept = ratesOf(plan).length > 0 ? null : await keptPlan(plan, plan.found.failure, subject, options.settings);
+  const kept = ratesOf(plan).length > 0 ? null : await keptPlan(plan, plan.found.failure, underTest, options.settings);
   if (kept !== null) say(`using the failure rate in ${kept.file}`);
   const checked = await checkFix(
     kept?.plan ?? plan,
-    subject,
+    underTest,
     plan.found.failure,
     { ...variations, signal },
     (tried) => {
@@ -56,14 +56,14 @@ export async function replayFix(
   const all =
     fix.failing === null
       ? runs
-      : [...runs, await executeAndStore(fix.failing, subject, { store }, observer, { signal })];
+      : [...runs, await executeAndStore(fix.failing, underTest, { store }, observer, { signal })];
   const result = { ...replayed, ...sumUp(all, all.length, signal.aborted), fix };
   const isUnproven = result.exitCode === exitCodes.valid && fix.valid !== true;
   return isUnproven ? { ...result, valid: 'unknown', exitCode: exitCodes.unknown } : result;
 }
 
 /** What `clew keep` has measured for this run, with the run's mutant, the settings that shrinking has not removed, and those `given`. */
-async function keptPlan(run: RunPlan, failure: string, { system }: Subject, given: Settings = {}) {
+async function keptPlan(run: RunPlan, failure: string, { system }: SystemUnderTest, given: Settings = {}) {
   const file = await regressionPath(run, failure);
   if (!existsSync(file)) return null;
   const kept = await readRegression(file, run.system, run.workload, run.settings).catch((cause: unknown) => {

@@ -5,7 +5,7 @@
 
 import { siteHoldsIn, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { History } from '../../../history/operation.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import type { ExpectedCall, RunPlan } from '../../../store/plan.ts';
 import { isListed, withCourse, type ListedPlan } from '../../shrink/edits.ts';
 import {
@@ -72,7 +72,12 @@ export class Situation {
   #faultless: ListedRun['calls'] | undefined;
   #passesWithoutFaults = false;
 
-  constructor(stored: RunPlan, measured: readonly ExpectedCall[] | undefined, { system }: Subject, execute: Execute) {
+  constructor(
+    stored: RunPlan,
+    measured: readonly ExpectedCall[] | undefined,
+    { system }: SystemUnderTest,
+    execute: Execute,
+  ) {
     this.#stored = stored;
     this.#expected = measured ?? (isListed(stored) ? assumedCalls(stored) : []);
     this.#isAssumed = measured === undefined;

@@ -3,7 +3,7 @@
 import type { Fields } from '../../../core/checks.ts';
 import { withoutCause } from '../../../core/subclass.ts';
 import { isOfClassAnywhere } from '../../../store/failures.ts';
-import { subjectOf } from '../../../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../runner/resolve/extensions.ts';
 import type { RequestedCampaign } from '../../../store/campaign.ts';
 import type { Night } from '../../../store/nights.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -64,15 +64,15 @@ const outOfTime = { kind: 'unknown', why: 'there was no time: raise --check-budg
 
 async function tryPlan(plan: RunPlan, request: BaselineRequest, budgetMs: number): Promise<BaselineResult> {
   if (budgetMs <= 0) return outOfTime;
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   // One bug may get different causes.
   const failure = withoutCause(request.failure);
   if (!request.hasVariations) {
-    const { failures } = await simulate(plan, subject);
+    const { failures } = await simulate(plan, underTest);
     const fails = failures.some((one) => isOfClassAnywhere(one, failure));
     return fails ? { kind: 'fails' } : { kind: 'unknown', why: 'one replay did not have the failure' };
   }
-  const { valid, passed, tried, isOutOfTime, misses, undecided } = await checkFix(plan, subject, failure, {
+  const { valid, passed, tried, isOutOfTime, misses, undecided } = await checkFix(plan, underTest, failure, {
     ...anyOtherFailure,
     variations,
     budgetS: budgetMs / 1000,

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { withoutCause } from '../../../core/subclass.ts';
-import { subjectOf } from '../../../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../runner/resolve/extensions.ts';
 import {
   proposedFile,
   reasonToShow,
@@ -99,10 +99,10 @@ async function shrink(
   budgetMs: number,
   signal: AbortSignal,
 ): Promise<RunPlan> {
-  const subject = await subjectOf(drawn);
+  const underTest = await systemUnderTestOf(drawn);
   const options = { budgetMs, signal, onProgress: () => undefined };
   try {
-    const { plan } = await shrinkListed(await simulate(part, subject, { signal }), subject, failure, options);
+    const { plan } = await shrinkListed(await simulate(part, underTest, { signal }), underTest, failure, options);
     return withOriginal(plan, drawn);
   } catch (thrown) {
     if (thrown instanceof DoesNotFail) return part;

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { withoutPlace } from '../../../core/cause.ts';
 import { messageOf } from '../../../core/errors.ts';
 import { isSameFailure, withoutCause } from '../../../core/subclass.ts';
-import { subjectOf } from '../../../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../runner/resolve/extensions.ts';
 import type { Acceptance } from '../../../store/acceptance.ts';
 import { isSameCode, lastSeenIn, type Revision } from '../../../store/nights.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -199,7 +199,7 @@ async function checkAmongOthers(
   { accept, before, leftMs, signal }: CheckOptions,
   isRenamed: (successor: FailureState) => boolean,
 ) {
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   const runs: (readonly string[])[] = [];
   const onRun = ({ course, nodes }: RunPlan, failures: readonly string[]): void => {
     if (course.kind === plan.course.kind && nodes.length === plan.nodes.length) runs.push(failures);
@@ -216,7 +216,7 @@ async function checkAmongOthers(
   for (let found = 1; ; found++) {
     // The first round also stops at a class of tonight's search that may be the new name.
     const others = states.filter((one) => found > 1 || one.was !== 'unknown' || !isRenamed(one));
-    const result = await checkFix(plan, subject, failure, {
+    const result = await checkFix(plan, underTest, failure, {
       variations,
       budgetS: leftMs() / 1000,
       accept: [...accept, ...others.flatMap(({ occurrences }) => occurrences)],
@@ -255,9 +255,9 @@ async function measure(state: FailureState, { requested, leftMs, signal, onProgr
   }
   // The rate has to be that of the plan which later nights restore.
   const plan = await planOfSchedule(schedule, requested);
-  const subject = await subjectOf(plan);
-  const budgetMs = Math.min(leftMs(), defaultMeasureMs(plan, subject));
-  const measured = await measureFailure(plan, subject, failure, { budgetMs, signal });
+  const underTest = await systemUnderTestOf(plan);
+  const budgetMs = Math.min(leftMs(), defaultMeasureMs(plan, underTest));
+  const measured = await measureFailure(plan, underTest, failure, { budgetMs, signal });
   state.tracked = { ...state.tracked, failure, schedule: scheduleOf(measured.plan, requested) };
   if (ratesOf(measured.plan).length === 0)
     addEvidence(state, `none of ${measured.runs} variations failed, so it can't be bisected or shown to be fixed yet`);

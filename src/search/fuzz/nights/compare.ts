@@ -4,7 +4,7 @@
  */
 
 import { shortHash } from '../../../../reports/nights/summary.ts';
-import { subjectOf } from '../../../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../runner/resolve/extensions.ts';
 import type { RequestedCampaign } from '../../../store/campaign.ts';
 import { isNews, isPresent, resultIn, type Night, type Nights } from '../../../store/nights.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -114,7 +114,7 @@ async function trySamples(samples: readonly Sample[], failure: string, night: Ni
   let doubt: Extract<BaselineResult, { kind: 'unknown' }> | null = null;
   for (const suspect of suspects.slice(0, suspectsMax)) {
     const shrunk = await planOfSchedule(scheduleOf(await suspect.shrink(leftMs() / 4), requested), requested);
-    const measured = await measureFailure(shrunk, await subjectOf(shrunk), shrunk.found?.failure ?? failure, {
+    const measured = await measureFailure(shrunk, await systemUnderTestOf(shrunk), shrunk.found?.failure ?? failure, {
       budgetMs: leftMs() / 3,
       signal,
     });

@@ -7,7 +7,7 @@ import { hasDependentCalls } from '../../../workloads/declared.ts';
 import { checkOf, isOfClass, leadingWith } from '../../../store/failures.ts';
 import { findingsIn } from '../../../runner/check/final-state.ts';
 import { withoutFinalState } from '../../../runner/plan/rules.ts';
-import { subjectOf } from '../../../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../runner/resolve/extensions.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { isListed } from '../../shrink/edits.ts';
 import { evidenceOf, focusedPlans } from '../../shrink/focus.ts';
@@ -29,19 +29,19 @@ export async function excerptsOf(
   const endMs = threadCpuMs() + budgetMs;
   const hasTime = (): boolean => threadCpuMs() < endMs && !signal.aborted;
   if (!hasTime()) return [];
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   // An excerpt leaves out calls.
-  if (hasDependentCalls(subject.workload)) return [];
-  const run = (one: RunPlan) => simulate(one, subject, { signal, replicas: 'skip' });
+  if (hasDependentCalls(underTest.workload)) return [];
+  const run = (one: RunPlan) => simulate(one, underTest, { signal, replicas: 'skip' });
   const outcome = await run(plan);
-  const listed = withoutFinalState(withOpenEnd({ ...outcome.listed(), progress: null }, subject, failure));
+  const listed = withoutFinalState(withOpenEnd({ ...outcome.listed(), progress: null }, underTest, failure));
   const verdict = leadingWith(failure, outcome.verdicts)[checkOf(failure)];
   if (verdict === undefined || !isListed(listed)) return [];
   const findings = findingsIn(verdict).filter(({ needsFinalState }) => needsFinalState !== true);
   const excerpts: RunPlan[] = [];
   for (const finding of findings.slice(0, violationsMax)) {
     const alone = { ...verdict, findings: [finding] };
-    for (const candidate of focusedPlans(listed, evidenceOf(listed, outcome, alone, subject.workload.reads))) {
+    for (const candidate of focusedPlans(listed, evidenceOf(listed, outcome, alone, underTest.workload.reads))) {
       if (!hasTime()) return excerpts;
       const result = await run(candidate).catch(() => null);
       const found = result?.failures.find((one) => isOfClass(one, failure));

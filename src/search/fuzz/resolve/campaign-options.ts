@@ -14,7 +14,12 @@ import { modelNamed } from '../../../runner/resolve/requirements.ts';
 import { parseDuration } from '../../../core/duration.ts';
 import { UsageError } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import { chooseFaults, checkSettingNames, loadSimulated, loadSubject } from '../../../runner/resolve/extensions.ts';
+import {
+  chooseFaults,
+  checkSettingNames,
+  loadSimulated,
+  loadSystemAndWorkload,
+} from '../../../runner/resolve/extensions.ts';
 import { moduleRecords } from '../../../runner/resolve/modules.ts';
 import { concurrencyOf, defaults, tooFewNodes, within } from '../../../runner/resolve/test-options.ts';
 import { requireInjectable } from '../../../runner/resolve/fault-selection.ts';
@@ -86,7 +91,7 @@ const nodesMost = 7;
 export async function resolveFuzz(options: FuzzOptions) {
   const { mutant = null, workload = null, nodes = null, faults, settings = {} } = options;
   const loaded = await loadSimulated(options.system, settings);
-  const { system, workload: defaultWorkload } = await loadSubject({
+  const { system, workload: defaultWorkload } = await loadSystemAndWorkload({
     system: options.system,
     mutant,
     workload,

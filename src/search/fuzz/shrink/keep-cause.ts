@@ -5,13 +5,13 @@ import { factorsOf, withoutFactors } from '../../../runner/causes/factors.ts';
 import { anomalyOf } from '../../../runner/causes/wrong-data.ts';
 import { isOfClass } from '../../../store/failures.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import type { ListedPlan } from '../../shrink/edits.ts';
 import { anyFails, type Pass } from '../../shrink/shrinker.ts';
 
 /** Removes what the cause does not need, so that bugs which need it can't show. */
 export const removeOtherFactors =
-  ({ system }: Subject): Pass =>
+  ({ system }: SystemUnderTest): Pass =>
   async (shrinker) => {
     const { needs } = causeIn(shrinker.failure) ?? {};
     if (needs === undefined) return;
@@ -34,7 +34,7 @@ export const removeOtherFactors =
 /** Whether a failing candidate has the anomaly of the class, and loses it without what the cause needs. `run` gives null if it breaks. */
 export async function keepsCause(
   { plan, outcome }: { readonly plan: ListedPlan; readonly outcome: Outcome },
-  subject: Subject,
+  underTest: SystemUnderTest,
   failure: string,
   run: (plan: ListedPlan) => Promise<Outcome | null>,
 ): Promise<boolean> {
@@ -42,10 +42,10 @@ export async function keepsCause(
   if (cause === undefined) return true;
   const hasAnomaly = (one: Outcome | null): boolean =>
     one?.failures.some(
-      (found) => isOfClass(found, failure) && anomalyOf(found, one.history, subject) === cause.anomaly,
+      (found) => isOfClass(found, failure) && anomalyOf(found, one.history, underTest) === cause.anomaly,
     ) === true;
   if (!hasAnomaly(outcome)) return false;
   if (cause.needs.length === 0) return true;
-  const needed = factorsOf(plan, subject.system).filter(({ name }) => cause.needs.includes(name));
+  const needed = factorsOf(plan, underTest.system).filter(({ name }) => cause.needs.includes(name));
   return needed.length > 0 && !hasAnomaly(await run(withoutFactors(plan, needed)));
 }

@@ -1,7 +1,7 @@
 /** Names the holds of a plan by what they stop, and where in the program. Only a traced run knows that. */
 
 import { formatTrouble, type Trouble, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import type { ListedPlan } from '../../shrink/edits.ts';
 import { simulate } from '../execute/simulate.ts';
 
@@ -11,14 +11,14 @@ const isHold = (fault: Trouble): boolean => fault.kind === 'hold' || fault.kind 
 /** The same plan, whose holds say what they stop. Names have no effect on a run. `injected` saves the traced run. */
 export async function withNamedHolds(
   plan: ListedPlan,
-  subject: Subject,
+  underTest: SystemUnderTest,
   injected?: readonly FaultRecord[],
 ): Promise<ListedPlan> {
   const { faults } = plan.course;
   // The order in which they begin.
   const holds = faults.filter(isHold).toSorted((a, b) => a.atMs - b.atMs);
   if (holds.length === 0) return plan;
-  const traced = () => simulate(plan, subject, { trace: 'full', races: 'skip', replicas: 'skip' });
+  const traced = () => simulate(plan, underTest, { trace: 'full', races: 'skip', replicas: 'skip' });
   const named = (injected ?? (await traced()).injected()).filter(isHold);
   const renamed = (fault: FaultRecord): FaultRecord => {
     const { atMs, untilMs } = fault;

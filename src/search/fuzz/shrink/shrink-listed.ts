@@ -7,7 +7,7 @@ import type { NodeEvent } from '../../../cluster/cluster.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
 import { featuresOfPlan, featuresOfSystem } from '../../../runner/resolve/features.ts';
 import { harmsOneNode } from '../../../runner/check/bad-disk.ts';
-import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import { checkOf, kindOfClass, leadingWith, isOfClass } from '../../../store/failures.ts';
 import { ReferenceInstance } from '../../../runner/check/races/instance.ts';
 import { lateAttemptsOf } from '../../../runner/watch/service/majority-progress.ts';
@@ -65,7 +65,7 @@ export function threadCpuMs(): number {
  */
 export async function shrinkListed(
   failing: FailingRun,
-  subject: Subject,
+  underTest: SystemUnderTest,
   failure: string,
   options: ShrinkListedOptions,
 ): Promise<ShrunkPlan> {
@@ -73,11 +73,11 @@ export async function shrinkListed(
   const run = failing.confirmed?.get(failure) ?? failing;
   const listed = run.listed();
   if (!isListed(listed)) throw new RangeError('only a listed plan can be shrunk');
-  const { workload } = subject;
-  const from = (original: ListedPlan) => shrinkFrom({ listed, original, run }, subject, failure, options);
+  const { workload } = underTest;
+  const from = (original: ListedPlan) => shrinkFrom({ listed, original, run }, underTest, failure, options);
   if (!isUsersWorkload(workload)) {
     const verdict = leadingWith(failure, run.verdicts)[checkOf(failure)];
-    return from(withShrinkableEnd(withOpenEnd(listed, subject, failure), subject, verdict));
+    return from(withShrinkableEnd(withOpenEnd(listed, underTest, failure), underTest, verdict));
   }
   const settling = withOwnFinalPhase(listed, run);
   const attempts = [...(hasDependentCalls(workload) ? [withGeneratedCalls(settling, run)] : []), settling];
@@ -91,7 +91,7 @@ export async function shrinkListed(
   // The failure needs the final phase exactly as it was.
   return shrinkFrom(
     { listed, original: listed, run, passes: [(shrinker) => shrinker.confirm()] },
-    subject,
+    underTest,
     failure,
     options,
   );
@@ -99,18 +99,18 @@ export async function shrinkListed(
 
 async function shrinkFrom(
   start: Start,
-  subject: Subject,
+  underTest: SystemUnderTest,
   failure: string,
   { budgetMs, onProgress, signal }: ShrinkListedOptions,
 ): Promise<ShrunkPlan> {
   const { original, run } = start;
-  const candidates = candidateRuns(start, subject, failure);
+  const candidates = candidateRuns(start, underTest, failure);
   const found = (plan: ListedPlan): ListedPlan => ({
     ...candidates.withCallsMade(plan),
     found: { failure, reason: candidates.reasonOf(plan) },
   });
-  const usual = passesFor(subject, original, run);
-  const passes = start.passes ?? (usual === prefixPasses ? usual : [removeOtherFactors(subject), ...usual]);
+  const usual = passesFor(underTest, original, run);
+  const passes = start.passes ?? (usual === prefixPasses ? usual : [removeOtherFactors(underTest), ...usual]);
   const { plan, ...rest } = await shrinkPlan(original, passes, {
     ...candidates,
     classesOf(candidate, waitMs) {
@@ -119,21 +119,21 @@ async function shrinkFrom(
     },
     failure,
     // Only drawn settings may be removed; the user chose the others.
-    settings: Object.keys(subject.system.variations),
+    settings: Object.keys(underTest.system.variations),
     budgetMs,
     now: () => (signal?.aborted === true ? Infinity : threadCpuMs()),
     onProgress: (progress, { plan, fallback, ...rest }) =>
       onProgress(progress, { ...rest, plan: found(plan), ...(fallback && { fallback: found(fallback) }) }),
   }).finally(candidates.stop);
   if (plan === original) signal?.throwIfAborted();
-  return { plan: await withNamedHolds(found(plan), subject, candidates.injectedIn(plan)), ...rest };
+  return { plan: await withNamedHolds(found(plan), underTest, candidates.injectedIn(plan)), ...rest };
 }
 
 const isStall = (failure: string): boolean => checkOf(failure) === 'progress' && kindOfClass(failure) === 'no-progress';
 const isDisagreement = (failure: string): boolean => checkOf(failure) === 'replicas-agree';
 
 /** How long the final check of servers waits before it reports this failure. Null if the failure does not come from one. */
-function finalWaitMs(plan: RunPlan, { system }: Subject, failure: string): number | null {
+function finalWaitMs(plan: RunPlan, { system }: SystemUnderTest, failure: string): number | null {
   if (!featuresOfSystem(system).runPrograms) return null;
   if (isStall(failure)) return plan.progress?.settleMs ?? null;
   const { replicasMs, grace } = timeoutsOf(system);
@@ -150,22 +150,22 @@ interface Start {
 }
 
 /** Runs the candidates for a failure, and remembers what they have shown. */
-function candidateRuns({ run, listed, original }: Start, subject: Subject, failure: string) {
-  const { system } = subject;
+function candidateRuns({ run, listed, original }: Start, underTest: SystemUnderTest, failure: string) {
+  const { system } = underTest;
   const { elections = [], startMs = 0 } = run;
-  const isCluster = passesFor(subject, original, run) === clusterPasses;
-  const fullMs = finalWaitMs(original, subject, failure);
+  const isCluster = passesFor(underTest, original, run) === clusterPasses;
+  const fullMs = finalWaitMs(original, underTest, failure);
   const waitsMs = fullMs === null || !isCluster ? [] : shortWaitsMs(original, { elections, startMs }, fullMs);
   let symptoms = fullMs === null ? [] : lastingSymptoms(original, run, waitsMs[0] ?? fullMs / 2);
   const reference = new ReferenceInstance();
   const reasons = new WeakMap<RunPlan, string>();
   const made = new WeakMap<RunPlan, ListedPlan>();
-  const hasKnownCalls = isUsersWorkload(subject.workload) ? keepsCalls(original) : () => true;
+  const hasKnownCalls = isUsersWorkload(underTest.workload) ? keepsCalls(original) : () => true;
   const evidence = new WeakMap<RunPlan, Evidence>();
   const injected = new WeakMap<RunPlan, readonly FaultRecord[]>();
 
   const evidenceIn = (plan: ListedPlan, outcome: FailingRun): Evidence => ({
-    ...evidenceOf(plan, outcome, leadingWith(failure, outcome.verdicts)[checkOf(failure)], subject.workload.reads),
+    ...evidenceOf(plan, outcome, leadingWith(failure, outcome.verdicts)[checkOf(failure)], underTest.workload.reads),
     elections: outcome.elections ?? [],
     isStall: isCluster && isStall(failure),
   });
@@ -185,7 +185,7 @@ function candidateRuns({ run, listed, original }: Start, subject: Subject, failu
     const hasty = waitMs !== undefined && isDisagreement(failure) && { replicas: { timeoutMs: waitMs } };
     // A candidate whose run breaks does not count as failing.
     const execute = (one: RunPlan) =>
-      simulate(one, subject, { ...checksFor(failure), ...hasty, reference }).catch(() => null);
+      simulate(one, underTest, { ...checksFor(failure), ...hasty, reference }).catch(() => null);
     const outcome = await execute(plan);
     if (hasSiteHolds(candidate)) injected.set(candidate, outcome?.injected() ?? []);
     const same = outcome?.failures.find((each) => isOfClass(each, failure));
@@ -196,7 +196,7 @@ function candidateRuns({ run, listed, original }: Start, subject: Subject, failu
     // What the listed run itself does not show was chance.
     if (candidate === original && waitMs === undefined) symptoms = symptoms.filter((one) => shown.has(one));
     if (!symptoms.every((one) => shown.has(one))) return [];
-    if (candidate !== original && !(await keepsCause({ plan, outcome }, subject, failure, execute))) return [];
+    if (candidate !== original && !(await keepsCause({ plan, outcome }, underTest, failure, execute))) return [];
     reasons.set(candidate, same.reason);
     if (candidate.course.generated !== undefined) made.set(candidate, withCallsOf(candidate, outcome.history));
     evidence.set(candidate, evidenceIn(plan, outcome));
@@ -207,7 +207,7 @@ function candidateRuns({ run, listed, original }: Start, subject: Subject, failu
     classesOf,
     shortWaitsMs: waitsMs,
     evidence: (plan: ListedPlan): Evidence => evidence.get(plan) ?? firstEvidence,
-    injectedBy: async (plan: RunPlan) => injected.get(plan) ?? probeHolds(plan, subject),
+    injectedBy: async (plan: RunPlan) => injected.get(plan) ?? probeHolds(plan, underTest),
     withCallsMade: (plan: ListedPlan): ListedPlan => made.get(plan) ?? plan,
     injectedIn: (plan: RunPlan) => injected.get(plan),
     reasonOf: (plan: RunPlan): string => reasons.get(plan) ?? run.verdicts[checkOf(failure)]?.reason ?? '',
@@ -234,21 +234,26 @@ const countSiteHolds = ({ course }: RunPlan): number =>
 const hasSiteHolds = (plan: RunPlan): boolean => countSiteHolds(plan) > 0;
 
 /** Runs the plan only until all its holds are reached. */
-async function probeHolds(plan: RunPlan, subject: Subject): Promise<readonly FaultRecord[]> {
+async function probeHolds(plan: RunPlan, underTest: SystemUnderTest): Promise<readonly FaultRecord[]> {
   const reached = new AbortController();
   let left = countSiteHolds(plan);
   const afterHold = (): void => {
     if (--left === 0) reached.abort();
   };
-  const outcome = await simulate(plan, subject, { replicas: 'skip', signal: reached.signal, afterHold }).catch(
+  const outcome = await simulate(plan, underTest, { replicas: 'skip', signal: reached.signal, afterHold }).catch(
     () => null,
   );
   return outcome?.injected() ?? [];
 }
 
-function passesFor(subject: Subject, plan: ListedPlan, { trialStartsMs, sites }: FailingRun): readonly Pass[] {
-  if (hasDependentCalls(subject.workload)) return plan.course.generated === undefined ? prefixPasses : generatedPasses;
-  const supports = featuresOfPlan(plan, subject);
+function passesFor(
+  underTest: SystemUnderTest,
+  plan: ListedPlan,
+  { trialStartsMs, sites }: FailingRun,
+): readonly Pass[] {
+  if (hasDependentCalls(underTest.workload))
+    return plan.course.generated === undefined ? prefixPasses : generatedPasses;
+  const supports = featuresOfPlan(plan, underTest);
   if (!supports.runPrograms) return protocolPasses;
   if (!supports.observeService) return testCommandPasses;
   if (hasSiteHolds(plan)) return clusterPasses;
@@ -257,7 +262,7 @@ function passesFor(subject: Subject, plan: ListedPlan, { trialStartsMs, sites }:
 }
 
 /** Keeps the final reads out of shrinking: even a correct system would fail if it had no time to finish its work. */
-export function withOpenEnd<Plan extends RunPlan>(plan: Plan, { workload }: Subject, failure: string): Plan {
+export function withOpenEnd<Plan extends RunPlan>(plan: Plan, { workload }: SystemUnderTest, failure: string): Plan {
   const isLast = workload.settledFor?.(checkOf(failure), kindOfClass(failure)) ?? null;
   if (isLast === null || plan.course.kind !== 'listed') return plan;
   const operations = plan.course.operations.filter((operation) => !isLast(operation));
@@ -268,7 +273,7 @@ export function withOpenEnd<Plan extends RunPlan>(plan: Plan, { workload }: Subj
  * Shrinking would remove the final reads, and leave a read of a busy system as the last one. So a failure of the final
  * state gets a whole final phase in each run, and the plan of any other failure gives up that check.
  */
-function withShrinkableEnd(plan: ListedPlan, { workload }: Subject, verdict: Verdict | undefined): ListedPlan {
+function withShrinkableEnd(plan: ListedPlan, { workload }: SystemUnderTest, verdict: Verdict | undefined): ListedPlan {
   const { course } = plan;
   if (course.settles === true) return plan;
   if (!needsFinalState(verdict)) return withoutFinalState(plan);

@@ -1,7 +1,7 @@
 /** Stores the minimal or the first schedule of a failure as a run with a report. It works in any thread. */
 
 import { messageOf } from '../../../core/errors.ts';
-import { subjectOf } from '../../../runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../runner/resolve/extensions.ts';
 import { executeAndStore, type RunSummary } from '../../../runner/store/execute-and-store.ts';
 import { silentObserver } from '../../../runner/execute/run-events.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -21,7 +21,7 @@ export async function keepSmallest(plan: RunPlan, directory: string, followsValu
     broke,
     valid,
     failures = [],
-  } = await executeAndStore(plan, await subjectOf(plan), { directory }, silentObserver, {
+  } = await executeAndStore(plan, await systemUnderTestOf(plan), { directory }, silentObserver, {
     confirms: true,
     followsValues,
   });

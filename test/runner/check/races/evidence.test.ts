@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { answerOf, describeOutcome } from '../../../../reports/campaign/summary.ts';
 import { dataChanges } from '../../../../src/cluster/servers/data-changes.ts';
-import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../../src/store/failures.ts';
 import { ReferenceInstance } from '../../../../src/runner/check/races/instance.ts';
 import { campaignStatistics } from '../../../../src/search/fuzz/check/statistics.ts';
@@ -40,9 +40,9 @@ it('the changes of a table count equal rows', () => {
 describe.runIf(installed().found.length > 0)('a service whose responses hide its state', () => {
   it('fails by its tables; a replay then costs two starts, and a further candidate of shrinking one', async () => {
     const plan = await planFor('careless');
-    const subject = await subjectOf(plan);
+    const underTest = await systemUnderTestOf(plan);
     const activities: string[] = [];
-    const outcome = await simulate(plan, subject, {
+    const outcome = await simulate(plan, underTest, {
       stopsAtFirstRace: 'always',
       onActivity: ({ text, suspect }) => activities.push(suspect?.failure ?? text),
     });
@@ -53,14 +53,14 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     expect(reason).toMatch(/db\.votes in the database was a list of [23] elements, but a list of 1 element/);
 
     const stored = { ...(alone?.listed() as RunPlan), found: { failure, reason } };
-    const database = (subject.system as ServerSystem).needs?.['db'] as Required<NeededServer>;
+    const database = (underTest.system as ServerSystem).needs?.['db'] as Required<NeededServer>;
     const starts = vi.spyOn(database.simulated as { load(): Promise<void> }, 'load');
-    expect((await simulate(stored, subject)).failures.map(classOf)).toEqual([failure]);
+    expect((await simulate(stored, underTest)).failures.map(classOf)).toEqual([failure]);
     expect(starts).toHaveBeenCalledTimes(2);
 
     const reference = new ReferenceInstance();
     for (const expected of [4, 5]) {
-      const { failures } = await simulate(stored, subject, { races: 'unconfirmed', reference });
+      const { failures } = await simulate(stored, underTest, { races: 'unconfirmed', reference });
       expect(failures.map(classOf)).toEqual([failure]);
       expect(starts).toHaveBeenCalledTimes(expected);
     }

@@ -9,17 +9,21 @@ import { initialNoise } from '../../../../src/runner/check/races/check-trial.ts'
 import { Reference } from '../../../../src/runner/check/races/reference.ts';
 import { serviceWorkload } from '../../../../src/workloads/service/workload.ts';
 import { resultOf } from '../../execute/trials/operations/service.ts';
-import { scriptedCluster, scriptedPlan, scriptedSubject } from '../../scripted-cluster.ts';
+import { scriptedCluster, scriptedPlan, scriptedSystemUnderTest } from '../../scripted-cluster.ts';
 import { historyOf } from './spans.ts';
 
 const promises = { operations: {} } as never;
 const plan = scriptedPlan();
 const restorable = { needs: { db: { snapshot: () => undefined } } };
 const referenceFor = (fields: object, instance?: ReferenceInstance) =>
-  new Reference(plan, scriptedSubject({ fields: { promises, ...fields }, workload: serviceWorkload(promises) }), {
-    startsFresh: false,
-    instance,
-  });
+  new Reference(
+    plan,
+    scriptedSystemUnderTest({ fields: { promises, ...fields }, workload: serviceWorkload(promises) }),
+    {
+      startsFresh: false,
+      instance,
+    },
+  );
 
 const [trial] = trialsIn(historyOf(['open a', 0, 10], ['add a', 20, 2500], ['pay a', 30, 40], ['get a', 4000, 4010]), {
   hasObjects: false,

@@ -1,6 +1,6 @@
 /** Short runs of trials for the tests of services without a model. */
 
-import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import { resolveFuzz, type FuzzOptions } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../../../src/search/fuzz/execute/work.ts';
@@ -13,4 +13,4 @@ export async function trialPlan(options: FuzzOptions, trials: Partial<Trials> = 
   return { ...plan, progress: null, course: { ...course, trials: { ...course.trials, ...trials } } };
 }
 
-export const run = async (plan: RunPlan) => simulate(plan, await subjectOf(plan));
+export const run = async (plan: RunPlan) => simulate(plan, await systemUnderTestOf(plan));

@@ -49,8 +49,8 @@ it.each([
 });
 
 it('a schedule that was stored with the earlier class still has its failure', async () => {
-  const { plan, subject } = (await prepareTest(options)).next(0);
-  const { failures } = await simulate(plan, subject);
+  const { plan, underTest } = (await prepareTest(options)).next(0);
+  const { failures } = await simulate(plan, underTest);
   expect(failures.map((one) => [isOfClass(one, released), isOfClass(one, wrongChecksum)])).toEqual([[true, false]]);
 });
 

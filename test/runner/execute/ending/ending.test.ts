@@ -38,9 +38,9 @@ function define(refuses: string, fields = '', shape: Shape = 'equal'): string {
 
 async function run(system: string, options: object = {}, changes: object = { schedule: [] }) {
   const brief = { faults: ['kill'], timeLimitS: 4, faultIntervalS: 2, rate: 10 };
-  const { plan, subject } = (await prepareTest({ system, cluster: 'sim', seed: 1, ...brief, ...options })).next(0);
-  const outcome = await simulate({ ...plan, course: { ...plan.course, ...changes } }, subject);
-  const replay = () => simulate(planFrom(JSON.parse(formatPlan(outcome.listed())), 'the list'), subject);
+  const { plan, underTest } = (await prepareTest({ system, cluster: 'sim', seed: 1, ...brief, ...options })).next(0);
+  const outcome = await simulate({ ...plan, course: { ...plan.course, ...changes } }, underTest);
+  const replay = () => simulate(planFrom(JSON.parse(formatPlan(outcome.listed())), 'the list'), underTest);
   return { outcome, replay };
 }
 

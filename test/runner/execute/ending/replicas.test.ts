@@ -7,7 +7,7 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import { isListed, withCourse } from '../../../../src/search/shrink/edits.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import type { System } from '../../../../src/definitions/protocol.ts';
@@ -86,10 +86,10 @@ describe('a protocol', async () => {
   const [run] = await simulated({ ...quiet, system: 'raft', nodes: 3 });
   const plan = run?.listed();
   if (plan === undefined || !isListed(plan)) throw new Error('the run has no listed plan');
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
 
   it('breaks its claim if a follower is stuck', async () => {
-    const raft = subject.system;
+    const raft = underTest.system;
     if (raft.systemKind !== 'protocol') throw new Error('raft is a protocol');
     const create: System['create'] = (env, settings) =>
       raft.create(
@@ -98,14 +98,17 @@ describe('a protocol', async () => {
           : { ...env, send: (to, message) => to === 'n3' || env.send(to, message) },
         settings,
       );
-    const { verdicts } = await simulate(plan, { ...subject, system: { ...raft, claims: ['replicas-agree'], create } });
+    const { verdicts } = await simulate(plan, {
+      ...underTest,
+      system: { ...raft, claims: ['replicas-agree'], create },
+    });
     expect(verdicts['replicas-agree']?.reason).toContain('n3 has not caught up');
     expect(run?.verdicts['replicas-agree']?.summary).toContain('n1, n2, n3 caught up');
   });
 
   it('is not checked while a fault lasts, as one may in a shrunk schedule', async () => {
     const faults = [{ kind: 'pause', node: 'n3', atMs: 0, untilMs: null }] as const;
-    const { verdicts, checks } = await simulate(withCourse(plan, { faults, healMs: [] }), subject);
+    const { verdicts, checks } = await simulate(withCourse(plan, { faults, healMs: [] }), underTest);
     expect(verdicts).not.toHaveProperty('replicas-agree');
     expect(checks.find(({ name }) => name === 'replicas-agree')).toMatchObject({
       status: 'not-checked',

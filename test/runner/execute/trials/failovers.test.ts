@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { siteHoldsIn } from '../../../../nemesis/target/troubles.ts';
-import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import { lateAttemptsOf } from '../../../../src/runner/watch/service/majority-progress.ts';
 import type { ScenarioName } from '../../../../nemesis/scenarios/library.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
@@ -84,7 +84,9 @@ describe.runIf(canCompile)('trials with failovers', () => {
       const drawn = await planWith('correct', ['kill', 'pause', 'partition']);
       const plan = { ...drawn, opening: ['deposedLeader', 'interruptedCatchUp'] } as const;
       const progress: string[] = [];
-      const outcome = await simulate(plan, await subjectOf(plan), { onActivity: ({ text }) => progress.push(text) });
+      const outcome = await simulate(plan, await systemUnderTestOf(plan), {
+        onActivity: ({ text }) => progress.push(text),
+      });
       expect(progress.slice(0, 2)).toEqual(['scenario 1', 'scenario 2']);
       expect(outcome).toMatchObject({ failures: [], unknown: null });
       expect(faultsOf(outcome)).toContainEqual(expect.objectContaining({ kind: 'hold', node: 'n2', stops: 'thread' }));
@@ -137,7 +139,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
   ])('compare the keys after each trial if the status has no digest: %s', async (name, read, endsEarly, checks) => {
     const plan = await planWith(name.replaceAll(' ', '-'), ['pause'], '0', registers(read));
     let made = 0;
-    const { failures } = await simulate(only('laggardLeads', plan), await subjectOf(plan), {
+    const { failures } = await simulate(only('laggardLeads', plan), await systemUnderTestOf(plan), {
       onActivity: () => made++,
     });
     expect(made === 1).toBe(endsEarly);
@@ -158,7 +160,12 @@ describe.runIf(canCompile)('trials with failovers', () => {
     const outcome = await run(only('bareMajority', await planWith('unanimous', ['kill'], '0', needsAllNodes)));
     expect(outcome.failures).toMatchObject([{ check: 'majority-progress' }]);
     const options = { budgetMs: 1000, onProgress: () => undefined };
-    const { plan } = await shrinkListed(outcome, await subjectOf(outcome.listed()), 'majority-progress', options);
+    const { plan } = await shrinkListed(
+      outcome,
+      await systemUnderTestOf(outcome.listed()),
+      'majority-progress',
+      options,
+    );
     const evidence = ({ verdicts }: Outcome) => lateAttemptsOf(verdicts['majority-progress']);
     expect(evidence(outcome)).toBeGreaterThan(1);
     expect(evidence(await run(plan))).toBeGreaterThanOrEqual(evidence(outcome));
@@ -167,7 +174,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
   it('end with the first trial after which the replicas differ', async () => {
     const plan = await planWith('diverged', ['kill'], 'name');
     let made = 0;
-    const { failures } = await simulate(plan, await subjectOf(plan), { onActivity: () => made++ });
+    const { failures } = await simulate(plan, await systemUnderTestOf(plan), { onActivity: () => made++ });
     expect(failures).toMatchObject([{ check: 'replicas-agree' }]);
     expect(made).toBe(1);
   });

@@ -4,7 +4,7 @@
 
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import { resolveFuzz, type FuzzOptions } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../../../src/search/fuzz/execute/work.ts';
@@ -12,7 +12,7 @@ import { trialsOf, type RunPlan, type Trials } from '../../../../src/store/plan.
 
 const system = resolve(import.meta.dirname, 'greeter.clew.ts');
 const drawOf = async (options: Partial<FuzzOptions>) => drawFor((await resolveFuzz({ system, ...options })).requested);
-const run = async (plan: RunPlan) => simulate(plan, await subjectOf(plan));
+const run = async (plan: RunPlan) => simulate(plan, await systemUnderTestOf(plan));
 const long = { timeout: 600_000 };
 
 async function runWith(bug: string, trials: Partial<Trials>, options: Partial<FuzzOptions> = {}) {

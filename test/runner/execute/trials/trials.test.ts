@@ -4,7 +4,7 @@
 
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../../src/store/failures.ts';
 import { resolveFuzz, type FuzzOptions } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
 import { describeHolds, withNamedHolds } from '../../../../src/search/fuzz/shrink/name-holds.ts';
@@ -18,7 +18,7 @@ import { planOfProfile } from '../../../search/fuzz/plans.ts';
 const system = resolve(import.meta.dirname, 'parcels.clew.ts');
 const drawOf = async (options: Partial<FuzzOptions> = {}) =>
   drawFor((await resolveFuzz({ system, ...options })).requested);
-const run = async (plan: RunPlan) => simulate(plan, await subjectOf(plan));
+const run = async (plan: RunPlan) => simulate(plan, await systemUnderTestOf(plan));
 const stored = (plan: RunPlan): RunPlan => planFrom(JSON.parse(JSON.stringify(plan)), 'schedule.json');
 const seeds = [1, 2, 3, 4, 5];
 
@@ -69,7 +69,7 @@ it(
       ...plan,
       course: { ...plan.course, operations: operations.filter(isLate), faults: faults.filter(isLate) },
     };
-    const named = await withNamedHolds(late, await subjectOf(late));
+    const named = await withNamedHolds(late, await systemUnderTestOf(late));
     expect(describeHolds(named.course.faults)).toContainEqual(
       expect.stringMatching(/^a call is held before \w+ on the disk of n1, parcels\.mjs:\d+$/),
     );

@@ -14,31 +14,31 @@ const timeLimitS = 10;
 
 /** Interrupts one run at `times` random operations. The first of them is among the final reads. */
 async function* interruptedRuns(system: string, workload: string, times: number) {
-  const { plan, subject } = (
+  const { plan, underTest } = (
     await prepareTest({ system, workload, cluster: 'sim', seed: 1, timeLimitS, rate: 15 })
   ).next(0);
-  const { history } = await simulate(plan, subject);
+  const { history } = await simulate(plan, underTest);
   const prng = random(1, `${system} ${workload}`);
   const final = history.slice(history.findLastIndex(({ time }) => time < timeLimitS * 1e9));
   for (let i = 0; i < times; i++) {
     const last = prng.pick(i === 0 ? final : history).index;
     const interrupt = new AbortController();
-    const run = await simulate(plan, subject, {
+    const run = await simulate(plan, underTest, {
       signal: interrupt.signal,
       onOperation({ index }) {
         if (index >= last) interrupt.abort();
       },
     });
-    yield { ...run, subject };
+    yield { ...run, underTest };
   }
 }
 
 it('a saga that is in progress is listed as not checked, also by the listed plan', async () => {
-  for await (const { failures, checks, listed, subject } of interruptedRuns('saga', 'sagas', 100)) {
+  for await (const { failures, checks, listed, underTest } of interruptedRuns('saga', 'sagas', 100)) {
     expect(failures).toEqual([]);
     if (!checks.some(({ name, status }) => name === 'all-or-compensated (final state)' && status === 'not-checked'))
       continue;
-    expect((await simulate(listed(), subject)).failures).toEqual([]);
+    expect((await simulate(listed(), underTest)).failures).toEqual([]);
     return;
   }
   expect.unreachable('no run was interrupted during a saga');

@@ -7,7 +7,7 @@
 import { expect, it } from 'vitest';
 import { classOf } from '../../../../src/store/failures.ts';
 import { campaignRules, withRules } from '../../../../src/runner/plan/rules.ts';
-import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import type { TestOptions } from '../../../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../../../src/runner/run-test.ts';
 import { checkFix } from '../../../../src/search/fuzz/fixes/check-fix.ts';
@@ -53,9 +53,11 @@ async function expectAlike(kind: string, plan: RunPlan, start: string, budgetMs 
   expect.soft(listed, `the listed plan of ${kind}`).toEqual(classes);
   const failure = classes.find((name) => name.startsWith(start) && listed.includes(name));
   if (failure === undefined) return null;
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   // However far shrinking gets in this time, its result has to fail.
-  const file = throughFile((await shrinkListed(run, subject, failure, { budgetMs, onProgress: () => undefined })).plan);
+  const file = throughFile(
+    (await shrinkListed(run, underTest, failure, { budgetMs, onProgress: () => undefined })).plan,
+  );
   expect.soft(await classesOf(file), `the regression file of ${kind}`).toContain(failure);
   return file;
 }
@@ -71,7 +73,7 @@ it('a test with timed faults keeps its check of the majority', async () => {
     async (seed) => expectAlike('the test', await testPlan({ ...options, seed }), 'majority-progress'),
     (found) => found !== null,
   );
-  expect(file && (await checkFix(file, await subjectOf(file), 'majority-progress', {})).valid).toBe(false);
+  expect(file && (await checkFix(file, await systemUnderTestOf(file), 'majority-progress', {})).valid).toBe(false);
 });
 
 it.each([

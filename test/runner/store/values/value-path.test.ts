@@ -85,9 +85,9 @@ it('a bundled server has recognizable values, and a copy of its module does not 
 const value = 97_000_123;
 
 async function follow(changes: Partial<FailedRun>) {
-  const { plan, subject } = (await prepareTest({ ...short, system: definition() })).next(0);
+  const { plan, underTest } = (await prepareTest({ ...short, system: definition() })).next(0);
   const outcome = { hash: 'same', startMs: 0, cutoff: null, tookMs: { run: 1 } } as FailedRun['outcome'];
-  const run = { plan, subject, outcome, directory: folder, observer: silentObserver, isRepeatedAnyway: false };
+  const run = { plan, underTest, outcome, directory: folder, observer: silentObserver, isRepeatedAnyway: false };
   return followValues(
     { ...run, endNs: 1e9, kept: undefined, repeat: null, ...changes },
     { key: 'k1', values: [value], fromNs: 100 },

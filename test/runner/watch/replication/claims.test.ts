@@ -5,10 +5,10 @@ import { DigestWatch } from '../../../../src/runner/watch/replication/digests.ts
 import { positionsIn } from '../../../../src/runner/watch/replication/positions.ts';
 import { claimVerdicts } from '../../../../src/runner/check/replication.ts';
 import type { Run } from '../../../../src/runner/execute/run.ts';
-import { runScript, scriptedSubject, type Script } from '../../scripted-cluster.ts';
+import { runScript, scriptedSystemUnderTest, type Script } from '../../scripted-cluster.ts';
 import { inRun, newRun, recordCall, replicated, rulesOfCampaigns, scenarioPlan } from '../../scripts.ts';
 
-const { system } = scriptedSubject();
+const { system } = scriptedSystemUnderTest();
 
 it('a status has a position for each of its logs, and none if it is about shards', () => {
   expect(

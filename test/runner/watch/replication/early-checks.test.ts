@@ -7,7 +7,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { classOf } from '../../../../src/store/failures.ts';
-import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import { runSeed } from '../../../../src/search/fuzz/execute/work.ts';
 import { knownStalls } from '../../../../src/search/fuzz/plan/known-stalls.ts';
 import { drawFor } from '../../../../src/search/fuzz/plan/strategy.ts';
@@ -85,7 +85,7 @@ describe('two digests at one index', () => {
     expect(outcome.failures[0]?.reason).toMatch(/disagree on the log up to 1: "a" at n\d; "b" at n3/);
     expect(outcome.verdicts['replicas-agree']?.atMs).toBeCloseTo(outcome.lastedMs, -2);
     const options = { budgetMs: 500, onProgress: () => undefined };
-    const shrunk = await shrinkListed(outcome, await subjectOf(plan), 'replicas-agree', options);
+    const shrunk = await shrinkListed(outcome, await systemUnderTestOf(plan), 'replicas-agree', options);
     expect(classesOf(await run(shrunk.plan))).toEqual(['replicas-agree › different data']);
   });
 

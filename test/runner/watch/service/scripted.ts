@@ -40,7 +40,7 @@ export function scripted({ fields = {}, workload = {}, plan = {}, without = [] }
   const view = new ClusterView(nodes, target as never, ({ f }) => f === 'write');
   const run = {
     plan: { version: 9, workload: 'register', nodes, concurrency: 3, progress: null, course: drawn, ...plan },
-    subject: { system, workload: { ...register, ...workload }, faults: [] },
+    underTest: { system, workload: { ...register, ...workload }, faults: [] },
     cluster: { faults: {} },
     rules: { checks },
     timeouts: timeoutsOf(system),

@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { silentObserver } from '../../../../src/runner/execute/run-events.ts';
-import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import { executeAndStore } from '../../../../src/runner/store/execute-and-store.ts';
 import { runCampaign } from '../../../../src/search/fuzz/campaign.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
@@ -50,10 +50,10 @@ async function expectExampleOfEach(needs: Record<string, string>, { settings, ..
     const { smallest } = failures.find(({ failure }) => failure.endsWith(`needs ${need}`)) ?? {};
     expect(smallest, `${bug} among ${names}`).toBeTruthy();
     const plan = await readPlan(join(directory, smallest?.directory ?? '', 'schedule.json'));
-    const subject = await subjectOf(plan);
-    expect((await simulate(plan, subject)).failures).toMatchObject([{ check: 'linearizable' }]);
+    const underTest = await systemUnderTestOf(plan);
+    expect((await simulate(plan, underTest)).failures).toMatchObject([{ check: 'linearizable' }]);
     const fixed = withBugs(plan, bugs.filter((other) => other !== bug).join());
-    expect((await simulate(fixed, subject)).failures, bug).toEqual([]);
+    expect((await simulate(fixed, underTest)).failures, bug).toEqual([]);
   }
 }
 
@@ -138,15 +138,15 @@ describe('an entry of accept with a cause', () => {
       },
       'the plan',
     );
-    const subject = await subjectOf(plan);
+    const underTest = await systemUnderTestOf(plan);
     const test = (bugs: string) =>
-      executeAndStore(withBugs(plan, bugs), subject, { directory: newFolder() }, silentObserver, { accept });
+      executeAndStore(withBugs(plan, bugs), underTest, { directory: newFolder() }, silentObserver, { accept });
     expect(await test('rare-syncs')).toMatchObject({ valid: true, failures: [{ failure, accepted: 'known' }] });
     expect(await test('local-reads')).toMatchObject({ valid: false });
     expect(await test('rare-syncs,local-reads')).toMatchObject({ valid: false });
 
     const other = 'linearizable › stale read, needs only timing';
-    const check = (bugs: string) => checkFix(withBugs(plan, bugs), subject, other, { accept, variations: 2 });
+    const check = (bugs: string) => checkFix(withBugs(plan, bugs), underTest, other, { accept, variations: 2 });
     expect(await check('rare-syncs')).toMatchObject({ failing: null });
     expect(await check('local-reads')).toMatchObject({ failing: { found: { failure: other } } });
   });
@@ -163,5 +163,5 @@ it('every failing run keeps its log, also after an interrupt', async () => {
   }
   // There is no time to execute the run again, but its schedule replays the failure.
   const plan = await readPlan(join(directory, `failures/seed-${failures[0]?.seeds[0]}`, 'schedule.json'));
-  expect((await simulate(plan, await subjectOf(plan))).failures).toMatchObject([{ check: 'linearizable' }]);
+  expect((await simulate(plan, await systemUnderTestOf(plan))).failures).toMatchObject([{ check: 'linearizable' }]);
 });

@@ -14,13 +14,13 @@ import type { RunPlan } from '../../../../src/store/plan.ts';
 import { system as oneCopy } from '../../../../examples/one-copy.ts';
 import { readRun } from '../../../../src/store/read.ts';
 import { writePlan } from '../../../../src/store/write.ts';
-import { planOf, subjectOf as wholeSubjectOf, systemNamed } from '../plans.ts';
+import { planOf, systemUnderTestOf as wholeSystemOf, systemNamed } from '../plans.ts';
 import { temporaryFolder } from '../../../temporary-folder.ts';
 
 /** One invariant sees at once that the leader counts what is not on disk: without it, a run fails where a client is told so. */
-function subjectOf(plan: RunPlan, system = systemNamed(plan.system)) {
+function systemUnderTestOf(plan: RunPlan, system = systemNamed(plan.system)) {
   const invariants = (system.invariants ?? []).filter(({ name }) => name !== 'counted-durable');
-  return wholeSubjectOf(plan, { ...system, invariants });
+  return wholeSystemOf(plan, { ...system, invariants });
 }
 
 /** A write is acknowledged by a leader that has not synced it, and all nodes lose their power. */
@@ -42,7 +42,7 @@ const lost: RunPlan = {
 };
 
 async function failing(plan: RunPlan): Promise<string> {
-  const { failures } = await simulate(plan, subjectOf(plan));
+  const { failures } = await simulate(plan, systemUnderTestOf(plan));
   const [failure] = failures.map(classOf);
   if (failure === undefined) throw new Error('the plan does not fail');
   return failure;
@@ -83,7 +83,7 @@ async function stale(): Promise<RunPlan> {
     },
   };
   let seed = 1;
-  while ((await simulate({ ...cut, seed }, subjectOf(cut))).failures.length === 0) seed++;
+  while ((await simulate({ ...cut, seed }, systemUnderTestOf(cut))).failures.length === 0) seed++;
   return { ...cut, seed };
 }
 
@@ -91,7 +91,7 @@ const like = (pattern: RegExp): unknown => expect.stringMatching(pattern);
 
 describe('the transcript of a run', () => {
   it('lists clients, faults and nodes in order, and ends at the violation', async () => {
-    const { lines, text } = await runTranscript(lost, subjectOf(lost));
+    const { lines, text } = await runTranscript(lost, systemUnderTestOf(lost));
     const times = lines.map(({ atMs }) => atMs);
     expect(times).toEqual(times.toSorted((a, b) => a - b));
     expect(lines.at(-1)?.kind).toBe('⚡');
@@ -102,7 +102,7 @@ describe('the transcript of a run', () => {
   });
 
   it('shows which node sent each response, and when the client sent its request', async () => {
-    const { lines, questions } = await runTranscript(lost, subjectOf(lost));
+    const { lines, questions } = await runTranscript(lost, systemUnderTestOf(lost));
     const isAnswer = ({ text }: (typeof lines)[number]): boolean => text === 'answers p0: ok';
     const [answer, question] = [lines.find(isAnswer), questions.find(isAnswer)];
     expect(question?.atMs).toBeGreaterThanOrEqual(3000);
@@ -111,12 +111,12 @@ describe('the transcript of a run', () => {
   });
 
   it('does not change the run', async () => {
-    const { outcome } = await runTranscript(lost, subjectOf(lost));
-    expect(outcome.hash).toBe((await simulate(lost, subjectOf(lost))).hash);
+    const { outcome } = await runTranscript(lost, systemUnderTestOf(lost));
+    expect(outcome.hash).toBe((await simulate(lost, systemUnderTestOf(lost))).hash);
   });
 
   it('puts a note before what happened at its time', async () => {
-    const { text } = await runTranscript(lost, subjectOf(lost));
+    const { text } = await runTranscript(lost, systemUnderTestOf(lost));
     expect(text([{ atMs: 3000, text: 'look here' }])).toMatch(/\n\n +3000\.0 +§ +look here\n +3000\.0 {2}p0 /);
   });
 });
@@ -131,21 +131,21 @@ describe('an explanation', () => {
       const failed = await stale();
       const failure = await failing(failed);
       expect(failure).toBe('linearizable');
-      const record = await explainFailure(failed, subjectOf(failed), failure, options);
+      const record = await explainFailure(failed, systemUnderTestOf(failed), failure, options);
       expect(shareOf(record.likelihoods[0] ?? { atMs: 0, futures: 1, failed: 1 })).toBeLessThan(0.7);
       expect(record.jump).not.toBeNull();
       expect(record.jump?.atMs).toBeLessThan(2000);
       expect(record.jump?.after).toBeGreaterThan(0.8);
       expect(record.transcript).toContain('deciding event:');
       expect(record.transcript).toMatch(/§ +This response is wrong: n1 answers p0: k1: read → 1/);
-      expect(await explainFailure(failed, subjectOf(failed), failure, options)).toEqual(record);
+      expect(await explainFailure(failed, systemUnderTestOf(failed), failure, options)).toEqual(record);
     },
   );
 
   describe('of the wrong step', () => {
-    const stepOf = async (plan: RunPlan, subject = subjectOf(plan), failure?: string) =>
-      (await explainFailure(plan, subject, failure ?? (await failing(plan)), { ...options, budgetMs: 0 })).step;
-    const seenByClients = (plan: RunPlan) => wholeSubjectOf(plan, { ...systemNamed(plan.system), invariants: [] });
+    const stepOf = async (plan: RunPlan, underTest = systemUnderTestOf(plan), failure?: string) =>
+      (await explainFailure(plan, underTest, failure ?? (await failing(plan)), { ...options, budgetMs: 0 })).step;
+    const seenByClients = (plan: RunPlan) => wholeSystemOf(plan, { ...systemNamed(plan.system), invariants: [] });
 
     it('names a stale response, and the response that it contradicts', async () => {
       const step = await stepOf(await stale());
@@ -198,12 +198,12 @@ describe('an explanation', () => {
           healMs: [],
         },
       };
-      const step = await stepOf(plan, subjectOf(plan, oneCopy), 'linearizable');
+      const step = await stepOf(plan, systemUnderTestOf(plan, oneCopy), 'linearizable');
       expect(step).toMatchObject({ kind: 'lost', text: 'n1 answers p0: k1: write 1' });
     });
 
     it('says what a node was doing when an invariant failed, and what led to it', async () => {
-      const step = await stepOf(lost, wholeSubjectOf(lost), 'invariants: counted-durable');
+      const step = await stepOf(lost, wholeSystemOf(lost), 'invariants: counted-durable');
       expect(step).toMatchObject({ kind: 'seen', text: like(/^n\d receives from n\d: has \d/) });
       // The node that acknowledges what it has not stored.
       expect(step?.ledTo.at(-1)).toMatch(/ ms {2}n\d receives from n\d: append /);
@@ -228,14 +228,14 @@ describe('an explanation', () => {
         },
       };
       let seed = 1;
-      while ((await simulate({ ...plan, seed }, wholeSubjectOf(plan))).failures.length === 0) seed++;
-      const step = await stepOf({ ...plan, seed }, wholeSubjectOf(plan), 'invariants: proposals-agree');
+      while ((await simulate({ ...plan, seed }, wholeSystemOf(plan))).failures.length === 0) seed++;
+      const step = await stepOf({ ...plan, seed }, wholeSystemOf(plan), 'invariants: proposals-agree');
       expect(step).toMatchObject({ kind: 'seen', text: like(/^n\d receives from n\d: promise b\d+$/) });
     });
   });
 
   it('says so if the schedule alone causes the failure', { tags: ['long'] }, async () => {
-    const record = await explainFailure(lost, subjectOf(lost), await failing(lost), options);
+    const record = await explainFailure(lost, systemUnderTestOf(lost), await failing(lost), options);
     expect(record.jump).toBeNull();
     expect(record.why).toContain('in 10 of 10 futures, regardless of random choices');
     expect(record.runs).toBe(10);
@@ -261,29 +261,33 @@ describe('an explanation', () => {
         healMs: [],
       },
     };
-    const subject = subjectOf(plan, oneCopy);
-    const { faults } = await explainFailure(plan, subject, 'linearizable', options);
+    const underTest = systemUnderTestOf(plan, oneCopy);
+    const { faults } = await explainFailure(plan, underTest, 'linearizable', options);
     expect(faults).toEqual([{ atMs: 105, fault: 'n1 killed', futures: 20, failed: 0 }]);
   });
 
   it('rejects a plan that does not show the failure', async () => {
-    await expect(explainFailure(lost, subjectOf(lost), 'progress: no-progress', options)).rejects.toThrow(
+    await expect(explainFailure(lost, systemUnderTestOf(lost), 'progress: no-progress', options)).rejects.toThrow(
       'does not fail with',
     );
     const right = { ...lost, mutant: null };
-    await expect(toExplain(right, subjectOf(right), 1000, () => undefined)).rejects.toThrow('nothing to explain');
+    await expect(toExplain(right, systemUnderTestOf(right), 1000, () => undefined)).rejects.toThrow(
+      'nothing to explain',
+    );
   });
 
   it('shrinks a long run first and keeps a short one', async () => {
-    const short = await toExplain(lost, subjectOf(lost), 1000, () => undefined);
+    const short = await toExplain(lost, systemUnderTestOf(lost), 1000, () => undefined);
     expect(short).toMatchObject({ plan: lost, isShrunk: false });
     const drawn = planOf('raft', 'ack-before-sync', 5);
-    const long = await toExplain(drawn, subjectOf(drawn), 20_000, () => undefined);
+    const long = await toExplain(drawn, systemUnderTestOf(drawn), 20_000, () => undefined);
     expect(long.isShrunk).toBe(true);
-    expect(await toExplain(drawn, subjectOf(drawn), null, () => undefined)).toMatchObject({ isShrunk: false });
+    expect(await toExplain(drawn, systemUnderTestOf(drawn), null, () => undefined)).toMatchObject({ isShrunk: false });
     expect(long.plan.course.kind === 'listed' && long.plan.course.operations.length).toBeLessThan(10);
     expect(long.plan.found?.failure).toBe(long.failure);
-    await expect(toExplain(drawn, subjectOf(drawn), 0, () => undefined)).rejects.toThrow('raise --shrink-budget');
+    await expect(toExplain(drawn, systemUnderTestOf(drawn), 0, () => undefined)).rejects.toThrow(
+      'raise --shrink-budget',
+    );
   });
 });
 
@@ -307,7 +311,7 @@ describe('a run of clew test', () => {
     async (world) => {
       const directory = await run({ world, seed: 5 });
       const plan = await planOfRun(directory);
-      const { history, hash } = await simulate(plan, subjectOf(plan));
+      const { history, hash } = await simulate(plan, systemUnderTestOf(plan));
       const stored = await readRun(directory);
       expect(history).toEqual(stored.history);
       expect(hash).toBe(stored.results?.hash);
@@ -317,7 +321,7 @@ describe('a run of clew test', () => {
   it('ends as a plan where it was interrupted, and has its mix', { timeout: 300_000 }, async () => {
     const directory = await run({ seed: 5, faults: ['none'], mix: { reads: 1 } }, 2);
     const plan = await planOfRun(directory);
-    const { history } = await simulate(plan, subjectOf(plan));
+    const { history } = await simulate(plan, systemUnderTestOf(plan));
     const calls = (all: History) => all.filter(({ type }) => type === 'invoke');
     expect(calls(history)).toEqual(calls((await readRun(directory)).history));
   });
@@ -325,7 +329,7 @@ describe('a run of clew test', () => {
   it('that failed is shrunk to the same failure', { timeout: 600_000 }, async () => {
     const plan = await planOfRun(await run({ mutant: 'ack-before-sync', seed: 3 }));
     expect(plan.found?.failure).toMatch(/^(invariants|linearizable)/);
-    const { failure, plan: shrunk } = await toExplain(plan, wholeSubjectOf(plan), 300_000, () => undefined);
+    const { failure, plan: shrunk } = await toExplain(plan, wholeSystemOf(plan), 300_000, () => undefined);
     expect(failure).toBe(plan.found?.failure);
     expect(shrunk.course.kind === 'listed' && shrunk.course.operations.length).toBeLessThan(20);
   });

@@ -5,7 +5,7 @@ import { system } from '../../../../examples/one-copy.ts';
 import { followSessions } from '../../../../reports/space-time/no-sessions.ts';
 import { runTranscript } from '../../../../src/search/fuzz/explain/run-transcript.ts';
 import type { RunPlan } from '../../../../src/store/plan.ts';
-import { planOf, subjectOf } from '../plans.ts';
+import { planOf, systemUnderTestOf } from '../plans.ts';
 
 it('the transcript omits the error for open-session', async () => {
   const plan: RunPlan = {
@@ -23,7 +23,7 @@ it('the transcript omits the error for open-session', async () => {
       healMs: [],
     },
   };
-  const { text, questions, records } = await runTranscript(plan, subjectOf(plan, system));
+  const { text, questions, records } = await runTranscript(plan, systemUnderTestOf(plan, system));
   expect(JSON.stringify(records)).toContain('unknown operation open-session');
   expect(text()).not.toContain('open-session');
   expect(questions.map((line) => line.text)).toEqual(['answers p0: ok']);

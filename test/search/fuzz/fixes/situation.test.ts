@@ -4,7 +4,7 @@
 
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
+import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import { checkFix } from '../../../../src/search/fuzz/fixes/check-fix.ts';
 import { ratesOf, withRates } from '../../../../src/search/fuzz/fixes/failure-rate.ts';
 import { measureFailure } from '../../../../src/search/fuzz/fixes/measure.ts';
@@ -36,17 +36,17 @@ async function kept(edit: string, operations: readonly object[], fault: object, 
     },
     'the plan',
   );
-  const subject = await subjectOf(plan);
+  const underTest = await systemUnderTestOf(plan);
   const measured = await searchSeeds(
     { count: 10 },
-    (seed) => measureFailure({ ...plan, seed }, subject, 'linearizable', { budgetMs: 20_000 }),
+    (seed) => measureFailure({ ...plan, seed }, underTest, 'linearizable', { budgetMs: 20_000 }),
     ({ fails }) => fails,
   );
   return planFrom(JSON.parse(formatPlan(measured.plan)), 'the file');
 }
 
 const check = async (plan: RunPlan, edit: string) =>
-  checkFix({ ...plan, settings: { edit } }, await subjectOf(plan), 'linearizable', { variations: 0 });
+  checkFix({ ...plan, settings: { edit } }, await systemUnderTestOf(plan), 'linearizable', { variations: 0 });
 
 describe('a write that a kill loses', () => {
   let plan: RunPlan;

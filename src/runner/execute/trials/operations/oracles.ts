@@ -109,11 +109,11 @@ export function modelOracle({
 
 /** After the run, other instances of the service make each trial's calls one at a time (src/runner/check/races). */
 export function sequentialOracle({ run, promises, clients, trial, corpus, finalReads }: OracleParts): Oracle {
-  const resets = trialResets(run.subject.system as ServerSystem, clients);
+  const resets = trialResets(run.underTest.system as ServerSystem, clients);
   const key = (): string => `${promises.each ?? 'trial'}${trial.number()}`;
   const isRead = (f: string): boolean =>
     promises.operations[f]?.atTheEnd ?? (corpus.hasReads() ? corpus.isRead(f) : observersOf(promises).includes(f));
-  const hasTables = comparableNeeds(run.subject.system as ServerSystem).length > 0;
+  const hasTables = comparableNeeds(run.underTest.system as ServerSystem).length > 0;
   let lastReadKey = '';
   /** Once in a trial, and not after a fault, which may leave rows that harm nobody. */
   const readData = async (): Promise<void> => {

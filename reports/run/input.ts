@@ -36,7 +36,7 @@ type Line = readonly [name: string, text: string];
 /** `varies`: it differs between any two runs, so a comparison leaves it out. */
 export type Setting = readonly [name: string, text: string, varies?: 'varies'];
 
-export interface ReportSubject extends Pick<Summarised, 'polledRoles' | 'long'> {
+export interface ReportInput extends Pick<Summarised, 'polledRoles' | 'long'> {
   readonly history: History;
   /** Null when there is no verdict. */
   readonly results: Composed | null;
@@ -122,7 +122,7 @@ function entriesWith<Entry>(field: keyof Entry & string, list: readonly Entry[] 
 }
 
 /** `place` is the run's directory, quoted for a command line. */
-export function subjectOfRun(run: ShownRun & { readonly place?: string }): ReportSubject {
+export function inputOfRun(run: ShownRun & { readonly place?: string }): ReportInput {
   const { place = quote(run.directory), test, history, results, trace, logs, notes, explanation } = run;
   const failing = results === null ? null : failingHistory(results);
   const traitors = describeTraitors(faultIntervals(history, test.nodes));
@@ -308,7 +308,7 @@ export interface CheckedHistory {
 /** No history of real operations is shorter. */
 const leastNs = 1000;
 
-export function subjectOfHistory(checked: CheckedHistory): ReportSubject {
+export function inputOfHistory(checked: CheckedHistory): ReportInput {
   const { file, format, model, history, lineOf, results, command, clew, tookMs } = checked;
   // Times this small are only a numbering of the operations.
   const hasTimes = checked.hasTimes && (history.at(-1)?.time ?? 0) >= leastNs;
