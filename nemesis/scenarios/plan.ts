@@ -17,7 +17,7 @@ export interface Ending {
 }
 
 export interface ScenarioPlan {
-  /** A directed load makes only the calls that a scenario asks for. Its course has `trials`, and a steady one's has `reactive`. */
+  /** A directed load makes only the calls that a scenario asks for. Its schedule has `trials`, and a steady one's has `reactive`. */
   readonly load: 'steady' | 'directed';
   /** Bundled faults can be measured. Primitive ones hit a node that is held without asking it for anything first. */
   readonly faults: 'bundled' | 'primitive';

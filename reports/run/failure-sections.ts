@@ -90,7 +90,7 @@ export function transcriptSection({ input: { explanation } }: View): Section | n
 }
 
 /** Two sections about the same operations of a simulated run: the program's actions line by line, and the messages. */
-export function courseSections({
+export function traceSections({
   input: { recording },
   summary,
   violation,

@@ -245,7 +245,7 @@ function settingsOf({ test, results }: RunData): readonly Setting[] {
     ...(test.world === undefined ? [] : [['World', describeWorld(test.world)] as const]),
     ['Nodes', test.nodes.join(', ')],
     ['Clients', number(test.concurrency)],
-    ...courseOf(test),
+    ...scheduleLines(test),
     ['Seed', String(test.seed)],
     ...Object.entries(test.settings).map(([name, chosen]): Line => [`Setting ${name}`, value(chosen)]),
     ['Run', test.runId, 'varies'],
@@ -265,7 +265,7 @@ function promiseLines({ promise }: TestRecord): readonly Line[] {
 }
 
 /** The rate, time limit and faults, or the size of the schedule if the plan lists them explicitly. */
-function courseOf(test: TestRecord): readonly Line[] {
+function scheduleLines(test: TestRecord): readonly Line[] {
   const { rate, timeLimitS, faults, faultIntervalS, plan } = test;
   if (plan.course.kind === 'steps') {
     return [['Schedule', `${count(plan.course.steps.length, 'step')} in schedule.json, and nothing else`]];

@@ -21,7 +21,7 @@ import {
   transactionsSection,
   causalitySection,
   transcriptSection,
-  courseSections,
+  traceSections,
   spansSection,
   cutSection,
   nodeStateSection,
@@ -59,7 +59,7 @@ function render(input: ReportInput, charts: PageCharts): string {
   const overview = nodesSection(view);
   // These come first, since other sections link to their rows.
   const leading = [failureSection(view), overview, explained, nextStepsSection(view)];
-  const [lines, sent] = courseSections(view);
+  const [lines, sent] = traceSections(view);
   const [own, logged] = [pictureSections(view), logsSection(view)];
   const lost = lostWritesSection(view);
   const ordered = linearizationSection(Object.values(input.results?.checkers ?? {}), contextOf(view));

@@ -69,9 +69,9 @@ export function completePlan(proposed: unknown, draw: Draw, where: string): RunP
   return { ...plan, course: withFaultModules(plan.course, extensionsOf(drawn).faults) };
 }
 
-export function withFaultModules(course: RunPlan['course'], faultModules: readonly string[]): RunPlan['course'] {
-  if (course.kind !== 'drawn') return course;
-  const { faultModules: _named, ...rest } = course;
+export function withFaultModules(schedule: RunPlan['course'], faultModules: readonly string[]): RunPlan['course'] {
+  if (schedule.kind !== 'drawn') return schedule;
+  const { faultModules: _named, ...rest } = schedule;
   return faultModules.length === 0 ? rest : { ...rest, faultModules };
 }
 

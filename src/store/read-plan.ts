@@ -35,7 +35,7 @@ import {
 } from '../core/checks.ts';
 import type { WorkloadMix } from '../workloads/workload.ts';
 import { originalPlan } from './original-plan.ts';
-import { extensionsOf, machinesOf, limitedResources, trialMoves, type DrawnCourse, type RunPlan } from './plan.ts';
+import { extensionsOf, machinesOf, limitedResources, trialMoves, type DrawnSchedule, type RunPlan } from './plan.ts';
 import { scenarioPlanCheck } from './read-scenario-plan.ts';
 import { rulesCheck } from './rules.ts';
 import { migratePlan } from './migrations/plan.ts';
@@ -91,13 +91,13 @@ export function planFrom(value: unknown, path: string): RunPlan {
   const { nodes, concurrency, cluster = 'sim' } = plan;
   const all = machinesOf(plan);
   if (new Set(all).size < all.length) throw wrong(fieldOf(place, 'nodes'), 'names that differ', nodes);
-  const courses = {
-    listed: listedCourse(all, concurrency),
-    drawn: drawnCourse(all, concurrency),
-    steps: stepsCourse(nodes),
+  const schedules = {
+    listed: listedSchedule(all, concurrency),
+    drawn: drawnSchedule(all, concurrency),
+    steps: stepsSchedule(nodes),
   };
   const progress = nullable(object({ fromMs: moment, settleMs: moment, quorum: nodesOutOf(nodes) }));
-  object({ progress, course: oneOfKinds('kind', courses) })(current, place);
+  object({ progress, course: oneOfKinds('kind', schedules) })(current, place);
   if (plan.course.kind === 'steps' && cluster !== 'sim')
     throw wrong(fieldOf(place, 'cluster'), '"sim", since its "course" has the kind "steps"', cluster);
   const scenario = originalPlan(plan);
@@ -206,7 +206,7 @@ const scriptStep = object({
   at: optional(oneOf(['same', 'others', 'follower'])),
 });
 
-function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
+function drawnSchedule(nodes: readonly NodeId[], threads: number): Check {
   const ids = new Set<unknown>();
   const id: Check = (found, place) => {
     if (ids.has(found)) return 'a number that no other fault has';
@@ -227,7 +227,7 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     // Only the fault kind knows what its other fields mean.
     return !(Array.isArray(plan['nodes']) || kind === 'byzantine') || hit(found, place);
   });
-  const fields: Readonly<Record<Exclude<keyof DrawnCourse, 'kind'>, Check>> = {
+  const fields: Readonly<Record<Exclude<keyof DrawnSchedule, 'kind'>, Check>> = {
     rate: number(planLimits.rate),
     mix: optional(only(mixes)),
     timeLimitS: optional(number(planLimits.timeLimitS, 1)),
@@ -245,7 +245,7 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     lasting: objects('lasting fault', troubleOf(nodes, threads)),
   };
   return object(fields, (found, place) => {
-    const { scenarios, trials, reactive } = found as DrawnCourse;
+    const { scenarios, trials, reactive } = found as DrawnSchedule;
     const load = trials ? 'directed' : reactive && 'steady';
     if (scenarios === undefined ? load !== 'steady' : scenarios.load === load) return true;
     throw wrong(fieldOf(place, 'scenarios'), '"directed" with "trials", or "steady" with "reactive"', scenarios?.load);
@@ -260,7 +260,7 @@ const trialsAt = (machines: readonly NodeId[]): Check =>
     faults: only(Object.fromEntries(machines.map((machine) => [machine, optional(texts)]))),
   });
 
-function listedCourse(nodes: readonly NodeId[], threads: number): Check {
+function listedSchedule(nodes: readonly NodeId[], threads: number): Check {
   const node = optional(nodeOutOf(nodes));
   const isNewSession = optional((found) => found === true || 'true');
   const operation = { atMs: moment, f: text, thread: threadBelow(threads), key: optional(text), node, isNewSession };
@@ -281,7 +281,7 @@ function listedCourse(nodes: readonly NodeId[], threads: number): Check {
   });
 }
 
-function stepsCourse(nodes: readonly NodeId[]): Check {
+function stepsSchedule(nodes: readonly NodeId[]): Check {
   const node = nodeOutOf(nodes);
   const kinds: Readonly<Record<Step['what'], Check>> = {
     message: object({ from: node, message: (found) => found !== undefined || 'what was sent' }),

@@ -10,7 +10,7 @@ import type { WorldKind } from '../sim/engine/draw-knobs.ts';
 import type { Json } from '../history/operation.ts';
 import type { WorkloadMix } from '../workloads/workload.ts';
 import type { AcceptedFailures } from './acceptance.ts';
-import type { DrawnCourse, RunPlan } from './plan.ts';
+import type { DrawnSchedule, RunPlan } from './plan.ts';
 import type { Coverage, RoleFaults } from './coverage.ts';
 import type { Check } from '../../checkers/checks.ts';
 import type { PolledRole } from '../core/roles.ts';
@@ -63,7 +63,7 @@ type OfPlan = Pick<
 >;
 
 /** `test.json`: what a reader has to know of the run. Written before anything starts. */
-export interface TestRecord extends OfPlan, Pick<DrawnCourse, 'rate' | 'schedule'> {
+export interface TestRecord extends OfPlan, Pick<DrawnSchedule, 'rate' | 'schedule'> {
   readonly version: 1;
   readonly runId: string;
   /** ISO 8601. */

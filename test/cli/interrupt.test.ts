@@ -14,7 +14,7 @@ import { runCampaign } from '../../src/search/fuzz/campaign.ts';
 import { toExplain } from '../../src/search/fuzz/explain/explain.ts';
 import { afterMicrotasks } from '../../src/sim/engine/timeline.ts';
 import type { CampaignRecord } from '../../src/store/campaign.ts';
-import { formatPlan, type ListedCourse, type RunPlan } from '../../src/store/plan.ts';
+import { formatPlan, type ListedSchedule, type RunPlan } from '../../src/store/plan.ts';
 import type { ResultsRecord } from '../../src/store/run.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 
@@ -57,7 +57,7 @@ async function interrupted(
 
 /** One client that reads, `count` times. */
 function plan(count: number, more: Partial<RunPlan> = {}): RunPlan {
-  const course: ListedCourse = {
+  const course: ListedSchedule = {
     kind: 'listed',
     operations: Array.from({ length: count }, (_, i) => ({
       atMs: 500 * i,
@@ -137,7 +137,7 @@ describe('an interrupt', { timeout: 180_000 }, () => {
   it('of explain prints the partial results', { tags: ['long', 'exhaustive'] }, async () => {
     const schedule = join(store, 'lost.json');
     const operations = [{ atMs: 0, thread: 0, f: 'write', key: 'a', value: 1 }];
-    const course: ListedCourse = { kind: 'listed', operations, faults: [], healMs: [] };
+    const course: ListedSchedule = { kind: 'listed', operations, faults: [], healMs: [] };
     writeFileSync(schedule, formatPlan(plan(0, { mutant: 'ack-before-sync', nodes: ['n1', 'n2'], course })));
     const words = ['explain', schedule, '--futures', '1000000', '--store', store];
     const { code, stdout } = await interrupted(words, (said) => said.includes('futures from'));
@@ -180,7 +180,7 @@ describe('an interrupt', { timeout: 180_000 }, () => {
         key: 'a',
         value: i,
       }));
-      const course: ListedCourse = { kind: 'listed', operations, faults: [], healMs: [] };
+      const course: ListedSchedule = { kind: 'listed', operations, faults: [], healMs: [] };
       const long = plan(0, { mutant: 'ack-before-sync', nodes: ['n1', 'n2'], course });
       const interrupt = new AbortController();
       const found = await toExplain(
@@ -190,7 +190,7 @@ describe('an interrupt', { timeout: 180_000 }, () => {
         () => interrupt.abort(),
         interrupt.signal,
       );
-      expect((found.plan.course as ListedCourse).operations.length).toBeLessThan(50);
+      expect((found.plan.course as ListedSchedule).operations.length).toBeLessThan(50);
       expect(found.plan.found?.failure).toBe(found.failure);
     });
   });

@@ -8,7 +8,7 @@ import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
 import { stalledLines, stallingOnly } from '../../src/search/shrink/stalls.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../src/search/fuzz/execute/work.ts';
-import type { ListedCourse, RunPlan } from '../../src/store/plan.ts';
+import type { ListedSchedule, RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { inRepository, withGo } from './go.ts';
 import { system } from './programs/counter.clew.ts';
@@ -26,7 +26,7 @@ async function drawn(fixed: boolean): Promise<RunPlan> {
 }
 const run = async (plan: RunPlan, trace: 'state' | 'full' = 'state') =>
   simulate(plan, await systemUnderTestOf(plan), { trace });
-const courseOf = ({ course }: RunPlan): ListedCourse => course as ListedCourse;
+const courseOf = ({ course }: RunPlan): ListedSchedule => course as ListedSchedule;
 
 /** Two calls at once, while goroutines stall at one line. */
 async function twoCalls(line: string, more: { readonly idleMs?: number } = {}): Promise<RunPlan> {
@@ -50,12 +50,12 @@ withGo('stalls of goroutines', () => {
     const plan = await drawn(false);
     const first = await run(plan);
     expect(first.failures[0]?.reason).toContain('both got the id');
-    const course = courseOf(first.listed());
-    const { faults } = course;
+    const schedule = courseOf(first.listed());
+    const { faults } = schedule;
     expect(stalledLines(faults)).toContain(lineOf('defer mutex.Unlock()'));
     expect((await run(plan, 'full')).hash).toBe(first.hash);
     const listed = (kept: readonly FaultRecord[]) =>
-      run({ ...plan, progress: null, course: { ...course, faults: kept } });
+      run({ ...plan, progress: null, course: { ...schedule, faults: kept } });
     expect((await listed(faults)).failures).toEqual(first.failures);
     expect((await listed(stallingOnly(faults, []))).failures).toEqual([]);
   });

@@ -9,7 +9,7 @@ import { checkDefinition } from '../../src/runner/resolve/definition.ts';
 import { optionalFaults } from '../../src/search/fuzz/check/campaign-checks.ts';
 import { resolveFuzz, type FuzzOptions } from '../../src/search/fuzz/resolve/campaign-options.ts';
 import { drawFor } from '../../src/search/fuzz/plan/strategy.ts';
-import { formatPlan, type ListedCourse, type RunPlan } from '../../src/store/plan.ts';
+import { formatPlan, type ListedSchedule, type RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { diskClassesFor, type DiskFaultClass } from '../../src/definitions/bad-disk.ts';
 import { run } from '../runner/check/races/runs.ts';
@@ -114,7 +114,7 @@ it.each([
   ['waits-for-all', 'hangs', 3, 'majority-progress'],
 ] as const)('the bug %s shows under %s, and in a replay', exhaustive, async (bug, only, nodes, check) => {
   const { plan, outcome } = await firstFailure(bug, only, nodes);
-  const listed = outcome.listed() as RunPlan & { readonly course: ListedCourse };
+  const listed = outcome.listed() as RunPlan & { readonly course: ListedSchedule };
   expect(outcome.failures[0]?.check).toBe(check);
   expect((await run(listed)).failures[0]).toMatchObject({ check, kind: outcome.failures[0]?.kind });
   const twice = listed.course.faults.flatMap((fault) => [fault, { ...fault, node: 'another' }]);

@@ -5,10 +5,10 @@ import { siteHoldsIn, type Trouble, type FaultRecord } from '../../../nemesis/ta
 import type { Definition } from '../../definitions/definition.ts';
 import { edgesOf } from '../../../nemesis/topology.ts';
 import { frameSeparator } from '../../cluster/sites.ts';
-import { machinesOf, type ListedCourse, type RunPlan } from '../../store/plan.ts';
+import { machinesOf, type ListedSchedule, type RunPlan } from '../../store/plan.ts';
 import { featuresOfSystem } from '../resolve/features.ts';
 
-export type Plan = RunPlan & { readonly course: ListedCourse };
+export type Plan = RunPlan & { readonly course: ListedSchedule };
 
 /**
  * A factor is something in a run's plan that its failure may need, and that can be removed as a whole: a kind of fault, the

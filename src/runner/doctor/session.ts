@@ -13,7 +13,7 @@ import { withStatedCompletions } from '../../workloads/earlier-results.ts';
 import { initialContext } from '../../workloads/generator/context.ts';
 import { clients, lift, onThreads, stagger, type Context, type Generator } from '../../workloads/generator/index.ts';
 import { withMethods } from '../../workloads/methods.ts';
-import { unless } from '../execute/courses/generators.ts';
+import { unless } from '../execute/schedules/generators.ts';
 import { finalReads } from '../execute/ending/final-phase.ts';
 import { follow, setUp, type InterpretOptions } from '../execute/interpreter.ts';
 import { isAmong } from '../../workloads/reads.ts';

@@ -7,7 +7,7 @@ import type { RunPlan } from '../../store/plan.ts';
 import { clusterOf } from '../build/create-cluster.ts';
 import { checkRun, type CheckedRun } from '../check/check-run.ts';
 import type { SystemUnderTest } from '../resolve/extensions.ts';
-import { withCourse, type Course } from './courses/course.ts';
+import { withSchedule, type RunnableSchedule } from './schedules/schedule.ts';
 import { createRun } from './create-run.ts';
 import { stoppedNodes, checkReplicas } from './ending/compare-replicas.ts';
 import { finalRestart } from './ending/final-restart.ts';
@@ -37,9 +37,9 @@ export async function executePlan(
     await cluster.drive(async () => {
       // 1. Start the nodes.
       await startCluster(run);
-      await withClients(run, async (course) => {
+      await withClients(run, async (schedule) => {
         // 2. Run the load and the faults, heal, let the system recover, and make the final reads.
-        const clients = await course.runToFinalReads();
+        const clients = await schedule.runToFinalReads();
         if (clients === null) return;
         // 3. Look for damage that the final reads can't show.
         await updateFailedKeys(run, clients);
@@ -62,14 +62,14 @@ export async function executePlan(
 }
 
 /** Starts the clock and the watchers, and opens the clients. When `work` has ended, no more operations are recorded. */
-async function withClients(run: Run, work: (course: Course) => Promise<void>): Promise<void> {
+async function withClients(run: Run, work: (schedule: RunnableSchedule) => Promise<void>): Promise<void> {
   const { cluster, time, feed, end } = run;
   run.emit({ kind: 'phase', phase: 'run' });
   time.start();
   feed.start();
   const stopPolling = feed.startPolling();
   try {
-    await withTicks(run, pendingWork, () => withCourse(run, work));
+    await withTicks(run, pendingWork, () => withSchedule(run, work));
   } finally {
     stopPolling();
   }

@@ -8,7 +8,7 @@ import type { History } from '../../history/operation.ts';
 import type { RoleFaults, Coverage } from '../../store/coverage.ts';
 import type { SiteCoverage } from '../../store/observations.ts';
 import type { RunPairs } from '../../store/pairs.ts';
-import { loadOptionsOf, type RunPlan, type ListedCourse, type Cutoff } from '../../store/plan.ts';
+import { loadOptionsOf, type RunPlan, type ListedSchedule, type Cutoff } from '../../store/plan.ts';
 import type { ResultsRecord, ScenarioPeriod } from '../../store/run.ts';
 import { cameTrue } from '../../workloads/service/statements.ts';
 import type { CheckedRun } from '../check/check-run.ts';
@@ -37,7 +37,7 @@ export interface Outcome extends CheckedRun {
   /** The plan that repeats this run without drawing anything. */
   readonly listed: () => RunPlan;
   /** The options of the workload's generator, and when its calls gave way to the final reads. */
-  readonly load: { readonly options: ListedCourse['generated']; readonly endMs: number };
+  readonly load: { readonly options: ListedSchedule['generated']; readonly endMs: number };
   /** Null unless the run was cut short at a limit of memory or disk. */
   readonly cutoff: Cutoff | null;
   /** How the run ended, as `results.json` stores it. */

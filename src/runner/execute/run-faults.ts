@@ -14,7 +14,7 @@ import { troubleName, type FaultRecord } from '../../../nemesis/target/troubles.
 import type { SystemFace } from '../../definitions/protocol.ts';
 import { isServerSystem, neededBy } from '../../definitions/server.ts';
 import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
-import { type ListedCourse, type RunPlan, reactiveOf } from '../../store/plan.ts';
+import { type ListedSchedule, type RunPlan, reactiveOf } from '../../store/plan.ts';
 import { administered } from '../../workloads/protocol-client.ts';
 import type { InjectedFaults } from '../check/finished-run.ts';
 import type { RunSetup, RunTime } from '../watch/run-setup.ts';
@@ -55,7 +55,7 @@ export interface RunFaults extends InjectedFaults {
   /** For a fault that is injected without the nemesis. Observers tell overlapping faults apart by their ids. */
   newId(): number;
   /** The faults injected so far, and the times of healing. */
-  listed(): Pick<ListedCourse, 'faults' | 'healMs'>;
+  listed(): Pick<ListedSchedule, 'faults' | 'healMs'>;
 }
 
 /** Beyond the ids of the nemesis and of listed faults, which count from 0. */

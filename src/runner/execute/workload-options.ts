@@ -2,7 +2,7 @@
 
 import { shareOf } from '../../../nemesis/selection/shares.ts';
 import { beginsHealing } from '../../history/nemesis-record.ts';
-import { loadOptionsOf, type DrawnCourse } from '../../store/plan.ts';
+import { loadOptionsOf, type DrawnSchedule } from '../../store/plan.ts';
 import type { WorkloadOptions } from '../../workloads/workload.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
 import { settingsFor } from '../resolve/requirements.ts';
@@ -10,7 +10,7 @@ import type { Run } from './run.ts';
 
 export function optionsOf(
   { plan, underTest: { system }, cluster, supports, requirements, history, watchers, timeouts }: Run,
-  mix: DrawnCourse['mix'],
+  mix: DrawnSchedule['mix'],
 ): WorkloadOptions {
   const { isConvergence, isWeakerModel, settling } = requirements;
   const { seed, concurrency, nodes } = plan;

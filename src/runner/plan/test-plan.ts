@@ -16,7 +16,7 @@ import { measurable, knobsOf, traitsOf } from '../../sim/engine/draw-knobs.ts';
 import { mixedKind } from '../../core/roles.ts';
 import { random } from '../../core/random.ts';
 import { baseName } from '../../history/nemesis-record.ts';
-import { machinesOf, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
+import { machinesOf, type DrawnSchedule, type RunPlan } from '../../store/plan.ts';
 import type { TestRecord } from '../../store/run.ts';
 import { withPlannedInvariants, systemUnder, type SystemUnderTest } from '../resolve/extensions.ts';
 import { faultsFor, omittedFaults, type FaultTarget } from '../resolve/fault-selection.ts';
@@ -96,17 +96,17 @@ const unusual = 0.3;
 
 /** A test is a single run, so it gets what a campaign spreads over its runs: unusual clients, and each kind of Byzantine node. */
 function withVariety(
-  course: DrawnCourse,
+  planned: DrawnSchedule,
   { plan, workload, faults }: ResolvedOptions,
   capabilities: Capabilities,
-): DrawnCourse {
-  const mix = workload.mixes?.includes('unusual') === true ? { unusual, ...course.mix } : course.mix;
+): DrawnSchedule {
+  const mix = workload.mixes?.includes('unusual') === true ? { unusual, ...planned.mix } : planned.mix;
   const byzantine = faults.find(({ name }) => name === 'byzantine');
   const isMixed = (byzantine?.shapes(plan.nodes, capabilities).length ?? 0) > 1;
-  const schedule = course.schedule.map((fault) =>
+  const schedule = planned.schedule.map((fault) =>
     isMixed && fault.kind === byzantine?.name ? { ...fault, plan: { ...fault.plan, shape: mixedKind } } : fault,
   );
-  return { ...course, mix, schedule };
+  return { ...planned, mix, schedule };
 }
 
 /** Omits a real protocol's disk faults if they don't fit. A short test may have time only for the other kinds. */
@@ -220,7 +220,7 @@ export function planTest(
     simulator: kind === 'sim' ? drawSimulator(run, hasScenarios) : {},
     ...(disks.classes.length > 0 && { badDisk: disks.classes }),
     rules: testRules(ofRun.plan),
-    course: drawCourse(run, faults),
+    course: planSchedule(run, faults),
   };
   const about: AboutPlan = {
     clusterReason: reason,
@@ -233,11 +233,11 @@ export function planTest(
   return { plan, underTest: withPlannedInvariants(plan, { ...ofRun, faults: faultKinds }), about };
 }
 
-function drawCourse(run: ResolvedRun, { intervalS, scenarios, isTimed }: FaultPlan): DrawnCourse {
+function planSchedule(run: ResolvedRun, { intervalS, scenarios, isTimed }: FaultPlan): DrawnSchedule {
   const { options, seed, supports, capabilities, disks } = run;
   const scheduled = options.faults.filter(({ name }) => !faultsOfClasses(disks.classes).includes(name));
   const drawn = drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS);
-  const course = {
+  const planned = {
     ...options.plan.course,
     asked: injectedKinds(options),
     schedule: isTimed ? withRowsFirst(drawn, run) : drawn,
@@ -246,5 +246,5 @@ function drawCourse(run: ResolvedRun, { intervalS, scenarios, isTimed }: FaultPl
     ...valueOffsetFor(options.system),
     ...(scenarios && { reactive: { untilMs: healingTimeMs(options.plan.course.timeLimitS) }, scenarios }),
   };
-  return run.mayReact ? withVariety(course, options, capabilities) : course;
+  return run.mayReact ? withVariety(planned, options, capabilities) : planned;
 }

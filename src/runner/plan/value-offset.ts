@@ -2,7 +2,7 @@
 
 import type { Definition } from '../../definitions/definition.ts';
 import { valueOffset } from '../../core/value-offset.ts';
-import type { DrawnCourse } from '../../store/plan.ts';
+import type { DrawnSchedule } from '../../store/plan.ts';
 
-export const valueOffsetFor = (system: Definition): Pick<DrawnCourse, 'valueOffset'> =>
+export const valueOffsetFor = (system: Definition): Pick<DrawnSchedule, 'valueOffset'> =>
   system.systemKind === 'servers' && system.recognizableValues === true ? { valueOffset } : {};

@@ -6,7 +6,7 @@ import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { programsOf, serverNodes, type Runs, type ServerSystem } from '../../definitions/server.ts';
 import { modulePath } from '../../core/package.ts';
 import { checkOf } from '../../store/failures.ts';
-import type { ListedCourse, RunPlan } from '../../store/plan.ts';
+import type { ListedSchedule, RunPlan } from '../../store/plan.ts';
 import type { HostConfig } from '../../workloads/libraries/adapters.ts';
 import { witness } from '../../workloads/libraries/calls.ts';
 import { givenOnce } from '../../workloads/libraries/promises.ts';
@@ -76,7 +76,7 @@ export function libraryOf(system: ServerSystem | null, { settings }: Pick<RunPla
 
 /** Overlapping faults on one process or link become one period. */
 function faultPeriods(
-  { faults, healMs }: ListedCourse,
+  { faults, healMs }: ListedSchedule,
   servers: readonly string[],
   longerMs: number,
 ): readonly FaultPeriod[] {
@@ -110,11 +110,11 @@ function faultSteps(periods: readonly FaultPeriod[]): readonly ScriptStep[] {
 }
 
 /** Removes the faults that a script can't inject, and returns the reason for the first of them. */
-export function withoutUnsupportedFaults(course: ListedCourse): {
-  readonly course: ListedCourse;
+export function withoutUnsupportedFaults(schedule: ListedSchedule): {
+  readonly course: ListedSchedule;
   readonly refusal: CannotForce | null;
 } {
-  const refusals = course.faults.map((fault) => {
+  const refusals = schedule.faults.map((fault) => {
     try {
       scriptFaultsOf(fault, []);
       return null;
@@ -123,8 +123,8 @@ export function withoutUnsupportedFaults(course: ListedCourse): {
       throw thrown;
     }
   });
-  const faults = course.faults.filter((_, i) => refusals[i] === null);
-  return { course: { ...course, faults }, refusal: refusals.find((refusal) => refusal !== null) ?? null };
+  const faults = schedule.faults.filter((_, i) => refusals[i] === null);
+  return { course: { ...schedule, faults }, refusal: refusals.find((refusal) => refusal !== null) ?? null };
 }
 
 /** What the script must detect for a failure class. Throws for classes that it can't detect. */
@@ -142,7 +142,7 @@ export function shownFor(failure: string): Shown {
 export function playOf(
   library: Library,
   definition: string,
-  { nodes, course, shows }: Pick<Play, 'nodes' | 'shows'> & { readonly course: ListedCourse },
+  { nodes, course, shows }: Pick<Play, 'nodes' | 'shows'> & { readonly course: ListedSchedule },
   longerMs: number,
 ): Play {
   const calls = course.operations.map(({ atMs, f, thread, node }): ScriptStep => ({

@@ -24,9 +24,9 @@ export class ScenarioError extends Error {
   readonly transcript: string;
 
   constructor(statement: string, why: string, atMs: number, transcript: string, transactions = '') {
-    const course = transactions === '' ? transcript : `${transcript}\n${transactions}`;
+    const text = transactions === '' ? transcript : `${transcript}\n${transactions}`;
     super(
-      `${statement === noViolation ? 'a guarantee was violated' : statement}: ${why}\n\nThat was at ${atMs.toFixed(1)} ms. What happened until then:\n\n${course}`,
+      `${statement === noViolation ? 'a guarantee was violated' : statement}: ${why}\n\nThat was at ${atMs.toFixed(1)} ms. What happened until then:\n\n${text}`,
     );
     this.statement = statement;
     this.atMs = atMs;

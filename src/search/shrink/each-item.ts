@@ -1,6 +1,6 @@
 /** The pass that makes a plan minimal in few runs, for plans whose runs are costly. */
 
-import { withCourse, type ListedPlan } from './edits.ts';
+import { withSchedule, type ListedPlan } from './edits.ts';
 import type { Pass } from './shrinker.ts';
 
 /** It gives up after this share of the budget without progress, unless the rest should be enough to finish. */
@@ -17,7 +17,7 @@ function without(plan: ListedPlan, from: number, count: number): ListedPlan {
       const position = before + items.length - 1 - i;
       return position < from || position >= from + count;
     });
-  return withCourse(plan, {
+  return withSchedule(plan, {
     operations: rest(operations, 0),
     faults: rest(faults, operations.length),
     healMs: rest(healMs, operations.length + faults.length),

@@ -7,21 +7,21 @@ import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../definitions/protocol.ts';
 import type { Edge } from '../../cluster/faults.ts';
 import type { Json } from '../../history/operation.ts';
-import { machinesOf, type RunPlan, type ListedCourse, type OperationRecord } from '../../store/plan.ts';
+import { machinesOf, type RunPlan, type ListedSchedule, type OperationRecord } from '../../store/plan.ts';
 import { isOwnCall } from '../../workloads/service/calls.ts';
 import { withRules } from '../../runner/plan/rules.ts';
 import { reactions } from '../../store/rules.ts';
 
-export type ListedPlan = RunPlan & { readonly course: ListedCourse };
+export type ListedPlan = RunPlan & { readonly course: ListedSchedule };
 
 export function isListed(plan: RunPlan): plan is ListedPlan {
   return plan.course.kind === 'listed';
 }
 
-export function withCourse(plan: ListedPlan, course: Partial<ListedCourse>): ListedPlan {
+export function withSchedule(plan: ListedPlan, schedule: Partial<ListedSchedule>): ListedPlan {
   // An edited list is no exact replay anyway.
   const { comparedAtMs: _, ...rest } = plan.course;
-  return { ...plan, course: { ...rest, ...course } };
+  return { ...plan, course: { ...rest, ...schedule } };
 }
 
 export const recordsOf = ({ course: { operations, faults } }: ListedPlan): number => operations.length + faults.length;
@@ -45,7 +45,7 @@ export function momentsOf({ course: { operations, faults, healMs } }: ListedPlan
 export function moved(plan: ListedPlan, timeOf: (atMs: number) => number): ListedPlan {
   const move = (atMs: number): number => Math.round(timeOf(atMs) * 1e6) / 1e6;
   const { operations, faults, healMs } = plan.course;
-  return withCourse(plan, {
+  return withSchedule(plan, {
     operations: operations.map((operation) => ({ ...operation, atMs: move(operation.atMs) })),
     faults: faults.map((fault) => {
       const untilMs = fault.untilMs === null ? null : move(fault.untilMs);
@@ -77,7 +77,7 @@ export const withShortPauses = (plan: ListedPlan): ListedPlan =>
 /** Without anything that begins after `endMs`. */
 export function until(plan: ListedPlan, endMs: number): ListedPlan {
   const { operations, faults, healMs } = plan.course;
-  return withCourse(plan, {
+  return withSchedule(plan, {
     operations: operations.filter(({ atMs }) => atMs <= endMs),
     faults: faults.filter(({ atMs }) => atMs <= endMs),
     healMs: healMs.filter((atMs) => atMs <= endMs),
@@ -107,7 +107,7 @@ export function withNodes(plan: ListedPlan, nodes: readonly NodeId[]): ListedPla
   });
   const { progress } = plan;
   return {
-    ...withCourse(plan, {
+    ...withSchedule(plan, {
       faults,
       operations: plan.course.operations.filter(({ node }) => node === undefined || here(node)),
     }),
@@ -127,7 +127,7 @@ export const calledNodes = (plan: ListedPlan): readonly NodeId[] =>
 
 /** Sends each operation to the node at its index. A record names its node only if that is not its thread's. */
 export const calling = (plan: ListedPlan, nodes: readonly NodeId[]): ListedPlan =>
-  withCourse(plan, {
+  withSchedule(plan, {
     operations: plan.course.operations.map(({ node: _, ...operation }, i) => {
       const node = nodes[i];
       return node === undefined || node === homeOf(plan, operation) ? operation : { ...operation, node };
@@ -143,8 +143,8 @@ export function withMergedNodes(plan: ListedPlan): readonly ListedPlan[] {
   if (nodes.length < 2) return [];
   const renamed = (count: number, nameOf: (node: NodeId) => NodeId): ListedPlan => {
     const faults = course.faults.map((fault) => ('node' in fault ? { ...fault, node: nameOf(fault.node) } : fault));
-    const smaller = withNodes(withCourse(plan, { faults }), nodes.slice(0, count));
-    return calling(withCourse(smaller, { operations: course.operations }), calledNodes(plan).map(nameOf));
+    const smaller = withNodes(withSchedule(plan, { faults }), nodes.slice(0, count));
+    return calling(withSchedule(smaller, { operations: course.operations }), calledNodes(plan).map(nameOf));
   };
   const called = [...new Set(calledNodes(plan))].filter((node) => nodes.includes(node));
   const order = [...new Set([...called, ...nodes])];
@@ -229,7 +229,7 @@ export function renumberedPlan(
     };
   });
   return {
-    ...withCourse(plan, { operations: renamed }),
+    ...withSchedule(plan, { operations: renamed }),
     concurrency: 1 + Math.max(0, ...renamed.map(({ thread }) => thread)),
   };
 }

@@ -4,7 +4,7 @@ import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.t
 import { nodeCallsNeeded } from '../../runner/watch/service/progress.ts';
 import type { Election } from '../../runner/watch/replication/watch.ts';
 import type { OperationRecord } from '../../store/plan.ts';
-import { moved, recordsOf, until, withCourse, withPauses, type ListedPlan } from './edits.ts';
+import { moved, recordsOf, until, withSchedule, withPauses, type ListedPlan } from './edits.ts';
 import type { Evidence } from './focus.ts';
 
 /** A fault that begins sooner than this after another has ended meets a cluster that is still recovering. */
@@ -56,7 +56,7 @@ export function withoutPeriod(
   const cut = <Item extends { readonly atMs: number }>(items: readonly Item[], swapped: (item: Item) => Item) =>
     items.flatMap((item) => (item.atMs < fromMs ? [item] : item.atMs < toMs ? [] : [swapped(item)]));
   const timeOf = (atMs: number): number => (atMs < toMs ? Math.min(atMs, fromMs) : atMs - (toMs - fromMs));
-  const rest = withCourse(plan, {
+  const rest = withSchedule(plan, {
     operations: cut(operations, ({ node, ...operation }) => ({
       ...operation,
       thread: swapThread(operation.thread),
@@ -81,7 +81,7 @@ export function untilViolation(plan: ListedPlan, evidence: Evidence): ListedPlan
   if (plan.progress !== null || endMs === Infinity) return plan;
   const cut = until(plan, endMs);
   if (calls.some(({ isNamed }) => isNamed)) return cut;
-  return withCourse(cut, { healMs: [...cut.course.healMs, Math.ceil(endMs) + afterwardsMs] });
+  return withSchedule(cut, { healMs: [...cut.course.healMs, Math.ceil(endMs) + afterwardsMs] });
 }
 
 /**
@@ -95,7 +95,7 @@ export function untilFaultsEnd(plan: ListedPlan): readonly ListedPlan[] {
   if (plan.progress !== null || restMs < faultFreeAtMs / 4) return [];
   return [faultFreeAtMs, faultFreeAtMs + restMs / 4].map((ms) => {
     const cut = until(plan, ms);
-    return withCourse(cut, { healMs: [...cut.course.healMs, Math.ceil(ms)] });
+    return withSchedule(cut, { healMs: [...cut.course.healMs, Math.ceil(ms)] });
   });
 }
 
@@ -113,7 +113,7 @@ export function untilStall(plan: ListedPlan, evidence: Evidence, untilMs = Infin
   const faultFreeAtMs = changes.length === 0 ? fromMs : Math.min(fromMs, Math.floor(Math.max(...changes)) + 1);
   const operations = [...course.operations.filter(({ atMs }) => atMs < faultFreeAtMs), ...failingCalls(plan, evidence)];
   const healMs = course.healMs.filter((atMs) => atMs < fromMs + settleMs);
-  return withoutPeriod(withCourse(plan, { operations, faults, healMs }), faultFreeAtMs, fromMs, []);
+  return withoutPeriod(withSchedule(plan, { operations, faults, healMs }), faultFreeAtMs, fromMs, []);
 }
 
 /** One failing call of each kind at each node, all at the start of the phase's second half. */
@@ -156,7 +156,7 @@ function onlyPeriod(plan: ListedPlan, firstMs: number, [fromMs, toMs]: Period, e
   const operations = plan.course.operations.filter(({ atMs, key }) => atMs < toMs || atMs >= endingMs || keys.has(key));
   const faults = plan.course.faults.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
   const resumeMs = Math.min(endingMs, operations.find(({ atMs }) => atMs >= toMs)?.atMs ?? Infinity);
-  const alone = withCourse(plan, { operations, faults });
+  const alone = withSchedule(plan, { operations, faults });
   const joined = toMs < resumeMs && resumeMs < Infinity ? withoutPeriod(alone, toMs, resumeMs, []) : alone;
   const short = withPauses(joined, (ms, sinceMs) => (sinceMs >= toMs ? Math.min(ms, afterwardsMs) : ms));
   // Whole seconds, so that periodic timers fire at the same moments of the period.

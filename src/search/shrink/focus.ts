@@ -12,7 +12,7 @@ import type { Outcome } from '../../runner/execute/outcome.ts';
 import type { OperationRecord } from '../../store/plan.ts';
 import { plainReads, type WorkloadReads } from '../../workloads/reads.ts';
 import { parseInvocation, isOwnCall } from '../../workloads/service/calls.ts';
-import { moved, withCourse, type ListedPlan } from './edits.ts';
+import { moved, withSchedule, type ListedPlan } from './edits.ts';
 
 /** A call of a run, with its times in ms. */
 interface RanCall {
@@ -97,7 +97,7 @@ export function focusedPlans(
   // Calls that lack one of the named ones would have to fail in another way.
   const hasAllNamed = (calls: readonly RanCall[]): boolean => (calls[0]?.fromMs ?? Infinity) <= firstMs;
   const longer = tails.filter((calls) => hasAllNamed(calls) && calls.length <= related.length / 2);
-  const cut = withCourse(plan, {
+  const cut = withSchedule(plan, {
     faults: plan.course.faults.filter(({ atMs }) => atMs <= endMs),
     healMs: plan.course.healMs.filter((atMs) => atMs <= endMs),
   });
@@ -131,7 +131,7 @@ function only(plan: ListedPlan, calls: readonly RanCall[]): ListedPlan {
   const kept = new Set(calls.flatMap(({ record }) => record ?? []));
   // A set's iterator also visits what is added on the way.
   for (const operation of kept) for (const source of sources.get(operation) ?? []) kept.add(source);
-  return withCourse(plan, { operations: operations.filter((operation) => kept.has(operation)) });
+  return withSchedule(plan, { operations: operations.filter((operation) => kept.has(operation)) });
 }
 
 /** Without the faults that were over before the first call. */
@@ -139,7 +139,7 @@ function withoutEarlierFaults(plan: ListedPlan): ListedPlan {
   const { operations, faults, healMs } = plan.course;
   const firstMs = operations.reduce((first, { atMs }) => Math.min(first, atMs), Infinity);
   const endOf = (atMs: number): number => healMs.find((healedMs) => healedMs >= atMs) ?? Infinity;
-  return withCourse(plan, {
+  return withSchedule(plan, {
     faults: faults.filter(({ atMs, untilMs }) => (untilMs ?? endOf(atMs)) >= firstMs),
     healMs: healMs.filter((atMs) => atMs >= firstMs),
   });

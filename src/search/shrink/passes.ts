@@ -1,7 +1,7 @@
 /** The shrinking passes, and at the end of the file their order for each kind of system. */
 
 import { removals } from '../../core/delta-debugging.ts';
-import type { ListedCourse, OperationRecord } from '../../store/plan.ts';
+import type { ListedSchedule, OperationRecord } from '../../store/plan.ts';
 import { removeEachItem } from './each-item.ts';
 import * as edits from './edits.ts';
 import { momentsOf, recordsOf, sizeOf, type ListedPlan } from './edits.ts';
@@ -23,11 +23,11 @@ import { checkOf } from '../../store/failures.ts';
 /** This many items are removed one by one. */
 const few = 6;
 
-/** A pass that removes as many items of a course as it can. */
+/** A pass that removes as many items of a schedule as it can. */
 const removing =
   <Item>(
-    itemsOf: (course: ListedCourse) => readonly Item[],
-    keeping: (kept: readonly Item[], course: ListedCourse) => Partial<ListedCourse>,
+    itemsOf: (schedule: ListedSchedule) => readonly Item[],
+    keeping: (kept: readonly Item[], schedule: ListedSchedule) => Partial<ListedSchedule>,
   ): Pass =>
   async ({ best, fails, isOutOfTime }) => {
     const items = itemsOf(best().course);
@@ -37,7 +37,7 @@ const removing =
       backwards: true,
     })) {
       if (isOutOfTime()) return;
-      if (await fails(edits.withCourse(best(), keeping(rest, best().course)))) accept();
+      if (await fails(edits.withSchedule(best(), keeping(rest, best().course)))) accept();
     }
   };
 
@@ -103,7 +103,7 @@ const keepNamedKeys = trying((plan, { evidence }) => {
   const keys = new Set(evidence().calls.flatMap(({ isNamed, key }) => (isNamed ? [key] : [])));
   const operations = plan.course.operations.filter(({ key }) => keys.has(key));
   const isWorthARun = operations.length > 0 && operations.length <= plan.course.operations.length / 2;
-  return isWorthARun ? [edits.withCourse(plan, { operations })] : [];
+  return isWorthARun ? [edits.withSchedule(plan, { operations })] : [];
 });
 
 /** Reads and failed calls leave nothing in the replicas, and lie between the updates, where no chunk has them alone. */
@@ -116,7 +116,7 @@ const removeCallsWithoutEffect = trying((plan, { evidence }) => {
   return [useless, early, useless.filter(({ isOk }) => !isOk)].flatMap((removed) => {
     const records = new Set(removed.map(({ record }) => record));
     const operations = plan.course.operations.filter((operation) => !records.has(operation));
-    return operations.length < plan.course.operations.length - 1 ? [edits.withCourse(plan, { operations })] : [];
+    return operations.length < plan.course.operations.length - 1 ? [edits.withSchedule(plan, { operations })] : [];
   });
 });
 
@@ -378,7 +378,7 @@ const halveFaults = repeated(
       const kept = operations.filter((one) =>
         one.atMs < fromMs ? lastBefore.get(one.thread) === one : one.atMs <= toMs,
       );
-      return edits.withCourse(plan, { faults, operations: kept });
+      return edits.withSchedule(plan, { faults, operations: kept });
     });
     return candidates.filter((candidate) => recordsOf(candidate) < recordsOf(plan));
   }),

@@ -6,7 +6,7 @@
 
 import type { Election } from '../../runner/watch/replication/watch.ts';
 import type { OperationRecord } from '../../store/plan.ts';
-import { withCourse, type ListedPlan } from './edits.ts';
+import { withSchedule, type ListedPlan } from './edits.ts';
 
 /** The first wait is this multiple of the slowest election, and each further one of the wait before. */
 const factor = 2;
@@ -47,7 +47,7 @@ export function withShortProgress(plan: ListedPlan, waitMs: number): ListedPlan 
     return lateMs >= 0 && lateMs < waitMs ? [{ ...operation, atMs: fromMs + waitMs + lateMs }] : [];
   };
   return {
-    ...withCourse(plan, {
+    ...withSchedule(plan, {
       operations: course.operations.flatMap(shortened),
       healMs: course.healMs.filter((atMs) => atMs < fromMs + waitMs),
     }),

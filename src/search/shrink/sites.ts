@@ -5,7 +5,7 @@
 
 import { siteHoldsIn, type SiteRecord } from '../../../nemesis/target/troubles.ts';
 import type { OperationRecord } from '../../store/plan.ts';
-import { moved, until, withCourse, type ListedPlan } from './edits.ts';
+import { moved, until, withSchedule, type ListedPlan } from './edits.ts';
 import { setUpMs } from './episodes.ts';
 import type { Shrinker } from './shrinker.ts';
 
@@ -18,7 +18,7 @@ const loadGapMs = 30;
 const reachedAtMs = ({ atMs, reachedMs = 0 }: SiteRecord): number => atMs + reachedMs;
 
 export const withHold = (plan: ListedPlan, hold: SiteRecord, changes: Partial<SiteRecord>): ListedPlan =>
-  withCourse(plan, {
+  withSchedule(plan, {
     faults: plan.course.faults.map((fault) => (fault === hold ? { ...hold, ...changes } : fault)),
   });
 
@@ -26,7 +26,7 @@ export const withHold = (plan: ListedPlan, hold: SiteRecord, changes: Partial<Si
 export function probeOf(plan: ListedPlan, hold: SiteRecord): ListedPlan {
   const untilMs = Math.ceil(reachedAtMs(hold)) + probeMs;
   const cut = until({ ...withHold(plan, hold, { untilMs }), progress: null }, reachedAtMs(hold));
-  return withCourse(cut, { healMs: [...cut.course.healMs, untilMs] });
+  return withSchedule(cut, { healMs: [...cut.course.healMs, untilMs] });
 }
 
 /**
@@ -48,7 +48,7 @@ function withLoad(plan: ListedPlan, load: readonly OperationRecord[], fromMs: nu
   const added = load
     .map((call, i) => ({ ...call, atMs: fromMs + (i + 1) * loadGapMs }))
     .filter(({ atMs }) => atMs <= toMs);
-  return withCourse(plan, { operations: [...plan.course.operations, ...added].sort((a, b) => a.atMs - b.atMs) });
+  return withSchedule(plan, { operations: [...plan.course.operations, ...added].sort((a, b) => a.atMs - b.atMs) });
 }
 
 /** The updates of `original` that the candidate lacks. Any other could write a value twice, which checkers don't expect. */

@@ -60,7 +60,7 @@ const isSameRequest = (a: Request, b: Request): boolean =>
  * Reports may hold bytes that vary and that the program never uses, such as the number of the core on a processor that
  * can't trap `cpuid`. Equal checksums don't rule those out, since two starts often get the same core.
  */
-function isSameCourse({ kind, output: recorded }: Step, output: Uint8Array | null): boolean {
+function isSameStep({ kind, output: recorded }: Step, output: Uint8Array | null): boolean {
   if (recorded === null || output === null) return recorded === output;
   return kind !== 'exchange' || isSamePlace(recorded, output);
 }
@@ -196,7 +196,7 @@ export class StartingProcess implements Channel {
     this.#recording = undefined;
     for (const step of recording.steps.slice(0, this.#replayed)) {
       const output = this.#perform(step, Buffer.allocUnsafeSlow(step.room));
-      if (isSameCourse(step, output)) continue;
+      if (isSameStep(step, output)) continue;
       recordings.delete(this.#recordingKey);
       throw new RunError('it has started differently from the same inputs, so its runs are not exact');
     }

@@ -95,21 +95,21 @@ function impliedRules(plan: Fields & { readonly course: Fields }, version: numbe
 }
 
 /** Up to version 8, a failure at one node relied on an inference from the order of updates that no node was a standby. */
-function withStandbyRoles(course: Fields, { version, nodes }: Fields, found: unknown): Fields {
+function withStandbyRoles(schedule: Fields, { version, nodes }: Fields, found: unknown): Fields {
   const isOfOneNode = Number(version) < 9 && isObject(found) && String(found['failure']).includes('at one node');
   // A node's name is that of its role, and a number.
   const roles = ['', ...new Set([nodes].flat().map((node) => String(node).replace(/\d+$/, '')))];
-  return course['kind'] === 'listed' && isOfOneNode ? { rolesWithoutStandbys: roles, ...course } : course;
+  return schedule['kind'] === 'listed' && isOfOneNode ? { rolesWithoutStandbys: roles, ...schedule } : schedule;
 }
 
 /** In version 10, a script's step that aims at a follower has a flag in place of `at`. */
-function withFollowerSteps(course: Fields): Fields {
-  const { schedule } = course;
-  if (!Array.isArray(schedule)) return course;
+function withFollowerSteps(drawn: Fields): Fields {
+  const { schedule } = drawn;
+  if (!Array.isArray(schedule)) return drawn;
   const migrate = (fault: unknown): unknown => {
     if (!isObject(fault) || !isObject(fault['step'])) return fault;
     const { isAtFollower, ...step } = fault['step'];
     return isAtFollower === true ? { ...fault, step: { ...step, at: 'follower' } } : fault;
   };
-  return { ...course, schedule: schedule.map(migrate) };
+  return { ...drawn, schedule: schedule.map(migrate) };
 }

@@ -9,21 +9,21 @@ const part = optional(object({ sites: optional(object({})) }));
 /** The scenarios with which tests began when these versions were current. */
 const essentials = ['leaderBehindProxies', 'deposedLeader', 'majorityCrash', 'crashOfAllRoles', 'powerOutage'];
 
-export function withScenarios(course: Fields, plan: Fields, place: Place): Fields {
+export function withScenarios(schedule: Fields, plan: Fields, place: Place): Fields {
   object({ course: object({ trials: part, reactive: part, scenarios: optional(object({})) }) })(plan, place);
-  const { trials, reactive, scenarios } = course as Readonly<Partial<Record<string, Fields>>>;
+  const { trials, reactive, scenarios } = schedule as Readonly<Partial<Record<string, Fields>>>;
   if (scenarios !== undefined) {
     const { awaitsLeader: _, ...current } = scenarios;
-    return { ...course, scenarios: current };
+    return { ...schedule, scenarios: current };
   }
   const sites = (trials ?? reactive)?.['sites'] as Fields | undefined;
-  const mix = impliedMix(course, sites, plan['badDisk'] !== undefined);
-  if (mix === null) return course;
+  const mix = impliedMix(schedule, sites, plan['badDisk'] !== undefined);
+  if (mix === null) return schedule;
   const { sites: _, ...ofTrials } = trials ?? {};
   const extraStepOdds = Math.max(...mix.extraStepProbabilities);
   const { faults, first, firstConditions, firstAreHardest, random, checksReplicas } = mix;
   return {
-    ...course,
+    ...schedule,
     ...omitUndefined({ trials: trials && ofTrials, reactive: reactive && { untilMs: reactive['untilMs'] } }),
     scenarios: {
       load: trials === undefined ? 'steady' : mix.load,
@@ -45,15 +45,15 @@ export function withScenarios(course: Fields, plan: Fields, place: Place): Field
   };
 }
 
-function impliedMix(course: Fields, sites: Fields | undefined, hasBadDisk: boolean): ScenarioMix | null {
+function impliedMix(schedule: Fields, sites: Fields | undefined, hasBadDisk: boolean): ScenarioMix | null {
   if (sites !== undefined) {
     if (hasBadDisk) return scenarioMixes.badDisk;
     if (sites['failovers'] !== true) return scenarioMixes.sites;
     return sites['isPlain'] === true ? scenarioMixes.plainFailovers : scenarioMixes.failoversAtSites;
   }
-  if (course['reactive'] === undefined) return null;
-  const { outageMs, isShuffled } = course['reactive'] as Fields;
+  if (schedule['reactive'] === undefined) return null;
+  const { outageMs, isShuffled } = schedule['reactive'] as Fields;
   if (outageMs !== undefined) return { ...scenarioMixes.longOutages, firstAreHardest: isShuffled !== true };
-  if (course['timeLimitS'] !== undefined) return hasBadDisk ? scenarioMixes.badDiskTest : scenarioMixes.test;
+  if (schedule['timeLimitS'] !== undefined) return hasBadDisk ? scenarioMixes.badDiskTest : scenarioMixes.test;
   return isShuffled === true ? scenarioMixes.failovers : scenarioMixes.firstFailovers;
 }

@@ -89,7 +89,7 @@ describe('the node state table', () => {
   it('shows the last rows, and earlier ones only if the nodes disagree in them', () => {
     const other = accepted('other', '2');
     const decided = { isDecided: true };
-    const course = [
+    const trace = [
       ...same,
       held(60, 'b', '30', other),
       // It may have changed since without being told, which what is decided does not.
@@ -97,7 +97,7 @@ describe('the node state table', () => {
       held(60, 'a', '3', accepted('w3', '1', decided)),
       held(60, 'b', '3', accepted('other', '2', decided)),
     ];
-    const table = heldTable({ ...input, records: course })?.markup ?? '';
+    const table = heldTable({ ...input, records: trace })?.markup ?? '';
     expect([...table.matchAll(/<th scope="row">(\d+)/g)].map(([, place]) => Number(place))).toEqual([
       3, 30, 39, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49, 50,
     ]);
@@ -106,8 +106,8 @@ describe('the node state table', () => {
   });
 
   it('explains only the symbols that it uses', () => {
-    const noteOf = (course: readonly TraceRecord[]) =>
-      heldTable({ ...input, records: course })?.markup.split('<table')[0];
+    const noteOf = (trace: readonly TraceRecord[]) =>
+      heldTable({ ...input, records: trace })?.markup.split('<table')[0];
     expect(noteOf(same)).not.toMatch(/Struck out|In brackets/);
     const write = accepted('write x 3 (7.2)', '1');
     expect(noteOf([held(1, 'a', '1', write), held(2, 'a', '1')])).toMatch(/Struck out[^]*In brackets/);
@@ -115,13 +115,13 @@ describe('the node state table', () => {
 
   it('shows the changes of a key that the invariant names, and its return after it was forgotten', () => {
     const old = accepted('5', 't1');
-    const course = [held(1, 'a', 'k0', old), held(2, 'a', 'k1', old), held(3, 'a', 'k0'), held(4, 'a', 'k0', old)];
+    const trace = [held(1, 'a', 'k0', old), held(2, 'a', 'k1', old), held(3, 'a', 'k0'), held(4, 'a', 'k0', old)];
     const violated = {
       at: { seq: 9, ns: 5e6 },
       text: 'a confirmed that k0 is deleted, but has 5',
       subject: { keys: ['k0'] },
     };
-    const table = heldTable({ ...input, records: course, violated })?.markup ?? '';
+    const table = heldTable({ ...input, records: trace, violated })?.markup ?? '';
     expect([...table.matchAll(/<li>([^<]*)</g)].map(([, change]) => change)).toEqual([
       '0.0010 s: a has 5',
       '0.0030 s: a no longer has k0',

@@ -1,7 +1,7 @@
 /** The plan that repeats a run of a scripted cluster without drawing anything. */
 
 import { expect, it } from 'vitest';
-import type { ListedCourse } from '../../../src/store/plan.ts';
+import type { ListedSchedule } from '../../../src/store/plan.ts';
 import { runScript, type Script } from '../scripted-cluster.ts';
 import { rulesOfCampaigns } from '../scripts.ts';
 
@@ -14,7 +14,7 @@ async function listedOf(script: Script) {
   return {
     run,
     plan,
-    course: plan.course as ListedCourse,
+    course: plan.course as ListedSchedule,
     checks: plan.rules?.checks.filter((name) => name.startsWith('final')),
   };
 }

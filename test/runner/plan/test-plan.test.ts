@@ -6,7 +6,7 @@ import { planTest } from '../../../src/runner/plan/test-plan.ts';
 import { chooseFaults } from '../../../src/runner/resolve/extensions.ts';
 import { resolveOptions } from '../../../src/runner/resolve/resolve-test.ts';
 import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
-import type { DrawnCourse } from '../../../src/store/plan.ts';
+import type { DrawnSchedule } from '../../../src/store/plan.ts';
 
 const names = [
   ...Object.keys(realProcesses),
@@ -48,7 +48,7 @@ async function planOf({ fields, on = 'sim', faults = ['kill'], ...asked }: Test 
     on === 'sim' ? everything : { ...everything, records: 'it is real', files: 'it is real' },
     1,
   );
-  return { ...plan, course: plan.course as DrawnCourse, about };
+  return { ...plan, course: plan.course as DrawnSchedule, about };
 }
 
 const upgrade = { upgrade: { run: () => ({}) } };

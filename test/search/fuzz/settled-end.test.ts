@@ -11,7 +11,7 @@ import { DoesNotFail } from '../../../src/search/shrink/shrinker.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { checkOf, classOf, kindOfClass } from '../../../src/store/failures.ts';
-import type { ListedCourse, RunPlan } from '../../../src/store/plan.ts';
+import type { ListedSchedule, RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { serviceWorkload } from '../../../src/workloads/service/workload.ts';
 
@@ -23,7 +23,7 @@ const call = (atMs: number, f: string, args: readonly number[], more: object = {
   key: 'shop0',
   value: { n: atMs, user: 'user1', args, ...more },
 });
-const planOf = (operations: ListedCourse['operations'], faults: ListedCourse['faults'] = []): RunPlan =>
+const planOf = (operations: ListedSchedule['operations'], faults: ListedSchedule['faults'] = []): RunPlan =>
   planFrom(
     {
       format: 'clew-schedule',

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../src/history/operation.ts';
 import { classOf } from '../../../src/store/failures.ts';
-import type { ListedCourse, RunPlan } from '../../../src/store/plan.ts';
+import type { ListedSchedule, RunPlan } from '../../../src/store/plan.ts';
 import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
@@ -53,7 +53,7 @@ describe('a plan', () => {
       // What two clients did in the same instant has no order.
       expect(listed.clients.toSorted()).toEqual(drawn.clients.toSorted());
       expect(listed.outcome.failures.map(classOf)).toEqual(drawn.outcome.failures.map(classOf));
-      faults += (drawn.outcome.listed().course as ListedCourse).faults.length;
+      faults += (drawn.outcome.listed().course as ListedSchedule).faults.length;
     }
     expect(faults).toBeGreaterThan(50);
   });
@@ -61,9 +61,9 @@ describe('a plan', () => {
   it('is otherwise unchanged when a fault without effect is removed', async () => {
     const plan = planOf('raft', null, 1);
     const listed = (await course(plan)).outcome.listed();
-    const listedCourse = listed.course as ListedCourse;
+    const listedSchedule = listed.course as ListedSchedule;
     const idle = { kind: 'partition', edges: [['n1', 'n1']], atMs: 500, untilMs: 700 } as const;
-    const more = { ...listed, course: { ...listedCourse, faults: [idle, ...listedCourse.faults] } };
+    const more = { ...listed, course: { ...listedSchedule, faults: [idle, ...listedSchedule.faults] } };
     expect((await course(more)).nodes).toEqual((await course(listed)).nodes);
   });
 });

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
-import { calledNodes, withCourse, type ListedPlan } from '../../../src/search/shrink/edits.ts';
+import { calledNodes, withSchedule, type ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { episodeStarts, untilViolation, withoutPeriod } from '../../../src/search/shrink/episodes.ts';
 import { removeEachItem } from '../../../src/search/shrink/each-item.ts';
 import { clusterPasses } from '../../../src/search/shrink/passes.ts';
@@ -70,7 +70,7 @@ it('one run removes what follows the violation, and the episodes that only chose
 
 it('a crash after the last call of a trial is still reached by the listed run', async () => {
   const kill = { kind: 'kill', node: 'n1', atMs: 100, untilMs: 200 } as const;
-  const shrunk = await shrinkPlan(withCourse(plan, { operations: [], faults: [kill], healMs: [] }), clusterPasses, {
+  const shrunk = await shrinkPlan(withSchedule(plan, { operations: [], faults: [kill], healMs: [] }), clusterPasses, {
     async classesOf(candidate: RunPlan) {
       const { faults, healMs } = (candidate as ListedPlan).course;
       return faults.some(({ atMs }) => healMs.some((ms) => ms > atMs + 800)) ? ['crashes'] : [];
@@ -86,7 +86,7 @@ it('a crash after the last call of a trial is still reached by the listed run', 
 it('a run that lasts until its crash gets no further healing', async () => {
   const kill = { kind: 'kill', node: 'n1', atMs: 100, untilMs: 200 } as const;
   const heals: number[][] = [];
-  await shrinkPlan(withCourse(plan, { operations: [], faults: [kill], healMs: [900] }), clusterPasses.slice(0, 6), {
+  await shrinkPlan(withSchedule(plan, { operations: [], faults: [kill], healMs: [900] }), clusterPasses.slice(0, 6), {
     async classesOf({ course }) {
       heals.push([...course.healMs]);
       return ['crashes'];
@@ -103,7 +103,7 @@ it('calls on other keys go before any single fault is tried', async () => {
   const operations = plan.course.operations.map((call, i) => ({ ...call, key: `k${i % 10}` }));
   const named = { record: operations.at(-1), key: 'k9', fromMs: 19_960, toMs: 19_970, isOk: true, isNamed: true };
   const sizes: number[][] = [];
-  await shrinkPlan(withCourse(plan, { operations }), clusterPasses, {
+  await shrinkPlan(withSchedule(plan, { operations }), clusterPasses, {
     classesOf: async ({ course }) => (course.faults.length === 18 ? ['lost'] : []),
     evidence: () => ({ calls: [named], endMs: 19_970 }),
     failure: 'lost',
@@ -116,7 +116,7 @@ it('calls on other keys go before any single fault is tried', async () => {
 
 it('reads that the finding does not name go in one run, although they lie between updates that are needed', async () => {
   const operations = plan.course.operations.slice(0, 60).map((call, i) => ({ ...call, f: i % 2 ? 'read' : 'write' }));
-  const start = withCourse(plan, { operations, faults: [], healMs: [] });
+  const start = withSchedule(plan, { operations, faults: [], healMs: [] });
   const sizes: number[] = [];
   const updatesOf = ({ course }: ListedPlan): number => course.operations.filter(({ f }) => f === 'write').length;
   await shrinkPlan(start, clusterPasses, {
@@ -144,7 +144,7 @@ it('reads that the finding does not name go in one run, although they lie betwee
 it('a site that only many updates lead to is reached again after the earlier episodes are removed', async () => {
   const hold = { kind: 'hold', node: 'n1', site: 'rename', stops: 'node', reachedMs: 60, atMs: 4900, untilMs: 5011 };
   const kill = { kind: 'kill', node: 'n1', atMs: 5010, untilMs: 5100 };
-  const withSite = withCourse(plan, {
+  const withSite = withSchedule(plan, {
     operations: plan.course.operations.map((call) => ({ ...call, f: 'write' })),
     faults: [...plan.course.faults.slice(0, 3), hold, kill] as FaultRecord[],
   });
@@ -188,7 +188,7 @@ it('passes that make no progress give up before the budget ends, and the result 
 
 describe('a short check', () => {
   const killsIn = ({ course }: ListedPlan): number => course.faults.filter(({ kind }) => kind === 'kill').length;
-  const twoKills = withCourse(plan, {
+  const twoKills = withSchedule(plan, {
     operations: plan.course.operations.slice(0, 20),
     faults: [1000, 2000].map((atMs) => ({ kind: 'kill', node: 'n1', atMs, untilMs: atMs + 100 })),
   });
@@ -247,7 +247,7 @@ describe('a short check', () => {
 
 it('a small plan is shown to be minimal although none of those runs makes progress', async () => {
   let runs = 0;
-  const small = withCourse(plan, { operations: plan.course.operations.slice(0, 6), faults: [], healMs: [] });
+  const small = withSchedule(plan, { operations: plan.course.operations.slice(0, 6), faults: [], healMs: [] });
   const shrunk = await shrinkPlan(small, clusterPasses, {
     async classesOf({ course, nodes }) {
       runs++;
@@ -262,7 +262,7 @@ it('a small plan is shown to be minimal although none of those runs makes progre
 
 it('a plan that needs many of its operations is shown to be minimal in about two runs for each', async () => {
   let runs = 0;
-  const whole = withCourse(plan, { operations: plan.course.operations.slice(0, 100), faults: [], healMs: [] });
+  const whole = withSchedule(plan, { operations: plan.course.operations.slice(0, 100), faults: [], healMs: [] });
   const needed = whole.course.operations.slice(30, 60);
   const shrunk = await shrinkPlan(whole, [removeEachItem], {
     async classesOf({ course }) {
@@ -278,7 +278,7 @@ it('a plan that needs many of its operations is shown to be minimal in about two
 
 it('a violation at an unknown time loses the calls long after the last fault in the first run', async () => {
   const faults = [{ kind: 'kill', node: 'n1', atMs: 100, untilMs: 200 }] as const;
-  const long = withCourse({ ...plan, progress: null }, { faults, healMs: [] });
+  const long = withSchedule({ ...plan, progress: null }, { faults, healMs: [] });
   const lastCallsMs: number[] = [];
   await shrinkPlan(long, clusterPasses, {
     async classesOf({ course }) {
@@ -306,7 +306,7 @@ it('faults that overlap or closely follow each other are one episode', () => {
     atMs,
     untilMs: atMs + 500,
   }));
-  expect(episodeStarts(withCourse(plan, { faults }))).toEqual([1000, 3000]);
+  expect(episodeStarts(withSchedule(plan, { faults }))).toEqual([1000, 3000]);
 });
 
 it('the liveness phase moves with the rest of the plan, and its leaders swap too', () => {

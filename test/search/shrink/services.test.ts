@@ -5,7 +5,7 @@ import { chainsOf, type Evidence } from '../../../src/search/shrink/focus.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { servicePasses } from '../../../src/search/shrink/passes.ts';
 import { DoesNotFail, shrinkPlan } from '../../../src/search/shrink/shrinker.ts';
-import type { ListedCourse, OperationRecord, RunPlan } from '../../../src/store/plan.ts';
+import type { ListedSchedule, OperationRecord, RunPlan } from '../../../src/store/plan.ts';
 import { parseInvocation } from '../../../src/workloads/service/calls.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 
@@ -21,7 +21,7 @@ const numberOf = ({ value }: OperationRecord): number => parseInvocation(value).
 const operations = Array.from({ length: 160 }, (_, i) =>
   i % 4 === 0 ? call(i + 1, 'logIn') : call(i + 1, 'me', i + 1 - (i % 4)),
 );
-const faults: ListedCourse['faults'] = Array.from({ length: 8 }, (_, i) => {
+const faults: ListedSchedule['faults'] = Array.from({ length: 8 }, (_, i) => {
   return { kind: 'kill', node: i === 5 ? 'redis' : 'n2', atMs: 2000 * i + 120, untilMs: 2000 * i + 170 };
 });
 const plan: ListedPlan = planFrom(

@@ -8,7 +8,7 @@ import { chooseFaults, loadSimulated, systemUnderTestOf } from '../../../src/run
 import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { servicePlatform } from '../../../src/sim/programs/platform.ts';
-import type { DrawnCourse, ListedCourse } from '../../../src/store/plan.ts';
+import type { DrawnSchedule, ListedSchedule } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { defineSystem } from '../../../src/definitions/define.ts';
 
@@ -118,13 +118,13 @@ it('broken connections are recorded, and replay with the same history', async ()
     1,
   );
   const fault = { id: 0, kind: 'connection', plan: { shape: 'handshake', nodes: ['redis'], seed: 1 } };
-  const course = { ...(drawn.course as DrawnCourse), rate: 20, schedule: [{ ...fault, atMs: 0, forMs: 6000 }] };
+  const course = { ...(drawn.course as DrawnSchedule), rate: 20, schedule: [{ ...fault, atMs: 0, forMs: 6000 }] };
   // After each round the nemesis counts its hits, which the replay does not.
   const plan = { ...drawn, progress: null, course };
   const underTest = await systemUnderTestOf(plan);
   const first = await simulate(plan, underTest);
   const listed = planFrom(JSON.parse(JSON.stringify(first.listed())), 'the plan');
-  expect((listed.course as ListedCourse).faults).toContainEqual(expect.objectContaining({ hits: 'handshake' }));
+  expect((listed.course as ListedSchedule).faults).toContainEqual(expect.objectContaining({ hits: 'handshake' }));
   const responses = ({ history }: typeof first) =>
     history.filter(({ process }) => process !== 'nemesis').map(({ type, value, time }) => [type, value, time]);
   expect(responses(await simulate(listed, underTest))).toEqual(responses(first));
@@ -135,7 +135,7 @@ it('a short campaign on a service has many clients, broken connections, a downti
   const system = { ...loaded.system, workloads: ['counter'], sizes: [3, 1] };
   const options = { systemArgument: careless, system, mutant: null, trials: 'none' } as const;
   const plans = Array.from({ length: 24 }, (_, i) => planOfSeed(options, i + 1));
-  const courses = plans.map(({ course, nodes }) => ({ ...(course as DrawnCourse), nodes }));
+  const courses = plans.map(({ course, nodes }) => ({ ...(course as DrawnSchedule), nodes }));
   const having = (name: string) => courses.filter(({ schedule }) => schedule.some(({ kind }) => kind === name));
   expect(Math.max(...plans.map(({ concurrency }) => concurrency))).toBe(16);
   expect(having('connection').length).toBeGreaterThan(2);

@@ -8,12 +8,12 @@ import { capabilities } from '../../../src/sim/capabilities.ts';
 import { random } from '../../../src/core/random.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { chooseFaults, loadSimulated, systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
-import type { DrawnCourse, RunPlan } from '../../../src/store/plan.ts';
+import type { DrawnSchedule, RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 
 const path = resolve(import.meta.dirname, 'careless.clew.ts');
 
-async function failuresOf(workload: string, fault: Omit<DrawnCourse['schedule'][number], 'id'>) {
+async function failuresOf(workload: string, fault: Omit<DrawnSchedule['schedule'][number], 'id'>) {
   const plan: RunPlan = planFrom(
     {
       format: 'clew-schedule',

@@ -1,6 +1,6 @@
 /** Decides when the steady load of a drawn run is over, and runs the first part of the ending beside it. */
 
-import type { DrawnCourse } from '../../../store/plan.ts';
+import type { DrawnSchedule } from '../../../store/plan.ts';
 import type { TestKind } from '../../plan/run-kind.ts';
 import { recoveryMs } from '../../resolve/recovery-time.ts';
 import type { Run } from '../run.ts';
@@ -32,9 +32,9 @@ export function inBackground({ abort }: Run, work: () => Promise<void>): () => b
   };
 }
 
-export function steadyEnding(run: Run, course: DrawnCourse, caller: SteadyCaller) {
+export function steadyEnding(run: Run, schedule: DrawnSchedule, caller: SteadyCaller) {
   const { kind, cutoff, history, time, timeouts } = run;
-  const period = kind.name === 'test' ? periodAfterFaults(run, kind) : livenessPhase(run, course);
+  const period = kind.name === 'test' ? periodAfterFaults(run, kind) : livenessPhase(run, schedule);
   const isOver = asksAtEnd(run) ? askingEnd(run, caller, period) : passiveEnd(run, period);
   // A call that hangs now and then shows only among many.
   const maySlowDown = asksAtEnd(run) && run.underTest.system.everyCallReturns !== true;
@@ -115,7 +115,7 @@ function periodAfterFaults(run: Run, { timeLimitS, healAtMs }: TestKind): Period
   };
 }
 
-function livenessPhase({ plan, watchers, time, faults, scenarios }: Run, { schedule }: DrawnCourse): Period {
+function livenessPhase({ plan, watchers, time, faults, scenarios }: Run, { schedule }: DrawnSchedule): Period {
   const { nowMs } = time;
   return {
     // Scenarios may end before their time, and healing follows at once.

@@ -11,7 +11,7 @@ import { steadyLoad } from '../../../../nemesis/scenarios/steady-load.ts';
 import { Waits, type WaitOptions } from '../../../../nemesis/scenarios/waits.ts';
 import { random } from '../../../core/random.ts';
 import { thread } from '../../../sim/thread.ts';
-import { machinesOf, reactiveOf, trialsOf, type DrawnCourse } from '../../../store/plan.ts';
+import { machinesOf, reactiveOf, trialsOf, type DrawnSchedule } from '../../../store/plan.ts';
 import { toleratesOneWayCuts } from '../../watch/service/timeline.ts';
 import { statusAgreement } from '../ending/compare-replicas.ts';
 import { within, type Caller } from '../ending/caller.ts';
@@ -39,7 +39,7 @@ const blindWaitMs = 2000;
 export function playUnderSteadyLoad(
   run: Run,
   scenarios: ScenarioPlan,
-  { schedule }: DrawnCourse,
+  { schedule }: DrawnSchedule,
   readBack: ReadBack,
   caller: Caller,
 ): () => boolean {

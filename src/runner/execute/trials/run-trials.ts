@@ -6,7 +6,7 @@
 
 import { random } from '../../../core/random.ts';
 import { thread } from '../../../sim/thread.ts';
-import type { DrawnCourse, Trials } from '../../../store/plan.ts';
+import type { DrawnSchedule, Trials } from '../../../store/plan.ts';
 import { onThreads } from '../../../workloads/generator/threads.ts';
 import { ownWorkload } from '../../../workloads/service/workload.ts';
 import { FinalClients } from '../ending/final-clients.ts';
@@ -44,7 +44,7 @@ const followUpProbabilities = { afterFault: 0.75, afterRace: 0.25 } as const;
 export async function runTrials(
   run: Run,
   trials: Trials,
-  mix: DrawnCourse['mix'],
+  mix: DrawnSchedule['mix'],
   clients: TrialClients,
 ): Promise<FinalClients | null> {
   const { plan, watchers, underTest, scenarios } = run;

@@ -6,7 +6,7 @@ import { random } from '../../../core/random.ts';
 import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import { plainReads } from '../../../workloads/reads.ts';
 import { isOwnCall } from '../../../workloads/service/calls.ts';
-import { calledNodes, calling, momentsOf, withCourse, type ListedPlan } from '../../shrink/edits.ts';
+import { calledNodes, calling, momentsOf, withSchedule, type ListedPlan } from '../../shrink/edits.ts';
 
 /**
  * - `spared`: no kill or power cut hits the added nodes.
@@ -59,5 +59,5 @@ export function onAllNodes(
   });
   const concurrency = operations.reduce((most, { thread }) => Math.max(most, thread + 1), plan.concurrency);
   const larger = { ...plan, nodes, concurrency };
-  return calling(withCourse(larger, { operations, faults: [...faults, ...copies] }), called);
+  return calling(withSchedule(larger, { operations, faults: [...faults, ...copies] }), called);
 }

@@ -25,7 +25,7 @@ async function regressionsFolder(reference: string): Promise<string> {
   return join(isModulePath(reference) ? dirname(reference) : '.', 'clew-regressions', encodeURIComponent(name));
 }
 
-/** Where the failure of this run is kept, whether shrunk or not. The same seed and course get the same path. */
+/** Where the failure of this run is kept, whether shrunk or not. The same seed and schedule get the same path. */
 export async function regressionPath({ system, seed, course }: RunPlan, failure: string): Promise<string> {
   // A replay changes these two.
   const same = course.kind === 'drawn' ? { ...course, lastCallMs: undefined, faultModules: undefined } : course;

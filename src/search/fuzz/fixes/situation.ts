@@ -7,7 +7,7 @@ import { siteHoldsIn, type FaultRecord } from '../../../../nemesis/target/troubl
 import type { History } from '../../../history/operation.ts';
 import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import type { ExpectedCall, RunPlan } from '../../../store/plan.ts';
-import { isListed, withCourse, type ListedPlan } from '../../shrink/edits.ts';
+import { isListed, withSchedule, type ListedPlan } from '../../shrink/edits.ts';
 import {
   assumedCalls,
   deadlineMs,
@@ -191,7 +191,7 @@ export class Situation {
   /** The results of the stored calls when no fault disturbs them, and the nodes have had time to start. */
   async #withoutFaults(): Promise<ListedRun['calls']> {
     if (this.#faultless !== undefined || !isListed(this.#stored)) return this.#faultless ?? [];
-    const plan = shifted(withCourse({ ...this.#stored, progress: null }, { faults: [] }), 0, longPauseMs);
+    const plan = shifted(withSchedule({ ...this.#stored, progress: null }, { faults: [] }), 0, longPauseMs);
     const run = await this.#execute(plan);
     this.#passesWithoutFaults = run?.isClean === true;
     this.#faultless = listedRun(plan, run?.history ?? []).calls;

@@ -9,7 +9,7 @@ import { random, type Random } from '../../../core/random.ts';
 import { pairs } from '../../../history/pairs.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
 import type { RunPlan } from '../../../store/plan.ts';
-import { isListed, momentsOf, moved, withCourse, withPauses, type ListedPlan } from '../../shrink/edits.ts';
+import { isListed, momentsOf, moved, withSchedule, withPauses, type ListedPlan } from '../../shrink/edits.ts';
 
 type Hold = Troubles['hold'];
 
@@ -38,7 +38,7 @@ function holdingAt(plan: ListedPlan, steps: readonly number[]): ListedPlan {
     const step = steps[holds.indexOf(fault)];
     return step === undefined ? fault : { kind: 'hold', step, atMs, untilMs };
   });
-  return withCourse(plan, { faults });
+  return withSchedule(plan, { faults });
 }
 
 /** Longer pauses would make held calls time out. */
@@ -49,7 +49,7 @@ export const pauseMaxMs = 500;
  * enough for the old program.
  */
 async function withRoomForCalls(plan: ListedPlan, execute: Execute): Promise<ListedPlan> {
-  const undisturbed = await execute(withCourse(plan, { faults: [] }));
+  const undisturbed = await execute(withSchedule(plan, { faults: [] }));
   const longestNs = pairs(undisturbed?.history ?? []).reduce(
     (longest, { invocation, completion }) => Math.max(longest, (completion?.time ?? 0) - invocation.time),
     0,
@@ -196,7 +196,7 @@ function withOtherLines(plan: ListedPlan, prng: Random): ListedPlan {
     const { lines: _, ...anywhere } = trouble;
     return { ...anywhere, seed: prng.int(2 ** 31) };
   };
-  return withCourse(plan, { faults: plan.course.faults.map(redrawn) });
+  return withSchedule(plan, { faults: plan.course.faults.map(redrawn) });
 }
 
 /** A check has other seeds than the measurement, and than the runs of a campaign. */

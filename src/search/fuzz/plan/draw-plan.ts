@@ -21,7 +21,7 @@ import { drawKnobs } from '../../../sim/engine/draw-knobs.ts';
 import { packageVersion } from '../../../core/package.ts';
 import { concurrencyOf } from '../../../runner/resolve/test-options.ts';
 import type { Random } from '../../../core/random.ts';
-import { type DrawnCourse, type RunPlan } from '../../../store/plan.ts';
+import { type DrawnSchedule, type RunPlan } from '../../../store/plan.ts';
 import type { Workload, WorkloadMix } from '../../../workloads/workload.ts';
 import { isEnabled, kindsNamed, type Setup } from './draw-setup.ts';
 import { swarm } from './swarm.ts';
@@ -54,7 +54,7 @@ const { probabilities, rates, intervalsMs, stretch } = swarm;
 /** `buggify` slows progress, so a long run turns it off after this time. */
 const buggifyMaxMs = 17_500;
 
-export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { readonly course: DrawnCourse } {
+export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { readonly course: DrawnSchedule } {
   const { options, system, nodes, workload, draw } = setup;
   const kinds = choices.kinds ?? separateExclusive(drawKinds(setup), draw('exclusive'));
   const takesMs = Math.max(0, ...kinds.map((kind) => kind.takesMs ?? 0));
@@ -65,7 +65,7 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
   const { quorum, lasting } = drawProgress(setup, kinds, lost, draw('progress'), choices);
   const needs = setup.machines.slice(nodes.length);
   const faultModules = Object.values(options.faults?.modules ?? {});
-  const plan: Omit<RunPlan, 'rules'> & { readonly course: DrawnCourse } = {
+  const plan: Omit<RunPlan, 'rules'> & { readonly course: DrawnSchedule } = {
     format: 'clew-schedule',
     version: currentPlanVersion,
     clew: packageVersion(),

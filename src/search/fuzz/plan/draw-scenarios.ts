@@ -4,7 +4,7 @@ import type { FaultKind } from '../../../../nemesis/fault.ts';
 import { isRemoval } from '../../../../nemesis/scenarios/context.ts';
 import { runsGo } from '../../../definitions/server.ts';
 import { isClaimed } from '../../../runner/resolve/claims.ts';
-import type { DrawnCourse, RunPlan } from '../../../store/plan.ts';
+import type { DrawnSchedule, RunPlan } from '../../../store/plan.ts';
 import { drawPlan, type Choices } from './draw-plan.ts';
 import { groupsOf, isEnabled, type Setup } from './draw-setup.ts';
 import { drawTests } from './draw-tests.ts';
@@ -46,7 +46,7 @@ const drawScenarios = (setup: Setup, mix: ScenarioMix): ScenarioPlan =>
   });
 
 const underSteadyLoad = (
-  plan: RunPlan & { readonly course: DrawnCourse },
+  plan: RunPlan & { readonly course: DrawnSchedule },
   scenarios: ScenarioPlan,
   untilMs: number,
 ): RunPlan => ({ ...plan, course: { ...plan.course, reactive: { untilMs }, scenarios } });

@@ -1,12 +1,12 @@
 /** Draws a run of test commands. Whole containers are expensive, so it is short, and dense with faults. */
 
-import type { DrawnCourse, RunPlan } from '../../../store/plan.ts';
+import type { DrawnSchedule, RunPlan } from '../../../store/plan.ts';
 import { drawPlan, type Choices } from './draw-plan.ts';
 import type { Setup } from './draw-setup.ts';
 
 const tests = { lengthsMs: [3000, 4000, 7000], intervalsMs: [600, 1200, 2500], rate: 3, clients: [2, 3, 4] } as const;
 
-export function drawTests(setup: Setup, fixed: Choices = {}): RunPlan & { readonly course: DrawnCourse } {
+export function drawTests(setup: Setup, fixed: Choices = {}): RunPlan & { readonly course: DrawnSchedule } {
   const { options, system } = setup;
   const prng = setup.draw('tests');
   // The faults that these only imply aim at Clew's own clients, or take minutes.

@@ -6,19 +6,19 @@
 
 import type { History } from '../../../history/operation.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
-import { withCourse, type ListedPlan } from '../../shrink/edits.ts';
+import { withSchedule, type ListedPlan } from '../../shrink/edits.ts';
 import type { OperationRecord } from '../../../store/plan.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 
 /** The final phase depends on the calls before it, so each run makes its own. */
 export const withOwnFinalPhase = (plan: ListedPlan, { load }: Partial<Pick<Outcome, 'load'>>): ListedPlan =>
-  withCourse(plan, {
+  withSchedule(plan, {
     operations: plan.course.operations.filter(({ atMs }) => atMs < (load?.endMs ?? Infinity)),
     settles: true,
   });
 
 export const withGeneratedCalls = (plan: ListedPlan, { load }: Partial<Pick<Outcome, 'load'>>): ListedPlan =>
-  withCourse(plan, { generated: plan.course.generated ?? load?.options ?? { mix: {} } });
+  withSchedule(plan, { generated: plan.course.generated ?? load?.options ?? { mix: {} } });
 
 const textOf = ({ f, key, value }: OperationRecord): string => JSON.stringify([f, key, value]);
 
@@ -37,5 +37,5 @@ export function withCallsOf(plan: ListedPlan, history: History): ListedPlan {
       const { f, key, value } = calls[i] ?? listed;
       return omitUndefined({ atMs, thread, f, key, value });
     });
-  return withCourse(plan, { operations });
+  return withSchedule(plan, { operations });
 }

@@ -6,7 +6,7 @@ import { compactOf } from '../../../../src/history/compact-history.ts';
 import type { Response, TrialCall } from '../../../../src/runner/check/races/calls.ts';
 import { checkWithoutModel } from '../../../../src/runner/check/races/check-races.ts';
 import { Reference } from '../../../../src/runner/check/races/reference.ts';
-import type { ListedCourse, RunPlan } from '../../../../src/store/plan.ts';
+import type { ListedSchedule, RunPlan } from '../../../../src/store/plan.ts';
 import { newRun } from '../../scripts.ts';
 import { historyOf, type Span } from './spans.ts';
 
@@ -30,7 +30,7 @@ interface Case {
   /** Replaces the result of a call in a sequential execution. */
   readonly result?: ResultOf;
   /** The classes that the run of a trial by itself has. Default: a wrong state. */
-  readonly again?: (course: ListedCourse) => readonly string[];
+  readonly again?: (schedule: ListedSchedule) => readonly string[];
   readonly hooks?: object;
   readonly plan?: object;
   readonly fields?: object;
@@ -96,7 +96,7 @@ async function judge({
     () => ({ ...run.plan, course: { kind: 'listed', operations, faults } }) as unknown as RunPlan,
     async ({ course }) => {
       confirmingRuns++;
-      return { failures: again(course as ListedCourse).map((name) => ({ check: name, kind: '', reason: '' })) };
+      return { failures: again(course as ListedSchedule).map((name) => ({ check: name, kind: '', reason: '' })) };
     },
   );
   const freshStarts = executions.filter(({ isFresh }) => isFresh).length;
@@ -178,10 +178,10 @@ describe('a trial that no order explains', () => {
   });
 
   it('is a failure of atomicity if it had a fault, and a race if it fails without that too', async () => {
-    const needingFault = ({ faults }: ListedCourse) => (faults.length > 0 ? ['atomicity: wrong state (add)'] : []);
+    const needingFault = ({ faults }: ListedSchedule) => (faults.length > 0 ? ['atomicity: wrong state (add)'] : []);
     const suspect = [underFault(lostUpdate), correct];
     expect((await judge({ trials: suspect, again: needingFault })).valid).toBe('true false');
-    const always = ({ faults }: ListedCourse) => [`${faults.length > 0 ? 'atomicity' : 'races'}: wrong state (add)`];
+    const always = ({ faults }: ListedSchedule) => [`${faults.length > 0 ? 'atomicity' : 'races'}: wrong state (add)`];
     expect((await judge({ trials: suspect, again: always })).valid).toBe('false true');
   });
 

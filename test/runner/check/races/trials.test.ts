@@ -10,7 +10,7 @@ import { findingOf, whereTheyDiffer } from '../../../../src/runner/check/races/f
 import { isolatedPlans, withoutFaults } from '../../../../src/runner/check/races/isolate.ts';
 import type { Violation } from '../../../../src/runner/check/races/check-trial.ts';
 import { search } from '../../../../src/runner/check/races/orders.ts';
-import type { ListedCourse, RunPlan } from '../../../../src/store/plan.ts';
+import type { ListedSchedule, RunPlan } from '../../../../src/store/plan.ts';
 import { historyOf, type Span } from './spans.ts';
 
 const trialsOf = (...spans: readonly Span[]) => trialsIn(historyOf(...spans), { hasObjects: false });
@@ -133,10 +133,10 @@ describe('a suspect trial is repeated by itself', () => {
   const planOf = (...faults: object[]) =>
     ({ found: {}, course: { kind: 'listed', operations, faults } }) as unknown as RunPlan;
   const outline = (plan: RunPlan | null) => {
-    const course = plan?.course as ListedCourse | undefined;
+    const schedule = plan?.course as ListedSchedule | undefined;
     return (
-      course &&
-      `${course.operations.map(({ atMs }) => atMs).join()} ${course.faults.map((fault) => Object.values(fault).join(':')).join()}`.trim()
+      schedule &&
+      `${schedule.operations.map(({ atMs }) => atMs).join()} ${schedule.faults.map((fault) => Object.values(fault).join(':')).join()}`.trim()
     );
   };
   const kill = (atMs: number) => ({ kind: 'kill', atMs, untilMs: atMs + 5 });

@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
-import { isListed, withCourse } from '../../../../src/search/shrink/edits.ts';
+import { isListed, withSchedule } from '../../../../src/search/shrink/edits.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import type { System } from '../../../../src/definitions/protocol.ts';
 import { temporaryFolder } from '../../../temporary-folder.ts';
@@ -108,7 +108,7 @@ describe('a protocol', async () => {
 
   it('is not checked while a fault lasts, as one may in a shrunk schedule', async () => {
     const faults = [{ kind: 'pause', node: 'n3', atMs: 0, untilMs: null }] as const;
-    const { verdicts, checks } = await simulate(withCourse(plan, { faults, healMs: [] }), underTest);
+    const { verdicts, checks } = await simulate(withSchedule(plan, { faults, healMs: [] }), underTest);
     expect(verdicts).not.toHaveProperty('replicas-agree');
     expect(checks.find(({ name }) => name === 'replicas-agree')).toMatchObject({
       status: 'not-checked',

@@ -1,4 +1,4 @@
-/** A course is the way in which one kind of plan makes its calls and injects its faults. */
+/** Runs each kind of schedule: makes its calls, and injects its faults. */
 
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { withStatedCompletions } from '../../../workloads/earlier-results.ts';
@@ -12,10 +12,10 @@ import { runTrials } from '../trials/run-trials.ts';
 import { optionsOf } from '../workload-options.ts';
 import { unless } from './generators.ts';
 import { listedGenerator } from './listed.ts';
-import { steadyCourse } from './steady.ts';
+import { steadySchedule } from './steady.ts';
 import { stepsGenerator } from './steps.ts';
 
-export interface Course {
+export interface RunnableSchedule {
   /**
    * Runs the load and the faults, heals, lets the system recover, and makes the final reads. Resolves to the clients for
    * the rest of the ending. Null if there is no rest: a list has those calls already, and trials end at a violation.
@@ -23,8 +23,8 @@ export interface Course {
   runToFinalReads(): Promise<FinalClients | null>;
 }
 
-/** Sets up the clients, gives `work` the course of the run's plan, and closes the clients whatever happens. */
-export function withCourse(run: Run, work: (course: Course) => Promise<void>): Promise<void> {
+/** Sets up the clients, gives `work` the schedule of the run's plan, and closes the clients whatever happens. */
+export function withSchedule(run: Run, work: (schedule: RunnableSchedule) => Promise<void>): Promise<void> {
   const { course } = run.plan;
   const options = clientOptions(run);
   if (course.kind !== 'drawn') {
@@ -36,7 +36,7 @@ export function withCourse(run: Run, work: (course: Course) => Promise<void>): P
     return withTrialClients(run, options, (trialClients) =>
       work({ runToFinalReads: () => runTrials(run, trials, mix, trialClients) }),
     );
-  const { generator, caller } = steadyCourse(run, course);
+  const { generator, caller } = steadySchedule(run, course);
   return withInterpreter(options, (follow) => {
     const withCaller: FinalClients['withCaller'] = (calls) => {
       const isDone = inBackground(run, () => caller.alone(() => calls(caller)));

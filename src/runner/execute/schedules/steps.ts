@@ -1,9 +1,9 @@
-/** The course of a run of explicit steps, from `clew explore`. Each request has its own client, which sends it once to one node. */
+/** The schedule of a run of explicit steps, from `clew explore`. Each request has its own client, which sends it once to one node. */
 
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { NoAnswer } from '../../../cluster/cluster.ts';
 import { RunError } from '../../../core/errors.ts';
-import type { StepsCourse } from '../../../store/plan.ts';
+import type { StepsSchedule } from '../../../store/plan.ts';
 import { completionOf } from '../../../workloads/completion.ts';
 import { clients } from '../../../workloads/generator/index.ts';
 import { stepMs, type RequestStep } from '../../../cluster/steps.ts';
@@ -12,7 +12,7 @@ import { faultRecorder } from '../fault-records.ts';
 import type { Run } from '../run.ts';
 import { until } from './generators.ts';
 
-export function stepsGenerator(run: Run, { steps }: StepsCourse): Generator {
+export function stepsGenerator(run: Run, { steps }: StepsSchedule): Generator {
   const { cluster, plan, time, recorder } = run;
   const { fail } = run.abort;
   const recordFault = faultRecorder(run);

@@ -1,9 +1,9 @@
-/** The course of a recorded run: the listed operations and faults, followed by time for the system to react. */
+/** The schedule of a recorded run: the listed operations and faults, followed by time for the system to react. */
 
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { perform } from '../../../../nemesis/target/records.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
-import type { ListedCourse, OperationRecord } from '../../../store/plan.ts';
+import type { ListedSchedule, OperationRecord } from '../../../store/plan.ts';
 import { any, clients, lift, nemesis as onNemesis, phases, sleep } from '../../../workloads/generator/index.ts';
 import { progressEndMs } from '../../watch/service/progress.ts';
 import { recoveryMs } from '../../resolve/recovery-time.ts';
@@ -17,7 +17,7 @@ import { heal, sleepUntil, until } from './generators.ts';
 
 const healTimeoutMs = 15_000;
 
-export function listedGenerator(run: Run, course: ListedCourse): Generator {
+export function listedGenerator(run: Run, schedule: ListedSchedule): Generator {
   const { plan, faults } = run;
   const { target } = faults;
   const { clock } = target;
@@ -28,25 +28,25 @@ export function listedGenerator(run: Run, course: ListedCourse): Generator {
     if (!isSiteHold(record))
       recordFault(`${begins ? 'start' : 'stop'}-${record.kind}`, faultValue(run, record, index, begins));
   };
-  perform(course.faults, target, clock, note, fail);
-  for (const atMs of course.healMs) {
+  perform(schedule.faults, target, clock, note, fail);
+  for (const atMs of schedule.healMs) {
     clock.after(atMs, () => {
       recordFault('heal', { ended: [], started: [], silent: [], errors: [] });
       target.clear(healTimeoutMs).catch(fail);
     });
   }
-  const endMs = Math.max(0, plan.progress === null ? 0 : progressEndMs(plan.progress), ...course.healMs);
-  const records = course.operations.toSorted((a, b) => a.atMs - b.atMs);
+  const endMs = Math.max(0, plan.progress === null ? 0 : progressEndMs(plan.progress), ...schedule.healMs);
+  const records = schedule.operations.toSorted((a, b) => a.atMs - b.atMs);
   const operations =
-    course.generated === undefined
+    schedule.generated === undefined
       ? listedOperations(records)
-      : atTimesOf(records, callable(run, loadOf(run, optionsOf(run, course.generated.mix))));
-  const lastFaultMs = course.faults.reduce((last, { atMs, untilMs }) => Math.max(last, untilMs ?? atMs), 0);
-  if (course.comparedAtMs !== undefined) replayComparison(run, course.comparedAtMs);
-  if (course.settles === undefined) {
+      : atTimesOf(records, callable(run, loadOf(run, optionsOf(run, schedule.generated.mix))));
+  const lastFaultMs = schedule.faults.reduce((last, { atMs, untilMs }) => Math.max(last, untilMs ?? atMs), 0);
+  if (schedule.comparedAtMs !== undefined) replayComparison(run, schedule.comparedAtMs);
+  if (schedule.settles === undefined) {
     if (!run.rules.checks.includes('final-restart')) return clients(any(operations, until(endMs)));
     // No call follows a final restart from which a node does not return.
-    const held = course.faults.flatMap((fault) => ('node' in fault && fault.untilMs === null ? fault.node : []));
+    const held = schedule.faults.flatMap((fault) => ('node' in fault && fault.untilMs === null ? fault.node : []));
     const haveStarted = () => target.nodes.every((node) => held.includes(node) || target.state(node).status !== 'dead');
     return phases(
       clients(any(operations, until(Math.max(endMs, lastFaultMs + stepPauseMs)))),

@@ -1,10 +1,10 @@
-/** The course of a test, and of a campaign's run without trials: a steady load of operations, with faults beside it. */
+/** The schedule of a test, and of a campaign's run without trials: a steady load of operations, with faults beside it. */
 
 import { any, clients, lift, nemesis as onNemesis, phases, scheduled } from '../../../workloads/generator/index.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { gated } from '../../../workloads/generator/gate.ts';
 import { baseName, faultStep } from '../../../history/nemesis-record.ts';
-import { plannedFaults, type DrawnCourse } from '../../../store/plan.ts';
+import { plannedFaults, type DrawnSchedule } from '../../../store/plan.ts';
 import { finalReads } from '../ending/final-phase.ts';
 import { callable, loadOf } from '../load.ts';
 import type { WorkloadOptions } from '../../../workloads/workload.ts';
@@ -24,20 +24,20 @@ import { unless, sleepUntil, heal } from './generators.ts';
 /** The share of reads of the other clients, when some only read. */
 const readsOfWriters = 0.2;
 
-export interface SteadyCourse {
+export interface SteadySchedule {
   /** All operations and faults up to the final reads. */
   readonly generator: Generator;
   /** Makes the single calls that the ending chooses. */
   readonly caller: SteadyCaller;
 }
 
-export function steadyCourse(run: Run, course: DrawnCourse): SteadyCourse {
-  const options = run.scenarios === null ? optionsOf(run, course.mix) : withReaders(run, course.mix);
+export function steadySchedule(run: Run, schedule: DrawnSchedule): SteadySchedule {
+  const options = run.scenarios === null ? optionsOf(run, schedule.mix) : withReaders(run, schedule.mix);
   const reads = readBack(run, options);
-  const caller = callerOf(run, course, options, reads);
-  const { healAtMs, gate } = steadyEnding(run, course, caller);
-  const faults = faultsUntil(run, course, healAtMs, reads, caller);
-  const loadUntilRecovered = quietable(run, course, gated(gate, caller.generator()));
+  const caller = callerOf(run, schedule, options, reads);
+  const { healAtMs, gate } = steadyEnding(run, schedule, caller);
+  const faults = faultsUntil(run, schedule, healAtMs, reads, caller);
+  const loadUntilRecovered = quietable(run, schedule, gated(gate, caller.generator()));
   // One generator has all phases, since the clients go on calling from one to the next.
   const generator = phases(
     any(clients(loadUntilRecovered), onNemesis(phases(...faults, healing(run, healAtMs)))),
@@ -49,12 +49,12 @@ export function steadyCourse(run: Run, course: DrawnCourse): SteadyCourse {
 }
 
 /** The workload's operations, at the plan's rate. */
-function callerOf(run: Run, course: DrawnCourse, options: WorkloadOptions, reads: ReadBack): SteadyCaller {
+function callerOf(run: Run, schedule: DrawnSchedule, options: WorkloadOptions, reads: ReadBack): SteadyCaller {
   const load = callable(run, reads.withoutRetired(loadOf(run, options)));
-  const overlapping = course.hasConflictingUpdates === true ? withConflicts(run, load) : load;
+  const overlapping = schedule.hasConflictingUpdates === true ? withConflicts(run, load) : load;
   const evidence = new EvidenceKeys(run);
-  const operations = withEndingKeys(run, course, overlapping, evidence);
-  const caller = new SteadyCaller(run, run.scenarios === null ? operations : reads.within(operations), course.rate);
+  const operations = withEndingKeys(run, schedule, overlapping, evidence);
+  const caller = new SteadyCaller(run, run.scenarios === null ? operations : reads.within(operations), schedule.rate);
   // A campaign makes up for its misses by the number of its faults.
   if (run.kind.name === 'test' && run.supports.runPrograms && choosesCalls(run))
     run.faults.removals.around = (kind, begin) => evidence.writeAround(caller, kind, begin);
@@ -64,13 +64,13 @@ function callerOf(run: Run, course: DrawnCourse, options: WorkloadOptions, reads
 /** What the nemesis does before the healing, one phase after the other. */
 function faultsUntil(
   run: Run,
-  course: DrawnCourse,
+  schedule: DrawnSchedule,
   healAtMs: number,
   reads: ReadBack,
   caller: SteadyCaller,
 ): readonly Generator[] {
   const { plan, scenarios, cutoff, time, faults } = run;
-  if (scenarios !== null) return [sleepUntil(playUnderSteadyLoad(run, scenarios, course, reads, caller))];
+  if (scenarios !== null) return [sleepUntil(playUnderSteadyLoad(run, scenarios, schedule, reads, caller))];
   // A kill that waits for a trigger delays later faults, which must not outlast the fault period.
   const mayBeLate = (plan.simulator.process?.killWaitMs ?? 0) > 0;
   const isOver = (): boolean => cutoff.record !== null || (mayBeLate && time.nowMs() >= healAtMs);
@@ -81,7 +81,7 @@ function faultsUntil(
 }
 
 /** Lets the fault `quiet` silence the clients. */
-function quietable({ faults }: Run, { schedule }: DrawnCourse, calls: Generator): Generator {
+function quietable({ faults }: Run, { schedule }: DrawnSchedule, calls: Generator): Generator {
   if (!schedule.some(({ kind }) => kind === 'quiet')) return calls;
   return gated(() => (faults.clientFaults.isQuiet() ? 'shut' : 'open'), calls);
 }
@@ -103,7 +103,7 @@ function healing({ cutoff }: Run, atMs: number): Generator {
  * Gives each node a client that only reads, unless the mix says otherwise. A client that writes soon blocks at a deposed
  * leader, or leaves it, and so never sees its stale data.
  */
-function withReaders(run: Run, mix: DrawnCourse['mix']): WorkloadOptions {
+function withReaders(run: Run, mix: DrawnSchedule['mix']): WorkloadOptions {
   const { concurrency, nodes } = run.plan;
   const options = optionsOf(run, mix);
   const isMixed = options.mix?.readers !== undefined || options.mix?.reads !== undefined;
@@ -132,14 +132,19 @@ function withConflicts({ plan, underTest, history }: Run, operations: Generator)
 }
 
 /** Ends keys with conflicting updates, or leaves them alone after a fault. */
-function withEndingKeys(run: Run, course: DrawnCourse, operations: Generator, { isRetired }: EvidenceKeys): Generator {
+function withEndingKeys(
+  run: Run,
+  schedule: DrawnSchedule,
+  operations: Generator,
+  { isRetired }: EvidenceKeys,
+): Generator {
   const { plan, underTest, requirements, scenarios } = run;
   const { finalConflicts } = underTest.workload;
   // The phases of an upgrade retire keys by their names.
   if (finalConflicts === undefined || scenarios?.hasVersionPhases === true) return operations;
   // Without a conflict, a key says little about convergence.
   if (requirements.isConvergence)
-    return course.hasConflictingUpdates
+    return schedule.hasConflictingUpdates
       ? withFinalConflicts(finalConflicts, plan.nodes.length, operations)
       : operations;
   if (!mayHideLoss(run) || plannedFaults(plan).length === 0) return operations;

@@ -1,4 +1,4 @@
-/** Small generators that the courses share. */
+/** Small generators that the schedules share. */
 
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { lift, scheduled, sleep } from '../../../workloads/generator/index.ts';
