@@ -7,8 +7,8 @@ const definitions = '^src/definitions/';
 /** All that a bundled protocol sees of the harness. */
 const protocolApi = '^src/definitions/protocol\\.ts$';
 const migrations = '^src/store/migrations/';
-/** The table that says how troubles are written down and told. */
-const troubles = '^nemesis/target/troubles\\.ts$';
+/** The table that says how primitive faults are written down and told. */
+const primitiveFaults = '^nemesis/target/primitive-faults\\.ts$';
 /** What judges and draws one kind of data. What judges a service's own operations calls its developer's class. */
 const judging =
   '^src/workloads/(?!service/)[^/]+/(checker|checks|shapes|picture|holdings|free-at-end|sequential)\\.ts$';
@@ -263,7 +263,7 @@ module.exports = {
         ownCalls,
         '^checkers/(checks|finding|picture)\\.ts$',
         '^src/cluster/(faults|sites)\\.ts$',
-        troubles,
+        primitiveFaults,
         core,
       ],
       ['^checkers/', '^nemesis/', '^src/cluster/cluster\\.ts$'],
@@ -392,7 +392,7 @@ module.exports = {
       'store',
       'The store knows the formats of what it holds, not the code that produced it.',
       '^src/store/(?!transcript/|migrations/)',
-      ['^src/store/', '^src/history/', '^checkers/checks\\.ts$', troubles, core],
+      ['^src/store/', '^src/history/', '^checkers/checks\\.ts$', primitiveFaults, core],
       ['^checkers/', '^nemesis/', '^src/cluster/', sim('engine/'), '^src/workloads/', definitions],
     ),
     ...only(

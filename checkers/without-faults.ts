@@ -11,7 +11,7 @@ import type { CompactHistory, CallColumns } from '../src/history/compact-history
 import { NEVER, outcomes } from '../src/history/columns.ts';
 import { firstWhere } from '../src/core/arrays.ts';
 
-export type TroubleVerdict = Verdict & { readonly findings?: readonly Finding[] };
+export type WithoutFaultsVerdict = Verdict & { readonly findings?: readonly Finding[] };
 
 /** Null in the simulator, where a busy machine changes nothing. Times are in ns since the test started. */
 export type RealMachine = {
@@ -95,7 +95,7 @@ export function unexpectedErrors(
   all: Calls,
   isUnexpected: (completion: Operation) => boolean,
   machine: RealMachine,
-): TroubleVerdict {
+): WithoutFaultsVerdict {
   const { history } = all;
   const columns = history.callColumns();
   const { errors, completed, invokedAt, completedAt } = columns;
@@ -176,7 +176,7 @@ function slowdownOf(f: string, byPeriod: readonly (readonly Call[])[]): Finding 
   return { kind: 'slow', about: f, reason, operation: late.invocation.index, others: [early.invocation.index] };
 }
 
-export function slowdown({ history, rows: all }: Calls, machine: RealMachine): TroubleVerdict {
+export function slowdown({ history, rows: all }: Calls, machine: RealMachine): WithoutFaultsVerdict {
   const columns = history.callColumns();
   const rows = rowsWhere(all, (row) => columns.outcome[row] === outcomes.ok || isTimeout(columns, row));
   const endNs = (columns.invokedAt[rows.at(-1) ?? -1] ?? 0) + 1;

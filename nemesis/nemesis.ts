@@ -94,7 +94,7 @@ interface Active {
   readonly first: Promise<Evidence | null> | null;
 }
 
-/** These have taken effect if one of their troubles has. Others do more: a power cut is not shown by its kill. */
+/** These have taken effect if one of their primitive faults has. Others do more: a power cut is not shown by its kill. */
 const isShownBySamples = (kind: string, { shape }: FaultPlan): boolean =>
   ['partition', 'packet', 'pause', 'clock', 'kill'].includes(baseName(kind)) ||
   (baseName(kind) === 'disk' && ['slow', 'stall'].includes(shape));

@@ -5,7 +5,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import type { FaultRecord } from '../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../nemesis/target/primitive-faults.ts';
 import type { SeedResult } from '../../src/store/seed-results.ts';
 import { processTree, treeCpuSeconds } from '../lib/process-tree.ts';
 import { isTheBug, type Case, type Failure } from './cases.ts';

@@ -1,4 +1,4 @@
-/** What shows the effect of each kind of trouble at a single moment, for `sampler.ts`. */
+/** What shows the effect of each kind of primitive fault at a single moment, for `sampler.ts`. */
 
 import {
   packetCauses,
@@ -11,7 +11,7 @@ import {
 import { count } from '../../src/history/format.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { NemesisTarget } from '../fault.ts';
-import { troubleName, type Trouble, type TroubleName, type Troubles } from '../target/troubles.ts';
+import { primitiveFaultName, type Trouble, type TroubleName, type Troubles } from '../target/primitive-faults.ts';
 import { durationText } from './measure.ts';
 import { roundTrips } from './round-trips.ts';
 import { silenceMs, silenceNow } from './silence.ts';
@@ -22,12 +22,12 @@ export interface Sample {
   readonly detail: string;
 }
 
-/** Resolves to null while no effect shows. It is made before its trouble begins, and first called when it has. */
+/** Resolves to null while no effect shows. It is made before its primitive fault begins, and first called when it has. */
 export type Probe = () => Promise<Sample | null>;
 
 export interface Instruments {
   readonly target: NemesisTarget;
-  /** Each call of the result gives the packets that the caller's trouble alone has affected since the last call. */
+  /** Each call of the result gives the packets that the caller's primitive fault alone has affected since the last call. */
   readonly packetCounter: (cause: PacketCause) => () => Promise<number>;
   /** Since the cluster's start; null if it does not count. */
   readonly droppedByCuts: (edges: readonly Edge[]) => Promise<number | null>;
@@ -41,9 +41,9 @@ const participles: Readonly<Record<PacketCause, string>> = {
   reorder: 'held back',
 };
 
-export function packetCausesOf(trouble: Trouble): readonly PacketCause[] {
-  if (!('rules' in trouble)) return [];
-  const effects = packetEffectNames.filter((effect) => trouble.rules.some((rule) => (rule[effect] ?? 0) > 0));
+export function packetCausesOf(primitive: Trouble): readonly PacketCause[] {
+  if (!('rules' in primitive)) return [];
+  const effects = packetEffectNames.filter((effect) => primitive.rules.some((rule) => (rule[effect] ?? 0) > 0));
   return packetCauses.filter((cause) => effects.some((effect) => packetEffects[effect].capability === cause));
 }
 
@@ -118,7 +118,7 @@ function silent(target: NemesisTarget, edges: readonly Edge[], past: string, eve
   };
 }
 
-/** A short delay may be below the usual round trip, so that must also have grown since the trouble began. */
+/** A short delay may be below the usual round trip, so that must also have grown since the primitive fault began. */
 function delayed(target: NemesisTarget, edges: readonly Edge[], delayMs: number): Probe {
   const baseline = roundTrips(target, edges).catch(() => []);
   return async () => {
@@ -148,66 +148,67 @@ function atNode(target: NemesisTarget, node: NodeId, check: (now: Reading, befor
   };
 }
 
-const probes: { readonly [Name in TroubleName]?: (trouble: Troubles[Name], instruments: Instruments) => Probe | null } =
-  {
-    partition: ({ edges }, instruments) =>
-      firstOf(cutOff(instruments, edges), silent(instruments.target, edges, 'cut', 'cut')),
-    'packet.clogged': ({ clogged }, { target }) =>
-      firstOf(heldUp(target, clogged), silent(target, clogged, 'clogged', 'clog')),
-    'packet.rules'(trouble, instruments) {
-      const all = trouble.rules.flatMap(({ edges }) => edges);
-      return firstOf(
-        ...packetCausesOf(trouble).map((cause) => counted(instruments, cause, all)),
-        ...trouble.rules.flatMap(({ edges, delayMs = 0 }) =>
-          delayMs > 0 ? delayed(instruments.target, edges, delayMs) : [],
-        ),
-      );
-    },
-    kill({ node }, { target }) {
-      if (target.isUp?.(node) !== true) return null;
-      return () =>
-        Promise.resolve(target.isUp?.(node) === false ? { subject: node, detail: 'had no process left' } : null);
-    },
-    pause:
-      ({ node }, { target }) =>
-      async () => {
-        const isPaused = (): boolean => target.state(node).status === 'paused' && isAlive(target, node);
-        const isSilent = isPaused() && (await target.observe(node)) === null && isPaused();
-        return isSilent ? { subject: node, detail: 'fell silent' } : null;
-      },
-    'pause.perEventMs': ({ node, perEventMs }, { target }) =>
-      atNode(target, node, ({ lateMs = 0, handled }, before) =>
-        handled !== before.handled && lateMs >= perEventMs ? `was late by ${perEventMs} ms or more` : null,
+const probes: { readonly [Name in TroubleName]?: (fault: Troubles[Name], instruments: Instruments) => Probe | null } = {
+  partition: ({ edges }, instruments) =>
+    firstOf(cutOff(instruments, edges), silent(instruments.target, edges, 'cut', 'cut')),
+  'packet.clogged': ({ clogged }, { target }) =>
+    firstOf(heldUp(target, clogged), silent(target, clogged, 'clogged', 'clog')),
+  'packet.rules'(primitive, instruments) {
+    const all = primitive.rules.flatMap(({ edges }) => edges);
+    return firstOf(
+      ...packetCausesOf(primitive).map((cause) => counted(instruments, cause, all)),
+      ...primitive.rules.flatMap(({ edges, delayMs = 0 }) =>
+        delayMs > 0 ? delayed(instruments.target, edges, delayMs) : [],
       ),
-    'disk.trouble'({ node, trouble }, { target }) {
-      if (trouble.kind !== 'slow' && trouble.kind !== 'stall') return null;
-      const syncMs = trouble.kind === 'slow' ? trouble.syncMs : Infinity;
-      return atNode(target, node, ({ disk }, before) => {
-        if (disk === undefined) return null;
-        const tookMs = disk.syncs === before.disk?.syncs ? 0 : (disk.lastSyncMs ?? 0);
-        if (tookMs >= syncMs) return `took ${durationText(tookMs)} for a sync`;
-        return disk.waitingMs >= Math.min(syncMs, longWaitMs)
-          ? `had a sync wait for ${durationText(disk.waitingMs)}`
-          : null;
-      });
+    );
+  },
+  kill({ node }, { target }) {
+    if (target.isUp?.(node) !== true) return null;
+    return () =>
+      Promise.resolve(target.isUp?.(node) === false ? { subject: node, detail: 'had no process left' } : null);
+  },
+  pause:
+    ({ node }, { target }) =>
+    async () => {
+      const isPaused = (): boolean => target.state(node).status === 'paused' && isAlive(target, node);
+      const isSilent = isPaused() && (await target.observe(node)) === null && isPaused();
+      return isSilent ? { subject: node, detail: 'fell silent' } : null;
     },
-    'clock.skew': ({ node }, { target }) =>
-      atNode(target, node, ({ skewMs }) => {
-        const expectedMs = target.skewMs(node);
-        const isClose = Math.abs(expectedMs) >= 1 && Math.abs(skewMs / expectedMs - 1) < 0.1;
-        return isClose ? `was off by ${durationText(skewMs)} as asked` : null;
-      }),
-    'clock.timerRate': ({ node, timerRate }, { target }) =>
-      atNode(target, node, ({ monotonicMs, atMs }, before) => {
-        if (monotonicMs === undefined || before.monotonicMs === undefined || atMs === before.atMs) return null;
-        const rate = (monotonicMs - before.monotonicMs) / (atMs - before.atMs);
-        const isClose = Math.abs(rate - target.timerRate(node)) < Math.abs(timerRate - 1) / 2;
-        return isClose ? `had timers run ${rate.toFixed(2)} times as fast` : null;
-      }),
-  };
+  'pause.perEventMs': ({ node, perEventMs }, { target }) =>
+    atNode(target, node, ({ lateMs = 0, handled }, before) =>
+      handled !== before.handled && lateMs >= perEventMs ? `was late by ${perEventMs} ms or more` : null,
+    ),
+  'disk.trouble'({ node, trouble }, { target }) {
+    if (trouble.kind !== 'slow' && trouble.kind !== 'stall') return null;
+    const syncMs = trouble.kind === 'slow' ? trouble.syncMs : Infinity;
+    return atNode(target, node, ({ disk }, before) => {
+      if (disk === undefined) return null;
+      const tookMs = disk.syncs === before.disk?.syncs ? 0 : (disk.lastSyncMs ?? 0);
+      if (tookMs >= syncMs) return `took ${durationText(tookMs)} for a sync`;
+      return disk.waitingMs >= Math.min(syncMs, longWaitMs)
+        ? `had a sync wait for ${durationText(disk.waitingMs)}`
+        : null;
+    });
+  },
+  'clock.skew': ({ node }, { target }) =>
+    atNode(target, node, ({ skewMs }) => {
+      const expectedMs = target.skewMs(node);
+      const isClose = Math.abs(expectedMs) >= 1 && Math.abs(skewMs / expectedMs - 1) < 0.1;
+      return isClose ? `was off by ${durationText(skewMs)} as asked` : null;
+    }),
+  'clock.timerRate': ({ node, timerRate }, { target }) =>
+    atNode(target, node, ({ monotonicMs, atMs }, before) => {
+      if (monotonicMs === undefined || before.monotonicMs === undefined || atMs === before.atMs) return null;
+      const rate = (monotonicMs - before.monotonicMs) / (atMs - before.atMs);
+      const isClose = Math.abs(rate - target.timerRate(node)) < Math.abs(timerRate - 1) / 2;
+      return isClose ? `had timers run ${rate.toFixed(2)} times as fast` : null;
+    }),
+};
 
-/** Null if samples can't show this trouble's effect. */
-export function probeOf(trouble: Trouble, instruments: Instruments): Probe | null {
-  const make = probes[troubleName(trouble)] as ((...given: [Trouble, Instruments]) => Probe | null) | undefined;
-  return make?.(trouble, instruments) ?? null;
+/** Null if samples can't show this primitive fault's effect. */
+export function probeOf(primitive: Trouble, instruments: Instruments): Probe | null {
+  const make = probes[primitiveFaultName(primitive)] as
+    | ((...given: [Trouble, Instruments]) => Probe | null)
+    | undefined;
+  return make?.(primitive, instruments) ?? null;
 }

@@ -6,7 +6,7 @@
 import type { FaultControl, PacketCause } from '../../src/cluster/faults.ts';
 import type { Hold, Evidence, Holding, NemesisTarget } from '../fault.ts';
 import { waysOf } from '../target/target.ts';
-import type { Trouble } from '../target/troubles.ts';
+import type { Trouble } from '../target/primitive-faults.ts';
 import { weigh } from './measure.ts';
 import { packetCausesOf, probeOf, type Instruments, type Probe, type Sample } from './probes.ts';
 import { stretched } from '../../src/cluster/timeouts.ts';
@@ -21,8 +21,8 @@ export interface Sampling {
   /** The fault has to act through this target. */
   readonly target: NemesisTarget;
   /**
-   * Call it just before the fault ends. Null if no trouble of the fault can be sampled. It is never `absent`: under other faults, and without waiting, a
-   * missing effect proves nothing.
+   * Call it just before the fault ends. Null if none of its primitive faults can be sampled. It is never `absent`:
+   * under other faults, and without waiting, a missing effect proves nothing.
    */
   evidence(): Promise<Evidence | null>;
 }
@@ -71,11 +71,11 @@ export function effectSampler(target: NemesisTarget, control: FaultControl, isOv
     const samples: Sample[] = [];
     const active = new Set<Probe>();
     let hasProbe = false;
-    const hold = async (trouble: Trouble): Promise<Holding> => {
+    const hold = async (primitive: Trouble): Promise<Holding> => {
       // For a fault that strikes again and again, the first effect is enough.
-      const probe = samples.length === 0 ? probeOf(trouble, instruments) : null;
-      const unregister = counters.register(trouble);
-      const held = await target.hold(trouble);
+      const probe = samples.length === 0 ? probeOf(primitive, instruments) : null;
+      const unregister = counters.register(primitive);
+      const held = await target.hold(primitive);
       hasProbe ||= probe !== null;
       if (probe !== null) active.add(probe);
       const stop = probe && repeat(probe, (sample) => samples.push(sample));
@@ -100,15 +100,15 @@ export function effectSampler(target: NemesisTarget, control: FaultControl, isOv
   };
 }
 
-/** The cluster counts packets by cause. A count belongs to a trouble only while no other has the same cause. */
+/** The cluster counts packets by cause. A count belongs to a primitive fault only while no other has the same cause. */
 function packetCounters(control: FaultControl) {
   /** Each change replaces the list, so an identical list means that there was none. */
   const users = new Map<PacketCause, readonly symbol[]>();
   return {
-    register(trouble: Trouble): () => void {
+    register(primitive: Trouble): () => void {
       const user = Symbol();
       const change = (edit: (all: readonly symbol[]) => readonly symbol[]): void => {
-        for (const cause of packetCausesOf(trouble)) users.set(cause, edit(users.get(cause) ?? []));
+        for (const cause of packetCausesOf(primitive)) users.set(cause, edit(users.get(cause) ?? []));
       };
       change((all) => [...all, user]);
       return () => change((all) => all.filter((one) => one !== user));

@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from '../../src/definitions/protocol.ts';
-import type { ConnectionTrouble } from '../../src/cluster/faults.ts';
+import type { ConnectionFault } from '../../src/cluster/faults.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import { count } from '../../src/history/format.ts';
 import { background } from '../background.ts';
@@ -24,20 +24,20 @@ const lateMs = [1300, 3500, 3500, 5500] as const;
 const breaksMs = [300, 700, 1500] as const;
 const all = 1000;
 
-/** One round of the fault: its troubles in the order of their start, and how long they last. */
-export function drawRound(draw: Random, shape: string): { troubles: readonly ConnectionTrouble[]; forMs: number } {
+/** One round of the fault: its primitive faults in the order of their start, and how long they last. */
+export function drawRound(draw: Random, shape: string): { faults: readonly ConnectionFault[]; forMs: number } {
   const how = draw.pick(['close', 'reset', 'late'] as const);
   const forMs = draw.pick<number>(how === 'late' ? lateMs : breaksMs);
   // Without a limit, a library that reconnects at once would do nothing else.
   const times = draw.pick([1, 2, 4, 8]);
   if (shape === 'message' || (shape === 'both' && draw.int(3) === 0)) {
     const at = draw.pick(how === 'late' ? (['inside'] as const) : (['inside', 'inside', 'after'] as const));
-    return { troubles: [{ hits: 'message', how, at, share: draw.pick([0.05, 0.2]), times }], forMs };
+    return { faults: [{ hits: 'message', how, at, share: draw.pick([0.05, 0.2]), times }], forMs };
   }
   const at = draw.pick(['before', 'before', 'inside', how === 'late' ? 'before' : 'after'] as const);
   const handshake = { hits: 'handshake', how, at, share: draw.pick([0.35, 0.5, 1]), times } as const;
   const open = { hits: 'open', how: draw.pick(['close', 'reset'] as const), share: 1, times: all } as const;
-  return { troubles: [handshake, open], forMs };
+  return { faults: [handshake, open], forMs };
 }
 
 /** It hits the connections to the servers in `needed`, or those between the nodes if there are no such servers. */
@@ -65,8 +65,8 @@ export function connection(needed: readonly NodeId[]): FaultKind {
       const work = background(target.clock, async (pause) => {
         while (await pause(100 + draw.int(700))) {
           const node = draw.pick(nodes);
-          const { troubles, forMs } = drawRound(draw, plan.shape);
-          for (const trouble of troubles) held.push(await target.hold({ kind: 'connection', node, ...trouble }));
+          const { faults, forMs } = drawRound(draw, plan.shape);
+          for (const fault of faults) held.push(await target.hold({ kind: 'connection', node, ...fault }));
           await pause(forMs);
           hits += (await held[0]?.effectCount?.()) ?? 0;
           await releaseAll(held);

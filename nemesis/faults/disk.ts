@@ -98,8 +98,8 @@ function draw(random: Random, nodes: readonly NodeId[], shape: string): FaultPla
   }
 }
 
-/** A node with a disk trouble, and its process and disk as observed just before. */
-interface Troubled {
+/** A node with a disk fault, and its process and disk as observed just before. */
+interface FaultyNode {
   readonly node: NodeId;
   readonly incarnation: string | null;
   readonly before: DiskObservation | null;
@@ -110,12 +110,12 @@ interface Troubled {
 
 const noResponse: Finding = { effect: 'unknown', detail: 'was down or did not answer' };
 
-async function hold(target: NemesisTarget, node: NodeId, trouble: Parameters<NemesisTarget['addDiskTrouble']>[1]) {
+async function hold(target: NemesisTarget, node: NodeId, fault: Parameters<NemesisTarget['addDiskTrouble']>[1]) {
   const seen = target.state(node).status === 'running' ? await target.observe(node) : null;
   // Looking at a real disk suspends its faults, so one that has data now is not looked at again.
   const look = async () => (await target.whyDiskUnused?.(node)) ?? null;
   const whyUnused = (await look()) === null ? () => Promise.resolve(null) : look;
-  const release = await target.addDiskTrouble(node, trouble);
+  const release = await target.addDiskTrouble(node, fault);
   const before = seen?.disk ?? null;
   // A real disk goes on while the fault is on its way to it. One that counts its failures is judged by those.
   const isLate = target.capabilities.real === true && before !== null && before.failed === undefined;
@@ -126,13 +126,13 @@ async function hold(target: NemesisTarget, node: NodeId, trouble: Parameters<Nem
     before: before && { ...before, syncs: syncs ?? before.syncs },
     whyUnused,
     release,
-  } satisfies Troubled;
+  } satisfies FaultyNode;
 }
 
 /** Polls the node's disk until `check` returns a finding. `isLast` is true for the final poll, at the timeout. */
 async function watchDisk(
   target: NemesisTarget,
-  { node, incarnation, before }: Troubled,
+  { node, incarnation, before }: FaultyNode,
   check: (now: DiskObservation, syncsSince: number, isLast: boolean) => Finding | null,
   timeoutMs: () => number = () => effectTimeoutMs,
 ): Promise<Finding> {
@@ -150,15 +150,15 @@ async function watchDisk(
 }
 
 /** Faults reach their nodes one by one, so a sync that was pending just before may still complete. */
-const syncedDespiteFault = ({ before }: Troubled, syncsSince: number): boolean =>
+const syncedDespiteFault = ({ before }: FaultyNode, syncsSince: number): boolean =>
   syncsSince > ((before?.waitingMs ?? 0) > 0 ? 1 : 0);
 
 async function slow(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault> {
   const nodes = planNodes(plan, 'nodes', target.nodes);
   const syncMs = planNumber(plan, 'syncMs');
   const held = await holdAll(nodes, (node) => hold(target, node, { kind: 'slow', syncMs }));
-  return steady(target, nodes, { syncMs }, held, (troubled) =>
-    watchDisk(target, troubled, ({ lastSyncMs, waitingMs }, syncsSince, isLast) => {
+  return steady(target, nodes, { syncMs }, held, (faulty) =>
+    watchDisk(target, faulty, ({ lastSyncMs, waitingMs }, syncsSince, isLast) => {
       const tookMs = Math.max(syncsSince > 0 ? (lastSyncMs ?? 0) : 0, waitingMs);
       if (tookMs >= syncMs) return { effect: 'observed', detail: `took ${durationText(tookMs)} for a sync` };
       if (!isLast || syncsSince < 3) return null;
@@ -172,15 +172,15 @@ async function slow(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault
 
 async function stall(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault> {
   const nodes = planNodes(plan, 'nodes', target.nodes);
-  const trouble = { kind: 'stall', ...(plan['mayExit'] === true && { mayExit: true }) } as const;
-  const held = await holdAll(nodes, (node) => hold(target, node, trouble));
-  return steady(target, nodes, {}, held, (troubled, timeoutMs) =>
+  const diskFault = { kind: 'stall', ...(plan['mayExit'] === true && { mayExit: true }) } as const;
+  const held = await holdAll(nodes, (node) => hold(target, node, diskFault));
+  return steady(target, nodes, {}, held, (faulty, timeoutMs) =>
     watchDisk(
       target,
-      troubled,
+      faulty,
       ({ waitingMs }, syncsSince) => {
         // A real disk goes on while the fault is on its way to it.
-        if (syncedDespiteFault(troubled, syncsSince) && target.capabilities.real !== true)
+        if (syncedDespiteFault(faulty, syncsSince) && target.capabilities.real !== true)
           return { effect: 'absent', detail: `completed ${syncsSince} syncs despite the fault` };
         return waitingMs < stalledMs ? null : { effect: 'observed', detail: 'had syncs wait without end' };
       },
@@ -192,7 +192,7 @@ async function stall(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFaul
 const noData = (why: string): Finding => ({ effect: 'unknown', detail: `${why}, so the fault reached no data` });
 
 /** Undefined if some disk has data. It takes no virtual time, so campaigns know it too, though they measure no effects. */
-async function evidenceOfNoData(held: readonly Troubled[]): Promise<Evidence | undefined> {
+async function evidenceOfNoData(held: readonly FaultyNode[]): Promise<Evidence | undefined> {
   const findings = [];
   for (const { node, whyUnused } of held) {
     const why = await whyUnused();
@@ -206,17 +206,17 @@ function steady(
   target: NemesisTarget,
   nodes: readonly NodeId[],
   requested: { readonly syncMs?: number },
-  held: readonly Troubled[],
-  find: (troubled: Troubled, timeoutMs: () => number) => Promise<Finding>,
+  held: readonly FaultyNode[],
+  find: (faulty: FaultyNode, timeoutMs: () => number) => Promise<Finding>,
 ): ActiveFault {
   let hasEffect = false;
   // Simulated tests keep their timing, which stored runs replay.
   const timeoutMs = (): number =>
     hasEffect && target.capabilities.real === true ? laterEffectTimeoutMs : effectTimeoutMs;
-  const findOnData = async (troubled: Troubled): Promise<Finding> => {
-    const finding = await find(troubled, timeoutMs);
+  const findOnData = async (faulty: FaultyNode): Promise<Finding> => {
+    const finding = await find(faulty, timeoutMs);
     hasEffect ||= finding.effect === 'observed';
-    const why = await troubled.whyUnused();
+    const why = await faulty.whyUnused();
     return why === null ? finding : noData(why);
   };
   return {
@@ -242,16 +242,16 @@ async function fail(plan: FaultPlan, kind: FailingShape, target: NemesisTarget):
   const nodes = planNodes(plan, 'nodes', target.nodes);
   const what = failing[kind];
   const held = await holdAll(nodes, (node) => hold(target, node, { kind }));
-  const find = async (troubled: Troubled, timeoutMs: () => number): Promise<Finding> => {
-    const { node, incarnation, before } = troubled;
+  const find = async (faulty: FaultyNode, timeoutMs: () => number): Promise<Finding> => {
+    const { node, incarnation, before } = faulty;
     const finding = await watchDisk(
       target,
-      troubled,
+      faulty,
       ({ failed, isFull }, syncsSince, isLast) => {
         if (kind === 'full' && isFull !== undefined)
           return isFull ? noRoom : { effect: 'absent', detail: 'still had room' };
         if (failed === undefined) {
-          return syncedDespiteFault(troubled, syncsSince)
+          return syncedDespiteFault(faulty, syncsSince)
             ? { effect: 'absent', detail: `completed ${syncsSince} syncs despite the fault` }
             : null;
         }

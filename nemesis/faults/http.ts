@@ -32,7 +32,7 @@ export const http = (services: readonly NodeId[]): FaultKind => ({
   },
   async apply(plan, target) {
     const node = planNode(plan, 'node', target.nodes);
-    const { release, effectCount } = await target.hold({ kind: 'http', node, trouble: troubleOf(plan) });
+    const { release, effectCount } = await target.hold({ kind: 'http', node, trouble: httpFaultOf(plan) });
     return {
       done: { ...plan, nodes: [node] },
       async observe() {
@@ -48,7 +48,7 @@ export const http = (services: readonly NodeId[]): FaultKind => ({
   },
 });
 
-function troubleOf(plan: FaultPlan): HttpTrouble {
+function httpFaultOf(plan: FaultPlan): HttpTrouble {
   switch (plan.shape as (typeof shapes)[number]) {
     case 'slow':
       return { kind: 'slow', ms: planNumber(plan, 'ms') };

@@ -44,8 +44,8 @@ export function interruptionsOf(target: NemesisTarget, { selected, nodes, system
       );
       if (node === undefined) return null;
       const kind = random.pick(kindsAt(node, leaders));
-      const trouble = kind === 'partition' ? { kind, edges: edgesOf(node, target.nodes) } : { kind, node };
-      return { description: `${node} ${effects[kind]}`, begin: (): Promise<Release> => begin(trouble, target) };
+      const primitive = kind === 'partition' ? { kind, edges: edgesOf(node, target.nodes) } : { kind, node };
+      return { description: `${node} ${effects[kind]}`, begin: (): Promise<Release> => begin(primitive, target) };
     },
   };
 }

@@ -34,20 +34,20 @@ const bandwidthsKbps = [16, 64, 256] as const;
 /** How long to wait for an effect. */
 const effectTimeoutMs = 3000;
 
-/** One kind of packet fault. Its key in `troubles` is the capability that it needs. */
-interface Trouble {
+/** One kind of packet fault. Its key in `packetFaults` is the capability that it needs. */
+interface PacketFault {
   /** Draws an amount for each effect that it has. */
   readonly draw: (random: Random) => Readonly<Partial<Record<PacketEffect, number>>>;
   readonly observe: (target: NemesisTarget, edges: readonly Edge[], shaping: Shaping) => Promise<Evidence>;
 }
 
-/** A trouble that hits a share of the packets. The cluster counts them. `past`: what happened to a packet, as a participle. */
-const counted = (effect: PacketEffect, past: string): Trouble => ({
+/** A fault that hits a share of the packets. The cluster counts them. `past`: what happened to a packet, as a participle. */
+const counted = (effect: PacketEffect, past: string): PacketFault => ({
   draw: (random) => ({ [effect]: random.pick(shares) }),
   observe: (target, edges, shaping) => observeCount(target, edges, shaping, past),
 });
 
-const troubles: Readonly<Record<PacketCapability, Trouble>> = {
+const packetFaults: Readonly<Record<PacketCapability, PacketFault>> = {
   loss: counted('loss', 'dropped'),
   delay: {
     draw(random) {
@@ -69,7 +69,7 @@ const troubles: Readonly<Record<PacketCapability, Trouble>> = {
 };
 
 /** Clogs are not packet rules, but apply to the same sets of links. */
-const names = [...(Object.keys(troubles) as readonly PacketCapability[]), 'clog'] as const;
+const names = [...(Object.keys(packetFaults) as readonly PacketCapability[]), 'clog'] as const;
 const shapes = [...names.flatMap((name) => places.map((place) => `${name}-${place}` as const)), 'swizzle'];
 
 export const packet: FaultKind = {
@@ -87,7 +87,7 @@ export const packet: FaultKind = {
     }
     const [name, place] = read({ shape });
     const where = drawPlace(random, nodes, place);
-    return { shape, ...where, ...(name === 'clog' ? {} : troubles[name].draw(random)) };
+    return { shape, ...where, ...(name === 'clog' ? {} : packetFaults[name].draw(random)) };
   },
   async apply(plan, target) {
     if (plan.shape === 'swizzle') return swizzle(plan, target);
@@ -101,7 +101,7 @@ export const packet: FaultKind = {
     const shaping = await target.addShape([{ edges, ...amounts }]);
     return {
       done: { nodes, ...amounts, ...some },
-      observe: () => troubles[name].observe(target, edges, shaping),
+      observe: () => packetFaults[name].observe(target, edges, shaping),
       async undo() {
         await shaping.release();
         return undefined;

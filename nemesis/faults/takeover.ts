@@ -27,7 +27,7 @@ interface Turn {
   readonly leader: NodeId;
   readonly source: Random;
   readonly pause: Pause;
-  /** Keeps a trouble active until this takeover ends. */
+  /** Keeps a primitive fault active until this takeover ends. */
   readonly hold: (begun: Promise<Release>) => Promise<void>;
   /** Asks the leader to hand over to another node. */
   readonly handOver: () => void;

@@ -64,8 +64,8 @@ async function playAlone(
       if (onSituation?.(nodes[0], 'beforeRemoval') === true) await context.load.run('update', composition.leadMs);
       return tracked(() => context.faults.takeOut(kind, nodes), nodes[0]);
     },
-    inject: (...troubles) =>
-      tracked(() => context.faults.inject(...troubles), troubles.find((one) => 'node' in one)?.node),
+    inject: (...primitives) =>
+      tracked(() => context.faults.inject(...primitives), primitives.find((one) => 'node' in one)?.node),
     start: (kind, plan) => tracked(() => context.faults.start(kind, plan)),
   };
   onPlay(name);

@@ -4,7 +4,7 @@ import type { OpenSiteHold, HeldSite, SiteWatch } from '../../src/cluster/sites.
 import type { Random } from '../../src/core/random.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { FaultKind, FaultPlan, Release } from '../fault.ts';
-import type { Trouble } from '../target/troubles.ts';
+import type { Trouble } from '../target/primitive-faults.ts';
 import type { Catalog } from './catalog.ts';
 import type { ClusterView } from './view.ts';
 import type { Waits } from './waits.ts';
@@ -34,8 +34,8 @@ export interface Injector {
   readonly isUpgraded: (node: NodeId) => boolean;
   readonly mayUpgrade: (node: NodeId) => boolean;
   readonly takeOut: (kind: RemovalKind | 'shutdown', nodes: readonly NodeId[]) => Promise<Release>;
-  /** Several troubles have to be of one kind, and count as one fault. */
-  readonly inject: (...troubles: readonly Trouble[]) => Promise<Release>;
+  /** Several primitive faults have to be of one kind, and count as one fault. */
+  readonly inject: (...primitives: readonly Trouble[]) => Promise<Release>;
   /** Starts a fault as a schedule would. */
   readonly start: (kind: string, plan: FaultPlan) => Promise<Release>;
   /** The faults that begin during `work` are only sampled. One that waits for its measurement would hold up all others. */

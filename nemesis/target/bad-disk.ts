@@ -1,4 +1,4 @@
-/** The troubles that change the disk of a server. Each keeps its node down itself, so shrinking can't separate the two. */
+/** The primitive faults that change the disk of a server. Each keeps its node down itself, so shrinking can't separate the two. */
 
 import type { FaultControl } from '../../src/cluster/faults.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
@@ -6,9 +6,9 @@ import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Answered, Holding } from '../fault.ts';
 import { unsupported } from './layer.ts';
 import type { MergedProcesses } from './merged-processes.ts';
-import type { Trouble, Troubles } from './troubles.ts';
+import type { Trouble, Troubles } from './primitive-faults.ts';
 
-export function badDiskTroubles(control: FaultControl, nodes: MergedProcesses) {
+export function badDiskFaults(control: FaultControl, nodes: MergedProcesses) {
   const whileDown = async <Answer>(node: NodeId, action: () => Promise<Answer>): Promise<Answered<Answer>> => {
     const release = await nodes.holdDead(node);
     try {

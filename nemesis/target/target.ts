@@ -10,11 +10,11 @@ import { leadersIn, type Claim } from '../selection/leaders.ts';
 import { untilObserved } from '../effects/measure.ts';
 import { memoryBudget, type MemoryBudget } from '../selection/memory.ts';
 import { mergedProcesses, type MergedProcesses } from './merged-processes.ts';
-import { mergedTroubles, type MergedTroubles } from './merged-troubles.ts';
+import { mergedFaults, type MergedFaults } from './merged-faults.ts';
 import { mergeRules } from './packet-rules.ts';
 import { edgeKey } from '../topology.ts';
-import { product, troubleName, type Trouble, type TroubleName, type Troubles } from './troubles.ts';
-import { badDiskTroubles } from './bad-disk.ts';
+import { product, primitiveFaultName, type Trouble, type TroubleName, type Troubles } from './primitive-faults.ts';
+import { badDiskFaults } from './bad-disk.ts';
 
 const noClients: ClientControl = { clients: 0, killClient: () => Promise.resolve(null) };
 
@@ -33,13 +33,13 @@ export function nemesisTarget(
   clientControl: ClientControl = noClients,
   maxClockSkewMs = Infinity,
 ): NemesisTarget {
-  const merged = mergedTroubles(control);
+  const merged = mergedFaults(control);
   const nodes = mergedProcesses(control, maxClockSkewMs / 2);
   const { losePower, isOff } = powerSupply(control, nodes);
   const own = ownWays(control, merged, nodes, losePower, clientControl) as Readonly<
-    Partial<Record<TroubleName, (trouble: Trouble) => Promise<Holding>>>
+    Partial<Record<TroubleName, (primitive: Trouble) => Promise<Holding>>>
   >;
-  const hold = ((trouble: Trouble) => (own[troubleName(trouble)] ?? merged.hold)(trouble)) as Hold;
+  const hold = ((primitive: Trouble) => (own[primitiveFaultName(primitive)] ?? merged.hold)(primitive)) as Hold;
   const isPartitioned = (edge: Edge): boolean => merged.present('partition').some(({ edges }) => hasEdge(edges, edge));
   const target: NemesisTarget = {
     nodes: control.nodes,
@@ -124,25 +124,25 @@ export function nemesisTarget(
   return target;
 }
 
-const hasBlackhole = (merged: MergedTroubles, [client, server]: Edge): boolean =>
+const hasBlackhole = (merged: MergedFaults, [client, server]: Edge): boolean =>
   merged
     .present('connection', server)
     .some(({ losesPackets, hits, from = client }) => losesPackets === true && (hits !== 'open' || from === client));
 
-function delayOf(merged: MergedTroubles, edge: Edge) {
+function delayOf(merged: MergedFaults, edge: Edge) {
   const rules = mergeRules(merged.present('packet.rules').flatMap((one) => one.rules));
   const rule = rules.find(({ edges }) => edges.some((other) => edgeKey(other) === edgeKey(edge)));
   return { delayMs: rule?.delayMs ?? 0, jitterMs: rule?.jitterMs ?? 0 };
 }
 
-/** The troubles that need more than one call to the cluster with a merged value. */
+/** The primitive faults that need more than one call to the cluster with a merged value. */
 function ownWays(
   control: FaultControl,
-  merged: MergedTroubles,
+  merged: MergedFaults,
   nodes: MergedProcesses,
   losePower: (node: NodeId) => Promise<boolean>,
   clientControl: ClientControl,
-): { readonly [Name in TroubleName]?: (trouble: Troubles[Name]) => Promise<Holding> } {
+): { readonly [Name in TroubleName]?: (primitive: Troubles[Name]) => Promise<Holding> } {
   const answered = <Answer>(answer: Answer): Answered<Answer> => ({ answer, release: () => Promise.resolve() });
   return {
     kill: async ({ node, graceMs }) => ({ release: await nodes.holdDead(node, graceMs) }),
@@ -151,20 +151,23 @@ function ownWays(
       await losePower(node);
       return { release };
     },
-    hold: async (trouble) => ({ ...(await merged.hold(trouble)), held: () => control.calls?.heldBy(trouble) ?? null }),
-    async 'hold.site'(trouble) {
-      const { release } = await merged.hold(trouble);
-      const { reachedMs: _reachedMs, at: _at, ...unreached } = trouble;
-      const narrowed = (): Trouble => ({ kind: 'hold', ...(control.sites?.heldBy(trouble) ?? unreached) });
+    hold: async (primitive) => ({
+      ...(await merged.hold(primitive)),
+      held: () => control.calls?.heldBy(primitive) ?? null,
+    }),
+    async 'hold.site'(primitive) {
+      const { release } = await merged.hold(primitive);
+      const { reachedMs: _reachedMs, at: _at, ...unreached } = primitive;
+      const narrowed = (): Trouble => ({ kind: 'hold', ...(control.sites?.heldBy(primitive) ?? unreached) });
       return { release, narrowed };
     },
     pause: async ({ node }) => ({ release: await nodes.holdPaused(node) }),
     'clock.skew': ({ node, skew }) => nodes.addSkew(node, skew),
     'disk.damage': async ({ node, damage }) =>
       answered(await (control.damage ?? unsupported(control, 'disk'))(node, damage)),
-    stall: async (trouble) => ({
-      ...(await merged.hold(trouble)),
-      narrowed: () => ({ ...trouble, lines: control.stalledLines?.(trouble.node, trouble.seed) ?? [] }),
+    stall: async (primitive) => ({
+      ...(await merged.hold(primitive)),
+      narrowed: () => ({ ...primitive, lines: control.stalledLines?.(primitive.node, primitive.seed) ?? [] }),
     }),
     client: async ({ thread }) => answered(await clientControl.killClient(thread)),
     quiet: () => Promise.resolve({ release: clientControl.hush?.() ?? (() => Promise.resolve()) }),
@@ -176,14 +179,14 @@ function ownWays(
       // The fault reports a `stop` that fails. A replay goes on, as the run did.
       return { ...answered(action), release: () => Promise.allSettled([action.stop()]).then(() => undefined) };
     },
-    ...badDiskTroubles(control, nodes),
+    ...badDiskFaults(control, nodes),
     byzantine: () => Promise.resolve(answered(null)),
   };
 }
 
-/** The shorthands for `hold`, one for each common trouble. */
+/** The shorthands for `hold`, one for each common primitive fault. */
 export function waysOf(hold: Hold) {
-  const released = async (trouble: Trouble): Promise<Release> => (await hold(trouble)).release;
+  const released = async (primitive: Trouble): Promise<Release> => (await hold(primitive)).release;
   const none = () => Promise.resolve(0);
   return {
     hold,

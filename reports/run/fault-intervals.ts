@@ -1,7 +1,7 @@
 /** Reads the faults of a run as time intervals from the nemesis operations in its history. */
 
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
-import { describeEdges } from '../../nemesis/target/troubles.ts';
+import { describeEdges } from '../../nemesis/target/primitive-faults.ts';
 import { fieldsOf, listOf } from '../../src/core/json.ts';
 import {
   baseName,

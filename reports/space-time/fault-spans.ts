@@ -1,6 +1,6 @@
 /** The faults of a run as short labels with start and end times. */
 
-import { formatTrouble, rowOf } from '../../nemesis/target/troubles.ts';
+import { formatPrimitiveFault, rowOf } from '../../nemesis/target/primitive-faults.ts';
 import type { TestRecord } from '../../src/store/run.ts';
 import { faultLabel, type FaultInterval } from '../run/fault-intervals.ts';
 
@@ -29,7 +29,7 @@ export function faultSpans(test: TestRecord, intervals: readonly FaultInterval[]
       fault.untilMs ?? (rowOf(fault).ends === 'never' ? null : (healMs.find((ms) => ms >= fault.atMs) ?? null));
     return {
       kind: fault.kind,
-      words: formatTrouble(fault, nodes),
+      words: formatPrimitiveFault(fault, nodes),
       fromNs: Math.round(fault.atMs * 1e6),
       toNs: until === null ? null : Math.round(until * 1e6),
       paused: fault.kind === 'pause' && !('perEventMs' in fault) ? [fault.node] : [],

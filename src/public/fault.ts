@@ -37,6 +37,6 @@ export { someNodes } from '../../nemesis/selection/group.ts';
 export const observeSilence = checking('observeSilence', plainObserveSilence);
 export { holdAll, releaseAll } from '../../nemesis/hold.ts';
 export { planEdges, planGroups, planNode, planNodes, planNumber } from '../../nemesis/fault-plan.ts';
-export type { Trouble, Trouble as AnyTrouble } from '../../nemesis/target/troubles.ts';
+export type { Trouble, Trouble as AnyTrouble } from '../../nemesis/target/primitive-faults.ts';
 export { allEdges, edgesOf, split } from '../../nemesis/topology.ts';
 export { findReturn, killNode, type Victim } from '../../nemesis/faults/victim.ts';

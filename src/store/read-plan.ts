@@ -5,7 +5,7 @@
  */
 
 import { readFile, stat } from 'node:fs/promises';
-import { rowOf, troubleKinds, type FaultRecord, type Trouble } from '../../nemesis/target/troubles.ts';
+import { rowOf, primitiveKinds, type FaultRecord, type Trouble } from '../../nemesis/target/primitive-faults.ts';
 import type { NodeId } from '../definitions/protocol.ts';
 import type { ClusterKind } from '../cluster/cluster.ts';
 import type { Step } from '../cluster/steps.ts';
@@ -242,7 +242,7 @@ function drawnSchedule(nodes: readonly NodeId[], threads: number): Check {
     scenarios: optional(scenarioPlanCheck(moment)),
     faultModules: optional(texts),
     schedule: objects('fault', schedule),
-    lasting: objects('lasting fault', troubleOf(nodes, threads)),
+    lasting: objects('lasting fault', primitiveFaultOf(nodes, threads)),
   };
   return object(fields, (found, place) => {
     const { scenarios, trials, reactive } = found as DrawnSchedule;
@@ -264,10 +264,10 @@ function listedSchedule(nodes: readonly NodeId[], threads: number): Check {
   const node = optional(nodeOutOf(nodes));
   const isNewSession = optional((found) => found === true || 'true');
   const operation = { atMs: moment, f: text, thread: threadBelow(threads), key: optional(text), node, isNewSession };
-  const trouble = troubleOf(nodes, threads);
+  const primitive = primitiveFaultOf(nodes, threads);
   const fault = object({ atMs: moment, untilMs: nullable(moment) }, (found, place) => {
     const { atMs, untilMs } = found as FaultRecord;
-    if (untilMs === null || untilMs >= atMs) return trouble(found, place);
+    if (untilMs === null || untilMs >= atMs) return primitive(found, place);
     throw wrong(fieldOf(place, 'untilMs'), `null or at least its "atMs", ${atMs}`, untilMs);
   });
   return object({
@@ -295,12 +295,12 @@ function stepsSchedule(nodes: readonly NodeId[]): Check {
   return object({ steps: objects('step', step) });
 }
 
-function troubleOf(nodes: readonly NodeId[], threads: number): Check {
+function primitiveFaultOf(nodes: readonly NodeId[], threads: number): Check {
   const isEdge = (edge: unknown): boolean =>
     Array.isArray(edge) && edge.length === 2 && edge.every((end) => nodes.includes(end as NodeId));
   const edges = list(`a list of pairs out of ${nodes.join(', ')}`, isEdge);
   const known = { node: nodeOutOf(nodes), edges, thread: threadBelow(threads), moment };
-  return object({ kind: oneOf(troubleKinds) }, (found, place) =>
+  return object({ kind: oneOf(primitiveKinds) }, (found, place) =>
     object(rowOf(found as Trouble).fields(known))(found, place),
   );
 }

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { siteHoldsIn } from '../../nemesis/target/troubles.ts';
+import { siteHoldsIn } from '../../nemesis/target/primitive-faults.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { clew } from '../cli/clew.ts';
 import { temporaryFolder } from '../temporary-folder.ts';

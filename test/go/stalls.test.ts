@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { formatTrouble, type FaultRecord } from '../../nemesis/target/troubles.ts';
+import { formatPrimitiveFault, type FaultRecord } from '../../nemesis/target/primitive-faults.ts';
 import { chooseFaults, systemUnderTestOf } from '../../src/runner/resolve/extensions.ts';
 import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
 import { stalledLines, stallingOnly } from '../../src/search/shrink/stalls.ts';
@@ -65,7 +65,9 @@ withGo('stalls of goroutines', () => {
     expect((await run(between)).failures).toHaveLength(1);
     expect((await run(await twoCalls(lineOf('requests.Add(1)')))).failures).toEqual([]);
     const [fault] = courseOf(between).faults;
-    expect(formatTrouble(fault as FaultRecord, ['n1'])).toMatch(/stall for up to 80 ms at counter\/main\.go:\d+$/);
+    expect(formatPrimitiveFault(fault as FaultRecord, ['n1'])).toMatch(
+      /stall for up to 80 ms at counter\/main\.go:\d+$/,
+    );
   });
 
   it('that are for rare lines spare a line until it has been idle for long enough', async () => {

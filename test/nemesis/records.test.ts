@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { begin, perform, recordingTarget } from '../../nemesis/target/records.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
-import type { FaultRecord } from '../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../nemesis/target/primitive-faults.ts';
 import { simulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { system as chatter } from '../sim/engine/chatter.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { effectSampler } from '../../nemesis/effects/sampler.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
-import type { Trouble } from '../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../nemesis/target/primitive-faults.ts';
 import { allEdges, edgesOf } from '../../nemesis/topology.ts';
 import type { FaultControl } from '../../src/cluster/faults.ts';
 import { simulatedCluster } from '../../src/sim/engine/cluster.ts';
@@ -17,7 +17,7 @@ interface Options {
   readonly isSampled?: boolean;
 }
 
-/** The trouble lasts through the first election, which syncs on each node. */
+/** The primitive fault lasts through the first election, which syncs on each node. */
 async function sampled(trouble: Trouble, { broken, beside, isSampled = true }: Options = {}) {
   const deployment = { system, module: '', mutant: null, settings: {} };
   const cluster = simulatedCluster({ deployment, runId: 'test', nodes, seed: 1, directory: null });

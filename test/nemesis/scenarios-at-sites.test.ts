@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { ScenarioPlan } from '../../nemesis/scenarios/plan.ts';
-import { siteHoldsIn } from '../../nemesis/target/troubles.ts';
+import { siteHoldsIn } from '../../nemesis/target/primitive-faults.ts';
 import type { ProfileName } from '../../src/search/fuzz/plan/campaign-policy.ts';
 import type { ListedPlan } from '../../src/search/shrink/edits.ts';
 import { withScenarioChanges } from '../../src/store/plan.ts';

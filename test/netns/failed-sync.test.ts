@@ -40,7 +40,7 @@ describe.runIf(canCompile && diskFaultsOf(['disk']) === true)('a failed sync', (
     for await (const line of createInterface(child.stdout)) {
       lines.push(line);
       if (line !== 'fail' && line !== 'heal') continue;
-      await disk.faulty?.trouble(line === 'fail' ? [{ kind: 'io-error' }] : []);
+      await disk.faulty?.setFaults(line === 'fail' ? [{ kind: 'io-error' }] : []);
       child.stdin.write('\n');
     }
     await exited;

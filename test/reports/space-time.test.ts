@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeEdges } from '../../nemesis/target/packet-rules.ts';
-import { formatTrouble } from '../../nemesis/target/troubles.ts';
+import { formatPrimitiveFault } from '../../nemesis/target/primitive-faults.ts';
 import { diagramOf, withProcesses, type DiagramInput } from '../../reports/space-time/diagram.ts';
 import { wrap } from '../../reports/space-time/labels.ts';
 import { gap, layoutOf } from '../../reports/space-time/layout.ts';
@@ -232,12 +232,12 @@ describe('fault descriptions', () => {
   it('say what is wrong, and how much', () => {
     const at = { atMs: 1, untilMs: 2 };
     const rules = [{ edges: [['n1', 'n2']] as const, loss: 0.3, delayMs: 5, jitterMs: 4 }];
-    expect(formatTrouble({ kind: 'packet', rules, ...at }, nodes)).toBe('30 % lost, late by 5 to 9 ms: n1 → n2');
-    expect(formatTrouble({ kind: 'clock', node: 'n2', skew: { offsetMs: -40, rate: 1 }, ...at }, nodes)).toBe(
+    expect(formatPrimitiveFault({ kind: 'packet', rules, ...at }, nodes)).toBe('30 % lost, late by 5 to 9 ms: n1 → n2');
+    expect(formatPrimitiveFault({ kind: 'clock', node: 'n2', skew: { offsetMs: -40, rate: 1 }, ...at }, nodes)).toBe(
       'n2’s clock jumps −40 ms',
     );
-    expect(formatTrouble({ kind: 'pause', node: 'n2', ...at }, nodes)).toBe('n2 paused');
-    expect(formatTrouble({ kind: 'disk', node: 'n2', trouble: { kind: 'slow', syncMs: 9 }, ...at }, nodes)).toBe(
+    expect(formatPrimitiveFault({ kind: 'pause', node: 'n2', ...at }, nodes)).toBe('n2 paused');
+    expect(formatPrimitiveFault({ kind: 'disk', node: 'n2', trouble: { kind: 'slow', syncMs: 9 }, ...at }, nodes)).toBe(
       'n2’s disk: slow by 9 ms',
     );
   });

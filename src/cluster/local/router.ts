@@ -84,7 +84,7 @@ export function makeRouter(nodes: readonly NodeId[], seed: number, latencyUs: re
     faults: {
       cut: async (edges) => network.cut(edges),
       shape: async (rules) => network.shape(rules),
-      dropped: async (cause, edges) => network.troubled(cause, edges),
+      dropped: async (cause, edges) => network.affected(cause, edges),
     },
   };
 }

@@ -30,12 +30,12 @@ function linkFaults(from: NodeId, to: NodeId, clogged: readonly Edge[], rules: r
   });
 }
 
-function diskFaults(troubles: readonly DiskTrouble[]): DiskFaults {
-  const slowMs = troubles.reduce((sum, trouble) => sum + (trouble.kind === 'slow' ? trouble.syncMs : 0), 0);
+function diskFaults(faults: readonly DiskTrouble[]): DiskFaults {
+  const slowMs = faults.reduce((sum, fault) => sum + (fault.kind === 'slow' ? fault.syncMs : 0), 0);
   return omitUndefined({
     slowMs: slowMs || undefined,
-    isStalled: troubles.some(({ kind }) => kind === 'stall') || undefined,
-    isFailing: troubles.some(({ kind }) => kind === 'io-error') || undefined,
+    isStalled: faults.some(({ kind }) => kind === 'stall') || undefined,
+    isFailing: faults.some(({ kind }) => kind === 'io-error') || undefined,
   });
 }
 
@@ -45,7 +45,7 @@ const noFaults = JSON.stringify({ links: {}, disk: {} } satisfies HostFaults);
 export function withHostFaults(control: FaultControl, siteOf: () => Site<HostMachines> | null): FaultControl {
   let clogged: readonly Edge[] = [];
   let rules: readonly PacketRule[] = [];
-  const troubles = new Map<NodeId, readonly DiskTrouble[]>();
+  const injected = new Map<NodeId, readonly DiskTrouble[]>();
   /** What each running host has acknowledged. Null after a request without a response, which it may yet execute. */
   const applied = new Map<NodeId, string | null>();
   /** These don't listen yet. */
@@ -60,7 +60,7 @@ export function withHostFaults(control: FaultControl, siteOf: () => Site<HostMac
     const links = control.nodes.map((from) => [from, linkFaults(from, node, clogged, rules)] as const);
     const faults: HostFaults = {
       links: Object.fromEntries(links.filter(([, link]) => Object.keys(link).length > 0)),
-      disk: diskFaults(troubles.get(node) ?? []),
+      disk: diskFaults(injected.get(node) ?? []),
     };
     const text = JSON.stringify(faults);
     if (text === (applied.has(node) ? applied.get(node) : noFaults)) return;
@@ -93,7 +93,7 @@ export function withHostFaults(control: FaultControl, siteOf: () => Site<HostMac
       await Promise.all(control.nodes.map(update));
     },
     async disk(node, next) {
-      troubles.set(node, next);
+      injected.set(node, next);
       await update(node);
     },
     async start(node) {

@@ -92,7 +92,7 @@ export interface SimulatedNetwork {
   clog(edges: readonly Edge[]): readonly Link[];
   shape(rules: readonly PacketRule[]): void;
   /** The number of messages that cuts, clogs and packet rules have dropped, delayed, duplicated or held back. */
-  troubled(cause?: PacketCause, cutEdges?: readonly Edge[]): number;
+  affected(cause?: PacketCause, cutEdges?: readonly Edge[]): number;
   /** Adds to `troubled` a message that was dropped in flight or is held. */
   count(): void;
 }
@@ -186,7 +186,7 @@ function linkFaults(
 export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: NetworkOptions): SimulatedNetwork {
   const index = new Map(nodes.map((node, position) => [node, position]));
   const links = linksBetween(nodes, rng);
-  const troubled = { cut: 0, loss: 0, bandwidth: 0, duplicate: 0, reorder: 0, other: 0 };
+  const affected = { cut: 0, loss: 0, bandwidth: 0, duplicate: 0, reorder: 0, other: 0 };
   const at = (from: number, to: number): Link => {
     const link = links[from]?.[to];
     if (link === undefined) throw new RangeError(`no link from node ${from} to node ${to}`);
@@ -209,7 +209,7 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
   const heldBack = (link: Link): number => {
     const drawn = draw(link, purpose.reorder);
     const held = drawn < link.reorder;
-    if (held) troubled.reorder++;
+    if (held) affected.reorder++;
     else if (drawn >= either(link.reorder, reorderPerMille / 1000)) return 0;
     return choose(heldBackUs, draw(link, purpose.held));
   };
@@ -228,17 +228,17 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
       const admitted = Math.min(bytes, Math.floor(room));
       link.room = room - admitted;
       link.roomUs = nowUs;
-      if (admitted < bytes) troubled.bandwidth++;
+      if (admitted < bytes) affected.bandwidth++;
       return admitted;
     },
     next(link, nowUs) {
       link.ordinal++;
       if (link.cut || (link.loss > 0 && draw(link, purpose.loss) < link.loss)) {
-        troubled[link.cut ? 'cut' : 'loss']++;
+        affected[link.cut ? 'cut' : 'loss']++;
         if (link.cut) link.blocked.cut++;
         return -1;
       }
-      if (link.delayUs > 0) troubled.other++;
+      if (link.delayUs > 0) affected.other++;
       const heldUs = link.reorder > 0 || reorderPerMille > 0 ? heldBack(link) : 0;
       const us = latency(link, purpose.latency);
       if (heldUs > 0) return us + heldUs;
@@ -249,34 +249,34 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
     duplicate(link) {
       if (link.duplicate === 0 && duplicatePerMille === 0) return -1;
       const drawn = draw(link, purpose.duplicate);
-      if (drawn < link.duplicate) troubled.duplicate++;
+      if (drawn < link.duplicate) affected.duplicate++;
       else if (drawn >= either(link.duplicate, duplicatePerMille / 1000)) return -1;
       return latency(link, purpose.copy) + choose(copyDelayUs, draw(link, purpose.held));
     },
     ping(link) {
       link.pings++;
       if (link.cut || link.clogged || (link.loss > 0 && drawForPing(link, purpose.loss) < link.loss)) {
-        troubled[link.cut ? 'cut' : link.clogged ? 'other' : 'loss']++;
+        affected[link.cut ? 'cut' : link.clogged ? 'other' : 'loss']++;
         if (link.cut || link.clogged) link.blocked[link.cut ? 'cut' : 'clog']++;
         return -1;
       }
       const isHeld = link.reorder > 0 && drawForPing(link, purpose.reorder) < link.reorder;
-      if (link.delayUs > 0 || isHeld) troubled[isHeld ? 'reorder' : 'other']++;
+      if (link.delayUs > 0 || isHeld) affected[isHeld ? 'reorder' : 'other']++;
       const heldUs = isHeld ? choose(heldBackUs, drawForPing(link, purpose.held)) : 0;
       return choose(options.latencyUs, drawForPing(link, purpose.latency)) + link.delayUs + heldUs;
     },
     duplicatePing(link) {
       if (link.duplicate === 0 || drawForPing(link, purpose.duplicate) >= link.duplicate) return -1;
-      troubled.duplicate++;
+      affected.duplicate++;
       return choose(options.latencyUs, drawForPing(link, purpose.copy)) + link.delayUs;
     },
     ...linkFaults(links.flat(), ofEdge),
-    troubled(cause, cutEdges) {
+    affected(cause, cutEdges) {
       if (cutEdges !== undefined) return cutEdges.reduce((sum, edge) => sum + ofEdge(edge).blocked.cut, 0);
-      return cause === undefined ? Object.values(troubled).reduce((sum, n) => sum + n) : troubled[cause];
+      return cause === undefined ? Object.values(affected).reduce((sum, n) => sum + n) : affected[cause];
     },
     count() {
-      troubled.other++;
+      affected.other++;
     },
   };
 }

@@ -84,7 +84,7 @@ export type Call =
   | { readonly what: 'load' | 'snapshot' | 'restore' | 'tables'; readonly node: string }
   | { readonly what: 'advance-counters'; readonly node: string; readonly count: number }
   /** Returns how many requests faults have affected so far. */
-  | { readonly what: 'disturb'; readonly service: string; readonly troubles: readonly HttpTrouble[] }
+  | { readonly what: 'disturb'; readonly service: string; readonly faults: readonly HttpTrouble[] }
   /** `client`: a name that the caller has chosen. Returns true for a client that records its statements. */
   | { readonly what: 'open'; readonly client: string; readonly node: string }
   | ({ readonly what: 'invoke' } & Invocation)
@@ -213,7 +213,7 @@ function executing(
       case 'advance-counters':
         return (await neededOf(call.node).advanceCounters?.(nodeOf(call.node), call.count), null);
       case 'disturb':
-        return outside.disturb(call.service, call.troubles);
+        return outside.disturb(call.service, call.faults);
       case 'idle-time':
         return performance.eventLoopUtilization().idle;
       case 'open':

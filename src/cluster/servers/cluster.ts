@@ -135,8 +135,8 @@ const outsideFaults = (system: ServerSystem, driver: () => Driver): Partial<Faul
   outsideServices(system).length === 0
     ? {}
     : {
-        disturb: async (service, troubles) =>
-          Number(await driver().call({ what: 'disturb', service, troubles }, disturbMs)),
+        disturb: async (service, faults) =>
+          Number(await driver().call({ what: 'disturb', service, faults }, disturbMs)),
       };
 
 const definitionCalls = (

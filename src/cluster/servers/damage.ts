@@ -69,9 +69,9 @@ export class ServerDamage {
         if (this.mayExit(node)) await this.#untilReadyOrDown(node);
       },
       ...(disk && {
-        disk: (node, troubles) => {
-          if (troubles.some((one) => one.kind === 'stall' && one.mayExit === true)) this.#hung.add(node);
-          return disk(node, troubles);
+        disk: (node, faults) => {
+          if (faults.some((one) => one.kind === 'stall' && one.mayExit === true)) this.#hung.add(node);
+          return disk(node, faults);
         },
       }),
       damageFiles: async (node, what) => (site().isOver() ? [] : this.#damage(node, what)),

@@ -45,14 +45,14 @@ export function serverDisks(site: () => Site<ServerMachines>, isWanted: boolean)
             .catch(() => undefined);
           return seen === null || disk === undefined ? seen : { ...seen, disk };
         },
-        async disk(node, troubles) {
+        async disk(node, faults) {
           const disk = diskOf(node);
-          const lacking = troubles.find(({ kind }) => disk === undefined || !supported.includes(kind));
+          const lacking = faults.find(({ kind }) => disk === undefined || !supported.includes(kind));
           if (lacking !== undefined)
             throw new UsageError(`the disk of ${node} can't do ${lacking.kind} on this cluster`);
-          const fails = troubles.some(({ kind }) => kind === 'io-error' || kind === 'full');
+          const fails = faults.some(({ kind }) => kind === 'io-error' || kind === 'full');
           if (fails) for (const nodes of [failing, failed]) nodes.add(node);
-          await disk?.trouble(troubles);
+          await disk?.setFaults(faults);
           if (!fails) failing.delete(node);
         },
       };

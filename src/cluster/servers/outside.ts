@@ -44,16 +44,16 @@ export function relayOf(system: ServerSystem, name: string, identity: Identity |
 
 /** Serves all external services until the process ends. */
 export function answerOutside(system: ServerSystem) {
-  const troubles = new Map<string, readonly HttpTrouble[]>();
-  const troubled = new Map<string, number>();
+  const faults = new Map<string, readonly HttpTrouble[]>();
+  const affected = new Map<string, number>();
   for (const { name, answer, port } of outsideServices(system)) {
     const serve = async (message: IncomingMessage, response: ServerResponse): Promise<void> => {
       const request = await requestFrom(message, name);
-      const present = troubles.get(name) ?? [];
-      if (present.length > 0) troubled.set(name, (troubled.get(name) ?? 0) + 1);
-      for (const trouble of present) if (trouble.kind === 'slow') await sleep(trouble.ms);
+      const present = faults.get(name) ?? [];
+      if (present.length > 0) affected.set(name, (affected.get(name) ?? 0) + 1);
+      for (const fault of present) if (fault.kind === 'slow') await sleep(fault.ms);
       if (present.some(({ kind }) => kind === 'silent')) return;
-      const failure = present.find((trouble) => trouble.kind === 'error');
+      const failure = present.find((fault) => fault.kind === 'error');
       if (failure !== undefined) {
         response.writeHead(failure.status).end();
         return;
@@ -78,8 +78,8 @@ export function answerOutside(system: ServerSystem) {
   return {
     /** Applies exactly these faults. Returns how many requests faults have affected so far. */
     disturb(name: string, next: readonly HttpTrouble[]): number {
-      troubles.set(name, next);
-      return troubled.get(name) ?? 0;
+      faults.set(name, next);
+      return affected.get(name) ?? 0;
     },
   };
 }

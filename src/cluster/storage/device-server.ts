@@ -14,7 +14,7 @@ import { serveFile, type ServedFile } from './fuse.ts';
 
 export interface DeviceOrders {
   /** Applies exactly these faults. Requests that wait go on if their fault has ended. */
-  trouble(troubles: readonly DiskTrouble[]): void;
+  setFaults(faults: readonly DiskTrouble[]): void;
   /** Ends all faults, and ignores later ones. */
   heal(): void;
   observe(): DiskObservation;
@@ -24,12 +24,12 @@ export interface DeviceOrders {
 const lingersMs = 5_000;
 
 function faultyFile(image: number): ServedFile & Omit<DeviceOrders, 'heal'> {
-  let troubles: readonly DiskTrouble[] = [];
+  let faults: readonly DiskTrouble[] = [];
   let changed = Promise.withResolvers<undefined>();
   const seen = { syncs: 0, lastSyncMs: null as number | null, failed: 0 };
   const waiting = new Set<{ readonly since: number }>();
-  const has = (wanted: DiskTrouble['kind']): boolean => troubles.some(({ kind }) => kind === wanted);
-  const delayMs = (): number => troubles.reduce((ms, one) => ms + (one.kind === 'slow' ? one.syncMs : 0), 0);
+  const has = (wanted: DiskTrouble['kind']): boolean => faults.some(({ kind }) => kind === wanted);
+  const delayMs = (): number => faults.reduce((ms, one) => ms + (one.kind === 'slow' ? one.syncMs : 0), 0);
   const read = (offset: number, length: number): Buffer => {
     const buffer = Buffer.allocUnsafe(length);
     return buffer.subarray(0, readSync(image, buffer, 0, length, offset));
@@ -62,8 +62,8 @@ function faultyFile(image: number): ServedFile & Omit<DeviceOrders, 'heal'> {
       seen.lastSyncMs = await wait(delayMs);
       seen.syncs++;
     },
-    trouble(next) {
-      troubles = next;
+    setFaults(next) {
+      faults = next;
       changed.resolve(undefined);
       changed = Promise.withResolvers();
     },
@@ -79,10 +79,10 @@ export function runDevice(): void {
   const file = faultyFile(4);
   let isHealed = false;
   const orders: DeviceOrders = {
-    trouble: (troubles) => file.trouble(isHealed ? [] : troubles),
+    setFaults: (faults) => file.setFaults(isHealed ? [] : faults),
     heal() {
       isHealed = true;
-      file.trouble([]);
+      file.setFaults([]);
     },
     observe: () => file.observe(),
   };

@@ -5,7 +5,7 @@ import type { Device } from './devices.ts';
 
 export interface FaultyDisk {
   /** Applies exactly these faults. */
-  trouble(troubles: readonly DiskTrouble[]): Promise<void>;
+  setFaults(faults: readonly DiskTrouble[]): Promise<void>;
   observe(): Promise<DiskObservation>;
   /** Linux keeps a failed write until a sync has reported it, even to a later process. This collects those errors. */
   forgetErrors(): Promise<void>;
@@ -30,20 +30,20 @@ const syncFiles = 'find "$2" -xdev -type f -exec sync -d {} + 2>/dev/null || tru
 
 /** `device` returns the current device, and `run` runs a script. */
 export function faultyDisk(device: () => Device, run: (script: string) => Promise<string>): FaultyDisk {
-  let troubles: readonly DiskTrouble[] = [];
+  let faults: readonly DiskTrouble[] = [];
   const suspended = { device: 0, room: 0 };
   let isFilled = false;
   let isFull = false;
   let updating: Promise<unknown> = Promise.resolve();
 
   const apply = async (): Promise<void> => {
-    const fills = suspended.room === 0 && troubles.some(({ kind }) => kind === 'full');
+    const fills = suspended.room === 0 && faults.some(({ kind }) => kind === 'full');
     if (fills !== isFilled) {
-      await device().orders.trouble([]);
+      await device().orders.setFaults([]);
       isFull = (await run(fills ? fill : empty)).trim() === 'full';
       isFilled = fills;
     }
-    await device().orders.trouble(suspended.device === 0 ? troubles : []);
+    await device().orders.setFaults(suspended.device === 0 ? faults : []);
   };
   const update = (): Promise<void> => {
     const applied = updating.then(apply);
@@ -51,8 +51,8 @@ export function faultyDisk(device: () => Device, run: (script: string) => Promis
     return applied;
   };
   return {
-    trouble(next) {
-      troubles = next;
+    setFaults(next) {
+      faults = next;
       return update();
     },
     observe: async () => ({ ...(await device().orders.observe()), isFull }),

@@ -1,7 +1,7 @@
 /** Finds the factors of a listed run, and removes them from its plan. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { siteHoldsIn, type Trouble, type FaultRecord } from '../../../nemesis/target/troubles.ts';
+import { siteHoldsIn, type Trouble, type FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import type { Definition } from '../../definitions/definition.ts';
 import { edgesOf } from '../../../nemesis/topology.ts';
 import { frameSeparator } from '../../cluster/sites.ts';

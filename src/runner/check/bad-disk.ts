@@ -1,6 +1,6 @@
 /** What the checks of a run make of a node with a bad disk: it may stop, but nothing else may go wrong. */
 
-import { formatTrouble, harmsDisk, type Trouble } from '../../../nemesis/target/troubles.ts';
+import { formatPrimitiveFault, harmsDisk, type Trouble } from '../../../nemesis/target/primitive-faults.ts';
 import type { DiskFaultClass } from '../../definitions/bad-disk.ts';
 import type { Definition } from '../../definitions/definition.ts';
 import type { NodeId } from '../../definitions/protocol.ts';
@@ -34,7 +34,7 @@ export function withLastHarm({ plan, faults }: FinishedRun, reason: string): str
   const harms = faults.target.records().filter((record) => harmsDisk(record) && !isIdleHold(record));
   // An error that lasts says less than the call with which it began.
   const last = harms.findLast(({ kind }) => kind !== 'disk') ?? harms.at(-1);
-  return last === undefined ? reason : `${reason}; the last fault of ${formatTrouble(last, plan.nodes)}`;
+  return last === undefined ? reason : `${reason}; the last fault of ${formatPrimitiveFault(last, plan.nodes)}`;
 }
 
 /** Whether a shrunk plan still harms one node of as many. */

@@ -3,7 +3,7 @@
 import type { Check } from '../../../checkers/checks.ts';
 import { shutdownGraceMs } from '../../../nemesis/faults/victim.ts';
 import { namedFault } from '../../../nemesis/index.ts';
-import { breaksDisk } from '../../../nemesis/target/troubles.ts';
+import { breaksDisk } from '../../../nemesis/target/primitive-faults.ts';
 import type { NodeId } from '../../definitions/protocol.ts';
 import { neededBy } from '../../definitions/server.ts';
 import { baseName } from '../../history/nemesis-record.ts';

@@ -1,6 +1,6 @@
 /** The history's operations for faults that are injected without the nemesis. */
 
-import type { Trouble, FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { Trouble, FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import { unmeasured } from '../../history/nemesis-record.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Run } from './run.ts';
@@ -14,19 +14,19 @@ export const faultRecorder =
   };
 
 /** Only damage knows its effect without a measurement. */
-function evidenceOf({ faults }: Run, trouble: Trouble): Json {
-  if (trouble.kind !== 'damage') return unmeasured;
+function evidenceOf({ faults }: Run, primitive: Trouble): Json {
+  if (primitive.kind !== 'damage') return unmeasured;
   const records: readonly Trouble[] = faults.target.records();
   const { changes = [] } =
-    records.filter((one) => one.kind === 'damage').findLast(({ how }) => how.seed === trouble.how.seed) ?? {};
+    records.filter((one) => one.kind === 'damage').findLast(({ how }) => how.seed === primitive.how.seed) ?? {};
   if (changes.length > 0) return { effect: 'observed', detail: changes.join(', ') };
-  return { effect: 'unknown', detail: `${trouble.node} had no file that could be damaged`, reachedNoData: true };
+  return { effect: 'unknown', detail: `${primitive.node} had no file that could be damaged`, reachedNoData: true };
 }
 
-/** What several troubles of one kind have done as one fault. */
-export const combinedDone = (troubles: readonly Trouble[]): Json => ({
-  nodes: [...new Set(troubles.flatMap((trouble) => ('node' in trouble ? [trouble.node] : [])))],
-  parts: troubles.map(({ kind: _kind, ...what }) => what as Json),
+/** What several primitive faults of one kind have done as one fault. */
+export const combinedDone = (primitives: readonly Trouble[]): Json => ({
+  nodes: [...new Set(primitives.flatMap((primitive) => ('node' in primitive ? [primitive.node] : [])))],
+  parts: primitives.map(({ kind: _kind, ...what }) => what as Json),
 });
 
 export function faultValue(run: Run, record: FaultRecord, id: number, begins: boolean): Json {

@@ -1,6 +1,6 @@
 /** What `executePlan` returns: the results of a run's checks, and its records. */
 
-import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import type { NativeUsage } from '../../cluster/cluster.ts';
 import type { PolledRole } from '../../core/roles.ts';
 import type { CompactHistory } from '../../history/compact-history.ts';

@@ -10,7 +10,7 @@ import { makeNemesis, type Nemesis } from '../../../nemesis/nemesis.ts';
 import { begin, recordingTarget, type RecordingTarget } from '../../../nemesis/target/records.ts';
 import { interruptionsOf } from '../../../nemesis/faults/interruptions.ts';
 import { nemesisTarget } from '../../../nemesis/target/target.ts';
-import { troubleName, type FaultRecord } from '../../../nemesis/target/troubles.ts';
+import { primitiveFaultName, type FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import type { SystemFace } from '../../definitions/protocol.ts';
 import { isServerSystem, neededBy } from '../../definitions/server.ts';
 import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
@@ -191,5 +191,5 @@ function withActionResults(
 
 export const longestRemovalMs = (faults: readonly FaultRecord[]): number =>
   faults
-    .filter((fault) => isRemoval(troubleName(fault)))
+    .filter((fault) => isRemoval(primitiveFaultName(fault)))
     .reduce((most, { atMs, untilMs }) => Math.max(most, Math.round((untilMs ?? atMs) - atMs)), 0);

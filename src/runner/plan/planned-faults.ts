@@ -1,7 +1,7 @@
 /** Questions about the faults that a plan schedules or lists. */
 
 import { traitorsIn } from '../../../nemesis/faults/byzantine.ts';
-import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
+import { isSiteHold, type FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import type { NodeId } from '../../definitions/protocol.ts';
 import type { RunPlan } from '../../store/plan.ts';
 

@@ -1,7 +1,7 @@
 /** Collects how the user's commands have ended: those of `faultCommands` and `commandFault`, and `restartGroup`. */
 
 import type { Verdict } from '../../../checkers/verdict.ts';
-import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import { shorten } from '../../../reports/format/values.ts';
 import { isViolation } from '../../definitions/fault-commands.ts';
 import type { NodeId } from '../../definitions/protocol.ts';

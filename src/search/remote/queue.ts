@@ -49,11 +49,11 @@ export async function connect(
     isPostgres ? bullmq.withBackend(bullmq.createPostgresBackend) : bullmq
   ) as Pick<typeof bullmq, 'Queue' | 'Worker'>;
 
-  let trouble = '';
+  let problem = '';
   const onError = (thrown: Error): void => {
     const message = messageOf(thrown);
-    if (message !== trouble) say(`${String(address)}: ${message}; trying again`);
-    trouble = message;
+    if (message !== problem) say(`${String(address)}: ${message}; trying again`);
+    problem = message;
   };
   return {
     address,

@@ -2,7 +2,7 @@
 
 import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import { programsOf, serverNodes, type Runs, type ServerSystem } from '../../definitions/server.ts';
 import { modulePath } from '../../core/package.ts';
 import { checkOf } from '../../store/failures.ts';

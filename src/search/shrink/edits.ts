@@ -3,7 +3,7 @@
 import { hasValueOffset, valueOffset } from '../../core/value-offset.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import type { NodeId } from '../../definitions/protocol.ts';
 import type { Edge } from '../../cluster/faults.ts';
 import type { Json } from '../../history/operation.ts';

@@ -1,6 +1,6 @@
 /** Cuts episodes out of a cluster's plan. An episode is a group of faults that overlap or closely follow each other. */
 
-import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
+import { isSiteHold, type FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import { nodeCallsNeeded } from '../../runner/watch/service/progress.ts';
 import type { Election } from '../../runner/watch/replication/watch.ts';
 import type { OperationRecord } from '../../store/plan.ts';

@@ -5,7 +5,7 @@
  */
 
 import { hash } from 'node:crypto';
-import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { isListed, sizeOf, type ListedPlan } from './edits.ts';
 import type { Evidence } from './focus.ts';

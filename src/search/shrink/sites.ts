@@ -3,7 +3,7 @@
  * one. So after a change of the plan or the program, a probing run finds that time again.
  */
 
-import { siteHoldsIn, type SiteRecord } from '../../../nemesis/target/troubles.ts';
+import { siteHoldsIn, type SiteRecord } from '../../../nemesis/target/primitive-faults.ts';
 import type { OperationRecord } from '../../store/plan.ts';
 import { moved, until, withSchedule, type ListedPlan } from './edits.ts';
 import { setUpMs } from './episodes.ts';

@@ -1,6 +1,6 @@
 /** The source lines of `stall` faults, as items that the shrinker can remove. */
 
-import type { Trouble, FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { Trouble, FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 
 const linesOf = (fault: Trouble): readonly string[] | undefined => (fault.kind === 'stall' ? fault.lines : undefined);
 

@@ -120,7 +120,7 @@ export function faultControl(options: FaultControlOptions): FaultControl {
     slow: (id, perEventMs) => act('slow', [id, perEventMs], () => nodeOf(id).setSlow(Math.round(perEventMs * 1000))),
     skew: (id, skew) => act('skew', [id, skew.offsetMs, skew.rate], () => nodeOf(id).setSkew(skew)),
     timers: (id, rate) => act('timers', [id, rate], () => nodeOf(id).setRate(rate)),
-    disk: (id, troubles) => act('disk', [id, troubles], () => nodeOf(id).setTroubles(troubles)),
+    disk: (id, faults) => act('disk', [id, faults], () => nodeOf(id).setDiskFaults(faults)),
     async damage(id, damage) {
       let isDamaged = false;
       await act('damage', [id, damage.kind, damage.place], () => {
@@ -154,7 +154,7 @@ export function faultControl(options: FaultControlOptions): FaultControl {
     }),
     async dropped(cause, edges) {
       if (cause === undefined) await time.sleep(0);
-      return net.troubled(cause, edges);
+      return net.affected(cause, edges);
     },
   };
 }

@@ -36,7 +36,7 @@ export interface SimulatedNode {
   /** Multiplies the base rate of the monotonic clock by `times`. */
   setRate(times: number): void;
   setSlow(perEventUs: number): void;
-  setTroubles(troubles: readonly DiskTrouble[]): void;
+  setDiskFaults(faults: readonly DiskTrouble[]): void;
   damage(damage: DiskDamage): boolean;
   /** Drops this share of responses from now on. Returns how many were lost so far. */
   loseAnswers(share: number): number;
@@ -134,7 +134,7 @@ export function simulatedNode(world: NodeWorld, id: NodeId, position: number, fo
       process?.rescale(before);
     },
     setSlow: waiting.slow,
-    setTroubles: storage.trouble,
+    setDiskFaults: storage.setFaults,
     damage: storage.damage,
     loseAnswers: calls.loseAnswers,
     perform(event) {

@@ -18,7 +18,7 @@ export interface Storage extends Omit<SimulatedDisk, 'completeSync' | 'crash'> {
    */
   finishSync(ticket: SyncTicket, beforeDurable?: () => void): 'completed' | 'stalled' | 'failed';
   /** Replaces the active disk faults. */
-  trouble(troubles: readonly DiskTrouble[]): void;
+  setFaults(faults: readonly DiskTrouble[]): void;
   /**
    * Called when the process has exited. After a power cut, a prefix of the pending writes survives, maybe with a torn
    * one. Returns the lost writes.
@@ -68,10 +68,10 @@ export function nodeStorage(
       disk.completeSync();
       return 'completed';
     },
-    trouble(troubles) {
-      kinds = new Set(troubles.map(({ kind }) => kind));
+    setFaults(faults) {
+      kinds = new Set(faults.map(({ kind }) => kind));
       // A failing sync does not wait for a stall to end.
-      syncs.trouble(kinds.has('io-error') ? troubles.filter(({ kind }) => kind !== 'stall') : troubles);
+      syncs.setFaults(kinds.has('io-error') ? faults.filter(({ kind }) => kind !== 'stall') : faults);
     },
     end(isPowerCut) {
       syncs.forget();

@@ -58,9 +58,9 @@ export function diskSyncs<Sync>({ nowUs, drawUs, again, unblock }: SyncOptions<S
       return us;
     },
     /** Replaces the active disk faults. Only stalls and slowness matter here. */
-    trouble(troubles: readonly DiskTrouble[]): void {
-      isStalled = troubles.some(({ kind }) => kind === 'stall');
-      extraUs = troubles.reduce((us, one) => us + (one.kind === 'slow' ? Math.round(one.syncMs * 1000) : 0), 0);
+    setFaults(faults: readonly DiskTrouble[]): void {
+      isStalled = faults.some(({ kind }) => kind === 'stall');
+      extraUs = faults.reduce((us, one) => us + (one.kind === 'slow' ? Math.round(one.syncMs * 1000) : 0), 0);
       if (isStalled) return;
       const waiting = stalled;
       stalled = [];

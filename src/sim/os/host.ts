@@ -40,7 +40,7 @@ export interface SimulatedHost extends Host, Peer {
   skew(skew: Skew): void;
   /** Multiplies the base rate of its monotonic clock, and so of its timers. */
   timers(times: number): void;
-  trouble(troubles: readonly DiskTrouble[]): void;
+  setFaults(faults: readonly DiskTrouble[]): void;
   losePower(onTear?: OnTear): void;
   /** Powers it on, before its programs start. After a power cut, its monotonic clock and its pids start again. */
   boot(): void;
@@ -143,7 +143,7 @@ export function makeHost(options: HostOptions): SimulatedHost {
       clock.setRate(times);
       rescheduleTimers();
     },
-    trouble: storage.trouble,
+    setFaults: storage.setFaults,
     losePower(onTear) {
       host.isOn = false;
       disk.losePower({ ...drawPowerCut(rng, name, host.cuts++, knobs.disk.tornPerMille), onTear });

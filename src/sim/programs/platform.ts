@@ -97,7 +97,7 @@ export function servicePlatform(options: ServicePlatformOptions): ServicePlatfor
         },
         async dropped(cause, edges) {
           if (cause === undefined) await time.sleep(0);
-          return net.troubled(cause, edges);
+          return net.affected(cause, edges);
         },
       },
       startClients: (config, control) =>
@@ -137,7 +137,7 @@ export function servicePlatform(options: ServicePlatformOptions): ServicePlatfor
       peek: (node) => observationOf(simulation, hostOf(node)),
       unsynced: async (node) => hostOf(node).disk.unsynced(),
       slow: (node, perEventMs) => act('slow', [node, perEventMs], () => hostOf(node).slow(perEventMs)),
-      disk: (node, troubles) => act('disk', [node, troubles], () => hostOf(node).trouble(troubles)),
+      disk: (node, faults) => act('disk', [node, faults], () => hostOf(node).setFaults(faults)),
       async loseAnswers(node, share) {
         let lost = 0;
         await act('answers', [node, share], () => (lost = world.answers.lose(node, share)));
@@ -178,12 +178,12 @@ const preciseFaults = (
     world.causes.during(world.causes.of('sites', world.time.nowUs()), () => world.holds.sites.set(holds));
     await world.time.sleep(0);
   },
-  async breakConnections(node, troubles) {
+  async breakConnections(node, injected) {
     let hits = 0;
     // A recorded fault also has its times, which a drawn one lacks.
-    const what = troubles.map((one) => [one.hits, one.how]);
+    const what = injected.map((one) => [one.hits, one.how]);
     const faults = world.connectionsTo(hostOf(node), null);
-    await act('connections', [node, what], () => (hits = faults?.set(troubles) ?? 0));
+    await act('connections', [node, what], () => (hits = faults?.set(injected) ?? 0));
     return hits;
   },
   async stall(node, stalls) {

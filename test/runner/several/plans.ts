@@ -1,6 +1,6 @@
 /** Hand-written schedules for the service with several bugs. */
 
-import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../src/store/failures.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';

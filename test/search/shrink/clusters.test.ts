@@ -1,7 +1,7 @@
 /** Shrinking by episodes, on a stand-in for a cluster: the next node takes over from a leader that is paused. */
 
 import { describe, expect, it } from 'vitest';
-import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
+import { isSiteHold, type FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import { calledNodes, withSchedule, type ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { episodeStarts, untilViolation, withoutPeriod } from '../../../src/search/shrink/episodes.ts';
 import { removeEachItem } from '../../../src/search/shrink/each-item.ts';

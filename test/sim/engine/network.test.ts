@@ -66,7 +66,7 @@ describe('probabilities', () => {
     });
     expect(struck.length / 5000).toBeGreaterThan(0.27);
     expect(struck.length / 5000).toBeLessThan(0.33);
-    expect(net.troubled()).toBe(struck.length);
+    expect(net.affected()).toBe(struck.length);
   });
 
   it('delay only the copy of a duplicated message by copyDelayUs', () => {
@@ -84,7 +84,7 @@ describe('probabilities', () => {
     });
     expect(doubled.length / 5000).toBeCloseTo(0.75, 1);
     // Effects of the knobs do not count as faults.
-    expect(net.troubled() / 5000).toBeCloseTo(0.5, 1);
+    expect(net.affected() / 5000).toBeCloseTo(0.5, 1);
   });
 });
 

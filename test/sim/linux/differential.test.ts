@@ -92,9 +92,9 @@ describe.runIf(canCompile)('system calls', () => {
     });
 
     it('report a slow or failing disk in the event, and do not block the caller', async () => {
-      const withDisk = (trouble: DiskTrouble) =>
+      const withDisk = (fault: DiskTrouble) =>
         lineOf('aio_slow_disk', {
-          onStart: ({ world, hostOf }) => void world.time.control(1, () => hostOf('n1').trouble([trouble])),
+          onStart: ({ world, hostOf }) => void world.time.control(1, () => hostOf('n1').setFaults([fault])),
         });
       expect(await withDisk({ kind: 'slow', syncMs: 500 })).toMatch(/^0 5\d\d 4096$/);
       expect(await withDisk({ kind: 'io-error' })).toMatch(/ -5$/);

@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { isSiteHold, siteHoldsIn } from '../../../nemesis/target/troubles.ts';
+import { isSiteHold, siteHoldsIn } from '../../../nemesis/target/primitive-faults.ts';
 import { describeSites } from '../../../reports/campaign/observations.ts';
 import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { checkFix } from '../../../src/search/fuzz/fixes/check-fix.ts';

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import type { ConnectionTrouble } from '../../../src/cluster/faults.ts';
+import type { ConnectionFault } from '../../../src/cluster/faults.ts';
 import type { ServerMachine } from '../../../src/cluster/machines/platform.ts';
 import { chooseFaults, loadSimulated, systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
@@ -17,12 +17,12 @@ const whole = '0123456789';
 const once = { share: 1, times: 1 } as const;
 
 /** What the client prints while the troubles last, and after their end. Its connection is past the handshake. */
-async function seenWith(env: Readonly<Record<string, string>>, troubles: readonly ConnectionTrouble[]) {
+async function seenWith(env: Readonly<Record<string, string>>, faults: readonly ConnectionFault[]) {
   const system = defineSystem({ name: 'pair', workloads: [], client: () => ({}) });
   const deployment = { system, module: pathOf('../nodejs/nothing.clew.ts'), mutant: null, settings: {} };
   const platform = servicePlatform({ deployment, runId: 'test', nodes: ['n1', 'n2'], seed: 1, directory: null });
   const lines: string[] = [];
-  const under = async (all: readonly ConnectionTrouble[], ms: number): Promise<readonly string[]> => {
+  const under = async (all: readonly ConnectionFault[], ms: number): Promise<readonly string[]> => {
     lines.length = 0;
     await platform.faults?.breakConnections?.('n1', all);
     await platform.clock.sleep(ms);
@@ -37,14 +37,14 @@ async function seenWith(env: Readonly<Record<string, string>>, troubles: readonl
       await server.run([{ command, env }]);
       await client.run([{ command, env: { ...env, HOST: server.host } }]);
       await under([], 1000);
-      return { during: await under(troubles, 500), after: await under([], 300) };
+      return { during: await under(faults, 500), after: await under([], 300) };
     } finally {
       await machines.stop();
     }
   });
 }
 
-const seen = (...troubles: readonly ConnectionTrouble[]) => seenWith({}, troubles);
+const seen = (...faults: readonly ConnectionFault[]) => seenWith({}, faults);
 
 it('a fault in the handshake spares an old connection, and hits the one that replaces it', async () => {
   const handshake = { hits: 'handshake', how: 'reset', share: 1, times: 2 } as const;

@@ -22,7 +22,7 @@ interface Pair {
   readonly lines: readonly (readonly [atS: number, text: string])[];
   readonly startServer: () => Promise<void>;
   /** Injects faults into the server's disk. */
-  readonly disk: (...troubles: readonly DiskTrouble[]) => Promise<void>;
+  readonly disk: (...faults: readonly DiskTrouble[]) => Promise<void>;
 }
 
 interface Variation {
@@ -63,7 +63,7 @@ async function apart(
       await startServer();
       await here.run([{ command: ['node', scripts[1]], env }]);
       await clock.sleep(1000 - clock.now());
-      const disk: Pair['disk'] = async (...troubles) => platform.faults?.disk?.(there.name, troubles);
+      const disk: Pair['disk'] = async (...faults) => platform.faults?.disk?.(there.name, faults);
       await work({ machines, clock, there, lines, startServer, disk });
     } finally {
       await machines.stop();

@@ -1,6 +1,6 @@
 import { parse } from 'acorn';
 import { expect, it } from 'vitest';
-import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../../nemesis/target/primitive-faults.ts';
 import { Claims } from '../../../src/workloads/libraries/claims.ts';
 import { libraryOf, playOf, shownFor, withoutUnsupportedFaults } from '../../../src/search/reproduce/play.ts';
 import { scriptOf } from '../../../src/search/reproduce/script.ts';

@@ -1,6 +1,6 @@
 /** Plans that repeat one trial of a run after a fresh start. */
 
-import type { FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../../../nemesis/target/primitive-faults.ts';
 import type { ListedSchedule, RunPlan } from '../../../store/plan.ts';
 import { startMs, type Trial } from './calls.ts';
 

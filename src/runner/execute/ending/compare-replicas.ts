@@ -2,7 +2,7 @@
 
 import { divergences, replicaComparison, type Replica, type Disagreement } from '../../../../checkers/replicas.ts';
 import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
-import { rowOf, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import { rowOf, type FaultRecord } from '../../../../nemesis/target/primitive-faults.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { neededBy } from '../../../definitions/server.ts';
 import { NoAnswer } from '../../../cluster/cluster.ts';

@@ -3,7 +3,7 @@
  * counts as crashed and ends the run: further faults would only take the majority down, and get the blame.
  */
 
-import { breaksDisk } from '../../../../nemesis/target/troubles.ts';
+import { breaksDisk } from '../../../../nemesis/target/primitive-faults.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { definitionAt } from '../../../definitions/roles.ts';
 import { untilNodesAreBack } from '../../../cluster/node-starts.ts';

@@ -17,7 +17,7 @@ import { machinesOf, plannedFaults } from '../../../store/plan.ts';
 import { isClaimed } from '../../resolve/claims.ts';
 import type { Run } from '../run.ts';
 import type { TrialFaults } from '../trials/faults.ts';
-import type { Trouble } from '../../../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../../../nemesis/target/primitive-faults.ts';
 import { shutdownGraceMs } from '../../../../nemesis/faults/victim.ts';
 import { packetEffects } from '../../../cluster/faults.ts';
 import { isInOutage } from '../../check/service.ts';
@@ -78,8 +78,8 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
   const kinds = allowedKinds(run, machines.length > 1);
   const isPrimitive = run.scenarios?.faults === 'primitive';
   const start: Injector['start'] = async (kind, faultPlan) => (await nemesis.inject(kind, faultPlan)).release;
-  const injectAll = async (...troubles: readonly Trouble[]): Promise<Release> => {
-    const ends = await nemesis.enqueue(() => Promise.all(troubles.map((trouble) => inject(trouble))));
+  const injectAll = async (...primitives: readonly Trouble[]): Promise<Release> => {
+    const ends = await nemesis.enqueue(() => Promise.all(primitives.map((primitive) => inject(primitive))));
     return async () => {
       await nemesis.enqueue(() => Promise.all(ends.map((end) => end())));
     };
@@ -101,8 +101,8 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
   return {
     machines,
     capabilities: faults.target.capabilities,
-    async inject(...troubles) {
-      const end = await nemesis.enqueue(() => inject(...troubles));
+    async inject(...primitives) {
+      const end = await nemesis.enqueue(() => inject(...primitives));
       return () => nemesis.enqueue(end);
     },
     start,

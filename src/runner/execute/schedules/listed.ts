@@ -2,7 +2,7 @@
 
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { perform } from '../../../../nemesis/target/records.ts';
-import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
+import { isSiteHold } from '../../../../nemesis/target/primitive-faults.ts';
 import type { ListedSchedule, OperationRecord } from '../../../store/plan.ts';
 import { any, clients, lift, nemesis as onNemesis, phases, sleep } from '../../../workloads/generator/index.ts';
 import { progressEndMs } from '../../watch/service/progress.ts';

@@ -4,7 +4,7 @@
 
 import type { Evidence } from '../../../../nemesis/fault.ts';
 import { begin } from '../../../../nemesis/target/records.ts';
-import type { Trouble } from '../../../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../../../nemesis/target/primitive-faults.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import type { CallStep, HeldStep } from '../../../cluster/faults.ts';
 import type { HeldSite, OpenSiteHold } from '../../../cluster/sites.ts';
@@ -40,17 +40,17 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
   const machinesOf = ({ node, peer }: CallStep): readonly NodeId[] => (peer === undefined ? [node] : [node, peer]);
 
   const recorded = async (
-    [trouble, ...others]: readonly Trouble[],
+    [primitive, ...others]: readonly Trouble[],
     start: () => Promise<() => Promise<unknown>>,
     evidence?: () => Evidence | Promise<Evidence | null>,
   ): Promise<End> => {
-    if (trouble === undefined || isEnding()) return () => Promise.resolve();
+    if (primitive === undefined || isEnding()) return () => Promise.resolve();
     const id = run.faults.newId();
-    const listed = { ...trouble, atMs: 0, untilMs: null };
-    const head = { id, kind: trouble.kind, shape: 'listed' };
+    const listed = { ...primitive, atMs: 0, untilMs: null };
+    const head = { id, kind: primitive.kind, shape: 'listed' };
     record(
-      `start-${trouble.kind}`,
-      others.length === 0 ? faultValue(run, listed, id, true) : { ...head, done: combinedDone([trouble, ...others]) },
+      `start-${primitive.kind}`,
+      others.length === 0 ? faultValue(run, listed, id, true) : { ...head, done: combinedDone([primitive, ...others]) },
     );
     const release = await start();
     await sleep(afterFaultMs);
@@ -63,7 +63,7 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
       const seen = pending instanceof Promise ? await pending : pending;
       if (isEnding()) return;
       record(
-        `stop-${trouble.kind}`,
+        `stop-${primitive.kind}`,
         seen === null ? faultValue(run, listed, id, false) : { ...head, evidence: { ...seen } },
       );
       await release();
@@ -86,28 +86,28 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
     noteLongHold(step: CallStep): void {
       for (const kind of slowness[step.kind]) effects.set(kind, { status: 'passed' });
     },
-    /** Several troubles have to be of one kind, and are one fault of the history. */
-    inject: (...troubles: readonly Trouble[]): Promise<End> => {
+    /** Several primitive faults have to be of one kind, and are one fault of the history. */
+    inject: (...primitives: readonly Trouble[]): Promise<End> => {
       injected++;
       const sampling = sampler?.();
       const start = async (): Promise<() => Promise<unknown>> => {
-        for (const trouble of troubles) if (trouble.kind === 'power') await notePowerCut(trouble.node);
-        const releases = await Promise.all(troubles.map((one) => begin(one, sampling?.target ?? target)));
+        for (const primitive of primitives) if (primitive.kind === 'power') await notePowerCut(primitive.node);
+        const releases = await Promise.all(primitives.map((one) => begin(one, sampling?.target ?? target)));
         return () => Promise.all(releases.map((release) => release()));
       };
-      return recorded(troubles, start, sampling?.evidence);
+      return recorded(primitives, start, sampling?.evidence);
     },
     /** How many faults other than holds there have been. */
     injected: (): number => injected,
     restarts: (): number => target.records().filter(({ kind }) => kind === 'kill' || kind === 'power').length,
     /** The history gets it from `recordHeldSites`, and the listed plan with the place that it has chosen. */
     holdAtSite: async (open: OpenSiteHold): Promise<{ readonly end: End; readonly held: () => HeldSite | null }> => {
-      const trouble = { kind: 'hold', ...open };
+      const primitive = { kind: 'hold', ...open };
       // It gets its node and its site when a program reaches one.
-      const release = await begin(trouble as unknown as Trouble, target);
+      const release = await begin(primitive as unknown as Trouble, target);
       await sleep(afterFaultMs);
       return {
-        held: () => run.cluster.faults.sites?.heldBy(trouble) ?? null,
+        held: () => run.cluster.faults.sites?.heldBy(primitive) ?? null,
         async end() {
           await release();
           await sleep(afterFaultMs);
@@ -116,12 +116,12 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
     },
     /** Holds the next call at this step. `held` says where it has stopped. */
     async hold(step: number): Promise<{ readonly end: End; readonly held: () => HeldStep | null }> {
-      const trouble = { kind: 'hold', step } as const;
+      const primitive = { kind: 'hold', step } as const;
       let held = (): HeldStep | null => null;
       const end = await recorded(
-        [trouble],
+        [primitive],
         async () => {
-          const holding = await target.hold(trouble);
+          const holding = await target.hold(primitive);
           held = () => holding.held?.() ?? null;
           return holding.release;
         },

@@ -2,7 +2,7 @@
 
 import { drawRound } from '../../../../nemesis/faults/connection.ts';
 import { defaultOutageS } from '../../../../nemesis/faults/outage.ts';
-import type { Trouble } from '../../../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../../../nemesis/target/primitive-faults.ts';
 import { edgesOf } from '../../../../nemesis/topology.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { isServerSystem } from '../../../definitions/server.ts';
@@ -225,9 +225,9 @@ export const moves: Readonly<Record<Exclude<Trials['moves'][number], 'together' 
     async make(trial, held) {
       const { clients, faults, prng } = trial;
       const node = prng.pick(serversFor(trial, held.step, 'connection'));
-      const { troubles, forMs } = drawRound(prng, 'handshake');
+      const { faults: injected, forMs } = drawRound(prng, 'handshake');
       const ends: End[] = [];
-      for (const trouble of troubles) ends.push(await faults.inject({ kind: 'connection', node, ...trouble }));
+      for (const fault of injected) ends.push(await faults.inject({ kind: 'connection', node, ...fault }));
       await held.release();
       await clients.sleep(gapMs);
       // A pool connects again only when a call needs it to.

@@ -1,6 +1,6 @@
 /** Decides which futures of a failing run to simulate: of the whole run, without each fault, and from each moment. */
 
-import { formatTrouble } from '../../../../nemesis/target/troubles.ts';
+import { formatPrimitiveFault } from '../../../../nemesis/target/primitive-faults.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import { isOfClass } from '../../../store/failures.ts';
@@ -87,7 +87,7 @@ async function withoutEachFault(
   const { course } = plan;
   if (course.kind !== 'listed') return [];
   const all = course.faults.map((fault, place) => {
-    return { atMs: fault.atMs, fault: formatTrouble(fault, plan.nodes), place, futures: 0, failed: 0 };
+    return { atMs: fault.atMs, fault: formatPrimitiveFault(fault, plan.nodes), place, futures: 0, failed: 0 };
   });
   for (const count of counts) {
     for (const one of all) {

@@ -1,7 +1,7 @@
 /** A run as a transcript: every event that changes something, in fixed columns, with clients and faults among them. */
 
 import type { ClusterState, Json, NodeId, NodeView } from '../../../definitions/protocol.ts';
-import { formatTrouble } from '../../../../nemesis/target/troubles.ts';
+import { formatPrimitiveFault } from '../../../../nemesis/target/primitive-faults.ts';
 import { truncateText } from '../../../../reports/format/truncate.ts';
 import { describeOrigin } from '../../../../reports/program/origins.ts';
 import { followSessions } from '../../../../reports/space-time/no-sessions.ts';
@@ -88,7 +88,7 @@ export async function runTranscript(
       else paused.delete(fault.node);
       return;
     }
-    writeLine('', begins ? '≁' : '~', `${formatTrouble(fault, plan.nodes)}${begins ? '' : ': over'}`);
+    writeLine('', begins ? '≁' : '~', `${formatPrimitiveFault(fault, plan.nodes)}${begins ? '' : ': over'}`);
   };
 
   const outcome = await simulate(plan, underTest, {

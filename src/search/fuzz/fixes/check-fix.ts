@@ -4,7 +4,7 @@
  */
 
 import type { Valid } from '../../../../checkers/verdict.ts';
-import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
+import { isSiteHold } from '../../../../nemesis/target/primitive-faults.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
 import { featuresOfSystem } from '../../../runner/resolve/features.ts';
 import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';

@@ -1,6 +1,6 @@
 /** What the calls of a schedule did in its failing runs, and where another run differs from that. */
 
-import type { Trouble } from '../../../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../../../nemesis/target/primitive-faults.ts';
 import { MISMATCH, type History, type Operation } from '../../../history/operation.ts';
 import { pairs } from '../../../history/pairs.ts';
 import type { ExpectedCall } from '../../../store/plan.ts';

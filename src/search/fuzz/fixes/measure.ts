@@ -2,7 +2,7 @@
 
 import { conditions } from '../../../../nemesis/scenarios/conditions.ts';
 import { isScenarioName, scenarios } from '../../../../nemesis/scenarios/library.ts';
-import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/primitive-faults.ts';
 import { timingKinds } from '../../../runner/causes/factors.ts';
 import { isServerCluster } from '../../../runner/resolve/features.ts';
 import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';

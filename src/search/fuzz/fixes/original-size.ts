@@ -1,6 +1,6 @@
 /** Variations of a shrunk schedule on all the nodes of its scenario. Half a fix may suffice where a node has no peers. */
 
-import type { FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import type { FaultRecord } from '../../../../nemesis/target/primitive-faults.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { random } from '../../../core/random.ts';
 import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';

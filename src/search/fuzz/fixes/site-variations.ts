@@ -1,6 +1,6 @@
 /** Finds the sites of a stored plan again in a program that has changed. */
 
-import { siteHoldsIn, type FaultRecord, type SiteRecord } from '../../../../nemesis/target/troubles.ts';
+import { siteHoldsIn, type FaultRecord, type SiteRecord } from '../../../../nemesis/target/primitive-faults.ts';
 import type { SiteListener } from '../../../cluster/sites.ts';
 import type { ListedPlan } from '../../shrink/edits.ts';
 import { probeOf, retimed, withHold } from '../../shrink/sites.ts';

@@ -3,7 +3,7 @@
  * faults may miss its calls. Such a variation is run again with times that fit the program as it is now.
  */
 
-import { siteHoldsIn, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import { siteHoldsIn, type FaultRecord } from '../../../../nemesis/target/primitive-faults.ts';
 import type { History } from '../../../history/operation.ts';
 import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import type { ExpectedCall, RunPlan } from '../../../store/plan.ts';

@@ -3,7 +3,7 @@
  * pass although the bug is still there.
  */
 
-import type { Trouble, FaultRecord, Troubles } from '../../../../nemesis/target/troubles.ts';
+import type { Trouble, FaultRecord, Troubles } from '../../../../nemesis/target/primitive-faults.ts';
 import { commandsOfRun, type TestSuite } from '../../../definitions/test-suite.ts';
 import { random, type Random } from '../../../core/random.ts';
 import { pairs } from '../../../history/pairs.ts';
@@ -27,7 +27,7 @@ export interface MovedHold {
 
 /** In the order in which they begin. */
 export function holdsIn(faults: readonly FaultRecord[]): readonly Hold[] {
-  return faults.toSorted((a, b) => a.atMs - b.atMs).filter((trouble) => 'step' in trouble);
+  return faults.toSorted((a, b) => a.atMs - b.atMs).filter((primitive) => 'step' in primitive);
 }
 
 /** The plan with its holds at these steps, and without their names. */
@@ -191,9 +191,9 @@ export function withTimes(plan: ListedPlan, timeOf: (atMs: number) => number): L
 
 /** An edit renumbers source lines, so each stall selects its lines again. */
 function withOtherLines(plan: ListedPlan, prng: Random): ListedPlan {
-  const redrawn = (trouble: FaultRecord): FaultRecord => {
-    if (trouble.kind !== 'stall') return trouble;
-    const { lines: _, ...anywhere } = trouble;
+  const redrawn = (primitive: FaultRecord): FaultRecord => {
+    if (primitive.kind !== 'stall') return primitive;
+    const { lines: _, ...anywhere } = primitive;
     return { ...anywhere, seed: prng.int(2 ** 31) };
   };
   return withSchedule(plan, { faults: plan.course.faults.map(redrawn) });

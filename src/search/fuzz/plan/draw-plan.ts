@@ -8,7 +8,7 @@ import { traitorsIn } from '../../../../nemesis/faults/byzantine.ts';
 import type { FaultKind, ScheduledFault } from '../../../../nemesis/fault.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { damageMaxOf } from '../../../../nemesis/faults/membership.ts';
-import type { Trouble } from '../../../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../../../nemesis/target/primitive-faults.ts';
 import { damagedBy, schedule, type Pace } from '../../../../nemesis/schedule.ts';
 import { within } from '../../../../nemesis/selection/shares.ts';
 import { deaf, edgesOf, minorityOf, mute } from '../../../../nemesis/topology.ts';
@@ -244,7 +244,7 @@ function drawProgress(
   const lasting = new Map<NodeId, Trouble>();
   let mayHalfHear = system.budget?.halfHeard?.(nodes.length, settings) ?? nodes.length;
   for (const node of broken) {
-    const fitting: readonly (readonly [kind: string, trouble: Trouble])[] = [
+    const fitting: readonly (readonly [kind: string, primitive: Trouble])[] = [
       ['kill', { kind: 'kill', node }],
       ['pause', { kind: 'pause', node }],
       ['partition', { kind: 'partition', edges: edgesOf(node, nodes) }],
@@ -257,9 +257,9 @@ function drawProgress(
       .slice(0, system.budget === undefined ? 3 : undefined)
       .filter(([kind]) => names.has(kind) && (kind !== 'packet' || mayHalfHear > 0));
     if (possible.length === 0) continue;
-    const [kind, trouble] = draw.pick(possible);
+    const [kind, primitive] = draw.pick(possible);
     if (kind === 'packet') mayHalfHear--;
-    lasting.set(node, trouble);
+    lasting.set(node, primitive);
   }
   const quorum = nodes.filter((node) => !lasting.has(node) && !lost.includes(node));
   return { quorum, lasting: [...lasting.values()] };

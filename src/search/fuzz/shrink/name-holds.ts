@@ -1,6 +1,6 @@
 /** Names the holds of a plan by what they stop, and where in the program. Only a traced run knows that. */
 
-import { formatTrouble, type Trouble, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import { formatPrimitiveFault, type Trouble, type FaultRecord } from '../../../../nemesis/target/primitive-faults.ts';
 import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
 import type { ListedPlan } from '../../shrink/edits.ts';
 import { simulate } from '../execute/simulate.ts';
@@ -29,4 +29,4 @@ export async function withNamedHolds(
 
 /** One sentence for each hold. */
 export const describeHolds = (faults: readonly FaultRecord[]): readonly string[] =>
-  faults.filter(isHold).map((fault) => formatTrouble(fault, []));
+  faults.filter(isHold).map((fault) => formatPrimitiveFault(fault, []));

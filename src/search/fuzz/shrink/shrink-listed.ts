@@ -2,7 +2,7 @@
 
 import { threadCpuUsage } from 'node:process';
 import { survivesTraitors } from '../../../../nemesis/selection/shares.ts';
-import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/primitive-faults.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import type { Outcome } from '../../../runner/execute/outcome.ts';
 import { featuresOfPlan, featuresOfSystem } from '../../../runner/resolve/features.ts';

@@ -42,9 +42,9 @@ export function makeStorage<Task>({ drawCachedUs, ...options }: StorageOptions<T
       failed++;
     },
     /** Replaces the active disk faults. */
-    trouble(troubles: readonly DiskTrouble[]): void {
-      kinds = new Set(troubles.map(({ kind }) => kind));
-      syncs.trouble(troubles);
+    setFaults(faults: readonly DiskTrouble[]): void {
+      kinds = new Set(faults.map(({ kind }) => kind));
+      syncs.setFaults(faults);
     },
     /** Resets the state after the machine's programs have exited. */
     forget(): void {

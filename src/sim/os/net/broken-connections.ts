@@ -1,6 +1,6 @@
 /** The `connection` fault: decides which connections to a machine break or hang, and at which byte. */
 
-import type { ConnectionTrouble } from '../../../cluster/faults.ts';
+import type { ConnectionFault } from '../../../cluster/faults.ts';
 import type { Causes } from '../causes.ts';
 
 /** This many responses count as a connection's handshake: TLS, authentication, and a library's own set-up. */
@@ -18,12 +18,12 @@ export interface Breakable {
 export interface Break {
   /** This many of its bytes get through first. */
   readonly bytes: number;
-  readonly how: ConnectionTrouble['how'] | 'drop' | 'blackhole';
+  readonly how: ConnectionFault['how'] | 'drop' | 'blackhole';
   /** For `late` and `blackhole`: registers what to do when the fault ends. */
   onEnd(action: () => void): void;
 }
 
-function howOf({ how, isSilent, losesPackets }: ConnectionTrouble): Break['how'] {
+function howOf({ how, isSilent, losesPackets }: ConnectionFault): Break['how'] {
   if (how === 'late' && losesPackets === true) return 'blackhole';
   return how === 'reset' && isSilent === true ? 'drop' : how;
 }
@@ -37,7 +37,7 @@ interface Active {
 export class ConnectionFaults {
   readonly established = new Set<Breakable>();
   readonly #causes: Causes;
-  readonly #active = new Map<ConnectionTrouble, Active>();
+  readonly #active = new Map<ConnectionFault, Active>();
   #hits = 0;
 
   constructor(causes: Causes) {
@@ -45,21 +45,21 @@ export class ConnectionFaults {
   }
 
   /** Applies exactly these faults. Returns how many connections were hit before. */
-  set(troubles: readonly ConnectionTrouble[]): number {
+  set(faults: readonly ConnectionFault[]): number {
     const before = this.#hits;
-    for (const [trouble, { atEnd }] of this.#active) {
-      if (troubles.includes(trouble)) continue;
-      this.#active.delete(trouble);
+    for (const [fault, { atEnd }] of this.#active) {
+      if (faults.includes(fault)) continue;
+      this.#active.delete(fault);
       for (const action of atEnd) action();
     }
-    for (const trouble of troubles.filter((one) => !this.#active.has(one))) {
-      const active: Active = { left: trouble.times, atEnd: [] };
-      this.#active.set(trouble, active);
-      if (trouble.hits !== 'open') continue;
+    for (const fault of faults.filter((one) => !this.#active.has(one))) {
+      const active: Active = { left: fault.times, atEnd: [] };
+      this.#active.set(fault, active);
+      if (fault.hits !== 'open') continue;
       for (const one of [...this.established]) {
-        if (one.remoteName !== (trouble.from ?? one.remoteName) || !this.#affects(trouble, active)) continue;
-        if (howOf(trouble) === 'blackhole') active.atEnd.push(one.blackhole());
-        else one.sever(howOf(trouble));
+        if (one.remoteName !== (fault.from ?? one.remoteName) || !this.#affects(fault, active)) continue;
+        if (howOf(fault) === 'blackhole') active.atEnd.push(one.blackhole());
+        else one.sever(howOf(fault));
       }
     }
     return before;
@@ -69,16 +69,16 @@ export class ConnectionFaults {
   atWrite(length: number, response: number | null): Break | null {
     if (this.#active.size === 0 || length === 0) return null;
     const isHandshake = response !== null && response <= handshakeResponses;
-    for (const [trouble, active] of this.#active) {
-      const { hits, at = 'before' } = trouble;
-      if (!(hits === 'message' || (hits === 'handshake' && isHandshake)) || !this.#affects(trouble, active)) continue;
+    for (const [fault, active] of this.#active) {
+      const { hits, at = 'before' } = fault;
+      if (!(hits === 'message' || (hits === 'handshake' && isHandshake)) || !this.#affects(fault, active)) continue;
       const bytes = at === 'before' ? 0 : at === 'after' ? length : 1 + Math.floor(this.#draw() * (length - 1));
-      return { bytes, how: howOf(trouble), onEnd: (action) => active.atEnd.push(action) };
+      return { bytes, how: howOf(fault), onEnd: (action) => active.atEnd.push(action) };
     }
     return null;
   }
 
-  #affects({ share }: ConnectionTrouble, active: Active): boolean {
+  #affects({ share }: ConnectionFault, active: Active): boolean {
     if (active.left === 0 || this.#draw() >= share) return false;
     active.left--;
     this.#hits++;

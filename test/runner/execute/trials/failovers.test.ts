@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { siteHoldsIn } from '../../../../nemesis/target/troubles.ts';
+import { siteHoldsIn } from '../../../../nemesis/target/primitive-faults.ts';
 import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import { lateAttemptsOf } from '../../../../src/runner/watch/service/majority-progress.ts';
 import type { ScenarioName } from '../../../../nemesis/scenarios/library.ts';

@@ -1,7 +1,7 @@
 /** What judges the trials of a service's own operations, and what it therefore needs of them. */
 
 import { runChecker } from '../../../../../checkers/verdict.ts';
-import type { Trouble } from '../../../../../nemesis/target/troubles.ts';
+import type { Trouble } from '../../../../../nemesis/target/primitive-faults.ts';
 import type { AnyPromises } from '../../../../definitions/operations/promises.ts';
 import { comparableNeeds, type ServerSystem } from '../../../../definitions/server.ts';
 import { canonical } from '../../../../core/json.ts';

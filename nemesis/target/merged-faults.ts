@@ -1,6 +1,6 @@
 /**
- * Merges the troubles of overlapping faults. All active troubles of one kind, on one node or on the network, are
- * combined as `troubles` specifies, and the result is applied to the cluster. A machine's troubles persist across
+ * Merges the primitive faults of overlapping faults. All active ones of one kind, on one node or on the network, are
+ * combined as `primitiveFaults` specifies, and the result is applied to the cluster. A machine's faults persist across
  * restarts of its programs.
  */
 
@@ -9,43 +9,50 @@ import { serial } from '../../src/core/serial.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { Holding, Shaping } from '../fault.ts';
 import { layer, unsupported, type Layer } from './layer.ts';
-import { troubleName, troubles, type Row, type Trouble, type TroubleName, type Troubles } from './troubles.ts';
+import {
+  primitiveFaultName,
+  primitiveFaults,
+  type Row,
+  type Trouble,
+  type TroubleName,
+  type Troubles,
+} from './primitive-faults.ts';
 
-export interface MergedTroubles {
-  hold(trouble: Trouble): Promise<Holding>;
-  /** The active troubles of this name, on the network or at a node. */
+export interface MergedFaults {
+  hold(primitive: Trouble): Promise<Holding>;
+  /** The active primitive faults of this name, on the network or at a node. */
   present<Name extends TroubleName>(name: Name, node?: NodeId): readonly Troubles[Name][];
-  /** Ends all troubles on the network or at a node, and heals the cluster there even if none was active. */
+  /** Ends all primitive faults on the network or at a node, and heals the cluster there even if none was active. */
   clear(node?: NodeId): Promise<void>;
 }
 
-/** One fault's contribution. It is a separate object so that two equal troubles stay distinct in a set. */
+/** One fault's contribution. It is a separate object so that two equal primitive faults stay distinct in a set. */
 interface Share {
-  readonly trouble: Trouble;
-  /** Packets affected while this was the only network trouble, and while there were others. */
+  readonly primitive: Trouble;
+  /** Packets affected while this was the only network fault, and while there were others. */
   alone: number;
   shared: number;
 }
 
-/** The troubles that drop, delay or queue packets. The cluster has one counter for all of them. */
+/** The primitive faults that drop, delay or queue packets. The cluster has one counter for all of them. */
 const onPackets: readonly TroubleName[] = ['partition', 'packet.rules', 'packet.clogged'];
-const names = Object.keys(troubles) as readonly TroubleName[];
+const names = Object.keys(primitiveFaults) as readonly TroubleName[];
 
-export function mergedTroubles(control: FaultControl): MergedTroubles {
+export function mergedFaults(control: FaultControl): MergedFaults {
   const queues = { network: serial(), machines: serial() };
   const layers = new Map<string, Layer<Share>>();
-  /** For each layer, the cluster's latest result, such as how often its troubles have had an effect. */
+  /** For each layer, the cluster's latest result, such as how often its primitive faults have had an effect. */
   const answers = new Map<string, unknown>();
   /** The last reading of the packet counter; null while no rule is active, or if the cluster can't count. */
   let counter: number | null = null;
 
-  /** Applies exactly these troubles to the cluster. */
+  /** Applies exactly these primitive faults to the cluster. */
   const impose = async (name: TroubleName, shares: readonly Share[], node?: NodeId): Promise<unknown> => {
-    const { merged } = troubles[name] as Row<Trouble>;
+    const { merged } = primitiveFaults[name] as Row<Trouble>;
     if (merged === undefined) throw new RangeError(`troubles of the name ${name} are not merged`);
     const door = control[merged.door] as ((...given: readonly unknown[]) => Promise<unknown>) | undefined;
     if (door === undefined) unsupported(control, merged.door);
-    const value = merged.of(shares.map(({ trouble }) => trouble));
+    const value = merged.of(shares.map(({ primitive }) => primitive));
     return door(...(node === undefined ? [value] : [node, value]));
   };
   const layerOf = (name: TroubleName, node?: NodeId): Layer<Share> => {
@@ -62,7 +69,7 @@ export function mergedTroubles(control: FaultControl): MergedTroubles {
     return made;
   };
   /**
-   * Attributes the packets dropped since the last reading: as `alone` if one set of rules is the only network trouble,
+   * Attributes the packets dropped since the last reading: as `alone` if one set of rules is the only network fault,
    * otherwise as `shared`.
    */
   const book = async (isChanging: boolean): Promise<void> => {
@@ -79,11 +86,11 @@ export function mergedTroubles(control: FaultControl): MergedTroubles {
   };
 
   return {
-    async hold(trouble) {
-      const name = troubleName(trouble);
-      const node = troubles[name].merged?.on === 'node' && 'node' in trouble ? trouble.node : undefined;
+    async hold(primitive) {
+      const name = primitiveFaultName(primitive);
+      const node = primitiveFaults[name].merged?.on === 'node' && 'node' in primitive ? primitive.node : undefined;
       const own = layerOf(name, node);
-      const share: Share = { trouble, alone: 0, shared: 0 };
+      const share: Share = { primitive, alone: 0, shared: 0 };
       const release = await own.add(share);
       if (name === 'packet.rules') {
         const dropped: Shaping['dropped'] = async () => {
@@ -97,10 +104,10 @@ export function mergedTroubles(control: FaultControl): MergedTroubles {
       return { release, effectCount: async () => Number(await impose(name, [...own.items], node)) - before };
     },
     present: <Name extends TroubleName>(name: Name, node?: NodeId) =>
-      [...layerOf(name, node).items].map(({ trouble }) => trouble as Troubles[Name]),
+      [...layerOf(name, node).items].map(({ primitive }) => primitive as Troubles[Name]),
     async clear(node) {
       const here = names.filter((name) => {
-        const { merged } = troubles[name] as Row<Trouble>;
+        const { merged } = primitiveFaults[name] as Row<Trouble>;
         if (merged?.on !== (node === undefined ? 'network' : 'node')) return false;
         return control[merged.door] !== undefined && (merged.isRare !== true || layerOf(name, node).items.size > 0);
       });

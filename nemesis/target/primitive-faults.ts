@@ -1,13 +1,13 @@
 /**
- * The table of troubles. A trouble is a primitive fault: one effect, on one node or set of links, for one interval. The
- * table defines how each is stored in a plan, how several of one kind merge, and how it is described. To add one, add
- * an entry to `Troubles` and a row to `troubles`; the type checker points out the rest.
+ * The table of primitive faults. A primitive fault has a single effect, on one node or set of links, for one interval.
+ * The table defines how each is stored in a plan, how several of one kind merge, and how it is described. To add one,
+ * add an entry to `Troubles` and a row to `primitiveFaults`; the type checker points out the rest.
  */
 
 import {
   fileDamageKinds,
   packetEffects,
-  type ConnectionTrouble,
+  type ConnectionFault,
   type DiskDamage,
   type DiskTrouble,
   type Edge,
@@ -46,8 +46,8 @@ export { describeEdges };
 type At<Kind extends string, Fields = object> = { readonly kind: Kind; readonly node: NodeId } & Readonly<Fields>;
 
 /**
- * Each key is the `kind` (the bundled fault that mainly causes this trouble), followed if necessary by the field that
- * distinguishes it from others of that kind.
+ * Each key is the `kind` (the bundled fault that mainly causes this primitive fault), followed if necessary by the
+ * field that distinguishes it from others of that kind.
  */
 export interface Troubles {
   /** These edges are cut. */
@@ -79,7 +79,7 @@ export interface Troubles {
   /** The node executes requests, but this share of its responses is lost along with the connection. */
   readonly answer: At<'answer', { share: number }>;
   /** Connections to the node break or hang. */
-  readonly connection: At<'connection', ConnectionTrouble>;
+  readonly connection: At<'connection', ConnectionFault>;
   /** The node's goroutines stall at some source lines. */
   readonly stall: At<'stall', Stall>;
   /**
@@ -111,7 +111,7 @@ export type TroubleName = keyof Troubles;
 /** A primitive fault, as it occurs in plans and runs. */
 export type Trouble = Troubles[TroubleName];
 
-/** A trouble from `atMs` to `untilMs` after the test's start. Null: until the next full heal, or permanently. */
+/** A primitive fault from `atMs` to `untilMs` after the test's start. Null: until the next full heal, or permanently. */
 export type FaultRecord = Trouble & { readonly atMs: number; readonly untilMs: number | null };
 
 /** Validators for the values that a plan can refer to. */
@@ -122,7 +122,7 @@ interface Known {
   readonly moment: Check;
 }
 
-/** The cluster methods that set the merged state of a trouble, on one node or on the network. */
+/** The cluster methods that set the merged state of a primitive fault, on one node or on the network. */
 type ClusterMethod =
   | 'cut'
   | 'shape'
@@ -140,13 +140,13 @@ type ClusterMethod =
 type Imposed<Name extends ClusterMethod> =
   Parameters<NonNullable<FaultControl[Name]>> extends [...unknown[], infer Value] ? Value : never;
 
-/** How several troubles of one kind merge, and which cluster method applies the result. */
+/** How several primitive faults of one kind merge, and which cluster method applies the result. */
 type Merging<Of> = {
   readonly [Name in ClusterMethod]: {
     readonly on: 'network' | 'node';
     readonly door: Name;
     readonly of: (all: readonly Of[]) => Imposed<Name>;
-    /** Healing calls the cluster only if such a trouble is active. Other kinds are always healed. */
+    /** Healing calls the cluster only if such a primitive fault is active. Other kinds are always healed. */
     readonly isRare?: true;
   };
 }[ClusterMethod];
@@ -155,8 +155,8 @@ export interface Row<Of> {
   /** Validators for its fields in a plan. */
   readonly fields: (known: Known) => Checks;
   /** A short description for reports. */
-  readonly describe: (trouble: Of, nodes: readonly string[]) => string;
-  /** Absent if the trouble needs its own code in `target.ts`. */
+  readonly describe: (primitive: Of, nodes: readonly string[]) => string;
+  /** Absent if the primitive fault needs its own code in `target.ts`. */
   readonly merged?: Merging<Of>;
   /** `answered`: it ends with the response. `never`: it is never undone. Absent: it lasts until released. */
   readonly ends?: 'answered' | 'never';
@@ -192,7 +192,7 @@ const rule = (edges: Check): Check =>
   });
 
 /** In the order in which everything is healed. */
-export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } = {
+export const primitiveFaults: { readonly [Name in TroubleName]: Row<Troubles[Name]> } = {
   partition: {
     fields: ({ edges }) => ({ edges }),
     merged: { on: 'network', door: 'cut', of: (all) => union(all.flatMap(({ edges }) => edges)) },
@@ -337,12 +337,12 @@ export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } =
   },
   move: {
     fields: () => ({ request }),
-    describe: (trouble) => `asked for ${JSON.stringify(trouble.request)}`,
+    describe: (primitive) => `asked for ${JSON.stringify(primitive.request)}`,
     ends: 'answered',
   },
   membership: {
     fields: ({ node }) => ({ node, request }),
-    describe: (trouble) => `${trouble.node} asked for ${JSON.stringify(trouble.request)}`,
+    describe: (primitive) => `${primitive.node} asked for ${JSON.stringify(primitive.request)}`,
     ends: 'answered',
   },
   upgrade: {
@@ -358,32 +358,33 @@ export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } =
   },
 };
 
-const names = Object.keys(troubles) as readonly TroubleName[];
+const names = Object.keys(primitiveFaults) as readonly TroubleName[];
 /** The values of `kind` that a plan may use. */
-export const troubleKinds = [...new Set(names.map((name) => name.split('.')[0] ?? name))];
+export const primitiveKinds = [...new Set(names.map((name) => name.split('.')[0] ?? name))];
 
 /**
- * The table key of a trouble: the first of its kind whose distinguishing field it has, or else the first of its kind.
+ * The table key of a primitive fault: the first of its kind whose distinguishing field it has, or else the first of its
+ * kind.
  */
-export function troubleName(trouble: { readonly kind: string }): TroubleName {
-  const own = names.filter((name) => name.split('.')[0] === trouble.kind);
+export function primitiveFaultName(primitive: { readonly kind: string }): TroubleName {
+  const own = names.filter((name) => name.split('.')[0] === primitive.kind);
   const [first] = own;
-  if (first === undefined) throw new RangeError(`no trouble is called ${trouble.kind}`);
-  return own.find((name) => (name.split('.')[1] ?? '') in trouble) ?? first;
+  if (first === undefined) throw new RangeError(`no trouble is called ${primitive.kind}`);
+  return own.find((name) => (name.split('.')[1] ?? '') in primitive) ?? first;
 }
 
 export type SiteRecord = Troubles['hold.site'] & Pick<FaultRecord, 'atMs' | 'untilMs'>;
 
-export const isSiteHold = (trouble: Trouble): boolean => trouble.kind === 'hold' && 'site' in trouble;
+export const isSiteHold = (primitive: Trouble): boolean => primitive.kind === 'hold' && 'site' in primitive;
 
 /** Whether it is a fault of a disk, or damage to its files. */
-export const harmsDisk = (trouble: Trouble): trouble is Trouble & { readonly node: NodeId } =>
-  trouble.kind === 'disk' || trouble.kind === 'damage' || 'fails' in trouble;
+export const harmsDisk = (primitive: Trouble): primitive is Trouble & { readonly node: NodeId } =>
+  primitive.kind === 'disk' || primitive.kind === 'damage' || 'fails' in primitive;
 
 /** The same, except for a disk that was only slow, after which its node has to start as usual. */
-export function breaksDisk(trouble: Trouble): trouble is Trouble & { readonly node: NodeId } {
-  if (trouble.kind !== 'disk' || !('trouble' in trouble)) return harmsDisk(trouble);
-  const { trouble: how } = trouble;
+export function breaksDisk(primitive: Trouble): primitive is Trouble & { readonly node: NodeId } {
+  if (primitive.kind !== 'disk' || !('trouble' in primitive)) return harmsDisk(primitive);
+  const { trouble: how } = primitive;
   return how.kind !== 'slow' && (how.kind !== 'stall' || how.mayExit === true);
 }
 
@@ -391,8 +392,9 @@ export function breaksDisk(trouble: Trouble): trouble is Trouble & { readonly no
 export const siteHoldsIn = (faults: readonly FaultRecord[]): readonly SiteRecord[] =>
   faults.filter(isSiteHold).sort((a, b) => a.atMs - b.atMs) as readonly SiteRecord[];
 
-/** The table row for this trouble. */
-export const rowOf = (trouble: Trouble): Row<Trouble> => troubles[troubleName(trouble)] as unknown as Row<Trouble>;
+/** The table row for this primitive fault. */
+export const rowOf = (primitive: Trouble): Row<Trouble> =>
+  primitiveFaults[primitiveFaultName(primitive)] as unknown as Row<Trouble>;
 
-export const formatTrouble = (trouble: Trouble, nodes: readonly string[]): string =>
-  rowOf(trouble).describe(trouble, nodes);
+export const formatPrimitiveFault = (primitive: Trouble, nodes: readonly string[]): string =>
+  rowOf(primitive).describe(primitive, nodes);
