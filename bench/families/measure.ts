@@ -13,7 +13,7 @@ import type * as RunTest from '../../src/runner/run-test.ts';
 import type * as Simulate from '../../src/search/fuzz/execute/simulate.ts';
 import type { CampaignObservations } from '../../src/store/observations.ts';
 import { readRun } from '../../src/store/read.ts';
-import { importFrom } from '../lib/checkout.ts';
+import { importFrom, withCurrentNames } from '../lib/checkout.ts';
 
 export interface Case {
   readonly on: 'sim' | 'docker' | 'campaign';
@@ -73,7 +73,8 @@ async function simulated(checkout: string, one: Case): Promise<Result> {
   const { missingChecksVerdict } = (await importFrom(checkout, 'src/runner/check/run-checks.ts')) as typeof RunChecks;
   const { system, mutant, seed } = one;
   const planted = mutant !== undefined && { mutant, hints: false, failFast: true };
-  const { plan, underTest } = (await prepareTest({ system, cluster: 'sim', seed, ...planted })).next(0);
+  const { next } = await prepareTest({ system, cluster: 'sim', seed, ...planted });
+  const { plan, underTest } = withCurrentNames(next(0));
   const { verdicts, checks, history } = await simulate(plan, underTest);
   return resultOf(one, { ...verdicts, required: missingChecksVerdict(checks) ?? { valid: true } }, history);
 }

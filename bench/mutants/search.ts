@@ -16,7 +16,7 @@ import type * as CampaignOptions from '../../src/search/fuzz/resolve/campaign-op
 import type { PolicyChanges } from '../../src/store/campaign.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import { jsonLines } from '../known-bugs/campaign.ts';
-import { importFrom } from '../lib/checkout.ts';
+import { importFrom, withCurrentNames } from '../lib/checkout.ts';
 import type { Side } from '../lib/sides.ts';
 
 export interface Target {
@@ -59,10 +59,11 @@ async function resolveSide({ checkout, flags }: Side, target: Target, firstSeed:
   const path = 'src/search/fuzz/resolve/campaign-options.ts';
   const { resolveFuzz } = (await importFrom(checkout, path)) as typeof CampaignOptions;
   const options = { ...target, hints: false, seeds: `${firstSeed}..${firstSeed + 100_000}` };
-  const { requested } = await resolveFuzz({
+  const resolved = await resolveFuzz({
     ...options,
     ...(policy && { policy: JSON.parse(policy) as PolicyChanges }),
   });
+  const { requested } = withCurrentNames(resolved);
   if (policy !== undefined && requested.policy === undefined)
     throw new Error(`the Clew in ${checkout} has no --policy`);
   return requested;

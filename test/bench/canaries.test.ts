@@ -126,6 +126,13 @@ it('a module of another checkout is found with and without the folder of its sta
     expect(await importFrom(join(folder, at), 'src/search/fuzz/plan/a.mjs')).toHaveProperty('at', at);
 });
 
+it('an export of another checkout is found under its earlier name too', async () => {
+  write('old/a.mjs', 'export const subjectOf = "old";');
+  write('new/a.mjs', 'export const systemUnderTestOf = "new";');
+  for (const at of ['old', 'new'])
+    expect(await importFrom(join(folder, at), 'a.mjs')).toHaveProperty('systemUnderTestOf', at);
+});
+
 describe.runIf(process.platform === 'linux')('measuring', { tags: ['long'] }, () => {
   it('gives other seeds only to a side that repeats an earlier one', async () => {
     const sides = await parseSides(['.', '. --faults kill', './'], [1]);
