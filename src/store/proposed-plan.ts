@@ -31,7 +31,7 @@ export function proposedPart(
   draw: Draw,
 ): ProposedPlan {
   const drawn = draw(seed).settings;
-  const { accepted = [] } = rules?.endsEarly ?? {};
+  const { accepted = [] } = rules.endsEarly ?? {};
   const changed = Object.entries(settings).filter(([name, value]) => !isDeepStrictEqual(value, drawn[name]));
   return {
     seed,

@@ -96,7 +96,7 @@ export function withNodes(plan: ListedPlan, nodes: readonly NodeId[]): ListedPla
   const here = (node: NodeId): boolean => all.includes(node);
   const left = (all: readonly Edge[]): readonly Edge[] => all.filter((edge) => edge.every(here));
   const faults = plan.course.faults.flatMap((record): readonly FaultRecord[] => {
-    if ('from' in record && !here(String(record.from))) return [];
+    if ('from' in record && !here(record.from)) return [];
     if ('node' in record) return here(record.node) ? [record] : [];
     if (record.kind === 'partition') return someOf({ ...record, edges: left(record.edges) }, 'edges');
     if ('clogged' in record) return someOf({ ...record, clogged: left(record.clogged) }, 'clogged');

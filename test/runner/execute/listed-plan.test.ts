@@ -15,7 +15,7 @@ async function listedOf(script: Script) {
     run,
     plan,
     course: plan.course as ListedSchedule,
-    checks: plan.rules?.checks.filter((name) => name.startsWith('final')),
+    checks: plan.rules.checks.filter((name) => name.startsWith('final')),
   };
 }
 
@@ -29,7 +29,7 @@ it('a complete run is listed with each call, its faults, its healing and its fin
     healMs: [2250],
     faults: ['n2', 'n1', 'n2', 'n3'].map((node) => ({ kind: 'kill', node })),
   });
-  expect([course.comparedAtMs !== undefined, checks, plan.rules?.measuresFaults]).toEqual([
+  expect([course.comparedAtMs !== undefined, checks, plan.rules.measuresFaults]).toEqual([
     true,
     ['final-state', 'final-restart'],
     false,

@@ -191,7 +191,7 @@ export async function checkFix(
     ...state,
     passed: state.passed + situation.refusedRuns,
     valid: failing !== null ? false : isEnough && signal?.aborted !== true ? true : 'unknown',
-    failure: failure,
+    failure,
     isMeasured,
     evidence,
     undecided: [...undecided],

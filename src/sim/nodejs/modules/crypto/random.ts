@@ -7,8 +7,8 @@ import type { Call } from '../../../os/isolation/callable.ts';
 import { caller } from '../../../os/process.ts';
 import { throwOrRefuse, drawBytes, fill } from './prng.ts';
 
-function identifier(bytes: Buffer, version: number): string {
-  bytes[6] = ((bytes[6] ?? 0) & 0x0f) | (version << 4);
+function identifier(bytes: Buffer, uuidVersion: number): string {
+  bytes[6] = ((bytes[6] ?? 0) & 0x0f) | (uuidVersion << 4);
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80;
   return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
