@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { runChecker, readsAny, takesCompact } from '../../checkers/verdict.ts';
 import { system as oneCopy } from '../../examples/one-copy.ts';
 import { faultKinds } from '../../nemesis/index.ts';
-import { clientMethod, doubtAbout, mistakeIn } from '../../src/cluster/servers/methods.ts';
+import { unclearOutcome, clientMethod, doubtAbout, mistakeIn } from '../../src/cluster/servers/methods.ts';
 import { checkInput } from '../../src/core/inputs/check.ts';
 import type { TypeName } from '../../src/core/inputs/schemas.ts';
 import { nonDataIn } from '../../src/core/inputs/values.ts';
@@ -139,13 +139,13 @@ it('a deep value is not just called a cycle', () => {
 
 it("a client's result that the history would not show is reported", () => {
   expect(mistakeIn(clientMethod('write'), new Error('full'))).toContain('throw it');
-  expect(doubtAbout(clientMethod('cas'), { swapped: false })).toContain('counts as true');
-  expect(doubtAbout(clientMethod('write'), new Response('', { status: 500 }))).toContain('counts as a success');
+  expect(unclearOutcome(clientMethod('cas'), { swapped: false })).toContain('expected true or false');
+  expect(unclearOutcome(clientMethod('write'), new Response('', { status: 500 }))).toContain('status 500');
   expect(doubtAbout(clientMethod('read'), NaN)).toContain('recorded as null');
   expect(doubtAbout(clientMethod('scan'), new Set([1]))).toContain('a Set');
   expect([
-    doubtAbout(clientMethod('cas'), true),
-    doubtAbout(clientMethod('write'), new Response('')),
+    unclearOutcome(clientMethod('cas'), true),
+    unclearOutcome(clientMethod('write'), new Response('')),
     doubtAbout(clientMethod('add'), false),
   ]).toEqual([null, null, null]);
 });

@@ -24,7 +24,7 @@ export interface Method {
   readonly required?: string;
   /** The result `false` is a refusal with this error. */
   readonly falseMeans?: string;
-  /** The result `false` is probably meant as a failure, and gets a warning. */
+  /** The result `false` is probably meant as a failure, so its outcome is unknown. */
   readonly doubtsFalse?: true;
   /** The operation's value is the list of the arguments after the key. */
   readonly spreadsValue?: true;
@@ -82,15 +82,25 @@ export function mistakeIn({ result, required, falseMeans }: Method, answer: unkn
   return answer instanceof Error ? 'an error: throw it' : null;
 }
 
-/** Describes a result that a client may intend, but that does not reach the history as it is; null for any other. */
-export function doubtAbout({ result, doubtsFalse }: Method, answer: unknown): string | null {
+/**
+ * Describes a result that does not say whether the call took effect, as a clause that follows "returned"; null for any other.
+ * Taken for a success, it would get the server blamed for a lost update.
+ */
+export function unclearOutcome({ result, doubtsFalse }: Method, answer: unknown): string | null {
+  if (
+    tagOf(answer) === 'Response' &&
+    !(answer as Response).ok &&
+    (result === 'acknowledgement' || result === 'boolean')
+  )
+    return `a response with the status ${(answer as Response).status}`;
   if (result === 'boolean')
-    return typeof answer === 'boolean' || answer === 1 ? null : `${describeValue(answer)}, which counts as true`;
-  if (result === 'acknowledgement') {
-    const isFailure =
-      tagOf(answer) === 'Response' ? !(answer as Response).ok : answer === false && doubtsFalse === true;
-    return isFailure ? 'a failure, which counts as a success: throw it' : null;
-  }
+    return typeof answer === 'boolean' || answer === 1 ? null : `${describeValue(answer)}, expected true or false`;
+  return answer === false && doubtsFalse === true ? 'false' : null;
+}
+
+/** Describes a result that a client may intend, but that does not reach the history as it is; null for any other. */
+export function doubtAbout({ result }: Method, answer: unknown): string | null {
+  if (result === 'boolean' || result === 'acknowledgement') return null;
   if (typeof answer === 'number' && !Number.isFinite(answer)) return `${answer}, which is recorded as null`;
   return result === 'recorded' ? nonDataIn(answer) : null;
 }

@@ -12,7 +12,15 @@ import { omitUndefined } from '../../core/omit-undefined.ts';
 import { asksItself, ClientMistake, isBug, isMistake, reasonOf } from './answers.ts';
 import { FeedStreams } from './feed-streams.ts';
 import { offeredMethods, watchLookups } from './method-use.ts';
-import { argumentsOf, clientMethod, declaredMethod, doubtAbout, lacksResult, mistakeIn } from './methods.ts';
+import {
+  unclearOutcome,
+  argumentsOf,
+  clientMethod,
+  declaredMethod,
+  doubtAbout,
+  lacksResult,
+  mistakeIn,
+} from './methods.ts';
 
 export interface Invocation {
   /** The name that the caller has chosen for the client. */
@@ -185,6 +193,8 @@ export class OpenClients {
     }
     const mistake = mistakeIn(method, answer);
     if (mistake !== null) return { ...nothing, mistake: `"${f}" returned ${mistake}` };
+    const unclear = unclearOutcome(method, answer);
+    if (unclear !== null) throw new Error(`the client's "${f}" returned ${unclear}`);
     const doubt = doubtAbout(method, answer);
     if (doubt !== null) warnOnce(`the client's "${f}" returned ${doubt}`, `client ${f}`);
     return {
