@@ -615,7 +615,7 @@ export interface SystemFace {
   readonly maxClockSkewMs?: number;
   /**
    * The system's guarantees of replication. Breaking one of these is a violation, and the others are not checked.
-   * @defaultValue all are checked, and breaking one is a warning
+   * @defaultValue all are checked, and breaking one is a warning, but `replicaDigest` claims `replicas-agree`
    * @see docs/reference/claims.md#claims
    */
   readonly claims?: readonly Claim[];

@@ -7,7 +7,11 @@ import { definitionsOf } from '../../definitions/roles.ts';
 
 type Claimant = Pick<SystemFace, 'claims'>;
 
-export const isClaimed = ({ claims }: Claimant, claim: Claim): boolean => claims?.includes(claim) === true;
+/** `replicaDigest` serves only the comparison of replicas, so without a list of claims it makes that claim. */
+export const isClaimed = (system: Claimant, claim: Claim): boolean =>
+  system.claims?.includes(claim) ??
+  (claim === 'replicas-agree' &&
+    definitionsOf(system).some((one) => 'replicaDigest' in one && one.replicaDigest !== undefined));
 
 /** A definition that lists its claims has left the others out on purpose. */
 export const isChecked = (system: Claimant, claim: Claim): boolean =>

@@ -26,6 +26,12 @@ it('replicas may differ until their time to settle is over', async () => {
   });
 });
 
+it('a digest claims that the replicas agree, unless the definition lists its claims', async () => {
+  const validWith = async (listed?: string[]) =>
+    (await compare({ digest: differsUntil(Infinity), fields: { claims: listed } })).verdict?.valid !== false;
+  expect([await validWith(undefined), await validWith([])]).toEqual([false, true]);
+});
+
 it('the pauses between two rounds double, up to a second', async () => {
   const times: number[] = [];
   await compare({ digest: (moment) => (moment.node === 'n2' && times.push(moment.s), differsUntil(12)(moment)) });
