@@ -279,7 +279,7 @@ async function campaign(system: string | undefined, flags: FuzzFlags & Verbosity
   if (earlier !== null) {
     const { compareWithStored } = await import('./fuzz-stored-options.ts');
     const replaced = compareWithStored(command, resolved.requested, earlier.record.asked);
-    for (const line of [...replaced, ...(await codeWarnings(earlier)), ...missing]) shown.say(line);
+    for (const line of [...replaced, ...(await codeWarnings(earlier))]) shown.say(line);
   }
   const parts = { directories: earlier?.directories ?? [], isMerge, missing };
   const night = path === undefined ? null : await (await loadNights()).startNight(path, requested, parts);
@@ -301,8 +301,11 @@ async function campaign(system: string | undefined, flags: FuzzFlags & Verbosity
     return;
   }
   // A night lists them among its failures.
-  const lines = night === null ? await storeFailingRuns(regressions, resolved.storeDirectory) : [];
-  await search(resolved, { earlier, night, regressions }, flags, shown);
+  const lines = night === null ? [...(await storeFailingRuns(regressions, resolved.storeDirectory))] : [];
+  await search(resolved, { earlier, night, regressions, missing }, flags, shown);
+  // A night names its gaps itself.
+  if (night === null)
+    lines.push(...missing.map((gap) => `no pass: ${gap}; --resume on the merged campaign runs the rest`));
   if (lines.length > 0) (json ? stderr : stdout).write(`\n${joinLines(lines)}\n`);
 }
 
@@ -313,12 +316,14 @@ interface Preparation {
   readonly earlier: Earlier | null;
   readonly night: StartedNight | null;
   readonly regressions: readonly Regression[];
+  /** Sentences about the shards that a merge lacks. */
+  readonly missing: readonly string[];
 }
 
 /** Runs the campaign, prints its result, and sets the exit code. */
 async function search(
   resolved: ResolvedFuzz,
-  { earlier, night, regressions }: Preparation,
+  { earlier, night, regressions, missing }: Preparation,
   flags: FuzzFlags & Verbosity,
   shown: ReturnType<typeof campaignProgress>,
 ): Promise<void> {
@@ -378,6 +383,7 @@ async function search(
           timing: result.timing,
           directory,
           regressions: checked,
+          gaps: missing.length === 0 ? undefined : missing,
           night: recorded?.json,
         })
       : await textOf(result, where, flags);
@@ -406,7 +412,8 @@ async function search(
   const answers = isShardOfNight
     ? []
     : answersOf(answerOf(record), regressions, recorded ?? null, flags.allowKnown === true);
-  const valid = isWrong || answers.includes('invalid') ? false : answers.includes('unknown') ? 'unknown' : true;
+  const isOpen = answers.includes('unknown') || missing.length > 0;
+  const valid = isWrong || answers.includes('invalid') ? false : isOpen ? 'unknown' : true;
   const isBroken =
     isInterrupted ||
     night?.isInterrupted() === true ||

@@ -33,7 +33,12 @@ const seedMax = 2 ** 52;
 /** Hashes become arguments of git, and parts of printed commands. */
 const hash: Check = (found) => (isText(found) && /^[0-9a-f]{12,64}$/.test(found)) || 'a hash';
 const commit = object({ hash, subject: text });
-const revision = { commit: nullable(commit), isDirty: oneOf([true, false]), programs: hash };
+const revision = {
+  commit: nullable(commit),
+  isDirty: oneOf([true, false]),
+  programs: hash,
+  settings: optional(objects('setting', object({ name: text, hash: text }))),
+};
 
 const night = object({
   ...revision,

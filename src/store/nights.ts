@@ -17,6 +17,14 @@ export interface Revision {
   readonly isDirty: boolean;
   /** A hash of the definition, its programs and the chosen settings. */
   readonly programs: string;
+  /** The settings of `--set`. Absent if not recorded. */
+  readonly settings?: readonly SettingHash[];
+}
+
+export interface SettingHash {
+  readonly name: string;
+  /** Of its value, and too short to confirm the guess of a secret. */
+  readonly hash: string;
 }
 
 /** In the order in which reports list them. */
@@ -134,6 +142,14 @@ export const lastSeenIn = (nights: readonly Night[], id: number): Night | undefi
 /** The hash alone is not enough, since it misses files that programs load by themselves. */
 export const isSameCode = (a: Revision, b: Revision): boolean =>
   a.commit !== null && a.commit.hash === b.commit?.hash && !a.isDirty && !b.isDirty && a.programs === b.programs;
+
+/** The names of the settings that only one has, or with another value. None if one has not recorded its settings. */
+export function differentSettings({ settings: a }: Revision, { settings: b }: Revision): readonly string[] {
+  if (a === undefined || b === undefined) return [];
+  const isInBoth = ({ name, hash }: SettingHash): boolean =>
+    [a, b].every((all) => all.some((one) => one.name === name && one.hash === hash));
+  return [...new Set([...a, ...b].filter((one) => !isInBoth(one)).map(({ name }) => name))];
+}
 
 /** Without git, only the hash can show a change. */
 export const mayDiffer = (a: Revision, b: Revision): boolean =>

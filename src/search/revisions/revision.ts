@@ -23,7 +23,15 @@ import { commitsOf, git } from './git.ts';
 export async function currentRevision(system: string, settings: Settings): Promise<Revision> {
   const [commit = null] = await commitsOf('HEAD', 1);
   const changes = commit === null ? null : await git('status', '--porcelain', '--untracked-files=no');
-  return { commit, isDirty: changes !== null && changes !== '', programs: await hashOfPrograms(system, settings) };
+  return {
+    commit,
+    isDirty: changes !== null && changes !== '',
+    programs: await hashOfPrograms(system, settings),
+    settings: Object.entries(settings).map(([name, value]) => ({
+      name,
+      hash: createHash('sha256').update(canonical(value)).digest('hex').slice(0, 4),
+    })),
+  };
 }
 
 /** The definition, the files that its commands name, and what these import. */

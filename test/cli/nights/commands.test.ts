@@ -54,6 +54,33 @@ it('a night without all of its shards has no verdict, and another merge replaces
   expect(nights()).toEqual(merged);
 });
 
+it('a merge that lacks a shard has no verdict, also without a nights file', async () => {
+  const { run } = projectWith('plain-shards');
+  const shard = (n: number) =>
+    run(`fuzz registers.clew.mjs --jobs 1 --seeds 1..2 --faults none --shard ${n}/2 --store shards/${n}`);
+  const merge = 'fuzz registers.clew.mjs --jobs 1 --merge shards';
+  await shard(1);
+  const { code, stdout } = await run(merge);
+  expect([code, stdout]).toEqual([2, expect.stringContaining('no pass: only 1 of 2 shards')]);
+  await shard(2);
+  expect((await run(merge)).code).toBe(0);
+});
+
+it('a failure that another setting hides is not fixed', async () => {
+  const { folder, plant, runAlone } = projectWith('settings');
+  plant({ cachesReads: true });
+  const program = join(folder, 'registers.mjs');
+  const source = readFileSync(program, 'utf8')
+    .replace("if (f === 'write') cache", "if (f === 'write' && settings.caches) cache")
+    .replace('create(env)', 'create(env, settings)');
+  writeFileSync(program, source);
+  const night = `${fuzz} --seeds 1..3 --faults none --allow-known`;
+  expect((await runAlone(`${night} --set caches=true`)).code).toBe(1);
+  expect((await runAlone(`${night} --set caches=false`)).stdout).toMatch(/not seen: .*another value of caches/s);
+  plant({});
+  expect((await runAlone(`${night} --set caches=true`)).stdout).toMatch(/fixed: /);
+});
+
 it('a resumed night writes into the store of its campaign', async () => {
   const { folder, run } = projectWith('resumed');
   await clewInterrupted(`${fuzz} --seeds 1..1 --faults none --store other`.split(' '), {}, folder);

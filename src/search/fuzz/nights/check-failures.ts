@@ -9,7 +9,7 @@ import { messageOf } from '../../../core/errors.ts';
 import { isSameFailure, withoutCause } from '../../../core/subclass.ts';
 import { systemUnderTestOf } from '../../../runner/resolve/extensions.ts';
 import type { Acceptance } from '../../../store/acceptance.ts';
-import { isSameCode, lastSeenIn, type Revision } from '../../../store/nights.ts';
+import { differentSettings, isSameCode, lastSeenIn, type Revision } from '../../../store/nights.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { checkFix, type FixCheck } from '../fixes/check-fix.ts';
 import { describeRate, ratesOf } from '../fixes/failure-rate.ts';
@@ -151,7 +151,12 @@ async function check(state: FailureState, options: CheckOptions, states: Failure
   }
   const result = results.find(({ valid }) => valid !== true) ?? results[0];
   if (result === undefined) return;
-  if (result.valid === true && result.evidence !== null && !isUnchanged) {
+  // Another setting may only hide the bug.
+  const changed = lastSeen === undefined ? [] : differentSettings(lastSeen, revision);
+  if (result.valid === true && changed.length > 0) {
+    if (!hasOccurred)
+      addEvidence(state, `${result.passed} variations passed, but with another value of ${changed.join(', ')}`);
+  } else if (result.valid === true && result.evidence !== null && !isUnchanged) {
     state.hasPassedCheck = true;
     addEvidence(state, `${result.passed} variations passed; with the bug, ${describeRate(result.evidence.rate)}`);
     const others = new Set(state.occurrences.splice(0).map((one) => addOccurrence(states, one, nextNumber(before))));
