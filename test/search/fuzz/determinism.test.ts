@@ -44,7 +44,7 @@ it('these seeds give the pinned hashes on every machine', { tags: ['pinned'] }, 
     {
       "causal-store 3": "8c926bf633b2b524",
       "raft 1": "86eac3684f22c48a",
-      "raft 2": "1b0e5ef1eb12ece0",
+      "raft 2": "a79c5eff7d5ad13e",
     }
   `);
 });

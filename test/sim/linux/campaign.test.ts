@@ -17,32 +17,32 @@ import { canCompile, compile } from './compile.ts';
 import { sumOfFunctions } from '../../../src/store/function-coverage.ts';
 import { programCoverage } from '../../../src/search/fuzz/check/function-packages.ts';
 import { unreachedLines, unreachedSection } from '../../../reports/campaign/unreached.ts';
-import { planFrom } from '../../../src/store/read-plan.ts';
-import { withRules } from '../../../src/runner/plan/rules.ts';
+import { testRules, withRules } from '../../../src/runner/plan/rules.ts';
 import { reactions } from '../../../src/store/rules.ts';
+import { currentPlanVersion } from '../../../src/store/plan-version.ts';
 
 const folder = temporaryFolder('linux-campaign');
 const system = join(folder, 'ids.clew.ts');
 
-const planOf = (mode: string, seed = 1): RunPlan =>
-  planFrom(
-    {
-      format: 'clew-schedule',
-      version: 3,
-      clew: '0.3.0',
-      system,
-      mutant: null,
-      workload: 'unique-ids',
-      nodes: ['n1'],
-      concurrency: 8,
-      seed,
-      settings: { mode },
-      simulator: {},
-      progress: null,
-      course: { kind: 'drawn', rate: 0, mix: {}, schedule: [], lasting: [], timeLimitS: 0.02 },
-    },
-    'the plan',
-  );
+/** A stored plan can't be this short. */
+const course = { kind: 'drawn', rate: 0, mix: {}, schedule: [], lasting: [], timeLimitS: 0.02 } as const;
+
+const planOf = (mode: string, seed = 1): RunPlan => ({
+  format: 'clew-schedule',
+  version: currentPlanVersion,
+  clew: '',
+  system,
+  mutant: null,
+  workload: 'unique-ids',
+  nodes: ['n1'],
+  concurrency: 8,
+  seed,
+  settings: { mode },
+  simulator: {},
+  progress: null,
+  rules: { ...testRules({}), checks: ['final-state'] },
+  course,
+});
 
 describe.runIf(canCompile)('a server in C', () => {
   beforeAll(() => {
@@ -137,14 +137,13 @@ describe.runIf(canCompile)('a server in C that crashes', () => {
     expect(await Promise.all(rebuilt)).toEqual([{ program: 'crashing', packages: null }]);
   });
 
-  it('has other files once a folder that it lists has changed', async () => {
+  it('records the names in a folder of its project that it lists', async () => {
     const listed = join(folder, 'listed');
     mkdirSync(listed);
+    writeFileSync(join(listed, 'one'), '');
     const underTest = await systemUnderTestOf({ ...planOf('plain'), system: crashing });
     const plan = withRules({ ...planOf(listed), system: crashing, concurrency: 1 }, reactions.stop);
     const { native } = await simulate(plan, underTest);
-    const before = native?.installation().files[listed];
-    writeFileSync(join(listed, 'unrelated'), '');
-    expect(native?.installation().files[listed]).not.toBe(before);
+    expect(Object.values(native?.installation().listings ?? {})).toContainEqual(['one']);
   });
 });

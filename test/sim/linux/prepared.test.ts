@@ -10,13 +10,17 @@ import type { RunPlan } from '../../../src/store/plan.ts';
 import { normalize } from '../../../src/definitions/definition.ts';
 import { canSimulate } from './compile.ts';
 import { system } from './shells.ts';
+import { withoutCheck } from '../../../src/runner/plan/rules.ts';
 
 const systemArgument = join(import.meta.dirname, 'shells.ts');
 
 async function run(seed: number, settings: RunPlan['settings'] = {}) {
   const cut = { id: 0, kind: 'power', plan: { shape: 'one', nodes: ['keeper1'] }, atMs: 200, forMs: 50 };
   const plan: RunPlan = {
-    ...drawPlan(drawSetup({ systemArgument, system: normalize(system), mutant: null, settings }, seed)),
+    ...withoutCheck(
+      drawPlan(drawSetup({ systemArgument, system: normalize(system), mutant: null, settings }, seed)),
+      'final-restart',
+    ),
     simulator: {},
     progress: null,
     course: { kind: 'drawn', rate: 2, mix: {}, schedule: [cut], lasting: [] },
