@@ -165,6 +165,10 @@ export function cycleOf({ arrows = [] }: Pick<Finding, 'arrows'>): readonly Find
   return next === arrows[0] && cycle.size === arrows.length ? [...cycle] : null;
 }
 
+/** Whether the leading finding is a cycle of transactions on lists. Their elements are unique, so no further one breaks it. */
+export const isCycleOnLists = ({ lists }: { readonly lists?: unknown }, [first]: readonly Finding[]): boolean =>
+  lists !== undefined && first !== undefined && cycleOf(first) !== null;
+
 /** What the states of a window are. It calls a state known only if that is proven. */
 export function windowHeading({ after, states, statesComplete }: FailureWindow): string {
   if (after === null) return 'Initial state';

@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { UsageError } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
+import { describeAmbiguity, type Ambiguity } from './ambiguity.ts';
 import { ofRun, type HistoryColumns } from './columns.ts';
 import { historyLimits } from './limits.ts';
 import type { Json } from './operation.ts';
@@ -60,8 +61,10 @@ export interface ColumnsRead {
   readonly bytes: number;
   /** Notes for the user, such as that a truncated last line was left out. */
   readonly notes: readonly string[];
-  /** Warnings to show before the verdict, because they may make it wrong. */
+  /** Why a verdict on `columns` alone may be wrong, a sentence each. */
   readonly doubts: readonly string[];
+  /** @internal Those of the doubts that a check has to settle. */
+  readonly ambiguities?: readonly Ambiguity[];
   /** Responses that the columns leave out and that no request explains, a clause each. With any, the history must not pass. */
   readonly unexplained?: readonly string[];
   /** @internal One of those responses shows that writes are missing. They may also explain a violation. */
@@ -266,6 +269,7 @@ export function concludeRead(scanned: Scanned): ColumnsRead {
       ? undefined
       : `${lines.inSource(source, empty)}: reads return "" and never null, so keys start as "" unless --init says otherwise.`;
   const excerpt = taken.excerpt();
+  const ambiguities = order.ambiguities(source, columns);
   const placeOf = (position: number) => lines.locate(order.lineOf(position));
   return {
     columns,
@@ -274,7 +278,8 @@ export function concludeRead(scanned: Scanned): ColumnsRead {
     source,
     bytes,
     notes: notes.concat(initNote ?? [], taken.notes(source)),
-    doubts: taken.doubts(source),
+    doubts: [...ambiguities.map(describeAmbiguity), ...taken.doubts(source)],
+    ambiguities,
     unexplained: taken.etcd.unexplained(taken.ignores),
     lacksWrites: taken.etcd.lacksWrites(taken.ignores),
     hasIgnoredPartOfRead: taken.hasIgnoredPartOfRead(),

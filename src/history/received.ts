@@ -3,6 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { UsageError } from '../core/errors.ts';
+import type { Ambiguity } from './ambiguity.ts';
 import type { HistoryColumns } from './columns.ts';
 import { listBuilder } from './list-builder.ts';
 import { hasAppends } from './list-columns.ts';
@@ -18,6 +19,7 @@ import { runBuilder } from './run-columns.ts';
 export interface Received {
   readonly columns: HistoryColumns;
   readonly notes: readonly string[];
+  readonly ambiguities?: readonly Ambiguity[];
   /** The initial value, if the history states one. */
   readonly init?: Json;
   /** As in `ColumnsRead`. */

@@ -18,6 +18,7 @@ import { expect } from 'vitest';
 import { proofLines, notKnown, type DataVerdict } from '../../checkers/data/data-checker.ts';
 import { forDataKind } from '../../checkers/data/recorded.ts';
 import { dataKinds, recordingChecker, type DataKindName } from '../workloads/index.ts';
+import { isCycleOnLists } from '../../checkers/finding.ts';
 import { checkLinearizable, type CheckOptions } from '../../checkers/linearizability/linearizable.ts';
 import type { LinearizableVerdict } from '../../checkers/linearizability/verdict.ts';
 import { models, type ModelName } from '../../checkers/models/index.ts';
@@ -27,15 +28,17 @@ import { spectrumModelNamed, spectrumNames } from '../../checkers/spectrum/latti
 import { checkSpectrum, promising, type SpectrumOptions } from '../../checkers/spectrum/spectrum.ts';
 import type { CommittedVersion, KeyAssumption } from '../../checkers/transactions/assumptions.ts';
 import type { ReadAnomaly } from '../../checkers/transactions/levels.ts';
-import { withObjectedLine, runChecker, type Checker, type Verdict } from '../../checkers/verdict.ts';
+import { withObjectedLine, runChecker, type Checker, type Valid, type Verdict } from '../../checkers/verdict.ts';
 import { messageOf, unknownName, UsageError } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { requirePeers } from '../core/peer-packages.ts';
+import { localCheckers, objectionsTo, type Violation } from '../history/ambiguity.ts';
+import type { HistoryColumns } from '../history/columns.ts';
 import { historyWithNodes, linesOf, wholeHistoryOf } from '../history/history-of.ts';
 import type { Json } from '../history/operation.ts';
 import type { ReadColumnsOptions } from '../history/read-columns.ts';
 import { notUnderstood } from '../history/readers/unread.ts';
-import { receivedHistory, withoutInferredInit } from '../history/received.ts';
+import { receivedHistory, withoutInferredInit, type Received } from '../history/received.ts';
 import { checkArguments } from '../core/inputs/check.ts';
 
 export type { CheckOptions };
@@ -120,6 +123,9 @@ export function toBeLinearizable<State>(
     typeof model === 'string' || model.from !== undefined ? read : withoutInferredInit(read);
   const requested = modelOf(model, options.init ?? init);
   const verdict = checkLinearizable(columns, requested, options);
+  const check = (other: HistoryColumns): Valid => checkLinearizable(other, requested, options).valid;
+  const doubt = doubtAbout(verdict.valid, read, { hasInit: options.init !== undefined }, check);
+  if (doubt !== null) return { pass: this.isNot === true, message: () => doubt };
   switch (verdict.valid) {
     case true:
       return {
@@ -176,22 +182,23 @@ function modelResult(
   const requested = spectrumModelNamed(model);
   if (requested === null) throw unknownName('model of consistency', model, spectrumNames);
   const comparesNodes = requested === 'convergence' || requested === 'strong-eventual';
-  const {
-    columns,
-    lineOf = (position: number) => position,
-    notes,
-    init,
-  } = receivedHistory(received, { ...options, lists: true, transactions: true, run: comparesNodes });
+  const read = receivedHistory(received, { ...options, lists: true, transactions: true, run: comparesNodes });
+  const { lineOf = (position: number) => position, notes, init } = read;
   const assumptions = { keys: assume, order };
-  const spectrum = checkSpectrum(columns, {
-    ...omitUndefined({ init }),
-    ...(comparesNodes && (columns.run?.nodes.length ?? 0) > 0 && { history: wholeHistoryOf(columns).history }),
-    ...options,
-    allowed: allow,
-    assumptions,
-    only: [requested],
-  });
+  const place = (columns: HistoryColumns) =>
+    checkSpectrum(columns, {
+      ...omitUndefined({ init }),
+      ...(comparesNodes && (columns.run?.nodes.length ?? 0) > 0 && { history: wholeHistoryOf(columns).history }),
+      ...options,
+      allowed: allow,
+      assumptions,
+      only: [requested],
+    });
+  const spectrum = place(read.columns);
   const { valid, reason = `the history is not ${model}` } = promising(spectrum, requested);
+  const violation = { hasInit: options.init !== undefined, isLocal: isCycleOnLists(read.columns, spectrum.findings) };
+  const doubt = doubtAbout(valid, read, violation, (other) => promising(place(other), requested).valid);
+  if (doubt !== null) return { pass: isNot, message: () => doubt };
   switch (valid) {
     case true:
       return { pass: true, message: () => `expected a history that is not ${model}, but it is` };
@@ -216,15 +223,12 @@ export function toPass(
   [, asked, options] = checkArguments('toPass', [received, asked, options]);
   if (typeof asked === 'string' && !Object.hasOwn(dataKinds, asked))
     throw unknownName('checker', asked, Object.keys(dataKinds));
-  const { columns: given, lineOf, notes } = receivedHistory(received, { run: true, ...options });
-  const columns = typeof asked === 'string' ? forDataKind(given, dataKinds[asked]) : given;
-  const checker: Checker = typeof asked === 'string' ? recordingChecker(asked, columns) : asked;
-  const history = historyWithNodes(columns);
-  const open =
-    typeof asked === 'string'
-      ? notKnown(history, columns.unread, asked, dataKinds[asked])
-      : notUnderstood(columns.unread);
-  const verdict: Verdict = open === null ? runChecker(checker, history) : { valid: 'unknown', reason: open };
+  const read = receivedHistory(received, { run: true, ...options });
+  const { lineOf, notes } = read;
+  const { columns, checker, history, verdict } = checkedBy(asked, read.columns);
+  const isLocal = typeof asked === 'string' && localCheckers.includes(asked);
+  const doubt = doubtAbout(verdict.valid, read, { isLocal }, (other) => checkedBy(asked, other).verdict.valid);
+  if (doubt !== null) return { pass: this.isNot === true, message: () => doubt };
   const {
     valid,
     reason = checker.name,
@@ -242,6 +246,30 @@ export function toPass(
         ? `expected a history in which ${checker.name} finds something wrong: ${summary}`
         : [reason, ...proofs(), ...notes].join('\n'),
   };
+}
+
+function checkedBy(asked: Checker | DataKindName, given: HistoryColumns) {
+  const columns = typeof asked === 'string' ? forDataKind(given, dataKinds[asked]) : given;
+  const checker: Checker = typeof asked === 'string' ? recordingChecker(asked, columns) : asked;
+  const history = historyWithNodes(columns);
+  const open =
+    typeof asked === 'string'
+      ? notKnown(history, columns.unread, asked, dataKinds[asked])
+      : notUnderstood(columns.unread);
+  const verdict: Verdict = open === null ? runChecker(checker, history) : { valid: 'unknown', reason: open };
+  return { columns, checker, history, verdict };
+}
+
+/** Why the verdict is unknown after all; null if it holds whatever the history leaves open. */
+function doubtAbout(
+  valid: Valid,
+  { ambiguities }: Received,
+  violation: Violation,
+  check: (other: HistoryColumns) => Valid,
+): string | null {
+  for (const { reason, advice, columns } of objectionsTo(valid, ambiguities, violation))
+    if (columns === undefined || check(columns) !== valid) return `${reason}\n${advice}`;
+  return null;
 }
 
 function modelOf(model: Model<unknown> | ModelName, init: Json | undefined): Model<unknown> {

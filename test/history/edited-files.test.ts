@@ -22,8 +22,9 @@ const textOf = (indices: readonly number[], times: readonly number[] = []): stri
   );
 const read = (text: string) => readColumnsSync(Buffer.from(text), { name: 'h' });
 
-it('a filtered file is read, with a warning that names the first gap', () => {
+it('a filtered file is read, with a doubt that names the first gap', () => {
   expect(read(textOf([0, 1, 2, 3])).doubts).toEqual([]);
+  expect(read(textOf([1, 2, 3, 4])).doubts).toEqual([]);
   expect(read(textOf([0, 1, 4, 7]))).toMatchObject({
     columns: { count: 2 },
     doubts: [expect.stringContaining('index 2 should come before h:3')],

@@ -289,13 +289,13 @@ describe('logs of several clients in one file', () => {
     expect(result.notes).toEqual([expect.stringContaining('h:3: time goes back here')]);
   });
 
-  test('keep their line order otherwise, with a warning', async () => {
+  test('keep their line order otherwise, with a doubt', async () => {
     const result = await read(
       [line(8, 'invoke', 20), line(8, 'ok', 40), line(8, 'invoke', 10), line(8, 'ok', 30)].join(''),
     );
     expect([0, 1, 2, 3].map(result.lineOf)).toEqual([1, 2, 3, 4]);
     expect(result.doubts).toEqual([
-      expect.stringMatching(/^The verdict may be wrong.* h:3 time goes back, and the operation on line 3/),
+      expect.stringMatching(/^A verdict may be wrong.* h:3 time goes back, and the operation on line 3/),
     ]);
   });
 });

@@ -1,10 +1,11 @@
 /** Reads one history, and puts a `Question` to it. */
 
 import { hardlyAnything } from './coverage.ts';
-import { allowForIncomplete, allowForMissingResults } from './incomplete.ts';
+import { allowForAmbiguity, allowForIncomplete, allowForMissingResults } from './incomplete.ts';
 import type { HistorySource } from './histories.ts';
 import { asModelError } from './model-choice.ts';
 import { readWithin, type Budgets } from './read-within.ts';
+import { describeAmbiguity } from '../../history/ambiguity.ts';
 import type { ColumnsRead } from '../../history/read-columns.ts';
 import { unpacked } from '../../history/packed-transactions.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -29,14 +30,18 @@ export async function ask(source: HistorySource, question: Question, asker: Aske
   asker.signal?.throwIfAborted();
   const readMs = performance.now() - began;
   const { answer: found, read: raw } = await decide(question, given, { ...asker, spentMs });
-  const { answer, doubts: ofExcerpt } = allowForIncomplete(
-    allowForMissingResults(found, raw, options.ignore),
-    raw,
-    options.init !== undefined,
-  );
+  const hasInit = options.init !== undefined;
+  const withResults = allowForMissingResults(found, raw, options.ignore);
+  const settled = await allowForAmbiguity(withResults, raw, hasInit, async (columns) => {
+    const later = { ...asker, spentMs: spentMs + performance.now() - began - readMs };
+    return (await decide(question, { ...given, columns }, later)).answer;
+  });
+  const { answer, doubts: ofExcerpt } = allowForIncomplete(settled, raw, hasInit);
   const read = answer.verdict.valid !== 'unknown' ? raw : { ...raw, columns: unpacked(raw.columns) };
   const checkMs = performance.now() - began - readMs;
-  const doubts = [...ofExcerpt, ...read.doubts, ...(answer.verdict.valid === true ? hardlyAnything(read.columns) : [])];
+  const covered = new Set(read.ambiguities?.map(describeAmbiguity));
+  const warnings = read.doubts.filter((doubt) => !covered.has(doubt));
+  const doubts = [...ofExcerpt, ...warnings, ...(answer.verdict.valid === true ? hardlyAnything(read.columns) : [])];
   // Every checker uses this wording when it meets an operation that it does not know.
   const unknown =
     answer.verdict.valid === 'unknown' ? / knows .*, not "(.*?)"/.exec(answer.verdict.reason ?? '')?.[1] : undefined;

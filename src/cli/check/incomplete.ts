@@ -1,14 +1,17 @@
 /**
  * Judges a history that is known to lack operations: an excerpt, which begins in the middle of a run, or a history of
- * etcd whose revisions show other writes. A violation counts only if it would stand whatever the missing operations were.
+ * etcd whose revisions show other writes, or one with gaps in its indices.
+ * A violation counts only if it would stand whatever the missing operations were. Likewise for an uncertain order.
  */
 
-import { ABSENT, outcomes } from '../../history/columns.ts';
+import { isCycleOnLists } from '../../../checkers/finding.ts';
+import { localCheckers, objectionsTo } from '../../history/ambiguity.ts';
+import { ABSENT, outcomes, type HistoryColumns } from '../../history/columns.ts';
 import type { ColumnsRead } from '../../history/read-columns.ts';
-import { undecided, type Answer } from './question.ts';
+import { outcomeOf, undecided, type Answer } from './question.ts';
 
-/** The data checkers whose violations lie within single results, or between two of them. */
-const localCheckers: readonly string[] = ['bank', 'unique-ids'];
+const isOfLocalChecker = ({ isBundledChecker, checker }: Answer): boolean =>
+  isBundledChecker === true && localCheckers.includes(checker);
 
 interface AnswerWithDoubts {
   readonly answer: Answer;
@@ -28,9 +31,7 @@ export function allowForIncomplete(answer: Answer, read: ColumnsRead, hasInit: b
     return { answer: undecided(verdict, read, answer), doubts: [] };
   }
   const isProved =
-    hasInit ||
-    (answer.checker === 'consistency' && excerpt?.hasUniqueWriters === true) ||
-    (answer.isBundledChecker === true && localCheckers.includes(answer.checker));
+    hasInit || (answer.checker === 'consistency' && excerpt?.hasUniqueWriters === true) || isOfLocalChecker(answer);
   if (excerpt === undefined) return { answer, doubts: isViolated && !isProved ? doubtsOnStart(read) : [] };
   const cause = `history begins in the middle of a run, since the completion ${excerpt.place} has no invocation`;
   if (isProved || !isViolated) return { answer, doubts: [`The verdict is only about an excerpt: the ${cause}.`] };
@@ -39,6 +40,22 @@ export function allowForIncomplete(answer: Answer, read: ColumnsRead, hasInit: b
   const advice = ['linearizable', 'consistency'].includes(answer.checker) ? initAdvice : wholeAdvice;
   const verdict = { valid: 'unknown', reason, advice, findings: [] } as const;
   return { answer: { ...undecided(verdict, read, answer), hints: answer.hints }, doubts: [] };
+}
+
+/** `answer` if it holds whatever the history leaves open, and otherwise unknown. `decide` checks another reading. */
+export async function allowForAmbiguity(
+  answer: Answer,
+  read: ColumnsRead,
+  hasInit: boolean,
+  decide: (columns: HistoryColumns) => Promise<Answer>,
+): Promise<Answer> {
+  const { valid, findings } = answer.verdict;
+  const isLocal = isOfLocalChecker(answer) || isCycleOnLists(read.columns, findings);
+  for (const { columns, ...objection } of objectionsTo(valid, read.ambiguities, { isLocal, hasInit })) {
+    if (columns === undefined || outcomeOf(await decide(columns)) !== outcomeOf(answer))
+      return { ...undecided({ valid: 'unknown', ...objection, findings: [] }, read, answer), hints: answer.hints };
+  }
+  return answer;
 }
 
 /** Without the field that had their results, all reads would seem to have found nothing. */
@@ -61,9 +78,8 @@ function hasOnlyEmptyReads({ names, f, outcome, output, count }: ColumnsRead['co
 }
 
 /** Late indices prove nothing by themselves: the history of one key of a Jepsen test has them too, and is complete. */
-function doubtsOnStart({ startIndex = -1, doubts }: ColumnsRead): readonly string[] {
-  // JSON lines already have a warning about each gap.
-  if (startIndex <= 1 || doubts.length > 0) return [];
+function doubtsOnStart({ startIndex = -1 }: ColumnsRead): readonly string[] {
+  if (startIndex <= 1) return [];
   return [
     `The verdict may be wrong if earlier operations used the same keys: the first line has the index ${startIndex}.`,
   ];

@@ -62,6 +62,10 @@ export interface Answer {
   readonly isRefuted?: boolean;
 }
 
+/** Equal for answers that agree. If no model had to hold, the answer is the strongest models that do. */
+export const outcomeOf = ({ verdict, isPromise, decidedBy }: Answer): string =>
+  isPromise ? String(verdict.valid) : decidedBy;
+
 export interface AnswerLines {
   /** Below the heading. */
   readonly says: readonly string[];

@@ -1,15 +1,23 @@
 /**
  * Notices files that are checked separately although they look like the logs of one run's clients. Each of those lacks
- * the others' writes, so a stale read can pass, and a correct one can fail.
+ * the others' writes, so a stale read can pass, and a correct one can fail. So a file keeps its verdict only if the merged
+ * files get the same one.
  */
 
+import { UsageError } from '../../core/errors.ts';
 import { isList } from '../../core/json.ts';
 import { clientAt, type HistoryColumns } from '../../history/columns.ts';
 import type { ColumnsRead } from '../../history/read-columns.ts';
 import { keyText } from '../../history/statements.ts';
+import type { Objection } from '../../history/ambiguity.ts';
+import type { HistorySource } from './histories.ts';
+import { outcomeOf, type Answered } from './question.ts';
+import { OverBudget } from './read-within.ts';
+
+// An import would also load `fs.promises`.
+const { statSync } = process.getBuiltinModule('node:fs');
 
 interface Outline {
-  readonly source: string;
   readonly span: readonly [from: number, to: number];
   readonly clients: ReadonlySet<number | string>;
   /** Undefined stands for the one object of operations without a key. */
@@ -21,35 +29,73 @@ const outlinesMax = 32;
 /** The keys of a long file are sampled from its first operations. */
 const rowsMax = 10_000;
 
+/** Unlike standard input or a pipe. */
+export const canBeReadAgain = (path: string): boolean =>
+  path !== '-' && statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+
 export class RelatedFiles {
-  /** About the first two such files. */
-  warning: string | undefined;
+  readonly #outlines: (Outline & { readonly path: string })[] = [];
+  readonly #outcomes = new Map<string, string>();
+  /** Related files share one list. */
+  readonly #groups = new Map<string, string[]>();
 
-  readonly #outlines: Outline[] = [];
+  /** Returns whether the answer may depend on other files, also on later ones. */
+  add(path: string, { read, answer }: Answered): boolean {
+    const outline = outlineOf(read);
+    if (outline === null) return false;
+    this.#outcomes.set(path, outcomeOf(answer));
+    for (const earlier of this.#outlines) if (areRelated(earlier, outline)) this.#join(earlier.path, path);
+    if (this.#outlines.push({ ...outline, path }) > outlinesMax) this.#outlines.shift();
+    return true;
+  }
 
-  /** Returns the warning if this file is the reason for it. */
-  add(read: ColumnsRead): string | undefined {
-    const outline = this.warning === undefined ? outlineOf(read) : null;
-    if (outline === null) return undefined;
-    const other = this.#outlines.find((earlier) => areRelated(earlier, outline));
-    if (this.#outlines.push(outline) > outlinesMax) this.#outlines.shift();
-    if (other === undefined) return undefined;
-    this.warning =
-      `The verdicts may be wrong: ${other.source} and ${outline.source} were checked separately, although they have ` +
-      'different clients that use the same data at about the same time. If the files are of one run, pass --merge.';
-    return this.warning;
+  #join(a: string, b: string): void {
+    const [group = [a], other = [b]] = [this.#groups.get(a), this.#groups.get(b)];
+    if (a === b || group === other) return;
+    this.#groups.set(a, group);
+    for (const path of other) {
+      group.push(path);
+      this.#groups.set(path, group);
+    }
+  }
+
+  /** Checks each group of related files as one history. Returns, by path, why a file's own verdict does not stand. */
+  async objections(ask: (merged: HistorySource) => Promise<Answered>): Promise<ReadonlyMap<string, Objection>> {
+    const objections = new Map<string, Objection>();
+    for (const paths of new Set(this.#groups.values())) {
+      const name = `${paths[0]} and ${paths.length === 2 ? paths[1] : `${paths.length - 1} more`}`;
+      const merged = paths.every(canBeReadAgain) ? await ask({ name, paths }).catch(withoutAnswer) : null;
+      const outcome = merged && outcomeOf(merged.answer);
+      const objection = {
+        reason: `${name} look like the logs of one run, since different clients use the same data at about the same time; ${asOne(merged)}`,
+        advice: 'If they are of one run, pass --merge. Otherwise check each with a command of its own.',
+      };
+      for (const path of paths) if (this.#outcomes.get(path) !== outcome) objections.set(path, objection);
+    }
+    return objections;
   }
 }
 
+function withoutAnswer(thrown: unknown): null {
+  if (thrown instanceof UsageError || thrown instanceof OverBudget) return null;
+  throw thrown;
+}
+
+function asOne(merged: Answered | null): string {
+  if (merged === null || merged.answer.verdict.valid === 'unknown') return 'as one history they have no verdict';
+  const { isPromise, verdict } = merged.answer;
+  return `as one history they ${isPromise ? `are ${verdict.valid ? 'valid' : 'invalid'}` : 'satisfy other models'}`;
+}
+
 /** Null for a history that could not be merged. */
-function outlineOf({ source, span, columns, clients: names, namesClients, files }: ColumnsRead): Outline | null {
+function outlineOf({ span, columns, clients: names, namesClients, files }: ColumnsRead): Outline | null {
   if (span === undefined || files !== undefined) return null;
   const clients = new Set<number | string>();
   for (let row = 0; namesClients !== false && row < columns.count; row++) {
     const client = clientAt(columns, row);
     clients.add(names?.[client] ?? client);
   }
-  return { source, span, clients, keys: keysOf(columns) };
+  return { span, clients, keys: keysOf(columns) };
 }
 
 function keysOf({ count, names, f, key, keys, input, values, lists, packed }: HistoryColumns): Outline['keys'] {

@@ -26,7 +26,7 @@ export interface FileRefused {
   readonly thrown: unknown;
 }
 
-/** A file that could not be read, or checked by a data checker, within the budgets. */
+/** A file that could not be read, or checked by a data checker, within the budgets; or a pipe whose verdict was withdrawn. */
 export interface FileOverBudget {
   readonly kind: 'over-budget';
   readonly file: string;

@@ -5,6 +5,7 @@
  */
 
 import { doubled } from '../../core/arrays.ts';
+import type { Ambiguity } from '../ambiguity.ts';
 import {
   inOrderOfTime,
   firstRowOutOfOrder,
@@ -14,7 +15,7 @@ import {
   timeSpan,
   withEarlyInvocations,
 } from '../by-time.ts';
-import type { HistoryColumns } from '../columns.ts';
+import { NEVER, type HistoryColumns } from '../columns.ts';
 import { epochUnit } from '../epoch-unit.ts';
 import { LineNumbers } from './line-numbers.ts';
 import type { SequenceProblem } from './problem.ts';
@@ -33,6 +34,8 @@ export interface OrderOptions {
   readonly order?: 'lines' | 'times' | 'either';
   /** Whether the order of the lines says nothing about events of different clients that have equal times. */
   readonly concurrentTies?: boolean | undefined;
+  /** With `index`, indices say nothing. With `time`, times that go back say nothing against the order of the lines. */
+  readonly ignore?: readonly string[] | undefined;
 }
 
 /** About ten years in ns. No test takes that long, so larger times are since 1970. */
@@ -44,7 +47,9 @@ const unitSince1970 = (time: number): number => (time < 1e11 ? 1e9 : time < 1e14
 export class Order {
   #sparse: boolean;
   readonly #mayBeEdited: boolean;
-  /** The first missing index, and the line after it. */
+  readonly #ignoresIndices: boolean;
+  readonly #ignoresTimes: boolean;
+  /** The first missing index, and the line after it. One between two lines replaces one before the first. */
   #gap: { readonly index: number; readonly line: number } | null = null;
   /** The last index of each process, for as long as each has counted up from `#firstIndex`. */
   #ownIndices: Map<number, number> | null;
@@ -81,6 +86,8 @@ export class Order {
   #isSorted = false;
   /** Why the times can't determine the order, although they go back; empty if they can. */
   #unclear = '';
+  /** The history with its own times, if they contradict the order of the lines, which was used. */
+  #asTimed: HistoryColumns | null = null;
   #hasOverlaps = false;
   /** As the option; a line of the history may set it too. */
   concurrentTies: boolean;
@@ -89,7 +96,15 @@ export class Order {
   #hasEqualTimes = false;
   #noteOnTies: string | null = null;
 
-  constructor({ sparse = false, mayBeEdited = false, order = 'lines', concurrentTies = false }: OrderOptions) {
+  constructor({
+    sparse = false,
+    mayBeEdited = false,
+    order = 'lines',
+    concurrentTies = false,
+    ignore = [],
+  }: OrderOptions) {
+    this.#ignoresIndices = ignore.includes('index');
+    this.#ignoresTimes = ignore.includes('time');
     this.concurrentTies = concurrentTies;
     this.#sparse = sparse;
     this.#mayBeEdited = mayBeEdited;
@@ -126,13 +141,13 @@ export class Order {
 
   /** What is wrong with the index of the next operation, or null. */
   problem(index: number, process: number): SequenceProblem | null {
-    if (index < 0) return null;
+    if (index < 0 || this.#ignoresIndices) return null;
     let expected: string;
     if (this.#hasOwnIndices) {
       if (index === this.#ownIndex(process)) return null;
       expected = `index ${this.#ownIndex(process)}, as each process counts its own lines`;
     } else {
-      const isSparse = this.#sparse || this.#gap !== null;
+      const isSparse = this.#sparse || this.#gap !== null || this.startIndex === 1;
       if (isSparse ? index >= this.#nextIndex : index === this.positions) return null;
       if (this.#mayBeEdited && !isSparse && index > this.positions) return null;
       if (this.#ownIndices !== null && index === this.#ownIndex(process)) return null;
@@ -152,8 +167,10 @@ export class Order {
       else this.#ownIndices = null;
       this.#hasOwnIndices ||= index < this.#nextIndex;
     }
-    if (index > this.positions && !this.#sparse)
-      this.#gap ??= { index: this.positions, line: this.lineOf(this.positions) };
+    // Indices may count from 1.
+    const expected = this.positions === 0 ? Math.min(index, 1) : this.positions + Math.max(0, this.startIndex);
+    if (index > expected && !this.#sparse && (this.#gap?.index ?? 0) === 0)
+      this.#gap = { index: this.positions === 0 ? 0 : expected, line: this.lineOf(this.positions) };
     // Indices of single processes say as little about the order of the lines as no indices.
     this.#nextIndex = this.#hasOwnIndices ? 0 : index + 1;
   }
@@ -181,8 +198,10 @@ export class Order {
       if (this.positions >= this.#lines.length) this.#lines = doubled(this.#lines);
       this.#lines[this.positions] = line;
     }
-    if (index >= 0) this.#addIndex(index, process);
-    if (this.positions === 0) this.startIndex = index;
+    if (index >= 0 && !this.#ignoresIndices) {
+      this.#addIndex(index, process);
+      if (this.positions === 0) this.startIndex = index;
+    }
     if (this.positions++ === 0) this.#first = time;
     if (time > this.latest) this.latest = time;
     else if (time === this.latest) this.#hasEqualTimes ||= this.positions > 1;
@@ -209,8 +228,13 @@ export class Order {
         this.#lines = sorted.before.map((position) => this.lineOf(position));
         this.#hasOverlaps = sorted.hasOverlaps;
         ({ columns } = sorted);
-      } else timesInOrder(columns);
-      if (outOfOrder !== null) {
+      } else {
+        const { invokedAt, completedAt } = columns;
+        if (this.#mayBeEdited && !this.#ignoresTimes && hasAllTimes(columns))
+          this.#asTimed = { ...columns, invokedAt: invokedAt.slice(), completedAt: completedAt.slice() };
+        timesInOrder(columns);
+      }
+      if (outOfOrder !== null && !this.#ignoresTimes) {
         const where = `the operation on line ${this.lineOf(columns.invoked[outOfOrder] as number)}`;
         const hasTime = !Number.isNaN(columns.invokedAt[outOfOrder]);
         this.#unclear = hasTime
@@ -227,6 +251,10 @@ export class Order {
       this.unitNs = unit.ns;
       this.#noteOnUnit = `times were read as ${unit.name} since 1970. If they are nanoseconds, count them from the start of the test.`;
     }
+    return this.#inNanoseconds(columns);
+  }
+
+  #inNanoseconds(columns: HistoryColumns): HistoryColumns {
     if (this.unitNs > 0) return timesSinceStart(columns, this.unitNs);
     // Guessing seconds is good enough for display, but not for checking expiry: the times may really be milliseconds.
     return this.#isInSeconds && columns.lasting === undefined ? timesInUnits(columns, 1e9) : columns;
@@ -253,31 +281,63 @@ export class Order {
     const goesBack = `${source}:${line}: time goes back here${others}, by ${most} at most; ${counts}.`;
     const overlaps = `${source}: some clients have overlapping operations; these were assigned to separate clients.`;
     return [
-      ...(count === 0 || this.#by === 'times' || this.#unclear !== '' ? [] : [goesBack]),
+      ...(count === 0 || this.#by === 'times' || this.#unclear !== '' || this.#asTimed !== null ? [] : [goesBack]),
       ...(this.#hasOverlaps ? [overlaps] : []),
       ...[this.#noteOnTies, this.#noteOnUnit].flatMap((note) => (note === null ? [] : [`${source}: ${note}`])),
     ];
   }
 
-  #doubtsOnIndices(source: string): readonly string[] {
-    if (this.#hasOwnIndices) {
-      const warning = `The indices in ${source} count for each process, so the order of the lines was taken for real time. If it is not, check a model without real time, such as sequential.`;
-      return Number.isNaN(this.#first) ? [warning] : [];
+  /** What the indices and times leave open about `columns`, which `ordered` has returned. */
+  ambiguities(source: string, columns: HistoryColumns): readonly Ambiguity[] {
+    const found: Ambiguity[] = [];
+    const timed = this.#asTimed;
+    if (this.#gap !== null) {
+      found.push({
+        kind: 'missing-lines',
+        cause: `index ${this.#gap.index} should come before ${source}:${this.#gap.line}, so lines are missing`,
+        advice: 'Check the whole history. If no operation on these keys was removed, pass --ignore index.',
+        isAtStart: this.#gap.index === 0,
+      });
     }
-    if (this.#gap === null) return [];
-    return [
-      `Lines are missing: index ${this.#gap.index} should come before ${source}:${this.#gap.line}. ` +
-        'The verdict is about the remaining lines, and may be wrong if operations on their keys were removed.',
-    ];
+    if (this.#hasOwnIndices && Number.isNaN(this.#first)) {
+      found.push({
+        kind: 'order',
+        cause: `the indices in ${source} count for each process, and no times order the calls of different processes`,
+        advice:
+          'Record times, or check a model without real time, such as --consistency sequential. If the lines are in the order of real time, pass --ignore index.',
+        // A pass must need no real time, and a violation must remain if all processes are concurrent.
+        otherReading: (valid) => (valid ? { ...columns, isUntimed: true } : inOneTick(columns)),
+      });
+    }
+    if (timed !== null) {
+      const remedy = this.#unclear === '' ? 'pass --ignore index' : 'give each client a name of its own';
+      found.push({
+        kind: 'order',
+        cause: `in ${source}:${this.#back.line} time goes back, ${this.#unclear === '' ? 'although the indices go on' : `and ${this.#unclear}`}`,
+        advice: `If the times are right, ${remedy}. If the order of the lines is, pass --ignore time.`,
+        otherReading: () => this.#inNanoseconds(inOrderOfTime(timed, this.lacksClients ? 0 : undefined).columns),
+      });
+    }
+    return found;
   }
 
-  /** Warnings about why the verdict may be wrong. */
+  /** Warnings about why the verdict may be wrong, where there is no other reading to check. */
   doubts(source: string): readonly string[] {
-    if (this.#unclear === '') return this.#doubtsOnIndices(source);
+    if (this.#unclear === '' || this.#asTimed !== null) return [];
     return [
-      ...this.#doubtsOnIndices(source),
       `The verdict may be wrong, because the order of operations is uncertain: in ${source}:${this.#back.line} time goes back, and ` +
         `${this.#unclear}. The order of the lines was used. In logs of several clients, each client needs a name of its own.`,
     ];
   }
 }
+
+const hasAllTimes = ({ invokedAt, completed, completedAt }: HistoryColumns): boolean =>
+  invokedAt.every((time, row) => !Number.isNaN(time) && (completed[row] === NEVER || !Number.isNaN(completedAt[row])));
+
+/** Keeps only the order of each client's own calls. */
+const inOneTick = (columns: HistoryColumns): HistoryColumns => ({
+  ...columns,
+  invokedAt: columns.invokedAt.map(() => 0),
+  completedAt: columns.completedAt.map((_, row) => (columns.completed[row] === NEVER ? NaN : 0)),
+  concurrentTies: true,
+});

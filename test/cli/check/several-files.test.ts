@@ -1,7 +1,7 @@
 /** `clew check` with several files or a folder. */
 // @module-tag long
 
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { layouts, read, write, type Step } from '../../history/layouts.ts';
@@ -18,17 +18,41 @@ const log = (start: number, ...steps: readonly Step[]): string =>
 const writes = log(10, write(1, 'x'), write(1, 'y'));
 
 test.each([
-  ['overlap', log(15, read(2, null)), true],
+  ['overlap', log(25, read(2, null)), true],
   ['follow each other closely', log(45, read(2, null)), true],
   ['lie far apart', log(500, read(2, null)), false],
-  ['have a client in common', log(15, read(2, null), read(1, null)), false],
-  ['each have one client, with the same number', log(15, read(1, null)), true],
-  ['have different keys', log(15, { ...read(2, null), key: 'b' }), false],
-])('only files of one run get a warning if they are checked separately: those that %s', async (_, reads, isWarned) => {
-  const { stdout } = await run([save(writes), save(reads), '--model', 'kv']);
-  expect(
-    /^The verdicts may be wrong: h\d+.txt and h\d+.txt were checked separately.* pass --merge\.$/m.test(stdout),
-  ).toBe(isWarned);
+  ['have a client in common', log(25, read(2, null), read(1, null)), false],
+  ['each have one client, with the same number', log(25, read(1, null)), true],
+  ['have different keys', log(25, { ...read(2, null), key: 'b' }), false],
+])(
+  'a stale read in a separate file is unknown only if the files look like one run: they %s',
+  async (_, reads, isOne) => {
+    const [, reader] = await check([save(writes), save(reads), '--model', 'kv']);
+    expect(reader?.valid).toBe(isOne ? 'unknown' : true);
+    expect(reader?.text.includes('pass --merge')).toBe(isOne);
+  },
+);
+
+const ownLog = log(10, write(1, 'x'), read(1, 'x'));
+
+test.each([
+  ['valid', log(45, write(2, 'y'), read(2, 'y')), [true, true], 0],
+  ['invalid', log(45, read(2, null)), ['unknown', 'unknown'], 2],
+  ['valid', log(45, read(2, 'x')), [true, 'unknown'], 2],
+  ['invalid', log(45, read(2, 'z')), ['unknown', false], 1],
+])('logs that are %s together keep only the verdicts that agree with that: %#', async (_, other, verdicts, code) => {
+  const words = [save(ownLog), save(other), '--model', 'kv'];
+  expect((await check(words)).map(({ valid }) => valid)).toEqual(verdicts);
+  expect((await run(words)).code).toBe(code);
+});
+
+test('a withdrawn verdict is in neither the text nor the evidence files', async () => {
+  const words = [save(ownLog), save(log(45, read(2, 'x'))), '--model', 'kv', '--report', 'pages', '--failing', 'few'];
+  const { stdout } = await run(words);
+  expect(stdout).not.toMatch(/✗|not linearizable/);
+  expect(readdirSync(join(folder, 'few'))).toEqual([]);
+  const page = readdirSync(join(folder, 'pages')).find((name) => name.startsWith('2-')) ?? '';
+  expect(readFileSync(join(folder, 'pages', page), 'utf8')).toContain('look like the logs of one run');
 });
 
 test('the text, the report and the next command name the files of a merged history', async () => {
