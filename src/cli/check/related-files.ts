@@ -35,7 +35,8 @@ export const canBeReadAgain = (path: string): boolean =>
 
 export class RelatedFiles {
   readonly #outlines: (Outline & { readonly path: string })[] = [];
-  readonly #outcomes = new Map<string, string>();
+  /** `whyUnknown` is set for a file that has no verdict by itself. */
+  readonly #answers = new Map<string, { readonly outcome: string; readonly whyUnknown: string | undefined }>();
   /** Related files share one list. */
   readonly #groups = new Map<string, string[]>();
 
@@ -43,7 +44,8 @@ export class RelatedFiles {
   add(path: string, { read, answer }: Answered): boolean {
     const outline = outlineOf(read);
     if (outline === null) return false;
-    this.#outcomes.set(path, outcomeOf(answer));
+    const { valid, reason } = answer.verdict;
+    this.#answers.set(path, { outcome: outcomeOf(answer), whyUnknown: valid === 'unknown' ? reason : undefined });
     for (const earlier of this.#outlines) if (areRelated(earlier, outline)) this.#join(earlier.path, path);
     if (this.#outlines.push({ ...outline, path }) > outlinesMax) this.#outlines.shift();
     return true;
@@ -66,11 +68,13 @@ export class RelatedFiles {
       const name = `${paths[0]} and ${paths.length === 2 ? paths[1] : `${paths.length - 1} more`}`;
       const merged = paths.every(canBeReadAgain) ? await ask({ name, paths }).catch(withoutAnswer) : null;
       const outcome = merged && outcomeOf(merged.answer);
-      const objection = {
-        reason: `${name} look like the logs of one run, since different clients use the same data at about the same time; ${asOne(merged)}`,
-        advice: 'If they are of one run, pass --merge. Otherwise check each with a command of its own.',
-      };
-      for (const path of paths) if (this.#outcomes.get(path) !== outcome) objections.set(path, objection);
+      const cause = `${name} look like the logs of one run, since different clients use the same data at about the same time; ${asOne(merged)}`;
+      const advice = 'If the files are of one run, pass --merge. Otherwise check each with a command of its own.';
+      for (const path of paths) {
+        const own = this.#answers.get(path);
+        if (own?.outcome === outcome) continue;
+        objections.set(path, { reason: own?.whyUnknown === undefined ? cause : `${own.whyUnknown}; ${cause}`, advice });
+      }
     }
     return objections;
   }

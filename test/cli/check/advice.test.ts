@@ -287,6 +287,20 @@ const cases: readonly Case[] = [
     after: '--model register --init 7',
   },
   {
+    advice: 'pass --ignore index',
+    files: (isValid) =>
+      save(
+        jsonLines([
+          { index: 0, process: 0, type: 'invoke', f: 'write', value: 1 },
+          { index: 1, process: 0, type: 'ok', f: 'write', value: 1 },
+          { index: 4, process: 1, type: 'invoke', f: 'read', value: null },
+          { index: 5, process: 1, type: 'ok', f: 'read', value: isValid ? 1 : null },
+        ]),
+      ),
+    before: '--model register',
+    after: '--model register --ignore index',
+  },
+  {
     advice: 'pass --key',
     files: (isValid) =>
       events(write(0, ['x', 1]), write(0, ['x', 2]), call(1, 'read', ['x', null], ['x', isValid ? 2 : 1])),
