@@ -7,7 +7,8 @@ import { defaults } from '../runner/resolve/test-options.ts';
 import { liveLine, onStderr } from './live-line.ts';
 import { parseNumber } from './option-values.ts';
 import { shortPath } from './run-output.ts';
-import { stdout } from './terminal.ts';
+import { stderr, stdout } from './terminal.ts';
+import { interruptible } from './interrupt.ts';
 
 interface Flags {
   readonly store: string;
@@ -44,8 +45,15 @@ export function uiCommand(): Command {
 async function writeFiles(store: string, folder: string): Promise<void> {
   const { exportStore } = await import('./ui/export.ts');
   const line = liveLine(onStderr());
-  const written = await exportStore(store, resolve(folder), (done) => line.show(() => `${count(done, 'run')} written`));
-  line.end();
+  const written = await interruptible(
+    (signal) =>
+      exportStore(store, resolve(folder), (done) => {
+        // The export then removes its partial files, which would be published with the earlier site.
+        signal.throwIfAborted();
+        line.show(() => `${count(done, 'run')} written`);
+      }),
+    (text) => stderr.write(`${text}\n`),
+  ).finally(() => line.end());
   stdout.write(`${shortPath(join(resolve(folder), 'index.html'))}  ${count(written, 'run')}\n`);
 }
 

@@ -6,6 +6,7 @@ import type { Entry } from '../../../reports/ui/entry.ts';
 import { dataIn } from '../../../src/store/page-data.ts';
 import { exportStore } from '../../../src/cli/ui/export.ts';
 import { addRun, storeOfReleases, temporaryFolders } from './stores.ts';
+import { execa } from 'execa';
 
 const newFolder = temporaryFolders();
 
@@ -88,6 +89,22 @@ it('an export replaces only an earlier export', async () => {
   await expect(quietly(store, folder)).rejects.toThrow(/thesis\.txt is in the way; name a new or an empty folder/);
   // The store itself is none of its own either.
   await expect(quietly(store, store)).rejects.toThrow(/is in the way/);
+});
+
+it('an interrupted export leaves no partial files in the earlier one', { tags: ['long', 'posix'] }, async () => {
+  const [store, folder] = [await newFolder(), await newFolder()];
+  await addRun(store, { name: 'first' });
+  await quietly(store, folder);
+  const complete = await readdir(folder, { recursive: true });
+  for (let i = 0; i < 40; i++)
+    await addRun(store, { name: `r${i}`, checkers: { set: { valid: false, reason: 'lost' } } });
+  const command = execa(process.execPath, ['src/cli/clew.mjs', 'ui', '--store', store, '--export', folder], {
+    reject: false,
+  });
+  await expect.poll(() => readdir(folder), { interval: 5, timeout: 60_000 }).toContain('.clew-partial');
+  command.kill('SIGINT');
+  expect((await command).exitCode).toBe(255);
+  expect(await readdir(folder, { recursive: true })).toEqual(complete);
 });
 
 it('an export that fails leaves the earlier one as it was', async () => {

@@ -66,7 +66,7 @@ export function describeFix(check: FixCheck, run: string, named: Named = {}): re
     ...(valid === 'unknown' ? misses : [])
       .slice(0, 3)
       .map((reason) => `a variation does not get to the failure's situation: ${reason}`),
-    ...(failing === null ? undecided : []).slice(0, 3).map((reason) => `a variation has no verdict: ${reason}`),
+    ...(failing === null ? undecided : []).slice(0, 3).map((reason) => `some variations have no verdict: ${reason}`),
     ...(valid === true && refused.length > 0
       ? [`some calls of ${refused.join(', ')} are now refused, during a fault or after a conflicting call`]
       : []),
