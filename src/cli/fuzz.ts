@@ -421,10 +421,13 @@ async function search(
     lost.first() !== null ||
     (record.broke ?? 0) > 0;
   process.exitCode = exitCodeFor(valid, isBroken);
-  if (isInterrupted || record.runs === 0 || answerOf(record) !== 'unknown') return;
+  if (!isInterrupted && record.runs > 0 && answerOf(record) === 'unknown') await suggestDoctor(options.requested);
+}
+
+async function suggestDoctor(requested: RequestedCampaign): Promise<void> {
   const { doctorCommandFor } = await import('../runner/doctor/command.ts');
   const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
-  pointToDoctor(doctorCommandFor(options.requested, (await loadAnySystem(options.requested.system)).system));
+  pointToDoctor(doctorCommandFor(requested, (await loadAnySystem(requested.system)).system));
 }
 
 async function textOf(result: Campaign, where: CampaignPlace, flags: Verbosity): Promise<string> {
