@@ -50,6 +50,8 @@ const entries: Plugin = {
 };
 
 export async function bundleLibraries(dist: string): Promise<void> {
+  // esbuild asks for the entries at once. Vega has a top-level await, so its import could then end before its exports exist.
+  for (const specifier of libraries) await import(specifier);
   const { metafile } = await build({
     absWorkingDir: packageRoot,
     entryPoints: libraries.map((specifier) => ({ in: specifier, out: nameOf(specifier) })),
