@@ -26,6 +26,7 @@ import { isClaimed } from '../resolve/claims.ts';
 import { checkersOfLess, requirementsOf } from '../resolve/requirements.ts';
 import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { healingOf } from '../../history/nemesis-record.ts';
+import { withProgram } from '../../store/migrations/classes.ts';
 
 export interface StoredRun {
   readonly plan: RunPlan;
@@ -196,7 +197,7 @@ function verdictsOfTrace({ trace, earlier }: Parts): Verdicts {
   const broken = ofKind('violation').map(({ name, node, at, detail, subject }) => {
     return { name, node, atMs: at, message: typeof detail === 'string' ? detail : name, ...(subject && { subject }) };
   });
-  const crashed = ofKind('crash').map((event) => crashOf(event, event.at));
+  const crashed = ofKind('crash').map((event) => withProgram(crashOf(event, event.at)));
   const unseen = notChecked('the trace shows no failure, but may lack the end of the run');
   return {
     invariants: earlier['invariants'] ?? (broken.length === 0 ? unseen : invariants(broken).check([])),

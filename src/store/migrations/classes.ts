@@ -19,6 +19,12 @@ export function migrateClass(failure: string): string {
   return program === null ? failure : check + causeOfFailure(program);
 }
 
+/** A trace has a crash only as its sentence, from which this recovers what its class depends on. */
+export const withProgram = <Stored extends Pick<Crash, 'message' | 'program'>>(crash: Stored): Stored => ({
+  ...omitUndefined({ program: programFailureOf(crash.message) ?? undefined }),
+  ...crash,
+});
+
 /** For any record with a field `failure`. */
 export const withMigratedClass = <Found>(found: Found): Found =>
   isObject(found) && typeof found['failure'] === 'string'

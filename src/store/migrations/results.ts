@@ -5,7 +5,8 @@ import type { Verdict } from '../../../checkers/verdict.ts';
 import { isObject } from '../../core/json.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { earlierFindings } from './findings.ts';
-import { errorOf, programFailureOf } from './sentences.ts';
+import { errorOf } from './sentences.ts';
+import { withProgram } from './classes.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -46,8 +47,7 @@ function migrateCrash(crash: unknown): unknown {
   if (!isObject(crash) || typeof crash['message'] !== 'string') return crash;
   const { message } = crash;
   return {
-    ...omitUndefined({ program: programFailureOf(message) ?? undefined }),
     ...(message.includes(' while it was still starting') && { isStarting: true }),
-    ...crash,
+    ...withProgram({ ...crash, message }),
   };
 }

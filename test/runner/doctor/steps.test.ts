@@ -93,8 +93,12 @@ describe('the replicas', () => {
   it.each<[Script, string]>([
     [{ digest: () => 1, fields: { claims: ['replicas-agree'] } }, 'passed'],
     [{ digest: ({ node }) => node, fields: { claims: ['replicas-agree'], settlesWithinS: 1 } }, 'failed'],
-    [{ digest: ({ node }) => node, fields: { claims: undefined, settlesWithinS: 1 } }, 'warning'],
-    [{ digest: () => null, fields: { claims: undefined } }, 'warning'],
+    [{ digest: ({ node }) => node, fields: { claims: undefined, settlesWithinS: 1 } }, 'failed'],
+    [{ digest: () => null, fields: { claims: undefined } }, 'failed'],
+    [
+      { status: ({ node }) => ({ applied: 1, digest: node }), fields: { claims: undefined, settlesWithinS: 1 } },
+      'warning',
+    ],
     [{ digest: () => 1 }, 'not-checked'],
   ])('have to agree if that is claimed (%#)', async (script, status) => {
     expect(await stepsOf(checkAgreement, script)).toEqual([expect.stringMatching(`^${status}: `)]);

@@ -5,6 +5,7 @@ import { compose, type Verdict } from '../../../checkers/verdict.ts';
 import { checkStored, type StoredRun } from '../../../src/runner/recheck/check-stored.ts';
 import type { ResultsRecord } from '../../../src/store/run.ts';
 import { runScript, scriptedPlan, scriptedSystemUnderTest, type Script } from '../scripted-cluster.ts';
+import { classOf, failuresIn } from '../../../src/store/failures.ts';
 
 const short: Script = { course: { timeLimitS: 2 } };
 const live = await runScript(short);
@@ -167,4 +168,11 @@ it('the checker of a model that the system no longer promises is withdrawn', () 
     script: { fields: { consistency: 'sequential' } },
   });
   expect([verdicts['linearizable'], verdicts['consistency']?.valid]).toEqual([undefined, true]);
+});
+
+it('a crash that only the trace of a killed run has gets the class that it has in a finished run', () => {
+  const name = 'db ended by itself with code 1: its last words: starting | Error: no disk';
+  const trace = [{ time: 1e9, node: 'n1', kind: 'crash', name }];
+  const { verdicts } = judgeAgain({ stored: { original: null, trace } });
+  expect(failuresIn(verdicts).map(classOf)).toEqual(['crashes: db ended by itself with code #: Error: no disk']);
 });

@@ -6,6 +6,7 @@ import { wordsOf } from '../../../src/cluster/node-log.ts';
 import { simulatedServices } from '../../../src/sim/programs/cluster.ts';
 import { system } from './start-up/start-up.clew.ts';
 import { crashKind } from '../../../src/store/crashes.ts';
+import { withProgram } from '../../../src/store/migrations/classes.ts';
 
 const module = `${import.meta.dirname}/start-up/start-up.clew.ts`;
 
@@ -87,7 +88,7 @@ it.each([restart, restartWhileDown])(
 
 it('a node that loses a race at its first start has crashed, and the cluster starts', async () => {
   const { crashes, serves } = await play('races', undefined, { nodes: ['n1', 'n2'] });
-  expect(crashes.map((message) => crashKind({ message }))).toEqual([
+  expect(crashes.map((message) => crashKind(withProgram({ message })))).toEqual([
     expect.stringMatching(/code #: Error: the schema exists at server/),
   ]);
   expect(serves).toBe(true);
@@ -99,7 +100,7 @@ it('a service that never starts aborts the run', async () => {
 
 it('a crash is named after the uncaught error, also if a handler exits later and prints nothing', async () => {
   const { crashes } = await play('exits in its handler');
-  expect(crashes.map((message) => crashKind({ message }))).toEqual([
+  expect(crashes.map((message) => crashKind(withProgram({ message })))).toEqual([
     expect.stringMatching(/code #: Error: the job failed at \S*job$/),
   ]);
 });

@@ -3,17 +3,18 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { append } from '../../checkers/append.ts';
-import { causal } from '../../checkers/causal/causal.ts';
-import { strongEventual } from '../../checkers/eventual/strong-eventual.ts';
-import { linearizable } from '../../checkers/linearizability/linearizable.ts';
-import { register } from '../../checkers/models/register.ts';
-import { isolation } from '../../checkers/spectrum/isolation.ts';
-import { consistency } from '../../checkers/spectrum/spectrum.ts';
-import type { Checker, Verdict } from '../../checkers/verdict.ts';
-import { findingsIn } from '../../reports/run/evidence.ts';
-import type { History, Json } from '../../src/history/operation.ts';
-import { decision } from '../../src/workloads/decision/checker.ts';
+import { append } from '../../../checkers/append.ts';
+import { causal } from '../../../checkers/causal/causal.ts';
+import { strongEventual } from '../../../checkers/eventual/strong-eventual.ts';
+import { linearizable } from '../../../checkers/linearizability/linearizable.ts';
+import { register } from '../../../checkers/models/register.ts';
+import { isolation } from '../../../checkers/spectrum/isolation.ts';
+import { consistency } from '../../../checkers/spectrum/spectrum.ts';
+import type { Checker, Verdict } from '../../../checkers/verdict.ts';
+import { findingsIn } from '../../../reports/run/evidence.ts';
+import type { History, Json } from '../../../src/history/operation.ts';
+import { decision } from '../../../src/workloads/decision/checker.ts';
+import { migrateVerdicts } from '../../../src/store/migrations/results.ts';
 
 type Line = readonly [process: number, type: 'invoke' | 'ok', f: string, value: Json, node?: string];
 
@@ -90,20 +91,25 @@ const earlier = readFileSync(join(import.meta.dirname, 'earlier-verdicts.jsonl')
   .split('\n')
   .map((line) => JSON.parse(line) as Earlier);
 
-it.each(earlier)('$checker of $version is read as what the checker finds today', ({ checker: name, verdict }) => {
-  const [checker, lines] = cases[name] ?? [];
-  if (checker === undefined || lines === undefined) throw new Error(`no checker ${name}`);
-  const [now] = findingsIn(checker.check(lines));
-  if (now === undefined) throw new Error(`${name} found nothing`);
-  // Decisions had no kinds yet, and nobody said what else is of interest.
-  const { around: _around, ...known } = now;
-  expect(findingsIn(verdict)[0]).toMatchObject(name === 'decision' ? { ...known, kind: '' } : known);
-});
+it.each(earlier)(
+  '$checker of $version is read as what the checker finds today',
+  ({ checker: name, verdict, version }) => {
+    const [checker, lines] = cases[name] ?? [];
+    if (checker === undefined || lines === undefined) throw new Error(`no checker ${name}`);
+    const [now] = findingsIn(checker.check(lines));
+    if (now === undefined) throw new Error(`${name} found nothing`);
+    // Decisions had no kinds yet, and nobody said what else is of interest.
+    const { around: _around, ...known } = now;
+    const { checkers } = migrateVerdicts({ checkers: { verdict } }, version);
+    expect(findingsIn(checkers.verdict)[0]).toMatchObject(name === 'decision' ? { ...known, kind: '' } : known);
+  },
+);
 
 it('a third-party checker’s finding is accepted if it names its operations', () => {
   const own = (findings: unknown) => ({ valid: false, reason: 'no', findings });
   const found = { kind: '', reason: 'no', operation: 4, others: [2] };
-  expect(findingsIn(own([{ operation: 4, other: 2 }, 7, null, { kind: 'x' }]))).toEqual([found]);
-  expect(findingsIn(own([{ read: 4, append: 2 }]))).toEqual([found]);
+  expect(findingsIn(own([{ operation: 4, others: [2] }, 7, null, { kind: 'x' }]))).toEqual([found]);
+  const { checkers } = migrateVerdicts({ checkers: { own: own([{ read: 4, append: 2 }]) } }, '0.2.0');
+  expect(findingsIn(checkers.own)).toEqual([found]);
   expect(findingsIn(own('none'))).toEqual([]);
 });
