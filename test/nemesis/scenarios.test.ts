@@ -17,6 +17,7 @@ import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { familyMixes } from '../../src/runner/plan/family-mixes.ts';
 import { scenariosOf } from '../../src/runner/plan/resolve-scenarios.ts';
 import { extraSteps, scenarioMixes, type ScenarioMix } from '../../nemesis/scenarios/mixes.ts';
+import { withoutCheck } from '../../src/runner/plan/rules.ts';
 
 const ids = {
   system: './test/verdicts/ids.clew.mjs',
@@ -104,7 +105,7 @@ it('a plain run has only basic scenarios', async () => {
 });
 
 it('a long outage cuts off and then pauses each node in turn, and is listed with its rules', async () => {
-  const plan = await planOf('longOutages', ids, { reactive: { untilMs: 120_000 } });
+  const plan = withoutCheck(await planOf('longOutages', ids, { reactive: { untilMs: 120_000 } }), 'final-restart');
   const outcome = await run(withScenarioChanges(plan, { outageMs: 10_000 }));
   const outages = outcome.injected().filter(({ atMs, untilMs }) => Math.round((untilMs ?? 0) - atMs) >= 10_000);
   expect(outages.map((fault) => ('node' in fault ? fault.node : fault.kind))).toEqual(
