@@ -139,12 +139,12 @@ it('a deep value is not just called a cycle', () => {
 
 it("a client's result that the history would not show is reported", () => {
   expect(mistakeIn(clientMethod('write'), new Error('full'))).toContain('throw it');
-  expect(unclearOutcome(clientMethod('cas'), { swapped: false })).toContain('expected true or false');
+  expect(doubtAbout(clientMethod('cas'), { swapped: false })).toContain('counts as true');
   expect(unclearOutcome(clientMethod('write'), new Response('', { status: 500 }))).toContain('status 500');
   expect(doubtAbout(clientMethod('read'), NaN)).toContain('recorded as null');
   expect(doubtAbout(clientMethod('scan'), new Set([1]))).toContain('a Set');
   expect([
-    unclearOutcome(clientMethod('cas'), true),
+    doubtAbout(clientMethod('cas'), true),
     unclearOutcome(clientMethod('write'), new Response('')),
     doubtAbout(clientMethod('add'), false),
   ]).toEqual([null, null, null]);

@@ -93,14 +93,14 @@ export function unclearOutcome({ result, doubtsFalse }: Method, answer: unknown)
     (result === 'acknowledgement' || result === 'boolean')
   )
     return `a response with the status ${(answer as Response).status}`;
-  if (result === 'boolean')
-    return typeof answer === 'boolean' || answer === 1 ? null : `${describeValue(answer)}, expected true or false`;
   return answer === false && doubtsFalse === true ? 'false' : null;
 }
 
 /** Describes a result that a client may intend, but that does not reach the history as it is; null for any other. */
 export function doubtAbout({ result }: Method, answer: unknown): string | null {
-  if (result === 'boolean' || result === 'acknowledgement') return null;
+  if (result === 'boolean')
+    return typeof answer === 'boolean' || answer === 1 ? null : `${describeValue(answer)}, which counts as true`;
+  if (result === 'acknowledgement') return null;
   if (typeof answer === 'number' && !Number.isFinite(answer)) return `${answer}, which is recorded as null`;
   return result === 'recorded' ? nonDataIn(answer) : null;
 }

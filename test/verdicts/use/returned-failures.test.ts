@@ -13,7 +13,7 @@ const folder = temporaryFolder('returned-failures');
 it.each([
   ['write', `new Response('', { status: 503 })`, 'status 503'],
   ['write', 'false', 'returned false'],
-  ['cas', '{ swapped: false }', 'expected true or false'],
+  ['cas', `new Response('', { status: 500 })`, 'status 500'],
 ])('a %s that is not sent and returns %s has an unknown outcome', async (f, result, error) => {
   // A client is replaced after an unknown outcome, so the count is outside it.
   const method = `${f}: async (...args) => ((globalThis.calls = (globalThis.calls ?? 0) + 1) % 3 === 0 ? ${result} : client.${f}(...args))`;
