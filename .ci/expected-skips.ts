@@ -54,6 +54,7 @@ const expectedSkips: readonly ExpectedSkip[] = [
     onlyAs: 'user',
   },
   { pattern: /^test\/docs\/command-lines.*only root can run tcpdump/, why: 'tcpdump needs root', onlyAs: 'user' },
+  { pattern: /^test\/cli\/other-users/, why: 'only root can act as another user', onlyAs: 'user' },
   { pattern: /^test\/cli\/ui\/store-index.*read-only store/, why: 'root can write to any folder', onlyAs: 'root' },
   ...[
     /^test\/netns\/.*: the disk of a real server /,

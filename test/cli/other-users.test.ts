@@ -1,4 +1,7 @@
-/** The ports of `clew ui` and of gdb. `debug.test.ts` has that of the inspector. */
+/**
+ * The ports of `clew ui` and of gdb. `debug.test.ts` has that of the inspector. These tests need root, which the quick ones lack.
+ * @module-tag long
+ */
 
 import { once } from 'node:events';
 import { connect } from 'node:net';
