@@ -1,7 +1,7 @@
 /**
  * Changes a history as a broken system would, to find out whether a checker notices. Each function returns a copy.
- * What it puts in is a copy too: two calls of a real history never share an object, and a checker that compares by
- * identity would object only to that.
+ * The functions also clone each value that they insert. In a real history, two calls never share an object, so a checker
+ * that compares by identity would reject the shared object, and seem able to detect wrong results.
  */
 
 import { canonical, isFields, isList } from '../core/json.ts';
