@@ -1,7 +1,7 @@
 /** Lists each assertion inside the programs of a run as passed, failed or not checked. */
 
 import type { AssertionResult, AssertionResults } from '../src/core/assertion-results.ts';
-import type { Check, CheckResult } from './checks.ts';
+import { passedInRun, type Check, type CheckResult } from './checks.ts';
 
 export interface AssertionOptions {
   /** `--without invariants` */
@@ -13,12 +13,12 @@ export interface AssertionOptions {
 function resultOf(assertion: AssertionResult, isIgnored: boolean): CheckResult {
   switch (assertion.outcome) {
     case 'true':
-      return { status: 'passed' };
+      return passedInRun;
     case 'false':
       return { status: 'not-checked', reason: 'it was never true' };
     case 'declared':
       return assertion.type === 'unreachable'
-        ? { status: 'passed' }
+        ? passedInRun
         : { status: 'not-checked', reason: 'it was never evaluated' };
     case 'excused':
       return { status: 'not-checked', reason: `a disk error excuses that ${assertion.violation}` };

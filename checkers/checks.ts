@@ -36,23 +36,44 @@ export interface CheckSubject {
   readonly isRequired: boolean;
 }
 
+/** How many observations could have failed a check. */
+export interface PassEvidence {
+  readonly count: number;
+  /** What was counted, in the singular. Its plural ends in an added `s`: `final read`. */
+  readonly unit: string;
+}
+
 /** A fault has passed if it took effect, and a method or a workload if it was used. A reason is a clause. */
 export type CheckResult =
-  | { readonly status: 'passed' }
+  | { readonly status: 'passed'; readonly evidence: PassEvidence }
   | { readonly status: 'failed' | 'not-checked'; readonly reason: string };
 
 export type Check = CheckSubject & CheckResult;
+
+/** A part of a verdict. A pass without evidence, which only a user's checker gives, has that of the whole verdict. */
+export type PartCheck = Check | (CheckSubject & { readonly status: 'passed'; readonly evidence?: undefined });
+
+export const partsAsChecks = (
+  parts: readonly PartCheck[] = [],
+  evidence: PassEvidence = passedInRun.evidence,
+): readonly Check[] =>
+  parts.map((part) => (part.status === 'passed' ? { ...part, evidence: part.evidence ?? evidence } : part));
 
 export type SkippedCheck = CheckSubject & { readonly reason: string };
 
 export const checkId = ({ kind, name }: Pick<CheckSubject, 'kind' | 'name'>): string => `${kind} ${name}`;
 
+/** A pass, or not checked if nothing was observed. */
+export const resultOn = (count: number, unit: string, whyNone: string): CheckResult =>
+  count > 0 ? { status: 'passed', evidence: { count, unit } } : { status: 'not-checked', reason: whyNone };
+
+/** The pass of a check for which a run records only that it was made, and not how often. */
+export const passedInRun = { status: 'passed', evidence: { count: 1, unit: 'run' } } as const satisfies CheckResult;
+
 /** `whyUnused` is null if the run has used it. */
 export function useCheck(kind: CheckKind, name: string, whyUnused: string | null): Check {
   const subject = { kind, name, isRequired: false };
-  return whyUnused === null
-    ? { ...subject, status: 'passed' }
-    : { ...subject, status: 'not-checked', reason: whyUnused };
+  return whyUnused === null ? { ...subject, ...passedInRun } : { ...subject, status: 'not-checked', reason: whyUnused };
 }
 
 /** Those that are not checked in any of their entries, which may be from several runs. */

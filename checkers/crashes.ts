@@ -3,7 +3,7 @@
  * right.
  */
 
-import type { Check } from './checks.ts';
+import { resultOn, type Check } from './checks.ts';
 import { notApplicable, readsAny, type Checker, type Verdict } from './verdict.ts';
 import { andMoreViolations, count } from '../src/history/format.ts';
 import { serverInvariantName } from '../src/history/server-invariant.ts';
@@ -103,12 +103,8 @@ function polledCheck(
   const subject = { kind: 'assertion', name: 'invariant', isRequired: true } as const;
   const first = broken.find(isPolled);
   if (first !== undefined) return { ...subject, status: 'failed', reason: first.message };
-  if (responding.length > 0 && silent.length === 0) return { ...subject, status: 'passed' };
-  return {
-    ...subject,
-    status: 'not-checked',
-    reason: `no response from ${silent.join(', ') || 'any node'} at the end`,
-  };
+  const reason = `no response from ${silent.join(', ') || 'any node'} at the end`;
+  return { ...subject, ...resultOn(silent.length === 0 ? responding.length : 0, 'node', reason) };
 }
 
 /** Invalid if an invariant was broken during the run. Unknown if a server did not respond to the final check. */

@@ -5,7 +5,7 @@
 
 import type { History, Operation } from '../src/history/operation.ts';
 import type { Reading } from '../src/history/written.ts';
-import type { Check } from './checks.ts';
+import type { PartCheck, PassEvidence } from './checks.ts';
 import { compactOf, arrayOf, type AnyHistory, type CompactHistory } from '../src/history/compact-history.ts';
 import type { ViolationSubject } from '../src/history/violation-subject.ts';
 import type { LineLabel } from '../src/history/line-label.ts';
@@ -42,7 +42,9 @@ export interface Verdict {
   /** The parts of `warning` that a campaign counts separately, by names that don't vary between runs. */
   readonly warnings?: Readonly<Record<string, string>>;
   /** The parts that this verdict covers, such as assertions or test commands, each with its own result. */
-  readonly checks?: readonly Check[];
+  readonly checks?: readonly PartCheck[];
+  /** For a valid verdict: what could have failed it. Clew finds that out for a user's checker, by trying it on altered results. */
+  readonly passEvidence?: PassEvidence;
   /** Which operations a user's model got, if the history has two readings. See `Model.reading`. */
   readonly reading?: Reading;
   /** See `notChecked`. */

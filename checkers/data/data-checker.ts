@@ -225,7 +225,8 @@ function verdictOnCoverage(
   if (unchecked.length === 0) return { valid: true };
   const subject = { kind: 'checker', name: `${name} (final state)`, isRequired: false } as const;
   const reasons = unchecked.filter((reason) => reason !== null);
-  if (reasons[0] === undefined) return { valid: true, checks: [{ ...subject, status: 'passed' }] };
+  const evidence = { count: unchecked.length, unit: 'key' };
+  if (reasons[0] === undefined) return { valid: true, checks: [{ ...subject, status: 'passed', evidence }] };
   const reason = `${reasons[0]}${andMore(reasons.length)}`;
   if (needsFinalRead && reasons.length === unchecked.length) return notChecked(reason);
   const check: Check = { ...subject, status: 'not-checked', reason };

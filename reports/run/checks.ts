@@ -1,5 +1,6 @@
 /** The table of a run's claims, assertions, test commands and faults. */
 
+import { count } from '../../src/history/format.ts';
 import { useKinds, type Check } from '../../checkers/checks.ts';
 import type { Section } from '../html/document.ts';
 import { html, type Html } from '../html/html.ts';
@@ -22,7 +23,7 @@ export function checksSection(checks: readonly Check[]): Section | null {
         <td>${check.kind}</td>
         <td>${check.name}</td>
         <td class="nowrap">${marks[check.status]}</td>
-        <td>${check.status !== 'passed' && check.reason}</td>
+        <td>${check.status === 'passed' ? count(check.evidence.count, check.evidence.unit) : check.reason}</td>
       </tr>`,
   );
   return rows.length === 0

@@ -22,7 +22,7 @@ import { sessionNaming } from '../protocols/removals.ts';
 import { answeredBy } from '../protocols/responder.ts';
 import { count, listed, inLines, labelledField, listLengthMax, number, operation, sentence } from '../format/values.ts';
 import type { Coverage, RoleFaults } from '../../src/store/coverage.ts';
-import { neverChecked, type Check, type SkippedCheck } from '../../checkers/checks.ts';
+import { partsAsChecks, neverChecked, type Check, type SkippedCheck } from '../../checkers/checks.ts';
 import { describeSkippedCount } from '../format/checks.ts';
 import type { PolledRole } from '../../src/core/roles.ts';
 import type { ProgramFailure } from '../../src/core/crash-output.ts';
@@ -372,7 +372,7 @@ export function summarise(run: Summarised): Summary {
   const [first] = checkers;
   const advised = answer === 'invalid' && first?.verdict.advice !== undefined ? first : undefined;
   const cause = doubt ?? advised ?? checkers.find((line) => line.answer === 'unknown' && line.says === reason);
-  const otherChecks = (run.results?.checks ?? checkers.flatMap(({ verdict }) => verdict.checks ?? [])).filter(
+  const otherChecks = (run.results?.checks ?? checkers.flatMap(({ verdict }) => partsAsChecks(verdict.checks))).filter(
     ({ kind, name }) => !(['checker', 'claim'].includes(kind) && checkers.some((line) => line.name === name)),
   );
   const skipped = neverChecked(otherChecks);

@@ -61,13 +61,6 @@ export const objects = lazyTable<Fields>()({
     "key": ["string","undefined"],
     "value": "json"
   }`,
-  'Check': `{
-    "isRequired": "boolean",
-    "kind": {"oneOf":["assertion","callback","checker","claim","command","disk","fault","method","node","operation","setting","workload"]},
-    "name": "string",
-    "reason": ["string","undefined"],
-    "status": {"oneOf":["failed","not-checked","passed"]}
-  }`,
   'CheckOptions': `{
     "cancelled": ["undefined",{"returns":"boolean"}],
     "evidence": ["boolean","undefined"],
@@ -634,6 +627,18 @@ export const objects = lazyTable<Fields>()({
     "timeUnit": ["undefined",{"oneOf":["ms","ns","s","us"]}],
     "title": ["string","undefined"]
   }`,
+  'PartCheck': `{
+    "evidence": ["undefined",{"type":"PassEvidence"}],
+    "isRequired": "boolean",
+    "kind": {"oneOf":["assertion","callback","checker","claim","command","disk","fault","method","node","operation","setting","workload"]},
+    "name": "string",
+    "reason": ["string","undefined"],
+    "status": {"oneOf":["failed","not-checked","passed"]}
+  }`,
+  'PassEvidence': `{
+    "count": "number",
+    "unit": "string"
+  }`,
   'Picture': `{
     "lanes": {"list":{"type":"Lane"}},
     "legend": "string",
@@ -1157,11 +1162,12 @@ export const objects = lazyTable<Fields>()({
   'Verdict': `{
     "advice": ["string","undefined"],
     "atMs": ["number","undefined"],
-    "checks": ["undefined",{"list":{"type":"Check"}}],
+    "checks": ["undefined",{"list":{"type":"PartCheck"}}],
     "isApplicable": ["undefined",{"oneOf":[false]}],
     "isChecked": ["undefined",{"oneOf":[false]}],
     "objectedAt": ["number","undefined"],
     "outageStart": ["undefined",{"type":"Verdict.outageStart"}],
+    "passEvidence": ["undefined",{"type":"PassEvidence"}],
     "reading": ["undefined",{"oneOf":["translated","written"]}],
     "reason": ["string","undefined"],
     "stuckNodes": ["undefined",{"list":"string"}],

@@ -1,6 +1,6 @@
 /** Says for each kind of fault of a run whether it took effect. */
 
-import type { Check, CheckResult } from '../../../checkers/checks.ts';
+import { resultOn, type Check, type CheckResult } from '../../../checkers/checks.ts';
 import { faultActionsOf } from '../../definitions/fault-commands.ts';
 import { fieldsOf, isList } from '../../core/json.ts';
 import {
@@ -34,8 +34,8 @@ export function faultChecks(run: FinishedRun): readonly Check[] {
     const effective = recorded.filter(
       (fault) => fault.effect === 'observed' || (!isMeasured && !isAction && wasInjected(fault)),
     );
-    if (effective.some(({ fromNs, toNs }) => !isInOutage(run, fromNs, toNs))) return { status: 'passed' };
-    if (effective.length > 0) return { status: 'not-checked', reason: 'it came only while no call succeeded anyway' };
+    const inUse = effective.filter(({ fromNs, toNs }) => !isInOutage(run, fromNs, toNs));
+    if (effective.length > 0) return resultOn(inUse.length, 'fault', 'it came only while no call succeeded anyway');
     const last = recorded.findLast(({ isMissed }) => isMissed !== true) ?? recorded.at(-1);
     if (last !== undefined)
       return {
@@ -47,8 +47,7 @@ export function faultChecks(run: FinishedRun): readonly Check[] {
   };
   const scripts = new Set(plan.course.schedule.flatMap(({ step }) => step?.script ?? []));
   // Its faults have results of their own.
-  const ofScript = (): CheckResult =>
-    byKind.size > 0 ? { status: 'passed' } : { status: 'not-checked', reason: 'it never began' };
+  const ofScript = (): CheckResult => resultOn([...byKind.values()].flat().length, 'fault', 'it never began');
   return [...new Set([...scripts, ...plannedFaults(plan), ...faultsOfClasses(plan.badDisk)])].flatMap(
     (name): readonly Check[] => {
       const result = scripts.has(name) ? ofScript() : resultOf(name);

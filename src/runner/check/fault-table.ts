@@ -1,6 +1,6 @@
 /** Counts the faults of a run: by the rows of its table (nemesis/selection/fault-rows.ts), and by role. */
 
-import { neverChecked, type Check } from '../../../checkers/checks.ts';
+import { resultOn, neverChecked, type Check } from '../../../checkers/checks.ts';
 import { faultKinds } from '../../../nemesis/index.ts';
 import { fillsRow, type FaultHit, type FaultTable } from '../../../nemesis/selection/fault-rows.ts';
 import { roleGroups } from '../../definitions/groups.ts';
@@ -106,7 +106,7 @@ export function rowChecks(run: FinishedRun, ofKinds: readonly Check[]): readonly
     const subject = { kind: 'fault', name, isRequired: false } as const;
     // The check of the kind says the same.
     if (name === kind.name || unchecked.includes(kind.name)) return [];
-    return [count > 0 ? { ...subject, status: 'passed' } : { ...subject, status: 'not-checked', reason: emptyRow }];
+    return [{ ...subject, ...resultOn(count, 'fault', emptyRow) }];
   });
 }
 

@@ -1,6 +1,6 @@
 /** Keeps a run that has not completed its final phase from failing a check of the final state. */
 
-import type { Check } from '../../../checkers/checks.ts';
+import type { PartCheck } from '../../../checkers/checks.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import { notChecked, type Verdict, type Checker } from '../../../checkers/verdict.ts';
 import { andMoreViolations } from '../../history/format.ts';
@@ -41,7 +41,9 @@ function withoutFinalFindings({ name, ...checker }: Checker, verdict: WithFindin
   const isGone = (kind: string): boolean =>
     dropped.some((one) => one.kind === kind) && kept.every((one) => one.kind !== kind);
   const skipped = { isRequired: false, status: 'not-checked', reason } as const;
-  const checks = (verdict.checks ?? []).map((check): Check => (isGone(check.name) ? { ...check, ...skipped } : check));
+  const checks = (verdict.checks ?? []).map((check): PartCheck =>
+    isGone(check.name) ? { ...check, ...skipped } : check,
+  );
   const { reason: _, ...evidence } = verdict;
   const violations = verdict.violations && Object.entries(verdict.violations).filter(([kind]) => !isGone(kind));
   return {

@@ -80,7 +80,7 @@ export function finalRestartChecks(run: FinishedRun): readonly Check[] {
   if (nodes.length === 0) return [skipped];
   const spared = new Set(restartSteps(run).flatMap((step) => step.nodes.filter((node) => !nodes.includes(node))));
   return [
-    { ...check, status: 'passed' },
+    { ...check, status: 'passed', evidence: { count: nodes.length, unit: 'node' } },
     ...[...spared].map((node) => ({ ...skipped, name: `${check.name} of ${node}` })),
   ];
 }

@@ -1,6 +1,13 @@
 /** Lists all checks of a run with their results, and withholds the verdict of a test whose required checks never ran. */
 
-import { checkId, neverChecked, type Check, type CheckResult } from '../../../checkers/checks.ts';
+import {
+  partsAsChecks,
+  passedInRun,
+  checkId,
+  neverChecked,
+  type Check,
+  type CheckResult,
+} from '../../../checkers/checks.ts';
 import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { claimNames } from '../../definitions/protocol.ts';
 import { andMore } from '../../history/format.ts';
@@ -19,8 +26,10 @@ import { definitionsOf } from '../../definitions/roles.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { plannedFaults } from '../../store/plan.ts';
 
-const resultOf = ({ valid, reason = 'no reason was given' }: Verdict): CheckResult =>
-  valid === true ? { status: 'passed' } : { status: valid === false ? 'failed' : 'not-checked', reason };
+const resultOf = ({ valid, reason = 'no reason was given', passEvidence }: Verdict): CheckResult =>
+  valid === true
+    ? { status: 'passed', evidence: passEvidence ?? passedInRun.evidence }
+    : { status: valid === false ? 'failed' : 'not-checked', reason };
 
 export function checksOfVerdicts(
   run: Pick<FinishedRun, 'plan' | 'underTest' | 'requirements' | 'supports'>,
@@ -38,7 +47,7 @@ export function checksOfVerdicts(
     const isRequired = isNamed && !isIncidental && verdict.isApplicable !== false;
     return [
       { kind: claim === undefined ? 'checker' : 'claim', name, isRequired, ...resultOf(verdict) },
-      ...(verdict.checks ?? []),
+      ...partsAsChecks(verdict.checks, verdict.passEvidence),
     ];
   });
   // A verdict may have an entry for itself, which then replaces the derived one.
@@ -85,7 +94,7 @@ function fullOutageChecks({ plan, underTest: { system }, faults }: FinishedRun):
   return [
     ...ofLimit,
     calls.some(({ error }) => error === null)
-      ? { kind: 'fault', name: 'restartGroup', isRequired: false, status: 'passed' }
+      ? { kind: 'fault', name: 'restartGroup', isRequired: false, ...passedInRun }
       : skipped('restartGroup', calls.length > 0 ? 'each call of it failed' : 'no crash took the majority away'),
   ];
 }

@@ -1,6 +1,6 @@
 /** Says for each phase of an upgrade whether the run has tested it. It reads what happened, so it holds for timed faults too. */
 
-import type { Check } from '../../../checkers/checks.ts';
+import { passedInRun, type Check } from '../../../checkers/checks.ts';
 import { versionPhases, type PhaseName } from '../../definitions/version-phases.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { machinesOf, plannedFaults } from '../../store/plan.ts';
@@ -33,6 +33,6 @@ export function phaseChecks(run: FinishedRun): readonly Check[] {
   return [...new Set(versionPhases(underTest.system, machinesOf(plan)).map(({ name }) => name))].map((name): Check => {
     const check = { kind: 'fault', name: checkNames[name], isRequired: false } as const;
     const reason = whyUntested(run, name);
-    return reason === null ? { ...check, status: 'passed' } : { ...check, status: 'not-checked', reason };
+    return reason === null ? { ...check, ...passedInRun } : { ...check, status: 'not-checked', reason };
   });
 }

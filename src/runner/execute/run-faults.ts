@@ -19,7 +19,7 @@ import { administered } from '../../workloads/protocol-client.ts';
 import type { InjectedFaults } from '../check/finished-run.ts';
 import type { RunSetup, RunTime } from '../watch/run-setup.ts';
 import { ClientFaults } from './interpreter.ts';
-import type { CheckResult } from '../../../checkers/checks.ts';
+import { passedInRun, type CheckResult } from '../../../checkers/checks.ts';
 import type { FaultControl } from '../../cluster/faults.ts';
 import { messageOf } from '../../core/errors.ts';
 import { isRemoval } from '../../../nemesis/scenarios/context.ts';
@@ -177,9 +177,9 @@ function withActionResults(
       const action = beginAction(node, name);
       commands.watch(name, node, action.started);
       action.started.then(
-        () => effects.set(name, { status: 'passed' }),
+        () => effects.set(name, passedInRun),
         (error: unknown) => {
-          if (isViolation(error)) effects.set(name, { status: 'passed' });
+          if (isViolation(error)) effects.set(name, passedInRun);
           else if (!effects.has(name))
             effects.set(name, { status: 'not-checked', reason: `it was refused: ${messageOf(error)}` });
         },

@@ -1,5 +1,6 @@
 /** Starts the cluster of a run, and tells the user what it waits for. */
 
+import { passedInRun } from '../../../checkers/checks.ts';
 import { roleOf } from '../../definitions/roles.ts';
 import { neededBy } from '../../definitions/server.ts';
 import type { Waiting } from '../../cluster/cluster.ts';
@@ -28,7 +29,7 @@ export async function startCluster(run: Run, waiting: Waiting = {}): Promise<voi
   };
   const onFault = (isInjected: boolean): void => {
     const reason = 'its node had not started yet';
-    run.faults.effects.set(startFaultCheck, isInjected ? { status: 'passed' } : { status: 'not-checked', reason });
+    run.faults.effects.set(startFaultCheck, isInjected ? passedInRun : { status: 'not-checked', reason });
   };
   const ofCluster = isSimulated ? omitUndefined({ fault: plan.startFault }) : omitUndefined({ signal: hooks.signal });
   await cluster.start(traitorsOf(plan), { say, onFault, ...ofCluster, ...waiting });

@@ -1,5 +1,6 @@
 /** Converts the verdicts of `results.json`. Up to 0.7.0, they had some facts only in a sentence. */
 
+import { passedInRun } from '../../../checkers/checks.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { isObject } from '../../core/json.ts';
@@ -12,6 +13,19 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** `clew` is the version that has written the run. */
 export function migrateVerdicts<Results extends object>(results: Results, clew: unknown): Results {
+  return withEvidence(withFindings(results, clew));
+}
+
+/** Up to 0.11.0, a pass recorded only that the run had made the check. */
+function withEvidence<Results extends object>(results: Results): Results {
+  const { checks } = results as Fields;
+  if (!Array.isArray(checks)) return results;
+  const migrated = (check: unknown): unknown =>
+    isObject(check) && check['status'] === 'passed' ? { ...passedInRun, ...check } : check;
+  return { ...results, checks: checks.map(migrated) };
+}
+
+function withFindings<Results extends object>(results: Results, clew: unknown): Results {
   const { checkers } = results as Fields;
   if (!/^0\.[1-7]\./.test(String(clew)) || !isObject(checkers)) return results;
   const migrated = Object.entries(checkers).map(([name, one]) => [

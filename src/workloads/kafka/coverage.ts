@@ -1,6 +1,6 @@
 /** Counts the outcomes of the transactions of `kafka-txn`, and lists what a run never exercised as not checked. */
 
-import type { Check } from '../../../checkers/checks.ts';
+import { resultOn, type Check } from '../../../checkers/checks.ts';
 import { CONSUME, messagesOf } from '../../../checkers/data/kafka/messages.ts';
 import type { Checker, Verdict } from '../../../checkers/verdict.ts';
 import { listOf } from '../../core/json.ts';
@@ -51,7 +51,7 @@ export const transactionCoverage: Checker<CoverageVerdict> = {
     }
     const checks = parts.map(([counted, part, reason]): Check => {
       const subject = { kind: 'checker', name: `kafka-txn (${part})`, isRequired: false } as const;
-      return counts[counted] > 0 ? { ...subject, status: 'passed' } : { ...subject, status: 'not-checked', reason };
+      return { ...subject, ...resultOn(counts[counted], 'case', reason) };
     });
     return { valid: true, checks, counts };
   },

@@ -3,7 +3,7 @@
  * Also evaluates `sometimes`, which must be true in at least one run.
  */
 
-import type { Check } from '../../../checkers/checks.ts';
+import { resultOn, passedInRun, type Check } from '../../../checkers/checks.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import type { DescribedChecker, Verdict } from '../../../checkers/verdict.ts';
 import type { AnyPromises } from '../../definitions/operations/promises.ts';
@@ -41,7 +41,8 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
       `All statements ${checks.some(({ status, isRequired }) => isRequired && status !== 'passed') ? 'that were evaluated' : 'of the definition'} held (${count(looked, 'time')}).`,
     check(history) {
       const findings: Finding[] = [];
-      const evaluated = new Set<string>();
+      const evaluated = new Map<string, number>();
+      const noteEvaluated = (sentence: string) => evaluated.set(sentence, (evaluated.get(sentence) ?? 0) + 1);
       let looked = 0;
       for (const [key, seen] of seenIn(history)) {
         for (const call of seen) {
@@ -50,7 +51,7 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
           looked++;
           for (const [sentence, { [name]: holds }] of Object.entries(always)) {
             if (holds === undefined) continue;
-            evaluated.add(sentence);
+            noteEvaluated(sentence);
             if (evaluate(sentence, () => holds(answer, ...args))) continue;
             const reason = `${callText(name, args)} returned ${valueText(answer)}, which breaks "${sentence}"`;
             findings.push({ kind: sentence, reason, operation: call.at, others: [] });
@@ -63,7 +64,7 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
         if (last === undefined) continue;
         for (const [sentence, holds] of Object.entries(inTheEnd)) {
           looked++;
-          evaluated.add(sentence);
+          noteEvaluated(sentence);
           const answer = evaluate(sentence, () => holds(seen));
           if (answer === true) continue;
           const where = each === undefined ? '' : `${key}: `;
@@ -96,20 +97,19 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
 
 function statementChecks(
   { always = {}, inTheEnd }: AnyPromises,
-  evaluated: ReadonlySet<string>,
+  evaluated: ReadonlyMap<string, number>,
   findings: readonly Finding[],
 ): readonly Check[] {
   return Object.keys({ ...always, ...inTheEnd }).map((name): Check => {
     const subject = { kind: 'assertion', name, isRequired: true } as const;
     const finding = findings.find(({ kind }) => kind === name);
     if (finding !== undefined) return { ...subject, status: 'failed', reason: finding.reason };
-    if (evaluated.has(name)) return { ...subject, status: 'passed' };
     const operations = always[name];
     const reason =
       operations === undefined
         ? 'no final read got a response'
         : `it was applied to no result of ${Object.keys(operations).join(' or ')}`;
-    return { ...subject, status: 'not-checked', reason };
+    return { ...subject, ...resultOn(evaluated.get(name) ?? 0, 'evaluation', reason) };
   });
 }
 
@@ -119,7 +119,7 @@ function sometimesChecks(promises: AnyPromises, history: History): readonly Chec
   return Object.keys(promises.sometimes).map((name): Check => {
     const subject = { kind: 'assertion', name, isRequired: false } as const;
     return satisfied.includes(name)
-      ? { ...subject, status: 'passed' }
+      ? { ...subject, ...passedInRun }
       : { ...subject, status: 'not-checked', reason: 'it was never true' };
   });
 }

@@ -1,6 +1,6 @@
 /** Lists each test command of a project as passed, failed or not checked, and the failures that faults have excused. */
 
-import type { Check } from '../../../checkers/checks.ts';
+import { resultOn, passedInRun, type Check } from '../../../checkers/checks.ts';
 import type { TestCommand, TestSuite } from '../../definitions/test-suite.ts';
 import { fieldsOf } from '../../core/json.ts';
 import type { Pair } from '../../history/pairs.ts';
@@ -41,9 +41,13 @@ export function commandChecks(
     const subject = { kind: 'command', name, isRequired: true } as const;
     const [failure, own, command] = [failures.get(name), byName.get(name), known.get(name)];
     if (failure !== undefined) return { ...subject, status: 'failed', reason: failure };
-    if (own?.some(({ completion }) => completion?.type === 'ok') === true) return { ...subject, status: 'passed' };
-    if (own !== undefined)
-      return { ...subject, status: 'not-checked', reason: `it ${own[0]?.completion?.error ?? 'did not end'}` };
+    if (own !== undefined) {
+      const succeeded = own.filter(({ completion }) => completion?.type === 'ok');
+      return {
+        ...subject,
+        ...resultOn(succeeded.length, 'execution', `it ${own[0]?.completion?.error ?? 'did not end'}`),
+      };
+    }
     if (command !== undefined && tests?.commands.includes(command) === false)
       return optional(
         name,
@@ -52,7 +56,7 @@ export function commandChecks(
           : 'only other seeds draw it',
       );
     return command?.kind === 'first' && calls.length > 0
-      ? { ...subject, status: 'passed' }
+      ? { ...subject, ...passedInRun }
       : optional(name, 'the run ended before its turn');
   });
 }

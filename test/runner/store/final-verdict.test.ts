@@ -1,5 +1,6 @@
 /** The verdict and the files of a stored run, made from a run of a scripted cluster. */
 
+import { passedInRun } from '../../../checkers/checks.ts';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -62,7 +63,7 @@ describe('the verdict', () => {
     const runs = [
       {},
       { place: { number: 1, total: 2 } },
-      { earlierChecks: () => [{ ...check, status: 'passed' }] },
+      { earlierChecks: () => [{ ...check, ...passedInRun }] },
       { plan: scriptedPlan({ rules: { requiresCoverage: false } }) },
     ];
     expect(runs.map((run) => verdictOf(lacking, run)[0])).toEqual(['unknown', true, true, true]);

@@ -2,6 +2,7 @@
  * The primitive faults of trials and scenarios. Each is recorded as in a listed run, and only those that the plan allows are injected.
  */
 
+import { passedInRun } from '../../../../checkers/checks.ts';
 import type { Evidence } from '../../../../nemesis/fault.ts';
 import { begin } from '../../../../nemesis/target/records.ts';
 import type { Trouble } from '../../../../nemesis/target/primitive-faults.ts';
@@ -72,7 +73,7 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
   };
   const notePowerCut = async (node: NodeId): Promise<void> => {
     const why = (await target.whyDiskUnused?.(node)) ?? null;
-    if (why === null) effects.set('power', { status: 'passed' });
+    if (why === null) effects.set('power', passedInRun);
     else if (!effects.has('power'))
       effects.set('power', { status: 'not-checked', reason: `${node} ${why}, so it was only a kill` });
   };
@@ -84,7 +85,7 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
       machinesOf(step).every((machine) => slowness[step.kind].some((kind) => of(machine).includes(kind))),
     /** A long hold is how trials inject the faults that allow it. */
     noteLongHold(step: CallStep): void {
-      for (const kind of slowness[step.kind]) effects.set(kind, { status: 'passed' });
+      for (const kind of slowness[step.kind]) effects.set(kind, passedInRun);
     },
     /** Several primitive faults have to be of one kind, and are one fault of the history. */
     inject: (...primitives: readonly Trouble[]): Promise<End> => {

@@ -1,5 +1,6 @@
 /** Runs of trials with the calls of a workload, on a scripted cluster. */
 
+import { passedInRun } from '../../../../checkers/checks.ts';
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/cluster/cluster.ts';
 import { trialCaller } from '../../../../src/runner/execute/trials/caller.ts';
@@ -229,7 +230,7 @@ it('a power cut of a trial counts as tested only if it could reach the data of i
       return run.faults.effects.get('power');
     });
   };
-  expect([await effectOf('power', null), await effectOf('kill', null)]).toEqual([{ status: 'passed' }, undefined]);
+  expect([await effectOf('power', null), await effectOf('kill', null)]).toEqual([passedInRun, undefined]);
   expect(await effectOf('power', 'keeps no files')).toEqual({
     status: 'not-checked',
     reason: 'n1 keeps no files, so it was only a kill',
