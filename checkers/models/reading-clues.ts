@@ -1,5 +1,5 @@
 /**
- * Finds out from a model's behaviour which reading of a history it was written for. It tries a few operations of each
+ * Notices a model that can't read the operations as they were written, and would pass or fail any history. It tries a few operations of each
  * kind in a few states, in both readings and with small changes. It relies on what the model tells apart, and not on
  * which reading passes: a translation drops details, and may hide a violation.
  */

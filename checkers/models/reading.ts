@@ -1,4 +1,4 @@
-/** Chooses whether a model gets the operations of a history as they were written, or as the readers translated them. */
+/** A model gets the operations of a history as they were written, unless it asks for the readers' translation. */
 
 import { outcomes, type HistoryColumns } from '../../src/history/columns.ts';
 import { inReading, withPlainValues, type Reading } from '../../src/history/written.ts';
@@ -12,8 +12,6 @@ export type ReadingChoice =
       readonly kind: 'reading';
       readonly reading: Reading;
       readonly columns: HistoryColumns;
-      /** Set if Clew chose the translation without being told to. */
-      readonly warning?: string;
       /** What to do if the history turns out invalid because of this choice. */
       readonly advice?: string;
       /** The translation, if the model may expect either reading. A verdict then has to hold for both. */
@@ -24,7 +22,7 @@ export type ReadingChoice =
 const readings: readonly string[] = ['written', 'translated'] satisfies Reading[];
 const advice = "give the model reading: 'written' or reading: 'translated'";
 
-/** Refuses a model whose `reading` is misspelt, or whose `step` turns out not to be pure. */
+/** Refuses a model that can't read what it would get, whose `reading` is misspelt, or whose `step` turns out not to be pure. */
 export function chooseReading(model: OwnModel<unknown>, given: HistoryColumns): ReadingChoice {
   const prepared = prepareModel(model);
   const choice = choiceFor(prepared, given);
@@ -39,7 +37,7 @@ export function chooseReading(model: OwnModel<unknown>, given: HistoryColumns): 
 }
 
 function choiceFor(model: Model<unknown>, given: HistoryColumns): ReadingChoice {
-  // A model of an earlier release may have a helper of that name.
+  // A model may have a helper of that name.
   const stated = typeof model.reading === 'string' ? model.reading : originOf(model) && 'translated';
   if (stated !== undefined) {
     if (!readings.includes(stated)) return { kind: 'refusal', reason: `there is no reading "${stated}": ${advice}` };
@@ -50,26 +48,23 @@ function choiceFor(model: Model<unknown>, given: HistoryColumns): ReadingChoice 
   const both = { written: inReading(given, 'written'), translated: translation };
   const clues = readingClues(model, both);
   const written = { kind: 'reading', reading: 'written', columns: both.written, ...advised } as const;
-  const translated = (why: string): ReadingChoice => ({
-    kind: 'reading',
-    reading: 'translated',
-    columns: translation,
-    ...advised,
-    warning: `The model got the operations as Clew translates them for its bundled models, because ${why}. To choose yourself, ${advice}.`,
+  const needsTranslation = (why: string): ReadingChoice => ({
+    kind: 'refusal',
+    reason: `the model gets the operations as they were written, but ${why}: give it reading: 'translated' for the names and values of the bundled models, or reading: 'written' if it is right as it is`,
   });
-  if (clues.written === undefined && clues.translated !== undefined) return translated(clues.translated);
+  if (clues.written === undefined && clues.translated !== undefined) return needsTranslation(clues.translated);
   if (clues.written !== undefined && clues.translated === undefined) {
     const plain = withPlainValues(both.written, translation);
     if (plain === null) return written;
     const ofValues = readingClues(model, { written: both.written, translated: plain });
     if (ofValues.written !== undefined || ofValues.translated === undefined) return written;
-    const warning = `The model got the codes of the operations with their plain values, because ${ofValues.translated}. To get whole inputs and outputs, give it reading: 'written'.`;
-    return { ...written, columns: plain, warning };
+    const reason = `the model gets whole inputs and outputs, but ${ofValues.translated}: read their field Value in step, and give it reading: 'written'`;
+    return { kind: 'refusal', reason };
   }
   if (both.translated.unread !== undefined) return written;
   const [unread] = both.written.unread ?? [];
   if (unread !== undefined && clues.written === undefined)
-    return translated(`it would not get ${unread.name} otherwise`);
+    return needsTranslation(`it would not get ${unread.name} that way`);
   return { ...written, alternative: both.translated };
 }
 
@@ -107,12 +102,11 @@ export function disagreement(written: Valid, translated: Valid): string | null {
 
 /** The fields that tell of `choice` in `verdict`. */
 export const readingFields = (
-  { reading, warning, advice: ifInvalid }: Extract<ReadingChoice, { kind: 'reading' }>,
+  { reading, advice: ifInvalid }: Extract<ReadingChoice, { kind: 'reading' }>,
   verdict: Verdict,
-): Pick<Verdict, 'reading' | 'warning' | 'advice'> => ({
+): Pick<Verdict, 'reading' | 'advice'> => ({
   reading,
   ...(ifInvalid !== undefined && verdict.valid === false && { advice: ifInvalid }),
-  ...(warning !== undefined && { warning: `${warning} ${verdict.warning ?? ''}`.trim() }),
 });
 
 /** Runs `check` on the reading that the model expects, and on both in doubt. `undecided` makes an unknown verdict. */

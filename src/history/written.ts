@@ -49,7 +49,7 @@ export function inReading(columns: HistoryColumns, reading: Reading = 'translate
 
 /**
  * For operations that are named by codes: the codes as they were written, with only the `Value` of each input and
- * output. Models for 0.8.0 got that for a code in quotes. Null if there are other names, or if it would drop a field.
+ * output. Null if there are other names, or if it would drop a field.
  */
 export function withPlainValues(written: HistoryColumns, translated: HistoryColumns): HistoryColumns | null {
   const isValue = (name: string): boolean => valueNames.includes(plainName(name.replace(/^(?:in|out)put\./i, '')));

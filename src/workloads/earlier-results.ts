@@ -1,7 +1,6 @@
 /**
- * Up to 0.9.0, the completions of some updates of a server held their arguments. Since 0.10.0 they hold their results.
- * A checker that gets the other history may fail a correct server, or pass one that loses data. So a workload can state
- * which it expects, and otherwise its checkers get both.
+ * The completion of a server's update has its result. A checker that takes it for the argument may fail a correct server,
+ * or pass one that loses data, and still object to other wrong histories. Such a checker gives no verdict.
  */
 
 import { copyOf } from '../../checkers/names.ts';
@@ -11,9 +10,9 @@ import { listed } from '../history/format.ts';
 import type { History, Json, Operation } from '../history/operation.ts';
 import { pairs } from '../history/pairs.ts';
 import { hasOwnResult, shifted, withoutEffect, withReplaced, type CompletedPair } from './alterations.ts';
-import type { Client, Workload } from './workload.ts';
+import type { Workload } from './workload.ts';
 
-type Completions = NonNullable<Workload['completions']>;
+type Completions = 'arguments' | 'results';
 
 const earlierNames = ['write', 'append', 'cas', 'add', 'broadcast', 'increment', 'enqueue', 'transfer'];
 
@@ -31,22 +30,6 @@ const withArguments = (history: History, change = (value: Json): Json => value):
     updatesIn(history).map(({ invocation, completion }) => ({ ...completion, value: change(invocation.value) })),
   );
 
-/** For a workload with `completions: 'arguments'`, the client records what it did up to 0.9.0. */
-export function withStatedCompletions({ completions }: Pick<Workload, 'completions'>, client: Client): Client {
-  if (completions !== 'arguments') return client;
-  return {
-    setup: async () => client.setup?.(),
-    asked: (operation) => client.asked?.(operation) ?? operation,
-    async invoke(operation) {
-      const completion = await client.invoke(operation);
-      const isUpdate = completion.type === 'ok' && earlierNames.includes(operation.f);
-      return isUpdate ? { ...completion, value: operation.value } : completion;
-    },
-    teardown: async () => client.teardown?.(),
-    close: () => client.close(),
-  };
-}
-
 /** The function `check` has this mark, so a copy of the checker keeps it. */
 const needsNoResults = Symbol('needs no results');
 
@@ -56,10 +39,9 @@ export function needingNoResults<Marked extends Checker>(checker: Marked): Marke
   return checker;
 }
 
-/** Gives the checker the history that it expects. `stated` is the workload's field `completions`. */
-export function withExpectedCompletions(checker: Checker, stated: Completions | undefined): Checker {
-  // A run that was stored before the workload stated that has the results.
-  if (needsNoResults in checker.check || (stated === 'arguments' && !takesCompact(checker)))
+/** `stated` is the workload's field `completions`. */
+export function withExpectedCompletions(checker: Checker, stated: Workload['completions']): Checker {
+  if (needsNoResults in checker.check)
     return { ...copyOf(checker), check: (history) => checker.check(withArguments(history)) };
   // Bundled models take the arguments from the invocations.
   if (stated !== undefined || takesCompact(checker)) return checker;
@@ -67,7 +49,7 @@ export function withExpectedCompletions(checker: Checker, stated: Completions | 
   const { watch } = copy;
   return {
     ...copy,
-    check: (history) => checkBoth(copy, history),
+    check: (history) => checkResults(copy, history),
     ...(watch && { watch: (...options) => untilOwnResult(watch(...options)) }),
   };
 }
@@ -88,36 +70,29 @@ function untilOwnResult(watcher: Watcher): Watcher {
   };
 }
 
-function checkBoth(checker: Checker, history: History): Verdict {
+/** The verdict on the history as it is, unless that rests on taking results for arguments. */
+function checkResults(checker: Checker, history: History): Verdict {
   const changed = updatesIn(history).filter(hasOwnResult);
   if (changed.length === 0) return checker.check(history);
   const histories = { results: history, arguments: withArguments(history) };
-  const ofResults = verdictOn(checker, histories.results);
-  const ofArguments = verdictOn(checker, histories.arguments);
-  if (ofResults !== null && ofResults.valid === ofArguments?.valid && ofResults.reason === ofArguments.reason)
-    return ofResults;
-
-  const expected = expectedBy(checker, histories, { results: ofResults, arguments: ofArguments });
-  const [own, other] = expected === 'results' ? [ofResults, ofArguments] : [ofArguments, ofResults];
+  const verdicts = { results: verdictOn(checker, history), arguments: verdictOn(checker, histories.arguments) };
+  const { results, arguments: other } = verdicts;
+  const isSame = results?.valid === other?.valid;
   // If the checker has thrown, it does so again.
-  const verdict = own ?? checker.check(histories[expected]);
+  if ((isSame && results?.reason === other?.reason) || expectedBy(checker, histories, verdicts) === 'results')
+    return results ?? checker.check(history);
+
   const names = listed([...new Set(changed.map(({ invocation }) => `"${invocation.f}"`))]);
-  const warning =
-    `The checker ${checker.name} seems to expect the ${expected} of ${names} in the completions, and got those. ` +
-    `With the ${expected === 'results' ? 'arguments' : 'results'} ${describe(other)}. ` +
-    `Write "completions: 'arguments'" or "completions: 'results'" in the workload to say which is right.`;
-  return { ...verdict, warning: [verdict.warning ?? [], warning].flat().join(' ') };
+  const reason = `the checker ${checker.name} takes the argument of ${names} from the completion, which has the result`;
+  const step = `Read the argument from the invocation. If the checker does mean the result, write "completions: 'results'" in the workload.`;
+  return isSame && results !== null
+    ? { ...results, advice: `This reason may be wrong, since ${reason}. ${step}` }
+    : { valid: 'unknown', reason, advice: step };
 }
 
 /** Null if the checker throws. */
 const verdictOn = (checker: Checker, history: History): Verdict | null =>
   attempt<Verdict | null>(() => checker.check(history), null);
-
-function describe(verdict: Verdict | null): string {
-  if (verdict === null) return 'it throws an error';
-  if (verdict.valid === true) return 'it finds nothing wrong';
-  return `its verdict is ${verdict.valid === false ? 'invalid' : 'unknown'} (${verdict.reason ?? 'no reason'})`;
-}
 
 /** The verdicts alone can't tell, since either history may pass or fail for the wrong reason. */
 function expectedBy(

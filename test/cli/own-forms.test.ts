@@ -2,7 +2,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { checkLinearizable } from '../../checkers/linearizability/linearizable.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { Operation } from '../../src/history/operation.ts';
@@ -113,18 +113,28 @@ test('a verdict on almost no successful operations has a warning', async () => {
   expect(none.code).toBe(2);
 });
 
-test.each([
-  ['tryLock', 'written', []],
-  ['trylock', 'translated', []],
-  ['tryLock', 'written', ['--consistency', 'linearizable']],
-])('a model in a module that knows %s gets the %s operations %j', async (name, reading, more) => {
-  const model = file(
-    `${reading}.mjs`,
-    `export default { init: false, step: (isHeld, { f, output }) => f !== '${name}' ? isHeld : output !== isHeld || Symbol.for('clew.impossible') };`,
-  );
-  const history = file('locks.csv', 'op,result,start,end\ntryLock,true,0,1\ntryLock,true,2,3\n');
-  const { code, stdout } = await clew(['check', history, '--model', model, ...more]);
-  expect(code).toBe(1);
-  expect(stdout).toContain(`${name}() -> true`);
-  expect(stdout.includes('as Clew translates them')).toBe(reading === 'translated');
+describe.each([[[]], [['--consistency', 'linearizable']]])('with %j, a model in a module', (more) => {
+  const check = (name: string, reading?: string) => {
+    const model = file(
+      `${name}-${reading === undefined ? name === 'tryLock' : reading}.mjs`,
+      `export default { init: false, reading: ${JSON.stringify(reading)}, step: (isHeld, { f, output }) => f !== '${name}' ? isHeld : output !== isHeld || Symbol.for('clew.impossible') };`,
+    );
+    const history = file('locks.csv', 'op,result,start,end\ntryLock,true,0,1\ntryLock,true,2,3\n');
+    return clew(['check', history, '--model', model, ...more]);
+  };
+
+  test.each([
+    ['tryLock', undefined],
+    ['trylock', 'translated'],
+  ])('gets %s with the reading %s', async (name, reading) => {
+    const { code, stdout } = await check(name, reading);
+    expect(code).toBe(1);
+    expect(stdout).toContain(`${name}() -> true`);
+  });
+
+  test('is refused if it knows only the translated name', async () => {
+    const { code, stdout } = await check('trylock');
+    expect(code).toBe(2);
+    expect(stdout).toContain("give it reading: 'translated'");
+  });
 });

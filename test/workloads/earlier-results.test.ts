@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Checker, Verdict } from '../../checkers/verdict.ts';
 import type { History, Json, Operation } from '../../src/history/operation.ts';
 import { pairs } from '../../src/history/pairs.ts';
-import { withExpectedCompletions, withStatedCompletions } from '../../src/workloads/earlier-results.ts';
+import { withExpectedCompletions } from '../../src/workloads/earlier-results.ts';
 
 type Call = readonly [f: string, argument: Json, result: Json, key?: string];
 
@@ -74,7 +74,7 @@ function runningTotal(history: History): Verdict {
   return { valid: true };
 }
 
-const check = (own: Checker['check'], history: History, stated?: 'arguments' | 'results') =>
+const check = (own: Checker['check'], history: History, stated?: 'results') =>
   withExpectedCompletions({ name: 'own', check: own }, stated).check(history);
 
 describe.each([
@@ -89,42 +89,35 @@ describe.each([
   ['exact totals', runningTotal, counter((n) => n), 'results', 'expected 55'],
   ['ids that the server gives', noLoss, ids, 'results', '3 lost, first 10'],
 ] as const)('a checker of %s', (_title, own, server, expected, reason) => {
-  it.each([undefined, expected])('has its verdicts if the workload states %s', (stated) => {
-    expect(check(own, server(false), stated).valid).toBe(true);
-    expect(check(own, server(true), stated)).toMatchObject({ valid: false, reason });
-  });
+  const step = expect.stringContaining('Read the argument from the invocation') as unknown;
 
-  it('gets a warning unless the workload states what it expects', () => {
-    expect(check(own, server(true)).warning).toMatch(`The checker own seems to expect the ${expected} of `);
-    expect(check(own, server(true), expected).warning).toBeUndefined();
-  });
+  if (expected === 'results')
+    it.each([undefined, expected])('has its verdicts if the workload states %s', (stated) => {
+      expect(check(own, server(false), stated)).toEqual({ valid: true });
+      expect(check(own, server(true), stated)).toEqual({ valid: false, reason });
+    });
+  else
+    it('has the right verdict or none, and says how to read the arguments', () => {
+      expect([{ valid: true }, expect.objectContaining({ valid: 'unknown', advice: step })]).toContainEqual(
+        check(own, server(false)),
+      );
+      expect(check(own, server(true))).toMatchObject({ advice: step });
+      expect(check(own, server(true)).valid).not.toBe(true);
+    });
 });
 
-it('a pass is never silent if the other history fails', () => {
-  expect(check(noLoss, ids(false))).toEqual({
-    valid: true,
-    warning:
-      'The checker own seems to expect the results of "add" in the completions, and got those. With the arguments its verdict is invalid (2 lost, first 31). ' +
-      `Write "completions: 'arguments'" or "completions: 'results'" in the workload to say which is right.`,
-  });
+it('a workload that states "results" gets the verdict on those', () => {
+  expect(check(kept, registers(false), 'results').valid).toBe(false);
 });
 
-it('there is no warning if both histories have the same verdict', () => {
-  expect(check(noLoss, set(() => 1)(false))).toEqual({ valid: true });
-});
-
-it('a checker that throws at one history gets the other, and one that throws at both ends the run', () => {
+it('a checker that throws at the results has no verdict, and one that throws at both ends the run', () => {
   const needs = (type: string) => (history: History) => {
     if (acknowledged(history, 'add').some(({ value }) => typeof value !== type)) throw new TypeError(`no ${type}`);
     return { valid: true };
   };
   const history = set(() => 'OK')(false);
-  expect(check(needs('number'), history).warning).toMatch(
-    /expect the arguments .* With the results it throws an error\./,
-  );
-  expect(check(needs('string'), history).warning).toMatch(
-    /expect the results .* With the arguments it throws an error\./,
-  );
+  expect(check(needs('number'), history).valid).toBe('unknown');
+  expect(check(needs('string'), history)).toEqual({ valid: true });
   expect(() => check(needs('object'), history)).toThrow('no object');
 });
 
@@ -137,16 +130,4 @@ it('a watcher stops at the first result that is not its argument, unless the wor
     return seen.length;
   };
   expect([seenWith(), seenWith('results')]).toEqual([3, 62]);
-});
-
-it('a workload that states "arguments" has them in its history, and the results of its reads', async () => {
-  const client = { invoke: () => Promise.resolve({ type: 'ok', value: 'OK' } as const), close: () => undefined };
-  const valueOf = async (completions: 'arguments' | 'results', f: string) =>
-    (await withStatedCompletions({ completions }, client).invoke({ type: 'invoke', process: 0, time: 0, f, value: 7 }))
-      .value;
-  expect([
-    await valueOf('arguments', 'add'),
-    await valueOf('arguments', 'read'),
-    await valueOf('results', 'add'),
-  ]).toEqual([7, 'OK', 'OK']);
 });

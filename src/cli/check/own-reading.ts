@@ -27,9 +27,7 @@ export async function decideInReading(
   const whole = (await loadChoice(requested)).from === undefined ? withoutInferredInit(given) : given;
   if (question.needsBothReadings === true) {
     const answer = await decide(whole);
-    const { reading, warning = [] } = answer.verdict;
-    const notes = reading === 'translated' ? whole.notes.concat(warning) : whole.notes;
-    return { read: { ...whole, columns: inReading(whole.columns, reading), notes }, answer };
+    return { read: { ...whole, columns: inReading(whole.columns, answer.verdict.reading) }, answer };
   }
   const model = await initialModel({ ...omitUndefined({ init: whole.init }), ...requested }, whole.columns);
   const choice = withTimeout(() => chooseReading(model, whole.columns), choiceTimeoutMs);
@@ -39,7 +37,7 @@ export async function decideInReading(
     );
   if (choice.kind === 'refusal') return refusal(whole, model.name, choice.reason);
   const other = choice.alternative && (await decide({ ...whole, columns: choice.alternative }));
-  const read = { ...whole, columns: choice.columns, notes: whole.notes.concat(choice.warning ?? []) };
+  const read = { ...whole, columns: choice.columns };
   const answer = await decide(read);
   const reason = other === undefined ? null : disagreement(answer.verdict.valid, other.verdict.valid);
   if (reason !== null) return refusal(read, model.name, reason);

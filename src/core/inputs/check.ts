@@ -203,6 +203,8 @@ const fieldsOf = onceEach((fields: Fields) =>
 
 function checkObject(fields: Fields, rules: Rules, object: AnyObject, place: Place): AnyObject {
   checkNames(object, fields, rules, place, fits);
+  const problem = rules.problem?.(object) ?? null;
+  if (problem !== null) place.refuse(`${place.clause} ${problem}`);
   let changes: Map<string, unknown> | null = null;
   for (const { name, schema, isNeeded } of fieldsOf(fields)) {
     const value = object[name];
@@ -223,8 +225,6 @@ function checkObject(fields: Fields, rules: Rules, object: AnyObject, place: Pla
       if (!Object.is(checked, value)) (changes ??= new Map()).set(name, checked);
     }
   }
-  const problem = rules.problem?.(object) ?? null;
-  if (problem !== null) place.refuse(`${place.clause} ${problem}`);
   if (changes === null) return object;
   // All methods have to see one `this`, also those whose results don't matter.
   for (const name in fields)

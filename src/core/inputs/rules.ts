@@ -188,7 +188,13 @@ export const rules: Readonly<Partial<Record<TypeName, Rules>>> = {
   },
   ViolationReport: { lenient: 'optional', ...own },
 
-  Workload: { lenient: ['picture'] },
+  Workload: {
+    lenient: ['picture'],
+    problem: ({ completions }) =>
+      completions === 'arguments'
+        ? `a workload with "completions: 'arguments'", but a completion has the result: remove that field, and let the checkers read each argument from its invocation`
+        : null,
+  },
   WorkloadDefinition: closed,
   TypedOperation: closed,
   OperationOptions: closed,

@@ -1216,7 +1216,7 @@ export const objects = lazyTable<Fields>()({
     "canRepeatFinalPhase": ["boolean","undefined"],
     "checkers": {"returns":{"list":{"type":"Checker"}},"settingsAt":2},
     "comparesNodes": ["boolean","undefined"],
-    "completions": ["undefined",{"oneOf":["arguments","results"]}],
+    "completions": ["undefined",{"oneOf":["results"]}],
     "compoundOperations": ["undefined",{"record":{"list":"string"}}],
     "conditionalUpdates": ["undefined",{"list":"string"}],
     "contention": ["undefined",{"type":"Contention"}],

@@ -9,7 +9,6 @@ import { NoAnswer, type Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { Operation } from '../../history/operation.ts';
-import { withStatedCompletions } from '../../workloads/earlier-results.ts';
 import { initialContext } from '../../workloads/generator/context.ts';
 import { clients, lift, onThreads, stagger, type Context, type Generator } from '../../workloads/generator/index.ts';
 import { withMethods } from '../../workloads/methods.ts';
@@ -86,10 +85,7 @@ export class Session {
       generator: [],
       open: (thread, process) => ({
         node: nodeOf(thread),
-        client: withStatedCompletions(
-          underTest.workload,
-          underTest.workload.open(this.#clusterFor(process), nodeOf(thread), process),
-        ),
+        client: underTest.workload.open(this.#clusterFor(process), nodeOf(thread), process),
       }),
       nemesis: run.faults.nemesis,
       record: {

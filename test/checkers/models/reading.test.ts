@@ -162,6 +162,8 @@ const empties = (isRight: boolean) =>
     )
     .join('');
 
+const refusal = { valid: 'unknown', reason: expect.stringContaining("give it reading: 'translated'") as unknown };
+
 test.each<[string, string, Model<Json>, (isRight: boolean) => string]>([
   ['knows tryLock', 'written', lock('tryLock'), locks],
   ['knows trylock', 'translated', lock('trylock'), locks],
@@ -238,11 +240,12 @@ test.each<[string, string, Model<Json>, (isRight: boolean) => string]>([
   ['knows r in transactions', 'translated', transactional('r'), transactions],
   ['starts from ""', 'written', constant(''), empties],
   ['takes "" for null', 'translated', constant(null), empties],
-])('a model that %s gets the %s operations', (_, reading, own, history) => {
+])('a model that %s needs the %s operations, and gets a translation only on request', (_, reading, own, history) => {
   for (const valid of [true, false]) {
-    const verdict = checkLinearizable(read(history(valid)), own);
-    expect(verdict).toMatchObject({ valid, reading });
-    expect(verdict.warning?.includes('translates') ?? false).toBe(reading === 'translated');
+    const columns = read(history(valid));
+    expect(checkLinearizable(columns, own)).toMatchObject(reading === 'written' ? { valid, reading } : refusal);
+    if (reading === 'translated')
+      expect(checkLinearizable(columns, { ...own, reading })).toMatchObject({ valid, reading });
   }
 });
 
@@ -250,8 +253,10 @@ test.each(['put', 'write', 'Put'])('a %s that returned false is not optional, un
   const [stale, fresh] = [1, 2].map((seen) => read(records([f, 1, true], [f, 2, false], ['read', null, seen])));
   expect(checkLinearizable(fresh ?? [], register).valid).toBe(true);
   for (const own of [register, { ...register, step: lowerCaseOnly }]) {
-    const { valid, advice } = checkLinearizable(stale ?? [], own);
-    expect([valid, advice]).toEqual([false, expect.stringContaining('test the output in step')]);
+    const isUnknownName = f === 'Put' && own !== register;
+    expect(checkLinearizable(stale ?? [], own)).toMatchObject(
+      isUnknownName ? refusal : { valid: false, advice: expect.stringContaining('test the output in step') as unknown },
+    );
   }
   expect(checkLinearizable(stale ?? [], { ...register, reading: 'translated' }).valid).toBe(true);
 });
@@ -259,17 +264,17 @@ test.each(['put', 'write', 'Put'])('a %s that returned false is not optional, un
 test.each([
   ['1', '0'],
   ['0', '1'],
-])('a model that knows the code %s and no fields gets plain values', (put, get) => {
+])('a model that knows the code %s and no fields is refused', (put, get) => {
   const own = model(null, (state, { f, input, output }) => (f === put ? input : only(output === state, state)));
   for (const valid of [true, false]) {
     const verdict = checkLinearizable(read(accesses(get, put)(valid)), own);
-    expect([verdict.valid, verdict.warning]).toEqual([valid, expect.stringContaining('plain values')]);
+    expect([verdict.valid, verdict.reason]).toEqual(['unknown', expect.stringContaining('read their field Value')]);
   }
 });
 
 test('a name counts even if it first occurs late', () => {
   const text = records(...Array.from({ length: 500 }, (): Call => ['Ping', null, null]), ['tryLock', null, false]);
-  expect(checkLinearizable(read(text), lock('trylock'))).toMatchObject({ valid: false, reading: 'translated' });
+  expect(checkLinearizable(read(text), lock('trylock'))).toMatchObject(refusal);
 });
 
 test('a model that shows no preference gets no verdict where the readings disagree, until it chooses', () => {

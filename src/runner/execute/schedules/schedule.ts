@@ -1,7 +1,6 @@
 /** Runs each kind of schedule: makes its calls, and injects its faults. */
 
 import type { NodeId } from '../../../definitions/protocol.ts';
-import { withStatedCompletions } from '../../../workloads/earlier-results.ts';
 import { clients } from '../../../workloads/generator/index.ts';
 import { FinalClients } from '../ending/final-clients.ts';
 import { inBackground } from '../ending/steady-ending.ts';
@@ -58,7 +57,7 @@ function clientOptions(run: Run): ClientOptions {
     open(thread, process) {
       const node = nodes[thread % nodes.length] ?? '';
       const clientView = { ...cluster, connect: (to: NodeId) => cluster.connect(to, `process ${process}`) };
-      return { node, client: withStatedCompletions(workload, workload.open(clientView, node, process)) };
+      return { node, client: workload.open(clientView, node, process) };
     },
     nemesis: {
       invoke(operation) {

@@ -9,7 +9,7 @@ async function check<State>(rows: readonly object[], model: Model<State>) {
   return checkLinearizable((await readColumns('own-models.jsonl')).columns, model);
 }
 
-// A code in quotes is the name, and `Value` the input or output.
+// A model that takes `Value` for the whole input or output fails no correct history, and has its verdicts after the upgrade step.
 for (const [write, read] of ['10', '01']) {
   const register: Model<Json> = {
     name: 'register',
@@ -21,7 +21,16 @@ for (const [write, read] of ['10', '01']) {
       { ClientId: 0, Input: { Op: write, Key: 'x', Value: 5 }, Output: {}, Call: 0, Return: 5 },
       { ClientId: 0, Input: { Op: read, Key: 'x' }, Output: { Value: seen }, Call: 10, Return: 15 },
     ];
-    assert.equal((await check(rows, register)).valid, seen === 5);
+    const { valid, reason = '' } = await check(rows, register);
+    assert.equal(valid, seen === 5 ? 'unknown' : false);
+    if (seen === 5) assert.match(reason, /read their field Value in step/);
+    const plain = (whole: Json): Json => (whole as { Value?: Json }).Value ?? null;
+    const upgraded: Model<Json> = {
+      ...register,
+      reading: 'written',
+      step: (state, call) => register.step(state, { ...call, input: plain(call.input), output: plain(call.output) }),
+    };
+    assert.equal((await check(rows, upgraded)).valid, seen === 5);
   }
 }
 

@@ -1,6 +1,5 @@
-/** Written for 0.11.0: states that its checker takes the arguments from completions. */
+/** Written for 0.11.0: states that its checker takes the arguments from completions, which is refused. */
 
-import type { Workload } from 'clew';
 import { workload as elements } from './elements.ts';
 
-export const workload: Workload = { ...elements, completions: 'arguments' };
+export const workload = { ...elements, completions: 'arguments' };
