@@ -326,7 +326,7 @@ export interface ServerSystem extends SystemFace, OperatorFields {
    */
   prepare?(node: ServerNode): readonly Program[];
   /**
-   * Resolves if the node is ready to serve. After every start, Clew polls it until then.
+   * Throws or returns false until the node is ready to serve. After every start, Clew polls it until then.
    * @defaultValue tries to connect to `port`
    */
   ready?(node: ServerNode): Promise<unknown>;

@@ -244,11 +244,11 @@ describe('a workload that declares nothing', () => {
     expect([verdict, outcome.verdicts['own']?.warning]).toEqual(['valid', undefined]);
   });
 
-  it('keeps its verdict if its checker expects the argument of an add, and gets a warning', async () => {
+  it('has no verdict if its checker takes the result of an add for its argument', async () => {
     const { verdict, outcome } = await run(plain(lost, `generator: () => adding('add')`));
-    expect([verdict, outcome.verdicts['own']?.warning]).toEqual([
-      'valid',
-      expect.stringContaining('the arguments of "add"'),
+    expect([verdict, outcome.verdicts['own']?.reason]).toEqual([
+      'unknown',
+      expect.stringContaining('takes the argument of "add" from the completion'),
     ]);
   });
 

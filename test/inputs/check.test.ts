@@ -48,9 +48,13 @@ describe('an unknown name', () => {
     await expect(runTest({ system: 'none', ...more })).rejects.toThrow(advice);
   });
 
-  it.each([{ owner: 'us' }, { seeds: [1, 2] }, { seed: 1, seeds: 2 }])('gets one warning in %o', async (more) => {
-    const twice = () => [1, 2].map(() => checked('TestOptions', { system: 'a', ...more }));
-    expect(await remarksOf(twice)).toMatch(/^warning: in it, Clew ignores the unknown field "(owner|seeds)".*\n$/);
+  it.each([{ owner: 'us' }, { seeds: [1, 2] }, { seed: 1, seeds: 2 }])('is refused in %o too', (more) => {
+    expect(() => checked('TestOptions', { system: 'a', ...more })).toThrow(/unknown field "(owner|seeds)"/);
+  });
+
+  it("gets one warning in a callback's result", async () => {
+    const { invoke } = checked('Client', { invoke: () => ({ type: 'ok', owner: 'us' }), close: () => undefined });
+    expect(await remarksOf(() => [1, 2].map(invoke))).toMatch(/^warning: in it, Clew ignores the .*owner"\n$/);
   });
 
   it("is the user's own in a verdict", async () => {
@@ -258,7 +262,19 @@ it("a fault's request that returns its violation, or no text for its check, is n
   const system = defineSystem({ name: 'audited', workloads: [], client: () => ({}), faultCommands });
   const answer = answering(system, { places: [{ name: 'n1', host: '', directory: '' }], settings: {} }, {} as never);
   expect(await answer({ what: 'request', node: 'n1', name: 'returns' })).toEqual({ violation: 'corrupt' });
-  expect(await remarksOf(() => answer({ what: 'request', node: 'n1', name: 'silent' }))).toContain('returned no text');
+  expect(await answer({ what: 'request', node: 'n1', name: 'silent' })).toMatchObject({
+    result: { bug: 'returned no text for its "check"' },
+  });
+});
+
+it('a node whose "ready" returns false is not ready', async () => {
+  const results = [false, true, undefined];
+  const ready = () => Promise.resolve(results.shift());
+  const system = defineSystem({ name: 'late', workloads: [], client: () => ({}), ready });
+  const answer = answering(system, { places: [{ name: 'n1', host: '', directory: '' }], settings: {} }, {} as never);
+  const poll = () => answer({ what: 'ready', node: 'n1' });
+  await expect(poll()).rejects.toThrow('"ready" returned false');
+  await expect(Promise.all([poll(), poll()])).resolves.toHaveLength(2);
 });
 
 describe('a condition that would always hold', () => {

@@ -1,4 +1,4 @@
-/** A number of seconds that looks like milliseconds gets a warning, wherever Clew takes one. */
+/** A number of seconds that looks like milliseconds is refused in a deadline, and gets a warning elsewhere. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,21 +11,24 @@ const folder = temporaryFolder('seconds');
 let inputs = 0;
 
 function warningsOf(action: (subject: string) => unknown): string {
-  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  using write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   action(`input ${++inputs}`);
-  const text = write.mock.calls.map(([line]) => String(line)).join('');
-  write.mockRestore();
-  return text;
+  return write.mock.calls.map(([line]) => String(line)).join('');
 }
 
 const definition = { name: 'store', description: '', workloads: [], survives: [], client: () => ({}) };
 const ofDefinition = (fields: object): string =>
   warningsOf((subject) => checkInput('ServerSystem', { ...definition, ...fields }, { subject, isStrict: true }));
 
-it.each(['recoversWithinS', 'answersWithinS', 'outageS'])('%s: 10000 gets a warning, and is not refused', (field) => {
-  expect(ofDefinition({ [field]: 10_000 })).toContain(
-    `"${field}" is in seconds, so 10000 is about 167 minutes: for 10000 ms, write 10`,
-  );
+const doubt = 'is in seconds, so 10000 is about 167 minutes: for 10000 ms, write 10';
+
+it.each(['recoversWithinS', 'answersWithinS'])('%s: 10000 is refused, and the way out is not', (field) => {
+  expect(() => ofDefinition({ [field]: 10_000 })).toThrow(`"${field}" ${doubt}, or else 10001`);
+  expect(ofDefinition({ [field]: 10_001 })).toBe('');
+});
+
+it('outageS: 10000 gets a warning, and is not refused', () => {
+  expect(ofDefinition({ outageS: 10_000 })).toContain(`"outageS" ${doubt}`);
 });
 
 it.each([

@@ -24,7 +24,6 @@ import { reasonOf, isBug } from './answers.ts';
 import { answerOutside } from './outside.ts';
 import { checkInput } from '../../core/inputs/check.ts';
 import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
-import { warnOnce } from '../../core/inputs/warnings.ts';
 import { invariantAt, transferable } from './observations.ts';
 import { nothingUsed, sendingRemarks } from './remarks.ts';
 
@@ -162,7 +161,7 @@ function executing(
         const { server, runs } = partOf(call.node);
         if (runs.isAlwaysReady === true) return null;
         if ((await (runs.ready?.(server) ?? reach(server, runs.port))) === false)
-          warnOnce(`"ready" in ${module} returned false, which counts as ready: throw while the node is not`);
+          throw new Error('"ready" returned false');
         return null;
       }
       case 'afterEachStart': {
@@ -263,13 +262,12 @@ async function requestAction(system: ServerSystem, name: string, node: ServerNod
     const action = faultActionsOf(system)[name];
     const result = await action?.request?.(node);
     if (result instanceof Error) throw result;
-    if (action?.check !== undefined && typeof result !== 'string')
-      warnOnce(`"request" of the fault ${name} returned no text, so its "check" gets an empty one`);
+    if (action?.check !== undefined && typeof result !== 'string') return { bug: 'returned no text for its "check"' };
     return { text: typeof result === 'string' ? result : '' };
   } catch (thrown) {
     if (isViolation(thrown)) return { violation: reasonOf(thrown) };
     if (!isBug(thrown)) throw thrown;
-    return { bug: reasonOf(thrown) };
+    return { bug: `threw an error: ${reasonOf(thrown)}` };
   }
 }
 

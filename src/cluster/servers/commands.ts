@@ -67,7 +67,7 @@ async function sendRequest({ driver }: CommandOptions, node: NodeId, name: strin
     .catch((thrown: unknown) => {
       throw new CommandFailed(messageOf(thrown));
     })) as RequestResult;
-  if ('bug' in result) throw new UsageError(`"request" of the fault ${name} threw an error: ${result.bug}`);
+  if ('bug' in result) throw new UsageError(`"request" of the fault ${name} ${result.bug}`);
   if ('violation' in result) throw new Violation(result.violation);
   return result.text;
 }

@@ -167,7 +167,8 @@ export class OpenClients {
     this.#used.add(stream === undefined ? f : 'watch');
     const method = isDeclared ? declaredMethod(f, owner) : clientMethod(f);
     const takesRecord = owner === 'workload' && stream === undefined && (isDeclared || !sessionHooks.includes(f));
-    if (takesRecord) warnOfParameters(client.workload, f);
+    const misfit = takesRecord ? wrongParameters(client.workload, f) : null;
+    if (misfit !== null) return { ...nothing, mistake: misfit };
     const given = takesRecord
       ? [{ key, input: value }]
       : argumentsOf(method, key, value, this.#system.dataTypes !== undefined);
@@ -259,12 +260,10 @@ export function clientPartsOf(system: object, about?: WorkloadClient, exported?:
 }
 
 /** The method would get the whole record as its key, and nothing as its value, so a correct server would seem to lose data. */
-function warnOfParameters(client: object, f: string): void {
+function wrongParameters(client: object, f: string): string | null {
   const method: unknown = Reflect.get(client, f);
-  if (typeof method !== 'function' || method.length < 2) return;
-  warnOnce(
-    `"${f}" of the workload's client takes ${method.length} arguments, but Clew passes one object: write "${f}({ key, input })". Only a definition's client gets the key and the value as two arguments`,
-  );
+  if (typeof method !== 'function' || method.length < 2) return null;
+  return `"${f}" of the workload's client takes ${method.length} arguments, but Clew passes one object: write "${f}({ key, input })". Only a definition's client gets the key and the value as two arguments`;
 }
 
 /** Undefined unless the client has a method of that name, apart from those of every object. */

@@ -6,7 +6,10 @@ import type { Rules } from './rules.ts';
 import { isRequired, type Fields, type Schema } from './schema.ts';
 import { isPlain } from './values.ts';
 
-/** Refuses a near miss and a name that belongs elsewhere. Any other may be the user's own, and gets a warning. */
+/**
+ * Refuses it, since it may be a check or a fault that the user counts on. In a callback's result, and in an object with
+ * the user's own state, only a near miss and a name that belongs elsewhere are refused.
+ */
 export function checkNames(
   object: Readonly<Record<string, unknown>>,
   fields: Fields,
@@ -33,6 +36,8 @@ export function checkNames(
       here.refuse(`${problem}${question} (known: ${Object.keys(fields).join(', ')})`);
     else if (meant !== undefined && (unknownNames !== 'own' || isRequired(fields[meant] ?? 'any')))
       here.refuse(problem + question);
+    else if (unknownNames !== 'own' && !place.isInResult)
+      here.refuse(`${problem}${question || ': remove it, since Clew would ignore it'}`);
     else if (meant !== undefined || unknownNames !== 'own') here.warn(`Clew ignores the ${problem}${question}`);
   }
 }

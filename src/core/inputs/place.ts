@@ -65,6 +65,10 @@ export class Place {
     return this.#step === call;
   }
 
+  get isInResult(): boolean {
+    return this.isResult || this.#parent?.isInResult === true;
+  }
+
   /** `invariants[0].watch().onEvent` */
   get path(): string {
     const before = this.#parent?.path ?? '';
@@ -81,11 +85,12 @@ export class Place {
     return this.path === '' ? 'it is' : `"${this.path}" is`;
   }
 
-  /** The number is legal, so even a strict place only warns. */
+  /** A deadline that is a thousand times too late can't fail, so it is refused. Any other time only makes the run long. */
   doubtUnit(value: number): void {
     const doubt = doubtAboutSeconds(value);
-    if (doubt !== null && isInSeconds(this.#step))
-      warnOnce(`in ${this.options.subject}, "${this.path}" ${doubt}`, `${this.options.subject} ${this.path} unit`);
+    if (doubt === null || !isInSeconds(this.#step)) return;
+    if (String(this.#step).endsWith('WithinS')) this.refuse(`"${this.path}" ${doubt}, or else ${value + 1}`);
+    else warnOnce(`in ${this.options.subject}, "${this.path}" ${doubt}`, `${this.options.subject} ${this.path} unit`);
   }
 
   /** Throws, or only warns in a lenient place. */

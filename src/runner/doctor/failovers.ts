@@ -155,7 +155,7 @@ async function checkKilled(session: Session, victim: Victim): Promise<Step> {
   return failed('kill', `"ready" still succeeds at the killed ${node}`, {
     field: 'ready',
     group: group.name,
-    advice: 'await a request to node.host, and throw if it fails. A result of false counts as ready',
+    advice: 'await a request to node.host, and throw or return false if it fails',
   });
 }
 

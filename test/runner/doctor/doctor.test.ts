@@ -25,10 +25,10 @@ const mistakes: readonly (readonly [title: string, edits: Edits, step: string, c
   ['a wrong port', { [ready]: 'port: 8081,' }, 'start', /nothing listens on its port 8081/, 'port:'],
   ['a forbidden readiness check', { [ready]: ready.replace('status', 'admin') }, 'start', /403.*credentials/, 'ready:'],
   [
-    'a readiness check that returns false',
-    { [ready]: "ready: (node) => request(node, '/status').catch(() => false)," },
+    'a readiness check that hides its error',
+    { [ready]: "ready: (node) => request(node, '/status').catch(() => null)," },
     'kill',
-    /false counts as ready/,
+    /throw or return false/,
     'ready:',
   ],
   [

@@ -40,6 +40,7 @@ it.each<[mistake: Readonly<Record<string, unknown>>, says: string]>([
   [{ family: 'leaderles' }, 'unknown family "leaderles"; did you mean "leaderless"?'],
   [{ survives: ['kill', 'partion'] }, '"survives": unknown fault "partion"; did you mean "partition"?'],
   [{ compose: { file: 'compose.yml' } }, '"compose.nodes" is missing, and has to be a list of texts'],
+  [{ verify: () => 2 }, 'unknown field "verify": remove it'],
   [{ recoverWithinS: 10 }, 'unknown field "recoverWithinS"; did you mean "recoversWithinS"?'],
   [{ workloads: undefined, worklods: ['set'] }, 'unknown field "worklods"; did you mean "workloads"?'],
 ])('%o is refused', (mistake, says) => {
@@ -49,7 +50,7 @@ it.each<[mistake: Readonly<Record<string, unknown>>, says: string]>([
 
 it('values that earlier versions accepted are still accepted', () => {
   for (const system of servers) checkDefinition(system.name, { ...system });
-  const own = { file: 'notes.txt', notes: 1, helper: () => 2, port: '8080', ready: null, answersWithinS: null };
+  const own = { port: '8080', ready: null, answersWithinS: null };
   // Without its settings, as Clew first calls it.
   expect(check({ run: () => ({ command: ['node', undefined, NaN] }) })).not.toThrow();
   expect(check({ ...own, startsInOrder: 1, survives: ['my-fault'], sizes: undefined })).not.toThrow();

@@ -139,7 +139,7 @@ it('a step that changes its state leaves each run without a verdict, also after 
   expect(runs).toMatchObject([refused, refused]);
 });
 
-it("a workload's client with the arguments of a definition's client gets a hint", async () => {
+it("a workload's client with the arguments of a definition's client is refused", async () => {
   const stderrOf = async (workload: string) =>
     (await clewAlone(['test', writeStore(folder, `workloads: [${workload}]`), ...short])).stderr;
   expect(await stderrOf('cell({ client: registerClient })')).toContain(

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import type { Json } from '../../../src/core/json.ts';
 import { sampleOf, variants } from '../../../src/workloads/requests/samples.ts';
 import { withAnswers } from '../../../src/workloads/service/earlier-answers.ts';
@@ -347,16 +347,12 @@ it('a pattern for a path selects the GraphQL operations at that path', () => {
   expect(Object.keys(fromHar(path, { skip: /graphql$/ }))).toEqual(['POST /notes']);
 });
 
-it('an unknown option is ignored with a warning, and a misspelt one is refused', async () => {
-  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  onTestFinished(() => write.mockRestore());
+it('an unknown or misspelt option is refused', async () => {
   const options: object = { without: /notes/ };
   const path = har(entry('POST /notes', {}));
-  expect(Object.keys(fromHar(path, options))).toEqual(['POST /notes']);
+  expect(() => fromHar(path, options)).toThrow('unknown field "without"');
   writeFileSync(`${path}.json`, JSON.stringify({ openapi: '3.0.0', paths: { '/notes': { post: { responses: {} } } } }));
-  expect(Object.keys(await fromOpenApi(`${path}.json`, options))).toEqual(['POST /notes']);
-  for (const caller of ['fromHar', 'fromOpenApi'])
-    expect(write).toHaveBeenCalledWith(expect.stringContaining(`${caller}, Clew ignores the unknown field "without"`));
+  await expect(async () => fromOpenApi(`${path}.json`, options)).rejects.toThrow('unknown field "without"');
   const misspelt: object = { skipp: /notes/ };
   expect(() => fromHar(path, misspelt)).toThrow('did you mean "skip"?');
 });

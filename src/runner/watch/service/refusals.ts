@@ -29,12 +29,11 @@ export class UndeclaredRefusals {
   verdict(): Verdict | null {
     const [f, last] = [...this.#latest].find(([, { calls }]) => calls >= callsMin) ?? [];
     if (last === undefined) return null;
-    const reason = `the last ${count(last.calls, 'call')} of "${f}" were refused (${last.error}), and the workload does not say whether a working system does that`;
+    const reason = `the last ${count(last.calls, 'call')} of "${f}" were refused (${last.error}), so list the errors of a working system in the workload's "refusals", which may be empty`;
     return {
       valid: true,
       summary: 'The workload declares no refusals.',
       checks: [{ kind: 'checker', name: 'operations-served', isRequired: false, status: 'not-checked', reason }],
-      warning: `Service was not checked: ${reason}. List the errors of a working system in "refusals", which may be empty.`,
     };
   }
 }

@@ -236,17 +236,20 @@ it('a stall is described by the last status of each node', () => {
   expect(statuses.state()).toBeUndefined();
 });
 
-it('a workload that declares no refusals gets a warning if an operation ends the run with ten of them', () => {
-  const warnsAfter = (...types: string[]) => {
+it('a workload that declares no refusals is not checked if an operation ends the run with ten of them', () => {
+  const checkAfter = (...types: string[]) => {
     const refusals = new UndeclaredRefusals(markAsUsers({ name: 'own' } as never));
     for (const type of types) refusals.onCompletion({ type, f: 'take', error: 'busy' } as Operation, true);
-    return refusals.verdict()?.warning;
+    return refusals.verdict()?.checks?.[0];
   };
   const ten = Array<string>(10).fill('fail');
-  expect(warnsAfter('ok', ...ten)).toMatch(
-    /^Service was not checked: the last 10 calls of "take" were refused \(busy\)/,
-  );
-  expect([warnsAfter(...ten.slice(1)), warnsAfter(...ten, 'ok')]).toEqual([undefined, undefined]);
+  expect(checkAfter('ok', ...ten)).toMatchObject({
+    status: 'not-checked',
+    reason: expect.stringMatching(
+      /^the last 10 calls of "take" were refused \(busy\), so list .*"refusals"/,
+    ) as unknown,
+  });
+  expect([checkAfter(...ten.slice(1)), checkAfter(...ten, 'ok')]).toEqual([undefined, undefined]);
 });
 
 it('a row that is refused all night keeps a sample of its calls, with the first one', () => {
