@@ -14,7 +14,7 @@ import { lostAppends, updates } from './data/updates.ts';
 import { findingOf, type AppendFact } from './append-fact.ts';
 import { inOrder, verdictOn, type DataVerdict } from './data/data-checker.ts';
 import { lossEvidence } from './data/loss.ts';
-import { notChecked, readsAny, type Checker } from './verdict.ts';
+import { passIfAny, readsAny, type Checker } from './verdict.ts';
 import type { AnyHistory } from '../src/history/compact-history.ts';
 import { callsByKey } from '../src/history/calls-by-key.ts';
 
@@ -37,19 +37,19 @@ export function append(): Checker<AppendVerdict> {
 }
 
 function check(history: AnyHistory): AppendVerdict {
-  let acknowledged = 0;
+  let [acknowledged, reads] = [0, 0];
   const findings = [...callsByKey(history)].flatMap(([key = null, calls]) => {
     const list = calls();
     acknowledged += list.filter(
       ({ invocation: { f }, completion }) => f === 'append' && completion?.type === 'ok',
     ).length;
+    reads += list.filter(({ invocation: { f }, completion }) => f === 'read' && completion?.type === 'ok').length;
     return factsOf(key, list).map(findingOf);
   });
   const counts = { duplicate: 0, lost: 0, unexpected: 0, diverged: 0, malformed: 0 };
   for (const { kind } of findings) counts[kind]++;
   const loss = findings.length === 0 ? {} : lossEvidence(lostAppends(history), history);
-  const hasRead = history.some(({ f, type }) => f === 'read' && type === 'ok');
-  const otherwise = hasRead ? { valid: true } : notChecked('no list was read');
+  const otherwise = passIfAny(reads, 'read', 'no list was read');
   return verdictOn(inOrder(findings, history), otherwise, { acknowledged, counts, ...loss });
 }
 

@@ -6,7 +6,7 @@ import type { CompactHistory } from '../src/history/compact-history.ts';
 import type { Operation } from '../src/history/operation.ts';
 import { duration } from '../src/history/format.ts';
 import { untested } from './service.ts';
-import { readsCompact, type Checker, type Verdict } from './verdict.ts';
+import { passOn, readsCompact, type Checker, type Verdict } from './verdict.ts';
 
 /** An interval without an `ok`. Times are in ns since the test started. */
 export interface Outage {
@@ -68,7 +68,8 @@ function recovery(history: CompactHistory, background: readonly string[]): Avail
   const before = scan(history, background, undefined, healed).longest;
   if (healed === undefined) return { valid: true, before, after: null, recoveredAfterMs: null };
   const { longest: after, firstOkNs, wasTried } = scan(history, background, healed, undefined);
-  if (firstOkNs !== undefined) return { valid: true, before, after, recoveredAfterMs: (firstOkNs - healed.time) / 1e6 };
+  if (firstOkNs !== undefined)
+    return { ...passOn(1, 'healing'), before, after, recoveredAfterMs: (firstOkNs - healed.time) / 1e6 };
   const problem = wasTried
     ? {
         reason: 'the system never became available again: no operation succeeded after all faults had ended',

@@ -3,8 +3,9 @@
  * right.
  */
 
+import { compactOf, type AnyHistory } from '../src/history/compact-history.ts';
 import { resultOn, type Check } from './checks.ts';
-import { notApplicable, readsAny, type Checker, type Verdict } from './verdict.ts';
+import { passOn, notApplicable, readsAny, type Checker, type Verdict } from './verdict.ts';
 import { andMoreViolations, count } from '../src/history/format.ts';
 import { serverInvariantName } from '../src/history/server-invariant.ts';
 import type { ProgramFailure } from '../src/core/crash-output.ts';
@@ -33,6 +34,8 @@ interface CrashesVerdict extends Verdict {
   readonly restarts?: Readonly<Record<string, number>>;
 }
 
+const callCountOf = (history: AnyHistory): number => compactOf(history).callCount;
+
 /**
  * Invalid if a node crashed by itself. Kills by the nemesis are not in `crashes`, nor are the exits in `restarts`.
  * `isByPolicy`: only a restart policy allows those exits, so they may be crashes all the same.
@@ -50,9 +53,9 @@ export function crashes(
     description: 'nodes that stopped with an exception or a violated invariant',
     summary: () =>
       `No node crashed by itself.${restarted.length === 0 ? '' : ` Exited on purpose and restarted: ${restarted.join(', ')}.`}`,
-    check: readsAny(() => {
+    check: readsAny((history) => {
       const [first] = crashes;
-      if (first === undefined) return { valid: true, crashes: [], ...counted };
+      if (first === undefined) return { ...passOn(callCountOf(history), 'operation'), crashes: [], ...counted };
       return {
         valid: false,
         reason: `${first.node} crashed: ${first.message}${first.subclass === undefined ? '' : `; ${first.frames === undefined ? 'after the error' : 'its stack'}: ${first.subclass}`}${andMoreViolations(crashes.length)}`,
@@ -121,7 +124,7 @@ export function invariants(
     description: 'the invariants that the system declares',
     summary: () =>
       passed === checks.length ? 'Every invariant held at all times.' : `${count(passed, 'assertion')} held.`,
-    check: readsAny(() => {
+    check: readsAny((history) => {
       const [first] = broken;
       if (first !== undefined)
         return {
@@ -133,9 +136,10 @@ export function invariants(
         const reason = `it is unknown whether the invariant holds at the end: no response from ${polled.silent.join(', ')}`;
         return { valid: 'unknown', reason, ...evidence };
       }
+      if (servers === null) return { ...passOn(callCountOf(history), 'operation'), ...evidence };
       // Each of `checks` says for itself whether it is required.
       return {
-        ...(servers !== null && passed === 0 ? notApplicable('no assertion was checked') : { valid: true }),
+        ...(passed === 0 ? notApplicable('no assertion was checked') : passOn(passed, 'assertion')),
         ...evidence,
       };
     }),

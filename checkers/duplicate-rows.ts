@@ -2,7 +2,7 @@
 
 import { DUPLICATE_ROWS } from '../src/history/operation.ts';
 import { findingOf, processOf, verdictOn } from './data/data-checker.ts';
-import { readsCompact, type Checker } from './verdict.ts';
+import { passOn, readsCompact, type Checker } from './verdict.ts';
 
 export const duplicateRows: Checker = {
   name: 'duplicate-rows',
@@ -16,6 +16,6 @@ export const duplicateRows: Checker = {
       .map((pair) =>
         findingOf('duplicate', `a select of ${processOf(pair)} returned two rows with the same primary key`, pair),
       );
-    return verdictOn(findings, { valid: true }, {});
+    return verdictOn(findings, passOn(history.callCount, 'operation'), {});
   }),
 };

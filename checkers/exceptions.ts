@@ -6,7 +6,7 @@
 import { isList, formatValue, listOf } from '../src/core/json.ts';
 import { MISMATCH, type Json, type Operation } from '../src/history/operation.ts';
 import { andMore, count } from '../src/history/format.ts';
-import { readsCompact, type Checker, type DescribedChecker, type Verdict } from './verdict.ts';
+import { passOn, readsCompact, type Checker, type DescribedChecker, type Verdict } from './verdict.ts';
 import { callsOf, type CompactHistory } from '../src/history/compact-history.ts';
 import { completionType, outcomes } from '../src/history/columns.ts';
 import { idOf, nameOf, type Id } from './data/data-checker.ts';
@@ -102,6 +102,7 @@ export function refusals(): Checker<RefusalsVerdict> {
     summary: () => 'No failed update was read.',
     check: readsCompact((history) => {
       const refused = refusedUpdates(history);
+      const updates = [...refused.values()].reduce((sum, { size }) => sum + size, 0);
       const findings: (ReadRefusal & { readonly sentence: string })[] = [];
       for (const { invocation, completion } of refused.size === 0 ? [] : callsOf(history)) {
         if (completion?.type !== 'ok') continue;
@@ -123,7 +124,7 @@ export function refusals(): Checker<RefusalsVerdict> {
         }
       }
       const [first] = findings;
-      if (first === undefined) return { valid: true, findings: [] };
+      if (first === undefined) return { ...passOn(updates, 'failed update'), findings: [] };
       return {
         valid: 'unknown',
         reason: `${first.sentence}${andMore(findings.length)}`,

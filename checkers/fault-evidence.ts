@@ -14,7 +14,7 @@ import {
   type RecordedFault,
 } from '../src/history/nemesis-record.ts';
 import { andMore, count, number } from '../src/history/format.ts';
-import { readsAny, type DescribedChecker, type Verdict } from './verdict.ts';
+import { passOn, readsAny, type DescribedChecker, type Verdict } from './verdict.ts';
 
 export interface FaultEvidence extends Idle {
   readonly id: number | null;
@@ -94,7 +94,7 @@ export function faults(
         return { valid: 'unknown', reason, advice: moreNodes, ...evidence };
       }
       const [problem] = problems;
-      if (problem === undefined) return { valid: true, ...evidence };
+      if (problem === undefined) return { ...passOn(all.length, 'fault'), ...evidence };
       return { valid: 'unknown', reason: `${problem}${andMore(problems.length)}`, advice, ...evidence };
     }),
     summary({ faults: all }) {

@@ -6,7 +6,7 @@ import type { Operation } from '../src/history/operation.ts';
 import type { CompactHistory } from '../src/history/compact-history.ts';
 import type { Finding } from './finding.ts';
 import { timeout } from './server-errors.ts';
-import { notChecked, readsCompact, type DescribedChecker, type Verdict } from './verdict.ts';
+import { passOn, notChecked, readsCompact, type DescribedChecker, type Verdict } from './verdict.ts';
 
 export interface HungCallsOptions {
   /** How long a call may wait without any fault. */
@@ -63,5 +63,7 @@ function verdictOf(
   const [first] = findings.values();
   const found = { findings: [...findings.values()], operations: history.callCount };
   if (history.callCount === 0) return { ...notChecked('there were no calls'), ...found };
-  return first === undefined ? { valid: true, ...found } : { valid: false, reason: first.reason, ...found };
+  return first === undefined
+    ? { ...passOn(history.callCount, 'call'), ...found }
+    : { valid: false, reason: first.reason, ...found };
 }

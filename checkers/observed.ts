@@ -6,7 +6,7 @@ import { count } from '../src/history/format.ts';
 import { packedAt } from '../src/history/packed-transactions.ts';
 import { isTransaction } from './models/micro-operations.ts';
 import { calls } from './models/vocabulary.ts';
-import { notChecked, type Verdict } from './verdict.ts';
+import { passOn, notChecked, type Verdict } from './verdict.ts';
 
 /** The bundled models allow these in any state. */
 const blindUpdates = calls({
@@ -43,7 +43,9 @@ export function requireObservation<Evidence extends Verdict>(
   if (verdict.valid !== true) return verdict;
   const isObservation = (outcome: number, row: number): boolean =>
     outcome === outcomes.ok ? isOwnModel || observes(columns, row) : outcome === outcomes.mismatch;
-  if (columns.outcome.some(isObservation)) return verdict;
+  const observed = columns.outcome.reduce((sum, outcome, row) => sum + Number(isObservation(outcome, row)), 0);
+  // Only altered results can show that a user's model rejects anything.
+  if (observed > 0) return isOwnModel ? verdict : { ...verdict, ...passOn(observed, 'result') };
   const reason = columns.outcome.includes(outcomes.ok)
     ? 'nothing was read'
     : `none of ${count(columns.count, 'operation')} succeeded`;

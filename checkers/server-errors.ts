@@ -8,7 +8,7 @@ import { nemesisRecord, type RecordedFault } from '../src/history/nemesis-record
 import type { History, Operation } from '../src/history/operation.ts';
 import { pairs } from '../src/history/pairs.ts';
 import { listedFindings, type Finding } from './finding.ts';
-import { notChecked, type DescribedChecker, type Verdict } from './verdict.ts';
+import { passOn, notChecked, type DescribedChecker, type Verdict } from './verdict.ts';
 
 export interface ServerErrorsOptions {
   /** The operations whose errors and timeouts the definition expects. */
@@ -137,7 +137,7 @@ function verdictOf(history: History, options: ServerErrorsOptions): ServerErrors
   const [first] = findings.values();
   const operations = calls.length;
   if (operations === 0) return { ...notChecked('no call ended before the first fault'), findings: [], operations };
-  if (first === undefined) return { valid: true, findings: [], operations };
+  if (first === undefined) return { ...passOn(operations, 'call'), findings: [], operations };
   return {
     valid: false,
     reason: first.reason,

@@ -1,7 +1,7 @@
 /** Counts the operations of each kind by outcome (jepsen.checker/stats). */
 
 import { count, number } from '../src/history/format.ts';
-import { readsCompact, type Checker, type Verdict } from './verdict.ts';
+import { passOn, readsCompact, type Checker, type Verdict } from './verdict.ts';
 import type { CompactHistory } from '../src/history/compact-history.ts';
 import { completionType, outcomes } from '../src/history/columns.ts';
 
@@ -48,7 +48,7 @@ function check(history: CompactHistory): StatsVerdict {
   const fruitless = byF.filter(([, { ok }]) => ok === 0).map(([name]) => name);
   const evidence = { ...all, byF: Object.fromEntries(byF) };
   if (all.count === 0) return { valid: 'unknown', reason: 'there were no operations', ...evidence };
-  if (fruitless.length === 0) return { valid: true, ...evidence };
+  if (fruitless.length === 0) return { ...passOn(all.count, 'operation'), ...evidence };
   return {
     valid: 'unknown',
     reason: `no ${fruitless.join(' and no ')} ever succeeded`,

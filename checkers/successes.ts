@@ -4,7 +4,7 @@ import { outcomes } from '../src/history/columns.ts';
 import { count, number } from '../src/history/format.ts';
 import { indexOf, processOf } from './data/data-checker.ts';
 import type { Finding } from './finding.ts';
-import { notChecked, readsCompact, type Checker, type Verdict } from './verdict.ts';
+import { passOn, notChecked, readsCompact, type Checker, type Verdict } from './verdict.ts';
 
 export interface SuccessesVerdict extends Verdict {
   readonly ok: number;
@@ -28,7 +28,8 @@ export function successes(share: number): Checker<SuccessesVerdict> {
       const results = history.callColumns().outcome.subarray(0, history.callCount);
       const counts = { ok: results.filter((one) => one === outcomes.ok).length, operations: results.length };
       if (results.length === 0) return { ...notChecked('there were no operations'), ...counts, findings: [] };
-      if (counts.ok / counts.operations >= share) return { valid: true, ...counts, findings: [] };
+      if (counts.ok / counts.operations >= share)
+        return { ...passOn(counts.operations, 'operation'), ...counts, findings: [] };
       const first = history.call(results.findIndex((one) => one !== outcomes.ok));
       const { error = 'no response' } = first.completion ?? {};
       const reason = `${sentence(counts)}; the first that did not is the ${first.invocation.f} of ${processOf(first)}: ${error}`;

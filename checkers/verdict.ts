@@ -43,7 +43,7 @@ export interface Verdict {
   readonly warnings?: Readonly<Record<string, string>>;
   /** The parts that this verdict covers, such as assertions or test commands, each with its own result. */
   readonly checks?: readonly PartCheck[];
-  /** For a valid verdict: what could have failed it. Clew finds that out for a user's checker, by trying it on altered results. */
+  /** For a valid verdict: what could have failed it. A workload's checker without it has to object to altered results. */
   readonly passEvidence?: PassEvidence;
   /** Which operations a user's model got, if the history has two readings. See `Model.reading`. */
   readonly reading?: Reading;
@@ -59,7 +59,14 @@ export interface Verdict {
  */
 export const notChecked = (reason: string): Verdict => ({ valid: 'unknown', isChecked: false, reason });
 
-/** The same for a check that the user's own options rule out, as `--faults none` does a failover. It never prevents a verdict. */
+/** A pass that `count` observations could have failed. Without any, the list of a run's checks leaves it out. */
+export const passOn = (count: number, unit: string) => ({ valid: true, passEvidence: { count, unit } }) as const;
+
+/** The same for a check whose lack of observations the user should hear of. */
+export const passIfAny = (count: number, unit: string, whyNone: string): Verdict =>
+  count > 0 ? passOn(count, unit) : notChecked(whyNone);
+
+/** The same as `notChecked` for a check that the user's own options rule out, as `--faults none` does a failover. It never prevents a verdict. */
 export const notApplicable = (reason: string): Verdict => ({ ...notChecked(reason), isApplicable: false });
 
 /** A pure function from a history to a verdict, with its name and descriptions. */

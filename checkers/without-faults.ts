@@ -6,12 +6,15 @@ import { nemesisRecord } from '../src/history/nemesis-record.ts';
 import type { Operation } from '../src/history/operation.ts';
 import type { Finding } from './finding.ts';
 import { durationOf, shortNs, timeout, type Call } from './server-errors.ts';
-import { notChecked, type Verdict } from './verdict.ts';
+import { passOn, notChecked, type Verdict } from './verdict.ts';
 import type { CompactHistory, CallColumns } from '../src/history/compact-history.ts';
 import { NEVER, outcomes } from '../src/history/columns.ts';
 import { firstWhere } from '../src/core/arrays.ts';
 
 export type WithoutFaultsVerdict = Verdict & { readonly findings?: readonly Finding[] };
+
+/** The time before the first fault that is enough for these checks. */
+export const failsOnNeedsMs = 15_000;
 
 /** Null in the simulator, where a busy machine changes nothing. Times are in ns since the test started. */
 export type RealMachine = {
@@ -125,7 +128,10 @@ export function unexpectedErrors(
   );
   if (findings[0] !== undefined) return { valid: false, reason: findings[0].reason, findings };
   if (calls.length >= callsMin)
-    return { valid: true, summary: `No unexpected error in ${count(calls.length, 'call')} without faults.` };
+    return {
+      ...passOn(calls.length, 'call'),
+      summary: `No unexpected error in ${count(calls.length, 'call')} without faults.`,
+    };
   return notChecked(`fewer than ${callsMin} calls were free of faults and of a busy machine: ${advice}`);
 }
 
@@ -198,5 +204,8 @@ export function slowdown({ history, rows: all }: Calls, machine: RealMachine): W
     return notChecked(`it needs ${duration(periods * periodMinNs)} of steady calls before the first fault: ${advice}`);
   const findings = results.filter((finding) => finding !== null);
   if (findings[0] !== undefined) return { valid: false, reason: findings[0].reason, findings };
-  return { valid: true, summary: `No operation kept slowing down in ${duration(endNs)} without faults.` };
+  return {
+    ...passOn(rows.length, 'call'),
+    summary: `No operation kept slowing down in ${duration(endNs)} without faults.`,
+  };
 }

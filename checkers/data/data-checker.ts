@@ -16,7 +16,7 @@ import { notUnderstood } from '../../src/history/readers/unread.ts';
 import { andMore, andMoreViolations, count } from '../../src/history/format.ts';
 import { listedFindings, type Finding } from '../finding.ts';
 import type { Picture } from '../picture.ts';
-import { notChecked, readsAny, type DescribedChecker, type Verdict } from '../verdict.ts';
+import { passOn, notChecked, readsAny, type DescribedChecker, type Verdict } from '../verdict.ts';
 import { lossEvidence, type Loss, type Writes } from './loss.ts';
 import type { Check } from '../checks.ts';
 import { refusalReader, withRefusals, type ResultRules } from './results.ts';
@@ -147,7 +147,11 @@ export function checkerOf<Counted extends string, Own extends Options>(
         const open = findings.length === 0 ? {} : { checks: verdictOnCoverage(name, {}, [doubt]).checks ?? [] };
         return verdictOn(findings, { valid: 'unknown', reason: doubt }, { ...evidence, ...open });
       }
-      if ((counts[tested] ?? 0) > 0) return verdictOn(findings, verdictOnCoverage(name, kind, unchecked), evidence);
+      const observed = counts[tested] ?? 0;
+      if (observed > 0) {
+        const covered = verdictOnCoverage(name, kind, unchecked);
+        return verdictOn(findings, { ...(covered.valid === true && passOn(observed, 'result')), ...covered }, evidence);
+      }
       const advice = `The checker ${name} looks at the operations ${operations.join(', ')}.`;
       return verdictOn(findings, { ...notChecked(untested), advice }, evidence);
     }),

@@ -15,7 +15,7 @@ import type { Json } from '../../src/history/operation.ts';
 import { andMore, count, duration } from '../../src/history/format.ts';
 import { accessCalls } from '../dependencies/accesses.ts';
 import type { Finding } from '../finding.ts';
-import { readsAny, type DescribedChecker, type Verdict } from '../verdict.ts';
+import { passOn, readsAny, type DescribedChecker, type Verdict } from '../verdict.ts';
 import { observations, type NodeRead, type Observations } from './quiescence.ts';
 import { unsettled, defaultTimeoutS } from './settled.ts';
 import type { AnyHistory } from '../../src/history/compact-history.ts';
@@ -173,7 +173,7 @@ function check(
       ...evidence,
       tookMs: null,
     };
-  return { valid: true, ...evidence, tookMs: timeToAgree(observed, finals, same) };
+  return { ...passOn(evidence.keys.agreed, 'key'), ...evidence, tookMs: timeToAgree(observed, finals, same) };
 }
 
 const finalOf = ({ node, value, invoked, completed }: NodeRead): FinalRead => ({ node, value, invoked, completed });

@@ -19,7 +19,7 @@ import { canonical, isList, formatValue } from '../../src/core/json.ts';
 import type { History, Json } from '../../src/history/operation.ts';
 import { andMore, count as counted } from '../../src/history/format.ts';
 import { listedFindings, type Finding } from '../finding.ts';
-import type { Checker, Verdict } from '../verdict.ts';
+import { passOn, type Checker, type Verdict } from '../verdict.ts';
 import { observations, type NodeRead, type Observations, type Update } from './quiescence.ts';
 import { comparable, valueTypes } from './values.ts';
 
@@ -130,7 +130,7 @@ function check(history: History, settlesWithinS: number): StrongEventualVerdict 
         : 'no two reads had seen the same updates: there is nothing to compare';
     return { valid: 'unknown', reason, ...evidence };
   }
-  return { valid: true, ...evidence };
+  return { ...passOn(compared, 'compared read'), ...evidence };
 }
 
 export interface ReportedState {

@@ -18,7 +18,7 @@ import { resolveOptions, type ResolvedOptions } from './resolve/resolve-test.ts'
 import { tooFewNodes, type TestOptions } from './resolve/test-options.ts';
 import { selectCluster, type Selection } from './resolve/select-cluster.ts';
 import { capabilitiesOn } from './build/create-cluster.ts';
-import { hasObjection } from './check/altered-results.ts';
+import { haveAllObjected } from './check/altered-results.ts';
 import { planTest, type PlannedRun } from './plan/test-plan.ts';
 import { buildPrograms } from './build/programs.ts';
 import { withoutCheck, withRules } from './plan/rules.ts';
@@ -155,7 +155,7 @@ export async function runAll(
       evidence,
     });
     runs.push(summary);
-    haveObjected ||= hasObjection(summary.checks ?? [], underTest);
+    haveObjected ||= haveAllObjected(runs.flatMap(({ checks = [] }) => checks));
     const { valid, reason, directory, broke } = summary;
     if (valid === 'unknown') doctor ??= doctorCommandFor(plan, underTest.system);
     observer.onEvent({ kind: 'done', number, total, valid, reason, directory });

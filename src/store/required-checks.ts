@@ -23,8 +23,10 @@ function selectorOf(entry: string): Selector {
 /** Returns the entries. Throws a UsageError for a wrong one. */
 export function checkRequired(entries: readonly string[] = []): readonly string[] {
   const selectors = entries.map(selectorOf);
-  if (selectors.length > 0 && selectors.every(({ isException }) => isException))
-    throw new UsageError(`--require-checks ${entries.join(',')} has only exceptions: begin with "all", or with a kind`);
+  if (selectors.every(({ isException }) => isException) && selectors.some(({ name }) => name === undefined))
+    throw new UsageError(
+      `--require-checks ${entries.join(',')} has only exceptions: begin with "all" or with a kind, or name the check to waive, as in -claim:replicas-agree`,
+    );
   return entries;
 }
 
@@ -33,7 +35,7 @@ const matches = ({ kind, name }: Pick<Selector, 'kind' | 'name'>, check: CheckSu
   (kind === 'all' || kind === check.kind) &&
   (name === undefined || check.name === name || check.name.startsWith(`${name} (`));
 
-/** Marks the checks that the entries select as required. One that is required anyway stays so. */
+/** Marks the checks that the entries select as required. One that is required anyway stays so, unless an exception has its name. */
 export function withRequired<One extends CheckSubject>(
   checks: readonly One[],
   entries: readonly string[],
@@ -41,10 +43,18 @@ export function withRequired<One extends CheckSubject>(
   const selectors = entries.map(selectorOf);
   return checks.map((check) => {
     const matching = selectors.filter((selector) => matches(selector, check));
+    if (matching.some(({ isException, name }) => isException && name !== undefined))
+      return { ...check, isRequired: false };
     return matching.length > 0 && !matching.some(({ isException }) => isException)
       ? { ...check, isRequired: true }
       : check;
   });
+}
+
+/** The option that waives these required checks, in each workload. */
+export function waiverOf(checks: readonly CheckSubject[]): string {
+  const entries = [...new Set(checks.map(({ kind, name }) => `-${kind}:${name.replace(/ \(.*\)$/s, '')}`))].join(',');
+  return `--require-checks ${/^[\w:.#,-]+$/.test(entries) ? entries : JSON.stringify(entries)}`;
 }
 
 /** The checks that the entries name, and that are not among `checks`. A misspelt name must not pass. */

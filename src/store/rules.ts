@@ -19,6 +19,8 @@ export const optionalChecks = [
   'final-restart',
   // A run that is invalid already ends, where it would wait long for a restarted server. So does one that serves no call.
   'stops-waiting',
+  // The user's `replicaDigest` is also called during the load, to show that it depends on the data.
+  'digest-changes',
 ] as const;
 
 export type OptionalCheck = (typeof optionalChecks)[number];

@@ -3,7 +3,7 @@
  * where only one node serves and has one writer.
  */
 
-import { notChecked, readsCompact, type Checker, type Verdict } from '../../checkers/verdict.ts';
+import { passOn, notChecked, readsCompact, type Checker, type Verdict } from '../../checkers/verdict.ts';
 import { isList, listOf, type Json } from '../core/json.ts';
 import { count, number } from '../history/format.ts';
 import type { Operation } from '../history/operation.ts';
@@ -227,7 +227,7 @@ export const contentionChecker = (contention: Contention): Checker<ContentionVer
       }
     }
     const counts = { acknowledged, overlapping: overlaps.reduce((sum, one) => sum + one, 0) };
-    if (counts.overlapping > 0) return { valid: true, ...counts };
+    if (counts.overlapping > 0) return { ...passOn(counts.overlapping, 'overlapping update'), ...counts };
     const reason = `no two of ${count(acknowledged, 'acknowledged update')} overlapped on one key, so an update that is not atomic would pass; raise --concurrency or --rate`;
     return { ...notChecked(reason), ...counts };
   }),

@@ -70,6 +70,7 @@ test('the outage after healing is measured from the completion of the healing', 
   );
   expect(availability().check(lines)).toEqual({
     valid: true,
+    passEvidence: { count: 1, unit: 'healing' },
     before: { ms: 1000, startTime: 100e6, endTime: 1100e6, startIndex: 1, endIndex: 5 },
     after: { ms: 300, startTime: 2000e6, endTime: 2300e6, startIndex: 9, endIndex: 11 },
     recoveredAfterMs: 300,

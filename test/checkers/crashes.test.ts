@@ -4,7 +4,7 @@ import { crashes } from '../../checkers/crashes.ts';
 const crash = { node: 'n3', atMs: 12.5, message: 'invariant violated: commit went back' };
 
 test('a run without crashes is valid', () => {
-  expect(crashes([]).check([])).toEqual({ valid: true, crashes: [] });
+  expect(crashes([]).check([])).toEqual({ valid: true, passEvidence: { count: 0, unit: 'operation' }, crashes: [] });
 });
 
 test('a crash is a violation, whatever the clients saw', () => {

@@ -42,6 +42,7 @@ describe('the fault evidence is valid', () => {
     );
     expect(verdict).toEqual({
       valid: true,
+      passEvidence: { count: 2, unit: 'fault' },
       asked: ['kill', 'clock'],
       healing: [],
       faults: [
@@ -83,7 +84,13 @@ describe('the fault evidence is valid', () => {
   });
 
   test('when no fault was requested or injected', () => {
-    expect(verdictOf([])).toEqual({ valid: true, asked: [], faults: [], healing: [] });
+    expect(verdictOf([])).toEqual({
+      valid: true,
+      passEvidence: { count: 0, unit: 'fault' },
+      asked: [],
+      faults: [],
+      healing: [],
+    });
   });
 });
 

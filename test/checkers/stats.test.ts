@@ -18,6 +18,7 @@ test('stats counts client operations by f and outcome, and one that never comple
   );
   expect(stats().check(lines)).toEqual({
     valid: true,
+    passEvidence: { count: 5, unit: 'operation' },
     count: 5,
     ok: 2,
     fail: 1,

@@ -1,43 +1,41 @@
-/** Tries the user's checkers and models on wrong histories. If they object to none, their pass says nothing about the data. */
+/** Tries the user's checkers and models on wrong histories. The pass of one that objects to none says nothing about the data. */
 
-import { useCheck, type Check } from '../../../checkers/checks.ts';
+import { neverChecked, type Check, type CheckResult } from '../../../checkers/checks.ts';
 import { checkWith, takesCompact, type Checker, type Valid } from '../../../checkers/verdict.ts';
-import { isModelFree } from '../../definitions/operations/promises.ts';
 import { isBug } from '../../cluster/servers/answers.ts';
 import { fieldsOf } from '../../core/json.ts';
-import { listed } from '../../history/format.ts';
 import type { History } from '../../history/operation.ts';
 import { isExpectedRefusal, isRead, isUsersWorkload } from '../../workloads/declared.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
 import { requirementsOf } from '../resolve/requirements.ts';
-import { nameInWorkload } from '../resolve/workload-checks.ts';
+import { ownPartsOf } from '../resolve/own-parts.ts';
 import type { FinishedRun } from './finished-run.ts';
 import type { Verdicts } from './results.ts';
-import { canBeAltered, wrongHistories, type Alterable, type WrongHistory } from './wrong-histories.ts';
+import { wrongHistories, type Alterable, type WrongHistory } from './wrong-histories.ts';
 
 type RunParts = Pick<FinishedRun, 'plan' | 'underTest' | 'requirements' | 'history'>;
 
-/** No further history is tried after this time. A checker of the user's can't be interrupted, so it may take longer. */
+/** No further history is tried on a checker after this time. A checker of the user's can't be interrupted, so it may take longer. */
 const defaultBudgetMs = 5000;
 /** A model judges any prefix of a history, so it needs no objects for all operations of a long run. */
 const prefixLength = 20_000;
 
-export const alteredResultsName = (underTest: FinishedRun['underTest']): string =>
-  nameInWorkload('altered-results', underTest);
+const trialMark = ' (altered results';
 
-/** Whether these checks of a run say that the user's code has objected to a wrong history. */
-export const hasObjection = (checks: readonly Check[], underTest: FinishedRun['underTest']): boolean =>
-  checks.some(({ name, status }) => name === alteredResultsName(underTest) && status === 'passed');
+/** A check of its own, since only some runs of a campaign make the trial, and the others must not hide its result. */
+const trialName = (checker: string, { system, workload }: FinishedRun['underTest']): string =>
+  `${checker}${trialMark}${system.workloads.length > 1 ? `, ${workload.name}` : ''})`;
 
-/** The calls that only the user's code judges. Null if there are none. */
-function alterableIn({ underTest: { system, workload }, requirements }: RunParts): Alterable | null {
-  if (workload === ownWorkload(system)) return isModelFree(system.promises) ? null : ofService;
-  const own = workload.ownClient?.operations ?? [];
-  // The checkers of a bundled workload judge the calls that are inherited from it.
-  const isExtension = workload.extended !== undefined;
-  if (!isUsersWorkload(workload) || (isExtension ? own.length === 0 : requirements.atLeast !== null)) return null;
+export const isTrial = ({ kind, name }: Check): boolean => kind === 'checker' && name.includes(trialMark);
+
+/** Whether these checks say that each of the user's checkers has objected to a wrong history. */
+export const haveAllObjected = (checks: readonly Check[]): boolean =>
+  checks.some(isTrial) && neverChecked(checks.filter(isTrial)).length === 0;
+
+function alterableIn({ system, workload }: FinishedRun['underTest']): Alterable {
+  if (workload === ownWorkload(system)) return ofService;
   return {
-    includes: ({ invocation }) => !isExtension || own.includes(invocation.f),
+    includes: () => true,
     isRead: ({ invocation }) => isRead(workload, invocation),
     isRefusal: ({ completion: { type, f, error = '' } }) => type === 'fail' && isExpectedRefusal(workload, f, error),
     resultOf: (value) => value,
@@ -64,42 +62,55 @@ function verdictOn(checker: Checker, history: History): Valid {
   }
 }
 
-/** `verdicts` are those on the run's own history. */
-export function alteredResultsChecks(run: RunParts, verdicts: Verdicts): readonly Check[] {
-  const alterable = alterableIn(run);
-  if (alterable === null) return [];
-  const own = run.requirements.checkers
-    .map(({ name }) => verdicts[name])
-    .filter((verdict) => verdict?.isChecked !== false);
-  // Only a pass needs this check.
-  if (own.length === 0 || own.some((verdict) => verdict?.valid !== true)) return [];
-  const { checkers } = requirementsOf(run.plan, run.underTest, defaultBudgetMs);
+/**
+ * Adds the trial of each checker that has passed without evidence of its own, and removes the pass of one that objects
+ * to nothing. `verdicts` are those on the run's own history.
+ */
+export function withAlteredResults(checks: readonly Check[], run: RunParts, verdicts: Verdicts): readonly Check[] {
+  const { plan, underTest, requirements } = run;
+  const { system, workload } = underTest;
+  const isUsers = isUsersWorkload(workload) || workload === ownWorkload(system);
+  const needsTrial = ({ name }: Checker): boolean =>
+    verdicts[name]?.valid === true && verdicts[name].passEvidence === undefined;
+  const hasFailed = requirements.checkers.some(({ name }) => verdicts[name]?.valid === false);
+  if (hasFailed || !(isUsers || ownPartsOf(system).ownCheckers?.length) || !requirements.checkers.some(needsTrial))
+    return checks;
+  const checkers = requirementsOf(plan, underTest, defaultBudgetMs).checkers.filter(needsTrial);
   const history = checkers.every(takesCompact) ? run.history.slice(0, prefixLength) : run.history.toArray();
-  if (!canBeAltered(history, alterable)) return [];
-  const reason = whyNoObjection(checkers, wrongHistories(history, alterable), defaultBudgetMs);
-  return [useCheck('checker', alteredResultsName(run.underTest), reason)];
+  const alterable = alterableIn(underTest);
+  const trials = checkers.map((checker) => ({
+    of: checker.name,
+    name: trialName(checker.name, underTest),
+    ...tryChecker(checker, wrongHistories(history, alterable), defaultBudgetMs),
+  }));
+  const isBlind = ({ kind, name }: Check): boolean =>
+    kind === 'checker' && trials.some(({ of, status }) => of === name && status !== 'passed');
+  return [
+    ...checks.filter((check) => !isBlind(check)),
+    ...trials.map(({ of: _of, ...trial }): Check => ({ kind: 'checker', ...trial })),
+  ];
 }
 
-/** Null as soon as a checker objects to a wrong history. */
-export function whyNoObjection(
-  checkers: readonly Checker[],
+/** It passes as soon as the checker objects. A trial that runs out of time proves nothing, so it is not required. */
+export function tryChecker(
+  checker: Checker,
   histories: Iterable<WrongHistory>,
   budgetMs: number,
-): string | null {
+): CheckResult & Pick<Check, 'isRequired'> {
   const deadline = performance.now() + budgetMs;
-  const names = listed(checkers.map(({ name }) => `"${name}"`));
   const accepted: string[] = [];
-  let isLate = false;
+  let [tried, isLate] = [0, false];
   for (const wrong of histories) {
-    const verdicts: Valid[] = [];
-    for (const checker of checkers) if (verdicts.at(-1) !== false) verdicts.push(verdictOn(checker, wrong.history));
-    if (verdicts.includes(false)) return null;
-    if (!verdicts.includes('unknown')) accepted.push(wrong.change);
+    tried++;
+    const valid = verdictOn(checker, wrong.history);
+    if (valid === false) return { isRequired: true, status: 'passed', evidence: { count: 1, unit: 'objection' } };
+    if (valid === true) accepted.push(wrong.change);
     isLate = performance.now() >= deadline;
     if (isLate) break;
   }
-  const [example] = accepted;
-  if (example === undefined) return `${names} gave no verdict on any history with altered results`;
-  const tried = `${accepted.length} tried${isLate ? ' before the time was up' : ''}`;
-  return `${names} objected to no wrong history (${tried}), such as one where ${example}`;
+  const skipped = (reason: string) => ({ isRequired: !isLate, status: 'not-checked', reason }) as const;
+  if (tried === 0) return skipped('no call has a result that it could object to');
+  if (accepted[0] === undefined) return skipped('it gave no verdict on any history with altered results');
+  const extent = `${accepted.length} tried${isLate ? ' before the time was up' : ''}`;
+  return skipped(`it objected to no wrong history (${extent}), such as one where ${accepted[0]}`);
 }

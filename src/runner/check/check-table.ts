@@ -67,6 +67,8 @@ const checkTable: readonly (SingleCheck | ResultsUpdate)[] = [
   { name: 'command-errors', check: ({ faults }) => faults.commands.verdict(faults.target.records), isUnlisted: true },
 ];
 
+export const checkTableRows = checkTable.map(({ name }) => name);
+
 /** Adds the result of each row that applies. */
 export function applyCheckTable(results: Results, run: FinishedRun): void {
   for (const row of checkTable) {

@@ -1,7 +1,7 @@
 /** The verdict on keys that no final read has returned. */
 
 import { indexOf, isOk } from '../../../checkers/data/data-checker.ts';
-import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
+import { passOn, notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { count, listed } from '../../history/format.ts';
 import type { Operation } from '../../history/operation.ts';
 import { failedReads } from '../../workloads/read-retries.ts';
@@ -40,7 +40,8 @@ export function finalReadsVerdict(run: FinishedRun): FinalReadsVerdict | null {
   if ((run.end.finalPhaseIndex ?? history.length) === history.length || run.abort.signal.aborted) return null;
   const { reads, keys } = missingReads(run);
   const [first] = reads;
-  if (first === undefined) return { valid: true };
+  if (first === undefined)
+    return passOn([...history.calls(run.end.finalPhaseIndex ?? 0)].filter(isOk).length, 'final read');
   const names = keys.length > namedMax ? [...keys.slice(0, namedMax), `${keys.length - namedMax} more`] : keys;
   const which = keys.length === 0 ? '' : ` for ${count(keys.length, 'key')} (${listed(names)})`;
   const { error = 'no response' } = history.call(history.rowAt(first.index)).completion ?? {};

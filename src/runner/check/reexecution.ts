@@ -1,7 +1,7 @@
 /** Gives a real run of a protocol its verdict on the invariants, by executing its inputs again. */
 
 import { invariants } from '../../../checkers/crashes.ts';
-import type { Verdict } from '../../../checkers/verdict.ts';
+import { passOn, type Verdict } from '../../../checkers/verdict.ts';
 import type { Definition } from '../../definitions/definition.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { count } from '../../history/format.ts';
@@ -30,7 +30,7 @@ export async function checkInvariants({ system, cluster, startMs }: RecordedRun)
   const broken = violations.map(({ at, ...violation }) => ({ ...violation, atMs: at - startMs }));
   const verdict = { ...invariants(broken).check([]), inputs };
   const summary = `Every invariant held after each of the ${count(inputs, 'input')} that the nodes recorded.`;
-  const checked = verdict.valid === true ? { ...verdict, summary } : verdict;
+  const checked = verdict.valid === true ? { ...verdict, ...passOn(inputs, 'input'), summary } : verdict;
   if (earlyEnd === null) return checked;
   const extent = `checked for the first ${(Math.max(0, until - startMs) / 1000).toFixed(1)} s only: ${earlyEnd.reason}`;
   if (earlyEnd.cause === 'limit' || verdict.valid === false)

@@ -1,6 +1,6 @@
 /** The verdicts on a definition's claims. The types demand one for each claim, also where it could not be checked. */
 
-import { notApplicable, notChecked, type Verdict } from '../../../checkers/verdict.ts';
+import { passOn, notApplicable, notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { isRemoval, removalKinds } from '../../../nemesis/scenarios/context.ts';
 import { actingAs } from '../../../nemesis/scenarios/declared-outages.ts';
 import type { Claim } from '../../definitions/protocol.ts';
@@ -64,7 +64,7 @@ function majorityVerdict({ plan, watchers, underTest }: FinishedRun, liveness: V
   if (quorum.length < plan.nodes.length && isClaimed(underTest.system, 'majority-progress')) {
     if (liveness?.valid !== true)
       return notChecked('the check of progress, which decides it in this run, failed or did not finish');
-    return { valid: true, summary: `${quorum.join(', ')} served while the other nodes stayed out.` };
+    return { ...passOn(1, 'outage'), summary: `${quorum.join(', ')} served while the other nodes stayed out.` };
   }
   const kinds = plannedFaults(plan).map((name) => actingAs(underTest.faults, name) ?? baseName(name));
   if (!kinds.some(isRemoval))

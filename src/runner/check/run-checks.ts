@@ -1,14 +1,20 @@
 /** Lists all checks of a run with their results, and withholds the verdict of a test whose required checks never ran. */
 
+import { failsOnNames } from '../../definitions/server.ts';
+import { outcomes } from '../../history/columns.ts';
+import { waiverOf } from '../../store/required-checks.ts';
+import { refusedReadChecks } from './refused-reads.ts';
+import { logChecks } from './logs.ts';
 import {
   partsAsChecks,
   passedInRun,
   checkId,
   neverChecked,
+  type PassEvidence,
   type Check,
   type CheckResult,
 } from '../../../checkers/checks.ts';
-import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
+import type { Verdict } from '../../../checkers/verdict.ts';
 import { claimNames } from '../../definitions/protocol.ts';
 import { andMore } from '../../history/format.ts';
 import { isClaimed } from '../resolve/claims.ts';
@@ -19,24 +25,40 @@ import type { FinishedRun } from './finished-run.ts';
 import { rowChecks } from './fault-table.ts';
 import { phaseChecks } from './version-phases.ts';
 import { useChecks } from './use/list.ts';
-import { alteredResultsChecks } from './altered-results.ts';
+import { withAlteredResults } from './altered-results.ts';
 import { crashLimitOf } from '../../definitions/operator.ts';
 import { roleGroups } from '../../definitions/groups.ts';
 import { definitionsOf } from '../../definitions/roles.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { plannedFaults } from '../../store/plan.ts';
 
-const resultOf = ({ valid, reason = 'no reason was given', passEvidence }: Verdict): CheckResult =>
-  valid === true
-    ? { status: 'passed', evidence: passEvidence ?? passedInRun.evidence }
-    : { status: valid === false ? 'failed' : 'not-checked', reason };
+/** Null for a pass that nothing could have failed, such as a measurement or a note. */
+function resultOf(
+  { valid, reason = 'no reason was given' }: Verdict,
+  evidence: PassEvidence | undefined,
+  isRequired: boolean,
+): CheckResult | null {
+  if (valid !== true) return { status: valid === false ? 'failed' : 'not-checked', reason };
+  if (evidence === undefined) return isRequired ? { status: 'not-checked', reason: 'it had nothing to judge' } : null;
+  return evidence.count === 0 ? null : { status: 'passed', evidence };
+}
+
+/** The checks that are in a run only if its definition or workload asks for them. */
+const declaredChecks = ['consistency', 'invariants', 'returns', 'successes'];
 
 export function checksOfVerdicts(
-  run: Pick<FinishedRun, 'plan' | 'underTest' | 'requirements' | 'supports'>,
+  run: Pick<FinishedRun, 'plan' | 'underTest' | 'requirements' | 'supports' | 'history'>,
   verdicts: Readonly<Record<string, Verdict>>,
 ): readonly Check[] {
-  const { plan, underTest, requirements } = run;
-  const required = ['consistency', 'invariants', ...requirements.checkers.map(({ name }) => name)];
+  const { plan, underTest, requirements, history } = run;
+  const ofWorkload = requirements.checkers.map(({ name }) => name);
+  const required = [...declaredChecks, ...failsOnNames, ...ofWorkload];
+  const succeeded = history
+    .callColumns()
+    .outcome.subarray(0, history.callCount)
+    .filter((one) => one === outcomes.ok);
+  // The trial with altered results says whether such a checker can fail at all.
+  const ofCalls = succeeded.length === 0 ? undefined : { count: succeeded.length, unit: 'operation' };
   const ofVerdicts = Object.entries(verdicts).flatMap(([name, verdict]): readonly Check[] => {
     const claim = claimNames.find((one) => one === name);
     // The user has not asked for the claims of a bundled system.
@@ -45,9 +67,13 @@ export function checksOfVerdicts(
     // Only the final reads of servers wait for as long as this checker needs.
     const isIncidental = name === 'updates' && !run.supports.runPrograms;
     const isRequired = isNamed && !isIncidental && verdict.isApplicable !== false;
+    const passEvidence = verdict.passEvidence ?? (ofWorkload.includes(name) ? ofCalls : undefined);
+    const result = resultOf(verdict, passEvidence, isRequired);
     return [
-      { kind: claim === undefined ? 'checker' : 'claim', name, isRequired, ...resultOf(verdict) },
-      ...partsAsChecks(verdict.checks, verdict.passEvidence),
+      ...(result === null
+        ? []
+        : [{ kind: claim === undefined ? 'checker' : 'claim', name, isRequired, ...result } as const]),
+      ...partsAsChecks(verdict.checks, passEvidence),
     ];
   });
   // A verdict may have an entry for itself, which then replaces the derived one.
@@ -62,17 +88,19 @@ const lastOfEach = (checks: readonly Check[]): readonly Check[] =>
 
 export function checksOf(run: FinishedRun, verdicts: Readonly<Record<string, Verdict>>): readonly Check[] {
   const ofKinds = faultChecks(run);
+  const ofVerdicts = checksOfVerdicts(run, verdicts);
+  const isTried = run.hooks.triesCheckers === true && run.end.isComplete;
   return lastOfEach([
-    ...checksOfVerdicts(run, verdicts),
+    ...(isTried ? withAlteredResults(ofVerdicts, run, verdicts) : ofVerdicts),
     ...rowChecks(run, ofKinds),
     ...ofKinds,
     ...startFaultChecks(run),
     ...phaseChecks(run),
     ...fullOutageChecks(run),
     ...finalRestartChecks(run),
-    ...logFileChecks(run),
+    ...logChecks(run),
+    ...refusedReadChecks(run),
     ...useChecks(run),
-    ...(run.hooks.triesCheckers === true && run.end.isComplete ? alteredResultsChecks(run, verdicts) : []),
   ]);
 }
 
@@ -99,22 +127,16 @@ function fullOutageChecks({ plan, underTest: { system }, faults }: FinishedRun):
   ];
 }
 
-function logFileChecks({ cluster }: FinishedRun): readonly Check[] {
-  const files = cluster.logFilesRead?.() ?? null;
-  if (files === null) return [];
-  const verdict = files > 0 ? { valid: true } : notChecked('no node has such a file to search for "forbiddenLogs"');
-  return [{ kind: 'claim', name: 'logFiles', isRequired: false, ...resultOf(verdict) }];
-}
-
 /** `checks` are those of all runs of a test. Null if each required one ran in some run. */
 export function missingChecksVerdict(checks: readonly Check[]): Verdict | null {
   const missing = neverChecked(checks).filter(({ isRequired }) => isRequired);
   const [first] = missing;
   if (first === undefined) return null;
-  const ofClaims = first.kind === 'claim' ? ' If a failover takes longer than "recoversWithinS", raise that.' : '';
+  const ofClaims =
+    first.name === 'majority-progress' ? ' If a failover takes longer than "recoversWithinS", raise that.' : '';
   return {
     valid: 'unknown',
     reason: `the ${first.kind} "${first.name}" was not checked: ${first.reason}${andMore(missing.length)}`,
-    advice: `A check that did not run is no pass. Give it what it lacks, or more chances with --time-limit or --runs.${ofClaims}`,
+    advice: `A check without evidence is no pass. Give it what it lacks, or more chances with --time-limit or --runs.${ofClaims} To do without it, add ${waiverOf(missing)}.`,
   };
 }

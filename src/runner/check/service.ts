@@ -1,7 +1,7 @@
 /** The verdicts on service of a finished run. */
 
 import { recoveryAdvice } from '../../../checkers/availability.ts';
-import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
+import { passOn, notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { count, duration } from '../../history/format.ts';
 import { trialsOf } from '../../store/plan.ts';
 import type { FinishedRun } from './finished-run.ts';
@@ -33,7 +33,7 @@ export function progressVerdict(run: FinishedRun): (Verdict & Partial<ProgressFa
   if (run.watchers.failures.crashes.some(({ atMs }) => atMs >= phase.fromMs && atMs <= untilMs))
     return notChecked('a node crashed after healing');
   if (run.abort.atMs() < untilMs) return notChecked('the run ended early');
-  if (failure !== null || progress.hasServed()) return failure ?? { valid: true };
+  if (failure !== null || progress.hasServed()) return failure ?? passOn(progress.successes(), 'operation');
   return notChecked(
     mayBeUnavailable(run) ? 'a node with a bad disk has stopped' : 'clients made too few calls after healing',
   );

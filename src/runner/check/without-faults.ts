@@ -1,7 +1,14 @@
 /** Trouble that servers have without faults is a warning, or a failure if the definition lists it in `failsOn`. */
 
-import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
-import { callsBeforeFaults, slowdown, unexpectedErrors, type RealMachine } from '../../../checkers/without-faults.ts';
+import { nemesisRecord } from '../../history/nemesis-record.ts';
+import { notApplicable, notChecked, type Verdict } from '../../../checkers/verdict.ts';
+import {
+  failsOnNeedsMs,
+  callsBeforeFaults,
+  slowdown,
+  unexpectedErrors,
+  type RealMachine,
+} from '../../../checkers/without-faults.ts';
 import { sentence } from '../../../reports/format/values.ts';
 import { failsOnNames, type FailsOnName } from '../../definitions/server.ts';
 import { starvationIn } from '../../cluster/starvation/samples.ts';
@@ -59,12 +66,19 @@ function verdictsWithoutFaults(run: FinishedRun): Readonly<Record<string, Verdic
     cluster.clients?.thrownErrors?.has(error) === true &&
     promises?.operations[f]?.mayFail !== true;
   const machine = machineOf(run);
+  // The user's time limit or faults may leave too little time, and so may a busy machine.
+  const calmNs = Math.min(run.time.nowMs() * 1e6, nemesisRecord(history).faults[0]?.fromNs ?? Infinity);
+  const hadTime = calmNs >= failsOnNeedsMs * 1e6 && (machine?.starvedNs(0, calmNs) ?? 0) === 0;
   const verdicts: Record<string, Verdict> = {};
   for (const name of failsOnNames) {
     const verdict = name === 'slowdown' ? slowdown(calls, machine) : unexpectedErrors(calls, isUnexpected, machine);
     // The errors of a service with `operations` have a stricter checker already.
     const mayWarn = name === 'slowdown' || promises === undefined;
-    if (failsOn.includes(name)) verdicts[name] = withStatements(verdict, statements);
+    if (failsOn.includes(name))
+      verdicts[name] =
+        verdict.isChecked === false && !hadTime
+          ? notApplicable(verdict.reason ?? '')
+          : withStatements(verdict, statements);
     else if (verdict.valid === false && mayWarn) verdicts[name] = warningOf(name, verdict);
   }
   return verdicts;

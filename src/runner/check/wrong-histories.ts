@@ -41,12 +41,33 @@ const opposite = (leaf: Json): Json => {
   return typeof leaf === 'boolean' ? !leaf : (leaf ?? farOffset);
 };
 
+/** How many parts of a result are changed one at a time. */
+const leavesMax = 8;
+
+function withOtherLeaf(result: Json, place: number, change: (leaf: Json) => Json): Json {
+  let leaves = 0;
+  const other = mapLeaves(result, (leaf) => (leaves++ === place ? change(leaf) : leaf));
+  // The changes of all parts have covered a result that has only one.
+  return leaves > 1 ? other : result;
+}
+
 /** A checker may look only for an upper or a lower bound, for repeated values, or for missing ones. */
 const resultChanges: readonly ResultChange[] = [
   shifted,
   (result, earlier) => earlier().find((older) => !isSame(older, result)) ?? result,
   (result) => mapLeaves(result, opposite),
   (result) => (isList(result) ? result.slice(1) : result),
+  (result) => (isList(result) ? [...result, ...result.slice(-1)] : result),
+  (result) => (isList(result) ? result.toReversed() : result),
+  // A checker may compare the fields of a result, or find the call's subject by one of them.
+  ...[shifted, opposite].flatMap((change) =>
+    Array.from(
+      { length: leavesMax },
+      (_, place): ResultChange =>
+        (result) =>
+          withOtherLeaf(result, place, change),
+    ),
+  ),
 ];
 
 const describeCall = ({ invocation: { f, key, index } }: CompletedPair): string =>
@@ -65,10 +86,6 @@ const callsIn = (history: History, { includes }: Alterable): readonly CompletedP
 const hasResult = (call: CompletedPair, { isRead }: Alterable): boolean =>
   call.completion.type === 'ok' && (isRead(call) || hasOwnResult(call));
 
-/** Without a result or a refusal, a checker can only look for errors that Clew does not know, and so can't imitate. */
-export const canBeAltered = (history: History, alterable: Alterable): boolean =>
-  callsIn(history, alterable).some((call) => hasResult(call, alterable) || alterable.isRefusal(call));
-
 /** Lazily, since a working checker objects to one of the first. Changes of single calls come first. */
 export function* wrongHistories(history: History, alterable: Alterable): Generator<WrongHistory, undefined> {
   const calls = callsIn(history, alterable);
@@ -78,6 +95,9 @@ export function* wrongHistories(history: History, alterable: Alterable): Generat
   for (const change of resultChanges)
     for (const same of withResults)
       for (const call of samplesOf(same)) yield* withOtherResults(history, alterable, same, [call], change);
+  // Only single calls return nothing. Many equal results would also trip a checker that compares objects by identity.
+  for (const same of withResults)
+    for (const call of samplesOf(same)) yield* withOtherResults(history, alterable, same, [call], () => null);
   for (const same of updates) yield* withDroppedUpdates(history, same);
   for (const same of updates) yield* withoutRefusals(history, same, calls.filter(alterable.isRefusal));
   // A checker may look at only a few of the calls, such as the final reads.

@@ -1,12 +1,13 @@
 /** Checks the functions through which Clew observes nodes: `status`, `time`, `invariant`, and those that compare replicas. */
 
+import { constantDigest, DigestChanges, storesData } from '../watch/replication/digest-changes.ts';
 import type { NodeId } from '../../definitions/protocol.ts';
 import { definitionAt } from '../../definitions/roles.ts';
 import { canonical, fieldsOf, formatValue, isList, isObject, type Fields } from '../../core/json.ts';
 import { isLeading } from '../../core/roles.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import { checkReplicas } from '../execute/ending/compare-replicas.ts';
-import { resultOf, type CallResult, type MachineGroup, type Session } from './session.ts';
+import type { CallResult, MachineGroup, Session } from './session.ts';
 import { failed, passed, seconds, skipped, warning, type Step } from './steps.ts';
 
 const hasStatus = ({ system }: Session, { nodes: [node = ''], isNeeded }: MachineGroup): boolean =>
@@ -115,21 +116,15 @@ export async function watchDigests(session: Session): Promise<() => Promise<read
   const nodes = session
     .groups()
     .flatMap((group) => (group.isNeeded || system.replicaDigest === undefined ? [] : group.nodes));
-  const readAll = () => Promise.all(nodes.map((node) => resultOf(cluster.replicaDigest?.(node))));
-  const before = await readAll();
-  const hasChanged = (after: readonly CallResult[]): boolean => canonical(after) !== canonical(before);
+  const changes = new DigestChanges();
+  const sample = () => changes.sample(cluster, nodes);
+  await sample();
   return async () => {
-    // Unique ids need not be stored.
-    const storesData = history.some((one) => one.type === 'ok' && session.changesData(one) && one.f !== 'generate');
-    if (!storesData || !before.some((one) => 'value' in one && one.value !== null)) return [];
-    if (hasChanged(await session.poll(session.recoveryMs, readAll, hasChanged))) return [];
-    const advice = 'return a checksum of the data that the workload writes, or replicas always agree';
-    return [
-      failed('replicas', '"replicaDigest" returns the same after updates as before', {
-        field: 'replicaDigest',
-        advice,
-      }),
-    ];
+    if (nodes.length === 0 || !history.some((one) => storesData(session.run.underTest.workload, one))) return [];
+    await sample();
+    await session.poll(session.recoveryMs, sample, () => !changes.isConstant);
+    const { problem, advice } = constantDigest;
+    return changes.isConstant ? [failed('replicas', problem, { field: 'replicaDigest', advice })] : [];
   };
 }
 

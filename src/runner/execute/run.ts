@@ -1,5 +1,6 @@
 /** The state of a run in progress. `create-run.ts` assembles it. */
 
+import type { DigestSamples } from './watchers/digest-samples.ts';
 import type { SiteCoverage } from '../../store/observations.ts';
 import type { ScenarioPeriod } from '../../store/run.ts';
 import type { FinishedRun, LoadRecord, RunEnd, Observers } from '../check/finished-run.ts';
@@ -58,6 +59,8 @@ export interface Watchers extends Observers {
   readonly pairs: PairsWatch | null;
   /** The keys that clients have used. */
   readonly keys: KeyWatch;
+  /** Whether the user's `replicaDigest` changes with the data. Null if the run does not ask that. */
+  readonly digestSamples: DigestSamples | null;
   /** The faults that are in force. */
   readonly activeFaults: ActiveFaults;
   /** The counts and the leader for the progress line. */

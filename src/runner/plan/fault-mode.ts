@@ -1,5 +1,6 @@
 /** Decides who chooses the faults of a test and their times, and plans each case. */
 
+import { failsOnNeedsMs } from '../../../checkers/without-faults.ts';
 import { eachKindWithinMs } from '../../../nemesis/scenarios/driver.ts';
 import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
 import { withScriptedKinds } from '../../../nemesis/scripts/bind.ts';
@@ -113,4 +114,4 @@ function planScenarios(
 
 /** The checks of `failsOn` judge only the calls before the first fault. */
 const timeWithoutFaultsMs = (system: ResolvedOptions['system']): number =>
-  system.systemKind === 'servers' && (system.failsOn ?? []).length > 0 ? 15_000 : 0;
+  system.systemKind === 'servers' && (system.failsOn ?? []).length > 0 ? failsOnNeedsMs : 0;

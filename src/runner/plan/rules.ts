@@ -37,6 +37,7 @@ export const campaignRules = (plan: PlanWithoutRules): RunRules => ({
     'final-restart': scenariosOf(plan)?.checksReplicas === true || plan.seed % finalRestartEvery === 1,
     // A node that does not start is a failure of its own, which a frequent one would hide.
     'stops-waiting': false,
+    'digest-changes': true,
   }),
   ...reactions.search,
   endsEarly: { accepted: [] },

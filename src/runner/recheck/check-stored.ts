@@ -1,6 +1,6 @@
 /** Judges a stored run with today's checkers, and keeps the violations and doubts that only the live run could see. */
 
-import { checkId, neverChecked, useKinds, type Check } from '../../../checkers/checks.ts';
+import { passedInRun, checkId, neverChecked, useKinds, type Check } from '../../../checkers/checks.ts';
 import { crashes, invariants } from '../../../checkers/crashes.ts';
 import { duplicateRows } from '../../../checkers/duplicate-rows.ts';
 import { withDistinctNames } from '../../../checkers/names.ts';
@@ -14,7 +14,7 @@ import { crashOf } from '../watch/crash-record.ts';
 import { finalStateExcuse, findingsIn, type WithFindings } from '../check/final-state.ts';
 import { checkersOfRun } from '../check/history-checkers.ts';
 import { withKnownViolation, budgetsFor } from '../check/check-history.ts';
-import { alteredResultsChecks, alteredResultsName } from '../check/altered-results.ts';
+import { isTrial, withAlteredResults } from '../check/altered-results.ts';
 import { checksOfVerdicts, missingChecksVerdict } from '../check/run-checks.ts';
 import { Results, type Excuse, type Verdicts } from '../check/results.ts';
 import { starvationExcuse } from '../check/starvation.ts';
@@ -79,17 +79,16 @@ export function checkStored(stored: StoredRun, budgetMs: number) {
     if (Object.hasOwn(fresh, name)) results.add(name, fresh[name]);
     else if (!isOutdated) results.add(name, run.earlier[name], { isQuiet: true });
   }
-  const repeated = [...checksOfVerdicts(run, fresh), ...triedAgain(run, fresh)];
+  const repeated = triedAgain(run, fresh);
   const live = liveChecks(run, fresh, repeated);
   addCoverage(results, run, [...repeated, ...live]);
   return { verdicts: results.verdicts(), checks: [...repeated, ...live.map(withoutPass)], tookMs };
 }
 
-/** The user may have corrected a checker that objected to nothing. */
+/** The user may have corrected a checker that objected to nothing, or have broken one. */
 function triedAgain(run: Parts, fresh: Verdicts): readonly Check[] {
-  const earlier = run.original?.checks?.find(({ name }) => name === alteredResultsName(run.underTest));
-  if (earlier === undefined) return [];
-  return alteredResultsChecks(run, fresh).map((check) => ({ ...check, isRequired: earlier.isRequired }));
+  const checks = checksOfVerdicts(run, fresh);
+  return run.isComplete && run.rules.requiresCoverage ? withAlteredResults(checks, run, fresh) : checks;
 }
 
 /** The results that take the place of the run's own. */
@@ -218,10 +217,20 @@ function liveChecks(run: Parts, fresh: Verdicts, repeated: readonly Check[]): re
   // A part that the run could not check may be missing from the history, as a test command that never started is.
   const parts = Object.keys(fresh).flatMap((name) => earlier[name]?.checks ?? []);
   const outdated = parts.filter(({ status, kind }) => status !== 'not-checked' || kind === 'checker');
-  const tried = { kind: 'checker', name: alteredResultsName(run.underTest) } as const;
-  const replaced = new Set([...repeated, ...outdated, tried].map(checkId));
-  return (original?.checks ?? checksOfVerdicts(run, earlier)).filter((check) => !replaced.has(checkId(check)));
+  const again = Object.keys(fresh)
+    .filter((name) => fresh[name]?.valid === true)
+    .map((name) => ({ kind: 'checker', name }) as const);
+  const replaced = new Set([...repeated, ...again, ...outdated].map(checkId));
+  return (original?.checks ?? checksOfVerdicts(run, asPassedInRun(earlier))).filter(
+    (check) => !replaced.has(checkId(check)) && !isTrial(check),
+  );
 }
+
+/** For results without a list of checks, which don't say what a pass rests on. */
+const asPassedInRun = (verdicts: Verdicts): Verdicts =>
+  Object.fromEntries(
+    Object.entries(verdicts).map(([name, one]) => [name, { passEvidence: passedInRun.evidence, ...one }]),
+  );
 
 /** That a fault took effect, or that a method was called, is a fact of the run, and no verdict. */
 const withoutPass = (check: Check): Check =>

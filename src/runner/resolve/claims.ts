@@ -2,16 +2,25 @@
 
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { Claim, SystemFace } from '../../definitions/protocol.ts';
+import type { ServerSystem } from '../../definitions/server.ts';
 import { minorityOf } from '../../../nemesis/topology.ts';
 import { definitionsOf } from '../../definitions/roles.ts';
 
 type Claimant = Pick<SystemFace, 'claims'>;
+type Declaring = Pick<ServerSystem, 'replicaDigest' | 'logStatus'>;
 
-/** `replicaDigest` serves only the comparison of replicas, so without a list of claims it makes that claim. */
+const logs = ({ logStatus = [] }: Declaring, group: string): boolean =>
+  logStatus.some(({ source }) => source.includes(`(?<${group}>`));
+
+/** These fields serve only one claim, so without a list of claims they make it. */
+const impliedClaims: Partial<Record<Claim, (definition: Declaring) => boolean>> = {
+  'replicas-agree': ({ replicaDigest }) => replicaDigest !== undefined,
+  'monotonic-terms': (definition) => logs(definition, 'term'),
+  'monotonic-commits': (definition) => logs(definition, 'commit'),
+};
+
 export const isClaimed = (system: Claimant, claim: Claim): boolean =>
-  system.claims?.includes(claim) ??
-  (claim === 'replicas-agree' &&
-    definitionsOf(system).some((one) => 'replicaDigest' in one && one.replicaDigest !== undefined));
+  system.claims?.includes(claim) ?? definitionsOf(system).some((one) => impliedClaims[claim]?.(one as Declaring));
 
 /** A definition that lists its claims has left the others out on purpose. */
 export const isChecked = (system: Claimant, claim: Claim): boolean =>

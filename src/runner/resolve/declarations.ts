@@ -230,7 +230,9 @@ function unusedOf<Kind>(
       if (asksFor === 'nothing' || !isSet(system.droppedFields?.[name] ?? Reflect.get(system, name))) return [];
       const row = rows[name];
       const reason = row === undefined ? `only ${otherKind} has this field` : whyUnused(row, usage);
-      return reason === null ? [] : [{ kind: 'claim', name, isRequired: false, status: 'not-checked', reason }];
+      // The command, the cluster or the list of claims rules the other unused checks out.
+      const isRequired = asksFor === 'check' && (row === undefined || name === 'dataTypes');
+      return reason === null ? [] : [{ kind: 'claim', name, isRequired, status: 'not-checked', reason }];
     },
   );
 }

@@ -1,5 +1,6 @@
 /** Validates the options of a test and fills in defaults, so that every mistake is found before anything starts. */
 
+import { testsWorkload } from '../../core/tests-workload.ts';
 import { resolve } from 'node:path';
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import { isModelFree } from '../../definitions/operations/promises.ts';
@@ -138,7 +139,7 @@ export async function resolveOptions(options: TestOptions): Promise<ResolvedOpti
     workload: named.workload,
     nodes,
     ...(needs.length === 0 ? {} : { needs }),
-    ...partsOf('plan', withDefaults, test),
+    ...withClientAtEachNode(partsOf('plan', withDefaults, test), options.system, test),
     simulator: {},
     progress: null,
     course: {
@@ -168,4 +169,20 @@ export async function resolveOptions(options: TestOptions): Promise<ResolvedOpti
     accept: acceptedFor(parseAcceptances(options.accept ?? [], 'accept'), system.name),
     storeDirectory: resolve(options.storeDirectory ?? defaults.storeDirectory),
   };
+}
+
+/** No checker sees a server that no client calls. A single client stays, since its user wants no concurrent calls. */
+function withClientAtEachNode<Parts extends { readonly concurrency: number }>(
+  parts: Parts,
+  named: string,
+  {
+    system,
+    workload,
+    nodes,
+  }: { readonly system: Definition; readonly workload: Workload; readonly nodes: readonly string[] },
+): Parts {
+  const isUsers = system.systemKind === 'servers' && isModulePath(named) && workload.name !== testsWorkload;
+  return isUsers && parts.concurrency > 1
+    ? { ...parts, concurrency: Math.max(parts.concurrency, nodes.length) }
+    : parts;
 }

@@ -114,7 +114,8 @@ export interface TestOptions {
    */
   readonly nodes?: number;
   /**
-   * A number of client threads, or `'3n'` for three per node. Flag: `--concurrency`.
+   * A number of client threads, or `'3n'` for three per node. Each node of your own servers gets a client,
+   * unless the number is 1. Flag: `--concurrency`.
    * @defaultValue `'2n'`
    */
   readonly concurrency?: number | string;
@@ -166,7 +167,8 @@ export interface TestOptions {
   readonly accept?: readonly Acceptance[] | undefined;
   /**
    * The checks that have to run, or there is no verdict: `['all']`, kinds such as `'method'`, names such as
-   * `'operation:cas'`, and exceptions such as `'-fault:clock'`. Flag: `--require-checks`.
+   * `'operation:cas'`, and exceptions such as `'-fault:clock'`. An exception with a name also waives a check that is
+   * required by default. Flag: `--require-checks`.
    * @defaultValue only those that are always required
    * @see docs/reference/commands.md#failing-on-checks-that-did-not-run
    */
@@ -544,7 +546,7 @@ export const testOptions = {
   },
   requireChecks: {
     flag: '--require-checks <checks>',
-    help: 'give no verdict if one of these checks did not run: all, kinds such as method, names such as operation:cas, and exceptions such as -fault:clock',
+    help: 'give no verdict if one of these checks did not run: all, kinds such as method, names such as operation:cas, and exceptions such as -fault:clock, which also waive a check that is required by default',
     takes: 'list',
     around: (value) => ({ requiredChecks: checkRequired(value) }),
     again: ({ requiredChecks }) => requiredChecks.join(',') || null,

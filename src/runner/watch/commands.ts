@@ -18,6 +18,8 @@ interface CommandResult {
   readonly fromMs: number;
   readonly toMs: number;
   readonly error: string | null;
+  /** What it has printed or returned. */
+  readonly output: string;
 }
 
 const errorMax = 200;
@@ -38,7 +40,7 @@ export class CommandWatch implements Watcher {
   watch(name: string, node: NodeId, result: Promise<unknown>): void {
     const fromMs = this.#nowMs();
     result.then(
-      () => this.add(name, node, null, fromMs),
+      (output) => this.add(name, node, null, fromMs, typeof output === 'string' ? output : ''),
       (thrown: unknown) => {
         if (isViolation(thrown)) this.onViolation(name, node, thrown.message);
         this.add(name, node, isViolation(thrown) ? null : messageOf(thrown), fromMs);
@@ -46,10 +48,11 @@ export class CommandWatch implements Watcher {
     );
   }
 
-  add(name: string, node: NodeId, error: string | null, fromMs = this.#nowMs()): void {
+  add(name: string, node: NodeId, error: string | null, fromMs = this.#nowMs(), output = ''): void {
     // A server's message often ends with a line break, and the verdict quotes it within a sentence.
     const line = error?.trim().replaceAll(/\s*\n\s*/g, ' ') ?? null;
-    if (!this.#isStopped) this.results.push({ name, node, fromMs, toMs: this.#nowMs(), error: line });
+    if (!this.#isStopped)
+      this.results.push({ name, node, fromMs, toMs: this.#nowMs(), error: line, output: shorten(output, errorMax) });
   }
 
   onNodeEvent({ kind, name, node, detail }: NodeEvent): void {

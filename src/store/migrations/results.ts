@@ -22,7 +22,14 @@ function withEvidence<Results extends object>(results: Results): Results {
   if (!Array.isArray(checks)) return results;
   const migrated = (check: unknown): unknown =>
     isObject(check) && check['status'] === 'passed' ? { ...passedInRun, ...check } : check;
-  return { ...results, checks: checks.map(migrated) };
+  return { ...results, checks: checks.map(withTrialName).map(migrated) };
+}
+
+/** Up to 0.11.0, all checkers of a workload shared one trial. */
+function withTrialName(check: unknown): unknown {
+  const [isTrial, workload] = (isObject(check) && /^altered-results(?: \((.*)\))?$/.exec(String(check['name']))) || [];
+  if (isTrial === undefined) return check;
+  return { ...(check as Fields), name: `checkers (altered results${workload === undefined ? '' : `, ${workload}`})` };
 }
 
 function withFindings<Results extends object>(results: Results, clew: unknown): Results {

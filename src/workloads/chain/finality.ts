@@ -12,7 +12,7 @@
 
 import { findingOf, inOrder, verdictOn, type DataVerdict } from '../../../checkers/data/data-checker.ts';
 import type { Finding } from '../../../checkers/finding.ts';
-import { notChecked, type DescribedChecker } from '../../../checkers/verdict.ts';
+import { passOn, notChecked, type DescribedChecker } from '../../../checkers/verdict.ts';
 import { canonical, formatValue } from '../../core/json.ts';
 import type { History, Json } from '../../history/operation.ts';
 import { pairs, type Pair } from '../../history/pairs.ts';
@@ -143,7 +143,7 @@ function check(history: History): FinalityVerdict {
   const [beyond] = expected;
   if (reads === 0) return verdictOn([], notChecked('no read showed a transfer with enough confirmations'), evidence);
   if (beyond === undefined || findings.length > 0)
-    return verdictOn(inOrder(findings, history), { valid: true }, evidence);
+    return verdictOn(inOrder(findings, history), passOn(reads, 'read'), evidence);
   const { apart: bound, chance } = beyond.bound;
   const reason = `${beyond.reason}; ${describeBound(beyond.bound)}`;
   const advice =

@@ -10,7 +10,7 @@ import { pairs, type Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
 import { findingOf, verdictOn, type DataVerdict } from '../../../checkers/data/data-checker.ts';
 import type { Finding } from '../../../checkers/finding.ts';
-import { notChecked, type Checker } from '../../../checkers/verdict.ts';
+import { passIfAny, type Checker } from '../../../checkers/verdict.ts';
 
 export interface DecisionVerdict extends Omit<DataVerdict, 'counts'> {
   /** Keys with a decision. */
@@ -43,7 +43,7 @@ function check(history: History): DecisionVerdict {
     answers += answered.length;
     findings.push(...findingsOf(key, all, answered));
   }
-  const otherwise = decided > 0 ? ({ valid: true } as const) : notChecked('nothing was decided');
+  const otherwise = passIfAny(answers, 'response', 'nothing was decided');
   return verdictOn(findings, otherwise, { decided, answers });
 }
 

@@ -2,7 +2,7 @@
 
 import { resultOn, type Check } from '../../../checkers/checks.ts';
 import { CONSUME, messagesOf } from '../../../checkers/data/kafka/messages.ts';
-import type { Checker, Verdict } from '../../../checkers/verdict.ts';
+import { passOn, type Checker, type Verdict } from '../../../checkers/verdict.ts';
 import { listOf } from '../../core/json.ts';
 import { count, number } from '../../history/format.ts';
 import type { History, Process } from '../../history/operation.ts';
@@ -53,7 +53,7 @@ export const transactionCoverage: Checker<CoverageVerdict> = {
       const subject = { kind: 'checker', name: `kafka-txn (${part})`, isRequired: false } as const;
       return { ...subject, ...resultOn(counts[counted], 'case', reason) };
     });
-    return { valid: true, checks, counts };
+    return { ...passOn(counts.committed, 'committed transaction'), checks, counts };
   },
   summary: ({ counts: { committed, aborted, fenced, failed, unknown, consumed, moves } }) =>
     `Transactions: ${number(committed)} committed, ${number(aborted)} aborted, ${number(fenced)} fenced, ${number(failed)} failed, ${number(unknown)} with an unknown outcome. ` +

@@ -8,7 +8,7 @@ import type { Finding } from '../../../checkers/finding.ts';
 import { checkLinearizable } from '../../../checkers/linearizability/linearizable.ts';
 import { register } from '../../../checkers/models/register.ts';
 import { checkSpectrum } from '../../../checkers/spectrum/spectrum.ts';
-import { notChecked, type Checker, type DescribedChecker, type Verdict } from '../../../checkers/verdict.ts';
+import { passIfAny, type Checker, type DescribedChecker, type Verdict } from '../../../checkers/verdict.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { canonical, isList, formatValue } from '../../core/json.ts';
 import { columnsOf, columnsWithLists } from '../../history/columns-builder.ts';
@@ -82,8 +82,9 @@ export function verdictOnLevels<Evidence extends Pick<LevelsVerdict, 'reads'>>(
 ) {
   const isRight = valid === true && findings.length === 0;
   const placed = isRight && timeBudgetMs >= placingMs ? { placed: place(timeBudgetMs / 10) } : undefined;
-  const isUnread = valid === true && Object.keys(evidence.reads).length === 0;
-  const otherwise = isUnread ? notChecked('nothing was read') : omitUndefined({ valid, reason, advice });
+  const reads = Object.values(evidence.reads).reduce((sum, some) => sum + some, 0);
+  const otherwise =
+    valid === true ? passIfAny(reads, 'read', 'nothing was read') : omitUndefined({ valid, reason, advice });
   const verdict = verdictOn(findings, otherwise, { ...evidence, ...placed });
   return valid === false ? { ...verdict, ...omitUndefined({ reason }) } : verdict;
 }

@@ -4,7 +4,7 @@
  */
 
 import { listedFindings, type Finding } from '../../../checkers/finding.ts';
-import { notChecked, type DescribedChecker, type Verdict } from '../../../checkers/verdict.ts';
+import { passOn, notChecked, type DescribedChecker, type Verdict } from '../../../checkers/verdict.ts';
 import type { AnyPromises } from '../../definitions/operations/promises.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { History } from '../../history/operation.ts';
@@ -32,7 +32,7 @@ export function modelChecker(promises: AnyPromises, budgetMs: number): Described
     summary: ({ operations: calls }) => `${count(calls, 'call')} matched the model.`,
     check: (history) =>
       init === null
-        ? { valid: true, findings: [], operations: 0 }
+        ? { ...passOn(0, 'call'), findings: [], operations: 0 }
         : {
             ...verdictOf(init, promises, history, budgetMs),
             ...omitUndefined({ warning: rateLimitWarning(promises, history) }),

@@ -5,7 +5,7 @@
 
 import { resultOn, passedInRun, type Check } from '../../../checkers/checks.ts';
 import type { Finding } from '../../../checkers/finding.ts';
-import type { DescribedChecker, Verdict } from '../../../checkers/verdict.ts';
+import { passOn, type DescribedChecker, type Verdict } from '../../../checkers/verdict.ts';
 import type { AnyPromises } from '../../definitions/operations/promises.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { History } from '../../history/operation.ts';
@@ -89,7 +89,9 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
       const firsts = sentences.flatMap((sentence) => inTime.find(({ kind }) => kind === sentence) ?? []);
       const [first] = firsts;
       const checks = [...statementChecks(promises, evaluated, firsts), ...sometimesChecks(promises, history)];
-      if (first === undefined) return { valid: true, findings: [], looked, checks };
+      // Only altered results can show that the statements reject anything.
+      const pass = evaluated.size === 0 ? passOn(0, 'evaluation') : { valid: true };
+      if (first === undefined) return { ...pass, findings: [], looked, checks };
       return { valid: false, reason: first.reason, findings: firsts, looked, checks };
     },
   };

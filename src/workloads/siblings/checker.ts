@@ -8,7 +8,7 @@
  */
 
 import { inOrder, verdictOn, type DataVerdict, type Finding } from '../../../checkers/data/data-checker.ts';
-import { notChecked, type DescribedChecker } from '../../../checkers/verdict.ts';
+import { passIfAny, type DescribedChecker } from '../../../checkers/verdict.ts';
 import { canonical, isList, formatValue } from '../../core/json.ts';
 import type { History, Json } from '../../history/operation.ts';
 import { pairs, type Pair } from '../../history/pairs.ts';
@@ -49,8 +49,8 @@ function check(history: History): SiblingsVerdict {
   );
   const writes = all.reduce((sum, one) => sum + one.writes, 0);
   const lost = all.reduce((sum, one) => sum + one.lost, 0);
-  const hasRead = history.some(({ f, type }) => f === 'read' && type === 'ok');
-  return verdictOn(findings, hasRead ? { valid: true } : notChecked('nothing was read'), { writes, lost });
+  const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok').length;
+  return verdictOn(findings, passIfAny(reads, 'read', 'nothing was read'), { writes, lost });
 }
 
 /** The values that a read returned, in canonical form. */

@@ -5,7 +5,7 @@
  */
 
 import { verdictOn, type DataVerdict, type Finding } from '../../../checkers/data/data-checker.ts';
-import { notChecked, type DescribedChecker } from '../../../checkers/verdict.ts';
+import { passIfAny, type DescribedChecker } from '../../../checkers/verdict.ts';
 import { formatValue, isList, listOf, type Json } from '../../core/json.ts';
 import { baseName, nemesisRecord, nodesHit, type RecordedFault } from '../../history/nemesis-record.ts';
 import type { History } from '../../history/operation.ts';
@@ -77,7 +77,7 @@ function check(history: History): SuspicionsVerdict {
     const { time } = operation.invocation;
     return suspected.some((node) => answered(node, time - aboutAgo, time));
   });
-  return verdictOn(findings, reads.length === 0 ? notChecked('no node reported its suspicions') : { valid: true }, {
+  return verdictOn(findings, passIfAny(reads.length, 'response', 'no node reported its suspicions'), {
     reads: reads.length,
     mistakes: mistakes.length,
   });

@@ -8,7 +8,7 @@
  */
 
 import type { Finding } from '../../../checkers/finding.ts';
-import type { Checker, Verdict } from '../../../checkers/verdict.ts';
+import { passOn, type Checker, type Verdict } from '../../../checkers/verdict.ts';
 import { count } from '../../history/format.ts';
 import { fieldsOf, listOf } from '../../core/json.ts';
 import type { History } from '../../history/operation.ts';
@@ -74,7 +74,7 @@ function checkCompleteness(all: readonly Pair[]): Verdict {
       reason: 'the tests passed, but none of them connected to another service',
       advice: 'Check the host names and ports that the tests use, and whether they ignore errors.',
     };
-  return { valid: true };
+  return passOn(all.filter(({ completion }) => completion?.type === 'ok').length, 'execution');
 }
 
 function timeoutWarnings(all: readonly Pair[]): readonly string[] {

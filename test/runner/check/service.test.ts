@@ -104,6 +104,7 @@ describe('the verdict on a majority', () => {
     };
     expect(verdictAfter(twice)).toEqual({
       valid: true,
+      passEvidence: { count: 2, unit: 'outage' },
       summary: 'Updates were served while a minority of the nodes was out, 2 times.',
     });
     expect(verdictAfter(() => undefined)?.reason).toBe(

@@ -50,11 +50,9 @@ it('a campaign lists only what none of its runs has used, and tries the checkers
   const { code, stdout } = await clew(['fuzz', writeStore(folder, fields), ...common, ...more]);
   const { checks = [] } = JSON.parse(stdout) as CampaignRecord;
   const optional = ['method', 'operation', 'workload'];
-  const unused = checkedInNoRun(checks).filter(
-    ({ kind, name }) => optional.includes(kind) || name.startsWith('altered'),
-  );
-  expect([code, unused.map(({ name }) => name)]).toEqual([0, ['altered-results (lenient)', 'erase']]);
-  expect(checks.find(({ name }) => name === 'altered-results (cell)')?.passed).toBeOneOf([1, 2, 3]);
+  const unused = checkedInNoRun(checks).filter(({ kind, name }) => optional.includes(kind) || name.includes('altered'));
+  expect([code, unused.map(({ name }) => name)]).toEqual([2, ['linearizable (altered results, lenient)', 'erase']]);
+  expect(checks.find(({ name }) => name === 'linearizable (altered results, cell)')?.passed).toBeOneOf([1, 2, 3]);
 });
 
 it.each(['test', 'fuzz'] as const)('a night of %s shows a line that the night before did not have', async (command) => {

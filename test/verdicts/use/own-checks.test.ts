@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { whyNoObjection } from '../../../src/runner/check/altered-results.ts';
+import { isTrial, tryChecker } from '../../../src/runner/check/altered-results.ts';
 import { clewAlone } from '../../cli/clew.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { testStore, writeStore } from './definitions.ts';
@@ -17,15 +17,16 @@ const lenientCell = `cell({ model: { init: null, step: stepWith(null) } })`;
 
 async function triedOn(fields: string) {
   const { exitCode, checks } = await testStore(folder, fields);
-  expect(exitCode).toBe(0);
-  return checks.find(({ name }) => name === 'altered-results');
+  const trial = checks.find(isTrial);
+  expect(exitCode).toBe(trial?.status === 'not-checked' ? 2 : 0);
+  return trial;
 }
 
-it('a model that rejects nothing is listed, with a line of the history that it would have let change', async () => {
+it('a model that rejects nothing leaves the test unknown, with a line of the history that it would have let change', async () => {
   const { exitCode, lines, runs } = await testStore(folder, `workloads: [${lenientCell}]`);
   const example =
-    /^checker altered-results: "linearizable" objected to no .* "read" of x in line (\d+) returns \d+ in place of/;
-  expect([exitCode, lines]).toEqual([0, [expect.stringMatching(example)]]);
+    /^checker linearizable \(altered results\): it objected to no .* "read" of x in line (\d+) returns \d+ in place of/;
+  expect([exitCode, lines]).toEqual([2, [expect.stringMatching(example)]]);
   const history = readFileSync(join(runs[0]?.directory ?? '', 'history.jsonl'), 'utf8').split('\n');
   const line = history[Number(example.exec(lines[0] ?? '')?.[1]) - 1];
   expect(JSON.parse(line ?? '')).toMatchObject({ type: 'invoke', f: 'read' });
@@ -67,18 +68,48 @@ it.each([
 it.each([
   ['reads a field that does not exist', `(updates, total) => !(total.count < updates.length)`],
   ['only throws a TypeError at a wrong value', `(_updates, total) => (total < 0 ? null.count : true)`],
-])('a checker that %s is listed, and is not required', async (_what, isRight) => {
+])('a checker that %s leaves the test unknown', async (_what, isRight) => {
   const tried = await triedOn(`workloads: [withFinalRead('increment', ${isRight})]`);
-  expect(tried).toMatchObject({ status: 'not-checked', isRequired: false });
+  expect(tried).toMatchObject({ status: 'not-checked', isRequired: true });
 });
 
-it('the checkers of a bundled workload are not tried, also where a workload extends it', async () => {
+it('the checkers of a bundled workload are not tried, but those that a workload adds to them are', async () => {
   expect(await triedOn('')).toBeUndefined();
   const extension = `defineWorkload({ name: 'more', extends: 'register', checkers: { any: () => [] } })`;
-  expect(await triedOn(`workloads: [${extension}]`)).toBeUndefined();
+  expect(await triedOn(`workloads: [${extension}]`)).toMatchObject({
+    name: 'any (altered results)',
+    status: 'not-checked',
+  });
 });
 
-it('a checker of unexpected errors is not tried if the calls have no results', async () => {
+const noneAbsent = (ok: string) =>
+  `{ name: 'none-absent', check: (history) => ({ valid: history.every(({ type, f, value }) => type !== '${ok}' || f !== 'read' || !(value < 0)) }) }`;
+
+it.each([
+  ['ok', 'passed'],
+  ['OK', 'not-checked'],
+])('a checker of the definition that looks for "%s" is tried, although the workload objects', async (ok, status) => {
+  expect(await triedOn(`checkers: [${noneAbsent(ok)}]`)).toMatchObject({
+    name: 'none-absent (altered results)',
+    status,
+  });
+});
+
+it('a checker that objects to nothing is not listed as passed, and can be waived by its name', async () => {
+  const fields = `checkers: [${noneAbsent('OK')}]`;
+  const { exitCode, checks } = await testStore(folder, fields, { requireChecks: ['-checker:none-absent'] });
+  expect([exitCode, checks.filter(({ name }) => name.startsWith('none-absent'))]).toMatchObject([
+    0,
+    [{ status: 'not-checked' }],
+  ]);
+});
+
+it('a checker that states its own evidence is not tried', async () => {
+  const timing = `{ name: 'fast', check: ({ length }) => ({ valid: true, passEvidence: { count: length, unit: 'event' } }) }`;
+  expect(await triedOn(`checkers: [${timing}]`)).toBeUndefined();
+});
+
+it('a test whose calls have no results is unknown, since no checker can object to its data', async () => {
   const workload = `cell({
     operations: { write: update() },
     client: (node) => ({ write: cell().client(node).write }),
@@ -86,21 +117,26 @@ it('a checker of unexpected errors is not tried if the calls have no results', a
     model: undefined,
     checkers: { found: (calls) => ({ valid: calls.every(({ error }) => error !== 'no such key') }) },
   })`;
-  expect(await triedOn(`workloads: [${workload}]`)).toBeUndefined();
+  expect(await triedOn(`workloads: [${workload}]`)).toMatchObject({ status: 'not-checked' });
 });
 
 it('no further history is tried once the time is up, and the line says so', () => {
   const lenient = { name: 'lenient', check: () => ({ valid: true }) };
   const histories = ['first', 'second'].map((change) => ({ change, history: [] }));
-  expect(whyNoObjection([lenient], histories, 0)).toBe(
-    '"lenient" objected to no wrong history (1 tried before the time was up), such as one where first',
-  );
-  expect(whyNoObjection([lenient], histories, Infinity)).toContain('(2 tried)');
+  expect(tryChecker(lenient, histories, 0)).toEqual({
+    status: 'not-checked',
+    isRequired: false,
+    reason: 'it objected to no wrong history (1 tried before the time was up), such as one where first',
+  });
+  expect(tryChecker(lenient, histories, Infinity)).toMatchObject({
+    isRequired: true,
+    reason: expect.stringContaining('(2 tried)') as unknown,
+  });
 });
 
 it('the runs of a test try the checkers only until they have objected', async () => {
   const { checks } = await testStore(folder, 'workloads: [cell()]', { runs: 3, timeLimitS: 1 });
-  expect(checks.filter(({ name }) => name === 'altered-results')).toHaveLength(1);
+  expect(checks.filter(isTrial)).toHaveLength(1);
 });
 
 it('a stored run that is checked again tries the corrected model', async () => {
@@ -109,11 +145,11 @@ it('a stored run that is checked again tries the corrected model', async () => {
     directory: string;
   };
   const recheck = async () => (await clewAlone(['check', directory, '--system', system])).stdout;
-  expect(await recheck()).toContain('checker altered-results');
+  expect(await recheck()).toContain('linearizable (altered results)');
   writeFileSync(system, readFileSync(system, 'utf8').replace('stepWith(null)', 'stepWith(impossible)'));
   const output = await recheck();
   expect(output).toContain('VALID');
-  expect(output).not.toMatch(/altered-results|operations? read/);
+  expect(output).not.toMatch(/objected to no|operations? read/);
 });
 
 it('a model may be an instance of a class with private fields', async () => {

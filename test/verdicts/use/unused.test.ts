@@ -54,12 +54,11 @@ describe('methods and operations', () => {
     expect(await linesOf(`client: ${client}`)).toEqual([]);
   });
 
-  it('a read that never finds a value is listed', async () => {
+  it('a read that never finds a value leaves the test unknown, if it is the only one', async () => {
     const generator = `generator: ({ call }) => mix([() => call.read({ key: 'y' }), () => call.write({ key: 'x', input: 1 })])`;
     const model = `model: { init: null, step: stepWith(impossible), partition: ({ key }) => key }`;
-    expect(await linesOf(`workloads: [cell({ ${generator}, ${model} })]`)).toContain(
-      'operation read: no call returned a value',
-    );
+    const { exitCode, lines } = await testStore(folder, `workloads: [cell({ ${generator}, ${model} })]`);
+    expect([exitCode, lines]).toEqual([2, expect.arrayContaining(['operation read: no call returned a value'])]);
   });
 
   it('an operation that the generator leaves out is listed', async () => {
@@ -84,11 +83,12 @@ describe('workloads', () => {
     expect(await linesOf(fields, { workload: 'cell' })).toEqual([]);
   });
 
-  it('a consistency model that no checker applies is listed', async () => {
+  it('a consistency model that no checker applies leaves the test unknown', async () => {
     const workload = `withFinalRead('increment', (updates, total) => total === updates.length)`;
-    expect(await linesOf(`consistency: 'causal', workloads: [${workload}]`)).toEqual([
-      'claim consistency: it applies to a workload of your own only with "operatesOn"',
-    ]);
+    expect(await testStore(folder, `consistency: 'causal', workloads: [${workload}]`)).toMatchObject({
+      exitCode: 2,
+      lines: ['claim consistency: it applies to a workload of your own only with "operatesOn"'],
+    });
   });
 
   it('a generator that ends is named as the cause of the missing verdict', async () => {
@@ -156,9 +156,14 @@ describe('disks', () => {
   // This checker overlooks the loss of the data, so the run passes.
   const workload = `workloads: [cell({ model: undefined, checkers: { any: () => [] } })]`;
   const ofDisks = async (fields: string, faults: string) =>
-    (await linesOf(`${workload}, ${fields}`, { faults: [faults], timeLimitS: 8, rate: 20 })).filter((line) =>
-      line.startsWith('disk'),
-    );
+    (
+      await linesOf(`${workload}, ${fields}`, {
+        faults: [faults],
+        timeLimitS: 8,
+        rate: 20,
+        requireChecks: ['-checker:any'],
+      })
+    ).filter((line) => line.startsWith('disk'));
 
   it('a node that writes no file after its start is listed if it has power cuts', async () => {
     expect(await ofDisks('run: () => storeWith()', 'power')).toEqual([

@@ -5,7 +5,7 @@
  */
 
 import type { Finding } from '../../../../checkers/finding.ts';
-import type { Verdict } from '../../../../checkers/verdict.ts';
+import { passOn, type Verdict } from '../../../../checkers/verdict.ts';
 import type { AnyPromises } from '../../../definitions/operations/promises.ts';
 import type { ServerSystem } from '../../../definitions/server.ts';
 import { count } from '../../../history/format.ts';
@@ -174,7 +174,8 @@ export async function checkWithoutModel<Outcome extends { readonly failures: rea
     const findings = violations.filter((one) => one.check === check).map((one) => findingOf(one, promises));
     if (findings[0] !== undefined) return { valid: false, reason: findings[0].reason, findings };
     const open = suspects.filter((one) => one.check === check).map((one) => findingOf(one, promises));
-    if (open[0] === undefined || hooks.countsSuspects === true) return { valid: true, summary, findings };
+    if (open[0] === undefined || hooks.countsSuspects === true)
+      return { ...passOn(screening.counts.checked, 'trial'), summary, findings };
     return { valid: 'unknown', reason: describeSuspect(open[0].reason), findings: open };
   };
   const explained = `A sequential order explained ${count(screening.counts.passed, 'trial')}`;

@@ -15,5 +15,10 @@ export function consistencyChecks({
   const isChecked = requirements.atLeast !== null || requirements.checkers.some(({ name }) => name === 'linearizable');
   const isForOthers = listedWorkloads(system).some(({ ignoresConsistency }) => ignoresConsistency !== true);
   if (isChecked || isForOthers) return [];
-  return [useCheck('claim', 'consistency', 'it applies to a workload of your own only with "operatesOn"')];
+  return [
+    {
+      ...useCheck('claim', 'consistency', 'it applies to a workload of your own only with "operatesOn"'),
+      isRequired: true,
+    },
+  ];
 }

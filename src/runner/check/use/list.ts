@@ -1,5 +1,6 @@
 /** Says for what the user has supplied whether the run has used it. These checks look only at use, and not at its cause. */
 
+import { requestChecks } from './requests.ts';
 import type { Check } from '../../../../checkers/checks.ts';
 import type { FinishedRun } from '../finished-run.ts';
 import { settingChecks } from '../settings.ts';
@@ -20,7 +21,8 @@ export function useChecks(run: FinishedRun): readonly Check[] {
   const checks = [
     ...operationChecks(run),
     ...(use === undefined ? [] : [...methodChecks(run, use), ...callbackChecks(run, use), ...diskChecks(run, use)]),
-    ...nodeChecks(run.plan.nodes, run.watchers.downtimeReads),
+    ...nodeChecks(run),
+    ...requestChecks(run),
     ...generatorChecks(run),
     ...settingChecks(run),
     ...consistencyChecks(run),

@@ -4,6 +4,7 @@ import { useCheck, type Check } from '../../../../checkers/checks.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { isUsersWorkload } from '../../../workloads/declared.ts';
 import { ownWorkload } from '../../../workloads/service/workload.ts';
+import type { Workload } from '../../../workloads/workload.ts';
 import { isModulePath } from '../../resolve/module-path.ts';
 import { nameInWorkload } from '../../resolve/workload-checks.ts';
 import type { FinishedRun } from '../finished-run.ts';
@@ -19,13 +20,16 @@ export const declaredOperations = (run: FinishedRun): readonly string[] => [
   ...operationsOfService(run),
 ];
 
+const ownReads = ({ ownClient, declaredOperations: declared }: Workload): readonly string[] =>
+  (ownClient?.operations ?? []).filter((f) => declared?.[f]?.kind === 'read');
+
 /** With fewer, it may be chance that none has found anything. */
 const emptyReadsMin = 20;
 
 /** The user's reads that found nothing in any call, as when no key is used twice. No stale or lost value could show in them. */
 function readsOfNothing({ underTest: { workload }, history }: FinishedRun): readonly string[] {
   const own = workload.ownClient?.operations ?? [];
-  const reads = own.filter((f) => workload.declaredOperations?.[f]?.kind === 'read');
+  const reads = ownReads(workload);
   // A workload that only reads has nothing to find.
   const counts = new Map(reads.length === own.length ? [] : reads.map((f) => [f, 0]));
   for (let index = 0; index < history.length && counts.size > 0; index++) {
@@ -51,5 +55,11 @@ export function operationChecks(run: FinishedRun): readonly Check[] {
     if (called.includes(f)) return null;
     return load.withoutMethod.has(f) ? 'the client has no such method' : 'never called';
   };
-  return [...operations].map((f) => useCheck('operation', nameInWorkload(f, underTest), whyUnused(f)));
+  // If no read finds anything, no checker sees the data.
+  const isBlind =
+    underTest.workload.extended === undefined && ownReads(underTest.workload).every((f) => empty.includes(f));
+  return [...operations].map((f) => ({
+    ...useCheck('operation', nameInWorkload(f, underTest), whyUnused(f)),
+    isRequired: isBlind && empty.includes(f),
+  }));
 }

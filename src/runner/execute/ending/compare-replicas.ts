@@ -1,7 +1,8 @@
 /** Checks the claim `replicas-agree` at the end of a run: waits until all nodes have caught up and have the same data. */
 
+import { constantDigest } from '../../watch/replication/digest-changes.ts';
 import { divergences, replicaComparison, type Replica, type Disagreement } from '../../../../checkers/replicas.ts';
-import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
+import { passOn, notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import { rowOf, type FaultRecord } from '../../../../nemesis/target/primitive-faults.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { neededBy } from '../../../definitions/server.ts';
@@ -61,10 +62,15 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
     const times = { tookMs: run.cluster.clock.now() - beganMs, defaultMs: run.timeouts.replicasMs };
     run.watchers.service.slow.add({ field: 'settlesWithinS', what: 'The replicas differed', ...times });
   }
+  const { digestSamples } = run.watchers;
+  if (digestSamples?.changes.isConstant === true)
+    return digestSamples.updates() === 0
+      ? notApplicable('the workload has stored no data')
+      : notChecked(`${constantDigest.problem}: ${constantDigest.advice}`);
   const agreeing = nodes.filter((node) => compared.has(node));
   if (agreeing.length > 0)
     return {
-      valid: true,
+      ...passOn(agreeing.length, 'replica'),
       summary: agreeing.some((node) => run.watchers.downtimeReads.isServedElsewhere(node) === true)
         ? `The clients of ${agreeing.join(', ')} read the same values after healing.`
         : `${agreeing.join(', ')} caught up and agreed after healing.`,

@@ -69,9 +69,10 @@ function positions({ cluster, underTest: { system } }: Run): ReplicaSource {
   };
 }
 
-function digests({ cluster, underTest: { system } }: Run): ReplicaSource {
+function digests({ cluster, watchers, underTest: { system } }: Run): ReplicaSource {
   return async (node) => {
     const value = (await cluster.replicaDigest?.(node)) ?? null;
+    watchers.digestSamples?.changes.add(node, value);
     if (value === null) return [];
     const { shard } = fieldsOf(value);
     const owner = shard === undefined ? roleOf(system, node) : `the shard ${canonical(shard)}`;

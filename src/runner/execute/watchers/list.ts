@@ -1,5 +1,6 @@
 /** The watchers of a run. Each event reaches them in the order of this file, so a watcher may read those above it. */
 
+import { digestSamples } from './digest-samples.ts';
 import { faultStartsWatch } from '../../watch/fault-starts.ts';
 import { exceptionWatch } from '../../watch/logged-exceptions.ts';
 import { failureWatch } from '../../watch/node-failures.ts';
@@ -29,7 +30,7 @@ import { probeWatch } from './probes.ts';
 import { progressLine } from './progress-line.ts';
 import { violationWatch } from './violations.ts';
 
-/** The watchers whose results other code reads. They only observe. */
+/** The watchers whose results other code reads. */
 export function namedWatchers(run: Omit<Run, 'watchers'>): Watchers {
   const failures = failureWatch(run.cluster);
   const replication = replicationWatch(run);
@@ -45,6 +46,7 @@ export function namedWatchers(run: Omit<Run, 'watchers'>): Watchers {
     pairs: run.hooks.countsPairs === true ? pairsWatch(run, replication.tiers) : null,
     downtimeReads: downtimeReadsWatch(run),
     keys: keyWatch(),
+    digestSamples: digestSamples(run),
     activeFaults,
     progressLine: progressLine(run, activeFaults),
     service,

@@ -1,6 +1,6 @@
 /** Checks the terms, roles and commit indexes that nodes report. */
 
-import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
+import { passOn, notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import type { Claim, NodeId, SystemFace } from '../../../definitions/protocol.ts';
 import type { ServerSystem } from '../../../definitions/server.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
@@ -39,10 +39,12 @@ export function termsWatch(
     Claim,
     { readonly text: string; readonly atMs: number; readonly subject: ViolationSubject }
   >();
-  const reported = new Set<Claim>();
+  const reports = new Map<Claim, number>();
+  const noteReport = (claim: Claim) => reports.set(claim, (reports.get(claim) ?? 0) + 1);
   const lastLed = new Map<NodeId, number>();
   /** Each shard has its own terms. */
   let isSharded = false;
+  let logged = 0;
 
   const fail = (claim: Claim, problem: string, atMs: number, subject: ViolationSubject): void => {
     if (!problems.has(claim))
@@ -50,7 +52,7 @@ export function termsWatch(
   };
   const onLeader = (node: NodeId, { term }: Counters, atMs: number): void => {
     if (term === undefined) return;
-    reported.add('one-leader-per-term');
+    noteReport('one-leader-per-term');
     const key = `${groups.findIndex((group) => group.includes(node))} ${term}`;
     const other = leaders.get(key) ?? node;
     if (other !== node)
@@ -75,7 +77,7 @@ export function termsWatch(
         nodes: [node],
         [field]: [value, before],
       });
-    reported.add(claim);
+    noteReport(claim);
     known[name] = value;
   };
   const verdictOf = (claim: Claim, summary: string, needs: string): Verdict => {
@@ -84,7 +86,8 @@ export function termsWatch(
     if (!isClaimed(system, claim) && !warns) return notApplicable('it is not claimed');
     if (problem !== undefined)
       return failedClaim(system, claim, problem.text, { atMs: problem.atMs, subject: problem.subject });
-    return reported.has(claim) ? { valid: true, summary } : notChecked(`no node reported ${needs}`);
+    const times = reports.get(claim) ?? 0;
+    return times > 0 ? { ...passOn(times, 'report'), summary } : notChecked(`no node reported ${needs}`);
   };
 
   return {
@@ -94,12 +97,16 @@ export function termsWatch(
       const process = (kind === 'probe' || kind === 'log') && nodes.includes(node) ? processes.get(node) : undefined;
       if (process === undefined) return;
       if (kind === 'log')
-        for (const [counter, value] of countersIn(name, patterns)) onCounter(node, process.log, counter, value, atMs);
+        for (const [counter, value] of countersIn(name, patterns)) {
+          logged++;
+          onCounter(node, process.log, counter, value, atMs);
+        }
       else if (name === 'leads') isSharded = true;
       else if (name === 'role' && isLeading(detail)) onLeader(node, process.status, atMs);
       else if ((name === 'term' || name === 'commit') && typeof detail === 'number')
         onCounter(node, process.status, name, detail, atMs);
     },
+    logged: (): number => logged,
     brokenClaims: (): readonly Claim[] =>
       problems.size === 0 ? [] : [...problems.keys()].filter((claim) => isClaimed(system, claim)),
     verdicts: () => ({

@@ -47,6 +47,8 @@ export interface ReplicationWatch extends Watcher {
   /** The claims on terms and commits that have been violated so far. */
   readonly brokenTermClaims: TermsWatch['brokenClaims'];
   readonly termVerdicts: TermsWatch['verdicts'];
+  /** How many numbers `logStatus` has found in the logs. */
+  readonly loggedCounters: TermsWatch['logged'];
   /** Null for a single node, and for the runs of a campaign that have timed faults, unless servers report their status. */
   readonly coverage: () => Coverage | null;
 }
@@ -124,6 +126,7 @@ export function replicationWatch(
     stop: () => void (isOver = true),
     brokenTermClaims: terms.brokenClaims,
     termVerdicts: terms.verdicts,
+    loggedCounters: terms.logged,
     coverage: () => coverage?.coverage() ?? null,
   };
 }

@@ -1,6 +1,6 @@
 /** Checks that updates succeed while at most a minority of each tier is down or cut off, and nothing else is wrong. */
 
-import { notChecked, type Verdict } from '../../../../checkers/verdict.ts';
+import { passOn, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import type { Definition } from '../../../definitions/definition.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
@@ -152,7 +152,7 @@ function verdictWithoutStall(outage: string | undefined, times: number, lasting:
   const extent = lasting === undefined ? '' : ` before the fault ${lasting}, which may change the quorum`;
   if (times === 0) return notChecked(`no fault took only a minority of the nodes out for long enough${extent}`);
   return {
-    valid: true,
+    ...passOn(times, 'outage'),
     summary: `Updates were served while a minority of the nodes was out, ${count(times, 'time')}${extent}.`,
   };
 }

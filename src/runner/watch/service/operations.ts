@@ -2,7 +2,7 @@
 
 import { inOneLine } from '../../../history/error-kind.ts';
 import type { Finding } from '../../../../checkers/finding.ts';
-import { notChecked, type Verdict } from '../../../../checkers/verdict.ts';
+import { passOn, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import { overrunMs } from '../../../../nemesis/scenarios/waits.ts';
 import { count, duration } from '../../../history/format.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -130,7 +130,7 @@ export class OperationsWatch {
       if (stopped) this.#final ??= { valid: 'unknown', reason: this.#tolerated.get(stopped)?.reason ?? '', advice };
       else if (first)
         this.#final ??= notChecked(`${subjectOf(first)}, but there were too few calls to tell for how long`);
-      this.#final ??= { valid: true };
+      this.#final ??= passOn(this.#table.all.served, 'call');
       return true;
     };
     /** For an operation that the workload does not make at present. Its rows are no longer waited for, unless they have failed. */
@@ -178,7 +178,7 @@ export class OperationsWatch {
     const howToRequire =
       row?.scope.operation === undefined ? 'and true makes it a violation' : 'and "everyNodeUpdates: true" forbids it';
     return {
-      valid: true,
+      ...this.#final,
       summary: 'Some node served each operation.',
       warning: `${standby.reason}. It may be a standby: "everyNodeRecovers: false" in the definition hides this, ${howToRequire}.`,
     };

@@ -89,6 +89,7 @@ export function progressWatch(table: ServiceTable, planned: ProgressPhase, optio
       !wasEnough && isServed() && statuses.areStable(phase.fromMs, atMs, unsettledMs),
     /** Whether the clients have had the successes that the phase demands, however few. */
     hasServed,
+    successes: (): number => successes,
     /** The deadline of the phase, unless it has not begun or clients have been served. */
     unservedAtMs: (): number | null => (phase.fromMs === Infinity || hasServed() ? null : progressEndMs(phase)),
     /** Null if there was progress, now or at an earlier `isOver`, or if there were too few operations to decide. */

@@ -124,6 +124,7 @@ it('a run passes if a sequential order explains each trial that had a race, and 
   expect(verdicts['races']).toEqual({
     ...compared,
     valid: true,
+    passEvidence: { count: 2, unit: 'trial' },
     summary: 'A sequential order explained 2 trials.',
     findings: [],
   });
