@@ -27,9 +27,10 @@ function withEvidence<Results extends object>(results: Results): Results {
 
 /** Up to 0.11.0, all checkers of a workload shared one trial. */
 function withTrialName(check: unknown): unknown {
-  const [isTrial, workload] = (isObject(check) && /^altered-results(?: \((.*)\))?$/.exec(String(check['name']))) || [];
-  if (isTrial === undefined) return check;
-  return { ...(check as Fields), name: `checkers (altered results${workload === undefined ? '' : `, ${workload}`})` };
+  if (!isObject(check)) return check;
+  const [name, workload] = /^altered-results(?: \((.*)\))?$/.exec(String(check['name'])) ?? [];
+  if (name === undefined) return check;
+  return { ...check, name: `checkers (altered results${workload === undefined ? '' : `, ${workload}`})` };
 }
 
 function withFindings<Results extends object>(results: Results, clew: unknown): Results {
