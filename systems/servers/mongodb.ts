@@ -108,9 +108,9 @@ export const system = defineSystem({
   // A secondary that has just chosen the lost primary as its sync source waits 30 s for it, and no setting shortens that.
   recoversWithinS: 45,
   port,
-  run: ({ directory }) => ({
+  run: ({ directory, host }) => ({
     command: [
-      ...['mongod', '--replSet', 'clew', '--bind_ip_all', '--dbpath', directory, '--nounixsocket', '--quiet'],
+      ...['mongod', '--replSet', 'clew', '--bind_ip', host, '--dbpath', directory, '--nounixsocket', '--quiet'],
       ...[
         '--wiredTigerCacheSizeGB',
         '0.25',

@@ -63,7 +63,7 @@ const configuration = (node: ServerNode): Json => ({
     },
   },
   postgresql: {
-    listen: '0.0.0.0:5432',
+    listen: `${node.host}:5432`,
     connect_address: `${node.host}:5432`,
     data_dir: `${node.directory}/data`,
     pgpass: `${node.directory}/pgpass`,

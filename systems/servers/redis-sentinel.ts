@@ -31,9 +31,9 @@ export const system = defineSystem({
   // Sentinels rest for 30 s after a clock jump or a long pause (TILT), and then leave an old primary alone for 8 s.
   recoversWithinS: 45,
   files: ({ host, index, nodes, settings: { minReplicas = 0 } }, first = nodes[0] as ServerNode) => ({
-    'redis.conf': `bind 0.0.0.0\nprotected-mode no\nappendonly yes\nappendfsync always\nrepl-diskless-sync-delay 0\nrepl-backlog-size 16kb
+    'redis.conf': `bind ${host}\nprotected-mode no\nappendonly yes\nappendfsync always\nrepl-diskless-sync-delay 0\nrepl-backlog-size 16kb
 min-replicas-to-write ${minReplicas as number}\nmin-replicas-max-lag 1\n${index === 0 ? '' : `replicaof ${first.host} 6379\n`}`,
-    'sentinel.conf': `port 26379\nprotected-mode no\nsentinel announce-ip ${host}\nsentinel monitor main ${first.host} 6379 2
+    'sentinel.conf': `bind ${host}\nport 26379\nprotected-mode no\nsentinel announce-ip ${host}\nsentinel monitor main ${first.host} 6379 2
 sentinel down-after-milliseconds main 1000\nsentinel failover-timeout main 3000\n`,
   }),
   run: () =>
