@@ -3,10 +3,11 @@
  * which would ruin the timing of a scenario. Sampling does not wait, and leaves the hash of a simulated run unchanged.
  */
 
-import type { FaultControl, PacketCause } from '../../src/cluster/faults.ts';
+import type { Edge, FaultControl, PacketCause } from '../../src/cluster/faults.ts';
 import type { Hold, Evidence, Holding, NemesisTarget } from '../fault.ts';
 import { waysOf } from '../target/target.ts';
 import type { Trouble } from '../target/primitive-faults.ts';
+import { unlessBypassed } from './bypass.ts';
 import { weigh } from './measure.ts';
 import { packetCausesOf, probeOf, type Instruments, type Probe, type Sample } from './probes.ts';
 import { stretched } from '../../src/cluster/timeouts.ts';
@@ -71,12 +72,16 @@ export function effectSampler(target: NemesisTarget, control: FaultControl, isOv
     const samples: Sample[] = [];
     const active = new Set<Probe>();
     let hasProbe = false;
+    const edges: Edge[] = [];
+    let since: number | undefined;
     const hold = async (primitive: Trouble): Promise<Holding> => {
       // For a fault that strikes again and again, the first effect is enough.
       const probe = samples.length === 0 ? probeOf(primitive, instruments) : null;
       const unregister = counters.register(primitive);
       const held = await target.hold(primitive);
       hasProbe ||= probe !== null;
+      if (probe !== null) edges.push(...edgesOf(primitive));
+      since ??= target.clock.now();
       if (probe !== null) active.add(probe);
       const stop = probe && repeat(probe, (sample) => samples.push(sample));
       return {
@@ -94,11 +99,18 @@ export function effectSampler(target: NemesisTarget, control: FaultControl, isOv
         if (samples.length === 0) samples.push(...(await sampleOnce([...active])));
         if (samples.length === 0)
           return hasProbe ? { effect: 'unknown', detail: 'showed no effect while it lasted' } : null;
-        return weigh(samples.map(({ subject, detail }) => ({ subject, finding: { effect: 'observed', detail } })));
+        const seen = weigh(
+          samples.map(({ subject, detail }) => ({ subject, finding: { effect: 'observed', detail } })),
+        );
+        // A node may exit while it is asked.
+        return unlessBypassed(target, edges, since ?? 0, seen).catch(() => null);
       },
     };
   };
 }
+
+const edgesOf = (primitive: Trouble): readonly Edge[] =>
+  'rules' in primitive ? primitive.rules.flatMap(({ edges }) => edges) : 'edges' in primitive ? primitive.edges : [];
 
 /** The cluster counts packets by cause. A count belongs to a primitive fault only while no other has the same cause. */
 function packetCounters(control: FaultControl) {

@@ -1,6 +1,7 @@
 /** Evidence for partitions and clogs: when each node last received anything from each peer, as the nodes' hosts report it. */
 
 import type { Edge, Observation } from '../../src/cluster/faults.ts';
+import { unlessBypassed } from './bypass.ts';
 import { durationText, waitUntil } from './measure.ts';
 import type { Evidence, NemesisTarget } from '../fault.ts';
 import { allEdges, edgeKey } from '../topology.ts';
@@ -36,7 +37,8 @@ export async function observeSilence(
   const settledAt = Math.max(cutAt, ...running.map((node) => target.state(node).since));
   const delayMs = Math.max(0, ...edges.map((edge) => totalDelay(target, edge)));
   await waitUntil(target, settledAt + 2 * (silenceMs + delayMs + underWayMs));
-  return silenceNow(target, edges, cutAt, { past, event });
+  const silence = await silenceNow(target, edges, cutAt, { past, event });
+  return unlessBypassed(target, edges, cutAt, silence);
 }
 
 /** The same without waiting. It is `unknown` if too little time has passed. */

@@ -18,6 +18,7 @@ import { durationText } from '../effects/measure.ts';
 import type { Evidence, FaultKind, FaultPlan, NemesisTarget, Shaping, ActiveFault, Release } from '../fault.ts';
 import { someNodes } from '../selection/group.ts';
 import { isLinkUp, roundTrips } from '../effects/round-trips.ts';
+import { unlessBypassed } from '../effects/bypass.ts';
 import { observeSilence } from '../effects/silence.ts';
 import { planEdges, planNode, planNumber, unknownShape, planNodes } from '../fault-plan.ts';
 import { allEdges, edgesOf, someEdges } from '../topology.ts';
@@ -99,9 +100,11 @@ export const packet: FaultKind = {
     const effects = packetEffectNames.filter((effect) => packetEffects[effect].capability === name);
     const amounts = Object.fromEntries(effects.map((effect) => [effect, planNumber(plan, effect)]));
     const shaping = await target.addShape([{ edges, ...amounts }]);
+    const since = target.clock.now();
     return {
       done: { nodes, ...amounts, ...some },
-      observe: () => packetFaults[name].observe(target, edges, shaping),
+      observe: async () =>
+        unlessBypassed(target, edges, since, await packetFaults[name].observe(target, edges, shaping)),
       async undo() {
         await shaping.release();
         return undefined;

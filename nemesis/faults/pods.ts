@@ -57,8 +57,8 @@ function outageFault(done: ActiveFault['done'], outages: readonly PodOutage[], e
   const findingOf = async ({ pod, hasEffect }: PodOutage) => {
     const isObserved = await hasEffect();
     const finding: Finding =
-      isObserved === null
-        ? { effect: 'unknown', detail: 'was down or cut off before' }
+      typeof isObserved === 'string'
+        ? { effect: 'unknown', detail: isObserved }
         : isObserved
           ? { effect: 'observed', detail: effect }
           : { effect: 'absent', detail: 'still reached the API server' };

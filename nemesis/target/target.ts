@@ -54,6 +54,7 @@ export function nemesisTarget(
       run: control.run,
       atEnd: control.atEnd,
       pods: control.pods,
+      bypass: control.bypass,
       damageFiles: control.damageFiles,
       whyDiskUnused: control.whyDiskUnused,
     }),

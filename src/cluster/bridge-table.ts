@@ -11,8 +11,8 @@ import { packetCausesBy, type Edge, type PacketCause, type PacketEffectBy, type 
 export interface BridgeTableOptions {
   /** The table's name, unique within the network namespace. `[a-zA-Z0-9_]+`. */
   readonly name: string;
-  /** `ip` is for a table with the same sets and chains on a host, which the caller installs. Default: `bridge`. */
-  readonly family?: 'bridge' | 'ip';
+  /** `inet` is for a table with the same sets and chains on a host, which the caller installs. Default: `bridge`. */
+  readonly family?: 'bridge' | 'inet';
   /** Each node's IPv4 address on the bridge. */
   readonly addresses: Readonly<Record<NodeId, string>>;
   /** Runs the script with `nft -f -` in the bridge's namespace. Resolves to its output, and rejects if it fails. */

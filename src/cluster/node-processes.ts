@@ -47,6 +47,8 @@ export function nodeProcesses(isOrphan?: (stat: ProcessStat) => boolean) {
 
   return {
     clock,
+    /** Those of its programs, and of whatever they have started. */
+    pids: servers,
     /** `onExit` gets `code 0` or the name of a signal, after the process's last output. */
     add(child: ChildProcess, role: ProcessRole, onExit: (how: string) => void): void {
       const exit = new Promise<string>((resolve) => {

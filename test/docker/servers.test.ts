@@ -7,7 +7,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openEngine } from '../../src/cluster/docker/engine.ts';
 import { nodeImage } from '../../src/cluster/docker/image.ts';
 import { powerSupport } from '../../src/cluster/disks.ts';
-import type { RunResult } from '../../src/runner/run-test.ts';
+import { silentObserver } from '../../src/runner/execute/run-events.ts';
+import { runTest, type RunResult } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { readRun } from '../../src/store/read.ts';
 import { decided, untilFound } from '../servers/decided.ts';
@@ -71,6 +72,35 @@ describe.concurrent('servers in containers', () => {
     expect(history.filter(({ type }) => type === 'ok').length).toBeGreaterThan(100);
     expect(existsSync(join(runs[0]?.directory ?? '', 'n1', 'log.jsonl'))).toBe(true);
   });
+
+  it(
+    'that talk through the control node have partitions without a known effect',
+    { tags: ['exhaustive'] },
+    async () => {
+      writeFileSync(
+        join(folder, 'proxied.ts'),
+        `import { system as proxied } from ${JSON.stringify(join(store, 'through-proxy.ts'))};
+      export const system = { ...proxied, image: ${JSON.stringify(image)} };`,
+      );
+      const options = {
+        system: join(folder, 'proxied.ts'),
+        cluster: 'docker',
+        nodes: 3,
+        timeLimitS: 6,
+        faultIntervalS: 2,
+        seed: 3,
+      } as const;
+      const { runs } = await runTest(
+        { ...options, storeDirectory: folder },
+        silentObserver,
+        new AbortController().signal,
+      );
+      expect(runs[0]?.reason).toContain('its effect was never observed');
+      expect(readFileSync(join(runs[0]?.directory ?? '', 'results.json'), 'utf8')).toMatch(
+        /gone around the fault: n\d talked to 10\.87\.\d+\.1:7100/,
+      );
+    },
+  );
 
   it('report the assertions inside their programs', async () => {
     const { runs } = await run('asserting.ts', { nodes: 1, timeLimitS: 1, faults: ['none'] });

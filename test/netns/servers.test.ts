@@ -42,6 +42,25 @@ function started(more: Partial<ServerSystem> = {}, nodes = ['n1']): Cluster {
 const asked = { system: module, faultIntervalS: 2, timeLimitS: 10, seed: 3, storeDirectory };
 const run = (more: Partial<TestOptions>): Promise<RunResult> => decided({ ...asked, ...more });
 
+it(
+  'a partition has no known effect on servers that talk through the control node',
+  { tags: ['exhaustive'] },
+  async () => {
+    const options = {
+      ...asked,
+      system: resolve(module, '../through-proxy.ts'),
+      cluster: 'netns',
+      nodes: 3,
+      timeLimitS: 6,
+    } as const;
+    const { runs } = await runTest(options, silentObserver, new AbortController().signal);
+    expect(runs[0]?.reason).toContain('its effect was never observed');
+    expect(readFileSync(join(runs[0]?.directory ?? '', 'results.json'), 'utf8')).toMatch(
+      /gone around the fault: n\d talked to 10\.87\.0\.1:7100/,
+    );
+  },
+);
+
 describe('a server', () => {
   it("has its node's name as host name, which resolves to its address", async () => {
     const script = `const name = os.hostname();

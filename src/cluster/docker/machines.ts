@@ -8,12 +8,13 @@ import { dirname } from 'node:path/posix';
 
 import type { NodeId } from '../../definitions/protocol.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
-import { addressesIn, lastOf } from '../addresses.ts';
+import { addressesIn, gatewayOf, lastOf } from '../addresses.ts';
 import { bridgeTable } from '../bridge-table.ts';
 import { realClock } from '../clock.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import type { NetworkFaults } from '../faults.ts';
 import { diskFolders, noDisk, type Disk } from '../disks.ts';
+import { recordGatewayCalls } from '../gateway-calls.ts';
 import { withRetries } from '../machines/slow-nodes.ts';
 import { faultsOf, nodeTables, type NamespaceTools } from '../node-tables.ts';
 import { removeLeftovers, removeRun, removeTables } from './clean.ts';
@@ -89,7 +90,8 @@ export async function startMachines(options: MachinesOptions) {
     const subnet = await createNetwork(run, isInternal);
     const addresses = addressesIn(subnet, nodes);
     if (engine.features.addresses !== true) relay = await startRelay(run, await imaging, lastOf(subnet));
-    if (capabilities.cut === true) table = await openTable(run, runId, engine.features.nft, addresses);
+    if (capabilities.cut === true)
+      table = await openTable(run, runId, engine.features.nft, addresses, gatewayOf(subnet));
     await cleaning;
     const [image, disks] = [await imaging, await disking];
     let helpers = 0;
@@ -99,7 +101,10 @@ export async function startMachines(options: MachinesOptions) {
         : making(startPacketHelper(run, `packets-${++helpers}`, `container:${container}`));
     const { inNodes, joined, left } = tablesInNodes(addresses, engine.features, startHelperIn);
     endPrograms = inNodes.close;
-    const network = table === null ? noFaults(String(capabilities.cut)) : faultsOf(table, inNodes, capabilities);
+    const network =
+      table === null
+        ? noFaults(String(capabilities.cut))
+        : { ...faultsOf(table, inNodes, capabilities), bypass: table.bypass };
     return {
       ...run,
       home,
@@ -132,6 +137,7 @@ async function openTable(
   runId: string,
   place: 'host' | 'sidecar',
   addresses: Readonly<Record<NodeId, string>>,
+  gateway: string,
 ) {
   const machine = thisMachine();
   const name = tableNameFor(runId, machine.self);
@@ -139,7 +145,8 @@ async function openTable(
   await removeTables(nft.run, machine);
   const table = bridgeTable({ name, addresses, run: nft.run });
   await table.install();
-  return { ...table, close: nft.close };
+  const bypass = await recordGatewayCalls({ name, addresses, gateway, run: nft.run });
+  return { ...table, bypass, close: nft.close };
 }
 
 /** A node's container that has been started. */

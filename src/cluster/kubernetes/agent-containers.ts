@@ -1,14 +1,15 @@
 /** Adds ephemeral containers for Clew's agents to a pod, and connects to them. */
 
 import { randomUUID } from 'node:crypto';
-import { messageOf, type RunError } from '../../core/errors.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf, RunError } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { bundleCall, type Bundle } from '../protocol-host/bundle.ts';
 import { startSession, type Session } from '../ssh/session.ts';
 import type { PodOrders } from './agent.ts';
 import type { Kubectl } from './kubectl.ts';
-import type { Pod } from './pod-status.ts';
+import { runningId, statusOf, type Pod } from './pod-status.ts';
 
 /** The Linux capabilities that faults need: one for the firewall, and one to stop and to kill process 1. */
 export const agentPrivileges = ['NET_ADMIN', 'SYS_PTRACE'] as const;
@@ -18,6 +19,11 @@ export interface AgentSettings {
   readonly image: string;
   /** Those that the namespace admits. */
   readonly privileges: readonly Privilege[];
+}
+
+export interface PodAccess {
+  readonly kubectl: Kubectl;
+  readonly agent: AgentSettings;
 }
 
 /** Clew sends a line before the agent. A container to which it never attaches must not hold up the pod's deletion. */
@@ -52,13 +58,16 @@ const conflictsMax = 10;
 export async function addContainers(
   kubectl: Kubectl,
   { metadata: { name, uid } }: Pod,
-  containers: readonly object[],
+  containers: readonly { readonly name: string }[],
   { isDryRun = false } = {},
 ): Promise<void> {
   const path = kubectl.path(`pods/${name}/ephemeralcontainers`, isDryRun ? { dryRun: 'All' } : {});
   for (let conflicts = 0; ; conflicts++) {
     const pod = await kubectl.get<Pod>(`pods/${name}`);
-    const ephemeralContainers = [...(pod.spec.ephemeralContainers ?? []), ...containers];
+    const present = pod.spec.ephemeralContainers ?? [];
+    // An earlier try has succeeded, and its response was lost.
+    if (present.some((one) => one.name === containers[0]?.name)) return;
+    const ephemeralContainers = [...present, ...containers];
     const changed = { ...pod, metadata: { ...pod.metadata, uid }, spec: { ...pod.spec, ephemeralContainers } };
     try {
       await kubectl.run(['replace', '--raw', path, '-f', '-'], JSON.stringify(changed));
@@ -67,6 +76,34 @@ export async function addContainers(
       if (conflicts === conflictsMax || !messageOf(thrown).includes('the object has been modified')) throw thrown;
     }
   }
+}
+
+/** Enough to pull the agent's image. */
+const startsWithinMs = 180_000;
+const imageProblems = [
+  'ErrImagePull',
+  'ImagePullBackOff',
+  'ErrImageNeverPull',
+  'InvalidImageName',
+  'RunContainerError',
+];
+
+/** Asks for the pod's status until the container runs. False as soon as there is no status. Throws if it won't start. */
+export async function untilRunning(
+  container: string,
+  latest: () => Promise<Pod | null>,
+  pollMs: number,
+): Promise<boolean> {
+  const deadline = performance.now() + startsWithinMs;
+  for (let pod = await latest(); pod !== null; pod = await latest()) {
+    if (runningId(pod, container) !== null) return true;
+    const { waiting, terminated } = statusOf(pod, container)?.state ?? {};
+    const isHopeless = imageProblems.includes(waiting?.reason ?? '') || terminated !== undefined;
+    if (isHopeless || performance.now() > deadline)
+      throw new RunError(waiting?.message ?? `its container has ${terminated ? 'exited at once' : 'not started'}`);
+    await sleep(pollMs);
+  }
+  return false;
 }
 
 type Remote<Orders> = {
@@ -95,4 +132,19 @@ export async function attachAgent(
     agent: await bundling,
     onLost,
   })) as PodAgent;
+}
+
+/** Starts an agent for one piece of work, while no watch follows the pod. Resolves when its guard has finished. */
+export async function withAgent<Result>(
+  { kubectl, agent: settings }: PodAccess,
+  pod: Pod,
+  target: string | undefined,
+  work: (agent: PodAgent) => Promise<Result>,
+): Promise<Result> {
+  const { name } = pod.metadata;
+  const container = agentContainer(settings, target);
+  await addContainers(kubectl, pod, [container]);
+  await untilRunning(container.name, () => kubectl.get<Pod>(`pods/${name}`), 500);
+  const agent = await attachAgent(kubectl, name, container.name, () => undefined);
+  return work(agent).finally(() => agent.end());
 }

@@ -4,18 +4,23 @@
  */
 
 import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { connect } from 'node:net';
+import { connect, createServer, type AddressInfo } from 'node:net';
 import { attempt } from '../../core/errors.ts';
 import type { Skew } from '../faults.ts';
+import type { TcpAddress } from '../local-ports.ts';
 import { processClock } from '../process-clock.ts';
 import { signalProcess } from '../signal-process.ts';
 import { runHostAgent } from '../ssh/agent.ts';
+import { runCommand } from '../tools.ts';
+import { pingPort } from '../traffic.ts';
 
-const pingPort = 47_100;
 const pingEveryMs = 100;
 const lookEveryMs = 200;
 const connectsWithinMs = 1500;
+const hasClockFaults = process.arch === 'x64';
 
 /** Stands for a container that has a process namespace of its own, in which it has process 1. */
 export const ownNamespace = 'own';
@@ -47,6 +52,27 @@ function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
   }
 }
 
+type Variables = Readonly<Record<string, string | undefined>>;
+
+const variablesOf = (pid: number): Variables =>
+  Object.fromEntries(
+    [...fileOf(String(pid), 'environ').matchAll(/(?:^|\0)(\w+)=([^\0]*)/g)].map(([, name = '', value]) => [
+      name,
+      value,
+    ]),
+  );
+
+const apiServerIn = (variables: Variables): TcpAddress => ({
+  host: variables['KUBERNETES_SERVICE_HOST'] ?? '',
+  port: Number(variables['KUBERNETES_SERVICE_PORT']),
+});
+
+/** The host may be a name. */
+async function resolved({ host, port }: TcpAddress): Promise<readonly TcpAddress[]> {
+  if (host === '' || !Number.isInteger(port)) return [];
+  return (await lookup(host, { all: true }).catch(() => [])).map(({ address }) => ({ host: address, port }));
+}
+
 function processOrders() {
   let container = ownNamespace;
   const processes = (): readonly number[] => processesOf(container);
@@ -69,18 +95,43 @@ function processOrders() {
     isServerAwake: (): boolean =>
       (paused ?? processes()).some((pid) => /^State:\s+[^TtZ]/m.test(fileOf(String(pid), 'status'))),
     skewServer(skew: Skew): void {
-      if (process.arch !== 'x64') throw new Error('clocks can be set on x86-64 only: leave out the fault "clock"');
-      clock.set(skew, Date.now());
+      if (hasClockFaults) clock.set(skew, Date.now());
+      // Healing sets every clock right. Only a new pod on another kind of machine gets this far with a skew.
+      else if (skew.offsetMs !== 0 || skew.rate !== 1)
+        throw new Error('clocks can be set on x86-64 only: leave out the fault "clock"');
     },
-    serverSkewMs: (): number => clock.skewMs(),
+    serverSkewMs: (): number => (hasClockFaults ? clock.skewMs() : 0),
+    /**
+     * The kubelet tells each container where the API server is, but a container's variables may differ from the agent's.
+     * `declared` are those of its spec, since a server may overwrite its environment with its title.
+     */
+    async findApiServer(declared: Variables): Promise<readonly TcpAddress[]> {
+      const all = [declared, ...processes().map(variablesOf)].map((own) => ({ ...process.env, ...declared, ...own }));
+      const distinct = new Map([process.env, ...all].map(apiServerIn).map((one) => [`${one.host} ${one.port}`, one]));
+      return (await Promise.all([...distinct.values()].map(resolved))).flat();
+    },
+    /** As Kubernetes names it. */
+    architecture: (): string => (process.arch === 'x64' ? 'amd64' : process.arch),
   };
 }
 
-/** Every container learns the API server's address from the kubelet. */
-const apiServer = () => ({
-  host: process.env['KUBERNETES_SERVICE_HOST'] ?? '',
-  port: Number(process.env['KUBERNETES_SERVICE_PORT']),
-});
+/**
+ * Takes free ports for the agent's life, so that the kernel gives them to no other process. Each is bound by an idle
+ * connection, beside which the agent can bind it again.
+ */
+async function holdPorts(count: number): Promise<readonly number[]> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const ports: number[] = [];
+  for (let i = 0; i < count; i++) {
+    const socket = connect({ host: '127.0.0.1', port, localAddress: '0.0.0.0' });
+    await Promise.all([once(socket, 'connect'), once(server, 'connection')]);
+    ports.push((socket.address() as AddressInfo).port);
+  }
+  server.close();
+  return ports;
+}
 
 function networkOrders() {
   const heardAtMs = new Map<string, number>();
@@ -97,10 +148,16 @@ function networkOrders() {
     ping: (from: string, to: readonly string[]): void => void (pings = { from, to }),
     heardMs: (): Record<string, number> =>
       Object.fromEntries([...heardAtMs].map(([node, atMs]) => [node, performance.now() - atMs])),
-    apiServer,
-    reachesApiServer: (): Promise<boolean> =>
+    /** Runs the script now, and then as long as the agent lives. */
+    async repeatNft(input: string, everyMs: number): Promise<void> {
+      const run = () => runCommand({ argv: ['nft', '-f', '-'], input });
+      await run();
+      setInterval(() => void run().catch(() => undefined), everyMs);
+    },
+    holdPorts,
+    reaches: (address: TcpAddress): Promise<boolean> =>
       new Promise((resolve) => {
-        const socket = connect({ ...apiServer(), timeout: connectsWithinMs });
+        const socket = connect({ ...address, timeout: connectsWithinMs });
         const end = (isConnected: boolean): void => {
           socket.destroy();
           resolve(isConnected);
@@ -121,5 +178,5 @@ export function runPodAgent([command, container = ownNamespace]: readonly string
 
 function heal(container: string): void {
   signalAll(processesOf(container), 'SIGCONT');
-  processClock(() => processesOf(container)).set({ offsetMs: 0, rate: 1 }, Date.now());
+  if (hasClockFaults) processClock(() => processesOf(container)).set({ offsetMs: 0, rate: 1 }, Date.now());
 }

@@ -1,38 +1,83 @@
-/** The nftables table with which a pod's agent cuts the pod off from everything, or from the API server. */
+/** The nftables table of a pod's agent. It cuts the pod off from its peers, from everything, or from the API server. */
 
 import type { TcpAddress } from '../local-ports.ts';
+import { hostTable } from '../ssh/network.ts';
 
-/**
- * An agent connects clients to Services from these ports, which no fault cuts. Linux gives other connections ports below
- * 61000.
- */
-export const clientPorts = { first: 61_000, last: 64_999 } as const;
-export const clientPortRange = `${clientPorts.first}-${clientPorts.last}`;
+export const tableName = 'clew_pod';
+const table = `inet ${tableName}`;
+
+/** The rules act only while the set `lease` has its elements. So the kernel ends all faults if the agent and its guard die. */
+const leaseMs = 20_000;
+export const renewalMs = leaseMs / 5;
+const unlessLeased = 'meta nfproto != @lease accept';
+
+export const leaseScript = (ms = leaseMs): string =>
+  `flush set ${table} lease\nadd element ${table} lease { ipv4 timeout ${ms}ms, ipv6 timeout ${ms}ms }\n`;
+
+/** IPv6 finds its neighbours by packets that a firewall sees, unlike ARP. */
+const neighbours = 'icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, nd-router-advert } accept';
+
+/** `own` has the ports that this pod's agent holds for clients, and `clients` those of all agents. */
+export const podTable = `${hostTable(tableName, {
+  sets: [
+    'lease { type nf_proto; flags timeout; }',
+    'own { type inet_service; }',
+    'clients { type ipv4_addr . inet_service; }',
+  ],
+  spared: [unlessLeased, 'tcp dport @own accept', 'ip saddr . tcp sport @clients accept'],
+})}
+table ${table} {
+  counter to_api_server { }
+  chain block_input { }
+  chain block_output { }
+  chain all_input {
+    type filter hook input priority -300; policy accept;
+    ${unlessLeased}
+    iifname lo accept
+    tcp dport @own accept
+    ${neighbours}
+    jump block_input
+  }
+  chain all_output {
+    type filter hook output priority -300; policy accept;
+    ${unlessLeased}
+    oifname lo accept
+    tcp sport @own accept
+    ${neighbours}
+    jump block_output
+  }
+}
+`;
+
+/** Removes the table, if it exists. */
+export const removalScript = `add table ${table}; delete table ${table}`;
+
+const fill = (set: string, elements: readonly (string | number)[]): string =>
+  `flush set ${table} ${set}\n${elements.length === 0 ? '' : `add element ${table} ${set} { ${elements.join(', ')} }\n`}`;
+
+/** Makes all faults spare exactly these sockets of agents. `clients` has IPv4 addresses. */
+export const sparingScript = (own: readonly number[], clients: readonly TcpAddress[]): string =>
+  fill('own', own) +
+  fill(
+    'clients',
+    clients.map(({ host, port }) => `${host} . ${port}`),
+  );
 
 export interface Blocks {
   /** `refuse` resets each connection, as a machine without a server would. `drop` is silent. */
   readonly all: 'refuse' | 'drop' | null;
-  readonly apiServer: TcpAddress | null;
+  readonly apiServer: readonly TcpAddress[];
 }
 
-const blockTable = 'inet clew_pod';
-/** Of the table for the faults between pods. */
-export const linkTableName = 'clew_links';
-
-/** Removes both tables, if they exist. */
-export const removalScript = [blockTable, `ip ${linkTableName}`]
-  .map((table) => `add table ${table}; delete table ${table}`)
-  .join('; ');
-
-/** Replaces the table in one transaction. */
+/** Replaces the blocks in one transaction. */
 export function blockScript({ all, apiServer }: Blocks): string {
   const input: string[] = [];
   const output: string[] = [];
-  if (apiServer !== null) {
-    const { host, port } = apiServer;
+  for (const { host, port } of apiServer) {
     const family = host.includes(':') ? 'ip6' : 'ip';
-    input.push(`${family} saddr ${host} tcp sport ${port} drop`);
-    output.push(`${family} daddr ${host} tcp dport ${port} drop`);
+    const [from, to] = [`${family} saddr ${host} tcp sport ${port}`, `${family} daddr ${host} tcp dport ${port}`];
+    input.push(`${from} tcp flags psh counter name to_api_server`, `${from} drop`);
+    output.push(`${to} tcp flags & (syn | psh) != 0 counter name to_api_server`, `${to} drop`);
   }
   if (all === 'refuse') {
     // The peers of a killed server have to learn that their connections are gone.
@@ -40,21 +85,12 @@ export function blockScript({ all, apiServer }: Blocks): string {
     output.push('tcp flags rst accept');
   }
   if (all !== null) for (const rules of [input, output]) rules.push('drop');
-  return `add table ${blockTable}
-delete table ${blockTable}
-table ${blockTable} {
-  chain input {
-    type filter hook input priority -300; policy accept;
-    iifname lo accept
-    tcp dport ${clientPortRange} accept
-    ${input.join('\n    ')}
-  }
-  chain output {
-    type filter hook output priority -300; policy accept;
-    oifname lo accept
-    tcp sport ${clientPortRange} accept
-    ${output.join('\n    ')}
-  }
+  const replace = (chain: string, rules: readonly string[]): string =>
+    [`flush chain ${table} ${chain}\n`, ...rules.map((rule) => `add rule ${table} ${chain} ${rule}\n`)].join('');
+  return replace('block_input', input) + replace('block_output', output);
 }
-`;
+
+/** How many attempts to connect, and packets with data, the blocks of the API server have dropped so far. */
+export async function droppedOfApiServer(nft: (script: string) => Promise<string>): Promise<number> {
+  return Number(/packets (\d+)/.exec(await nft(`list counter ${table} to_api_server\n`))?.[1]);
 }

@@ -2,33 +2,32 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, RunError } from '../../core/errors.ts';
+import { warnOnce } from '../../core/inputs/warnings.ts';
 import { AgentFailed } from '../cluster.ts';
+import type { TcpAddress } from '../local-ports.ts';
 import { ownNamespace } from './agent.ts';
-import { addContainers, agentContainer, attachAgent, type AgentSettings, type PodAgent } from './agent-containers.ts';
-import { blockScript, removalScript, type Blocks } from './firewall.ts';
-import type { Kubectl } from './kubectl.ts';
+import { ClientPorts } from './client-ports.ts';
+import {
+  addContainers,
+  agentContainer,
+  attachAgent,
+  untilRunning,
+  withAgent,
+  type PodAccess,
+  type PodAgent,
+} from './agent-containers.ts';
+import { blockScript, leaseScript, podTable, removalScript, renewalMs, type Blocks } from './firewall.ts';
 import { ContainerLog } from './logs.ts';
-import { hasEnded, isTerminating, runningId, serverContainer, statusOf, whyUnsafe, type Pod } from './pod-status.ts';
+import { addressesOf, apiServerOf, isUsable, runningId, statusOf, whyUnsafe, type Pod } from './pod-status.ts';
 
 const pollMs = 50;
-/** Enough to pull the agent's image. */
-const startsWithinMs = 180_000;
 /** An agent dies with its pod or its container, which Kubernetes reports within this time. */
 const reportsWithinMs = 20_000;
-const imageProblems = [
-  'ErrImagePull',
-  'ImagePullBackOff',
-  'ErrImageNeverPull',
-  'InvalidImageName',
-  'RunContainerError',
-];
-const noBlocks = blockScript({ all: null, apiServer: null });
+const noBlocks = blockScript({ all: null, apiServer: [] });
 
-export interface PodAccess {
-  readonly kubectl: Kubectl;
-  readonly agent: AgentSettings;
-  /** The container of the server, if the user has named it. */
-  readonly container: string | undefined;
+export interface ServerAccess extends PodAccess {
+  /** The container of the server. */
+  readonly container: string;
 }
 
 export interface PodListener {
@@ -43,7 +42,11 @@ export class FollowedPod {
   readonly name: string;
   readonly container: string;
   readonly log: ContainerLog;
+  readonly clientPorts = new ClientPorts(async (count) => (await this.#network?.orders.holdPorts(count)) ?? []);
+  /** Whether its agent may change its firewall. */
+  readonly hasFirewall: boolean;
   readonly #access: PodAccess;
+  readonly #earlierRestarts: number;
   readonly #listener: PodListener;
   readonly #agents: PodAgent[] = [];
   #status: Pod;
@@ -53,13 +56,18 @@ export class FollowedPod {
   #attemptedId: string | null = null;
   #attaching = Promise.resolve();
   #blocks = noBlocks;
+  #apiServer: readonly TcpAddress[] = [];
+  /** The agents that have vanished, perhaps with their guards. That of the processes has the id of their container. */
+  readonly #lost: { hasNetwork: boolean; containerId: string | null } = { hasNetwork: false, containerId: null };
   #isOver = false;
 
-  constructor(pod: Pod, access: PodAccess, listener: PodListener, isNew: boolean) {
+  constructor(pod: Pod, access: ServerAccess, listener: PodListener, isNew: boolean) {
     this.name = pod.metadata.name;
-    this.container = serverContainer(pod, access.container);
+    this.container = access.container;
+    this.#earlierRestarts = statusOf(pod, this.container)?.restartCount ?? 0;
     this.#status = pod;
     this.#access = access;
+    this.hasFirewall = access.agent.privileges.includes('NET_ADMIN');
     this.#listener = listener;
     this.log = new ContainerLog({
       kubectl: access.kubectl,
@@ -80,13 +88,24 @@ export class FollowedPod {
     return this.#isOver ? null : runningId(this.#status, this.container);
   }
 
+  /** Of the server's container, since Clew has been following the pod. */
+  get restarts(): number {
+    return (statusOf(this.#status, this.container)?.restartCount ?? 0) - this.#earlierRestarts;
+  }
+
+  /** A dual stack has two. */
+  get addresses(): readonly string[] {
+    return this.address === null ? [] : [this.address, ...addressesOf(this.#status)];
+  }
+
+  /** With `hostNetwork` a pod has the address of its machine, which no rule may name. */
   get address(): string | null {
-    return this.#isOver ? null : (this.#status.status.podIP ?? null);
+    return this.#isOver || this.#status.spec.hostNetwork === true ? null : (this.#status.status.podIP ?? null);
   }
 
   /** It has been deleted, or will be. */
   get isLeaving(): boolean {
-    return this.#isOver || isTerminating(this.#status) || hasEnded(this.#status);
+    return this.#isOver || !isUsable(this.#status);
   }
 
   /** The agent that has the pod's network. */
@@ -99,6 +118,11 @@ export class FollowedPod {
     return this.#process?.id === this.containerId ? this.#process.agent : null;
   }
 
+  /** All addresses at which the pod has been told to find the API server. */
+  get apiServer(): readonly TcpAddress[] {
+    return this.#apiServer;
+  }
+
   get hasAgents(): boolean {
     return this.network !== null && this.process !== null;
   }
@@ -106,8 +130,21 @@ export class FollowedPod {
   update(pod: Pod): void {
     const before = statusOf(this.#status, this.container)?.containerID;
     this.#status = pod;
+    const unsafe = whyUnsafe(pod);
+    if (unsafe !== null) {
+      this.#listener.onLost(new RunError(`the pod ${this.name} can't be tested: ${unsafe}`));
+      return;
+    }
     if (this.containerId !== null || statusOf(pod, this.container)?.containerID !== before) this.log.follow();
     this.#reconcile();
+  }
+
+  /** Looks the addresses up again, since those of a name may change. */
+  async findApiServer(agent = this.process): Promise<void> {
+    const found = (await agent?.orders.findApiServer(apiServerOf(this.#status, this.container)).catch(() => [])) ?? [];
+    this.#apiServer = [
+      ...new Map([...this.#apiServer, ...found].map((one) => [`${one.host} ${one.port}`, one])).values(),
+    ];
   }
 
   /** Only this pod's agent can apply them. The caller repeats them for a new one. */
@@ -124,8 +161,31 @@ export class FollowedPod {
     this.#network = null;
     await this.#attaching;
     await Promise.all(this.#agents.map((agent) => agent.end()));
+    await this.#healWithoutGuards().catch((thrown: unknown) => {
+      const harm = this.#lost.containerId === null ? 'keep an idle nftables table' : 'be paused or have a wrong clock';
+      warnOnce(
+        `the pod ${this.name} may still ${harm}; run another test, or delete the pod. Clew could not heal it: ${messageOf(thrown)}`,
+        `heal ${this.name}`,
+      );
+    });
     await this.log.drained();
     this.log.stop();
+  }
+
+  /** A guard dies with its agent if their container is killed, as for lack of memory. The guard of a new agent does its work. */
+  async #healWithoutGuards(): Promise<void> {
+    const { hasNetwork, containerId } = this.#lost;
+    const hasServerIn = (pod: Pod): boolean => containerId !== null && containerId === runningId(pod, this.container);
+    const needsHealing = (pod: Pod): boolean => isUsable(pod) && (hasNetwork || hasServerIn(pod));
+    if (!needsHealing(this.#status)) return;
+    const pod = await this.#access.kubectl.get<Pod>(`pods/${this.name}`).catch((thrown: unknown) => {
+      if (messageOf(thrown).includes('NotFound')) return null;
+      throw thrown;
+    });
+    if (pod?.metadata.uid !== this.#status.metadata.uid || !needsHealing(pod)) return;
+    if (containerId !== null && hasServerIn(pod))
+      await withAgent(this.#access, pod, this.container, (agent) => this.#guardProcesses(agent, containerId));
+    if (hasNetwork) await withAgent(this.#access, pod, undefined, (agent) => this.#guardNetwork(agent));
   }
 
   #reconcile(): void {
@@ -147,8 +207,6 @@ export class FollowedPod {
     const forNetwork = this.#agents.length === 0 || this.#network === null ? [agentContainer(agent)] : [];
     const forProcess = agentContainer(agent, this.container);
     try {
-      const unsafe = whyUnsafe(this.#status);
-      if (unsafe !== null) throw new RunError(unsafe);
       await addContainers(kubectl, this.#status, [...forNetwork, forProcess]);
       const attempts = [
         ...forNetwork.map(({ name }) => this.#attachNetwork(name)),
@@ -169,46 +227,55 @@ export class FollowedPod {
       () => false,
       (error) => {
         this.#network = null;
+        this.#lost.hasNetwork = true;
         void this.#loseUnless(() => false, error);
       },
     );
     if (agent === null) return;
-    if (!(await agent.orders.reserve())) throw new RunError('another run of Clew is using it');
-    if (this.#access.agent.privileges.includes('NET_ADMIN')) {
-      await agent.atEnd(['nft', removalScript]);
-      // An agent that was killed with its guard may have left its tables.
-      await agent.nft(removalScript);
+    await this.#guardNetwork(agent);
+    if (this.hasFirewall) {
+      await agent.nft(podTable);
+      this.#blocks = noBlocks;
+      await agent.orders.repeatNft(leaseScript(), renewalMs);
     }
     await agent.orders.startPings();
     if (!this.#isOver) this.#network = agent;
+  }
+
+  async #guardNetwork(agent: PodAgent): Promise<void> {
+    if (!(await agent.orders.reserve())) throw new RunError('another run of Clew is using it');
+    if (this.hasFirewall) await agent.atEnd(['nft', removalScript]);
   }
 
   async #attachProcess(container: string, id: string): Promise<void> {
     const hasExited = (): boolean => this.containerId !== id;
     const agent = await this.#attach(container, hasExited, (error) => {
       if (this.#process?.id === id) this.#process = null;
+      this.#lost.containerId = id;
       void this.#loseUnless(hasExited, error);
     });
     if (agent === null) return;
-    const processes = this.#status.spec.shareProcessNamespace === true ? id.replace(/^.*:\/\//, '') : ownNamespace;
-    await agent.atEnd([agent.node, 'agent.cjs', 'heal', processes], agent.directory);
+    await this.#guardProcesses(agent, id);
     if (this.#access.agent.privileges.includes('SYS_PTRACE'))
       await agent.orders.run({ argv: ['perl', '-e', '1'], input: '' });
-    await agent.orders.adopt(processes);
+    await agent.orders.adopt(this.#processesOf(id));
+    await this.findApiServer(agent);
     this.#process = { id, agent };
+  }
+
+  /** How an agent finds the processes of this container. */
+  #processesOf(id: string): string {
+    return this.#status.spec.shareProcessNamespace === true ? id.replace(/^.*:\/\//, '') : ownNamespace;
+  }
+
+  async #guardProcesses(agent: PodAgent, id: string): Promise<void> {
+    await agent.atEnd([agent.node, 'agent.cjs', 'heal', this.#processesOf(id)], agent.directory);
   }
 
   /** Null if the agent is no longer needed before its container has started. */
   async #attach(container: string, isNeedless: () => boolean, onLost: (error: RunError) => void) {
-    const deadline = performance.now() + startsWithinMs;
-    while (runningId(this.#status, container) === null) {
-      if (this.isLeaving || isNeedless()) return null;
-      const { waiting, terminated } = statusOf(this.#status, container)?.state ?? {};
-      const isHopeless = imageProblems.includes(waiting?.reason ?? '') || terminated !== undefined;
-      if (isHopeless || performance.now() > deadline)
-        throw new RunError(waiting?.message ?? `its container has ${terminated ? 'exited at once' : 'not started'}`);
-      await sleep(pollMs);
-    }
+    const latest = () => Promise.resolve(this.isLeaving || isNeedless() ? null : this.#status);
+    if (!(await untilRunning(container, latest, pollMs))) return null;
     const agent = await attachAgent(this.#access.kubectl, this.name, container, (error) => {
       onLost(error);
       this.#reconcile();

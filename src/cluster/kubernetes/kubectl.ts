@@ -1,11 +1,30 @@
 /** Runs the user's own `kubectl`, so that logins work as they do for the user. */
 
 import { spawn } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { messageOf, RunError } from '../../core/errors.ts';
 import { lineReader } from '../node-log.ts';
 
 const timeoutMs = 30_000;
+/** A call is repeated after each of these pauses, unless it has taken this long in all. */
+const retries = { pausesMs: [200, 500, 1000, 2000], withinMs: 20_000 };
+
+/** kubectl prints the reason of the API server's status in brackets, and the error of a connection as Go words it. */
+const transientErrors = [
+  /^Error from server \((InternalError|ServiceUnavailable|ServerTimeout|Timeout|TooManyRequests)\)/m,
+  /^Error from server: (etcdserver|rpc error): /m,
+  /^The connection to the server .* was refused/m,
+  /connection reset by peer|connection lost|GOAWAY|i\/o timeout|TLS handshake timeout|\bEOF$/m,
+];
+
+/** A login may open a browser or count its failures, so it is never repeated. */
+const isTransient = (message: string): boolean =>
+  !message.includes('getting credentials') && transientErrors.some((pattern) => pattern.test(message));
+
+/** Whether authorization or an admission policy has said no. Any other error says nothing about what is allowed. */
+export const isRefusal = (thrown: unknown): boolean =>
+  /^Error from server \(Forbidden\)|\bis forbidden: |\bdenied (the )?request/m.test(messageOf(thrown));
 
 /** Ends the command when the shell's input closes. A watch that prints nothing would otherwise outlive a killed Clew. */
 const untilInputEnds = 'exec 3<&0; "$@" </dev/null & child=$!; (read line <&3; kill $child) >&- 2>&- & wait $child';
@@ -42,14 +61,24 @@ export class Kubectl {
     return `/api/v1/namespaces/${this.namespace}/${resource}?${String(new URLSearchParams(query))}`;
   }
 
-  /** Resolves to the output. Rejects with a RunError that has kubectl's message. */
+  /**
+   * Resolves to the output. Rejects with a RunError that has kubectl's whole message, and with it that of a login. The
+   * call has to be safe to repeat.
+   */
   async run(args: readonly string[], input = ''): Promise<string> {
     const [program, ...all] = this.argv(...args);
-    // Detached, since the healing after a Ctrl-C still needs it.
-    const result = await execa(program, all, { input, timeout: timeoutMs, detached: true, reject: false });
-    if (!result.failed) return result.stdout;
-    const lastLine = result.stderr.trim().split('\n').at(-1) ?? '';
-    throw new RunError(lastLine || result.stdout || (result.shortMessage ?? 'kubectl has failed'));
+    const deadline = performance.now() + retries.withinMs;
+    for (let tries = 0; ; tries++) {
+      // Detached, since the healing after a Ctrl-C still needs it.
+      const result = await execa(program, all, { input, timeout: timeoutMs, detached: true, reject: false });
+      if (!result.failed) return result.stdout;
+      const printed = result.stderr.trim() || result.stdout.trim();
+      const ending = result.timedOut || printed === '' ? (result.shortMessage ?? 'kubectl has failed') : '';
+      const message = `${printed}\n${ending}`.trim();
+      const pauseMs = retries.pausesMs[tries];
+      if (pauseMs === undefined || performance.now() > deadline || !isTransient(message)) throw new RunError(message);
+      await sleep(pauseMs);
+    }
   }
 
   async get<Resource>(resource: string, query?: Readonly<Record<string, string>>): Promise<Resource> {

@@ -1,11 +1,15 @@
 /** Partitions and lost packets between pods. Each pod drops what it receives, in a table that follows its peers' addresses. */
 
+import { isIPv4 } from 'node:net';
 import type { NodeId } from '../../definitions/protocol.ts';
 import { bridgeTable } from '../bridge-table.ts';
 import type { Edge, NetworkFaults, PacketCause, PacketRule } from '../faults.ts';
-import { hostTable } from '../ssh/network.ts';
+import type { TcpAddress } from '../local-ports.ts';
+import { elsewhere, endpointOf, findBypass, readFlows, type Flow, type Traffic } from '../traffic.ts';
 import type { PodAgent } from './agent-containers.ts';
-import { clientPortRange, linkTableName } from './firewall.ts';
+import { sparingScript, tableName } from './firewall.ts';
+import type { FollowedPod } from './followed-pod.ts';
+import { probedPorts } from './pod-status.ts';
 import type { Slot } from './slot.ts';
 
 /** The table of one pod. */
@@ -13,6 +17,8 @@ interface Table {
   readonly faults: ReturnType<typeof bridgeTable>;
   /** The addresses and faults that it has now. */
   applied: string;
+  /** The script with which it has last been told about the agents' sockets. */
+  sparing: string;
   /** Its latest count for each question. */
   readonly counts: Map<string, number>;
 }
@@ -23,6 +29,8 @@ export class PodNetwork implements NetworkFaults {
   readonly #tables = new WeakMap<PodAgent, Table>();
   /** For each question to `dropped`, the packets so far. They include those of pods that are gone. */
   readonly #totals = new Map<string, number>();
+  /** The addresses that each node has had so far. */
+  readonly #everAt = new Map<NodeId, readonly string[]>();
   #edges: readonly Edge[] = [];
   #rules: readonly PacketRule[] = [];
   #queue: Promise<unknown> = Promise.resolve();
@@ -55,26 +63,69 @@ export class PodNetwork implements NetworkFaults {
     return this.#totals.get(question) ?? 0;
   }
 
+  async bypass(edges: readonly Edge[], withinMs: number): Promise<string | null> {
+    const nodes = new Set(edges.flat());
+    return findBypass(await this.#traffic((node) => nodes.has(node), withinMs), edges);
+  }
+
+  /** An address that the node's pod has called in the last `withinMs`, other than a node or the API server. */
+  async calledElsewhere(node: NodeId, withinMs: number): Promise<string | null> {
+    const traffic = (await this.#traffic((one) => one === node, withinMs)).get(node);
+    const flow = traffic && elsewhere(traffic, new Set([...this.#everAt.values()].flat())).called[0];
+    return flow === undefined ? null : endpointOf(flow);
+  }
+
+  /** Only the wanted nodes have flows, and only while they have an agent. */
+  async #traffic(isWanted: (node: NodeId) => boolean, withinMs: number): Promise<ReadonlyMap<NodeId, Traffic>> {
+    const recorded = new Map<NodeId, Omit<Traffic, 'addresses'>>();
+    await this.#onEachAgent(async (agent, node, { pod }) => {
+      if (pod === null || !isWanted(node)) return;
+      const [flows, ports] = await Promise.all([readFlows(agent.nft, tableName, withinMs), agent.orders.openPorts()]);
+      const keyOf = ({ host, port }: TcpAddress): string => `${host} ${port}`;
+      const [own, known] = [new Set(pod.clientPorts.all), new Set([...this.#clients(), ...pod.apiServer].map(keyOf))];
+      const isKnown = (flow: Flow): boolean =>
+        flow.protocol === 'tcp' && (own.has(flow.localPort) || known.has(keyOf(flow)));
+      recorded.set(node, {
+        flows: flows.filter((flow) => !isKnown(flow)),
+        ports,
+        probedPorts: probedPorts(pod.status),
+      });
+    });
+    const nothing = { flows: [], ports: { listening: [], ofServer: null } };
+    return new Map(
+      [...this.#everAt].map(([node, addresses]) => [node, { addresses, ...(recorded.get(node) ?? nothing) }]),
+    );
+  }
+
+  /** The sockets from which the agents connect clients to Services. */
+  #clients(): readonly TcpAddress[] {
+    return [...this.#slots.values()].flatMap(({ pod }) => {
+      const host = pod?.address ?? '';
+      return pod !== null && isIPv4(host) ? pod.clientPorts.all.map((port) => ({ host, port })) : [];
+    });
+  }
+
   /** Applies the faults to the pods and the addresses that there are now. */
   refresh(): Promise<void> {
     return this.#onEachAgent(async (agent, node, slot) => {
       const peers = [...this.#slots.values()].flatMap((other) => (other === slot ? [] : (other.pod?.address ?? [])));
       await agent.orders.ping(node, slot.isAwake ? peers : []);
-      await this.#updateTable(agent);
+      if (slot.pod?.hasFirewall === true) await this.#updateTable(agent, slot.pod);
     });
   }
 
-  async #updateTable(agent: PodAgent): Promise<void> {
+  async #updateTable(agent: PodAgent, { clientPorts }: FollowedPod): Promise<void> {
     const [edges, rules] = [this.#edges, this.#rules];
     let table = this.#tables.get(agent);
     if (table === undefined) {
-      if (edges.length + rules.length === 0) return;
-      await agent.nft(hostTable(linkTableName, [clientPortRange]));
-      const faults = bridgeTable({ name: linkTableName, family: 'ip', addresses: this.#addresses, run: agent.nft });
-      table = { faults, applied: '', counts: new Map() };
+      const faults = bridgeTable({ name: tableName, family: 'inet', addresses: this.#addresses, run: agent.nft });
+      table = { faults, applied: '', sparing: sparingScript([], []), counts: new Map() };
       this.#tables.set(agent, table);
     }
-    const wanted = JSON.stringify([this.#addresses, edges, rules]);
+    const sparing = sparingScript(clientPorts.all, this.#clients());
+    if (table.sparing !== sparing) await agent.nft(sparing);
+    table.sparing = sparing;
+    const wanted = edges.length + rules.length === 0 ? '' : JSON.stringify([this.#addresses, edges, rules]);
     if (table.applied === wanted) return;
     // Each is one transaction, so that no other link opens meanwhile.
     await table.faults.cut(edges);
@@ -86,8 +137,10 @@ export class PodNetwork implements NetworkFaults {
   #onEachAgent(work: (agent: PodAgent, node: NodeId, slot: Slot) => Promise<void>): Promise<void> {
     const done = this.#queue.then(async () => {
       // Another pod may get the address of one that is gone, so such a node has one that nobody has.
-      for (const [i, [node, slot]] of [...this.#slots].entries())
-        this.#addresses[node] = slot.pod?.address ?? `0.0.0.${i + 1}`;
+      for (const [i, [node, { pod }]] of [...this.#slots].entries()) {
+        this.#addresses[node] = pod?.address ?? `0.0.0.${i + 1}`;
+        this.#everAt.set(node, [...new Set([...(this.#everAt.get(node) ?? []), ...(pod?.addresses ?? [])])]);
+      }
       await Promise.all(
         [...this.#slots].map(async ([node, slot]) => {
           const agent = slot.pod?.network ?? null;

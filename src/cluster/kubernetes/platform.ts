@@ -67,7 +67,8 @@ class PodPlatform implements Platform<ServerMachines> {
   readonly #slots = new Map<NodeId, Slot>();
   readonly #operators: Slot[] = [];
   readonly #groups: FollowedGroup[] = [];
-  readonly #actions = new PodActions((node) => this.#slotOf(node), this.#operators);
+  readonly #network = new PodNetwork(this.#slots);
+  readonly #actions = new PodActions((node) => this.#slotOf(node), this.#operators, this.#network);
   readonly #commands = new ControlNodeCommands('/', (error) => this.#lose(error));
   #lost: RunError | null = null;
 
@@ -91,8 +92,9 @@ class PodPlatform implements Platform<ServerMachines> {
     const listener = holdingLines(given);
     const { runId, deployment } = this.#options;
     const home = makeWorkspace(runId);
-    const network = this.#follow(listener);
-    const tunnels = podTunnels([...this.#slots.values()]);
+    const network = this.#network;
+    this.#follow(listener);
+    const tunnels = podTunnels([...this.#slots.values()], () => network.refresh());
     const clients = localClients(home, tunnels);
     const stop = async (): Promise<void> => {
       clients.stop();
@@ -127,21 +129,20 @@ class PodPlatform implements Platform<ServerMachines> {
     };
   }
 
-  #follow(listener: Listener): PodNetwork {
-    const { servers, operator } = this.#selection;
+  #follow(listener: Listener): void {
+    const { servers, operator, deletion } = this.#selection;
     const { nodes } = this.#options;
-    const network = new PodNetwork(this.#slots);
     const onLost = (error: RunError): void => this.#lose(error);
-    const ofServers = followGroup(servers, {
+    const ofServers = followGroup(servers, deletion, {
       onLine: (i, text) => listener.line(nodes[i] ?? '', text),
       onExit: (i, container, how) => listener.exit(nodes[i] ?? '', container, how),
-      refreshNetwork: () => network.refresh(),
+      refreshNetwork: () => this.#network.refresh(),
       onLost,
     });
     for (const [i, slot] of ofServers.slots.entries()) this.#slots.set(nodes[i] ?? '', slot);
     this.#groups.push(ofServers);
-    if (operator === null) return network;
-    const ofOperator = followGroup(operator, {
+    if (operator === null) return;
+    const ofOperator = followGroup(operator, deletion, {
       onLine: (_i, text) => listener.line(operatorLog, text),
       onExit: (i, container, how) => {
         listener.line(operatorLog, `kubernetes: ${container} ended with ${how}`);
@@ -152,7 +153,6 @@ class PodPlatform implements Platform<ServerMachines> {
     });
     this.#operators.push(...ofOperator.slots);
     this.#groups.push(ofOperator);
-    return network;
   }
 
   async #untilAttached(signal: AbortSignal | undefined): Promise<void> {

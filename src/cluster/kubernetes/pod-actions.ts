@@ -2,18 +2,33 @@
 
 import type { NodeId } from '../../definitions/protocol.ts';
 import type { PodFaults, PodOutage } from '../faults.ts';
+import { droppedOfApiServer } from './firewall.ts';
+import type { PodNetwork } from './network.ts';
 import type { Isolation, Slot } from './slot.ts';
 
 /** Null while the pod has no agent. */
-const reachesApiServer = async ({ pod }: Slot): Promise<boolean | null> =>
-  (await pod?.network?.orders.reachesApiServer().catch(() => null)) ?? null;
+async function reachesApiServer({ pod }: Slot): Promise<boolean | null> {
+  const agent = pod?.network ?? null;
+  if (pod === null || agent === null) return null;
+  const results = await Promise.all(pod.apiServer.map((address) => agent.orders.reaches(address))).catch(() => null);
+  return results?.includes(true) ?? null;
+}
 
-async function isolate(slot: Slot, from: Isolation): Promise<PodOutage> {
+const wasDown = 'was down or cut off before';
+
+/** Why a pod that is cut off from the API server may reach it at another address; null if it can't. */
+type Doubt = () => Promise<string | null>;
+
+async function isolate(slot: Slot, from: Isolation, watch?: () => Promise<Doubt>): Promise<PodOutage> {
+  await slot.pod?.findApiServer();
   const couldReach = await reachesApiServer(slot);
   const end = await slot.isolate(from);
-  const hasEffect = async (): Promise<boolean | null> => {
+  const doubt = await watch?.();
+  const hasEffect = async (): Promise<boolean | string> => {
+    // First, since the agent's own attempt to connect is dropped too.
+    const why = await doubt?.();
     const reaches = await reachesApiServer(slot);
-    return reaches === true ? false : reaches === false && couldReach === true ? true : null;
+    return reaches === true ? false : reaches === false && couldReach === true ? (why ?? true) : wasDown;
   };
   return { pod: slot.pod?.name ?? '', hasEffect, end };
 }
@@ -21,11 +36,13 @@ async function isolate(slot: Slot, from: Isolation): Promise<PodOutage> {
 export class PodActions implements PodFaults {
   readonly #slotOf: (node: NodeId) => Slot;
   readonly #operators: readonly Slot[];
+  readonly #network: PodNetwork;
   readonly #deleting = new Set<NodeId>();
   /** How many faults keep each of the operator's pods dead. */
   readonly #kills = new Map<Slot, number>();
 
-  constructor(slotOf: (node: NodeId) => Slot, operators: readonly Slot[]) {
+  constructor(slotOf: (node: NodeId) => Slot, operators: readonly Slot[], network: PodNetwork) {
+    this.#network = network;
     this.#slotOf = slotOf;
     this.#operators = operators;
   }
@@ -48,7 +65,19 @@ export class PodActions implements PodFaults {
   }
 
   cutOffApiServer(node: NodeId): Promise<PodOutage> {
-    return isolate(this.#slotOf(node), 'apiServer');
+    const slot = this.#slotOf(node);
+    const dropped = async (): Promise<number> => {
+      const agent = slot.pod?.network ?? null;
+      return agent === null ? 0 : droppedOfApiServer(agent.nft).catch(() => 0);
+    };
+    return isolate(slot, 'apiServer', async () => {
+      const [sinceMs, before] = [performance.now(), await dropped()];
+      return async () => {
+        if ((await dropped()) > before) return null;
+        const other = await this.#network.calledElsewhere(node, performance.now() - sinceMs);
+        return other && `sent the API server nothing, but exchanged packets with ${other}, which may lead to it`;
+      };
+    });
   }
 
   isolateOperator(): Promise<readonly PodOutage[]> {
@@ -75,7 +104,7 @@ export class PodActions implements PodFaults {
     await slot.kill();
     return {
       pod: slot.pod?.name ?? '',
-      hasEffect: () => Promise.resolve(wasRunning || null),
+      hasEffect: () => Promise.resolve(wasRunning || wasDown),
       end: async () => (count(-1) === 0 ? slot.start() : undefined),
     };
   }

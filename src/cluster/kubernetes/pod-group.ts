@@ -4,7 +4,7 @@ import type { RunError } from '../../core/errors.ts';
 import { PodSet } from './pod-set.ts';
 import type { Pod } from './pod-status.ts';
 import { deletionRule, eventsRule } from './rights.ts';
-import type { PodGroup } from './selection.ts';
+import type { Deletion, PodGroup } from './selection.ts';
 import { Slot } from './slot.ts';
 import { watchEvents, watchPods } from './watch.ts';
 
@@ -22,21 +22,28 @@ export interface FollowedGroup {
   stop(): Promise<void>;
 }
 
-export function followGroup(group: PodGroup, { onLine, onExit, refreshNetwork, onLost }: GroupListener): FollowedGroup {
+export function followGroup(
+  group: PodGroup,
+  deletion: Deletion,
+  { onLine, onExit, refreshNetwork, onLost }: GroupListener,
+): FollowedGroup {
   const { kubectl, selector, pods, missing } = group;
   const slots = pods.map(
-    (_, i) =>
+    ({ container: ofServer }, i) =>
       new Slot({
         ...group,
-        mayDelete: !missing.includes(deletionRule),
+        container: ofServer,
+        mayDelete: deletion !== 'excluded' && !missing.includes(deletionRule),
         onLine: (text) => onLine(i, text),
         onExit: (container, how) => onExit(i, container, how),
         refreshNetwork,
         onLost,
       }),
   );
-  const firstNames = pods.map(({ metadata }) => metadata.name);
-  const set = new PodSet(slots, firstNames);
+  const set = new PodSet(
+    slots,
+    pods.map(({ pod }) => pod),
+  );
   const mentioned = new Set<string>();
   const onItems = (all: readonly Pod[]): void => {
     for (const { metadata, status } of set.update(all)) {

@@ -40,6 +40,8 @@ async function isAllowed(kubectl: Kubectl, path: string, verb: string): Promise<
 }
 
 export async function missingRules(kubectl: Kubectl): Promise<readonly Rule[]> {
+  // If a login is due, each of several calls at once would run its own.
+  await isAllowed(kubectl, 'pods', 'get');
   const answers = await Promise.all(
     rules.map(({ resource, verbs }) => Promise.all(verbs.map((verb) => isAllowed(kubectl, resource, verb)))),
   );

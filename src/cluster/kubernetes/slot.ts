@@ -7,18 +7,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, RunError } from '../../core/errors.ts';
 import type { Skew } from '../faults.ts';
 import type { PodAgent } from './agent-containers.ts';
-import { FollowedPod, type PodAccess } from './followed-pod.ts';
-import { exitOf, hasController, isBackingOff, statusOf, temporaryVolumes, type Pod } from './pod-status.ts';
+import { FollowedPod, type ServerAccess } from './followed-pod.ts';
+import { exitOf, hasController, isBackingOff, temporaryVolumes, type Pod } from './pod-status.ts';
 
 const pollMs = 20;
 /** A new pod may wait for another one that a fault keeps down, so a start waits no longer than this for it. */
 const newPodWithinMs = 45_000;
 /** The kubelet's longest back-off, and a little. It also bounds the wait for the exit of a server. */
 const longestWaitMs = 330_000;
-/** After this many restarts in a pod, the next one takes 40 s or more. */
+/** After this many restarts of a pod's server within a test, the next one takes 40 s or more. */
 const restartsMax = 3;
 
-export interface SlotOptions extends PodAccess {
+export interface SlotOptions extends ServerAccess {
   readonly mayDelete: boolean;
   readonly onLine: (text: string) => void;
   /** `how` is `code 0` or the name of a signal. */
@@ -77,7 +77,9 @@ export class Slot {
     const isNew = this.#pod !== null;
     const onChange = (): void => void this.#apply().catch((thrown: unknown) => onLost(new RunError(messageOf(thrown))));
     this.#pod = new FollowedPod(status, this.#options, { onLine, onChange, onLost }, isNew);
-    this.say(`${isNew ? 'the new pod is' : 'the pod is'} ${status.metadata.name}`);
+    this.say(
+      `${isNew ? 'the new pod is' : 'the pod is'} ${status.metadata.name}, and its server is the container ${this.#pod.container}`,
+    );
     return this.#pod;
   }
 
@@ -93,13 +95,12 @@ export class Slot {
     await this.#apply();
     const beganMs = performance.now();
     const first = this.#pod;
-    const exitsOf = (pod: FollowedPod | null) => (pod && statusOf(pod.status, pod.container)?.restartCount) ?? 0;
-    const restarts = exitsOf(first);
+    const restarts = first?.restarts;
     let deadline = beganMs + newPodWithinMs;
     await this.#avoidLongBackOff();
     await this.#until(() => {
       // A server that exits again before its agent has started may do so as long as another fault lasts.
-      const isDue = first === this.#pod && exitsOf(first) === restarts;
+      const isDue = first === this.#pod && first?.restarts === restarts;
       if (isDue && first !== null && !first.isLeaving && isBackingOff(first.status, first.container))
         deadline = Math.min(performance.now() + newPodWithinMs, beganMs + longestWaitMs);
       return this.#server !== null || !this.#isRunning || performance.now() > deadline;
@@ -183,9 +184,8 @@ export class Slot {
   async #avoidLongBackOff(): Promise<void> {
     const pod = this.#pod;
     if (pod === null || !this.#options.mayDelete || !isBackingOff(pod.status, pod.container)) return;
-    const { restartCount = 0 } = statusOf(pod.status, pod.container) ?? {};
-    if (restartCount < restartsMax || !hasController(pod.status) || temporaryVolumes(pod.status).length > 0) return;
-    this.say(`the kubelet would wait long before restart ${restartCount + 1}`);
+    if (pod.restarts < restartsMax || !hasController(pod.status) || temporaryVolumes(pod.status).length > 0) return;
+    this.say(`the kubelet would wait long before restart ${pod.restarts + 1}`);
     await this.deletePod();
   }
 
@@ -204,14 +204,11 @@ export class Slot {
   }
 
   async #block(): Promise<void> {
-    const agent = this.#pod?.network ?? null;
-    if (agent === null) return;
+    const pod = this.#pod;
+    const agent = pod?.network ?? null;
+    if (pod === null || agent === null) return;
     const all = this.#state === 'killed' ? 'refuse' : this.#isolations.all > 0 ? 'drop' : null;
-    const block = async (): Promise<void> => {
-      const apiServer = this.#isolations.apiServer > 0 ? await agent.orders.apiServer() : null;
-      await this.#pod?.block({ all, apiServer });
-    };
-    await block().catch(agent.unlessOver);
+    await pod.block({ all, apiServer: this.#isolations.apiServer > 0 ? pod.apiServer : [] }).catch(agent.unlessOver);
   }
 
   async #noticeExit(): Promise<void> {

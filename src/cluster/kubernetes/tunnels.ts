@@ -2,7 +2,6 @@
 
 import type { Duplex } from 'node:stream';
 import { localPorts, type TcpAddress } from '../local-ports.ts';
-import { clientPorts } from './firewall.ts';
 import type { Slot } from './slot.ts';
 
 /** A port may still be taken by an earlier connection. */
@@ -13,14 +12,16 @@ export const nodeAddress = (index: number): string => `127.77.0.${index + 1}`;
 
 const isServiceName = (host: string): boolean => /\.svc(?:\.|$)/.test(host);
 
-export function podTunnels(slots: readonly Slot[]) {
+/** `refreshNetwork` makes the faults spare the ports that the agents hold. */
+export function podTunnels(slots: readonly Slot[], refreshNetwork: () => Promise<void>) {
   const ports = localPorts();
   let turn = 0;
 
   /** Servers tell their clients the addresses of pods, and names such as `db-0.db`. */
   const slotAt = (host: string): Slot | undefined =>
     slots.find(
-      ({ pod }, i) => host === nodeAddress(i) || host === pod?.address || host.startsWith(`${pod?.name ?? ''}.`),
+      ({ pod }, i) =>
+        host === nodeAddress(i) || pod?.addresses.includes(host) === true || host.startsWith(`${pod?.name ?? ''}.`),
     );
 
   function toPod({ pod, isBlocked }: Slot, port: number): Promise<Duplex> {
@@ -36,14 +37,15 @@ export function podTunnels(slots: readonly Slot[]) {
       .filter(({ network }) => network !== null);
     // A pod that is being deleted may take the connection with it, but it serves until then.
     const staying = pods.filter(({ isLeaving }) => !isLeaving);
-    const agents = (staying.length > 0 ? staying : pods).flatMap(({ network }) => network ?? []);
+    const carriers = staying.length > 0 ? staying : pods;
     for (let tries = 1; ; tries++) {
-      const agent = agents[++turn % agents.length];
-      if (agent === undefined) throw new Error('all pods are down');
-      const localPort = clientPorts.first + (turn % (clientPorts.last - clientPorts.first + 1));
+      const { network: agent, clientPorts } = carriers[++turn % carriers.length] ?? {};
+      if (!agent || !clientPorts) throw new Error('all pods are down');
+      const localPort = await clientPorts.take(refreshNetwork);
       try {
-        return await agent.connect({ ...to, localPort });
+        return (await agent.connect({ ...to, localPort })).once('close', () => clientPorts.release(localPort));
       } catch (thrown) {
+        clientPorts.release(localPort);
         const { code = '' } = thrown as NodeJS.ErrnoException;
         if (tries === portTries || !['EADDRINUSE', 'EADDRNOTAVAIL'].includes(code)) throw thrown;
       }

@@ -28,6 +28,7 @@ interface WatchListener<Item> {
   readonly onLost: (error: RunError) => void;
 }
 
+/** The API server divides a list into pages only if the request has a `limit`. */
 export const listPods = async (kubectl: Kubectl, selector: string): Promise<readonly Pod[]> =>
   (await kubectl.get<List<Pod>>('pods', { labelSelector: selector })).items;
 

@@ -281,6 +281,9 @@ function faultControl<Own extends Machines>(cluster: Breakable<Own>): FaultContr
     cut: async (edges) => (await network()).cut(edges),
     shape: async (rules) => (await network()).shape(rules),
     dropped: async (cause, edges) => (await network()).dropped(cause, edges),
+    ...(platform.kind !== 'sim' && {
+      bypass: async (edges, withinMs) => (await network()).bypass?.(edges, withinMs) ?? null,
+    }),
     kill: async (node) => kill(stateOf(node)),
     shutDown: async (node, graceMs) => shutDown(stateOf(node), clock, graceMs),
     start: launch,

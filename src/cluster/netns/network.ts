@@ -5,6 +5,7 @@ import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { addressesIn, gatewayOf } from '../addresses.ts';
 import { bridgeTable } from '../bridge-table.ts';
 import { checkRules, type Edge, type NetworkFaults } from '../faults.ts';
+import { recordGatewayCalls } from '../gateway-calls.ts';
 import type { Features } from '../namespaces.ts';
 import { faultsOf, nodeTables } from '../node-tables.ts';
 import type { AgentClient } from './agent-client.ts';
@@ -67,7 +68,8 @@ const ip = ({ orders }: AgentClient, commands: readonly string[], node?: NodeId)
 async function installFaults(agent: AgentClient, addresses: Addresses, features: Features): Promise<NetworkFaults> {
   const { orders } = agent;
   if (features.nft === true) {
-    const table = bridgeTable({ name: 'clew_netns', addresses, run: orders.nft });
+    const name = 'clew_netns';
+    const table = bridgeTable({ name, addresses, run: orders.nft });
     const inNodes = nodeTables({
       addresses,
       delayedBy: features.netem === true ? 'netem' : 'queue',
@@ -80,7 +82,8 @@ async function installFaults(agent: AgentClient, addresses: Addresses, features:
       },
     });
     await table.install();
-    return faultsOf(table, inNodes, features);
+    const bypass = await recordGatewayCalls({ name, addresses, gateway: outside, run: orders.nft });
+    return { ...faultsOf(table, inNodes, features), bypass };
   }
   return {
     cut: neighbourCuts(agent, addresses),

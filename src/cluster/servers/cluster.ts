@@ -28,7 +28,7 @@ import { serverDisks } from './disk-faults.ts';
 import { lifecycle } from './lifecycle.ts';
 import { logPatterns } from './log-patterns.ts';
 import { Members } from './members.ts';
-import { outsideServices } from './outside.ts';
+import { exceptRelays, outsideServices } from './outside.ts';
 import { makeParts, type Parts } from './parts.ts';
 import { resetter } from './reset.ts';
 import { checkRestarts } from './restart-loops.ts';
@@ -346,7 +346,8 @@ function servers(
       watched = watch(started, own, called(), system.invariant !== undefined, statusMs);
     },
     ...life,
-    faults: (control) => damage.faults(disks.faults(clients.use.disks.faults(control)), life.faults),
+    faults: (control) =>
+      damage.faults(disks.faults(clients.use.disks.faults(exceptRelays(system, control))), life.faults),
     mayExit: (node) => disks.isFailing(node) || damage.mayExit(node),
     // Don't wait for the server: it may be unable to serve without its peers.
     answers: () => Promise.resolve(null),

@@ -8,11 +8,10 @@ import { untilAnswers } from '../host-client.ts';
 import type { ProgramListener } from '../machines/platform.ts';
 import { hostConfig, type HostPlace } from '../machines/protocol-hosts.ts';
 import { parseNodeLog, wordsOf } from '../node-log.ts';
+import { pingPort } from '../traffic.ts';
 
 /** They compete for the CPU with the client process, and with other runs. */
 const startsWithinMs = 60_000;
-/** No server listens here by default. Linux may give it to an outgoing connection, so companions start first. */
-const port = 47_100;
 
 export const companionProgram = (): Promise<Bundle> => bundleHost(modulePath(import.meta.url, './companion'));
 
@@ -20,13 +19,13 @@ export interface CompanionPlace extends HostPlace {
   runScript(script: string, env: Readonly<Record<string, string>>, listener: ProgramListener): Promise<void>;
 }
 
-/** Resolves when all companions respond. */
+/** Resolves when all companions respond. Linux may give their port to an outgoing connection, so they start first. */
 export async function startCompanions(places: readonly CompanionPlace[], { path }: Bundle): Promise<void> {
   const keys = newKeys(places.map(({ name }) => name));
   await Promise.all(
     places.map(async (place) => {
       const own = { keys: keys.of(place.name), mutant: null, traitor: null, settings: {} };
-      const env = { CLEW_NODE: JSON.stringify(hostConfig(place, places, port, own)) };
+      const env = { CLEW_NODE: JSON.stringify(hostConfig(place, places, pingPort, own)) };
       let lastLine = '';
       const exited = new AbortController();
       await place.runScript(path, env, {

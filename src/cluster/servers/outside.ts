@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { HttpService, NeededServer, ServerSystem } from '../../definitions/server.ts';
 import { messageOf } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';
-import type { HttpTrouble } from '../faults.ts';
+import type { Edge, FaultControl, HttpTrouble } from '../faults.ts';
 import type { Identity } from './identity.ts';
 
 export const certificateFile = 'certificate.pem';
@@ -91,4 +91,16 @@ async function requestFrom(message: IncomingMessage, name: string): Promise<Requ
   const body = await buffer(message);
   const hasBody = method !== 'GET' && method !== 'HEAD';
   return new Request(`https://${name}${url}`, { method, headers, ...(hasBody ? { body } : {}) });
+}
+
+/** A relay calls the control node for its responses, which is no way around a fault. */
+export function exceptRelays(system: ServerSystem, control: FaultControl): FaultControl {
+  const relays = outsideServices(system).map(({ name }) => name);
+  const { bypass } = control;
+  if (bypass === undefined || relays.length === 0) return control;
+  const others = (edges: readonly Edge[]): readonly Edge[] =>
+    edges.filter((edge) => !edge.some((node) => relays.includes(node)));
+  return Object.assign(control, {
+    bypass: (edges: readonly Edge[], withinMs: number) => bypass(others(edges), withinMs),
+  });
 }

@@ -15,6 +15,7 @@ import { realClock } from '../clock.ts';
 import type { Skew } from '../faults.ts';
 import { ordersOn, type AgentListener } from '../netns/agent.ts';
 import type { NodeProcesses } from '../node-processes.ts';
+import { openPorts } from '../open-ports.ts';
 import { entriesOf, type LocalEntry } from '../storage/node-files.ts';
 import { guardFiles, sentNodeScript } from './guard.ts';
 
@@ -86,6 +87,8 @@ function hostOrders(processes: Map<string, NodeProcesses>, control: () => HostLi
         ...patterns.flatMap((pattern) => globSync(pattern).sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))),
         dirname(node),
       ].join(delimiter),
+    /** `group` has the server's processes. Without it, all sockets count as the server's. */
+    openPorts: (group?: string) => openPorts(group === undefined ? null : (processes.get(group)?.pids() ?? [])),
     exists: (path: string): boolean => existsSync(path),
     write(folder: string, files: Readonly<Record<string, string>>): void {
       mkdirSync(folder, { recursive: true });

@@ -96,7 +96,7 @@ async function placed(session: Session, directory: string, program: Program): Pr
 }
 
 /** The agent's name for the processes of its host's node. */
-const group = 'node';
+export const group = 'node';
 
 export async function sshMachine(options: SshMachineOptions): Promise<SshMachine> {
   const { name, facts, session, socketPath, listener, install } = options;

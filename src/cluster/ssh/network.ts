@@ -3,13 +3,15 @@
  * in nftables tables of its own. All other traffic and the host's own rules are untouched, and SSH is never dropped.
  */
 
+import { networkInterfaces } from 'node:os';
 import type { NodeId } from '../../definitions/protocol.ts';
 import { bridgeCauses, bridgeTable, countersOf } from '../bridge-table.ts';
 import { iptablesQueueRule } from '../delay-queue.ts';
 import type { Capabilities, NetworkFaults, PacketCapability } from '../faults.ts';
 import { faultsOf, nodeTables } from '../node-tables.ts';
 import type { Command } from '../tools.ts';
-import { sendScript } from './machine.ts';
+import { findBypass, readFlows, trafficRules, type Flow, type Traffic } from '../traffic.ts';
+import { group, sendScript } from './machine.ts';
 import type { HostFacts } from './probe.ts';
 import type { Session } from './session.ts';
 
@@ -29,16 +31,23 @@ export function networkCapabilities(hosts: readonly HostFacts[]): NetworkCapabil
   return { cut, loss: cut, bandwidth: cut, duplicate: ofAll('duplicate'), delay, reorder: delay };
 }
 
-/** Replaces the table `name` with one without faults. They never hit TCP packets with one of the `sparedPorts`. */
-export const hostTable = (name: string, sparedPorts: readonly (number | string)[]): string => `add table ip ${name}
-delete table ip ${name}
-table ip ${name} {
+interface Exceptions {
+  /** The declarations of the sets that the rules name. */
+  readonly sets?: readonly string[];
+  /** Rules that accept packets before any fault sees them. */
+  readonly spared: readonly string[];
+}
+
+/** Replaces the table `name` with one without faults. */
+export const hostTable = (name: string, { sets = [], spared }: Exceptions): string => `add table inet ${name}
+delete table inet ${name}
+table inet ${name} {
   ${countersOf(bridgeCauses)}
-  set cut { type ipv4_addr . ipv4_addr; }
+  ${['cut { type ipv4_addr . ipv4_addr; }', ...sets].map((set) => `set ${set}`).join('\n  ')}
+  ${trafficRules}
   chain input {
     type filter hook input priority -200; policy accept;
-    tcp dport { ${sparedPorts.join(', ')} } accept
-    tcp sport { ${sparedPorts.join(', ')} } accept
+    ${spared.join('\n    ')}
     ip saddr . ip daddr @cut jump links
     ip saddr . ip daddr @cut counter name by_cut drop
     jump lose
@@ -54,17 +63,19 @@ function hostFaults(
   { name: self, facts, session }: NetworkHost,
   all: readonly NetworkHost[],
   capabilities: NetworkCapabilities,
-): NetworkFaults {
+): NetworkFaults & { traffic(withinMs: number): Promise<Traffic> } {
   const addresses = Object.fromEntries(all.map((host) => [host.name, host.facts.address]));
   const asRoot = (argv: readonly string[]) => [...facts.asRoot, ...argv] as unknown as Command['argv'];
   const run = ({ argv, input }: Command): Promise<string> => session.orders.run({ argv: asRoot(argv), input });
   const nft = (input: string): Promise<string> => run({ argv: ['nft', '-f', '-'], input });
+  // One node may be the jump host of another, or the control node itself.
+  const sshPorts = [...new Set(all.map((host) => host.facts.sshPort))];
   /** The guard learns how to remove a table before the table exists. */
   const install = async (): Promise<void> => {
-    for (const own of [name, 'clew']) await session.atEnd(asRoot(['nft', 'delete', 'table', 'ip', own]));
-    // One node may be the jump host of another, or the control node itself.
-    const sshPorts = [...new Set(all.map((host) => host.facts.sshPort))];
-    await nft(`add table ip clew\ndelete table ip clew\n${hostTable(name, sshPorts)}`);
+    await session.atEnd(asRoot(['nft', 'delete', 'table', 'inet', name]));
+    await session.atEnd(asRoot(['nft', 'delete', 'table', 'ip', 'clew']));
+    const spared = ['dport', 'sport'].map((end) => `tcp ${end} { ${sshPorts.join(', ')} } accept`);
+    await nft(`add table ip clew\ndelete table ip clew\n${hostTable(name, { spared })}`);
   };
   const inNode = nodeTables({
     addresses,
@@ -81,7 +92,7 @@ function hostFaults(
       return () => undefined;
     },
   });
-  const faults = faultsOf(bridgeTable({ name, family: 'ip', addresses, run: nft }), inNode, capabilities);
+  const faults = faultsOf(bridgeTable({ name, family: 'inet', addresses, run: nft }), inNode, capabilities);
   // A run without network faults leaves the host's firewall alone.
   let installed: Promise<void> | null = null;
   const isNeeded = async (changes: readonly unknown[]): Promise<boolean> => {
@@ -93,6 +104,14 @@ function hostFaults(
     cut: async (edges) => ((await isNeeded(edges)) ? faults.cut(edges) : undefined),
     shape: async (rules) => ((await isNeeded(rules)) ? faults.shape(rules) : undefined),
     dropped: async (cause, edges) => ((await isNeeded([])) ? faults.dropped(cause, edges) : 0),
+    async traffic(withinMs) {
+      const [flows, ports] = await Promise.all([
+        (await isNeeded([])) ? readFlows(nft, name, withinMs) : [],
+        session.orders.openPorts(group),
+      ]);
+      const isSsh = ({ port, localPort }: Flow): boolean => sshPorts.includes(port) || sshPorts.includes(localPort);
+      return { addresses: [facts.address], flows: flows.filter((flow) => !isSsh(flow)), ports };
+    },
   };
 }
 
@@ -105,6 +124,12 @@ export function sshNetwork(hosts: readonly NetworkHost[]): NetworkFaults {
     },
     async shape(rules) {
       await Promise.all(all.map((host) => host.shape(rules)));
+    },
+    async bypass(edges, withinMs) {
+      const traffic = await Promise.all(all.map((host) => host.traffic(withinMs)));
+      const own = Object.values(networkInterfaces()).flatMap((found = []) => found.map(({ address }) => address));
+      const clients = [...own, ...hosts.map(({ facts }) => facts.loginFrom)];
+      return findBypass(new Map(traffic.map((one, i) => [hosts[i]?.name ?? '', one])), edges, clients);
     },
     dropped: async (cause, edges) =>
       (await Promise.all(all.map((host) => host.dropped(cause, edges)))).reduce<number>(

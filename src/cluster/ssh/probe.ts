@@ -14,6 +14,8 @@ export interface HostFacts extends Readonly<Record<'filter' | 'duplicate' | 'del
   readonly host: SshHost;
   /** Its IPv4 address for nodes and clients. */
   readonly address: string;
+  /** The address from which it sees the login. */
+  readonly loginFrom: string;
   /** The port of its SSH server. */
   readonly sshPort: number;
   /** What to put before a command that needs root. */
@@ -58,7 +60,7 @@ async function factsOf(host: SshHost): Promise<HostFacts> {
   const facts = new Map([...output.matchAll(/^clew (\w+) (.*)$/gm)].map(([, fact = '', value = '']) => [fact, value]));
   const system = facts.get('system') ?? 'unknown';
   if (!system.startsWith('Linux ')) throw new UsageError(`hosts have to run Linux, and ${name} is ${system}`);
-  const [, , own = '', port = '22'] = (facts.get('connection') ?? '').split(' ');
+  const [loginFrom = '', , own = '', port = '22'] = (facts.get('connection') ?? '').split(' ');
   const address = host.address ?? own.replace(/^::ffff:/, '');
   if (!isIPv4(address))
     throw new UsageError(`${name} was not reached over IPv4: name its address, as in ${name}=10.0.0.5`);
@@ -84,6 +86,7 @@ async function factsOf(host: SshHost): Promise<HostFacts> {
     address,
     node,
     adoptsOrphans: facts.get('reaper') === 'ok',
+    loginFrom: loginFrom.replace(/^::ffff:/, ''),
     sshPort: Number(port) || 22,
     asRoot: root === 'sudo' ? ['sudo', '-n'] : [],
     filter: able('filter', 'nftables'),

@@ -105,7 +105,7 @@ export async function startSession(options: SessionOptions) {
   const { theirs: orders, end } = callsByLine<HostOrders, HostListener>(listener, child.stdout, child.stdin, {
     eventNames: ['carry'],
   });
-  const about = await Promise.race([within(silenceMs, orders.about(), 'it does not answer').catch(messageOf), gone]);
+  const about = await within(silenceMs, Promise.race([orders.about(), gone]), 'it does not answer').catch(messageOf);
   if (typeof about === 'string') throw failed(about);
 
   let isOver = false;

@@ -25,7 +25,7 @@ import { withRecordedListings } from './recorded-listings.ts';
 import { compareReplay } from './replay-outcome.ts';
 import { trustedExtensions, type NamedExtensions } from '../resolve/modules.ts';
 import { refuseChosenCommands } from '../build/native-programs.ts';
-import { namedPods, resolvePods } from '../resolve/kubernetes.ts';
+import { namedPods, resolvePods, withDeletion } from '../resolve/kubernetes.ts';
 import type { NamedPods } from '../../cluster/kubernetes/named-pods.ts';
 import { namedHosts } from '../resolve/remote-clusters.ts';
 import type { RunObserver } from '../execute/run-events.ts';
@@ -109,14 +109,15 @@ export async function replayPlan(
   if (changes !== null) notes.push(`this is not an exact replay: it has ${changes}`);
   else if (Object.keys(settings).length > 0) notes.push('--set changes nothing: the stored run has these values');
   for (const text of notes) observer.onEvent({ kind: 'message', level: 'info', text });
-  const { description, ...place } = await placeOf(plan, remote);
-  const underTest = { ...(await systemUnderTestOf(plan)), ...place };
+  const { description, hosts, pods } = await placeOf(plan, remote);
+  const loaded = await systemUnderTestOf(plan);
   const source = original === null ? 'as in the schedule' : `as in ${isPack(run) ? run : original.directory}`;
   const clusterReason = description === undefined ? source : `${source}; ${description}`;
   const { kind } = await selectCluster({ kind: plan.cluster ?? 'sim', reason: clusterReason });
   observer.onEvent({ kind: 'phase', phase: 'cluster', detail: `${kind} (${clusterReason})` });
   const { asked: requested = [] } = plan.course.kind === 'drawn' ? plan.course : {};
-  const faults = underTest.faults.filter(({ name }) => requested.includes(name));
+  const faults = loaded.faults.filter(({ name }) => requested.includes(name));
+  const underTest = { ...loaded, hosts, pods: pods && withDeletion(pods, loaded.system, faults) };
   const machines = await capabilitiesOn(plan, underTest, faults);
   requireInjectable(faults, { kind, machines: machinesOf(plan), capabilities: machines });
   const about = { clusterReason, ...(plan.pack && aboutPack(run, changed)) };
@@ -134,7 +135,7 @@ async function placeOf(plan: RunPlan, remote: Partial<NamedHosts & NamedPods>) {
   const hosts = namedHosts(cluster, remote);
   const named = namedPods(cluster, remote);
   if (named === undefined) return { hosts, description: undefined };
-  const { pods, description } = await resolvePods(named, true);
+  const { pods, description } = await resolvePods(named);
   const { length } = pods.servers.pods;
   if (length !== nodes.length)
     throw new UsageError(`the run had ${nodes.length} nodes, and the selector matches ${length}`);

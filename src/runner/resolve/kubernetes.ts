@@ -1,14 +1,14 @@
 /** What `--cluster kubernetes` means for the options of a test. Its pods come only from the user, never from a stored run. */
 
+import type { FaultKind } from '../../../nemesis/fault.ts';
 import { apiServer, deletePod, operator } from '../../../nemesis/faults/pods.ts';
 import type { Definition } from '../../definitions/definition.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import type { NamedPods } from '../../cluster/kubernetes/named-pods.ts';
-import type { PodSelection } from '../../cluster/kubernetes/selection.ts';
+import type { FoundPods, PodSelection } from '../../cluster/kubernetes/selection.ts';
 import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { baseName } from '../../history/nemesis-record.ts';
-import { defaultFaults } from './scripts.ts';
 import type { TestOptions } from './test-options.ts';
 
 /** A restart takes seconds, and from the second one on the kubelet adds 10, 20 and 40 s. */
@@ -56,22 +56,32 @@ export function namedPods(kind: ClusterKind | 'auto', options: Partial<NamedPods
 }
 
 /** The description names all that Clew is about to touch. */
-export async function resolvePods(named: NamedPods, isDeletionNamed: boolean) {
+export async function resolvePods(named: NamedPods) {
   const { selectPods, describeSelection } = await import('../../cluster/kubernetes/selection.ts');
-  const pods = await selectPods(named, isDeletionNamed);
+  const pods = await selectPods(named);
   return { pods, description: describeSelection(pods) };
 }
 
-/** Whether any deletion of a pod in this test is one that the user has asked for. */
-export const namesDeletion = (system: Definition, { faults = defaultFaults(system) }: TestOptions): boolean =>
-  faults[0] !== 'all' || system.survives.map(baseName).includes(deletePod.name);
+/** `named` are the faults that the user has asked for; null stands for those that the definition survives. */
+export function withDeletion(
+  pods: FoundPods,
+  { survives, excludedFaults = [] }: Definition,
+  named: readonly FaultKind[] | null,
+): PodSelection {
+  const isExcluded = excludedFaults.includes(deletePod.name);
+  const isNamed =
+    named?.some(({ needs }) => needs.includes('podDeletion')) ??
+    (survives.map(baseName).includes(deletePod.name) && !isExcluded);
+  return { ...pods, deletion: isNamed ? 'named' : isExcluded ? 'excluded' : 'implied' };
+}
 
 /** The system with the faults of pods. It survives those that resemble the faults that it declares. */
 export function onPods<System extends Definition>(system: System, hasOperator: boolean): System {
   const { survives, excludedFaults = [] } = system;
+  const has = (name: string): boolean => survives.includes(name) && !excludedFaults.includes(name);
   const implied = [
-    ...(survives.includes('kill') ? [deletePod.name] : []),
-    ...(survives.includes('partition') ? [apiServer.name] : []),
+    ...(has('kill') ? [deletePod.name] : []),
+    ...(has('partition') ? [apiServer.name] : []),
     ...(hasOperator ? [operator.name] : []),
   ].filter((name) => !survives.includes(name) && !excludedFaults.includes(name));
   return { ...system, hasPods: true, survives: [...survives, ...implied] };
@@ -80,7 +90,7 @@ export function onPods<System extends Definition>(system: System, hasOperator: b
 /** Scenarios would restart servers faster than the kubelet does, so the faults are timed. */
 export function withPodDefaults(
   options: TestOptions,
-  { servers: { pods } }: PodSelection,
+  { servers: { pods } }: FoundPods,
   hasScript: boolean,
 ): TestOptions {
   if (options.nodes !== undefined && options.nodes !== pods.length)

@@ -19,7 +19,7 @@ import { checkModels } from './checkable-models.ts';
 import { chooseFaults, checkSettingNames, loadSystemAndWorkload } from './extensions.ts';
 import { defaultFaults, isScripted, withTimeForScript } from './scripts.ts';
 import type { FaultRequest } from './fault-selection.ts';
-import { namedPods, namesDeletion, onPods, resolvePods, withPodDefaults } from './kubernetes.ts';
+import { namedPods, onPods, resolvePods, withDeletion, withPodDefaults } from './kubernetes.ts';
 import type { PodSelection } from '../../cluster/kubernetes/selection.ts';
 import { isModulePath, moduleRecords } from './modules.ts';
 import { isRemote, namedHosts } from './remote-clusters.ts';
@@ -103,7 +103,7 @@ async function placeOf(loaded: Parameters<typeof clusterFor>[0], options: TestOp
   const hosts = namedHosts(kind, options);
   const named = namedPods(kind, options);
   if (named === undefined) return { cluster, hosts, pods: undefined };
-  const { pods, description } = await resolvePods(named, namesDeletion(loaded.system, options));
+  const { pods, description } = await resolvePods(named);
   return { cluster: { kind, reason: description }, hosts, pods };
 }
 
@@ -163,7 +163,7 @@ export async function resolveOptions(options: TestOptions): Promise<ResolvedOpti
     faultModules,
     cluster,
     hosts,
-    pods,
+    pods: pods && withDeletion(pods, loaded.system, faultSource === 'all' ? null : faults),
     mutant,
     ...partsOf('around', withDefaults, test),
     accept: acceptedFor(parseAcceptances(options.accept ?? [], 'accept'), system.name),

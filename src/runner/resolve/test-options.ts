@@ -81,7 +81,7 @@ export interface TestOptions {
   readonly agentImage?: string;
   /**
    * The container of the server in each pod. Flag: `--container`.
-   * @defaultValue the pod's default container
+   * @defaultValue the pod's only container, or the one that its annotation names as the default
    * @see docs/guides/kubernetes.md
    */
   readonly container?: string;
@@ -436,7 +436,7 @@ export const testOptions = {
   },
   container: {
     flag: '--container <name>',
-    help: 'the container of the server in each pod (default: the one that kubectl takes)',
+    help: 'the container of the server in each pod (default: the only one, or the annotated default)',
     again: ({ pods }) => pods?.named.container ?? null,
   },
   context: {

@@ -2,11 +2,25 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 
 const file = process.env.FAKE_CLUSTER;
-const { pods, denied = [], refusedCapabilities = [] } = JSON.parse(readFileSync(file, 'utf8'));
+const {
+  pods,
+  denied = [],
+  refusedCapabilities = [],
+  architecture = 'amd64',
+  failing = {},
+} = JSON.parse(readFileSync(file, 'utf8'));
 const line = process.argv.slice(2).join(' ');
 appendFileSync(`${file}.calls`, `${line}\n`);
 
 function respond() {
+  // The first `times` calls that have the text `on` fail with `message`.
+  const { on, times, message } = failing;
+  const calls = readFileSync(`${file}.calls`, 'utf8').split('\n');
+  if (on !== undefined && line.includes(on) && calls.filter((call) => call.includes(on)).length <= times) {
+    console.error(message);
+    process.exit(1);
+  }
+  if (line.includes('/nodes/')) return { status: { nodeInfo: { architecture } } };
   if (line === 'config current-context') return 'staging';
   if (line.includes('selfsubjectaccessreviews')) {
     const { verb, resource, subresource } = JSON.parse(readFileSync(0, 'utf8')).spec.resourceAttributes;

@@ -65,6 +65,41 @@ it('has the faults that need no NET_ADMIN where that is refused, and lists the o
   expect(omitted).toContain('kill: the namespace test admits no container with NET_ADMIN');
 });
 
+it('lists the clock on another processor, and has the other faults', async () => {
+  const { asked, omitted } = await plan({}, { architecture: 'arm64' });
+  expect(asked).toEqual(['partition', 'packet', 'kill', 'pause', 'delete-pod', 'api-server']);
+  expect(omitted.join()).toContain(
+    'clock: clocks of servers can be set on x86-64 only, and the pod db-1 runs on arm64',
+  );
+});
+
+it("names the server's container among several, and leaves out the pod of a Job", async () => {
+  const server = podNamed('a', { spec: { containers: [{ name: 'proxy' }, { name: 'db' }] } });
+  const backup = podNamed('b', { metadata: { ownerReferences: [{ kind: 'Job', name: 'b', controller: true }] } });
+  const { about } = await plan({ container: 'db' }, { pods: [server, backup] });
+  expect(about.clusterReason).toBe('context staging, namespace test: n1 is db in a');
+});
+
+describe('an error of the API server', () => {
+  const message = 'Error from server (InternalError): failed calling webhook';
+
+  it('is retried, and costs no fault', async () => {
+    const { asked } = await plan({}, { failing: { on: 'dryRun', times: 2, message } });
+    expect(asked).toEqual(expect.arrayContaining(['kill', 'pause', 'clock']));
+  });
+
+  it('is no missing right if it stays', async () => {
+    const failing = { on: 'dryRun', times: 1, message: 'error: You must be logged in to the server (Unauthorized)' };
+    await expect(plan({}, { failing })).rejects.toThrow(/whether test admits Clew's agent: .*Unauthorized/);
+  });
+
+  it('shows the whole message of a login, which runs once', async () => {
+    const expired = 'your session has expired\nUnable to connect to the server: getting credentials: EOF';
+    await expect(plan({}, { failing: { on: '--raw', times: 99, message: expired } })).rejects.toThrow(expired);
+    expect(readFileSync(`${cluster}.calls`, 'utf8').match(/--raw/g)).toHaveLength(1);
+  });
+});
+
 describe('refuses', () => {
   const one = (changes: object) => ({ pods: [podNamed('a', changes)] });
   it.each<[string, object, object]>([
@@ -84,6 +119,21 @@ describe('refuses', () => {
     ['it has "hostPID"', {}, one({ spec: { hostPID: true } })],
     ['its container "db" does not run (Pending)', {}, one({ status: { phase: 'Pending', containerStatuses: [] } })],
     ['it has no container "x", only db', { container: 'x' }, {}],
+    [
+      'has the containers proxy, db: name that of the server with --container',
+      {},
+      one({ spec: { containers: [{ name: 'proxy' }, { name: 'db' }] } }),
+    ],
+    [
+      '"proxy" is an init container or a native sidecar',
+      { container: 'proxy' },
+      one({ spec: { initContainers: [{ name: 'proxy' }] } }),
+    ],
+    [
+      '"restartPolicy: Never", and it would empty the volume "data"',
+      { faults: ['kill'] },
+      one({ spec: { restartPolicy: 'Never', volumes: [{ name: 'data', emptyDir: {} }] } }),
+    ],
     ['the selector matches 3 pods', { nodes: 5 }, {}],
     ['both match the pod db-1', { operatorSelector: 'app' }, {}],
     ['it needs --operator-selector', { faults: ['operator'] }, {}],

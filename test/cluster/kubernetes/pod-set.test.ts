@@ -18,12 +18,15 @@ function followed(first: Pod) {
 }
 
 /** Returns a function that passes on a list of pods, and returns the uid in each slot and those without a slot. */
-function setOf(...names: readonly string[]) {
-  const slots = names.map(() => {
+function setOf(...first: readonly (string | Pod)[]) {
+  const slots = first.map(() => {
     const slot = { pod: null as ReturnType<typeof followed> | null, fill: (pod: Pod) => (slot.pod = followed(pod)) };
     return slot;
   });
-  const set = new PodSet(slots, names);
+  const set = new PodSet(
+    slots,
+    first.map((pod) => (typeof pod === 'string' ? podNamed(pod) : pod)),
+  );
   return (...pods: readonly Pod[]) => {
     const waiting = set.update(pods).map(({ metadata }) => metadata.uid);
     return [slots.map(({ pod }) => pod?.uid), waiting];
@@ -60,4 +63,27 @@ it('takes no pod that has been evicted', () => {
   const update = setOf('a');
   update(a);
   expect(update(podNamed('b', { status: { phase: 'Failed' } }))).toEqual([['a'], []]);
+});
+
+const ownedBy = (name: string, kind: string, owner: string, labels = {}): Pod =>
+  podNamed(name, { metadata: { labels, ownerReferences: [{ kind, name: owner, controller: true }] } });
+
+it('gives no slot to a pod of another owner, and keeps it for the one that returns', () => {
+  const update = setOf('a', 'b');
+  update(a, b);
+  const others = [
+    ownedBy('backup', 'Job', 'db'),
+    ownedBy('x', 'StatefulSet', 'other'),
+    podNamed('y', { metadata: { ownerReferences: [] } }),
+  ];
+  expect(update(a, ...others)).toEqual([['a', 'b'], []]);
+  expect(update(a, ...others, again('b'))).toEqual([['a', 'b2'], []]);
+});
+
+it('follows a Deployment through a rollout', () => {
+  const of = (name: string, deployment: string, hash: string): Pod =>
+    ownedBy(name, 'ReplicaSet', `${deployment}-${hash}`, { 'pod-template-hash': hash });
+  const update = setOf(of('a', 'db', '1'));
+  update(of('a', 'db', '1'));
+  expect(update(of('b', 'db-ui', '2'), of('c', 'db', '3'))).toEqual([['c'], []]);
 });

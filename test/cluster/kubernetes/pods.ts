@@ -3,7 +3,12 @@ import type { Pod } from '../../../src/cluster/kubernetes/pod-status.ts';
 /** A running pod of a controller. Its uid is its name, unless `metadata` has one. */
 export function podNamed(name: string, { metadata = {}, spec = {}, status = {} } = {}): Pod {
   return {
-    metadata: { name, uid: name, ownerReferences: [{ controller: true }], ...metadata },
+    metadata: {
+      name,
+      uid: name,
+      ownerReferences: [{ kind: 'StatefulSet', name: 'db', controller: true }],
+      ...metadata,
+    },
     spec: { containers: [{ name: 'db' }], ...spec },
     status: {
       phase: 'Running',

@@ -1,5 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { expect, it, onTestFinished } from 'vitest';
+import { ClientPorts } from '../../../src/cluster/kubernetes/client-ports.ts';
 import type { Slot } from '../../../src/cluster/kubernetes/slot.ts';
 import { podTunnels } from '../../../src/cluster/kubernetes/tunnels.ts';
 
@@ -8,9 +9,18 @@ async function carriers(pods: Record<string, { isLeaving: boolean }>): Promise<s
   const used = new Set<string>();
   const slots = Object.entries(pods).map(([name, { isLeaving }]) => {
     const connect = () => (used.add(name), Promise.resolve(new PassThrough()));
-    return { isBlocked: false, pod: { name, isLeaving, network: { connect } } } as unknown as Slot;
+    return {
+      isBlocked: false,
+      pod: {
+        name,
+        isLeaving,
+        addresses: [],
+        network: { connect },
+        clientPorts: new ClientPorts(() => Promise.resolve([1])),
+      },
+    } as unknown as Slot;
   });
-  const tunnels = podTunnels(slots);
+  const tunnels = podTunnels(slots, () => Promise.resolve());
   onTestFinished(tunnels.close);
   for (let i = 0; i < 4; i++) await tunnels.reach({ host: 'db.test.svc', port: 1 });
   return [...used].sort();

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, vi } from 'vitest';
 import { roleFor } from '../../../src/cluster/kubernetes/rights.ts';
+import { attempt } from '../../../src/core/errors.ts';
 import { packageRoot } from '../../../src/core/package.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { main } from '../../cli/clew.ts';
@@ -57,12 +58,15 @@ export function testCluster() {
       return stdout;
     }
     async function untilReady(): Promise<void> {
-      for (const workload of (await kubectl(['get', 'statefulsets,deployments', '-o', 'name'])).split('\n'))
-        await kubectl(['rollout', 'status', workload, '--timeout=5m']);
+      const workloads = (await kubectl(['get', 'statefulsets,deployments', '-o', 'name'])).match(/.+/g);
+      if (workloads === null) await kubectl(['wait', 'pods', '--all', '--for=condition=Ready', '--timeout=5m']);
+      for (const workload of workloads ?? []) await kubectl(['rollout', 'status', workload, '--timeout=5m']);
     }
     beforeAll(async () => {
       await kubectl(['create', 'namespace', name]);
       await kubectl(['label', 'namespace', name, `pod-security.kubernetes.io/enforce=${level}`]);
+      // A pod without a controller is refused until its namespace has this account.
+      await kubectl(['wait', 'serviceaccount/default', '--for=create']);
       await kubectl(['apply', '-f', '-'], `${roleFor(name)}\n---\n${manifest()}`);
       await kubectl(['create', 'serviceaccount', 'clew']);
       await kubectl(['create', 'rolebinding', 'clew', '--role=clew', `--serviceaccount=${name}:clew`]);
@@ -80,7 +84,8 @@ export function testCluster() {
     const clew = (command: string, system: string, selector: string, ...more: readonly string[]) =>
       run(user, [
         ...[process.execPath, main, command, system, '--cluster=kubernetes', `--namespace=${name}`],
-        ...[`--selector=${selector}`, `--agent-image=${agentImage}`, ...more],
+        ...[`--selector=${selector}`, ...more],
+        ...(more.some((option) => option.startsWith('--agent-image')) ? [] : [`--agent-image=${agentImage}`]),
         ...(command === 'test' ? [`--store=${store}`, '--rate=30'] : []),
       ]);
     const history = (): readonly Operation[] =>
@@ -134,3 +139,7 @@ export async function descendants(pid: number | undefined, text: string): Promis
     .filter(([, , program, ...args]) => program === 'kubectl' && args.join(' ').includes(text))
     .map(([own]) => Number(own));
 }
+
+/** A zombie has ended, though the first process of a container may never collect it. */
+export const isRunning = (pid: number): boolean =>
+  /^State:\s+[^Z\s]/m.test(attempt(() => readFileSync(`/proc/${pid}/status`, 'utf8'), ''));

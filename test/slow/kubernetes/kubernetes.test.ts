@@ -1,9 +1,10 @@
 /** `--cluster kubernetes` on a real cluster, as a user with rights in one namespace. */
 
+import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { agentImage, descendants, example, testCluster, untilPrinted } from './cluster.ts';
+import { agentImage, descendants, example, isRunning, testCluster, untilPrinted } from './cluster.ts';
 
 const { namespace, script } = testCluster();
 const manifest = (path: string) => () => readFileSync(path, 'utf8').replaceAll('AGENT_IMAGE', agentImage);
@@ -92,6 +93,24 @@ describe('a StatefulSet of etcd', () => {
     expect(all).not.toContain('INVALID');
   });
 
+  it('is healed by new agents if the old ones die with their guards', async () => {
+    const running = test(`--faults=${script('orphaned', [{ start: 'partition:one' }, { waitS: 60 }])}`);
+    await untilPrinted(running, /faults .*partition/);
+    const path = '{.spec.ephemeralContainers[-2].name}';
+    // As its tracer exits, the container's first process gets SIGKILL.
+    const kill = 'syscall(101, 0x4206, 1, 0, 1 << 20) == 0 or die $!';
+    const pods = ['etcd-0', 'etcd-1', 'etcd-2'];
+    for (const pod of pods) {
+      const agent = await kubectl(['get', 'pod', pod, '-o', `jsonpath=${path}`]);
+      await kubectl(['exec', pod, `--container=${agent}`, '--', 'perl', '-e', kill]).catch(() => undefined);
+    }
+    expect(await outputIn('etcd-0', 'nft', 'list', 'tables')).toContain('clew_pod');
+    const { exitCode, all } = await running;
+    expect(exitCode, all).toBeGreaterThan(1);
+    expect(all).toContain('lost the connection to the pod etcd-');
+    for (const pod of pods) expect(await outputIn(pod, 'nft', 'list', 'tables')).toBe('');
+  });
+
   it('is healed within 30 s after Clew is killed', async () => {
     const steps = [
       { start: 'clock:jump' },
@@ -105,7 +124,7 @@ describe('a StatefulSet of etcd', () => {
     running.kill('SIGKILL');
     const agents = () => kubectl(['get', 'pods', '-o', 'jsonpath={..ephemeralContainerStatuses[*].state.running}']);
     await expect.poll(agents, { timeout: 30_000, interval: 1000 }).toBe('');
-    for (const pid of helpers) expect(() => process.kill(pid, 0)).toThrow('ESRCH');
+    await expect.poll(() => helpers.filter(isRunning)).toEqual([]);
     const { exitCode, all } = await test('--faults=none', '--time-limit=5');
     expect(exitCode, all).toBe(0);
     expect(new Set(history().flatMap(({ type, node }) => (type === 'ok' ? node : []))).size).toBe(3);
@@ -115,24 +134,53 @@ describe('a StatefulSet of etcd', () => {
   /** etcd dates its responses by its own clock. */
   async function skewMsOf(pod: string): Promise<number> {
     const program = `fetch('http://127.0.0.1:2379/version').then(({ headers }) => console.log(Date.parse(headers.get('date')) - Date.now()))`;
+    return Number.parseFloat(await outputIn(pod, 'node', '-e', program));
+  }
+
+  /** Runs a command in the pod's network. */
+  async function outputIn(pod: string, ...command: readonly string[]): Promise<string> {
+    const name = `look-${randomUUID().slice(0, 8)}`;
     await kubectl([
       'debug',
       pod,
-      '--container=skew',
-      '--profile=general',
+      `--container=${name}`,
+      '--profile=netadmin',
       `--image=${agentImage}`,
       '--',
-      'node',
-      '-e',
-      program,
+      ...command,
     ]);
     await kubectl([
       'wait',
       `pod/${pod}`,
-      '--for=jsonpath={.status.ephemeralContainerStatuses[?(@.name=="skew")].state.terminated}',
+      `--for=jsonpath={.status.ephemeralContainerStatuses[?(@.name=="${name}")].state.terminated}`,
     ]);
-    return Number.parseFloat(await kubectl(['logs', pod, '--container=skew']));
+    return kubectl(['logs', pod, `--container=${name}`]);
   }
+});
+
+describe('etcd with its peers on port 61616', () => {
+  const { clew, faults } = namespace('clew-ports', () => manifest(example('etcd.yaml'))().replaceAll('2380', '61616'));
+
+  it('is cut by a partition, and so is invalid with local reads', async () => {
+    const options = ['--faults=partition:leader', '--set=localReads=true', '--time-limit=30'];
+    const { exitCode, stdout } = await clew('test', etcd, 'app=etcd', ...options);
+    expect(exitCode, stdout).toBe(1);
+    expect(stdout).toContain('not linearizable');
+    expect(faults()[0]).toMatchObject({ effect: 'observed' });
+  });
+});
+
+describe('a pod that never restarts', () => {
+  const { clew, kubectl } = namespace('clew-never', manifest(join(import.meta.dirname, 'never.yaml')));
+
+  it('is not killed, and the verdict says why', async () => {
+    const refused = await clew('test', etcd, 'app=never', '--faults=kill');
+    expect(refused.all).toContain('"restartPolicy: Never", and no controller would replace the pod never');
+    const { exitCode, all } = await clew('test', etcd, 'app=never', '--time-limit=20', '--fault-interval=4');
+    expect(exitCode, all).toBe(0);
+    expect(all).toContain('not checked: fault kill: the pod never has "restartPolicy: Never"');
+    expect(await kubectl(['get', 'pod', 'never', '-o', 'jsonpath={.status.phase}'])).toBe('Running');
+  });
 });
 
 describe('a Deployment with an operator', () => {
@@ -144,10 +192,16 @@ describe('a Deployment with an operator', () => {
     clew('test', etcd, 'app=single', '--container=etcd', '--operator-selector=app=operator', ...more);
   const pod = (field: string) => kubectl(['get', 'pods', '-l', 'app=single', '-o', `jsonpath={.items[*].${field}}`]);
 
+  it("asks for the server's container, since a sidecar comes first", async () => {
+    const { all } = await clew('test', etcd, 'app=single');
+    expect(all).toContain('has the containers sidecar, etcd: name that of the server with --container');
+  });
+
   it('keeps its pod with an emptyDir under the default faults, which spare the sidecar', async () => {
     const uid = await pod('metadata.uid');
     const { exitCode, all } = await test('--time-limit=60');
     expect(exitCode, all).toBe(0);
+    expect(all).toContain('n1 is etcd in single-');
     expect(all).toContain('not checked: fault delete-pod: it would empty the volume "scratch"');
     expect(faults().filter(({ effect }) => effect !== 'observed')).toEqual([]);
     expect(await pod('metadata.uid')).toBe(uid);

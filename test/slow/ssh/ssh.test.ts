@@ -17,7 +17,7 @@ describe.skipIf(!canHaveHosts)('--cluster ssh', () => {
     [
       ...new Set(
         [
-          ...latest('history.jsonl').matchAll(/"kind":"([\w-]+)","shape":"[^"]*","evidence":\{"effect":"observed"/g),
+          ...latest('history.jsonl').matchAll(/"kind":"([\w:-]+)","shape":"[^"]*","evidence":\{"effect":"observed"/g),
         ].map(([, kind = '']) => kind),
       ),
     ].sort();
@@ -40,6 +40,27 @@ describe.skipIf(!canHaveHosts)('--cluster ssh', () => {
     if (system === 'raft') expect(stdout).toContain('Every invariant held');
     expect(latest('n3.log.txt')).toContain('start');
     expect(latest('schedule.json')).not.toMatch(/h1|10\.99/);
+  });
+
+  it.for([
+    ['directly, on port 61616', '10.99.0.1:61616', 1, ['partition']],
+    ['through a proxy', '10.99.0.100:7100', 2, []],
+  ] as const)('measures a partition by the traffic of servers that talk %s', async ([, primary, code, measured]) => {
+    const folder = resolve(import.meta.dirname, '../../netns/kubernetes');
+    writeFileSync(
+      join(hosts.folder, 'register.mjs'),
+      `import { connect, createServer } from 'node:net';
+      import { pipeline } from 'node:stream';
+      import { system as client } from '${folder}/definition.ts';
+      export const system = { ...client, port: 8080,
+        setup: async () => void createServer((from) => pipeline(from, connect(61616, '10.99.0.1'), from, () => {})).listen(7100),
+        run: ({ index, directory }) => ({ command: ['node', '${folder}/server.ts'],
+          env: { IS_FIRST: index === 0 ? 'yes' : 'no', PRIMARY: '${primary}', PEER_PORT: '61616', TMPDIR: directory } }) };`,
+    );
+    const options = ['--faults', 'partition:one', '--time-limit', '12', '--fault-interval', '3'];
+    const { exitCode, stdout, stderr } = await hosts.clew('test', './register.mjs', ...hosts.options(), ...options);
+    expect(exitCode, `${stdout}\n${stderr}`).toBe(code);
+    expect(observed().map((name) => name.split(':')[0])).toEqual(measured);
   });
 
   /** Waits until the condition holds. If Clew exits before that, it fails with Clew's error. */
@@ -80,7 +101,7 @@ describe.skipIf(!canHaveHosts)('--cluster ssh', () => {
     const { run } = await partitioned();
     const second = await hosts.clew('test', 'raft', ...hosts.options(), '--store', 'second');
     expect(second.stderr).toMatch(/another run of Clew is using h\d/);
-    expect(await hosts.leftovers()).toEqual(expect.arrayContaining(['h2: table ip clew_ssh {']));
+    expect(await hosts.leftovers()).toEqual(expect.arrayContaining(['h2: table inet clew_ssh {']));
     run.kill('SIGKILL');
     await run;
   });

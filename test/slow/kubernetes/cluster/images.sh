@@ -9,7 +9,11 @@ rm -rf root
 add_libraries() { # <file…>
   # A static program has none.
   { ldd "$@" 2>/dev/null | grep -o '[[:space:]]/[^ ]*' || true; } | sort -u | while read -r library; do
-    install -D "$library" "root$library"
+    # An image has no cache for its loader, which so looks only in the default folders.
+    case $library in
+      /lib* | /usr/lib*) install -D "$library" "root$library" ;;
+      *) install -D "$library" "root/usr/lib/${library##*/}" ;;
+    esac
   done
 }
 
