@@ -3,6 +3,7 @@
  * run costs milliseconds, and does what the test says with any seed.
  */
 
+import { optionalChecks } from '../../src/store/rules.ts';
 import assert from 'node:assert';
 import { faultKindsOf } from '../../nemesis/index.ts';
 import { NoAnswer, type Cluster, type NodeEvent } from '../../src/cluster/cluster.ts';
@@ -244,7 +245,8 @@ export function scriptedPlan({ nodes = ['n1', 'n2', 'n3'], faults = [], course, 
     settings: {},
     simulator: {},
     progress: null,
-    rules: { ...testRules({}), ...rules },
+    // The digests of a script need not follow the data.
+    rules: { ...testRules({}), checks: optionalChecks.filter((name) => name !== 'digest-changes'), ...rules },
     course: { kind: 'drawn', rate: 40, mix: {}, timeLimitS: 8, lasting: [], schedule, asked, ...course },
     ...plan,
   };

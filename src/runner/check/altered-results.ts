@@ -11,7 +11,7 @@ import { requirementsOf } from '../resolve/requirements.ts';
 import { ownPartsOf } from '../resolve/own-parts.ts';
 import type { FinishedRun } from './finished-run.ts';
 import type { Verdicts } from './results.ts';
-import { wrongHistories, type Alterable, type WrongHistory } from './wrong-histories.ts';
+import { troubledHistories, wrongHistories, type Alterable, type WrongHistory } from './wrong-histories.ts';
 
 type RunParts = Pick<FinishedRun, 'plan' | 'underTest' | 'requirements' | 'history'>;
 
@@ -78,11 +78,27 @@ export function withAlteredResults(checks: readonly Check[], run: RunParts, verd
   const checkers = requirementsOf(plan, underTest, defaultBudgetMs).checkers.filter(needsTrial);
   const history = checkers.every(takesCompact) ? run.history.slice(0, prefixLength) : run.history.toArray();
   const alterable = alterableIn(underTest);
-  const trials = checkers.map((checker) => ({
-    of: checker.name,
-    name: trialName(checker.name, underTest),
-    ...tryChecker(checker, wrongHistories(history, alterable), defaultBudgetMs),
+  const ofData = checkers.map((checker) => ({
+    checker,
+    result: tryChecker(checker, wrongHistories(history, alterable), defaultBudgetMs),
   }));
+  // Once some checker judges the data, the others may be about errors or times.
+  const isDataChecked =
+    ofData.some(({ result }) => result.status === 'passed') ||
+    [...requirements.checkers.map(({ name }) => name), 'consistency'].some(
+      (name) => (verdicts[name]?.passEvidence?.count ?? 0) > 0,
+    );
+  const trials = ofData.map(({ checker, result }) => {
+    const other =
+      isDataChecked && result.status !== 'passed'
+        ? tryChecker(checker, troubledHistories(history, alterable), defaultBudgetMs)
+        : result;
+    return {
+      of: checker.name,
+      name: trialName(checker.name, underTest),
+      ...(other.status === 'passed' ? other : result),
+    };
+  });
   const isBlind = ({ kind, name }: Check): boolean =>
     kind === 'checker' && trials.some(({ of, status }) => of === name && status !== 'passed');
   return [

@@ -137,6 +137,6 @@ export function missingChecksVerdict(checks: readonly Check[]): Verdict | null {
   return {
     valid: 'unknown',
     reason: `the ${first.kind} "${first.name}" was not checked: ${first.reason}${andMore(missing.length)}`,
-    advice: `A check without evidence is no pass. Give it what it lacks, or more chances with --time-limit or --runs.${ofClaims} To do without it, add ${waiverOf(missing)}.`,
+    advice: `A check without evidence is no pass. Give it what it lacks, or more chances with --time-limit or --runs.${ofClaims} To do without it, test with ${waiverOf(missing)}.`,
   };
 }

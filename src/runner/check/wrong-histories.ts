@@ -178,3 +178,25 @@ function withoutRefusals(
   }));
   return [{ change: `each refused "${f}" succeeds`, history: withReplaced(history, completions) }];
 }
+
+const stallNs = 60e9;
+
+/** For checkers of errors and response times. An objection to one of these says nothing about the data. */
+export function* troubledHistories(history: History, alterable: Alterable): Generator<WrongHistory, undefined> {
+  const served = callsIn(history, alterable).filter(({ completion }) => completion.type === 'ok');
+  for (const same of byOperation(served)) {
+    const [first] = same as [CompletedPair];
+    const failed = same.map(({ invocation, completion }) => ({
+      ...completion,
+      type: 'fail' as const,
+      value: invocation.value,
+      error: 'unexpected error',
+    }));
+    yield { change: `each "${first.invocation.f}" fails`, history: withReplaced(history, failed) };
+    // Each later operation waits too, so the order stays.
+    const ends = new Set(same.map(({ completion }) => completion.index));
+    let delayNs = 0;
+    const delayed = history.map((one) => ({ ...one, time: one.time + (delayNs += ends.has(one.index) ? stallNs : 0) }));
+    yield { change: `each "${first.invocation.f}" takes a minute longer`, history: delayed };
+  }
+}

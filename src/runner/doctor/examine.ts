@@ -4,6 +4,7 @@
  * A definition with a second version gets a third cluster, which is upgraded.
  */
 
+import { withoutCheck } from '../plan/rules.ts';
 import { randomUUID } from 'node:crypto';
 import { isModelFree } from '../../definitions/operations/promises.ts';
 import { definitionAt, roleOf } from '../../definitions/roles.ts';
@@ -195,7 +196,8 @@ async function onCluster<Result>(
     directory: null,
     ...disksFor([]),
   });
-  const run = createRun(plan, underTest, cluster, hooks);
+  // The doctor samples the digests in a step of its own.
+  const run = createRun(withoutCheck(plan, 'digest-changes'), underTest, cluster, hooks);
   try {
     return await cluster.drive(async () => {
       const beganMs = cluster.clock.now();

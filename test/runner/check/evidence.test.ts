@@ -1,5 +1,6 @@
 /** No check passes without an observation that could have failed it. */
 
+import { optionalChecks } from '../../../src/store/rules.ts';
 import { describe, expect, it } from 'vitest';
 import type { Check } from '../../../checkers/checks.ts';
 import { checkerOf, type DataKind } from '../../../checkers/data/data-checker.ts';
@@ -52,7 +53,12 @@ describe('the checks of a run', () => {
 
   it('have no pass if no call is made', async () => {
     const workload = { generator: () => nothing, finalGenerator: () => nothing, reads: undefined };
-    const { checks, calls } = await runScript({ fields: declaresAll, workload, digest: () => 0 });
+    const { checks, calls } = await runScript({
+      fields: declaresAll,
+      workload,
+      rules: { checks: optionalChecks },
+      digest: () => 0,
+    });
     expect([calls, passes(checks)]).toEqual([[], []]);
   });
 
@@ -86,7 +92,9 @@ it('no checker of a bundled workload or kind of data passes an empty history', (
 
 describe('replicas agree', () => {
   const agreement = async (digest: NonNullable<Script['digest']>) =>
-    (await runScript({ fields: { claims: undefined }, digest })).checkNamed('replicas-agree');
+    (await runScript({ fields: { claims: undefined }, rules: { checks: optionalChecks }, digest })).checkNamed(
+      'replicas-agree',
+    );
 
   it('only if their digest has changed', async () => {
     expect(await agreement(() => ({}))).toMatchObject({ status: 'not-checked', isRequired: true });

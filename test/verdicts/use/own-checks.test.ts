@@ -104,6 +104,13 @@ it('a checker that objects to nothing is not listed as passed, and can be waived
   ]);
 });
 
+it('a checker of times is enough beside a checker of the data, but not alone', async () => {
+  const checkers = `checkers: { fast: (calls) => ({ valid: calls.every(({ start, end }) => !(end - start > 10e9)) }) }`;
+  const exitCodeOf = async (more: string) =>
+    (await testStore(folder, `workloads: [cell({ ${checkers}, ${more} })]`)).exitCode;
+  expect([await exitCodeOf(''), await exitCodeOf('model: undefined')]).toEqual([0, 2]);
+});
+
 it('a checker that states its own evidence is not tried', async () => {
   const timing = `{ name: 'fast', check: ({ length }) => ({ valid: true, passEvidence: { count: length, unit: 'event' } }) }`;
   expect(await triedOn(`checkers: [${timing}]`)).toBeUndefined();
