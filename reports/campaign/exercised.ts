@@ -27,6 +27,9 @@ const numbersOf = ({ calls, succeeded, overlapped, metFault }: Exercised): reado
 const warningOf = ({ calls, succeeded, isExpectedRefusal }: Exercised): string | null =>
   calls === 0 ? 'never called' : succeeded === 0 && isExpectedRefusal !== true ? 'never succeeded' : null;
 
+export const hasIdleOperation = ({ exercised = [] }: Pick<CampaignRecord, 'exercised'>): boolean =>
+  exercised.some((one) => warningOf(one) !== null);
+
 /** Those with a warning come first. */
 const inOrder = ({ exercised = [] }: Pick<CampaignRecord, 'exercised'>): readonly Exercised[] =>
   exercised.toSorted((a, b) => Number(warningOf(a) === null) - Number(warningOf(b) === null));

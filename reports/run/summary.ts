@@ -22,7 +22,13 @@ import { sessionNaming } from '../protocols/removals.ts';
 import { answeredBy } from '../protocols/responder.ts';
 import { count, listed, inLines, labelledField, listLengthMax, number, operation, sentence } from '../format/values.ts';
 import type { Coverage, RoleFaults } from '../../src/store/coverage.ts';
-import { partsAsChecks, neverChecked, type Check, type SkippedCheck } from '../../checkers/checks.ts';
+import {
+  partsAsChecks,
+  neverChecked,
+  type Check,
+  type PassEvidence,
+  type SkippedCheck,
+} from '../../checkers/checks.ts';
 import { describeSkippedCount } from '../format/checks.ts';
 import type { PolledRole } from '../../src/core/roles.ts';
 import type { ProgramFailure } from '../../src/core/crash-output.ts';
@@ -49,6 +55,10 @@ export interface CheckerLine {
   /** Always one sentence. */
   readonly says: string;
   readonly verdict: Verdict;
+  /** What could have failed a pass. */
+  readonly evidence?: PassEvidence;
+  /** The run's list of checks has nothing of this name, since nothing could have failed it. */
+  readonly isNoCheck?: boolean;
 }
 
 export interface Summary {
@@ -227,7 +237,7 @@ function reasonOf(
       (one) => spectrum?.models.find(({ model }) => model === one)?.title ?? one,
     );
     const against = promised === null ? '' : ` The history was checked against the guarantee: ${titles.join(' and ')}.`;
-    const passed = lines.filter((line) => markOf(line).colour === 'valid');
+    const passed = lines.filter((line) => markOf(line).colour === 'valid' && line.isNoCheck !== true);
     return `${count(passed.length, 'checker')} found nothing wrong in ${operations}${run.faults === null ? '' : summariseFaults(faults, run.results?.checks ?? [])}.${against}`;
   }
   if (answer === 'placed') return lines[0]?.says ?? '';
@@ -313,6 +323,12 @@ function describeSuspectSkew(
 export const describeMissedBug = (searchCommand: string): string =>
   `The planted bug did not show. What to do: look for a run that shows it: ${searchCommand}`;
 
+/** A history that was checked without a run has no list of checks. */
+function entryOf(name: string, checks: readonly Check[] | undefined): Pick<CheckerLine, 'evidence' | 'isNoCheck'> {
+  const entry = checks?.find((check) => check.name === name && ['checker', 'claim'].includes(check.kind));
+  return entry?.status === 'passed' ? { evidence: entry.evidence } : { isNoCheck: checks !== undefined && !entry };
+}
+
 export function summarise(run: Summarised): Summary {
   const all = pairs(run.history);
   const withClients = sessionNaming(run.recording?.records ?? [], all);
@@ -322,6 +338,7 @@ export function summarise(run: Summarised): Summary {
       answer: answerOf(verdict),
       says: withClients(inLines(saysOf(verdict), run.lineOf)),
       verdict,
+      ...entryOf(name, run.results?.checks),
     }))
     .sort((a, b) => order.indexOf(a.answer) - order.indexOf(b.answer));
   const answer = answerOfAll(run.results);

@@ -1,5 +1,5 @@
 /**
- * The terminal output after a run: the verdict, the reason, every checker, the report's path, and how to run it again.
+ * The terminal output after a run: the verdict, the reason, the checks, the report's path, and how to run it again.
  */
 
 import { dirname } from 'node:path';
@@ -11,9 +11,9 @@ import { debugCommand } from '../run/debug-command.ts';
 import { describeTraitors } from '../run/fault-intervals.ts';
 import { leadSentences } from '../run/lead.ts';
 import { explainCommand, inputOfRun, describeWorld } from '../run/input.ts';
-import { summarise, markOf, symbols, type Summary, type VerdictStatus } from '../run/summary.ts';
+import { summarise, markOf, symbols, type CheckerLine, type Summary, type VerdictStatus } from '../run/summary.ts';
 import { count, duration, number, shorten, visibleLine } from '../format/values.ts';
-import { stackLines } from '../stacks/text.ts';
+import { likeliestStack, stackLines } from '../stacks/text.ts';
 import { leadLines } from './lead.ts';
 import { coverageLine } from '../run/coverage.ts';
 import { describeSkipped, describeSkippedCount } from '../format/checks.ts';
@@ -35,6 +35,8 @@ export interface TerminalOptions {
   readonly acceptable?: readonly string[];
   /** Explanations of what was found, each a headline and lines below it. */
   readonly explained?: readonly (readonly string[])[];
+  /** Prints each check and detail, whatever the verdict. */
+  readonly isVerbose?: boolean;
 }
 
 const verdictLabels: Readonly<Record<VerdictStatus, string>> = {
@@ -47,6 +49,8 @@ const verdictLabels: Readonly<Record<VerdictStatus, string>> = {
 
 const saysMax = 400;
 const nameMax = 40;
+/** For an invalid verdict. The report has the rest. */
+const linesMax = 12;
 
 const paintsOf = ({ bold, green, red, yellow }: Colours): Readonly<Record<VerdictStatus, Colours['red']>> => ({
   valid: green,
@@ -83,77 +87,125 @@ export function renderTerminal(
     explained = [],
     interrupted = false,
     acceptable = [],
+    isVerbose = false,
   }: TerminalOptions,
 ): string {
   const { bold, dim, yellow } = colours;
-  const paint = paintsOf(colours);
   const summary = summarise(inputOfRun(run));
-  const {
-    answer,
-    lead,
-    reason,
-    answered,
-    advice,
-    remarks,
-    coverage,
-    checkers: all,
-    skipped,
-    counts,
-    callCount,
-    faults,
-    endNs,
-  } = summary;
+  const { answer, lead, reason, answered, advice, coverage, counts, callCount, faults, endNs } = summary;
+  const isFolded = !isVerbose && !interrupted && (answer === 'invalid' || answer === 'unknown');
+  const isShort = isFolded && answer === 'invalid';
   const traitors = describeTraitors(faults);
   const why = interrupted ? null : explainCommand(run, quote(dirname(historyFile)));
   const debug = interrupted ? null : debugCommand(run, summary, quote(dirname(historyFile)));
-  const checkers = interrupted ? all.filter((one) => one.answer === 'invalid') : all;
-  const names = checkers.map(({ name }) => visibleLine(shorten(name, nameMax)));
-  const nameWidth = Math.max(0, ...names.map((name) => name.length));
   const { world } = run.test;
-  const verdict = verdictMark(answer, colours);
+  const row = (label: string, text: string | null): readonly string[] =>
+    text === null ? [] : [`  ${dim(label)}${' '.repeat(8 - label.length)}${visibleLine(text)}`];
   // A program's fatal error is usually at the end of its output, which would be cut off.
   const text = visibleLine(
     shorten(readable(reason.length > saysMax ? shortCrash(reason, summary.crashes ?? []) : reason), saysMax),
   );
   // These sentences may begin with a key, a client's name or a program's error, and input must not begin a line.
   const label = answer === 'valid' || answer === 'placed' ? '' : 'reason: ';
-  const lines = [
-    verdictLine(run, summary, colours, interrupted),
-    ...leadSentences(lead).map((sentence) => bold(visibleLine(sentence))),
-    ...leadLines(lead, faults, endNs).map(visibleLine),
-    ...(!interrupted
-      ? [`${label}${text}`]
-      : [answer === 'invalid' ? `${verdict} before that: ${text}` : 'No violation was found before that.']),
-    ...(coverage === null || answer !== 'valid' ? [] : [`covered: ${coverageLine(coverage)}`]),
-    ...(answered === null ? [] : [`note: ${visibleLine(shorten(readable(answered), 2 * saysMax))}`]),
-    ...(interrupted ? [] : remarks.map((remark) => yellow(`note: ${visibleLine(remark)}`))),
-    ...(advice === null || interrupted ? [] : [`${bold('What to do:')} ${visibleLine(advice)}`]),
+  const before =
+    answer === 'invalid'
+      ? `${verdictMark(answer, colours)} before that: ${text}`
+      : 'No violation was found before that.';
+  const remarks = [...(interrupted ? [] : summary.remarks), ...(isShort ? run.notes : [])].map(visibleLine);
+  const stuck = isShort && run.stacks !== undefined ? likeliestStack(run.stacks) : null;
+  const listed = summary.checkers.filter((line) => {
+    if (interrupted) return line.answer === 'invalid';
+    return isVerbose || (isFolded ? line.answer !== 'valid' && line.says !== reason : hasLine(line));
+  });
+  const skipped = summary.skipped.filter((check) => !isFolded || !reason.includes(check.reason));
+  const explanations = explained.flatMap(([headline = '', ...more]) => [
+    bold(`violation: ${visibleLine(headline)}`),
+    ...more.map(visibleLine),
     '',
-    ...checkers.map((line, i) => {
-      const { says } = line;
-      const { symbol, colour } = markOf(line);
-      return `  ${paint[colour](symbol)} ${(names[i] ?? '').padEnd(nameWidth)}  ${says === reason ? 'see above' : visibleLine(shorten(readable(says), saysMax))}`;
-    }),
-    ...(interrupted ? [] : describeSkipped(skipped)).map(
-      (line) => `  ${yellow('– not checked:')} ${visibleLine(line)}`,
-    ),
-    ...(checkers.length > 0 ? [''] : []),
-    ...(run.stacks === undefined ? [] : [...stackLines(run.stacks), '']),
-    ...explained.flatMap(([headline = '', ...more]) => [
-      bold(`violation: ${visibleLine(headline)}`),
-      ...more.map(visibleLine),
-      '',
-    ]),
-    `  ${count(callCount, 'operation')} in ${duration(endNs)}: ${number(counts.ok)} ok, ${number(counts.fail)} failed, ` +
-      `${number(counts.info + counts.open)} unknown; ${count(faults.length, 'fault')}${traitors === '' ? '' : `; Byzantine nodes: ${traitors}`}`,
-    ...(world === undefined ? [] : [`  ${dim('world')}   ${visibleLine(describeWorld(world))}`]),
-    ...run.notes.map((note) => `  ${visibleLine(note)}`),
-    ...(explained.length === 0 ? [] : [`  ${dim('lines')}   numbered as in ${visibleLine(historyFile)}`]),
-    ...(report === null ? [] : [`  ${dim('report')}  ${visibleLine(report)}`]),
-    ...acceptable.map((failure) => `  ${dim('known?')}  ${visibleLine(howToAccept(failure))}`),
-    `  ${dim('again')}   ${visibleLine(run.test.command)}`,
-    ...(why === null ? [] : [`  ${dim('why')}     ${visibleLine(why)}`]),
-    ...(debug === null ? [] : [`  ${dim('debug')}   ${visibleLine(debug)}`]),
+  ]);
+  const parts: readonly Part[] = [
+    { lines: [verdictLine(run, summary, colours, interrupted)] },
+    { lines: leadSentences(lead).map((sentence) => bold(visibleLine(sentence))) },
+    { lines: leadLines(lead, faults, endNs).map(visibleLine), rank: 3 },
+    { lines: [interrupted ? before : `${label}${text}`] },
+    { lines: coverage === null || answer !== 'valid' ? [] : [`covered: ${coverageLine(coverage)}`] },
+    { lines: answered === null ? [] : [`note: ${visibleLine(shorten(readable(answered), 2 * saysMax))}`] },
+    { lines: stuck === null ? [] : [`stuck: ${visibleLine(stuck)}`] },
+    {
+      lines: remarks.map((remark) => yellow(`note: ${remark}`)),
+      orElse: remarks.length === 0 ? [] : [yellow(`note: ${remarks.join(' ')}`)],
+      rank: 1,
+    },
+    { lines: advice === null || interrupted ? [] : [`${bold('What to do:')} ${visibleLine(advice)}`] },
+    { lines: [''], rank: 7 },
+    { lines: isFolded ? foldedLine(summary.checkers, colours) : [] },
+    { lines: checkerLines(listed, reason, colours), rank: 2 },
+    {
+      lines: (interrupted || isShort ? [] : describeSkipped(skipped)).map(
+        (line) => `  ${yellow('– not checked:')} ${visibleLine(line)}`,
+      ),
+    },
+    { lines: isFolded || listed.length === 0 ? [] : [''] },
+    { lines: isShort || run.stacks === undefined ? [] : [...stackLines(run.stacks), ''] },
+    { lines: isShort ? [] : explanations },
+    {
+      lines: [
+        `  ${count(callCount, 'operation')} in ${duration(endNs)}: ${number(counts.ok)} ok, ${number(counts.fail)} failed, ` +
+          `${number(counts.info + counts.open)} unknown; ${count(faults.length, 'fault')}${traitors === '' ? '' : `; Byzantine nodes: ${traitors}`}`,
+      ],
+      rank: 6,
+    },
+    { lines: row('world', world === undefined || world.kind === 'plain' ? null : describeWorld(world)), rank: 5 },
+    { lines: isShort ? [] : run.notes.map((note) => `  ${visibleLine(note)}`) },
+    { lines: row('lines', isShort || explained.length === 0 ? null : `numbered as in ${historyFile}`) },
+    { lines: row('report', report) },
+    { lines: acceptable.flatMap((failure) => row('known?', howToAccept(failure))), rank: 4 },
+    { lines: [...row('again', run.test.command), ...row('why', why)] },
+    { lines: row('debug', debug), rank: 4 },
   ];
-  return lines.join('\n');
+  return fitted(parts, isShort ? linesMax : Infinity).join('\n');
+}
+
+interface Part {
+  readonly lines: readonly string[];
+  /** Absent if the lines are always printed. Otherwise they need room, which the lowest rank gets first. */
+  readonly rank?: number;
+  /** What is printed if there is no room. Default: nothing. */
+  readonly orElse?: readonly string[];
+}
+
+function fitted(parts: readonly Part[], max: number): readonly string[] {
+  const chosen = new Map(parts.map((part) => [part, part.rank === undefined ? part.lines : (part.orElse ?? [])]));
+  const all = (): readonly string[] => [...chosen.values()].flat();
+  for (const part of parts.toSorted((a, b) => (a.rank ?? 0) - (b.rank ?? 0)))
+    if (all().length - (chosen.get(part)?.length ?? 0) + part.lines.length <= max) chosen.set(part, part.lines);
+  return all();
+}
+
+const nameOf = ({ name }: CheckerLine): string => visibleLine(shorten(name, nameMax));
+
+/** A pass without evidence is only a measurement or carries a note. */
+const hasLine = (line: CheckerLine): boolean => line.isNoCheck !== true || markOf(line).colour !== 'valid';
+
+function checkerLines(checkers: readonly CheckerLine[], reason: string, colours: Colours): readonly string[] {
+  const nameWidth = Math.max(0, ...checkers.map((line) => nameOf(line).length));
+  return checkers.map((line) => {
+    const { symbol, colour } = markOf(line);
+    const says = line.says === reason ? 'see above' : visibleLine(shorten(readable(line.says), saysMax));
+    const { count: observed = 0, unit = '' } = line.evidence ?? {};
+    const isSaid = observed === 0 || says.split(' ').includes(number(observed));
+    const evidence = isSaid ? '' : ` ${colours.dim(`(${visibleLine(count(observed, unit))})`)}`;
+    return `  ${paintsOf(colours)[colour](symbol)} ${nameOf(line).padEnd(nameWidth)}  ${says}${evidence}`;
+  });
+}
+
+/** `✗ linearizable  ✓ 3 passed: crashes, stats, faults` */
+function foldedLine(checkers: readonly CheckerLine[], colours: Colours): readonly string[] {
+  const [passed, others] = [true, false].map((isPass) =>
+    checkers.filter((line) => hasLine(line) && (markOf(line).colour === 'valid') === isPass),
+  ) as [CheckerLine[], CheckerLine[]];
+  const marked = others.map((line) => `${paintsOf(colours)[markOf(line).colour](markOf(line).symbol)} ${nameOf(line)}`);
+  if (passed.length > 0)
+    marked.push(`${colours.green('✓')} ${number(passed.length)} passed: ${passed.map(nameOf).join(', ')}`);
+  return marked.length === 0 ? [] : [`  ${marked.join('  ')}`];
 }

@@ -433,7 +433,7 @@ async function suggestDoctor(requested: RequestedCampaign): Promise<void> {
 async function textOf(result: Campaign, where: CampaignPlace, flags: Verbosity): Promise<string> {
   const colours = coloursOf(process.stdout);
   if (!isBrief(flags))
-    return wrapped((await import('./campaign-text.ts')).campaignText(result, where, colours), process.stdout);
+    return wrapped((await import('./campaign-text.ts')).campaignText(result, where, colours, flags), process.stdout);
   const { campaignBrief } = await import('./campaign-brief.ts');
   return screenText(await campaignBrief(result, where, colours), columnsOf(process.stdout));
 }

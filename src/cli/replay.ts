@@ -9,7 +9,7 @@ import type { OpenOptions } from '../runner/replay/replay.ts';
 import type { ReplayedFix } from '../search/fuzz/fixes/replay-fix.ts';
 import { parseCount, parseList, parseNumber, parseSeconds, parseSetting, withOpenOptions } from './option-values.ts';
 import { runAndReport, shortPath } from './run-output.ts';
-import { isBrief, verboseOption, wrapped, type Verbosity } from './screen.ts';
+import { verboseOption, wrapped, type Verbosity } from './screen.ts';
 import { joinLines, stdout } from './terminal.ts';
 import type { NamedPods } from '../cluster/kubernetes/named-pods.ts';
 import { podOptionNames, podOptionsIn } from '../runner/resolve/kubernetes.ts';
@@ -98,7 +98,7 @@ async function replayRun(run: string, given: Flags & Verbosity): Promise<void> {
   const path = await realpath(run).then(shortPath, () => run);
   const result = await runAndReport((observer, signal) => replayFix(options, varying, observer, signal), {
     json,
-    isBrief: isBrief({ verbose }),
+    verbosity: { verbose },
     jsonFields,
   });
   if (json) return;

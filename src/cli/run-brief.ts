@@ -44,7 +44,7 @@ function checkerLines({ checkers, answer }: Summary, { green, red, yellow }: Col
     [`${yellow('?')} no verdict`, marked('unknown')],
     [`${yellow('!')} warning`, marked('warning')],
   ] as const;
-  const passed = marked('valid').filter(({ verdict }) => verdict.isChecked !== false);
+  const passed = marked('valid').filter(({ verdict, isNoCheck }) => verdict.isChecked !== false && isNoCheck !== true);
   return [
     ...rows.flatMap(([label, lines]) => (lines.length === 0 ? [] : shortenable(`  ${label}: ${names(lines)}`))),
     ...(passed.length === 0 ? [] : [oneRow(`  ${green('✓')} ${number(passed.length)} passed: ${names(passed)}`)]),

@@ -19,14 +19,14 @@ import { describeError, printError, printStack } from './error-line.ts';
 import { interruptible } from './interrupt.ts';
 import { onStderr } from './live-line.ts';
 import { runProgress } from './run-progress.ts';
-import { columnsOf, screenText, wrapped } from './screen.ts';
+import { columnsOf, isBrief as fitsScreen, screenText, wrapped, type Verbosity } from './screen.ts';
 import { joinLines, stderr, stdout } from './terminal.ts';
 
 interface Output<T> {
   /** Print one JSON document instead of text. */
   readonly json: boolean;
-  /** Print only what the user has to know, within one screen. */
-  readonly isBrief?: boolean;
+  /** The command's option `--verbose`. Absent if it has none, and never limits its text to one screen. */
+  readonly verbosity?: Verbosity;
   /** More fields for that document. */
   readonly jsonFields?: (result: T) => object;
   /** The system as the user has named it, whose secrets the job summary masks. */
@@ -38,8 +38,9 @@ interface Output<T> {
 /** Runs `body` and prints its result. If `body` throws, nothing could start, and the error is rethrown. */
 export async function runAndReport<T extends RunResult>(
   body: (observer: RunObserver, signal: AbortSignal) => Promise<T>,
-  { json, jsonFields = () => ({}), system, isOfNight = false, isBrief = false }: Output<T>,
+  { json, jsonFields = () => ({}), system, isOfNight = false, verbosity }: Output<T>,
 ): Promise<T> {
+  const isBrief = verbosity !== undefined && !isOfNight && fitsScreen(verbosity);
   const shown = runProgress({ ...onStderr(), colours: coloursOf(process.stderr), isBrief: isBrief && !json });
   const say = (line: string): void => shown.onEvent({ kind: 'message', level: 'info', text: line });
   let interrupted = false;
@@ -64,7 +65,7 @@ export async function runAndReport<T extends RunResult>(
     await printText(
       result,
       isWorthShowing(worst, interrupted) ? data : null,
-      { interrupted, isBrief },
+      { interrupted, isBrief, isVerbose: verbosity?.verbose === true },
       worst?.failures,
     );
   if (data !== null)
@@ -88,7 +89,7 @@ const dataOf = async (run: RunSummary): Promise<ShownRun> =>
 async function printText(
   result: RunResult,
   worst: ShownRun | null,
-  { interrupted, isBrief }: { readonly interrupted: boolean; readonly isBrief: boolean },
+  { interrupted, isBrief, isVerbose }: Readonly<Record<'interrupted' | 'isBrief' | 'isVerbose', boolean>>,
   failures: RunSummary['failures'] = [],
 ): Promise<void> {
   const colours = coloursOf(process.stdout);
@@ -112,6 +113,7 @@ async function printText(
       explained,
       interrupted,
       acceptable,
+      isVerbose,
     });
     stdout.write(`${wrapped(text, process.stdout)}\n`);
   } else if (interrupted) stdout.write('interrupted: no run was started\n');

@@ -1,6 +1,6 @@
 /**
  * Lays text out for a person at a terminal: wrapped at words, and for a verdict within one screen. Output that goes to a
- * pipe or a CI log is never wrapped or shortened, since programs read its lines.
+ * pipe or a CI log is never wrapped, since programs read its lines.
  */
 
 import { clewCommand } from '../core/shell.ts';
@@ -10,7 +10,7 @@ export interface Verbosity {
   readonly verbose?: boolean;
 }
 
-export const verboseOption = ['--verbose', 'in a terminal: print every check and detail, as into a pipe'] as const;
+export const verboseOption = ['--verbose', 'print every check and detail'] as const;
 
 /** Whether a command shows only what the user has to know. */
 export const isBrief = ({ verbose = false }: Verbosity): boolean => !verbose && isLive(process.stdout);

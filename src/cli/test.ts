@@ -27,7 +27,7 @@ import {
   requiredSystem,
 } from './option-values.ts';
 import { runAndReport } from './run-output.ts';
-import { isBrief, verboseOption, wrapped, type Verbosity } from './screen.ts';
+import { verboseOption, wrapped, type Verbosity } from './screen.ts';
 import { stderr, stdout } from './terminal.ts';
 
 /** Options whose type on the command line differs from that in the API. */
@@ -105,7 +105,7 @@ async function testAndKeep(system: string, flags: TestFlags & Verbosity): Promis
   await keepCluster((leave) =>
     runAndReport(async (observer, signal) => (await prepareTest(options, leave)).run(observer, signal), {
       json,
-      isBrief: isBrief(flags),
+      verbosity: flags,
       system: options.system,
     }),
   );
@@ -145,10 +145,13 @@ export function testCommand(): Command {
     if (path === undefined)
       await runAndReport((observer, signal) => run(options, observer, signal), {
         json,
-        isBrief: isBrief(flags),
+        verbosity: flags,
         system: options.system,
       });
-    else await (await import('./nights/series.ts')).runSeriesNight(options, { path, allowsKnown, json }, run);
+    else
+      await (
+        await import('./nights/series.ts')
+      ).runSeriesNight(options, { path, allowsKnown, json, verbosity: flags }, run);
   });
 }
 

@@ -9,7 +9,6 @@ import type { RunSummary } from '../../runner/store/execute-and-store.ts';
 import type { Acceptance } from '../../store/acceptance.ts';
 import { optionArgs, refuseUnusedChecks } from '../config-defaults.ts';
 import { runAndReport } from '../run-output.ts';
-import { isBrief } from '../screen.ts';
 
 export async function checkRuns(paths: readonly string[], budgetMs: number, command: Command): Promise<void> {
   const [other] = optionArgs(command, ['cli'], ['system', 'workload', 'timeBudget', 'json']);
@@ -37,7 +36,7 @@ export async function checkRuns(paths: readonly string[], budgetMs: number, comm
     },
     {
       json: command.getOptionValue('json') === true,
-      isBrief: isBrief(command.opts()),
+      verbosity: command.opts(),
       ...omitUndefined({ system: named.system }),
     },
   );

@@ -20,6 +20,7 @@ import { acceptedFor } from '../../store/acceptance.ts';
 import { writeRevision } from '../../store/nights-file.ts';
 import { lastSeenIn, mayDiffer, type Revision } from '../../store/nights.ts';
 import { describeReport, runAndReport } from '../run-output.ts';
+import type { Verbosity } from '../screen.ts';
 import { say } from '../terminal.ts';
 import {
   currentWorkflowRun,
@@ -36,11 +37,12 @@ interface SeriesFlags {
   readonly path: string;
   readonly allowsKnown: boolean;
   readonly json: boolean;
+  readonly verbosity: Verbosity;
 }
 
 export async function runSeriesNight(
   requested: TestOptions,
-  { path, allowsKnown, json }: SeriesFlags,
+  { path, allowsKnown, json, verbosity }: SeriesFlags,
   run: SeriesRunner,
 ): Promise<void> {
   const { nights, problem } = await openNightsOf(path, 'test', requested);
@@ -63,7 +65,13 @@ export async function runSeriesNight(
         exitCode: exitCode === exitCodes.crash ? exitCode : exitCodes[recorded.answer(allowsKnown)],
       };
     },
-    { json, system: requested.system, isOfNight: true, jsonFields: (result) => ({ night: result.night?.json }) },
+    {
+      json,
+      verbosity,
+      system: requested.system,
+      isOfNight: true,
+      jsonFields: (result) => ({ night: result.night?.json }),
+    },
   );
   if (night === undefined) say(`this night did not finish, so ${path} is unchanged`);
   else if (!json) night.print();

@@ -45,7 +45,9 @@ function readsOfNothing({ underTest: { workload }, history }: FinishedRun): read
 export function operationChecks(run: FinishedRun): readonly Check[] {
   const { plan, underTest, history, load } = run;
   if (!isModulePath(plan.system) && !isUsersWorkload(underTest.workload)) return [];
-  const operations = new Set([...declaredOperations(run), ...load.withoutMethod]);
+  // A system without such maintenance lacks nothing.
+  const lacking = [...load.withoutMethod].filter((f) => f !== underTest.workload.maintenance?.f);
+  const operations = new Set([...declaredOperations(run), ...lacking]);
   if (operations.size === 0) return [];
   // The checker `stats` reports an operation whose calls all fail.
   const called = history.callColumns().names;
