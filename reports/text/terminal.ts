@@ -3,6 +3,7 @@
  */
 
 import { dirname } from 'node:path';
+import { passedInRun } from '../../checkers/checks.ts';
 import { quote } from '../../src/core/shell.ts';
 import { howToAccept } from '../../src/store/acceptance.ts';
 import { runFile } from '../../src/store/layout.ts';
@@ -193,7 +194,7 @@ function checkerLines(checkers: readonly CheckerLine[], reason: string, colours:
     const { symbol, colour } = markOf(line);
     const says = line.says === reason ? 'see above' : visibleLine(shorten(readable(line.says), saysMax));
     const { count: observed = 0, unit = '' } = line.evidence ?? {};
-    const isSaid = observed === 0 || says.split(' ').includes(number(observed));
+    const isSaid = observed === 0 || unit === passedInRun.evidence.unit || says.split(' ').includes(number(observed));
     const evidence = isSaid ? '' : ` ${colours.dim(`(${visibleLine(count(observed, unit))})`)}`;
     return `  ${paintsOf(colours)[colour](symbol)} ${nameOf(line).padEnd(nameWidth)}  ${says}${evidence}`;
   });

@@ -16,11 +16,29 @@ it('the summary names the probes that no run reached, and those that under a qua
     { record: { ...empty, runs: 20, coverage }, timing, isComplete: true },
     { directory: 'campaign', report: 'report.html', isInterrupted: false },
     createColors(false),
+    { verbose: true },
   );
   expect(text.split('\n').filter((line) => line.includes('coverage:'))).toEqual([
     '  coverage: few runs reached backtracked (1), truncated (4)',
     '  coverage: no run reached abdicated',
   ]);
+});
+
+it('the summary has statistics only on request, and gaps only if nothing has failed', async () => {
+  const { requested } = await resolveFuzz({ system: 'raft' });
+  const empty = campaignStatistics([]).record(requested, { smallest: new Map(), problems: new Map() }, '');
+  const coverage = [{ probe: 'abdicated', runs: 0, times: 0 }];
+  const timing = { startedAt: '', seconds: 1, jobs: 1, busySeconds: 1 };
+  const printed = (failed: number, verbose: boolean) => {
+    const failure = { failure: 'crashes', seeds: [3], count: 1, reason: 'n1 crashed', smallest: null };
+    const record = { ...empty, runs: 20, failed, coverage, failures: failed === 0 ? [] : [failure] };
+    const place = { directory: 'campaign', report: 'report.html', isInterrupted: false };
+    const text = campaignText({ record, timing, isComplete: true }, place, createColors(false), { verbose });
+    return ['no run reached', 'events/s'].filter((part) => text.includes(part));
+  };
+  expect(printed(0, false)).toEqual(['no run reached']);
+  expect(printed(1, false)).toEqual([]);
+  expect(printed(1, true)).toEqual(['no run reached', 'events/s']);
 });
 
 it.each([

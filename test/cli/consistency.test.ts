@@ -270,7 +270,7 @@ describe('clew test --consistency', () => {
   );
 
   it('explains a violation with the line numbers of history.jsonl', async () => {
-    const { code, stdout } = await run('--mutant', 'no-session');
+    const { code, stdout } = await run('--mutant', 'no-session', '--verbose');
     expect(code).toBe(1);
     expect(stdout).toMatch(
       /^violation: process \d+ read k\d+ = \S+ though it had already learned of k\d+ = \d+.* \(Write\w+\)$/m,

@@ -63,7 +63,7 @@ describe.runIf(canSimulateProjects)('a simulated compose project', () => {
         finally_one_primary: '! wget -qO- http://standby/hostname',
       };
       const { run } = write(templateProject(scripts, { standby }));
-      const { code, text } = await run('fuzz compose.yml --seeds 1..10 --jobs 1 --fail-fast --no-shrink');
+      const { code, text } = await run('fuzz compose.yml --seeds 1..10 --jobs 1 --fail-fast --no-shrink --verbose');
       expect(text).toContain('finally_one_primary fails after healing');
       expect(text).toContain('no node was out for longer than');
       expect(code).toBe(1);

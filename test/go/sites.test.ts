@@ -50,7 +50,7 @@ withGo('sites of a program that starts with "go run"', () => {
       const { stdout } = await clew([
         'fuzz',
         definition,
-        ...'--seeds 1..2 --policy {"opening":["mixed","sites"]} --jobs 1 --no-shrink --store'.split(' '),
+        ...'--seeds 1..2 --policy {"opening":["mixed","sites"]} --jobs 1 --no-shrink --verbose --store'.split(' '),
         folder,
       ]);
       expect(stdout).toMatch(/sites: tried [1-9]/);

@@ -113,7 +113,7 @@ describe('a check that did not run', () => {
   });
 
   it('leaves a campaign without a verdict if it is a claim, after a warning', async () => {
-    const { code, stdout, stderr, file } = await run(`fuzz ${ids} --set bug=no-term --seeds 1`);
+    const { code, stdout, stderr, file } = await run(`fuzz ${ids} --set bug=no-term --seeds 1 --verbose`);
     expect(code).toBe(2);
     expect(stderr).toContain('warning: seed 1: the claim "monotonic-terms" was not checked');
     expect(stdout).toContain('checked in no run: claim monotonic-terms');

@@ -18,7 +18,7 @@ describe('the terminal', () => {
     for (const part of [
       '✗ INVALID',
       invalid.results?.reason ?? '',
-      '✓ crashes',
+      '✗ linearizable  ✓ 4 passed: crashes, faults, availability, exceptions',
       'store/latest/report.html',
       invalid.test.command,
     ]) {
@@ -34,6 +34,42 @@ describe('the terminal', () => {
       renderTerminal({ ...valid, results: { version: 1, valid: true, checkers, tookMs: {}, hash: null } }, plainly);
     expect(textWith({ stats: { ...stats, summary: '4 of 5 were ok.' } })).toContain('stats  4 of 5 were ok.');
     expect(textWith({ stats })).toContain('stats  Count 5, ok 4.');
+  });
+
+  it('lists each pass with its evidence, once, and no result that nothing could have failed', () => {
+    const checkers = {
+      crashes: { valid: true, summary: 'No node crashed.' },
+      set: { valid: true, summary: '1,200 reads were right.' },
+      faults: { valid: true, summary: 'No faults were requested.' },
+    } as const;
+    const passed = (name: string, count: number, unit: string) =>
+      ({ kind: 'checker', name, isRequired: true, status: 'passed', evidence: { count, unit } }) as const;
+    const checks = [passed('crashes', 3, 'node'), passed('set', 1200, 'read')];
+    const results = { version: 1, valid: true, checkers, checks, tookMs: {}, hash: null } as const;
+    const text = renderTerminal({ ...valid, results }, plainly);
+    expect(text).toContain('2 checkers found nothing wrong');
+    expect(text.split('\n').filter((line) => line.startsWith('  ✓'))).toEqual([
+      '  ✓ crashes  No node crashed. (3 nodes)',
+      '  ✓ set      1,200 reads were right.',
+    ]);
+  });
+
+  it.each([0, 1, 3, 20])('has at most twelve lines for a violation with %i more, and keeps each warning', (more) => {
+    const names = Array.from({ length: more }, (_, i) => `other-${i}`);
+    const others = names.map(
+      (name) => [name, { valid: false, reason: `${name} failed`, warning: `${name} warns.` }] as const,
+    );
+    const results = invalid.results && {
+      ...invalid.results,
+      checkers: { ...invalid.results.checkers, ...Object.fromEntries(others) },
+    };
+    const run = { ...invalid, results, test: { ...invalid.test, cluster: 'sim' as const } };
+    const options = { ...plainly, acceptable: ['linearizable', ...names], explained: [['a cycle', ...names]] };
+    const text = renderTerminal(run, options);
+    expect(text.split('\n').length).toBeLessThanOrEqual(12);
+    for (const part of ['reason: ', '  report  ', '  again   ', '  why     ']) expect(text).toContain(part);
+    for (const name of names) expect(text).toMatch(new RegExp(`${name} warns[^]*✗ ${name} `));
+    expect(renderTerminal(run, { ...options, isVerbose: true })).toMatch(/✓ crashes [^]*violation: a cycle/);
   });
 
   it('uses colour on request, and also spells out the verdict', () => {

@@ -34,7 +34,7 @@ describe.runIf(canSimulateProjects)('a container with a bad disk', () => {
   });
 
   it('may exit when a call fails at a site', async () => {
-    const { code, text } = await project('errors').run('fuzz ./db.mjs --faults disk --seeds 1..4 --jobs 1');
+    const { code, text } = await project('errors').run('fuzz ./db.mjs --faults disk --seeds 1..4 --jobs 1 --verbose');
     expect(code, text).toBe(0);
     expect(text).toMatch(/runs with each fault: disk 4 .* sites: tried [1-9]/);
   });

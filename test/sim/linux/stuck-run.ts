@@ -23,7 +23,7 @@ export function stuckDefinition(parent: string, command: readonly string[]): str
 
 export async function stuckRun(parent: string, command: readonly string[]) {
   const [system, store] = [stuckDefinition(parent, command), join(parent, 'store')];
-  const options = '--cluster sim --faults none --time-limit 1s --rate 20 --seed 1 --store'.split(' ');
+  const options = '--cluster sim --faults none --time-limit 1s --rate 20 --seed 1 --verbose --store'.split(' ');
   const { stdout } = await clew(['test', system, ...options, store]);
   const run = await readRun(join(store, 'latest'));
   const file = (name: string): string => readFileSync(join(run.directory, name), 'utf8');

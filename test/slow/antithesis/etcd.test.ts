@@ -51,7 +51,7 @@ it("etcd's suite passes a simulated run with faults", { timeout: 1_800_000 }, as
   const { stdout: source } = await go('list', '-m', '-f', '{{.Dir}}', suite);
   cpSync(join(source, 'antithesis/config/docker-compose-3-node.yml'), join(folder, 'compose.yml'));
 
-  const words = ['fuzz', 'compose.yml', '--seeds', '1', '--jobs', '1', '--no-shrink'];
+  const words = ['fuzz', 'compose.yml', '--seeds', '1', '--jobs', '1', '--no-shrink', '--verbose'];
   const options = { cwd: folder, env: { CLEW_IMAGES: join(folder, 'images') } };
   const { stdout } = await execa(process.execPath, [inRepository('src/cli/clew.mjs'), ...words], options);
   expect(stdout).toMatch(/finally_validation +1 +1 /);

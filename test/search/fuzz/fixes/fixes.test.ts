@@ -163,7 +163,7 @@ describe('replay --set', () => {
   });
 
   it('reports a setting that the definition has not read', async () => {
-    const { stdout } = await again('--set', 'colour=red');
+    const { stdout } = await again('--set', 'colour=red', '--verbose');
     expect(stdout).toContain('not checked: setting colour: never read by the definition');
     expect(stdout).toContain('colour=red made no difference');
     expect(JSON.parse((await again('--set', 'colour=red', '--json')).stdout)).toMatchObject({
