@@ -45,7 +45,12 @@ export interface PassEvidence {
 
 /** A fault has passed if it took effect, and a method or a workload if it was used. A reason is a clause. */
 export type CheckResult =
-  | { readonly status: 'passed'; readonly evidence: PassEvidence }
+  | {
+      readonly status: 'passed';
+      readonly evidence: PassEvidence;
+      /** Something suspicious that it saw, which is no violation. */
+      readonly warning?: string;
+    }
   | { readonly status: 'failed' | 'not-checked'; readonly reason: string };
 
 export type Check = CheckSubject & CheckResult;

@@ -51,6 +51,8 @@ export interface Verdict {
   readonly isChecked?: false;
   /** See `notApplicable`. */
   readonly isApplicable?: false;
+  /** A run does not list it as not checked, since the user could change nothing. */
+  readonly isNeeded?: false;
 }
 
 /**
@@ -68,6 +70,9 @@ export const passIfAny = (count: number, unit: string, whyNone: string): Verdict
 
 /** The same as `notChecked` for a check that the user's own options rule out, as `--faults none` does a failover. It never prevents a verdict. */
 export const notApplicable = (reason: string): Verdict => ({ ...notChecked(reason), isApplicable: false });
+
+/** The same for a check that the system has no use for, or whose job another one has done. */
+export const notNeeded = (reason: string): Verdict => ({ ...notApplicable(reason), isNeeded: false });
 
 /** A pure function from a history to a verdict, with its name and descriptions. */
 export interface Checker<Evidence extends Verdict = Verdict> {

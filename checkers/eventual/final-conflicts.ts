@@ -5,7 +5,7 @@ import { count, number } from '../../src/history/format.ts';
 import { baseName, nemesisRecord } from '../../src/history/nemesis-record.ts';
 import type { Pair } from '../../src/history/pairs.ts';
 import { isOk, readerOf } from '../data/data-checker.ts';
-import { passOn, notApplicable, notChecked, readsCompact, type Checker, type Verdict } from '../verdict.ts';
+import { passOn, notNeeded, notChecked, readsCompact, type Checker, type Verdict } from '../verdict.ts';
 import { lastBefore, merged, ReplicaPeriods } from './offline.ts';
 
 export interface FinalConflictsVerdict extends Verdict {
@@ -50,7 +50,7 @@ export const finalConflicts: Checker<FinalConflictsVerdict> = {
     const counts = { keys: lastUpdates.size, conflicts };
     const contended = Object.values(conflicts).reduce((sum, keys) => sum + keys);
     if (contended > 0) return { ...passOn(contended, 'key'), ...counts };
-    if (writers.size < 2) return { ...notApplicable('fewer than two nodes acknowledged updates'), ...counts };
+    if (writers.size < 2) return { ...notNeeded('fewer than two nodes acknowledged updates'), ...counts };
     const reason = `none of ${count(counts.keys, 'key')} ended with concurrent updates at different nodes, so a wrong merge would pass`;
     return { ...notChecked(reason), ...counts };
   }),

@@ -57,7 +57,7 @@ export interface CheckerLine {
   readonly verdict: Verdict;
   /** What could have failed a pass. */
   readonly evidence?: PassEvidence;
-  /** The run's list of checks has nothing of this name, since nothing could have failed it. */
+  /** A valid verdict that the run does not list as passed, since nothing could have failed it. */
   readonly isNoCheck?: boolean;
 }
 
@@ -324,9 +324,14 @@ export const describeMissedBug = (searchCommand: string): string =>
   `The planted bug did not show. What to do: look for a run that shows it: ${searchCommand}`;
 
 /** A history that was checked without a run has no list of checks. */
-function entryOf(name: string, checks: readonly Check[] | undefined): Pick<CheckerLine, 'evidence' | 'isNoCheck'> {
-  const entry = checks?.find((check) => check.name === name && ['checker', 'claim'].includes(check.kind));
-  return entry?.status === 'passed' ? { evidence: entry.evidence } : { isNoCheck: checks !== undefined && !entry };
+function entryOf(
+  name: string,
+  { valid }: Verdict,
+  checks?: readonly Check[],
+): Pick<CheckerLine, 'evidence' | 'isNoCheck'> {
+  if (valid !== true || checks === undefined) return {};
+  const entry = checks.find((check) => check.name === name && ['checker', 'claim'].includes(check.kind));
+  return entry?.status === 'passed' ? { evidence: entry.evidence } : { isNoCheck: entry?.status !== 'failed' };
 }
 
 export function summarise(run: Summarised): Summary {
@@ -338,7 +343,7 @@ export function summarise(run: Summarised): Summary {
       answer: answerOf(verdict),
       says: withClients(inLines(saysOf(verdict), run.lineOf)),
       verdict,
-      ...entryOf(name, run.results?.checks),
+      ...entryOf(name, verdict, run.results?.checks),
     }))
     .sort((a, b) => order.indexOf(a.answer) - order.indexOf(b.answer));
   const answer = answerOfAll(run.results);
@@ -390,7 +395,8 @@ export function summarise(run: Summarised): Summary {
   const advised = answer === 'invalid' && first?.verdict.advice !== undefined ? first : undefined;
   const cause = doubt ?? advised ?? checkers.find((line) => line.answer === 'unknown' && line.says === reason);
   const otherChecks = (run.results?.checks ?? checkers.flatMap(({ verdict }) => partsAsChecks(verdict.checks))).filter(
-    ({ kind, name }) => !(['checker', 'claim'].includes(kind) && checkers.some((line) => line.name === name)),
+    ({ kind, name }) =>
+      !(['checker', 'claim'].includes(kind) && checkers.some((line) => line.name === name && line.isNoCheck !== true)),
   );
   const skipped = neverChecked(otherChecks);
   return {

@@ -5,6 +5,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { execa } from 'execa';
 import { createColors } from 'picocolors';
 import { describe, expect, it } from 'vitest';
+import { useCheck } from '../../checkers/checks.ts';
 import { readShownRun } from '../../reports/run/shown-run.ts';
 import { runBrief } from '../../src/cli/run-brief.ts';
 import { oneRow, screenText, shortenable, wrapLine } from '../../src/cli/screen.ts';
@@ -76,9 +77,10 @@ describe('the brief verdict', () => {
       second: { valid: 'unknown', reason: 'also slow' },
       third: { valid: true },
     } as const;
-    const checks = ['a', 'b', 'c'].map(
-      (name) => ({ kind: 'claim', name, status: 'not-checked', reason: name, isRequired: false }) as const,
-    );
+    const checks = [
+      useCheck('checker', 'third', null),
+      ...['a', 'b', 'c'].map((name) => useCheck('claim', name, name)),
+    ];
     const results = {
       version: 1,
       valid: 'unknown',

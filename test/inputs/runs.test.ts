@@ -29,6 +29,11 @@ it.each([
   expect(code).toBe(expected);
 });
 
+it('an invariant that has thrown is listed with its warning', async () => {
+  const { output } = await test(`${fixtures}/server.clew.mjs`, '--set', 'slip=throws', '--json');
+  expect(output).toMatch(/"name":"invariant",[^}]*"status":"passed",[^}]*},"warning":"[^}]*too few slots/);
+});
+
 it("a wrong completion of a workload's client ends the run", async () => {
   const { code, output } = await test('./examples/tickets.ts', '--workload', `${fixtures}/workload.mjs`);
   expect(output).toContain('"open().invoke().type" is "okay"');

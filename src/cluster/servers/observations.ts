@@ -5,7 +5,12 @@ import type { ServerNode, ServerSystem } from '../../definitions/server.ts';
 import { messageOf } from '../../core/errors.ts';
 import { InputError, isInputError } from '../../core/inputs/place.ts';
 import { isFailedAssertion, nonDataIn } from '../../core/inputs/values.ts';
-import { warnOnce } from '../../core/inputs/warnings.ts';
+import { warnings, warnOnce } from '../../core/inputs/warnings.ts';
+
+const invariantKey = (module: string): string => `${module} invariant`;
+
+/** Set once the invariant of this definition has thrown an error that may have meant a violation. */
+export const warningOfInvariant = (module: string): string | undefined => warnings.get(invariantKey(module));
 
 /** What is wrong at the node, in a sentence; undefined if its invariant holds. `module` has the definition. */
 export async function invariantAt(system: ServerSystem, node: ServerNode, module: string): Promise<string | undefined> {
@@ -17,7 +22,7 @@ export async function invariantAt(system: ServerSystem, node: ServerNode, module
       const advice = 'for a violation, return a sentence or fail an assertion';
       warnOnce(
         `"invariant" threw "${messageOf(thrown)}", which counts as no response: ${advice}`,
-        `${module} invariant`,
+        invariantKey(module),
       );
     }
     throw thrown;

@@ -202,7 +202,7 @@ const fieldsOf = onceEach((fields: Fields) =>
 );
 
 function checkObject(fields: Fields, rules: Rules, object: AnyObject, place: Place): AnyObject {
-  checkNames(object, fields, rules, place, fits);
+  const refusals = checkNames(object, fields, rules, place, fits);
   const problem = rules.problem?.(object) ?? null;
   if (problem !== null) place.refuse(`${place.clause} ${problem}`);
   let changes: Map<string, unknown> | null = null;
@@ -225,6 +225,7 @@ function checkObject(fields: Fields, rules: Rules, object: AnyObject, place: Pla
       if (!Object.is(checked, value)) (changes ??= new Map()).set(name, checked);
     }
   }
+  for (const refuse of refusals) refuse();
   if (changes === null) return object;
   // All methods have to see one `this`, also those whose results don't matter.
   for (const name in fields)

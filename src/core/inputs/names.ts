@@ -9,6 +9,7 @@ import { isPlain } from './values.ts';
 /**
  * Refuses it, since it may be a check or a fault that the user counts on. In a callback's result, and in an object with
  * the user's own state, only a near miss and a name that belongs elsewhere are refused.
+ * Returns the refusals that have to wait until the known fields are checked, since a missing one says more.
  */
 export function checkNames(
   object: Readonly<Record<string, unknown>>,
@@ -16,7 +17,8 @@ export function checkNames(
   rules: Rules,
   place: Place,
   fits: (schema: Schema, value: unknown) => boolean,
-): void {
+): readonly (() => void)[] {
+  const later: (() => void)[] = [];
   const isInstance = !isPlain(object);
   const names = Object.keys(object);
   if (isInstance) names.push(...Object.getOwnPropertyNames(Reflect.getPrototypeOf(object)));
@@ -37,7 +39,8 @@ export function checkNames(
     else if (meant !== undefined && (unknownNames !== 'own' || isRequired(fields[meant] ?? 'any')))
       here.refuse(problem + question);
     else if (unknownNames !== 'own' && !place.isInResult)
-      here.refuse(`${problem}${question || ': remove it, since Clew would ignore it'}`);
+      later.push(() => here.refuse(`${problem}${question || ': remove it, since Clew would ignore it'}`));
     else if (meant !== undefined || unknownNames !== 'own') here.warn(`Clew ignores the ${problem}${question}`);
   }
+  return later;
 }

@@ -633,7 +633,8 @@ export const objects = lazyTable<Fields>()({
     "kind": {"oneOf":["assertion","callback","checker","claim","command","disk","fault","method","node","operation","setting","workload"]},
     "name": "string",
     "reason": ["string","undefined"],
-    "status": {"oneOf":["failed","not-checked","passed"]}
+    "status": {"oneOf":["failed","not-checked","passed"]},
+    "warning": ["string","undefined"]
   }`,
   'PassEvidence': `{
     "count": "number",
@@ -1165,6 +1166,7 @@ export const objects = lazyTable<Fields>()({
     "checks": ["undefined",{"list":{"type":"PartCheck"}}],
     "isApplicable": ["undefined",{"oneOf":[false]}],
     "isChecked": ["undefined",{"oneOf":[false]}],
+    "isNeeded": ["undefined",{"oneOf":[false]}],
     "objectedAt": ["number","undefined"],
     "outageStart": ["undefined",{"type":"Verdict.outageStart"}],
     "passEvidence": ["undefined",{"type":"PassEvidence"}],

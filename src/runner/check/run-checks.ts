@@ -16,6 +16,8 @@ import {
 } from '../../../checkers/checks.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { claimNames } from '../../definitions/protocol.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { warningOfInvariant } from '../../cluster/servers/observations.ts';
 import { andMore } from '../../history/format.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import { finalRestartChecks } from './restart-scope.ts';
@@ -23,6 +25,7 @@ import { startFaultChecks, faultChecks } from './fault-checks.ts';
 import { isModulePath } from '../resolve/modules.ts';
 import type { FinishedRun } from './finished-run.ts';
 import { rowChecks } from './fault-table.ts';
+import type { Verdicts } from './results.ts';
 import { phaseChecks } from './version-phases.ts';
 import { useChecks } from './use/list.ts';
 import { withAlteredResults } from './altered-results.ts';
@@ -34,10 +37,11 @@ import { plannedFaults } from '../../store/plan.ts';
 
 /** Null for a pass that nothing could have failed, such as a measurement or a note. */
 function resultOf(
-  { valid, reason = 'no reason was given' }: Verdict,
+  { valid, reason = 'no reason was given', isNeeded }: Verdict,
   evidence: PassEvidence | undefined,
   isRequired: boolean,
 ): CheckResult | null {
+  if (isNeeded === false) return null;
   if (valid !== true) return { status: valid === false ? 'failed' : 'not-checked', reason };
   if (evidence === undefined) return isRequired ? { status: 'not-checked', reason: 'it had nothing to judge' } : null;
   return evidence.count === 0 ? null : { status: 'passed', evidence };
@@ -90,7 +94,7 @@ export function checksOf(run: FinishedRun, verdicts: Readonly<Record<string, Ver
   const ofKinds = faultChecks(run);
   const ofVerdicts = checksOfVerdicts(run, verdicts);
   const isTried = run.hooks.triesCheckers === true && run.end.isComplete;
-  return lastOfEach([
+  const all = lastOfEach([
     ...(isTried ? withAlteredResults(ofVerdicts, run, verdicts) : ofVerdicts),
     ...rowChecks(run, ofKinds),
     ...ofKinds,
@@ -102,6 +106,14 @@ export function checksOf(run: FinishedRun, verdicts: Readonly<Record<string, Ver
     ...refusedReadChecks(run),
     ...useChecks(run),
   ]);
+  return all.map((check) =>
+    check.status === 'passed' ? { ...check, ...omitUndefined({ warning: warningOf(check, run, verdicts) }) } : check,
+  );
+}
+
+function warningOf({ kind, name }: Check, { underTest }: FinishedRun, verdicts: Verdicts): string | undefined {
+  if (kind === 'assertion' && name === 'invariant') return warningOfInvariant(underTest.module ?? '');
+  return kind === 'checker' || kind === 'claim' ? verdicts[name]?.warning : undefined;
 }
 
 /** Only for a definition that limits its crashes, or needs an operator after them. */

@@ -1,6 +1,7 @@
 /** The table of checks, and what `checkRun` derives from it, on a scripted cluster. */
 
 import { expect, it } from 'vitest';
+import { notNeeded, passOn } from '../../../checkers/verdict.ts';
 import { runScript, type Script } from '../scripted-cluster.ts';
 
 const faults = [{ kind: 'pause', nodes: ['n2'], s: 2, forS: 1 }];
@@ -27,6 +28,16 @@ it('a quiet check that passes is only listed, and a warning about the set-up is 
     '"restartGroup" failed in 1 of 1 call, 1 time without any other fault. At 3 s on n1: no quorum.',
   );
   expect(checkNamed('command-errors')).toBeUndefined();
+});
+
+it('a pass is listed with its warning, and a check that nobody needs is not listed', async () => {
+  const checkers = () => [
+    { name: 'wary', check: () => ({ ...passOn(3, 'read'), warning: 'One read was slow.' }) },
+    { name: 'idle', check: () => notNeeded('there is one primary') },
+  ];
+  const { checkNamed } = await runScript({ workload: { checkers } });
+  expect(checkNamed('wary')).toMatchObject({ status: 'passed', warning: 'One read was slow.' });
+  expect(checkNamed('idle')).toBeUndefined();
 });
 
 it('a checker that throws leaves the others their verdicts, if the caller takes its error', async () => {

@@ -2,7 +2,7 @@
 
 import { constantDigest } from '../../watch/replication/digest-changes.ts';
 import { divergences, replicaComparison, type Replica, type Disagreement } from '../../../../checkers/replicas.ts';
-import { passOn, notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
+import { passOn, notApplicable, notChecked, notNeeded, type Verdict } from '../../../../checkers/verdict.ts';
 import { rowOf, type FaultRecord } from '../../../../nemesis/target/primitive-faults.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { neededBy } from '../../../definitions/server.ts';
@@ -33,7 +33,7 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
   if (!isChecked(system, claim)) return notApplicable('it is not claimed');
   if (run.watchers.replication.digests.proven !== null) return notChecked('the digests have already differed');
   const sources = replicaSources(run);
-  const byWorkload = notApplicable("the workload's final reads compare the nodes instead");
+  const byWorkload = notNeeded("the workload's final reads compare the nodes instead");
   if (sources.length === 0 && run.cluster.nodes.every((node) => lastMembers(run, node).length === 0)) return byWorkload;
   if (run.cluster.nodes.length - neededBy(system).length < 2) return notApplicable('it needs at least two nodes');
   const obstacle = whyUnhealthy(run);
