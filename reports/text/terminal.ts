@@ -116,7 +116,10 @@ export function renderTerminal(
   const stuck = isShort && run.stacks !== undefined ? likeliestStack(run.stacks) : null;
   const listed = summary.checkers.filter((line) => {
     if (interrupted) return line.answer === 'invalid';
-    return isVerbose || (isFolded ? line.answer !== 'valid' && line.says !== reason : hasLine(line));
+    return (
+      isVerbose ||
+      (isFolded ? line.answer !== 'valid' && line.says !== reason : isCheck(line) || isMeasurement(line, summary))
+    );
   });
   const skipped = summary.skipped.filter((check) => !isFolded || !reason.includes(check.reason));
   const explanations = explained.flatMap(([headline = '', ...more]) => [
@@ -185,13 +188,19 @@ function fitted(parts: readonly Part[], max: number): readonly string[] {
 
 const nameOf = ({ name }: CheckerLine): string => visibleLine(shorten(name, nameMax));
 
-/** A pass without evidence is only a measurement or carries a note. */
-const hasLine = (line: CheckerLine): boolean => line.isNoCheck !== true || markOf(line).colour !== 'valid';
+/** It has passed on evidence, or has not passed. */
+const isCheck = (line: CheckerLine): boolean => line.isNoCheck !== true || markOf(line).colour !== 'valid';
+
+/** Such as the number of messages. A warning has its note, and a check without evidence is listed as not checked. */
+const isMeasurement = ({ name, verdict }: CheckerLine, { skipped }: Summary): boolean =>
+  verdict.passEvidence === undefined &&
+  verdict.warning === undefined &&
+  !skipped.some((check) => check.name.startsWith(name));
 
 function checkerLines(checkers: readonly CheckerLine[], reason: string, colours: Colours): readonly string[] {
   const nameWidth = Math.max(0, ...checkers.map((line) => nameOf(line).length));
   return checkers.map((line) => {
-    const { symbol, colour } = markOf(line);
+    const { symbol, colour } = isCheck(line) ? markOf(line) : ({ symbol: symbols.placed, colour: 'placed' } as const);
     const says = line.says === reason ? 'see above' : visibleLine(shorten(readable(line.says), saysMax));
     const { count: observed = 0, unit = '' } = line.evidence ?? {};
     const isSaid = observed === 0 || unit === passedInRun.evidence.unit || says.split(' ').includes(number(observed));
@@ -203,7 +212,7 @@ function checkerLines(checkers: readonly CheckerLine[], reason: string, colours:
 /** `✗ linearizable  ✓ 3 passed: crashes, stats, faults` */
 function foldedLine(checkers: readonly CheckerLine[], colours: Colours): readonly string[] {
   const [passed, others] = [true, false].map((isPass) =>
-    checkers.filter((line) => hasLine(line) && (markOf(line).colour === 'valid') === isPass),
+    checkers.filter((line) => isCheck(line) && (markOf(line).colour === 'valid') === isPass),
   ) as [CheckerLine[], CheckerLine[]];
   const marked = others.map((line) => `${paintsOf(colours)[markOf(line).colour](markOf(line).symbol)} ${nameOf(line)}`);
   if (passed.length > 0)

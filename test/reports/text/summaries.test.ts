@@ -1,6 +1,6 @@
 import { createColors } from 'picocolors';
 import { describe, expect, it } from 'vitest';
-import type { Composed } from '../../../checkers/verdict.ts';
+import { passOn, type Composed } from '../../../checkers/verdict.ts';
 import { plainMarkdown, readableMarkdown, renderGithub } from '../../../reports/text/github.ts';
 import { renderJunit } from '../../../reports/text/junit.ts';
 import { renderTerminal } from '../../../reports/text/terminal.ts';
@@ -36,11 +36,12 @@ describe('the terminal', () => {
     expect(textWith({ stats })).toContain('stats  Count 5, ok 4.');
   });
 
-  it('lists each pass with its evidence, once, and no result that nothing could have failed', () => {
+  it('lists each pass with its evidence, once, and gives a measurement no check mark', () => {
     const checkers = {
       crashes: { valid: true, summary: 'No node crashed.' },
       set: { valid: true, summary: '1,200 reads were right.' },
-      faults: { valid: true, summary: 'No faults were requested.' },
+      faults: { ...passOn(0, 'fault'), summary: 'No faults were requested.' },
+      messages: { valid: true, summary: '7 per operation.' },
     } as const;
     const passed = (name: string, count: number, unit: string) =>
       ({ kind: 'checker', name, isRequired: true, status: 'passed', evidence: { count, unit } }) as const;
@@ -48,9 +49,10 @@ describe('the terminal', () => {
     const results = { version: 1, valid: true, checkers, checks, tookMs: {}, hash: null } as const;
     const text = renderTerminal({ ...valid, results }, plainly);
     expect(text).toContain('2 checkers found nothing wrong');
-    expect(text.split('\n').filter((line) => line.startsWith('  ✓'))).toEqual([
-      '  ✓ crashes  No node crashed. (3 nodes)',
-      '  ✓ set      1,200 reads were right.',
+    expect(text.split('\n').filter((line) => /^ {2}[✓·]/.test(line))).toEqual([
+      '  ✓ crashes   No node crashed. (3 nodes)',
+      '  ✓ set       1,200 reads were right.',
+      '  · messages  7 per operation.',
     ]);
   });
 
