@@ -2,13 +2,16 @@
 
 import type { TcpAddress } from '../local-ports.ts';
 import { hostTable } from '../ssh/network.ts';
+import { readFlows, type Flow } from '../traffic.ts';
+import type { PodAgent } from './agent-containers.ts';
+import type { ClientPorts } from './client-ports.ts';
 
 export const tableName = 'clew_pod';
 const table = `inet ${tableName}`;
 
 /** The rules act only while the set `lease` has its elements. So the kernel ends all faults if the agent and its guard die. */
 const leaseMs = 20_000;
-export const renewalMs = leaseMs / 5;
+const renewalMs = leaseMs / 5;
 const unlessLeased = 'meta nfproto != @lease accept';
 
 export const leaseScript = (ms = leaseMs): string =>
@@ -55,8 +58,7 @@ export const removalScript = `add table ${table}; delete table ${table}`;
 const fill = (set: string, elements: readonly (string | number)[]): string =>
   `flush set ${table} ${set}\n${elements.length === 0 ? '' : `add element ${table} ${set} { ${elements.join(', ')} }\n`}`;
 
-/** Makes all faults spare exactly these sockets of agents. `clients` has IPv4 addresses. */
-export const sparingScript = (own: readonly number[], clients: readonly TcpAddress[]): string =>
+const sparingScript = (own: readonly number[], clients: readonly TcpAddress[]): string =>
   fill('own', own) +
   fill(
     'clients',
@@ -90,7 +92,54 @@ export function blockScript({ all, apiServer }: Blocks): string {
   return replace('block_input', input) + replace('block_output', output);
 }
 
-/** How many attempts to connect, and packets with data, the blocks of the API server have dropped so far. */
-export async function droppedOfApiServer(nft: (script: string) => Promise<string>): Promise<number> {
-  return Number(/packets (\d+)/.exec(await nft(`list counter ${table} to_api_server\n`))?.[1]);
+/** The table of one agent. It is made for the first fault, so a pod without faults keeps its firewall as it is. */
+export class PodFirewall {
+  readonly #agent: PodAgent;
+  readonly #ports: ClientPorts;
+  #installed: Promise<void> | null = null;
+  #blocks = blockScript({ all: null, apiServer: [] });
+  #sparing = '';
+
+  constructor(agent: PodAgent, ports: ClientPorts) {
+    this.#agent = agent;
+    this.#ports = ports;
+  }
+
+  get isInstalled(): boolean {
+    return this.#installed !== null;
+  }
+
+  /** Runs a script that needs the table. */
+  readonly nft = async (script: string): Promise<string> => {
+    await (this.#installed ??= this.#install());
+    return this.#agent.nft(script);
+  };
+
+  async block(blocks: Blocks): Promise<void> {
+    const script = blockScript(blocks);
+    if (script === this.#blocks) return;
+    this.#blocks = script;
+    await this.nft(script);
+  }
+
+  /** Makes all faults spare the ports of this agent, and these sockets of all agents, which have IPv4 addresses. */
+  async spare(clients: readonly TcpAddress[]): Promise<void> {
+    const script = sparingScript(this.#ports.all, clients);
+    if (script !== this.#sparing) await this.nft(script);
+    this.#sparing = script;
+  }
+
+  /** How many attempts to connect, and packets with data, the blocks of the API server have dropped so far. */
+  async droppedOfApiServer(): Promise<number> {
+    return Number(/packets (\d+)/.exec(await this.nft(`list counter ${table} to_api_server\n`))?.[1]);
+  }
+
+  flows(withinMs: number): Promise<readonly Flow[]> {
+    return readFlows(this.nft, tableName, withinMs);
+  }
+
+  async #install(): Promise<void> {
+    await this.#agent.nft(podTable + sparingScript(this.#ports.all, []));
+    await this.#agent.orders.repeatNft(leaseScript(), renewalMs);
+  }
 }

@@ -16,14 +16,13 @@ import {
   type PodAccess,
   type PodAgent,
 } from './agent-containers.ts';
-import { blockScript, leaseScript, podTable, removalScript, renewalMs, type Blocks } from './firewall.ts';
+import { PodFirewall, removalScript } from './firewall.ts';
 import { ContainerLog } from './logs.ts';
 import { addressesOf, apiServerOf, isUsable, runningId, statusOf, whyUnsafe, type Pod } from './pod-status.ts';
 
 const pollMs = 50;
 /** An agent dies with its pod or its container, which Kubernetes reports within this time. */
 const reportsWithinMs = 20_000;
-const noBlocks = blockScript({ all: null, apiServer: [] });
 
 export interface ServerAccess extends PodAccess {
   /** The container of the server. */
@@ -43,8 +42,6 @@ export class FollowedPod {
   readonly container: string;
   readonly log: ContainerLog;
   readonly clientPorts = new ClientPorts(async (count) => (await this.#network?.orders.holdPorts(count)) ?? []);
-  /** Whether its agent may change its firewall. */
-  readonly hasFirewall: boolean;
   readonly #access: PodAccess;
   readonly #earlierRestarts: number;
   readonly #listener: PodListener;
@@ -55,10 +52,10 @@ export class FollowedPod {
   /** The last container that was to get an agent. */
   #attemptedId: string | null = null;
   #attaching = Promise.resolve();
-  #blocks = noBlocks;
+  #firewall: PodFirewall | null = null;
   #apiServer: readonly TcpAddress[] = [];
-  /** The agents that have vanished, perhaps with their guards. That of the processes has the id of their container. */
-  readonly #lost: { hasNetwork: boolean; containerId: string | null } = { hasNetwork: false, containerId: null };
+  /** What agents have left that vanished, perhaps with their guards: a table, and the faults of this container. */
+  readonly #lost: { hasTable: boolean; containerId: string | null } = { hasTable: false, containerId: null };
   #isOver = false;
 
   constructor(pod: Pod, access: ServerAccess, listener: PodListener, isNew: boolean) {
@@ -67,7 +64,6 @@ export class FollowedPod {
     this.#earlierRestarts = statusOf(pod, this.container)?.restartCount ?? 0;
     this.#status = pod;
     this.#access = access;
-    this.hasFirewall = access.agent.privileges.includes('NET_ADMIN');
     this.#listener = listener;
     this.log = new ContainerLog({
       kubectl: access.kubectl,
@@ -113,6 +109,11 @@ export class FollowedPod {
     return this.#network;
   }
 
+  /** That of the present agent. Null also if the agent may not change it. */
+  get firewall(): PodFirewall | null {
+    return this.#network === null ? null : this.#firewall;
+  }
+
   /** The agent among the processes of the running server. */
   get process(): PodAgent | null {
     return this.#process?.id === this.containerId ? this.#process.agent : null;
@@ -147,14 +148,6 @@ export class FollowedPod {
     ];
   }
 
-  /** Only this pod's agent can apply them. The caller repeats them for a new one. */
-  async block(blocks: Blocks): Promise<void> {
-    const script = blockScript(blocks);
-    if (this.#network === null || script === this.#blocks) return;
-    this.#blocks = script;
-    await this.#network.nft(script);
-  }
-
   /** Ends the agents, whose guards undo all faults. */
   async stop(): Promise<void> {
     this.#isOver = true;
@@ -174,9 +167,9 @@ export class FollowedPod {
 
   /** A guard dies with its agent if their container is killed, as for lack of memory. The guard of a new agent does its work. */
   async #healWithoutGuards(): Promise<void> {
-    const { hasNetwork, containerId } = this.#lost;
+    const { hasTable, containerId } = this.#lost;
     const hasServerIn = (pod: Pod): boolean => containerId !== null && containerId === runningId(pod, this.container);
-    const needsHealing = (pod: Pod): boolean => isUsable(pod) && (hasNetwork || hasServerIn(pod));
+    const needsHealing = (pod: Pod): boolean => isUsable(pod) && (hasTable || hasServerIn(pod));
     if (!needsHealing(this.#status)) return;
     const pod = await this.#access.kubectl.get<Pod>(`pods/${this.name}`).catch((thrown: unknown) => {
       if (messageOf(thrown).includes('NotFound')) return null;
@@ -185,7 +178,7 @@ export class FollowedPod {
     if (pod?.metadata.uid !== this.#status.metadata.uid || !needsHealing(pod)) return;
     if (containerId !== null && hasServerIn(pod))
       await withAgent(this.#access, pod, this.container, (agent) => this.#guardProcesses(agent, containerId));
-    if (hasNetwork) await withAgent(this.#access, pod, undefined, (agent) => this.#guardNetwork(agent));
+    if (hasTable) await withAgent(this.#access, pod, undefined, (agent) => this.#guardNetwork(agent));
   }
 
   #reconcile(): void {
@@ -227,16 +220,16 @@ export class FollowedPod {
       () => false,
       (error) => {
         this.#network = null;
-        this.#lost.hasNetwork = true;
+        this.#lost.hasTable ||= this.#firewall?.isInstalled === true;
         void this.#loseUnless(() => false, error);
       },
     );
     if (agent === null) return;
     await this.#guardNetwork(agent);
-    if (this.hasFirewall) {
-      await agent.nft(podTable);
-      this.#blocks = noBlocks;
-      await agent.orders.repeatNft(leaseScript(), renewalMs);
+    if (this.#access.agent.privileges.includes('NET_ADMIN')) {
+      // An earlier run may have lost its agent, and left a table.
+      await agent.nft(removalScript);
+      this.#firewall = new PodFirewall(agent, this.clientPorts);
     }
     await agent.orders.startPings();
     if (!this.#isOver) this.#network = agent;
@@ -244,7 +237,7 @@ export class FollowedPod {
 
   async #guardNetwork(agent: PodAgent): Promise<void> {
     if (!(await agent.orders.reserve())) throw new RunError('another run of Clew is using it');
-    if (this.hasFirewall) await agent.atEnd(['nft', removalScript]);
+    if (this.#access.agent.privileges.includes('NET_ADMIN')) await agent.atEnd(['nft', removalScript]);
   }
 
   async #attachProcess(container: string, id: string): Promise<void> {

@@ -5,10 +5,9 @@ import type { NodeId } from '../../definitions/protocol.ts';
 import { bridgeTable } from '../bridge-table.ts';
 import type { Edge, NetworkFaults, PacketCause, PacketRule } from '../faults.ts';
 import type { TcpAddress } from '../local-ports.ts';
-import { elsewhere, endpointOf, findBypass, readFlows, type Flow, type Traffic } from '../traffic.ts';
+import { elsewhere, endpointOf, findBypass, type Flow, type Traffic } from '../traffic.ts';
 import type { PodAgent } from './agent-containers.ts';
-import { sparingScript, tableName } from './firewall.ts';
-import type { FollowedPod } from './followed-pod.ts';
+import { tableName, type PodFirewall } from './firewall.ts';
 import { probedPorts } from './pod-status.ts';
 import type { Slot } from './slot.ts';
 
@@ -17,8 +16,6 @@ interface Table {
   readonly faults: ReturnType<typeof bridgeTable>;
   /** The addresses and faults that it has now. */
   applied: string;
-  /** The script with which it has last been told about the agents' sockets. */
-  sparing: string;
   /** Its latest count for each question. */
   readonly counts: Map<string, number>;
 }
@@ -79,8 +76,8 @@ export class PodNetwork implements NetworkFaults {
   async #traffic(isWanted: (node: NodeId) => boolean, withinMs: number): Promise<ReadonlyMap<NodeId, Traffic>> {
     const recorded = new Map<NodeId, Omit<Traffic, 'addresses'>>();
     await this.#onEachAgent(async (agent, node, { pod }) => {
-      if (pod === null || !isWanted(node)) return;
-      const [flows, ports] = await Promise.all([readFlows(agent.nft, tableName, withinMs), agent.orders.openPorts()]);
+      if (!pod?.firewall || !isWanted(node)) return;
+      const [flows, ports] = await Promise.all([pod.firewall.flows(withinMs), agent.orders.openPorts()]);
       const keyOf = ({ host, port }: TcpAddress): string => `${host} ${port}`;
       const [own, known] = [new Set(pod.clientPorts.all), new Set([...this.#clients(), ...pod.apiServer].map(keyOf))];
       const isKnown = (flow: Flow): boolean =>
@@ -110,21 +107,21 @@ export class PodNetwork implements NetworkFaults {
     return this.#onEachAgent(async (agent, node, slot) => {
       const peers = [...this.#slots.values()].flatMap((other) => (other === slot ? [] : (other.pod?.address ?? [])));
       await agent.orders.ping(node, slot.isAwake ? peers : []);
-      if (slot.pod?.hasFirewall === true) await this.#updateTable(agent, slot.pod);
+      const firewall = slot.pod?.firewall ?? null;
+      if (firewall !== null) await this.#updateTable(agent, firewall);
     });
   }
 
-  async #updateTable(agent: PodAgent, { clientPorts }: FollowedPod): Promise<void> {
+  async #updateTable(agent: PodAgent, firewall: PodFirewall): Promise<void> {
     const [edges, rules] = [this.#edges, this.#rules];
+    if (edges.length + rules.length === 0 && !firewall.isInstalled) return;
+    await firewall.spare(this.#clients());
     let table = this.#tables.get(agent);
     if (table === undefined) {
-      const faults = bridgeTable({ name: tableName, family: 'inet', addresses: this.#addresses, run: agent.nft });
-      table = { faults, applied: '', sparing: sparingScript([], []), counts: new Map() };
+      const faults = bridgeTable({ name: tableName, family: 'inet', addresses: this.#addresses, run: firewall.nft });
+      table = { faults, applied: '', counts: new Map() };
       this.#tables.set(agent, table);
     }
-    const sparing = sparingScript(clientPorts.all, this.#clients());
-    if (table.sparing !== sparing) await agent.nft(sparing);
-    table.sparing = sparing;
     const wanted = edges.length + rules.length === 0 ? '' : JSON.stringify([this.#addresses, edges, rules]);
     if (table.applied === wanted) return;
     // Each is one transaction, so that no other link opens meanwhile.

@@ -2,7 +2,6 @@
 
 import type { NodeId } from '../../definitions/protocol.ts';
 import type { PodFaults, PodOutage } from '../faults.ts';
-import { droppedOfApiServer } from './firewall.ts';
 import type { PodNetwork } from './network.ts';
 import type { Isolation, Slot } from './slot.ts';
 
@@ -66,10 +65,7 @@ export class PodActions implements PodFaults {
 
   cutOffApiServer(node: NodeId): Promise<PodOutage> {
     const slot = this.#slotOf(node);
-    const dropped = async (): Promise<number> => {
-      const agent = slot.pod?.network ?? null;
-      return agent === null ? 0 : droppedOfApiServer(agent.nft).catch(() => 0);
-    };
+    const dropped = async (): Promise<number> => (await slot.pod?.firewall?.droppedOfApiServer().catch(() => 0)) ?? 0;
     return isolate(slot, 'apiServer', async () => {
       const [sinceMs, before] = [performance.now(), await dropped()];
       return async () => {

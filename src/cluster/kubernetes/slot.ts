@@ -208,7 +208,9 @@ export class Slot {
     const agent = pod?.network ?? null;
     if (pod === null || agent === null) return;
     const all = this.#state === 'killed' ? 'refuse' : this.#isolations.all > 0 ? 'drop' : null;
-    await pod.block({ all, apiServer: this.#isolations.apiServer > 0 ? pod.apiServer : [] }).catch(agent.unlessOver);
+    await pod.firewall
+      ?.block({ all, apiServer: this.#isolations.apiServer > 0 ? pod.apiServer : [] })
+      .catch(agent.unlessOver);
   }
 
   async #noticeExit(): Promise<void> {

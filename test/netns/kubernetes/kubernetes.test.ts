@@ -74,7 +74,7 @@ const throughService = '--set=via=db.test.svc';
 const observed = new Set(['observed']);
 
 describe.concurrent('on pods', () => {
-  it('new agents heal a cut and a pause after the old ones have died with their guards', async () => {
+  it('new agents heal a cut and a pause after the old ones have died with their guards', exhaustive, async () => {
     const steps = [{ start: 'partition:one' }, { start: 'pause', at: 'others' }, { waitS: 30 }];
     const { exitCode, output, events } = await test({ killsAgents: true }, steps, '--time-limit=45');
     expect(events, output).toContain('killed the agents');
