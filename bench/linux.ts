@@ -71,7 +71,11 @@ function adjusted(plan: RunPlan): RunPlan | null {
   // Scenarios and the final restart would go on after the schedule.
   const { reactive: _reactive, scenarios: _scenarios, ...timed } = course;
   return schedule.some(isFault)
-    ? { ...withoutCheck(plan, 'final-restart'), progress: null, course: { ...timed, schedule, lasting: [] } }
+    ? {
+        ...withoutCheck(plan, 'final-restart'),
+        progress: null,
+        course: { ...timed, nemesis: 'timed', schedule, lasting: [] },
+      }
     : null;
 }
 

@@ -20,8 +20,8 @@ import { simulatedCluster } from '../src/sim/engine/cluster.ts';
 import { rollingHash } from '../src/sim/engine/hash.ts';
 import type { SimulatorKnobs } from '../src/sim/engine/knobs.ts';
 import { timeline } from '../src/sim/engine/timeline.ts';
-import { clients, stagger, timeLimit } from '../src/workloads/generator/index.ts';
-import { interpret } from '../src/runner/execute/interpreter.ts';
+import { stagger, timeLimit } from '../src/workloads/generator/index.ts';
+import { Clients } from '../src/runner/execute/clients/clients.ts';
 import { recorder } from '../src/runner/execute/recorder.ts';
 import { register } from '../src/workloads/register.ts';
 import { system } from '../systems/order/raft/system.ts';
@@ -92,18 +92,21 @@ async function raft({ rate, virtualS }: Load, { knobs, checks, listens }: Way): 
       await cluster.clock.sleep(virtualS * 1000);
       return;
     }
-    await interpret({
+    const startMs = cluster.clock.now();
+    const clients = new Clients({
       clock: cluster.clock,
-      generator: clients(
-        timeLimit(virtualS, stagger(1 / rate, register.generator({ seed: 1, concurrency: 10, nodes }))),
-      ),
+      startMs: () => startMs,
+      nodeCount: nodes.length,
+      gapMs: 0,
       concurrency: 10,
       open: (thread, process) => ({ client: register.open(cluster, nodes[thread % nodes.length] ?? '', process) }),
-      nemesis: { invoke: () => Promise.resolve({ type: 'info', value: null }) },
       seed: 1,
       record: log,
       log: () => undefined,
     });
+    await clients.use(() =>
+      clients.run(timeLimit(virtualS, stagger(1 / rate, register.generator({ seed: 1, concurrency: 10, nodes })))),
+    );
   });
   if (checks) {
     const { valid, reason } = linearizable(model, { budgetMs: 60_000 }).check(log.history.toArray());

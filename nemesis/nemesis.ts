@@ -1,40 +1,42 @@
 /**
- * The nemesis, as a process of the test. Its operations start and stop the faults of a schedule, and their completions
- * record what was done and whether it had an effect.
- * - `start-<kind>` {id} completes with {id, kind, shape, done, error?}.
- * - `stop-<kind>` {id} completes with {id, kind, shape, evidence: {effect, detail, isMissed?, isRefused?, reachedNoData?, hasOnlyRun?}, error?}.
+ * The nemesis injects each fault of a run, and records it as two operations of the history.
+ * - `start-<kind>` completes with {id, kind, shape, done, error?}.
+ * - `stop-<kind>` completes with {id, kind, shape, evidence: {effect, detail, isMissed?, isRefused?, reachedNoData?, hasOnlyRun?}, error?}.
  * - `heal` completes with {ended, started, silent, lost?, errors}; see `Healed`.
- * All completions are `info`, as in Jepsen. Any error is in `error`.
+ * All completions are `info`, as in Jepsen. Any error is in `error`. Once the run is ending, it does and records nothing.
  */
 
-import type { Json, NodeId } from '../src/definitions/protocol.ts';
-import { messageOf, RunError } from '../src/core/errors.ts';
-import { omitUndefined } from '../src/core/omit-undefined.ts';
-import { messageWithPlace } from '../src/core/user-code.ts';
 import { fieldsOf, listOf } from '../src/core/json.ts';
-import { any } from '../src/workloads/generator/choice.ts';
-import { aimedPlan } from './scripts/aim.ts';
-import { playScript } from './scripts/play.ts';
-import { scheduled } from '../src/workloads/generator/time.ts';
-import { baseName, faultStep } from '../src/history/nemesis-record.ts';
-import type { Generator, Invocation } from '../src/workloads/generator/generator.ts';
-import { downNodes, missed } from './effects/alive.ts';
-import type { Sampler, Sampling } from './effects/sampler.ts';
-import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget, ScheduledFault } from './fault.ts';
-import { isInputError } from '../src/core/inputs/place.ts';
-import { warnOnce } from '../src/core/inputs/warnings.ts';
+import { serial } from '../src/core/serial.ts';
+import type { Json, NodeId } from '../src/definitions/protocol.ts';
+import { baseName, unmeasured } from '../src/history/nemesis-record.ts';
+import { INTERRUPTED } from '../src/history/operation.ts';
+import type { Release } from './fault.ts';
+import { startPlanned, type FaultSetting, type Outcome, type PlannedFault } from './planned-fault.ts';
+import type { Trouble } from './target/primitive-faults.ts';
+import { begin, type RecordingTarget } from './target/records.ts';
 
-/** Clew loads a user's fault without checking its types, so its evidence may be anything. */
-function validated(evidence: Evidence | undefined): Evidence {
-  if (evidence && ['observed', 'absent', 'unknown'].includes(evidence.effect)) return evidence;
-  const expected = "{ effect: 'observed' | 'absent' | 'unknown', detail }";
-  return { effect: 'unknown', detail: `observe() must return ${expected}, and undo() the same or nothing` };
+/** A primitive fault, or several of one kind that count as one. */
+export interface PrimitiveFault {
+  readonly primitives: readonly Trouble[];
+  readonly id?: number;
+  /** Default: `listed`. */
+  readonly shape?: string;
+  /** Default: the fields of the primitive faults. */
+  readonly done?: Json;
+  /** Replaces the plain start of each, for a caller that needs more of it than its end. */
+  readonly begin?: (primitive: Trouble) => Promise<Release>;
+  /** Replaces the samples, just before the fault ends. */
+  readonly evidence?: () => Outcome;
+  /** Its end is recorded, and `evidence` is asked, only when its nodes are back. */
+  readonly isRecordedUntilOver?: boolean;
 }
 
-export interface NemesisCompletion {
-  readonly type: 'info';
-  readonly value: Json;
-  readonly error?: string;
+export interface Injected {
+  /** What the fault has done, as in the history. */
+  readonly done: Json;
+  /** Measures and ends the fault. A second call only waits for the first. Null if the run has ended. */
+  readonly end: () => Promise<Outcome | null>;
 }
 
 /** How one fault ended. */
@@ -42,9 +44,7 @@ export type Ended = {
   readonly id: number;
   readonly kind: string;
   readonly shape: string;
-  readonly evidence: Readonly<
-    Pick<Evidence, 'effect' | 'detail' | 'isMissed' | 'isRefused' | 'reachedNoData' | 'hasOnlyRun'>
-  >;
+  readonly evidence: Outcome;
   readonly error?: string;
 };
 
@@ -59,203 +59,177 @@ export type Healed = {
   readonly errors: readonly string[];
 };
 
-export interface Nemesis {
-  /** The operations of the schedule at their times; ends by itself, and does not heal. A script begins no round that would outlast `untilMs`. */
-  generator(untilMs?: number): Generator;
-  /**
-   * Adds a fault that is in no schedule, and returns the id with which operations start and stop it. Without `isMeasured`
-   * its end does not wait for an effect, and only samples can show one.
-   */
-  add(kind: string, plan: FaultPlan, isMeasured?: boolean): number;
-  /** Never rejects. One at a time. */
-  invoke(operation: Pick<Invocation, 'f' | 'value'>): Promise<NemesisCompletion>;
-  /** Ends every active fault, starts every node, heals the network and resets the clocks. Safe to call again. */
-  heal(): Promise<Healed>;
+export interface NemesisOptions extends FaultSetting {
+  readonly target: RecordingTarget;
+  /** Records the invocation of an operation, and returns a function that records its completion. */
+  readonly record: (f: string, value: Json) => (value: Json, error?: string) => void;
+  /** The run is ending. */
+  readonly signal: AbortSignal;
 }
-
-type Fault = Pick<ScheduledFault, 'id' | 'kind' | 'plan'> & Partial<ScheduledFault> & { readonly isMeasured?: boolean };
-
-interface NemesisOptions {
-  readonly measures?: boolean;
-  readonly sampler?: Sampler | undefined;
-  /** The time since the schedule's start. */
-  readonly nowMs?: () => number;
-}
-
-interface Active {
-  readonly applied: ActiveFault;
-  readonly sampling: Sampling | undefined;
-  /** The evidence, if all of its targets were already down. */
-  readonly miss: Evidence | null;
-  /**
-   * The measurement of a fault that nodes start with. It is taken immediately, since they may be permanently down by
-   * the end.
-   */
-  readonly first: Promise<Evidence | null> | null;
-}
-
-/** These have taken effect if one of their primitive faults has. Others do more: a power cut is not shown by its kill. */
-const isShownBySamples = (kind: string, { shape }: FaultPlan): boolean =>
-  ['partition', 'packet', 'pause', 'clock', 'kill'].includes(baseName(kind)) ||
-  (baseName(kind) === 'disk' && ['slow', 'stall'].includes(shape));
 
 /** How long healing waits for nodes to respond. */
 const healTimeoutMs = 15_000;
+const nothingInjected: Injected = { done: null, end: () => Promise.resolve(null) };
 
-function generatorOf(schedule: readonly ScheduledFault[], untilMs: number): ReturnType<Nemesis['generator']> {
-  const { timed = [], scripted } = Object.groupBy(schedule, ({ step }) => (step === undefined ? 'timed' : 'scripted'));
-  const atTimes = scheduled(
-    timed.flatMap(({ id, kind, atMs, forMs }) => [
-      { atMs, template: { f: `start-${kind}`, value: { id } } },
-      { atMs: atMs + forMs, template: { f: `stop-${kind}`, value: { id } } },
-    ]),
-  );
-  return scripted === undefined ? atTimes : any(playScript(scripted, untilMs), atTimes);
-}
+export class Nemesis {
+  /** A run may surround the start of each planned fault with calls of its own. */
+  aroundStart = <Result>(_kind: string, start: () => Promise<Result>): Promise<Result> => start();
+  readonly #options: NemesisOptions;
+  readonly #queue = serial();
+  /** By id, what ends each planned fault that is in force. */
+  readonly #active = new Map<number, () => Promise<Ended>>();
+  /** Observers tell overlapping faults apart by their ids. Those of a list count from 0 too. */
+  readonly #nextId = { planned: 0, primitive: 1_000_000 };
+  #lastHit: readonly unknown[] = [];
+  #interrupt: (() => void) | null = null;
 
-/**
- * Runs a `schedule` whose faults are all among `kinds`. Without `measures` faults end exactly on time, and their effects
- * are unknown.
- */
-export function makeNemesis(
-  target: NemesisTarget,
-  kinds: readonly FaultKind[],
-  schedule: readonly ScheduledFault[],
-  { measures = true, sampler, nowMs }: NemesisOptions = {},
-): Nemesis {
-  const byId = new Map<number, Fault>(schedule.map((fault) => [fault.id, fault]));
-  const active = new Map<number, Active>();
-  /** The errors of faults that failed to start. */
-  const failed = new Map<number, string>();
-  /** The nodes that the latest fault has hit. */
-  let hit: readonly unknown[] = [];
+  constructor(options: NemesisOptions) {
+    this.#options = options;
+    options.signal.addEventListener('abort', () => this.#interrupt?.(), { once: true });
+  }
 
-  const start = async (drawn: Fault): Promise<NemesisCompletion> => {
-    const { id, kind, step, isMeasured = true } = drawn;
-    let { plan } = drawn;
-    try {
-      const known = kindOf(kinds, kind);
-      const at = step?.at;
-      if (at !== undefined) plan = await aimedPlan(at, known, plan, hit, target);
-      const fault = { ...drawn, plan };
-      byId.set(id, fault);
-      // A fault that nodes start with has affected them, whether or not they are up now.
-      const mayMiss = measures && isMeasured && known.isInborn !== true;
-      const down = mayMiss ? await downNodes(target) : new Set<NodeId>();
-      const sampling = sampler?.();
-      const applied = await known.apply(measures ? plan : endingOnTime(fault, nowMs?.()), sampling?.target ?? target);
-      const miss = missed(applied.done, down, target.nodes);
-      const first = measures && known.isInborn === true ? applied.observe().catch(() => null) : null;
-      hit = listOf(fieldsOf(applied.done)['nodes']);
-      active.set(id, { applied, sampling, miss, first });
-      return { type: 'info', value: { id, kind, shape: plan.shape, done: applied.done } };
-    } catch (thrown) {
-      const error = startError(kind, thrown);
-      failed.set(id, error);
-      return { type: 'info', value: { id, kind, shape: plan.shape, done: null, error }, error };
-    }
-  };
+  /**
+   * Resolves when the fault is in force. A planned fault takes time to choose its targets and to measure itself, so its
+   * operations wait for those before them. A primitive one is recorded at once, since its moment matters.
+   */
+  async inject(fault: PlannedFault | PrimitiveFault): Promise<Injected> {
+    if (this.#options.signal.aborted) return nothingInjected;
+    const { done, end } = await ('plan' in fault ? this.#startPlanned(fault) : this.#startPrimitives(fault));
+    let ended: Promise<Outcome | null> | undefined;
+    return { done, end: () => (ended ??= this.#options.signal.aborted ? Promise.resolve(null) : end()) };
+  }
 
-  const stop = async ({ id, kind, plan, isMeasured = true }: Fault): Promise<Ended> => {
-    const identity = { id, kind, shape: plan.shape };
-    const current = active.get(id);
-    if (current === undefined) {
-      const why = failed.get(id);
-      const detail = why === undefined ? 'was not in force' : `could not be started: ${why}`;
-      return { ...identity, evidence: { effect: why === undefined ? 'unknown' : 'absent', detail } };
-    }
-    const { applied, miss } = current;
-    const errors: string[] = [];
-    let evidence: Evidence = miss ?? {
-      effect: 'unknown',
-      detail: isMeasured ? 'could not be measured' : 'not measured, since it overlapped other faults',
-    };
-    try {
-      const first = await current.first;
-      if (first?.effect === 'observed') evidence = first;
-      else if (measures && isMeasured && miss === null) evidence = await applied.observe();
-    } catch (thrown) {
-      errors.push(`measuring it: ${messageOf(thrown)}`);
-    }
-    const sampled = current.sampling && isShownBySamples(kind, plan) ? await current.sampling.evidence() : null;
-    try {
-      const last = await applied.undo();
-      evidence = validated(miss ?? last ?? evidence);
-      active.delete(id);
-    } catch (thrown) {
-      // The fault stays active, and healing tries again.
-      errors.push(`ending it: ${messageOf(thrown)}`);
-    }
-    if (sampled && evidence.effect === 'unknown' && (sampled.effect === 'observed' || !isMeasured)) evidence = sampled;
-    const { effect, detail, isMissed, isRefused, reachedNoData, hasOnlyRun } = evidence;
-    const measured = { effect, detail, ...omitUndefined({ isMissed, isRefused, reachedNoData, hasOnlyRun }) };
-    return { ...identity, evidence: measured, ...(errors.length > 0 ? { error: errors.join('; ') } : {}) };
-  };
+  /** Records a fault that the cluster brings about by itself. Returns a function that records its end. */
+  report(
+    kind: string,
+    done: Json,
+    { id = this.#nextId.primitive++, shape = 'listed' } = {},
+  ): (evidence?: Outcome) => void {
+    this.#note(`start-${kind}`, { id, kind, shape, done });
+    return (evidence = unmeasured) => this.#note(`stop-${kind}`, { id, kind, shape, evidence });
+  }
 
-  const heal = async (): Promise<Healed> => {
-    const ended: Ended[] = [];
-    // End them in reverse order, so that no fault is measured under one that started after it.
-    for (const id of [...active.keys()].reverse()) {
-      const fault = byId.get(id);
-      if (fault !== undefined) ended.push(await stop(fault));
-    }
-    active.clear();
-    return { ended, ...(await target.clear(healTimeoutMs)) };
-  };
+  /** Ends every active fault, starts every node, heals the network and resets the clocks. `afterwards` is part of the operation. */
+  heal(afterwards?: () => Promise<void>): Promise<Healed | null> {
+    return this.#perform('heal', null, async () => {
+      const ended: Ended[] = [];
+      // In reverse order, so that no fault is measured under one that started after it.
+      for (const stop of [...this.#active.values()].reverse()) ended.push(await stop());
+      this.#active.clear();
+      const value = { ended, ...(await this.#options.target.clear(healTimeoutMs)) };
+      await afterwards?.();
+      const silent = value.silent.map((node) => `${node} does not answer ${healTimeoutMs / 1000} s after healing`);
+      return { value, errors: [...ended.flatMap(({ error }) => error ?? []), ...value.errors, ...silent] };
+    });
+  }
 
-  return {
-    generator: (untilMs = Infinity) => generatorOf(schedule, untilMs),
-    add(kind, plan, isMeasured = true) {
-      let id = byId.size;
-      while (byId.has(id)) id++;
-      byId.set(id, { id, kind, plan, isMeasured });
-      return id;
-    },
-    async invoke({ f, value }) {
-      if (f === 'heal') return completionOf(await heal());
-      const step = faultStep(f);
-      const fault = byId.get(idOf(value));
-      if (fault === undefined || fault.kind !== step?.kind) {
-        const error = `the nemesis does not know the operation ${f} ${JSON.stringify(value)}`;
-        return { type: 'info', value: null, error };
+  /** The healing of a list, whose next event waits for no node. */
+  async healAtOnce(): Promise<void> {
+    this.#note('heal', { ended: [], started: [], silent: [], errors: [] });
+    await this.#options.target.clear(healTimeoutMs);
+  }
+
+  /**
+   * Steps overlap, but the nemesis is one process of the history. A step that had to wait begins a microsecond after the one
+   * before. At the same instant, a replay would put it before the end of a restart, or of a kill that waits for a message.
+   */
+  enqueue<Result>(step: () => Promise<Result>): Promise<Result> {
+    const { clock } = this.#options.target;
+    const queuedMs = clock.now();
+    return this.#queue(() => (clock.now() > queuedMs ? clock.sleep(0.001).then(step) : step()));
+  }
+
+  async #startPlanned(fault: PlannedFault): Promise<Injected> {
+    const { kind, id = this.#nextId.planned++ } = fault;
+    let stop: (() => Promise<Ended>) | undefined;
+    const begun = await this.#perform(`start-${kind}`, { id }, async () => {
+      const started = await this.aroundStart(baseName(kind), () => startPlanned(this.#options, fault, this.#lastHit));
+      const { shape, done, error } = started;
+      stop = async () => {
+        const { evidence, errors, isOver } = await started.stop();
+        // Otherwise healing tries again.
+        if (isOver) this.#active.delete(id);
+        return { id, kind, shape, evidence, ...withError(errors) };
+      };
+      const errors = error === undefined ? [] : [error];
+      if (error === undefined) {
+        this.#lastHit = listOf(fieldsOf(done)['nodes']);
+        this.#active.set(id, stop);
       }
-      if (step.verb === 'start') return start(fault);
-      const ended = await stop(fault);
-      return { type: 'info', value: ended, ...(ended.error === undefined ? {} : { error: ended.error }) };
-    },
-    heal,
-  };
+      return { value: { id, kind, shape, done, ...withError(errors) }, errors };
+    });
+    if (begun === null || stop === undefined) return nothingInjected;
+    const stopping = stop;
+    const end = () =>
+      this.#perform(`stop-${kind}`, { id }, async () => {
+        const value = await stopping();
+        return { value, errors: value.error === undefined ? [] : [value.error] };
+      });
+    return { done: begun.done, end: async () => (await end())?.evidence ?? null };
+  }
+
+  async #startPrimitives(fault: PrimitiveFault): Promise<Injected> {
+    const { target, sampler, signal } = this.#options;
+    const { primitives, done = doneBy(primitives), isRecordedUntilOver = false } = fault;
+    const [first] = primitives;
+    if (first === undefined) return nothingInjected;
+    const recordEnd = this.report(first.kind, done, fault);
+    const sampling = fault.evidence === undefined ? sampler?.() : undefined;
+    const releases = await Promise.all(
+      primitives.map(fault.begin ?? ((one) => begin(one, sampling?.target ?? target))),
+    );
+    const release = () => Promise.all(releases.map((one) => one()));
+    const end = async (): Promise<Outcome | null> => {
+      if (isRecordedUntilOver) await release();
+      // Without samples, the end is recorded in the turn that asks for it.
+      const evidence = fault.evidence?.() ?? (sampling && (await sampling.evidence())) ?? evidenceOf(first, target);
+      if (signal.aborted) return null;
+      recordEnd(evidence);
+      if (!isRecordedUntilOver) await release();
+      return evidence;
+    };
+    return { done, end };
+  }
+
+  /** An operation that lasts as long as `work`. Resolves to its value, or to null if the run is ending. */
+  #perform<Value extends Json>(
+    f: string,
+    invoked: Json,
+    work: () => Promise<{ readonly value: Value; readonly errors: readonly string[] }>,
+  ): Promise<Value | null> {
+    const { record, signal } = this.#options;
+    return this.enqueue(async () => {
+      if (signal.aborted) return null;
+      const complete = record(f, invoked);
+      this.#interrupt = () => complete(invoked, INTERRUPTED);
+      const { value, errors } = await work().finally(() => (this.#interrupt = null));
+      if (this.#options.signal.aborted) return null;
+      complete(value, withError(errors).error);
+      return value;
+    });
+  }
+
+  /** An operation that takes no time. */
+  #note(f: string, value: Json): void {
+    this.#options.record(f, value)(value);
+  }
 }
 
-/** A slow shutdown is cut short at the fault's end. It would last into the time in which a campaign requires progress. */
-function endingOnTime({ plan, atMs = 0, forMs = Infinity }: Fault, nowMs = atMs): FaultPlan {
-  const { graceMs } = plan;
-  if (plan.shape !== 'shutdown' || typeof graceMs !== 'number') return plan;
-  return { ...plan, graceMs: Math.min(graceMs, Math.max(0, Math.floor(atMs + forMs - nowMs))) };
+const withError = (errors: readonly string[]): { readonly error?: string } =>
+  errors.length > 0 ? { error: errors.join('; ') } : {};
+
+function doneBy(primitives: readonly Trouble[]): Json {
+  const nodes = [...new Set(primitives.flatMap((primitive) => ('node' in primitive ? [primitive.node] : [])))];
+  const parts = primitives.map(({ kind: _kind, ...fields }) => fields as Readonly<Record<string, Json>>);
+  return parts.length > 1 ? { nodes, parts } : { ...(nodes.length > 0 && { nodes }), ...parts[0] };
 }
 
-function completionOf(healed: Healed): NemesisCompletion {
-  const problems = [
-    ...healed.ended.flatMap(({ error }) => error ?? []),
-    ...healed.errors,
-    ...healed.silent.map((node) => `${node} does not answer ${healTimeoutMs / 1000} s after healing`),
-  ];
-  return { type: 'info', value: healed, ...(problems.length > 0 ? { error: problems.join('; ') } : {}) };
-}
-
-function kindOf(kinds: readonly FaultKind[], name: string): FaultKind {
-  const kind = kinds.find((known) => known.name === name);
-  if (kind === undefined) throw new RunError(`the schedule has a fault "${name}", and this run knows no such kind`);
-  return kind;
-}
-
-function idOf(value: unknown): number {
-  const id = typeof value === 'object' && value !== null ? (value as Readonly<Record<string, Json>>)['id'] : null;
-  return typeof id === 'number' ? id : -1;
-}
-
-/** The history gets the message. A mistake in the user's fault has to reach the terminal too. */
-function startError(kind: string, thrown: unknown): string {
-  if (isInputError(thrown)) warnOnce(thrown.message, `fault ${kind}`);
-  return messageWithPlace(thrown);
+/** Only damage knows its effect without a measurement. */
+function evidenceOf(primitive: Trouble, target: RecordingTarget): Outcome {
+  if (primitive.kind !== 'damage') return unmeasured;
+  const records: readonly Trouble[] = target.records();
+  const { changes = [] } =
+    records.filter((one) => one.kind === 'damage').findLast(({ how }) => how.seed === primitive.how.seed) ?? {};
+  if (changes.length > 0) return { effect: 'observed', detail: changes.join(', ') };
+  return { effect: 'unknown', detail: `${primitive.node} had no file that could be damaged`, reachedNoData: true };
 }

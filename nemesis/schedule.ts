@@ -7,7 +7,7 @@ import { UsageError } from '../src/core/errors.ts';
 import { key, random, uniform } from '../src/core/random.ts';
 import { count } from '../src/history/format.ts';
 import { traitorsIn } from './faults/byzantine.ts';
-import { scriptSchedule } from './scripts/play.ts';
+import { scriptSchedule } from './scripts/schedule.ts';
 import type { FaultKind, ScheduledFault } from './fault.ts';
 
 export interface ScheduleOptions {

@@ -4,7 +4,6 @@
  * one by one to shrink a failing run.
  */
 
-import type { Clock } from '../../src/cluster/clock.ts';
 import type { HeldStep, Skew } from '../../src/cluster/faults.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import type { Hold, Holding, NemesisTarget, Release, Skewing } from '../fault.ts';
@@ -38,18 +37,13 @@ function namedHold(primitive: Trouble, held: HeldStep | null): Trouble {
 
 /**
  * Wraps `target` and records every primitive fault injected through it. Times count from `startMs()` on the target's
- * clock. Unless `waits` is false, no two primitive faults start or end at the same instant, so their times determine
- * their order.
+ * clock. No two primitive faults start or end at the same instant, so their times determine their order.
  */
-export function recordingTarget(
-  target: NemesisTarget,
-  startMs: () => number,
-  { waits = true }: { readonly waits?: boolean } = {},
-): RecordingTarget {
+export function recordingTarget(target: NemesisTarget, startMs: () => number): RecordingTarget {
   const records: Open[] = [];
   let lastMs = Number.NEGATIVE_INFINITY;
   const moment = async (): Promise<number> => {
-    while (waits && target.clock.now() <= lastMs) await target.clock.sleep(0.001);
+    while (target.clock.now() <= lastMs) await target.clock.sleep(0.001);
     lastMs = target.clock.now();
     return lastMs - startMs();
   };
@@ -105,27 +99,4 @@ export function recordingTarget(
         untilMs,
       })),
   };
-}
-
-/** Replays records: schedules the start and end of each, relative to now. List order breaks ties. */
-export function perform(
-  records: readonly FaultRecord[],
-  target: NemesisTarget,
-  clock: Clock,
-  onEvent: (event: { readonly record: FaultRecord; readonly index: number; readonly begins: boolean }) => void,
-  onError: (error: unknown) => void,
-): void {
-  for (const [index, record] of records.entries()) {
-    let held: Promise<Release> | null = null;
-    clock.after(record.atMs, () => {
-      onEvent({ record, index, begins: true });
-      held = begin(record, target);
-      held.catch(onError);
-    });
-    if (record.untilMs === null) continue;
-    clock.after(record.untilMs, () => {
-      onEvent({ record, index, begins: false });
-      held?.then((release) => release()).catch(onError);
-    });
-  }
 }

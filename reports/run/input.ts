@@ -276,7 +276,7 @@ function scheduleLines(test: TestRecord): readonly Line[] {
     return [['Schedule', settles ? `${listed}; then final reads, until their results stop changing` : listed]];
   }
   const often =
-    plan.course.reactive !== undefined
+    plan.course.nemesis === 'scenarios'
       ? ', each until the system had responded'
       : faultIntervalS > 0
         ? `, one about every ${number(faultIntervalS)} s`

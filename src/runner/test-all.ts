@@ -8,6 +8,7 @@ import { scriptsOfSystem } from './resolve/scripts.ts';
 import { prepareTest, type PreparedTest } from './run-test.ts';
 import { settingArg } from '../core/shell.ts';
 import { randomSeed, type TestOptions } from './resolve/test-options.ts';
+import { drawnPart } from '../store/plan.ts';
 
 export interface TestAllOptions extends Omit<TestOptions, 'workload' | 'faults' | 'settings'> {
   /** The default is all that the system serves. */
@@ -47,7 +48,7 @@ async function faultSetsOf(
   if (!requested.some(isEach)) return unique(requested);
   const { course } = (await prepareTest({ ...test, faults: ['all'] })).next(0).plan;
   const scripts = scriptsOfSystem((await loadAnySystem(test.system)).system);
-  const each = [...(course.kind === 'drawn' ? (course.asked ?? []) : []), ...scripts].map((name) => [name]);
+  const each = [...(drawnPart({ course }).asked ?? []), ...scripts].map((name) => [name]);
   if (each.length === 0)
     throw new UsageError(`--faults each: this cluster can inject no fault that ${test.system} survives`);
   return unique(requested.flatMap((faults) => (isEach(faults) ? each : [faults])));
@@ -78,8 +79,7 @@ export async function planAll({
       try {
         for (const faults of await faultSetsOf(options, faultSets)) {
           const test = await prepareTest(faults === null ? options : { ...options, faults });
-          const { course } = test.next(0).plan;
-          const byDefault = common.mutant !== undefined && course.kind === 'drawn' ? course.asked : undefined;
+          const byDefault = common.mutant === undefined ? undefined : drawnPart(test.next(0).plan).asked;
           planned.push({
             combination: { workload, faults: (faults ?? byDefault ?? ['all']).join(',') || 'none', settings: varied },
             test,

@@ -35,7 +35,7 @@ import {
 } from '../core/checks.ts';
 import type { WorkloadMix } from '../workloads/workload.ts';
 import { originalPlan } from './original-plan.ts';
-import { extensionsOf, machinesOf, limitedResources, trialMoves, type DrawnSchedule, type RunPlan } from './plan.ts';
+import { extensionsOf, machinesOf, limitedResources, trialMoves, type DrawnFields, type RunPlan } from './plan.ts';
 import { scenarioPlanCheck } from './read-scenario-plan.ts';
 import { rulesCheck } from './rules.ts';
 import { migratePlan } from './migrations/plan.ts';
@@ -227,7 +227,7 @@ function drawnSchedule(nodes: readonly NodeId[], threads: number): Check {
     // Only the fault kind knows what its other fields mean.
     return !(Array.isArray(plan['nodes']) || kind === 'byzantine') || hit(found, place);
   });
-  const fields: Readonly<Record<Exclude<keyof DrawnSchedule, 'kind'>, Check>> = {
+  const fields: Readonly<Record<Exclude<keyof DrawnFields, 'kind'>, Check>> = {
     rate: number(planLimits.rate),
     mix: optional(only(mixes)),
     timeLimitS: optional(number(planLimits.timeLimitS, 1)),
@@ -237,18 +237,22 @@ function drawnSchedule(nodes: readonly NodeId[], threads: number): Check {
     cutoff: optional(object({ atMs: moment, resource: oneOf(limitedResources) })),
     knownStalls: optional(texts),
     asked: optional(texts),
-    trials: optional(trialsAt(nodes)),
-    reactive: optional(object({ untilMs: moment })),
-    scenarios: optional(scenarioPlanCheck(moment)),
     faultModules: optional(texts),
     schedule: objects('fault', schedule),
     lasting: objects('lasting fault', primitiveFaultOf(nodes, threads)),
   };
-  return object(fields, (found, place) => {
-    const { scenarios, trials, reactive } = found as DrawnSchedule;
-    const load = trials ? 'directed' : reactive && 'steady';
-    if (scenarios === undefined ? load !== 'steady' : scenarios.load === load) return true;
-    throw wrong(fieldOf(place, 'scenarios'), '"directed" with "trials", or "steady" with "reactive"', scenarios?.load);
+  return object(fields, faultChoice(nodes));
+}
+
+function faultChoice(machines: readonly NodeId[]): Check {
+  const absent: Check = (found) => found === undefined || 'absent with this "nemesis"';
+  const none = { reactive: absent, scenarios: absent, trials: absent };
+  const scenariosUnder = (load: string): Check => object({ load: oneOf([load]) }, scenarioPlanCheck(moment));
+  return oneOfKinds('nemesis', {
+    timed: object(none),
+    script: object(none),
+    scenarios: object({ ...none, reactive: object({ untilMs: moment }), scenarios: scenariosUnder('steady') }),
+    trials: object({ ...none, trials: trialsAt(machines), scenarios: optional(scenariosUnder('directed')) }),
   });
 }
 

@@ -22,7 +22,11 @@ async function drawn(fixed: boolean): Promise<RunPlan> {
   const plan = (await drawFor((await resolveFuzz(options)).requested))(1);
   const stall = { id: 0, kind: 'stall', plan: { shape: 'all', nodes: ['n1'], seed: 1 }, atMs: 0, forMs: 3000 };
   const progress = { fromMs: 3000, settleMs: 1000, quorum: ['n1'] };
-  return { ...plan, progress, course: { kind: 'drawn', rate: 80, mix: {}, schedule: [stall], lasting: [] } };
+  return {
+    ...plan,
+    progress,
+    course: { kind: 'drawn', nemesis: 'timed', rate: 80, mix: {}, schedule: [stall], lasting: [] },
+  };
 }
 const run = async (plan: RunPlan, trace: 'state' | 'full' = 'state') =>
   simulate(plan, await systemUnderTestOf(plan), { trace });

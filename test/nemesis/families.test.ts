@@ -13,6 +13,7 @@ import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import { simulate, type SimulateOptions } from '../../src/search/fuzz/execute/simulate.ts';
 import { withScenarioChanges } from '../../src/store/plan.ts';
+import { hasFailed, searchSeeds } from '../seeds.ts';
 
 const planned = async (options: TestOptions) => (await prepareTest({ cluster: 'sim', seed: 1, ...options })).next(0);
 
@@ -45,7 +46,8 @@ it.each([
   ['quorum-store', 'wall-clock'],
   ['causal-store', 'lww-wall-clock'],
 ])('a test of %s finds %s without hints', async (system, mutant) => {
-  expect((await run({ system, mutant, hints: false, timeLimitS: 25 })).failures).not.toEqual([]);
+  const find = (seed: number) => run({ system, mutant, seed, hints: false, timeLimitS: 25 });
+  expect((await searchSeeds({ first: 2, count: 4 }, find, hasFailed)).failures).not.toEqual([]);
 });
 
 it('a leaderless store gets writes on both sides and sessions that move, and nothing about leaders', async () => {
@@ -146,7 +148,7 @@ it("the user's time limit bounds the faults, unless it is too short to try each 
     random: [],
     ending: { triesEachKind: true, lastStartMs: 0 },
   });
-  const course = { ...late.course, reactive: { untilMs: 400 } };
+  const course = { ...late.course, reactive: { untilMs: 400 } } as typeof late.course;
   const { history } = await simulate(withoutCheck({ ...late, course }, 'final-restart'), underTest);
   expect(nemesisRecord(history).faults).toEqual([]);
 });

@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { missed } from '../../nemesis/effects/alive.ts';
 import type { FaultKind, NemesisTarget, ScheduledFault } from '../../nemesis/fault.ts';
 import { faultKinds } from '../../nemesis/index.ts';
-import { makeNemesis } from '../../nemesis/nemesis.ts';
 import { schedule } from '../../nemesis/schedule.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
-import type { Context, Generator } from '../../src/workloads/generator/generator.ts';
+import { playSchedule } from '../../nemesis/timed.ts';
 import { fakeCluster, type FakeCluster } from './fake-cluster.ts';
+import { recordedNemesis } from './recorded-nemesis.ts';
 
 const planned: readonly ScheduledFault[] = [
   { id: 0, kind: 'partition', plan: { shape: 'one-way-in', node: 'n1' }, atMs: 1000, forMs: 2000 },
@@ -15,44 +15,75 @@ const planned: readonly ScheduledFault[] = [
 ];
 
 function on(
-  work: (cluster: FakeCluster, made: ReturnType<typeof makeNemesis>) => Promise<void>,
+  work: (cluster: FakeCluster, made: ReturnType<typeof recordedNemesis>) => Promise<void>,
   kinds: readonly FaultKind[] = faultKinds,
 ) {
   return async () => {
     const cluster = fakeCluster();
     await cluster.clock.drive(async () => {
       await cluster.clock.sleep(500);
-      await work(cluster, makeNemesis(nemesisTarget(cluster), kinds, planned));
+      await work(cluster, recordedNemesis(nemesisTarget(cluster), kinds, planned));
     });
   };
 }
 
-const context = (time: number): Context => ({
-  time,
-  threads: ['nemesis'],
-  free: ['nemesis'],
-  processOf: (thread) => thread,
-  seed: 1,
-});
+test(
+  'the nemesis’s operations come at their scheduled times',
+  on(async (cluster) => {
+    const { nemesis, timing, invocations } = recordedNemesis(nemesisTarget(cluster), faultKinds, [], {
+      measures: false,
+    });
+    await playSchedule(nemesis, planned, timing);
+    expect(invocations.map(({ atMs, f, value }) => [atMs, f, value])).toEqual([
+      [1000, 'start-partition', { id: 0 }],
+      [1500, 'start-kill', { id: 1 }],
+      [1800, 'start-pause', { id: 2 }],
+      [2000, 'stop-kill', { id: 1 }],
+      [2300, 'stop-pause', { id: 2 }],
+      [3000, 'stop-partition', { id: 0 }],
+    ]);
+  }),
+);
 
-test('the nemesis’s operations come at their scheduled times', () => {
-  const operations = [];
-  const cluster = fakeCluster();
-  let generator: Generator | null = makeNemesis(nemesisTarget(cluster), faultKinds, planned).generator();
-  while (generator !== null) {
-    const step = generator.next(context(0));
-    if (step.kind !== 'operation') break;
-    operations.push([step.operation.time / 1e6, step.operation.f, step.operation.value]);
-    generator = step.rest;
-  }
-  expect(operations).toEqual([
-    [1000, 'start-partition', { id: 0 }],
-    [1500, 'start-kill', { id: 1 }],
-    [1800, 'start-pause', { id: 2 }],
-    [2000, 'stop-kill', { id: 1 }],
-    [2300, 'stop-pause', { id: 2 }],
-    [3000, 'stop-partition', { id: 0 }],
-  ]);
+test(
+  'a fault ends once, however often its end is called',
+  on(async (_, { nemesis, invocations }) => {
+    const primitives = [{ kind: 'pause', node: 'n1' }] as const;
+    for (const { end } of [await nemesis.inject({ primitives }), await nemesis.inject(planned[1] as ScheduledFault)])
+      await Promise.all([end(), end()]).then(end);
+    expect(invocations.map(({ f }) => f)).toEqual(['start-pause', 'start-kill', 'stop-pause', 'stop-kill']);
+  }),
+);
+
+test(
+  'an operation in progress is interrupted when the run ends, and nothing follows it',
+  on(async (cluster) => {
+    const abort = new AbortController();
+    const { nemesis, completions } = recordedNemesis(nemesisTarget(cluster), faultKinds, [], { signal: abort.signal });
+    const { end } = await nemesis.inject(planned[0] as ScheduledFault);
+    const ending = end();
+    await cluster.clock.sleep(1);
+    abort.abort();
+    expect([await ending, await nemesis.heal()]).toEqual([null, null]);
+    await nemesis.inject({ primitives: [{ kind: 'kill', node: 'n2' }] });
+    expect(completions.slice(1)).toEqual([{ type: 'info', value: { id: 0 }, error: 'interrupted' }]);
+    expect(cluster.node('n2').status).not.toBe('dead');
+  }),
+);
+
+test.each([
+  [['a bit of wal'], { effect: 'observed', detail: 'a bit of wal' }],
+  [[], { effect: 'unknown', detail: 'n1 had no file that could be damaged' }],
+])('damage is recorded with the files that it has changed: %j', async (changes, evidence) => {
+  const damage = (seed: number) => ({ kind: 'damage', node: 'n1', how: { seed } });
+  const records = () => [
+    { ...damage(1), changes },
+    { ...damage(2), changes: ['other'] },
+    { kind: 'kill', node: 'n1' },
+  ];
+  const { nemesis } = recordedNemesis({ ...nemesisTarget(fakeCluster()), records } as NemesisTarget, []);
+  const { end } = await nemesis.inject({ primitives: [damage(1) as never], begin: async () => async () => undefined });
+  expect(await end()).toMatchObject(evidence);
 });
 
 test(
@@ -167,17 +198,6 @@ describe('errors are recorded, not thrown', () => {
   }
 
   test(
-    'for an unknown operation',
-    on(async (_, { invoke }) => {
-      expect((await invoke({ f: 'start-flood', value: { id: 0 } })).error).toContain('does not know');
-      expect((await invoke({ f: 'start-kill', value: { id: 9 } })).error).toContain('does not know');
-      expect((await invoke({ f: 'dance', value: null })).error).toBe(
-        'the nemesis does not know the operation dance null',
-      );
-    }),
-  );
-
-  test(
     'for a scheduled fault of an unknown kind',
     on(async (_, { invoke }) => {
       expect((await invoke({ f: 'start-kill', value: { id: 1 } })).error).toContain('knows no such kind');
@@ -222,17 +242,12 @@ test('a long schedule of overlapping faults has effects, and is fully undone', a
     const faults = schedule({ seed, faults: possible, intervalMs: 1500, timeLimitMs: 60_000, nodes, capabilities });
     const effects: unknown[] = [];
     await clock.drive(async () => {
-      const made = makeNemesis(nemesisTarget(cluster), faultKinds, faults);
-      let generator: Generator | null = made.generator();
-      while (generator !== null) {
-        const step = generator.next(context(clock.now() * 1e6));
-        if (step.kind !== 'operation') break;
-        await clock.sleep(step.operation.time / 1e6 - clock.now());
-        const { error, value } = await made.invoke(step.operation);
+      const made = recordedNemesis(nemesisTarget(cluster), faultKinds, faults);
+      await playSchedule(made.nemesis, faults, made.timing);
+      for (const { error, value } of made.completions) {
         expect(error).toBeUndefined();
         const { evidence } = value as { evidence?: { effect: unknown } };
         if (evidence !== undefined) effects.push(evidence.effect);
-        generator = step.rest;
       }
       expect(cluster.whole()).toBe(true);
     });
@@ -261,7 +276,7 @@ describe('a fault of any kind on nodes that were already down proves nothing', (
     return cluster.clock.drive(async () => {
       await cluster.clock.sleep(500);
       const target = nemesisTarget(cluster);
-      const { invoke } = makeNemesis(target, faultKinds, [{ id: 0, kind, plan, atMs: 0, forMs: 1000 }]);
+      const { invoke } = recordedNemesis(target, faultKinds, [{ id: 0, kind, plan, atMs: 0, forMs: 1000 }]);
       await prepare(cluster, target);
       await invoke({ f: `start-${kind}`, value: { id: 0 } });
       await cluster.clock.sleep(1000);
@@ -325,7 +340,7 @@ describe('a fault that nodes start with', () => {
     const cluster = fakeCluster();
     return cluster.clock.drive(async () => {
       const fault = { id: 0, kind: 'traitors', plan: { shape: 'twins' }, atMs: 0, forMs: 1000 };
-      const { invoke } = makeNemesis(nemesisTarget(cluster), [traitors], [fault]);
+      const { invoke } = recordedNemesis(nemesisTarget(cluster), [traitors], [fault]);
       await begin(cluster);
       await invoke({ f: 'start-traitors', value: { id: 0 } });
       await cluster.clock.sleep(500);

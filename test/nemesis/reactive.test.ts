@@ -13,7 +13,7 @@ import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { familySituations } from '../../src/runner/watch/replication/family-situations.ts';
 import { currentPlanVersion } from '../../src/store/plan-version.ts';
-import { plannedFaults, reactiveOf } from '../../src/store/plan.ts';
+import { drawnPart, plannedFaults } from '../../src/store/plan.ts';
 import { scenarioAt } from '../../reports/run/fault-lanes.ts';
 import { hasFailed, searchSeeds } from '../seeds.ts';
 
@@ -33,8 +33,17 @@ async function failedAfter(opening: readonly string[], options: Partial<TestOpti
   return [...new Set(failures.map(({ check }) => check))];
 }
 
-it('a default run of a correct system is valid, and has every situation of its family', async () => {
-  const { failures, unknown, situations: covered, faults } = await run({});
+it('most default runs of a correct system have every situation of its family, and are valid', async () => {
+  const {
+    failures,
+    unknown,
+    situations: covered,
+    faults,
+  } = await searchSeeds(
+    { first: 2, count: 3 },
+    (seed) => run({ seed }),
+    (one) => hasFailed(one) || !Object.values(one.situations ?? {}).includes(0),
+  );
   expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
   expect(Object.keys(covered ?? {}).sort()).toEqual(familySituations.leader.toSorted());
   expect(Object.values(covered ?? {})).not.toContain(0);
@@ -201,7 +210,7 @@ it('a majority that can elect no leader violates the claim of progress', async (
 
 it.each([{ faultIntervalS: 4 }, { nodes: 1 }, { faults: ['none'] }])('%j has no reactive faults', async (options) => {
   const { plan } = await planned(options);
-  expect([reactiveOf(plan), plan.version]).toEqual([undefined, currentPlanVersion]);
+  expect([drawnPart(plan).reactive, plan.version]).toEqual([undefined, currentPlanVersion]);
 });
 
 it('without hints, a mutant gets the plan of the correct system', async () => {

@@ -1,9 +1,12 @@
 import { expect, it } from 'vitest';
-import { begin, perform, recordingTarget } from '../../nemesis/target/records.ts';
+import { begin, recordingTarget } from '../../nemesis/target/records.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
 import type { FaultRecord } from '../../nemesis/target/primitive-faults.ts';
 import { simulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { system as chatter } from '../sim/engine/chatter.ts';
+import { playList } from '../../nemesis/listed.ts';
+import { recordedNemesis } from './recorded-nemesis.ts';
+import type { NemesisTarget } from '../../nemesis/fault.ts';
 
 function made() {
   const cluster = simulatedCluster({
@@ -60,9 +63,16 @@ it('no two troubles start or end at the same instant, so times give their order'
   expect(new Set(moments).size).toBe(5);
 });
 
-it('perform replays records at the same times', async () => {
+/** Returns the operations of the nemesis, which grow. */
+function replay(target: NemesisTarget, faults: readonly FaultRecord[], nowMs = 0) {
+  const { nemesis, invocations } = recordedNemesis(target, []);
+  playList(nemesis, target, { faults, healMs: [] }, { nowMs, onError: (error) => expect.fail(String(error)) });
+  return invocations;
+}
+
+it('a list has its faults at their times, which count from the start of the test', async () => {
   const { cluster, target } = made();
-  const told: string[] = [];
+  let told: readonly unknown[] = [];
   const records: readonly FaultRecord[] = [
     { kind: 'pause', node: 'n1', atMs: 200.5, untilMs: 400.25 },
     { kind: 'kill', node: 'n2', atMs: 300, untilMs: null },
@@ -70,22 +80,17 @@ it('perform replays records at the same times', async () => {
   const seen: unknown[] = [];
   await cluster.drive(async () => {
     await cluster.start();
-    const from = cluster.clock.now();
-    perform(
-      records,
-      target,
-      cluster.clock,
-      ({ index, begins }) => told.push(`${index} ${begins ? 'begins' : 'ends'} ${cluster.clock.now() - from}`),
-      (error) => {
-        throw error;
-      },
-    );
+    told = replay(target, records, 10);
     await cluster.clock.sleep(350);
     seen.push(target.state('n1').status, target.state('n2').status);
     await cluster.clock.sleep(200);
     seen.push(target.state('n1').status, target.state('n2').status);
   });
-  expect(told).toEqual(['0 begins 200.5', '1 begins 300', '0 ends 400.25']);
+  expect(told).toMatchObject([
+    { atMs: 190.5, f: 'start-pause', value: { id: 0, done: { nodes: ['n1'] } } },
+    { atMs: 290, f: 'start-kill', value: { id: 1 } },
+    { atMs: 390.25, f: 'stop-pause', value: { id: 0 } },
+  ]);
   expect(seen).toEqual(['paused', 'dead', 'running', 'dead']);
 });
 
@@ -140,15 +145,7 @@ it('troubles of links, machines and disks are recorded and replayed', async () =
     await again.cluster.start();
     const from = again.cluster.clock.now();
     const listed = JSON.parse(JSON.stringify(records)) as readonly FaultRecord[];
-    perform(
-      listed,
-      again.target,
-      again.cluster.clock,
-      () => undefined,
-      (error) => {
-        throw error;
-      },
-    );
+    replay(again.target, listed);
     await again.cluster.clock.sleep(1200);
     expect(again.target.isCut(['n1', 'n2'])).toBe(true);
     expect(again.target.timerRate('n2')).toBe(1.1);

@@ -65,7 +65,7 @@ it.each([...directed, ...steady])(
     const course =
       load === 'directed'
         ? { trials: { count: names.length, violations: 1, moves: [], faults: allowed } }
-        : { trials: undefined, rate: 5, asked: ids.faults, reactive: { untilMs: 80_000 } };
+        : { nemesis: 'scenarios', trials: undefined, rate: 5, asked: ids.faults, reactive: { untilMs: 80_000 } };
     const avoid = Object.keys(scenarios).filter((name) => !names.includes(name));
     const drawn = await planOf('failoversAtSites', ids);
     const plan = { ...drawn, concurrency: 12, opening: names, avoid, course: { ...drawn.course, ...course } };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Evidence, FaultPlan, NemesisTarget } from '../../nemesis/fault.ts';
 import { answer } from '../../nemesis/faults/answer.ts';
 import { faultKinds as bundled, faultKindsOf } from '../../nemesis/index.ts';
-import { makeNemesis, type Ended } from '../../nemesis/nemesis.ts';
+import type { Ended } from '../../nemesis/nemesis.ts';
 import { outage } from '../../nemesis/faults/outage.ts';
 import { damagedBy, schedule } from '../../nemesis/schedule.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
@@ -14,6 +14,7 @@ import { protocolClient } from '../../src/workloads/protocol-client.ts';
 import { system as oneCopy } from '../../examples/one-copy.ts';
 import { system as raft } from '../../systems/order/raft/system.ts';
 import { searchSeeds } from '../seeds.ts';
+import { recordedNemesis } from './recorded-nemesis.ts';
 
 const faultKinds = [...bundled, answer, outage(['n3'])];
 
@@ -240,7 +241,7 @@ it.each([1, 2, 3])(
           await clock.sleep(20);
         }
       });
-      const made = makeNemesis(nemesisTarget(cluster.faults), faultKinds, faults);
+      const made = recordedNemesis(nemesisTarget(cluster.faults), faultKinds, faults);
       const operations = faults
         .flatMap(({ id, kind, atMs, forMs }) => [
           { at: atMs, f: `start-${kind}`, value: { id } },

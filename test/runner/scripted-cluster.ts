@@ -22,6 +22,7 @@ import { currentPlanVersion } from '../../src/store/plan-version.ts';
 import { isUsersWorkload, markAsUsers } from '../../src/workloads/declared.ts';
 import { register } from '../../src/workloads/register.ts';
 import type { Json, Response } from '../../src/definitions/protocol.ts';
+import { withNemesis } from '../../src/store/migrations/plan.ts';
 
 /** A node at one moment. */
 export interface Moment {
@@ -231,6 +232,7 @@ export function scriptedPlan({ nodes = ['n1', 'n2', 'n3'], faults = [], course, 
     atMs: 1000 * s,
     forMs: 1000 * forS,
   }));
+  const nemesis = (withNemesis({ ...course }) as { nemesis: 'timed' }).nemesis;
   const asked = [...new Set(faults.map(({ kind }) => kind))];
   return {
     format: 'clew-schedule',
@@ -247,7 +249,7 @@ export function scriptedPlan({ nodes = ['n1', 'n2', 'n3'], faults = [], course, 
     progress: null,
     // The digests of a script need not follow the data.
     rules: { ...testRules({}), checks: optionalChecks.filter((name) => name !== 'digest-changes'), ...rules },
-    course: { kind: 'drawn', rate: 40, mix: {}, timeLimitS: 8, lasting: [], schedule, asked, ...course },
+    course: { kind: 'drawn', nemesis, rate: 40, mix: {}, timeLimitS: 8, lasting: [], schedule, asked, ...course },
     ...plan,
   };
 }

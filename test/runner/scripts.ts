@@ -109,3 +109,12 @@ export function recordCall({ recorder, time }: Run, call: Partial<Operation> = {
   const begun = recorder.invoke(invocation, nowNs, node);
   if (type !== 'invoke') recorder.complete(begun, { type, value, ...(error !== undefined && { error }) }, nowNs);
 }
+
+/** Adds operations of the nemesis to the history, which have no effect on the cluster. */
+export function recordFaults({ recorder, time }: Run, ...names: readonly string[]): void {
+  const nowNs = Math.round(time.nowMs() * 1e6);
+  for (const f of names) {
+    const begun = recorder.invoke({ type: 'invoke', process: 'nemesis', f, value: { id: 0 }, time: nowNs }, nowNs);
+    recorder.complete(begun, { type: 'info', value: { id: 0 } }, nowNs);
+  }
+}

@@ -106,7 +106,16 @@ describe('a schedule file', () => {
   });
 
   const drawn = (more: object): string =>
-    set('course', { kind: 'drawn', rate: 100, mix: {}, schedule: [], lasting: [], timeLimitS: 10, ...more });
+    set('course', {
+      kind: 'drawn',
+      nemesis: 'timed',
+      rate: 100,
+      mix: {},
+      schedule: [],
+      lasting: [],
+      timeLimitS: 10,
+      ...more,
+    });
   const fault = { id: 0, kind: 'kill', plan: { shape: 'bounce', nodes: ['n1'] }, atMs: 1000, forMs: 500 };
   const trouble = (more: object): string => inCourse('faults', [{ atMs: 1, untilMs: 2, ...more }]);
 

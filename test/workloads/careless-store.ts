@@ -127,7 +127,7 @@ export async function runAgainst(
     progress: null,
     settings: {},
     simulator: {},
-    course: { kind: 'drawn', rate: 100, mix: {}, timeLimitS: 2, schedule: [], lasting: [] } as const,
+    course: { kind: 'drawn', nemesis: 'timed', rate: 100, mix: {}, timeLimitS: 2, schedule: [], lasting: [] } as const,
     // A run without a liveness phase stands for a test, although its plan was drawn for a campaign.
     ...(changes?.progress === undefined && { rules: testRules({}) }),
     ...changes,

@@ -46,7 +46,7 @@ const draw = await drawFor({
 function directedPlan(): RunPlan {
   for (let seed = 1; seed <= lastSeed; seed++) {
     const { course, ...plan } = draw(seed);
-    if (course.kind !== 'drawn' || course.scenarios?.load !== 'directed' || !course.scenarios.checksReplicas) continue;
+    if (course.kind !== 'drawn' || course.nemesis !== 'trials' || course.scenarios?.checksReplicas !== true) continue;
     return {
       ...plan,
       simulator: { os: { statusMs: 500, rareGoCollections: true } },

@@ -15,7 +15,7 @@ import {
   type RecordedFault,
 } from '../../history/nemesis-record.ts';
 import type { RoleFaults } from '../../store/coverage.ts';
-import { plannedFaults } from '../../store/plan.ts';
+import { drawnPart, plannedFaults } from '../../store/plan.ts';
 import { rowsFor, type TableTarget } from '../plan/table-rows.ts';
 import type { FinishedRun } from './finished-run.ts';
 
@@ -74,7 +74,7 @@ function hitsOf(run: FinishedRun): readonly FaultHit[] {
 
 export function faultTable(run: FinishedRun): FaultTable {
   const { plan, underTest, faults, watchers } = run;
-  const isScripted = plan.course.kind === 'drawn' && plan.course.schedule.some(({ step }) => step !== undefined);
+  const isScripted = drawnPart(plan).nemesis === 'script';
   const planned = isScripted ? [] : plannedFaults(plan).filter((name) => plan.avoid?.includes(name) !== true);
   const target: TableTarget = {
     plan,

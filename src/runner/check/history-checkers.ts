@@ -25,6 +25,7 @@ import { serverInvariants } from './server-invariants.ts';
 import { contentionChecker } from '../../workloads/contention.ts';
 import { finalConflicts } from '../../../checkers/eventual/final-conflicts.ts';
 import { availabilityOf } from '../../definitions/server.ts';
+import { hasLastingFaults, drawnPart } from '../../store/plan.ts';
 
 /** What a run has seen, as far as its checkers depend on it. */
 interface Observations extends Pick<Observed, 'crashes' | 'broken'> {
@@ -66,7 +67,7 @@ export function checkersOfRun(
   const { system } = underTest;
   const isServer = run.supports.runPrograms;
   const { isPlaced, atLeast, alsoPromised, budgetMs, settling } = requirements;
-  const { asked: requestedFaults = [] } = plan.course.kind === 'drawn' ? plan.course : {};
+  const { asked: requestedFaults = [] } = drawnPart(plan);
   const { contention } = underTest.workload;
   const coverage = rules.requiresCoverage && contention !== undefined ? [contentionChecker(contention)] : [];
   const ofSql = hasStatements ? [duplicateRows] : [];
@@ -142,8 +143,7 @@ export function errorCheckers({
   const operations = system.promises?.operations;
   const mayFail = Object.keys(operations ?? {}).filter((name) => operations?.[name]?.mayFail === true);
   // The history does not record the lasting faults of the liveness phase.
-  const lasts = plan.course.kind === 'drawn' && plan.course.lasting.length > 0;
-  const untilMs = lasts ? (plan.progress?.fromMs ?? 0) : Infinity;
+  const untilMs = hasLastingFaults(plan) ? (plan.progress?.fromMs ?? 0) : Infinity;
   const describe = ({ f, value }: Operation): string =>
     operations === undefined ? f : callText(f, parseInvocation(value).args);
   const errors = serverErrors({

@@ -3,7 +3,6 @@
 import { recoveryAdvice } from '../../../checkers/availability.ts';
 import { passOn, notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { count, duration } from '../../history/format.ts';
-import { trialsOf } from '../../store/plan.ts';
 import type { FinishedRun } from './finished-run.ts';
 import { mayBeUnavailable } from './bad-disk.ts';
 import { isOutage, outageStart } from '../watch/service/outage-start.ts';
@@ -13,12 +12,12 @@ import { availabilityOf } from '../../definitions/server.ts';
 
 /** Trials make calls only now and then. */
 export const isInOutage = (
-  { supports, plan, underTest, history }: FinishedRun,
+  { supports, kind, underTest, history }: FinishedRun,
   fromNs: number,
   toNs: number,
 ): boolean =>
   supports.observeService &&
-  trialsOf(plan) === undefined &&
+  kind.name !== 'trials' &&
   isOutage(history, underTest.workload.background ?? [], fromNs, toNs);
 
 /** Undefined for a run without a liveness phase. */

@@ -9,18 +9,16 @@ import { NoAnswer, type Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { Operation } from '../../history/operation.ts';
-import { initialContext } from '../../workloads/generator/context.ts';
-import { clients, lift, onThreads, stagger, type Context, type Generator } from '../../workloads/generator/index.ts';
 import { withMethods } from '../../workloads/methods.ts';
-import { unless } from '../execute/schedules/generators.ts';
-import { finalReads } from '../execute/ending/final-phase.ts';
-import { follow, setUp, type InterpretOptions } from '../execute/interpreter.ts';
+import { Clients } from '../execute/clients/clients.ts';
+import { clientOptions } from '../execute/clients/options.ts';
+import { SteadyLoad } from '../execute/clients/steady-load.ts';
+import { makeFinalReads, wholeFinalPhase } from '../execute/ending/final-phase.ts';
+import type { Recorder } from '../execute/recorder.ts';
 import { isAmong } from '../../workloads/reads.ts';
 import type { Run } from '../execute/run.ts';
-import { clientPool, type ClientPool } from '../execute/threads.ts';
 import { optionsOf } from '../execute/workload-options.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
-import { beyondKeys } from '../../workloads/beyond-keys.ts';
 import { arrayOf, type AnyHistory, type CompactHistory } from '../../history/compact-history.ts';
 
 export type Call = Pick<Operation, 'f' | 'key' | 'value'>;
@@ -50,7 +48,6 @@ export const resultOf = (call: Promise<Json> | undefined): Promise<CallResult> =
 const callsPerS = 40;
 const callsPerNode = 5;
 const pollMs = 200;
-const drawsMax = 1000;
 
 export class Session {
   readonly run: Run;
@@ -62,45 +59,26 @@ export class Session {
   /** The errors other than `Refused`, and whether the request may have been sent. A history shows both as `fail` for reads. */
   readonly errors = new Map<string, { readonly sent: boolean }>();
   readonly #calls: CompletedCall[] = [];
-  readonly #options: InterpretOptions;
-  readonly #clients: ClientPool;
-  #context: Context;
-  #workload: Generator | null = null;
+  /** The run with the session's own clients, which go on after a crash that would abort a test. */
+  readonly #run: Run;
+  #load: SteadyLoad | undefined;
   #setUp: Promise<void> | null = null;
 
   constructor(run: Run, system: ServerSystem) {
-    const { plan, cluster, underTest, history, recorder } = run;
-    const { nodes, concurrency, seed } = plan;
+    const { plan, cluster, history, recorder, hooks } = run;
     this.run = run;
     this.system = system;
     this.cluster = cluster;
     this.history = history;
     this.recoveryMs = timeoutsOf(system).failoverMs;
-    this.#context = initialContext(concurrency, seed);
-    const nodeOf = (thread: number): NodeId => nodes[thread % nodes.length] ?? '';
-    this.#options = {
-      clock: cluster.clock,
-      concurrency,
-      seed,
-      generator: [],
-      open: (thread, process) => ({
-        node: nodeOf(thread),
-        client: underTest.workload.open(this.#clusterFor(process), nodeOf(thread), process),
-      }),
-      nemesis: run.faults.nemesis,
-      record: {
-        ...recorder,
-        complete: (invocation, result, time) => {
-          const completion = recorder.complete(invocation, result, time);
-          const thread = Number(invocation.process) % concurrency;
-          this.#calls.push({ thread, node: nodeOf(thread), invocation, completion });
-          return completion;
-        },
-      },
-      log: run.say,
-      ...omitUndefined({ signal: run.hooks.signal }),
+    const complete: Recorder['complete'] = (invocation, result, time) => {
+      const completion = recorder.complete(invocation, result, time);
+      const thread = Number(invocation.process) % plan.concurrency;
+      this.#calls.push({ thread, node: plan.nodes[thread % plan.nodes.length] ?? '', invocation, completion });
+      return completion;
     };
-    this.#clients = clientPool(this.#options);
+    const options = { ...clientOptions(run, this.#notingErrors()), record: { ...recorder, complete }, log: run.say };
+    this.#run = { ...run, clients: new Clients({ ...options, signal: hooks.signal }) };
   }
 
   /** Those with clients come first. Mocked services are no machines of the user. */
@@ -162,7 +140,7 @@ export class Session {
       seen = this.#calls.length;
       return isOver || this.nowMs() >= deadline;
     };
-    return this.#follow(clients(unless(hasEnded, stagger(1 / callsPerS, this.#resumable(this.#generator())))));
+    return this.#callsOf(() => this.#workload().until(hasEnded));
   }
 
   /** Resolves to what the cluster owed during `work` and did not serve, or to null. */
@@ -186,36 +164,27 @@ export class Session {
   }
 
   async call(thread: number, call: Call): Promise<CompletedCall> {
-    const [completed] = await this.#follow(onThreads((one) => one === thread, lift([call])));
+    const [completed] = await this.#callsOf(() => this.#run.clients.call(thread, call));
     return completed as CompletedCall;
   }
 
   /** A drain waits for the messages that `history` has acknowledged. */
   finalReads(history: AnyHistory = this.history): Promise<readonly CompletedCall[]> {
-    return this.#follow(finalReads(this.run, { ...optionsOf(this.run, {}), history: arrayOf(history) }));
+    const options = { ...optionsOf(this.run, {}), history: arrayOf(history) };
+    return this.#callsOf(() => makeFinalReads(this.#run, wholeFinalPhase(this.run, options)));
   }
 
   /** Takes the next update out of the workload. Null unless the workload allows its calls to be left out. */
   drawUpdate(): Call | null {
-    if (this.run.underTest.workload.reads === undefined) return null;
-    const context = { ...this.#context, free: this.#context.free.filter((thread) => thread !== 'nemesis') };
-    for (let draws = 0; draws < drawsMax; draws++) {
-      const step = this.#generator().next(context);
-      if (step.kind !== 'operation' || step.rest === null) return null;
-      this.#workload = step.rest;
-      const { type, f, key, value } = step.operation;
-      const call = { f, value, ...omitUndefined({ key }) };
-      if (type === 'invoke' && this.isUpdate(call)) return call;
-    }
-    return null;
+    const drawn = this.run.underTest.workload.reads && this.#workload().draw((call) => this.isUpdate(call));
+    return drawn ? { f: drawn.f, value: drawn.value, ...omitUndefined({ key: drawn.key }) } : null;
   }
 
   /** Later calls use other keys, if the workload allows that. */
   retireKeys(): void {
     const { underTest, watchers } = this.run;
     if (underTest.workload.reads === undefined || underTest.workload.reads.showsAllUpdates === true) return;
-    const threads = this.#context.threads.filter((thread) => thread !== 'nemesis');
-    this.#workload = beyondKeys(this.#generator(), { ...this.#context, threads }, watchers.keys.used);
+    this.#workload().retire(watchers.keys.used);
   }
 
   isUpdate(call: Call): boolean {
@@ -245,48 +214,37 @@ export class Session {
   }
 
   processOf(thread: number): Operation['process'] {
-    return this.#context.processOf(thread);
+    return this.#run.clients.context().processOf(thread);
   }
 
-  #generator(): Generator {
+  /** It goes on where the last step has left it, so that no value is written twice. */
+  #workload(): SteadyLoad {
     const { workload } = this.run.underTest;
     const methods = this.cluster.clients?.methods ?? new Set();
-    return (this.#workload ??= withMethods(workload, workload.generator(optionsOf(this.run, {})), methods));
+    const calls = () => withMethods(workload, workload.generator(optionsOf(this.run, {})), methods);
+    return (this.#load ??= new SteadyLoad(this.#run, calls(), callsPerS));
   }
 
-  /** Remembers the generator's state, so that the next step writes no value a second time. */
-  #resumable(inner: Generator): Generator {
-    return {
-      next: (context) => {
-        const step = inner.next(context);
-        return step.kind === 'done' || step.rest === null ? step : { ...step, rest: this.#resumable(step.rest) };
-      },
-      update: (context, event) => this.#resumable((this.#workload = inner.update(context, event))),
-    };
-  }
-
-  async #follow(generator: Generator): Promise<readonly CompletedCall[]> {
+  /** Resolves to the calls that `work` has begun, once all have completed. */
+  async #callsOf(work: () => Promise<unknown>): Promise<readonly CompletedCall[]> {
+    const { clients } = this.#run;
     const first = this.#calls.length;
-    await (this.#setUp ??= setUp(this.#clients));
-    this.#context = await follow(
-      { ...this.#options, generator },
-      this.#clients,
-      this.run.time.startMs(),
-      this.#context,
-    );
+    await (this.#setUp ??= clients.setUp());
+    await work();
+    await clients.idle();
     this.run.hooks.signal?.throwIfAborted();
     return this.#calls.slice(first);
   }
 
-  #clusterFor(process: number): Cluster {
+  #notingErrors(): Cluster {
     const noteError = (thrown: unknown): never => {
       if (thrown instanceof NoAnswer) this.errors.set(thrown.message, thrown);
       throw thrown;
     };
     return {
       ...this.cluster,
-      connect: (node) => {
-        const connection = this.cluster.connect(node, `process ${process}`);
+      connect: (node, client) => {
+        const connection = this.cluster.connect(node, client);
         return { ...connection, request: (request, ms) => connection.request(request, ms).catch(noteError) };
       },
     };

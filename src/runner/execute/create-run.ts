@@ -12,6 +12,8 @@ import { featuresOfPlan } from '../resolve/features.ts';
 import { requirementsOf } from '../resolve/requirements.ts';
 import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { createAbort } from './abort.ts';
+import { Clients } from './clients/clients.ts';
+import { clientOptions } from './clients/options.ts';
 import { CutoffState } from './cutoff.ts';
 import { recorder as createRecorder } from './recorder.ts';
 import type { RunHooks, RunEvent } from './run-events.ts';
@@ -41,22 +43,33 @@ export function createRun(plan: RunPlan, underTest: SystemUnderTest, cluster: Cl
   const feed = new WatcherFeed(setup);
   const recorder = createRecorder((operation) => feed.onOperation(operation));
   const emit = (event: RunEvent): void => hooks.observer?.onEvent(event);
+  const say = (text: string): void => emit({ kind: 'message', level: 'info', text });
+  const abort = createAbort(hooks.signal, () => cluster.clock.now() - time.startMs());
+  const { signal } = abort;
+  const clients = new Clients({
+    ...clientOptions(setup, cluster),
+    record: recorder,
+    log: say,
+    signal,
+    onError: abort.fail,
+  });
   const parts: Omit<Run, 'watchers'> = {
     ...setup,
     time,
     history: recorder.history,
     statements: recorder.statements,
     recorder,
-    faults: runFaults(setup, (event) => feed.onNodeEvent(event)),
+    clients,
+    faults: runFaults(setup, { clients, recorder, signal, onViolation: (event) => feed.onNodeEvent(event) }),
     feed,
     played: { possible: [], scenarios: [], steps: [], trialStartsMs: [], sites: null },
     load: { withoutMethod: new Set(), endedAfterCalls: null },
     end: beforeEnd(),
-    abort: createAbort(hooks.signal, () => cluster.clock.now() - time.startMs()),
+    abort,
     cutoff: new CutoffState(),
     hooks,
     emit,
-    say: (text) => emit({ kind: 'message', level: 'info', text }),
+    say,
   };
   const run = { ...parts, watchers: namedWatchers(parts) };
   feed.connect(watcherList(run));

@@ -6,8 +6,6 @@ import type { Cutoff } from '../../store/plan.ts';
 const callsPerMs = 0.5;
 
 export class CutoffState {
-  readonly #controller = new AbortController();
-  readonly signal: AbortSignal = this.#controller.signal;
   #record: Cutoff | null = null;
   #calls = 0;
 
@@ -25,7 +23,6 @@ export class CutoffState {
   begin(record: Cutoff, calls: number): void {
     this.#record = record;
     this.#calls = calls;
-    this.#controller.abort();
   }
 
   /** Whether clients have to wait before their next call. */

@@ -6,8 +6,7 @@
 import { random } from '../../core/random.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { What } from '../../workloads/mix.ts';
-import { isForegroundUpdate, serversOf } from './ending/caller.ts';
-import type { SteadyCaller } from './ending/steady-caller.ts';
+import { isForegroundUpdate, serversOf, startAt, type ClientLoad } from './clients/requests.ts';
 import type { Run } from './run.ts';
 
 /** Each key costs a final read, so their number grows more slowly than the run. */
@@ -46,24 +45,26 @@ export class EvidenceKeys {
   };
 
   /** Keeps one update in flight at each server while `begin` starts a fault. */
-  async writeAround<Result>(caller: SteadyCaller, kind: string, begin: () => Promise<Result>): Promise<Result> {
-    const { history, watchers, cluster, time, plan } = this.#run;
+  async writeAround<Result>(load: ClientLoad, kind: string, begin: () => Promise<Result>): Promise<Result> {
+    const { history, watchers, cluster, clients, time, plan, abort } = this.#run;
     const { table } = watchers.service;
     if (table.updates.servedAtMs < time.nowMs() - servingWithinMs) return begin();
     const call = (drawn: What): boolean => isForegroundUpdate(this.#run, drawn);
     const latest = new Map<string | undefined, Operation>();
-    const response = Promise.withResolvers<undefined>();
-    for (const node of serversOf(this.#run)) {
-      let calls = 0;
-      caller.repeat({ node, call }, (event) => {
-        if (event.type === 'invoke') latest.set(node, event);
-        if (event.type === 'ok') response.resolve(undefined);
-        return event.type === 'ok' && ++calls < burst.callsPerNode;
-      });
-    }
-    const cancel = cluster.clock.after(burst.firstResponseMs, () => response.resolve(undefined));
-    await response.promise;
-    cancel();
+    const state = { hasResponse: false, hasBegun: false };
+    const keepWriting = async (node: string): Promise<void> => {
+      for (let calls = 0; calls < burst.callsPerNode; calls++) {
+        const update = await startAt(this.#run, load, { node, call, isByFirstClient: true }, () => state.hasBegun);
+        if (update === null) return;
+        latest.set(node, update.invocation);
+        await clients.ended([update]);
+        if (update.completion?.type !== 'ok') return;
+        state.hasResponse = true;
+        clients.wake();
+      }
+    };
+    for (const node of serversOf(this.#run)) keepWriting(node).catch(abort.fail);
+    await clients.until(() => state.hasResponse, burst.firstResponseMs);
     const spreadUs = random(plan.seed, 'burst', this.#bursts++).int(1000 * burst.spreadMs);
     await cluster.clock.sleep(spreadUs / 1000);
     if (kind === 'power') await untilWriting(this.#run);
@@ -71,7 +72,7 @@ export class EvidenceKeys {
     try {
       return await begin();
     } finally {
-      caller.stopRepeating();
+      state.hasBegun = true;
       for (const { key } of [...latest.values(), ...(acknowledged ? [acknowledged] : [])])
         if (key !== undefined && this.#retired.size < keysMax(history.callCount)) this.#retired.add(key);
     }

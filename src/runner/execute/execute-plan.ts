@@ -7,15 +7,20 @@ import type { RunPlan } from '../../store/plan.ts';
 import { clusterOf } from '../build/create-cluster.ts';
 import { checkRun, type CheckedRun } from '../check/check-run.ts';
 import type { SystemUnderTest } from '../resolve/extensions.ts';
-import { withSchedule, type RunnableSchedule } from './schedules/schedule.ts';
 import { createRun } from './create-run.ts';
 import { stoppedNodes, checkReplicas } from './ending/compare-replicas.ts';
+import { makeFinalReads } from './ending/final-phase.ts';
 import { finalRestart } from './ending/final-restart.ts';
 import { updateAfterRestart, updateFailedKeys } from './ending/final-updates.ts';
+import { heal } from './ending/heal.ts';
 import { checkFailedRestarts } from './ending/restarted-nodes.ts';
 import { listedPlan } from './listed-plan.ts';
 import type { RunHooks } from './run-events.ts';
 import type { Run } from './run.ts';
+import { listedSchedule } from './schedules/listed.ts';
+import type { Schedule } from './schedules/schedule.ts';
+import { steadySchedule } from './schedules/steady.ts';
+import { trialsSchedule } from './schedules/trials.ts';
 import { reportFailedStart, startCluster } from './start-cluster.ts';
 import { outcomeOf, type Outcome } from './outcome.ts';
 import { pendingWork, withTicks } from './ticks.ts';
@@ -37,13 +42,17 @@ export async function executePlan(
     await cluster.drive(async () => {
       // 1. Start the nodes.
       await startCluster(run);
-      await withClients(run, async (schedule) => {
-        // 2. Run the load and the faults, heal, let the system recover, and make the final reads.
-        const clients = await schedule.runToFinalReads();
-        if (clients === null) return;
+      await withClients(run, async () => {
+        const schedule = scheduleOf(run);
+        const { load, lasting } = schedule;
+        // 2. Inject the faults under the load, heal them, let the system recover, and make the final reads.
+        if ((await load.during(() => schedule.injectFaults())) !== true) return;
+        if (lasting !== null) await load.during(() => heal(run, lasting));
+        if (!(await schedule.recover())) return;
+        const reads = await makeFinalReads(run, schedule.finalPhase());
         // 3. Look for damage that the final reads can't show.
-        await updateFailedKeys(run, clients);
-        if (await finalRestart(run, clients)) await updateAfterRestart(run, clients);
+        await updateFailedKeys(run, load, reads);
+        if (await finalRestart(run, reads)) await updateAfterRestart(run, load, reads);
       });
       await withTicks(run, 'all nodes to restart', () => checkFailedRestarts(run));
       await compareReplicas(run);
@@ -61,22 +70,28 @@ export async function executePlan(
   return outcomeOf(run, ranMs, await check(run));
 }
 
+function scheduleOf(run: Run): Schedule {
+  const { course } = run.plan;
+  if (course.kind !== 'drawn') return listedSchedule(run, course);
+  return course.nemesis === 'trials' ? trialsSchedule(run, course.trials, course.mix) : steadySchedule(run, course);
+}
+
 /** Starts the clock and the watchers, and opens the clients. When `work` has ended, no more operations are recorded. */
-async function withClients(run: Run, work: (schedule: RunnableSchedule) => Promise<void>): Promise<void> {
-  const { cluster, time, feed, end } = run;
+async function withClients(run: Run, work: () => Promise<void>): Promise<void> {
+  const { cluster, clients, time, feed, end, abort } = run;
   run.emit({ kind: 'phase', phase: 'run' });
   time.start();
   feed.start();
   const stopPolling = feed.startPolling();
   try {
-    await withTicks(run, pendingWork, () => withSchedule(run, work));
+    await withTicks(run, pendingWork, () => clients.use(() => work().catch(abort.fail)));
   } finally {
     stopPolling();
   }
   time.stop();
-  end.isComplete = !run.abort.signal.aborted;
+  end.isComplete = !abort.signal.aborted;
   await feed.stop('last-operation');
-  // The hash of a protocol's run ends with its history, so the later checks can't change it.
+  // The hash of a protocol's run ends with its history, so a run that skips the later checks has the same.
   if (cluster.runsServers !== true) end.hash ??= cluster.hash();
 }
 

@@ -6,6 +6,7 @@ import type { ScenarioPeriod } from '../../store/run.ts';
 import type { FinishedRun, LoadRecord, RunEnd, Observers } from '../check/finished-run.ts';
 import type { PairsWatch } from '../watch/replication/pairs.ts';
 import type { Abort } from './abort.ts';
+import type { Clients } from './clients/clients.ts';
 import type { CutoffState } from './cutoff.ts';
 import type { Recorder } from './recorder.ts';
 import type { RunHooks, RunEvent } from './run-events.ts';
@@ -25,6 +26,8 @@ export interface Run extends FinishedRun {
   readonly time: Stopwatch;
   /** Adds operations to `history`. */
   readonly recorder: Recorder;
+  /** Makes all calls. */
+  readonly clients: Clients;
   /** The nemesis, and the faults that it has injected. */
   readonly faults: RunFaults;
   /** The watchers whose results other code reads. */

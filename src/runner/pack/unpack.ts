@@ -16,6 +16,7 @@ import { loadAnySystem } from '../resolve/extensions.ts';
 import { isModulePath } from '../resolve/modules.ts';
 import { refuseChosenCommands } from '../build/native-programs.ts';
 import { readPack, type PackIndex } from './format.ts';
+import { withFaultModules } from '../../store/proposed-plan.ts';
 
 export interface Unpacked {
   /** Has the files of the run. */
@@ -76,12 +77,12 @@ export async function unpack(
     throw new UsageError(`${file} is not a pack: it lacks the module ${reference}`);
   };
   const { course } = stored;
-  const faultModules = course.kind === 'drawn' ? course.faultModules?.map(unpacked) : undefined;
+  const faultModules = extensionsOf(stored).faults.map(unpacked);
   const plan: RunPlan = {
     ...stored,
     system: unpacked(stored.system),
     workload: unpacked(stored.workload),
-    course: course.kind === 'drawn' && faultModules !== undefined ? { ...course, faultModules } : course,
+    course: withFaultModules(course, faultModules),
     settings: { ...stored.settings, ...(index.program !== undefined && { bin: join(folder, index.program) }) },
     pack: { folder, index: index.files },
   };

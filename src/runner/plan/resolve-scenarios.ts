@@ -8,6 +8,7 @@ import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
 import { hasLayer, type Layer, type SearchPolicy } from './policy.ts';
 import { extraSteps, type ScenarioMix } from '../../../nemesis/scenarios/mixes.ts';
 import type { RunPlan } from '../../store/plan.ts';
+import { drawnPart } from '../../store/plan.ts';
 
 export interface ScenarioTarget {
   readonly seed: number;
@@ -94,8 +95,9 @@ export function scenariosOf({
   opening,
   avoid = [],
 }: Pick<RunPlan, 'course' | 'opening' | 'avoid'>): ScenarioPlan | null {
-  if (course.kind !== 'drawn' || course.scenarios === undefined) return null;
-  return withoutNames({ ...course.scenarios, ...(opening && { essentials: [], first: opening }) }, avoid);
+  const { scenarios } = drawnPart({ course });
+  if (scenarios === undefined) return null;
+  return withoutNames({ ...scenarios, ...(opening && { essentials: [], first: opening }) }, avoid);
 }
 
 /** Removes these scenarios, extra steps and conditions. */

@@ -23,8 +23,8 @@ export type RunKind =
 
 export function runKindOf({ course }: Pick<RunPlan, 'course'>): RunKind {
   if (course.kind !== 'drawn') return { name: 'listed' };
-  const { timeLimitS, trials } = course;
-  if (trials !== undefined) return { name: 'trials' };
+  const { timeLimitS, nemesis } = course;
+  if (nemesis === 'trials') return { name: 'trials' };
   if (timeLimitS === undefined) return { name: 'campaign' };
   return { name: 'test', timeLimitS, healAtMs: healingTimeMs(timeLimitS) };
 }

@@ -16,7 +16,7 @@ import { measurable, knobsOf, traitsOf } from '../../sim/engine/draw-knobs.ts';
 import { mixedKind } from '../../core/roles.ts';
 import { random } from '../../core/random.ts';
 import { baseName } from '../../history/nemesis-record.ts';
-import { machinesOf, type DrawnSchedule, type RunPlan } from '../../store/plan.ts';
+import { type DrawnFields, type FaultChoice, machinesOf, type DrawnSchedule, type RunPlan } from '../../store/plan.ts';
 import type { TestRecord } from '../../store/run.ts';
 import { withPlannedInvariants, systemUnder, type SystemUnderTest } from '../resolve/extensions.ts';
 import { faultsFor, omittedFaults, type FaultTarget } from '../resolve/fault-selection.ts';
@@ -237,14 +237,19 @@ function planSchedule(run: ResolvedRun, { intervalS, scenarios, isTimed }: Fault
   const { options, seed, supports, capabilities, disks } = run;
   const scheduled = options.faults.filter(({ name }) => !faultsOfClasses(disks.classes).includes(name));
   const drawn = drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS);
+  const choice: FaultChoice =
+    scenarios === undefined
+      ? { nemesis: drawn.some(({ step }) => step !== undefined) ? 'script' : 'timed' }
+      : { nemesis: 'scenarios', reactive: { untilMs: healingTimeMs(options.plan.course.timeLimitS) }, scenarios };
+  const fields: DrawnFields = options.plan.course;
   const planned = {
-    ...options.plan.course,
+    ...fields,
     asked: injectedKinds(options),
     schedule: isTimed ? withRowsFirst(drawn, run) : drawn,
     // The clients of a protocol all go to its leader, where they meet anyway.
     ...(supports.runPrograms && { hasConflictingUpdates: true as const }),
     ...valueOffsetFor(options.system),
-    ...(scenarios && { reactive: { untilMs: healingTimeMs(options.plan.course.timeLimitS) }, scenarios }),
+    ...choice,
   };
   return run.mayReact ? withVariety(planned, options, capabilities) : planned;
 }

@@ -12,7 +12,7 @@ import { unknownName, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
 import { hasPlainFile, runFile } from '../../store/layout.ts';
-import { extensionsOf, machinesOf, type RunPlan } from '../../store/plan.ts';
+import { withDrawnFields, drawnPart, extensionsOf, machinesOf, type RunPlan } from '../../store/plan.ts';
 import { planFrom, readPlan } from '../../store/read-plan.ts';
 import { arrayOf } from '../../history/compact-history.ts';
 import { readCompactRun, readRun, type CompactRun, type RunData } from '../../store/read.ts';
@@ -36,6 +36,7 @@ import { capabilitiesOn } from '../build/create-cluster.ts';
 import { defaults } from '../resolve/test-options.ts';
 import type { PlannedRun } from '../plan/test-plan.ts';
 import { namedFailure, failuresIn } from '../../store/failures.ts';
+import { withFaultModules } from '../../store/proposed-plan.ts';
 
 /** How a stored run is opened. Its modules replace those that the run names. */
 export interface OpenOptions extends NamedExtensions {
@@ -115,7 +116,7 @@ export async function replayPlan(
   const clusterReason = description === undefined ? source : `${source}; ${description}`;
   const { kind } = await selectCluster({ kind: plan.cluster ?? 'sim', reason: clusterReason });
   observer.onEvent({ kind: 'phase', phase: 'cluster', detail: `${kind} (${clusterReason})` });
-  const { asked: requested = [] } = plan.course.kind === 'drawn' ? plan.course : {};
+  const { asked: requested = [] } = drawnPart(plan);
   const faults = loaded.faults.filter(({ name }) => requested.includes(name));
   const underTest = { ...loaded, hosts, pods: pods && withDeletion(pods, loaded.system, faults) };
   const machines = await capabilitiesOn(plan, underTest, faults);
@@ -188,7 +189,7 @@ async function openStored(path: string, named: OpenOptions): Promise<OpenedRun> 
     ...read,
     system,
     workload: workload ?? read.workload,
-    course: course.kind === 'drawn' && faults.length > 0 ? { ...course, faultModules: faults } : course,
+    course: faults.length > 0 ? withFaultModules(course, faults) : course,
   };
   if (named.system === undefined) await refuseChosenCommands(plan, await systemUnderTestOf(plan), path);
   await checkPlan(plan, path);
@@ -242,10 +243,8 @@ export async function checkPlan(plan: RunPlan, path: string): Promise<void> {
 function planWithOutcome({ test: { plan }, results, history }: RunData): RunPlan {
   const [failure] = failuresIn(results?.checkers ?? {});
   const last = results?.checkers['interrupted'] && history.findLast(({ type }) => type === 'invoke');
-  const { course } = plan;
   return {
-    ...plan,
-    ...(last && course.kind === 'drawn' && { course: { ...course, lastCallMs: last.time / 1e6 } }),
+    ...(last === undefined ? plan : withDrawnFields(plan, { lastCallMs: last.time / 1e6 })),
     ...(failure && { found: namedFailure(failure) }),
   };
 }

@@ -21,7 +21,7 @@ import { onceEach } from '../../core/memoize.ts';
 import { isObject } from '../../core/json.ts';
 import { modulePath } from '../../core/package.ts';
 import type { RequestedCampaign } from '../../store/campaign.ts';
-import { extensionsOf, type RunPlan } from '../../store/plan.ts';
+import { scheduledFaults, extensionsOf, type RunPlan } from '../../store/plan.ts';
 import { listedWorkloads, workloadOf, workloads } from '../../workloads/index.ts';
 import { isWorkloadDefinition } from '../../workloads/definition.ts';
 import type { Workload } from '../../workloads/workload.ts';
@@ -344,7 +344,7 @@ export async function systemUnderTestOf(plan: RunPlan) {
   const { system: defined, module, workload } = await loadSystemAndWorkload(plan);
   const system = plan.cluster === 'kubernetes' ? onPods(defined, true) : defined;
   // Faults for a single host are loaded only for the runs that schedule them.
-  const scheduled = plan.course.kind === 'drawn' ? plan.course.schedule.map(({ kind }) => kind) : [];
+  const scheduled = scheduledFaults(plan).map(({ kind }) => kind);
   const atHosts = scheduled.filter((kind) => kind.includes(':'));
   const { kinds, modules } = await chooseFaults([...extensionsOf(plan).faults, ...atHosts], system);
   return withPlannedInvariants(plan, {

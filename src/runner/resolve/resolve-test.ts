@@ -144,6 +144,7 @@ export async function resolveOptions(options: TestOptions): Promise<ResolvedOpti
     progress: null,
     course: {
       kind: 'drawn',
+      nemesis: 'timed',
       ...partsOf('course', withTimeForScript(withDefaults, faults), test),
       asked: [],
       schedule: [],

@@ -14,7 +14,7 @@ import { worldKinds, type WorldKind } from '../../sim/engine/draw-knobs.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { count } from '../../history/format.ts';
-import { machinesOf, type DrawnSchedule, type Omission, type RunPlan } from '../../store/plan.ts';
+import { machinesOf, type DrawnFields, type DrawnSchedule, type Omission, type RunPlan } from '../../store/plan.ts';
 import { planLimits } from '../../store/read-plan.ts';
 import { checkRequired } from '../../store/required-checks.ts';
 import type { Acceptance } from '../../store/acceptance.ts';
@@ -298,7 +298,7 @@ export interface CommonPlan extends Omit<RunPlan, 'rules'> {
 /** The options' contributions, by destination. The fields that a plan requires are always present. */
 interface Parts {
   readonly plan: Partial<RunPlan> & Pick<RunPlan, 'concurrency' | 'seed' | 'settings'>;
-  readonly course: Partial<DrawnSchedule> & Pick<CommonPlan['course'], 'rate' | 'mix' | 'timeLimitS'>;
+  readonly course: Partial<DrawnFields> & Pick<CommonPlan['course'], 'rate' | 'mix' | 'timeLimitS'>;
   /** Not stored in the plan. */
   readonly around: SeriesOptions;
 }

@@ -7,7 +7,7 @@ import { traitsOf } from '../../sim/engine/draw-knobs.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { packageVersion } from '../../core/package.ts';
 import { runFile } from '../../store/layout.ts';
-import { extensionsOf, machinesOf, type RunPlan } from '../../store/plan.ts';
+import { drawnPart, extensionsOf, machinesOf, type RunPlan } from '../../store/plan.ts';
 import type { TestRecord, World } from '../../store/run.ts';
 import { runKindOf } from '../plan/run-kind.ts';
 import type { AboutPlan } from '../plan/test-plan.ts';
@@ -24,8 +24,8 @@ export function recordOf(
   run: { readonly runId: string; readonly startedAt: Date; readonly directory: string },
   { omittedFaults: _omittedFaults, ...about }: AboutPlan,
 ): TestRecord {
-  const { course, cluster = 'sim', modules, failFast, consistency } = plan;
-  const { rate, mix = {}, schedule } = course.kind === 'drawn' ? course : { rate: 0, schedule: [] };
+  const { cluster = 'sim', modules, failFast, consistency } = plan;
+  const { rate = 0, mix = {}, schedule = [] } = drawnPart(plan);
   const faults = faultsOf(plan);
   const kinds = underTest.faults.filter(({ name }) => faults.includes(name));
   const { faultModules = {} } = underTest;

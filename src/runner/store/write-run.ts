@@ -10,7 +10,7 @@ import { omitUndefined } from '../../core/omit-undefined.ts';
 import { count } from '../../history/format.ts';
 import { formatOperation } from '../../history/writer.ts';
 import { runFile } from '../../store/layout.ts';
-import { planPieces, reactiveOf, type Cutoff, type RunPlan } from '../../store/plan.ts';
+import { drawnPart, withDrawnFields, planPieces, type Cutoff, type RunPlan } from '../../store/plan.ts';
 import type { ResultsRecord, KeptFiles } from '../../store/run.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
 import { writeAtomically, writeJson, writePieces, writePlan } from '../../store/write.ts';
@@ -102,8 +102,7 @@ function resultsOf(
 }
 
 function withCutoff(plan: RunPlan, cutoff: Cutoff | null): RunPlan {
-  const { course } = plan;
-  return cutoff === null || course.kind !== 'drawn' ? plan : { ...plan, course: { ...course, cutoff } };
+  return cutoff === null ? plan : withDrawnFields(plan, { cutoff });
 }
 
 /** Adds to the plan what only the run could show: its failure, and when it was interrupted. */
@@ -114,20 +113,18 @@ function withOutcome(
   isInterrupted: boolean,
 ): RunPlan {
   if (outcome === null) return plan;
-  const { course } = plan;
   const failure = plan.found === undefined ? first : undefined;
   const last = isInterrupted ? outcome.compactHistory.findLast(({ type }) => type === 'invoke') : undefined;
   if (failure === undefined && last === undefined) return plan;
   return {
-    ...plan,
-    ...(last === undefined || course.kind !== 'drawn' ? {} : { course: { ...course, lastCallMs: last.time / 1e6 } }),
+    ...(last === undefined ? plan : withDrawnFields(plan, { lastCallMs: last.time / 1e6 })),
     ...(failure === undefined ? {} : { found: namedFailure(failure) }),
   };
 }
 
 /** Stores what a reactive nemesis did. The run's own plan would react again, and differently if the program has changed. */
 async function writeListed({ directory, observer }: OpenedRun, plan: RunPlan, outcome: Outcome): Promise<void> {
-  if (reactiveOf(plan) === undefined) return;
+  if (drawnPart(plan).nemesis !== 'scenarios') return;
   if (outcome.compactHistory.callCount > listedCallsMax) {
     const text = `listed.json is left out, since the run has more than ${count(listedCallsMax, 'operation')}`;
     observer.onEvent({ kind: 'message', level: 'info', text });

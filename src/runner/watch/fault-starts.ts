@@ -8,6 +8,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { ReplicationWatch } from './replication/watch.ts';
 import type { RunSetup } from './run-setup.ts';
 import type { Watcher } from './watcher.ts';
+import { drawnPart } from '../../store/plan.ts';
 
 export interface Circumstances {
   /** A call has just succeeded, and it was invoked after the last fault that took nodes out. */
@@ -33,7 +34,7 @@ const leaseMsOf = ({ value }: Operation): number =>
   isFields(value) && typeof value['leaseMs'] === 'number' ? value['leaseMs'] : 0;
 
 export function faultStartsWatch({ plan, time }: RunSetup, { groups }: ReplicationWatch): FaultStarts {
-  const { rate = Infinity } = plan.course.kind === 'drawn' ? plan.course : {};
+  const { rate = Infinity } = drawnPart(plan);
   const recentMs = Math.max(recent.ms, (1000 * recent.calls) / rate);
   const invocations = new Map<Operation['process'], Operation>();
   const leaseEndsMs = new Map<Operation['process'], number>();

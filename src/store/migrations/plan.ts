@@ -6,7 +6,7 @@
  * - 4 and 5 (0.5.0, 0.6.0) imply scenarios by flags, and 6 (0.7.0) states them.
  * - 7 (0.8.0) states its rules.
  * - 8 to 10 (0.9.0 to 0.11.0) each have added checks and flags that every new run had.
- * - 11 drops those checks and flags, and has a script's `at` as it was written.
+ * - 11 drops those checks and flags, has a script's `at` as it was written, and says in `nemesis` how faults are chosen.
  *
  * The input is untrusted. This file validates what it computes with, and leaves the rest to `planFrom`.
  */
@@ -51,7 +51,7 @@ function migrateOwnFields(stored: Fields, found: unknown, place: Place): Fields 
   const { pairsDifferentKeys: _, hasFinalConflicts: _final, ...rest } = stored['course'] as Fields;
   const course =
     rest['kind'] === 'drawn'
-      ? withScenarios(withFollowerSteps(rest), stored, place)
+      ? withNemesis(withScenarios(withFollowerSteps(rest), stored, place))
       : withStandbyRoles(rest, stored, found);
   const isTest = course['kind'] === 'drawn' && course['timeLimitS'] !== undefined;
   const rules = (stored['rules'] as RunRules | undefined) ?? impliedRules({ ...stored, course }, version, isTest);
@@ -112,4 +112,13 @@ function withFollowerSteps(drawn: Fields): Fields {
     return isAtFollower === true ? { ...fault, step: { ...step, at: 'follower' } } : fault;
   };
   return { ...drawn, schedule: schedule.map(migrate) };
+}
+
+/** Up to version 10, the other fields imply it. */
+export function withNemesis(drawn: Fields): Fields {
+  const { schedule, trials, reactive } = drawn;
+  const isScript = Array.isArray(schedule) && schedule.some((fault) => isObject(fault) && fault['step'] !== undefined);
+  const nemesis =
+    trials !== undefined ? 'trials' : reactive !== undefined ? 'scenarios' : isScript ? 'script' : 'timed';
+  return { ...drawn, nemesis };
 }

@@ -29,7 +29,16 @@ export function migrateTest(stored: StoredTest, path: string): TestRecord {
 function derivedPlan(test: Omit<TestRecord, 'plan'>): Fields {
   const { clew, system, modules, mutant, workload, cluster, nodes, concurrency, seed, settings } = test;
   const { rate, mix = {}, timeLimitS, faults, schedule, faultModules, failFast, consistency } = test;
-  const drawn = { kind: 'drawn', rate, mix, timeLimitS, asked: faults, schedule, lasting: [] } as const;
+  const drawn = {
+    kind: 'drawn',
+    nemesis: 'timed',
+    rate,
+    mix,
+    timeLimitS,
+    asked: faults,
+    schedule,
+    lasting: [],
+  } as const;
   return {
     format: 'clew-schedule',
     version: 1,

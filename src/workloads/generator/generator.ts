@@ -1,6 +1,6 @@
 /**
  * Generators are pure values that yield the next operation, given a context (jepsen.generator, after Jepsen 0.2).
- * All effects live in the interpreter (`src/runner/execute/interpreter.ts`).
+ * All effects live in the clients (`src/runner/execute/clients`).
  */
 
 import type { Json, Operation, Process } from '../../history/operation.ts';

@@ -59,14 +59,6 @@ export const clients = (generator: GeneratorLike): Generator =>
     lift(generator),
   );
 
-/** Only on the nemesis. */
-export const nemesis = (generator: GeneratorLike): Generator =>
-  new Restricted(
-    (thread) => thread === 'nemesis',
-    narrowing((threads) => (threads.includes('nemesis') ? ['nemesis'] : [])),
-    lift(generator),
-  );
-
 /** A copy of the generator for each thread, which sees that thread and its events alone. */
 export function eachThread(generator: GeneratorLike): Generator {
   return copied(lift(generator), 0, new Map());

@@ -5,7 +5,7 @@ import { family, uniform } from '../../core/random.ts';
 import type { Salted } from './choice.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Context, Generator, Step } from './generator.ts';
-import { done, lift, nothing, withRest, type GeneratorLike, type Template } from './lift.ts';
+import { done, lift, type GeneratorLike } from './lift.ts';
 
 const nanoseconds = (seconds: number): number => Math.round(seconds * 1e9);
 
@@ -48,6 +48,10 @@ class TimeLimited implements Generator {
 /** The lateness that is attributed to timer jitter. */
 const latenessMax = nanoseconds(0.005);
 
+/** When the next operation is due, after one that was planned for `planned` and began at `time`. All are in ns. */
+export const nextDue = (planned: number, time: number, interval: number): number =>
+  (time - planned <= latenessMax ? planned : time) + Math.floor(interval);
+
 /**
  * One operation every `seconds` on average, over all threads together; intervals are uniform between 0 and twice that.
  * It catches up after a few milliseconds of timer lateness, but not after time in which no thread was free.
@@ -86,8 +90,7 @@ class Staggered implements Generator {
     const time = step.isUrgent === true ? step.operation.time : Math.max(planned, step.operation.time);
     const operation = { ...step.operation, time };
     if (step.rest === null) return { kind: 'operation', operation, rest: null };
-    const from = time - planned <= latenessMax ? planned : time;
-    const next = from + Math.floor(uniform(family(context.seed), this.#ordinal) * spread);
+    const next = nextDue(planned, time, uniform(family(context.seed), this.#ordinal) * spread);
     return { kind: 'operation', operation, rest: new Staggered(this.#intervals, this.#ordinal + 1, next, step.rest) };
   }
 
@@ -119,36 +122,4 @@ function delayed(interval: number, due: number, inner: Generator): Generator {
     },
     update: (context, event) => delayed(interval, due, inner.update(context, event)),
   };
-}
-
-export interface ScheduledOperation {
-  /** Since the test started. */
-  readonly atMs: number;
-  readonly template: Template;
-}
-
-/** Yields the templates in time order, each at its time or as soon afterwards as a process is free. */
-export function scheduled(entries: readonly ScheduledOperation[]): Generator {
-  return from(
-    entries.toSorted((a, b) => a.atMs - b.atMs),
-    0,
-  );
-}
-
-function from(entries: readonly ScheduledOperation[], at: number): Generator {
-  const entry = entries[at];
-  if (entry === undefined) return nothing;
-  // An entry that is not due is polled again for each operation of the other threads.
-  const timed = lift({ ...entry.template, time: Math.round(entry.atMs * 1e6) });
-  let rest: Generator | null = null;
-  const self: Generator = {
-    next(context) {
-      const step = timed.next(context);
-      if (step.kind === 'pending') return { kind: 'pending', rest: self };
-      if (at + 1 < entries.length) rest ??= from(entries, at + 1);
-      return step.kind === 'done' ? done : withRest(step, rest);
-    },
-    update: () => self,
-  };
-  return self;
 }

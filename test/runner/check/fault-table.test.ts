@@ -43,7 +43,7 @@ describe('the table of a run', () => {
 describe('a clock fault lacks a lease', () => {
   function watch() {
     let nowMs = 0;
-    const run = { plan: { course: { kind: 'drawn', rate: 100 } }, time: { nowMs: () => nowMs } };
+    const run = { plan: { course: { kind: 'drawn', nemesis: 'timed', rate: 100 } }, time: { nowMs: () => nowMs } };
     const starts = faultStartsWatch(run as never, { groups: [] } as never);
     const record = (type: 'invoke' | 'ok', f: string, value: object | null, atMs: number): boolean => {
       nowMs = atMs;

@@ -1,21 +1,9 @@
 /** How a run records its faults, and what its clients do around them. */
 
 import { expect, it } from 'vitest';
-import { faultValue } from '../../../src/runner/execute/fault-records.ts';
-import type { Run } from '../../../src/runner/execute/run.ts';
 import { optionsOf } from '../../../src/runner/execute/workload-options.ts';
 import { runScript, type Script } from '../scripted-cluster.ts';
 import { newRun, withFaultControl } from '../scripts.ts';
-
-it('damage is recorded with the files that it has changed, and has no known effect if it found none', () => {
-  const damage = (seed: number, changes: string[]) => ({ kind: 'damage', node: 'n1', how: { seed }, changes });
-  const records = [damage(1, ['a bit of wal']), damage(2, []), { kind: 'kill', node: 'n1' }];
-  const run = { faults: { target: { records: () => records } } } as unknown as Run;
-  expect(records.slice(0, 2).map((record) => faultValue(run, record as never, 0, false))).toMatchObject([
-    { evidence: { effect: 'observed', detail: 'a bit of wal' } },
-    { evidence: { effect: 'unknown', detail: 'n1 had no file that could be damaged' } },
-  ]);
-});
 
 it('a power cut waits a moment until all servers have unsynced writes', async () => {
   const powerCutMs = async (writingFromMs: number) => {

@@ -2,8 +2,8 @@
 
 import { pairsOf } from '../../../src/history/compact-history.ts';
 import type { Run } from '../../../src/runner/execute/run.ts';
-import { withTrialClients } from '../../../src/runner/execute/trials/clients.ts';
 import { trialFaults } from '../../../src/runner/execute/trials/faults.ts';
+import { watchSteps } from '../../../src/runner/execute/trials/steps.ts';
 import type { TrialParts } from '../../../src/runner/execute/trials/trial.ts';
 import { workloadSource, type WorkloadSource } from '../../../src/runner/execute/trials/workload-source.ts';
 import { optionsOf } from '../../../src/runner/execute/workload-options.ts';
@@ -23,23 +23,13 @@ export function inTrial<Result>(script: TrialScript, chance: number, work: (part
     const own = { ...plain, ...script.cluster?.(plain) };
     return { ...own, ...withFaultControl({ ...callWatch, ...own.faults })(own) };
   };
-  return inRun({ ...script, cluster }, async (run) => {
-    const { nodes, concurrency, seed } = run.plan;
-    const trials = { count: 1, violations: 1, moves: [], faults: {}, ...script.trials };
-    const open = (thread: number, process: number) => {
-      const node = nodes[thread % nodes.length] ?? '';
-      return { node, client: run.underTest.workload.open(run.cluster, node, process) };
-    };
-    const { nemesis } = run.faults;
-    const options = { clock: run.cluster.clock, concurrency, seed, open, nemesis, record: run.recorder, log: run.say };
-    const result = Promise.withResolvers<Result>();
-    await withTrialClients(run, options, async (clients) => {
-      const prng = constantRandom(chance);
-      const source = workloadSource(run, clients, optionsOf(run, {}), prng);
-      const faults = trialFaults(run, trials.faults, clients.sleep);
-      result.resolve(await work({ run, trials, clients, source, prng, faults }));
-    });
-    return result.promise;
+  const trials = { count: 1, violations: 1, moves: [], faults: {}, ...script.trials };
+  return inRun({ ...script, cluster, course: { trials, ...script.course } }, (run) => {
+    const { clients } = run;
+    const prng = constantRandom(chance);
+    const source = workloadSource(run, clients, optionsOf(run, {}), prng);
+    watchSteps(run);
+    return work({ run, trials, clients, source, prng, faults: trialFaults(run, trials.faults) });
   });
 }
 

@@ -11,7 +11,7 @@ it.each([
     { name: 'test', timeLimitS: 8, healAtMs: 6000 },
   ],
   [{ kind: 'drawn' }, { name: 'campaign' }],
-  [{ kind: 'drawn', trials: {} }, { name: 'trials' }],
+  [{ kind: 'drawn', nemesis: 'trials' }, { name: 'trials' }],
   [{ kind: 'listed' }, { name: 'listed' }],
   [{ kind: 'steps' }, { name: 'listed' }],
 ])('the course %j is of the kind %j', (course, kind) => {

@@ -25,7 +25,7 @@ const plan: RunPlan = planFrom(
     settings: {},
     simulator: {},
     progress: null,
-    course: { kind: 'drawn', rate: 20, mix: {}, schedule: [], lasting: [], timeLimitS: 2 },
+    course: { kind: 'drawn', nemesis: 'timed', rate: 20, mix: {}, schedule: [], lasting: [], timeLimitS: 2 },
   },
   'the plan',
 );

@@ -88,7 +88,14 @@ it.each([
 ])('with %j accepted, a steady load ends at a stale read or a forbidden line: %s', async (accepted, ends) => {
   const { draw } = await campaignWith('none', './test/search/fuzz/unreplicated.clew.mjs');
   const drawn = draw(1);
-  const course = { kind: 'drawn', rate: 20, mix: { activeKeys: 1 }, schedule: [], lasting: [] } as const;
+  const course = {
+    kind: 'drawn',
+    nemesis: 'timed',
+    rate: 20,
+    mix: { activeKeys: 1 },
+    schedule: [],
+    lasting: [],
+  } as const;
   const progress = { fromMs: 6000, settleMs: 1000, quorum: drawn.nodes };
   const plan = withRules({ ...drawn, course, progress }, { endsEarly: { accepted } });
   const underTest = await systemUnderTestOf(plan);

@@ -27,7 +27,7 @@ async function runs(rate: number, schedule: readonly object[] = [], changes: Par
     simulator: {},
     rules,
     progress: { fromMs: 4000, settleMs: 10_000, quorum: ['n1', 'n2', 'n3'] },
-    course: { kind: 'drawn', rate, mix: {}, lasting: [], schedule },
+    course: { kind: 'drawn', nemesis: 'timed', rate, mix: {}, lasting: [], schedule },
     ...changes,
   } as RunPlan;
   const { skipsIdleWork: _left, ...earlier } = plan.rules;

@@ -18,7 +18,7 @@ import { sampleParts } from '../../../src/definitions/server.ts';
 import { clew } from '../../cli/clew.ts';
 import { system as forgetful } from '../../servers/forgetful/forgetful.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
-import { plannedFaults, trialsOf, withScenarioChanges } from '../../../src/store/plan.ts';
+import { drawnPart, plannedFaults, withScenarioChanges } from '../../../src/store/plan.ts';
 import { scenariosOf } from '../../../src/runner/plan/resolve-scenarios.ts';
 import { avoiding } from '../../../src/search/fuzz/plan/avoid.ts';
 import { learningStrategies } from '../../../src/search/fuzz/plan/learning.ts';
@@ -100,7 +100,7 @@ describe('steering', () => {
     const plans = seeds(60)
       .flatMap((seed) => strategy.next(seed) ?? [])
       .filter((one) => scenariosOf(one) === null);
-    expect(new Set(plans.map((one) => trialsOf(one) === undefined)).size).toBe(2);
+    expect(new Set(plans.map((one) => drawnPart(one).trials === undefined)).size).toBe(2);
     expect(plans.flatMap(plannedFaults)).not.toContain('kill');
   });
 

@@ -25,7 +25,15 @@ const folder = temporaryFolder('linux-campaign');
 const system = join(folder, 'ids.clew.ts');
 
 /** A stored plan can't be this short. */
-const course = { kind: 'drawn', rate: 0, mix: {}, schedule: [], lasting: [], timeLimitS: 0.02 } as const;
+const course = {
+  kind: 'drawn',
+  nemesis: 'timed',
+  rate: 0,
+  mix: {},
+  schedule: [],
+  lasting: [],
+  timeLimitS: 0.02,
+} as const;
 
 const planOf = (mode: string, seed = 1): RunPlan => ({
   format: 'clew-schedule',

@@ -23,7 +23,7 @@ async function run(seed: number, settings: RunPlan['settings'] = {}) {
     ),
     simulator: {},
     progress: null,
-    course: { kind: 'drawn', rate: 2, mix: {}, schedule: [cut], lasting: [] },
+    course: { kind: 'drawn', nemesis: 'timed', rate: 2, mix: {}, schedule: [cut], lasting: [] },
   };
   const printed: Record<string, string[]> = { keeper1: [], reader1: [] };
   const { hash } = await simulate(plan, await systemUnderTestOf(plan), {

@@ -21,7 +21,7 @@ import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { qualifiedName } from '../../../src/core/demangle.ts';
 import { sumOfObservations } from '../../../src/store/observations.ts';
-import { formatPlan, trialsOf, type RunPlan } from '../../../src/store/plan.ts';
+import { drawnPart, formatPlan, type RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { run, trialPlan } from '../../runner/check/races/runs.ts';
 import { planOfProfile } from '../../search/fuzz/plans.ts';
@@ -172,7 +172,7 @@ describe.runIf(canCompile)('trials at sites', () => {
   );
 
   it('are not made on a single node', async () => {
-    expect(trialsOf(await trialPlan({ system: fixed, nodes: 1 }))).not.toHaveProperty('sites');
+    expect(drawnPart(await trialPlan({ system: fixed, nodes: 1 })).trials).not.toHaveProperty('sites');
   });
 });
 

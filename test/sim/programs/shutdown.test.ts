@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { kill } from '../../../nemesis/faults/kill.ts';
-import { makeNemesis } from '../../../nemesis/nemesis.ts';
+import { recordedNemesis } from '../../nemesis/recorded-nemesis.ts';
 import { nemesisTarget } from '../../../nemesis/target/target.ts';
 import { serverCluster } from '../../../src/cluster/servers/cluster.ts';
 import { servicePlatform } from '../../../src/sim/programs/platform.ts';
@@ -28,7 +28,7 @@ it.each<readonly [string, string, number]>([
       // As in a campaign, the fault's end limits the grace period.
       const plan = { shape: 'shutdown', nodes: ['n1'], graceMs: 10_000 };
       const fault = { id: 0, kind: 'kill', plan, atMs: 0, forMs: 2000 };
-      const nemesis = makeNemesis(nemesisTarget(cluster.faults), [kill], [fault], { measures: false });
+      const nemesis = recordedNemesis(nemesisTarget(cluster.faults), [kill], [fault], { measures: false });
       await nemesis.invoke({ f: 'start-kill', value: { id: 0 } });
       expect(ends).toEqual([expect.stringContaining(status)]);
       expect(cluster.clock.now() - startMs).toBeCloseTo(ms, -2);

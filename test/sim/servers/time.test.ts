@@ -29,7 +29,14 @@ async function failuresOf(workload: string, fault: Omit<DrawnSchedule['schedule'
       settings: {},
       simulator: {},
       progress: null,
-      course: { kind: 'drawn', rate: 20, mix: { activeKeys: 1 }, lasting: [], schedule: [{ id: 0, ...fault }] },
+      course: {
+        kind: 'drawn',
+        nemesis: 'timed',
+        rate: 20,
+        mix: { activeKeys: 1 },
+        lasting: [],
+        schedule: [{ id: 0, ...fault }],
+      },
     },
     'the plan',
   );

@@ -7,7 +7,7 @@ import { fieldsOf } from '../../../src/core/json.ts';
 import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../src/store/failures.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
-import { trialsOf, withScenarioChanges, type RunPlan } from '../../../src/store/plan.ts';
+import { drawnPart, withScenarioChanges, type RunPlan } from '../../../src/store/plan.ts';
 import { searchSeeds } from '../../seeds.ts';
 import { planOfProfile } from '../../search/fuzz/plans.ts';
 
@@ -18,7 +18,7 @@ it.runIf(hasOldEtcd)('nodes crash at syncs of a compaction, and the run goes on 
   const opening = Array<string>(3).fill('crashInMaintenance');
   const run = async (seed: number) => {
     const drawn = withScenarioChanges(await planOfProfile('failoversAtSites', options, seed), { first: opening });
-    const trials = { ...trialsOf(drawn), count: opening.length };
+    const trials = { ...drawnPart(drawn).trials, count: opening.length };
     const plan = { ...drawn, course: { ...drawn.course, trials } } as RunPlan;
     const underTest = await systemUnderTestOf(plan);
     const outcome = await simulate(plan, underTest);

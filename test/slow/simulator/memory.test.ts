@@ -4,9 +4,9 @@ import { register as model } from '../../../checkers/models/register.ts';
 import { nemesisTarget } from '../../../nemesis/target/target.ts';
 import { simulatedCluster } from '../../../src/sim/engine/cluster.ts';
 import { drawKnobs } from '../../../src/sim/engine/draw-knobs.ts';
-import { clients, stagger, timeLimit } from '../../../src/workloads/generator/index.ts';
+import { stagger, timeLimit } from '../../../src/workloads/generator/index.ts';
 import { random } from '../../../src/core/random.ts';
-import { interpret } from '../../../src/runner/execute/interpreter.ts';
+import { Clients } from '../../../src/runner/execute/clients/clients.ts';
 import { recorder } from '../../../src/runner/execute/recorder.ts';
 import { register } from '../../../src/workloads/register.ts';
 import { system as raft } from '../../../systems/order/raft/system.ts';
@@ -35,16 +35,21 @@ async function shortRun(seed: number): Promise<number> {
       void target.addDiskTrouble(dice.pick(nodes), { kind: 'torn' });
       void target.holdPaused(dice.pick(nodes)).then((release) => clock.after(50, () => void release()));
     });
-    await interpret({
+    const startMs = cluster.clock.now();
+    const clients = new Clients({
       clock,
-      generator: clients(timeLimit(1, stagger(0.05, register.generator({ seed, concurrency: 4, nodes })))),
+      startMs: () => startMs,
+      nodeCount: nodes.length,
+      gapMs: 0,
       concurrency: 4,
       open: (thread, process) => ({ client: register.open(cluster, nodes[thread % 3] ?? '', process) }),
-      nemesis: { invoke: () => Promise.resolve({ type: 'info', value: null }) },
       seed,
       record: log,
       log: () => undefined,
     });
+    await clients.use(() =>
+      clients.run(timeLimit(1, stagger(0.05, register.generator({ seed, concurrency: 4, nodes })))),
+    );
   });
   expect(linearizable(model, { budgetMs: 10_000 }).check(log.history.toArray()).valid).not.toBe(false);
   return cluster.events();

@@ -10,7 +10,6 @@ import {
   limit,
   map,
   mix,
-  nemesis,
   phases,
   repeat,
   sleep,
@@ -25,6 +24,7 @@ import { lift } from '../../../src/workloads/generator/lift.ts';
 import { simulate, type Outcome } from './simulate.ts';
 import type { Operation, Process } from '../../../src/history/operation.ts';
 import { numbered } from './show.ts';
+import { nemesis } from './tools.ts';
 
 /** Trees of combinators that end by themselves. */
 const { tree } = fc.letrec<{ tree: GeneratorLike; leaf: GeneratorLike }>((tie) => {

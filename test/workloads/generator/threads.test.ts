@@ -5,13 +5,13 @@ import {
   eachThread,
   limit,
   mix,
-  nemesis,
   onThreads,
   repeat,
   untilOk,
 } from '../../../src/workloads/generator/index.ts';
 import { imperfect, perfect, perfectInfo, quick } from './simulate.ts';
 import { numbered, show } from './show.ts';
+import { nemesis } from './tools.ts';
 
 test('onThreads, clients and nemesis use their own threads only', () => {
   expect(show(perfect(limit(3, clients(numbered('a')))))).toEqual(['0 0 a=0', '0 1 a=1', '10 0 a=2']);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Generator } from '../../../src/workloads/generator/generator.ts';
-import { clients, limit, repeat, scheduled, stagger, timeLimit } from '../../../src/workloads/generator/index.ts';
+import { clients, limit, repeat, stagger, timeLimit } from '../../../src/workloads/generator/index.ts';
 import { imperfect, perfect, simulate } from './simulate.ts';
 import { numbered, show } from './show.ts';
 
@@ -68,14 +68,4 @@ test('stagger does not rush after a long time without a free thread', () => {
   expect(Math.abs((times.at(-1) ?? 0) - 1199)).toBeLessThan(25);
   // A few milliseconds late are made up for: the operation after the late one comes at once.
   expect(times[1]).toBe(1000);
-});
-
-test('scheduled operations come at their times, in order, or when a thread is free', () => {
-  const generator = scheduled([
-    { atMs: 2, template: { f: 'late', value: 1 } },
-    { atMs: 1, template: { f: 'early' } },
-    { atMs: 1.000005, template: { f: 'soon', process: 0 } },
-  ]);
-  expect(show(perfect(generator))).toEqual(['1000000 0 early', '1000010 0 soon', '2000000 1 late=1']);
-  expect(perfect(scheduled([]))).toEqual([]);
 });

@@ -4,6 +4,7 @@ import type { Json, Operation } from '../../../src/history/operation.ts';
 import type { Context, Generator } from '../../../src/workloads/generator/generator.ts';
 import { done, lift, type GeneratorLike } from '../../../src/workloads/generator/lift.ts';
 import { validateOperation } from '../../../src/workloads/generator/validate.ts';
+import { onThreads } from '../../../src/workloads/generator/threads.ts';
 
 /** Once, prints `message`. */
 export const log = (message: Json): Generator => lift({ type: 'log', f: 'log', value: message });
@@ -51,3 +52,5 @@ export function validate(generator: GeneratorLike): Generator {
   };
   return self;
 }
+
+export const nemesis = (generator: GeneratorLike): Generator => onThreads((thread) => thread === 'nemesis', generator);

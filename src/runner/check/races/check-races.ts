@@ -10,7 +10,7 @@ import type { AnyPromises } from '../../../definitions/operations/promises.ts';
 import type { ServerSystem } from '../../../definitions/server.ts';
 import { count } from '../../../history/format.ts';
 import { describeExcused, describeSuspect, type Compared } from '../../../store/compared.ts';
-import { trialsOf, type RunPlan } from '../../../store/plan.ts';
+import { drawnPart, type RunPlan } from '../../../store/plan.ts';
 import { howOf, resetName } from '../../../workloads/service/resets.ts';
 import { classOf, type RunFailure } from '../../../store/failures.ts';
 import type { FinishedRun } from '../finished-run.ts';
@@ -152,7 +152,7 @@ export async function checkWithoutModel<Outcome extends { readonly failures: rea
   const mostlyRestarts = resets.filter(({ value }) => howOf(value) === 'restart').length > resets.length / 2;
   const screening = new Screening(trials, run, { isAlone, startsFresh: !isAlone && mostlyRestarts });
   const unconfirmed: Violation[] = [];
-  const isCostly = trialsOf(plan)?.violations === 1 && screening.oracle.reference.startsFresh;
+  const isCostly = drawnPart(plan).trials?.violations === 1 && screening.oracle.reference.startsFresh;
   const stopsEarly = hooks.stopsAtFirstRace === 'always' || (hooks.stopsAtFirstRace === 'if-costly' && isCostly);
   let wanted = stopsEarly ? 1 : Infinity;
   let found = { confirmed: new Map<string, Outcome>(), violations: [] as readonly Violation[] };

@@ -9,7 +9,7 @@ import { neededBy } from '../../../definitions/server.ts';
 import { NoAnswer } from '../../../cluster/cluster.ts';
 import { isList } from '../../../core/json.ts';
 import { andMore } from '../../../history/format.ts';
-import { machinesOf } from '../../../store/plan.ts';
+import { drawnPart, machinesOf } from '../../../store/plan.ts';
 import { administered } from '../../../workloads/protocol-client.ts';
 import { differentData, differentMembers } from '../../check/replication.ts';
 import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';
@@ -211,7 +211,7 @@ const timeoutMsOf = ({ hooks: { replicas }, timeouts }: Run): number =>
 const idleMs = ({ time, history }: Run): number => Math.max(0, time.nowMs() - (history.at(-1)?.time ?? Infinity) / 1e6);
 
 const isKnownStall = ({ plan: { course } }: Run, subclass: string): boolean =>
-  course.kind === 'drawn' && course.knownStalls?.includes(withSubclass(claim, subclass)) === true;
+  drawnPart({ course }).knownStalls?.includes(withSubclass(claim, subclass)) === true;
 
 /** What is left of the time for recovery. After it, a disagreement of a known class is probably that failure again. */
 function shortWaitMs(run: Run): number {

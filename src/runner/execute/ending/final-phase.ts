@@ -1,13 +1,12 @@
 /** The final phase of a run: the workload's final reads, and their retries. */
 
 import { lostNodes } from '../../../history/nemesis-record.ts';
-import { clients } from '../../../workloads/generator/index.ts';
 import { runChecker } from '../../../../checkers/verdict.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
 import { isUsersWorkload } from '../../../workloads/declared.ts';
 import { untilAgreed } from '../../../workloads/final-reads.ts';
-import { eachThread, lift } from '../../../workloads/generator/index.ts';
+import { eachThread, lift, type GeneratorLike } from '../../../workloads/generator/index.ts';
 import { phases } from '../../../workloads/generator/sequence.ts';
 import { onThreads } from '../../../workloads/generator/threads.ts';
 import type { What } from '../../../workloads/mix.ts';
@@ -18,22 +17,49 @@ import { missingReads } from '../../check/final-reads.ts';
 import { historyCheckers } from '../../check/history-checkers.ts';
 import { operationOf } from '../../watch/service/table.ts';
 import type { Run } from '../run.ts';
-import { choosesCalls, readOf } from './caller.ts';
+import { choosesCalls, readOf } from '../clients/requests.ts';
 import { untilDecided } from './recovery.ts';
 
-/** The final reads. They are generated lazily, for the keys used by then. */
-export const finalReads = (run: Run, options: WorkloadOptions): Generator =>
-  clients(
-    lift(({ free, threads }, ordinal) => {
-      const { history, watchers } = run;
-      if (ordinal === 0) return beginFinalPhase(run, { ...options, lost: lostNodes(history) }, [...watchers.keys.used]);
-      // While reads are in flight, each completion brings another call.
-      return ordinal === 1 && free.length === threads.length ? finalRetries(run, options) : null;
-    }),
-  );
+export interface FinalPhase {
+  readonly options: WorkloadOptions;
+  readonly keys: readonly string[];
+  /** The threads below this make its calls. */
+  readonly readers: number;
+}
 
-/** Marks the start of the phase, and returns its operations. `finalRetries` follows when they have completed. */
-export function beginFinalPhase(run: Run, options: WorkloadOptions, keys: readonly string[]): Generator {
+/** The first final reads of a run, which its ending repeats. */
+export interface FinalReads extends FinalPhase {
+  /** One of each read that has succeeded. */
+  readonly reads: readonly What[];
+  /** The whole phase can run again. */
+  readonly isRepeatable: boolean;
+}
+
+/** All clients read all keys that were used. */
+export const wholeFinalPhase = ({ plan, history, watchers }: Run, options: WorkloadOptions): FinalPhase => ({
+  options: { ...options, lost: lostNodes(history) },
+  keys: [...watchers.keys.used],
+  readers: plan.concurrency,
+});
+
+/** Makes the workload's final reads, and retries those that fail. */
+export async function makeFinalReads(run: Run, phase: FinalPhase): Promise<FinalReads> {
+  if (!run.clients.hasEnded()) await runAtReaders(run, phase, beginFinalPhase(run, phase));
+  await retryFinalReads(run, phase);
+  return { ...phase, ...finalCalls(run) };
+}
+
+/** The same for these keys, after further updates or a restart. */
+export async function readAgain(run: Run, first: FinalPhase, keys: readonly string[]): Promise<void> {
+  const lost = run.plan.nodes.filter((node) => run.faults.target.state(node).status === 'lost');
+  await makeFinalReads(run, { ...first, options: { ...first.options, lost, isAfterRestart: true }, keys });
+}
+
+export const runAtReaders = ({ clients }: Run, { readers }: FinalPhase, calls: GeneratorLike): Promise<void> =>
+  clients.run(onThreads((thread) => Number(thread) < readers, calls));
+
+/** Marks the start of the phase, and returns its operations. */
+function beginFinalPhase(run: Run, { options, keys }: FinalPhase): Generator {
   const { underTest, history, end } = run;
   end.finalPhaseIndex = history.length;
   // As the history has its times.
@@ -83,20 +109,12 @@ function withoutStandbys(run: Run, reads: Generator, keys: readonly string[]): G
   );
 }
 
-/** Null if no read has to be repeated. */
-export function finalRetries(run: Run, options: WorkloadOptions): Generator | null {
+export async function retryFinalReads(run: Run, phase: FinalPhase): Promise<void> {
   const { reads } = missingReads(run);
-  return reads.length === 0 ? null : retryReads(untilDecided(run, options), reads);
+  if (reads.length > 0) await runAtReaders(run, phase, retryReads(untilDecided(run, phase.options), reads));
 }
 
-export interface FinalCalls {
-  /** One of each read that has succeeded in the final phase. */
-  readonly reads: readonly What[];
-  /** That whole phase can run again. */
-  readonly isRepeatable: boolean;
-}
-
-export function finalCalls({ underTest: { workload }, history, end }: Run): FinalCalls {
+function finalCalls({ underTest: { workload }, history, end }: Run): Pick<FinalReads, 'reads' | 'isRepeatable'> {
   const calls = [...history.calls(end.finalPhaseIndex ?? history.length)];
   const all = calls.filter(({ invocation }) => isFinalReadOf(workload, invocation));
   const reads = new Map<string, What>();

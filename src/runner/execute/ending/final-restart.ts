@@ -4,22 +4,20 @@
  */
 
 import type { Verdict } from '../../../../checkers/verdict.ts';
-import { begin } from '../../../../nemesis/target/records.ts';
+import type { Outcome } from '../../../../nemesis/planned-fault.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { untilNodesAreBack } from '../../../cluster/node-starts.ts';
 import { startTimeout } from '../../../cluster/timeouts.ts';
 import { finalRestartShape } from '../../../history/nemesis-record.ts';
-import { eachThread, lift } from '../../../workloads/generator/index.ts';
+import { eachThread } from '../../../workloads/generator/index.ts';
 import { isUndeclared } from '../../../workloads/declared.ts';
 import { retryReads } from '../../../workloads/read-retries.ts';
-import type { FinalClients } from './final-clients.ts';
 import { checkFailedRestarts } from './restarted-nodes.ts';
 import { missingReads } from '../../check/final-reads.ts';
 import { checkReplicas, statusAgreement } from './compare-replicas.ts';
 import { restartSteps, wantsFinalRestart, whyNoRestart, type RestartStep } from '../../check/restart-scope.ts';
-import { faultRecorder } from '../fault-records.ts';
 import type { Run } from '../run.ts';
-import { finalRetries, hasFailed } from './final-phase.ts';
+import { hasFailed, readAgain, retryFinalReads, runAtReaders, type FinalReads } from './final-phase.ts';
 import { untilDecided } from './recovery.ts';
 
 /** Separates the steps, so that their times determine their order in a replay. */
@@ -30,10 +28,10 @@ const catchUpMs = 1000;
 const alreadyFailed = 'an earlier check did not pass';
 
 /** Resolves to whether it has restarted the nodes. The end of the run then compares the replicas for the second time. */
-export async function finalRestart(run: Run, clients: FinalClients): Promise<boolean> {
+export async function finalRestart(run: Run, first: FinalReads): Promise<boolean> {
   const { end, history, watchers } = run;
   if (!wantsFinalRestart(run) || run.abort.signal.aborted) return false;
-  const { reads, isRepeatable } = clients.firstReads();
+  const { reads, isRepeatable } = first;
   const obstacle =
     whyNoRestart(run) ??
     (reads.length + missingReads(run).reads.length === 0 && !isRepeatable ? withoutReads(run) : null) ??
@@ -42,15 +40,15 @@ export async function finalRestart(run: Run, clients: FinalClients): Promise<boo
   if (obstacle !== null) return false;
 
   const oneRead = reads.slice(0, 1);
-  const untilServed = () => clients.call(retryReads(untilDecided(run, clients.options), oneRead));
+  const untilServed = () => runAtReaders(run, first, retryReads(untilDecided(run, first.options), oneRead));
   for (const step of restartSteps(run)) await restartAll(run, step, untilServed);
   // The first call of each client may only find that its connection is gone.
-  if (run.supports.runPrograms) await clients.call(eachThread(lift(oneRead)));
-  if (isRepeatable) await clients.readAgain([...watchers.keys.used]);
+  if (run.supports.runPrograms) await runAtReaders(run, first, eachThread(oneRead));
+  if (isRepeatable) await readAgain(run, first, [...watchers.keys.used]);
   else {
     end.finalPhaseIndex = history.length;
-    await clients.call(lift(reads));
-    await clients.call(finalRetries(run, clients.options));
+    await runAtReaders(run, first, reads);
+    await retryFinalReads(run, first);
   }
   return true;
 }
@@ -84,7 +82,8 @@ async function areNodesHealthy(run: Run): Promise<boolean> {
 
 /** Sends the requests of that comparison in a listed run. Its result is known: otherwise no restart would have followed. */
 export function replayComparison(run: Run, atMs: number): void {
-  if (run.cluster.kind === 'sim') run.cluster.clock.after(atMs, () => void checkNodes(run).catch(run.abort.fail));
+  if (run.cluster.kind === 'sim')
+    run.cluster.clock.after(atMs - run.time.nowMs(), () => void checkNodes(run).catch(run.abort.fail));
 }
 
 /** Restarts as many nodes at once as it may, since a peer that stays up could repair the others. */
@@ -114,25 +113,26 @@ async function untilCaughtUp(run: Run): Promise<void> {
   while (!agree() && !hasExpired() && !run.abort.signal.aborted);
 }
 
-async function restart(run: Run, { crash }: RestartStep, nodes: readonly NodeId[]): Promise<void> {
-  const { cluster, faults } = run;
-  const { kind, ...how } = crash;
-  const record = faultRecorder(run);
-  const head = { id: faults.newId(), kind, shape: finalRestartShape };
+async function restart({ cluster, faults }: Run, { crash }: RestartStep, nodes: readonly NodeId[]): Promise<void> {
+  const { kind: _kind, ...how } = crash;
   // A replay would lack the requests of a measurement, so the cluster's events are the evidence.
   const running = new Set(nodes);
   cluster.onEvent((event) => {
     if (event.kind === 'exit') running.delete(event.node);
   });
-  await cluster.clock.sleep(stepPauseMs);
-  record(`start-${kind}`, { ...head, done: { nodes, ...how } });
-  const releases = await Promise.all(nodes.map((node) => begin({ ...crash, node }, faults.target)));
-  await cluster.clock.sleep(stepPauseMs);
-  await Promise.all(releases.map((release) => release()));
-  const evidence =
+  const evidence = (): Outcome =>
     running.size === 0
       ? { effect: 'observed', detail: `${nodes.join(', ')} exited` }
       : { effect: 'unknown', detail: `no exit of ${[...running].join(', ')} was seen` };
-  record(`stop-${kind}`, { ...head, evidence });
+  await cluster.clock.sleep(stepPauseMs);
+  const { end } = await faults.nemesis.inject({
+    primitives: nodes.map((node) => ({ ...crash, node })),
+    shape: finalRestartShape,
+    done: { nodes, ...how },
+    evidence,
+    isRecordedUntilOver: true,
+  });
+  await cluster.clock.sleep(stepPauseMs);
+  await end();
   await cluster.clock.sleep(stepPauseMs);
 }

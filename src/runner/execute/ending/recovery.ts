@@ -7,7 +7,7 @@ import type { WorkloadOptions } from '../../../workloads/workload.ts';
 import { mayBeUnavailable } from '../../check/bad-disk.ts';
 import { checkFailedRestarts, isReady } from './restarted-nodes.ts';
 import type { Run } from '../run.ts';
-import { choosesCalls, serversOf, type Caller } from './caller.ts';
+import { choosesCalls, serversOf, type ClientLoad } from '../clients/requests.ts';
 import { replicaReads } from './replica-reads.ts';
 import { retryUnserved, sampleUnreliableNodes } from './retries.ts';
 
@@ -61,30 +61,30 @@ export function isRecoveryOver(run: Run): boolean {
 }
 
 /** Waits for `isRecoveryOver`, unless reads at every node show earlier that no replica lags. */
-export async function untilRecovered(run: Run, caller: Caller): Promise<void> {
-  const nodesAgree = replicaReads(run, caller);
-  while (!isRecoveryOver(run) && !caller.hasEnded()) {
+export async function untilRecovered(run: Run, load: ClientLoad): Promise<void> {
+  const nodesAgree = replicaReads(run, load);
+  while (!isRecoveryOver(run) && !load.hasEnded()) {
     if (isServing(run, healedAtMs(run) ?? Infinity) && (await nodesAgree())) return;
     const dueMs = run.time.nowMs() + pollEveryMs;
-    await caller.load(() => isRecoveryOver(run) || run.time.nowMs() >= dueMs);
+    await load.until(() => isRecoveryOver(run) || run.time.nowMs() >= dueMs);
   }
-  if (!run.watchers.service.table.all.hasServedSince(healedAtMs(run) ?? 0)) await untilStarted(run, caller);
+  if (!run.watchers.service.table.all.hasServedSince(healedAtMs(run) ?? 0)) await untilStarted(run, load);
 }
 
 /**
  * A node that misses the definition's `startsWithinS` has failed, so the time for its unserved calls need not follow.
  * Clients go on while it starts.
  */
-export async function checkPromisedStarts(run: Run, caller: Caller): Promise<void> {
+export async function checkPromisedStarts(run: Run, load: ClientLoad): Promise<void> {
   const { restarts, table } = run.watchers.service;
   if (run.underTest.system.startsWithinS === undefined || !run.rules.checks.includes('stops-waiting')) return;
   if ([...restarts.silentSinceMs].every(([node, atMs]) => table.nodes.get(node)?.hasServedSince(atMs))) return;
   let isChecked = false;
-  await Promise.all([checkFailedRestarts(run).then(() => (isChecked = true)), caller.load(() => isChecked)]);
+  await Promise.all([checkFailedRestarts(run).then(() => (isChecked = true)), load.until(() => isChecked)]);
 }
 
 /** Only `ready` shows that a server without a status is still starting. Its time to recover begins afterwards. */
-async function untilStarted(run: Run, caller: Caller): Promise<void> {
+async function untilStarted(run: Run, load: ClientLoad): Promise<void> {
   const { watchers, underTest, time, timeouts } = run;
   const { restarts, table } = watchers.service;
   if (underTest.system.startsWithinS !== undefined || watchers.service.hasStalled()) return;
@@ -94,10 +94,10 @@ async function untilStarted(run: Run, caller: Caller): Promise<void> {
       restarts.silentSinceMs.has(node) &&
       watchers.exceptions.sinceStart(node)?.isUncaught !== true &&
       time.nowMs() < sinceMs + restarts.limitMs() &&
-      !caller.hasEnded();
+      !load.hasEnded();
     const loadFor = (ms: number): Promise<void> => {
       const fromMs = time.nowMs();
-      return caller.load(() => table.all.hasServedSince(fromMs) || time.nowMs() >= fromMs + ms);
+      return load.until(() => table.all.hasServedSince(fromMs) || time.nowMs() >= fromMs + ms);
     };
     const hasServed = (): boolean => table.all.hasServedSince(sinceMs);
     while (mayStart() && !hasServed() && !(await isReady(run, node))) {
@@ -131,10 +131,10 @@ export const isServiceDecided = (run: Run): boolean =>
   (run.watchers.service.progress?.failure(run.time.nowMs()) ?? null) !== null;
 
 /** Ends as soon as everything that is owed has been served. */
-export async function untilAllServed(run: Run, caller: Caller): Promise<void> {
+export async function untilAllServed(run: Run, load: ClientLoad): Promise<void> {
   if (isServiceDecided(run)) return;
-  await retryUnserved(run, caller, { isFinal: true });
-  if (!isServiceDecided(run) && serversOf(run).length > 0) await sampleUnreliableNodes(run, caller);
+  await retryUnserved(run, load, { isFinal: true });
+  if (!isServiceDecided(run) && serversOf(run).length > 0) await sampleUnreliableNodes(run, load);
 }
 
 /** With these options, failed reads are retried until their outage can be judged. */

@@ -3,13 +3,13 @@
 import { comparable, typesByUpdate, valueTypeIn } from '../../../../checkers/eventual/values.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 import type { Run } from '../run.ts';
-import { choosesCalls, readOf, serversOf, type Caller } from './caller.ts';
+import { callAt, choosesCalls, readOf, serversOf, type ClientLoad } from '../clients/requests.ts';
 
 /** More reads would take longer than the wait that they replace. */
 const readsMax = 3000;
 
 /** Returns a function that resolves to whether all servers return the same data. It skips the keys on which they have agreed. */
-export function replicaReads(run: Run, caller: Caller): () => Promise<boolean> {
+export function replicaReads(run: Run, load: ClientLoad): () => Promise<boolean> {
   const { history, watchers, requirements, underTest, cluster } = run;
   const { table } = watchers.service;
   const servers = serversOf(run);
@@ -22,7 +22,7 @@ export function replicaReads(run: Run, caller: Caller): () => Promise<boolean> {
     // A read that names its node shows that node's own copy.
     const results = await Promise.all(
       servers.map((node) =>
-        caller.call({ node, call: requirements.isConvergence && read.f === 'read' ? { ...read, node } : read }),
+        callAt(run, load, { node, call: requirements.isConvergence && read.f === 'read' ? { ...read, node } : read }),
       ),
     );
     const values = results.map((one) => (one?.type === 'ok' ? comparable(one.value, valueTypeIn(key) ?? type) : null));
@@ -32,7 +32,7 @@ export function replicaReads(run: Run, caller: Caller): () => Promise<boolean> {
     const { size } = table.writtenMs;
     if (!choosesCalls(run) || servers.length === 0 || size === 0 || size * servers.length > readsMax) return false;
     // An update in flight would make the nodes differ.
-    while (table.pending.size > 0 && !caller.hasEnded()) await cluster.clock.sleep(5);
+    while (table.pending.size > 0 && !load.hasEnded()) await cluster.clock.sleep(5);
     for (const event of history.slice(seen))
       if (table.isUpdate(event)) for (const key of keysOf(event)) agreed.delete(key);
     seen = history.length;

@@ -105,28 +105,29 @@ function failRestart(
   abort.request();
 }
 
-function mustBeReady(
-  { plan, underTest: { system }, supports, watchers, cluster, time }: Run,
-  node: NodeId,
-  sinceMs: number,
-): boolean {
-  const { table, timeline, restarts, majority, progress } = watchers.service;
-  // Nodes may rightly not be ready in an outage of the whole cluster, which is a failure already.
-  if (majority?.hasStalled() === true || progress?.failure(time.nowMs())) return false;
-  // A function `ready` may accept only the role that its node had at first.
-  const hasOtherRole =
-    'ready' in definitionAt(system, node) &&
-    !restarts.withStatus.has(node) &&
-    cluster.listens?.(node) !== false &&
-    table.nodes.get(node)?.hasServedSince(sinceMs) === true;
-  // The model checker may end with a restart, and gives the node no time.
-  const isRequired = plan.course.kind !== 'steps' && supports.observeService && system.everyNodeRecovers !== false;
+/** Whether it is a violation if the node stays silent after its restart at `sinceMs`. */
+function mustBeReady(run: Run, node: NodeId, sinceMs: number): boolean {
+  const { plan, underTest, supports, watchers, time } = run;
+  const { timeline, majority, progress } = watchers.service;
+  const isPromised = supports.observeService && underTest.system.everyNodeRecovers !== false;
+  const isOwnNode = timeline.nodes.includes(node);
+  // The model checker may end with a restart.
+  const hadNoTime = plan.course.kind === 'steps';
+  const isUnderLastingFault = timeline.lastingKind() !== undefined;
+  // Each of these is a failure already, and would explain the silence.
+  const isClusterDown = majority?.hasStalled() === true || (progress?.failure(time.nowMs()) ?? null) !== null;
+  const hasCrash = watchers.failures.crashes.length > 0;
+  const isExcused =
+    hadNoTime || isUnderLastingFault || isClusterDown || hasCrash || servesInOtherRole(run, node, sinceMs);
+  return isPromised && isOwnNode && !isExcused;
+}
+
+/** A function `ready` may accept only the role that its node had at first. */
+function servesInOtherRole({ underTest, watchers, cluster }: Run, node: NodeId, sinceMs: number): boolean {
+  const { table, restarts } = watchers.service;
+  const isJudgedByReady = 'ready' in definitionAt(underTest.system, node) && !restarts.withStatus.has(node);
   return (
-    isRequired &&
-    !hasOtherRole &&
-    timeline.nodes.includes(node) &&
-    timeline.lastingKind() === undefined &&
-    watchers.failures.crashes.length === 0
+    isJudgedByReady && cluster.listens?.(node) !== false && table.nodes.get(node)?.hasServedSince(sinceMs) === true
   );
 }
 

@@ -11,7 +11,7 @@ import { keysOf } from '../../../workloads/reads.ts';
 import { areNodesBack } from '../ending/restarted-nodes.ts';
 import { simulatorDefaults } from '../../../sim/engine/knobs.ts';
 import { checkMembers, statusAgreement } from '../ending/compare-replicas.ts';
-import { within, type Caller } from '../ending/caller.ts';
+import { type ClientLoad } from '../clients/requests.ts';
 import { retryFailedKeys, retryUnserved, sampleUnreliableNodes } from '../ending/retries.ts';
 import type { Run } from '../run.ts';
 import { recovers } from '../trials/recovery.ts';
@@ -33,7 +33,7 @@ const pausesMs = [1, 200, 800, 3000];
 /** Under a steady load, no scenario begins while replicas lag or differ. The run's final checks then see that state. */
 export async function settle(
   run: Run,
-  caller: Caller,
+  load: ClientLoad,
   { groups, wait, affected, untilListens }: ScenarioContext,
 ): Promise<boolean> {
   await wait.sleep(10);
@@ -44,12 +44,11 @@ export async function settle(
   const { operations } = run.watchers.service;
   // The next restart might repair what has been failing for long.
   if (run.supports.runPrograms) {
-    const untilDeadline = within(caller, wait);
-    await retryUnserved(run, untilDeadline, { failingMs: run.timeouts.failoverMs });
+    await retryUnserved(run, load, { failingMs: run.timeouts.failoverMs, isOver: () => wait.isOver() });
     if (run.rules.requiresCoverage && !wait.isOver())
-      await caller.alone(async () => {
-        await retryFailedKeys(run, caller);
-        await sampleUnreliableNodes(run, caller);
+      await run.clients.paused(async () => {
+        await retryFailedKeys(run, load);
+        await sampleUnreliableNodes(run, load);
       });
   }
   if (operations.violation !== undefined) return false;

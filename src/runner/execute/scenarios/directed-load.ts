@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../../definitions/protocol.ts';
 import type { What } from '../../../workloads/mix.ts';
-import type { Call } from '../trials/clients.ts';
+import type { Call } from '../clients/threads.ts';
 import { isOk } from '../trials/source.ts';
 import type { TrialParts } from '../trials/trial.ts';
 import type { WorkloadSource } from '../trials/workload-source.ts';

@@ -2,13 +2,13 @@
 
 import type { HarmedDisk, ScenarioContext } from '../../../../nemesis/scenarios/context.ts';
 import type { Run } from '../run.ts';
-import type { TrialFaults } from '../trials/faults.ts';
-import type { NemesisOperations } from './injector.ts';
+import type { PrimitiveFaults } from '../primitive-faults.ts';
+import type { PlannedFaults } from './planned-faults.ts';
 
 export function harmedDisk(
   { plan, rules, faults, watchers }: Run,
-  primitives: TrialFaults,
-  nemesis: NemesisOperations,
+  primitives: PrimitiveFaults,
+  planned: PlannedFaults,
 ): HarmedDisk | undefined {
   if (plan.badDisk === undefined) return undefined;
   const { real, anew } = faults.target.capabilities;
@@ -21,7 +21,7 @@ export function harmedDisk(
     unsupported: [...(real === true ? ['unreadable', 'write-error'] : []), ...(anew === true ? [] : ['wipe'])],
     async fail(node, kind) {
       if (rules.measuresFaults)
-        return (await nemesis.inject('disk', { shape: kind, nodes: [node], mayExit: true })).release;
+        return (await planned.inject('disk', { shape: kind, nodes: [node], mayExit: true })).release;
       return primitives.inject({ kind: 'disk', node, trouble: kind === 'stall' ? { kind, mayExit: true } : { kind } });
     },
   };

@@ -1,27 +1,22 @@
-/** Injects the faults of scenarios into a run, and records them in its history. */
+/** The faults that the scenarios of a run may inject. */
 
 import type { FaultPlan, Release } from '../../../../nemesis/fault.ts';
 import { needSurvives } from '../../../../nemesis/index.ts';
-import { SkewCoverage } from '../../../../nemesis/scenarios/skew-coverage.ts';
 import type { Injector, RemovalKind } from '../../../../nemesis/scenarios/context.ts';
 import { groupShapes } from '../../../../nemesis/selection/group.ts';
 import { separate } from '../../../../nemesis/topology.ts';
 import { faultActionsOf } from '../../../definitions/fault-commands.ts';
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { definitionAt } from '../../../definitions/roles.ts';
-import type { Clock } from '../../../cluster/clock.ts';
-import { fieldsOf, type Fields } from '../../../core/json.ts';
-import { serial, type Serial } from '../../../core/serial.ts';
-import { INTERRUPTED, type Operation } from '../../../history/operation.ts';
 import { machinesOf, plannedFaults } from '../../../store/plan.ts';
 import { isClaimed } from '../../resolve/claims.ts';
 import type { Run } from '../run.ts';
-import type { TrialFaults } from '../trials/faults.ts';
+import type { PrimitiveFaults } from '../primitive-faults.ts';
 import type { Trouble } from '../../../../nemesis/target/primitive-faults.ts';
 import { shutdownGraceMs } from '../../../../nemesis/faults/victim.ts';
 import { packetEffects } from '../../../cluster/faults.ts';
-import { isInOutage } from '../../check/service.ts';
 import { noRelease } from '../../../../nemesis/scenarios/steps.ts';
+import type { PlannedFaults } from './planned-faults.ts';
 
 export const hasVersionPhases = ({ plan, scenarios }: Run): boolean =>
   scenarios?.hasVersionPhases === true && plan.avoid?.includes('upgrade') !== true;
@@ -68,7 +63,7 @@ function transientKinds({ plan, underTest, faults }: Run, allowed: ReadonlySet<s
   });
 }
 
-export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOperations): Injector {
+export function injectorOf(run: Run, { inject }: PrimitiveFaults, planned: PlannedFaults): Injector {
   const { plan, faults } = run;
   const { system } = run.underTest;
   const { needs = {} } = system;
@@ -77,11 +72,11 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
   );
   const kinds = allowedKinds(run, machines.length > 1);
   const isPrimitive = run.scenarios?.faults === 'primitive';
-  const start: Injector['start'] = async (kind, faultPlan) => (await nemesis.inject(kind, faultPlan)).release;
+  const start: Injector['start'] = async (kind, faultPlan) => (await planned.inject(kind, faultPlan)).release;
   const injectAll = async (...primitives: readonly Trouble[]): Promise<Release> => {
-    const ends = await nemesis.enqueue(() => Promise.all(primitives.map((primitive) => inject(primitive))));
+    const ends = await faults.nemesis.enqueue(() => Promise.all(primitives.map((primitive) => inject(primitive))));
     return async () => {
-      await nemesis.enqueue(() => Promise.all(ends.map((end) => end())));
+      await faults.nemesis.enqueue(() => Promise.all(ends.map((end) => end())));
     };
   };
   const planFor = (kind: RemovalKind, victims: readonly NodeId[]): FaultPlan => {
@@ -102,11 +97,11 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
     machines,
     capabilities: faults.target.capabilities,
     async inject(...primitives) {
-      const end = await nemesis.enqueue(() => inject(...primitives));
-      return () => nemesis.enqueue(end);
+      const end = await faults.nemesis.enqueue(() => inject(...primitives));
+      return () => faults.nemesis.enqueue(end);
     },
     start,
-    withoutWaiting: nemesis.withoutWaiting,
+    withoutWaiting: (work) => planned.withoutWaiting(work),
     transient: isPrimitive ? [] : transientKinds(run, kinds),
     areAllMembers: () => !run.supports.changeMembers || run.cluster.faults.areAllMembers?.() !== false,
     comparesMembers: () => isClaimed(system, 'replicas-agree') && run.watchers.replication.reportsMembers(),
@@ -137,76 +132,4 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
       return injectAll(...nodes.map((node) => ({ kind, node, ...grace }) as Trouble));
     },
   };
-}
-
-/** Under other faults, a measurement of these waits for seconds and proves little. Once one has had an effect, they are only sampled there. */
-const slowToMeasure = ['partition', 'packet', 'pause', 'clock', 'membership'];
-
-/**
- * Steps overlap, but the nemesis is one process of the history. A step that had to wait begins a microsecond after the one
- * before. At the same instant, a replay would put it before the end of a restart, or of a kill that waits for a message.
- */
-function stepQueue(clock: Clock): Serial {
-  const enqueue = serial();
-  return (step) => {
-    const queuedMs = clock.now();
-    return enqueue(() => (clock.now() > queuedMs ? clock.sleep(0.001).then(step) : step()));
-  };
-}
-
-export type NemesisOperations = ReturnType<typeof nemesisOperations>;
-
-/** Starts and stops faults as operations of the nemesis. Once the run is ending, it does and records nothing. */
-export function nemesisOperations(run: Run) {
-  const { cluster, time } = run;
-  const { nemesis } = run.faults;
-  const { recorder } = run;
-  const { signal } = run.abort;
-  const nowNs = (): number => Math.round(time.nowMs() * 1e6);
-  /** The kinds that have had an effect. */
-  const effective = new Set<string>();
-  /** Those that have had it outside an outage. */
-  const tested = new Set<string>();
-  const skew = new SkewCoverage(time.nowMs);
-  const enqueue = stepQueue(cluster.clock);
-  let isComposing = false;
-  let mayWait = true;
-  let pending: Operation | null = null;
-  const complete = (completion: Parameters<typeof recorder.complete>[1]): void => {
-    if (pending !== null) recorder.complete(pending, completion, nowNs());
-    pending = null;
-  };
-  const interrupt = (): void => complete({ type: 'info', value: pending?.value ?? null, error: INTERRUPTED });
-  signal.addEventListener('abort', interrupt, { once: true });
-
-  const perform = async (f: string, id: number): Promise<Fields> => {
-    if (signal.aborted) return {};
-    const operation = { f, value: { id } };
-    pending = recorder.invoke({ type: 'invoke', process: 'nemesis', ...operation, time: nowNs() }, nowNs());
-    const completion = await nemesis.invoke(operation);
-    complete(completion);
-    return fieldsOf(completion.value);
-  };
-  const inject = async (kind: string, plan: FaultPlan) => {
-    const isOnlySampled = slowToMeasure.includes(kind) && (!mayWait || (isComposing && effective.has(kind)));
-    const id = nemesis.add(kind, plan, !isOnlySampled);
-    const fromNs = nowNs();
-    const { done = null } = await enqueue(() => perform(`start-${kind}`, id));
-    const onEnd = skew.onFault(kind, plan);
-    let stopped: Promise<Fields> | undefined;
-    const release = async (): Promise<void> => {
-      const toNs = nowNs();
-      onEnd();
-      const { evidence } = await (stopped ??= enqueue(() => perform(`stop-${kind}`, id)));
-      if (fieldsOf(evidence)['effect'] !== 'observed') return;
-      effective.add(kind);
-      if (!tested.has(kind) && !isInOutage(run, fromNs, toNs)) tested.add(kind);
-    };
-    return { done, release };
-  };
-  const withoutWaiting: Injector['withoutWaiting'] = (work) => {
-    mayWait = false;
-    return work().finally(() => (mayWait = true));
-  };
-  return { inject, withoutWaiting, enqueue, tested, skew, onComposing: (): void => void (isComposing = true) };
 }

@@ -1,6 +1,6 @@
 /** Sets up the context for the fault scenarios of a run, and plays them under a steady or a directed load. */
 
-import { background } from '../../../../nemesis/background.ts';
+import type { Pause } from '../../../../nemesis/background.ts';
 import type { Release, ScheduledFault } from '../../../../nemesis/fault.ts';
 import { Catalog } from '../../../../nemesis/scenarios/catalog.ts';
 import { ScenarioDriver, type DriverOptions } from '../../../../nemesis/scenarios/driver.ts';
@@ -11,18 +11,19 @@ import { steadyLoad } from '../../../../nemesis/scenarios/steady-load.ts';
 import { Waits, type WaitOptions } from '../../../../nemesis/scenarios/waits.ts';
 import { random } from '../../../core/random.ts';
 import { thread } from '../../../sim/thread.ts';
-import { machinesOf, reactiveOf, trialsOf, type DrawnSchedule } from '../../../store/plan.ts';
+import { drawnPart, machinesOf, scheduledFaults } from '../../../store/plan.ts';
 import { toleratesOneWayCuts } from '../../watch/service/timeline.ts';
 import { statusAgreement } from '../ending/compare-replicas.ts';
-import { within, type Caller } from '../ending/caller.ts';
+import type { ClientLoad } from '../clients/requests.ts';
 import { learnWhoServes } from '../ending/first-calls.ts';
 import { retryFailedKeys, retryKeys, retryUnserved, updatingNodes } from '../ending/retries.ts';
 import type { Run } from '../run.ts';
-import { trialCaller } from '../trials/caller.ts';
-import { trialFaults, type TrialFaults } from '../trials/faults.ts';
+import { primitiveFaults, type PrimitiveFaults } from '../primitive-faults.ts';
+import { loadInRounds } from '../trials/load.ts';
 import { haveSameMembers, inspect, settle, type Directed } from './after-scenario.ts';
 import { directedLoad, measuringFailovers } from './directed-load.ts';
-import { hasVersionPhases, injectorOf, nemesisOperations, type NemesisOperations } from './injector.ts';
+import { hasVersionPhases, injectorOf } from './injector.ts';
+import { PlannedFaults } from './planned-faults.ts';
 import { harmedDisk, hasGivenUp } from './harmed-disk.ts';
 import { faultTable, missingKinds } from '../../check/fault-table.ts';
 import type { ReadBack } from './read-back.ts';
@@ -35,34 +36,27 @@ const startsWithinMs = 30_000;
 /** Where operations don't show whether the system serves, no wait for one lasts longer. */
 const blindWaitMs = 2000;
 
-/** Starts the scenarios beside the run's clients. Returns a function that says whether they are over. */
+interface SteadyParts {
+  readonly load: ClientLoad;
+  readonly pause: Pause;
+  readonly readBack: ReadBack;
+}
+
+/** Plays the scenarios beside the run's load. */
 export function playUnderSteadyLoad(
   run: Run,
   scenarios: ScenarioPlan,
-  { schedule }: DrawnSchedule,
-  readBack: ReadBack,
-  caller: Caller,
-): () => boolean {
-  const { cluster, abort, cutoff } = run;
-  // After an interrupt during the start, no event would ever stop them.
-  if (abort.signal.aborted || cutoff.signal.aborted) return () => true;
-  let isOver = false;
-  const work = background(cluster.clock, async (pause) => {
-    const primitives = trialFaults(run, {}, pause);
-    const loadOf = (wait: Waits) => steadyLoad(wait, readBack.run);
-    await play(run, scenarios, {
-      schedule: schedule.filter(({ kind }) => kind !== 'upgrade' || !hasVersionPhases(run)),
-      pause,
-      loadOf,
-      primitives,
-      caller,
-      ...(hasVersionPhases(run) && { earlierData: readBack }),
-      afterScenario: (context) => settle(run, caller, context),
-    }).catch(abort.fail);
-    isOver = true;
+  { load, pause, readBack }: SteadyParts,
+): Promise<void> {
+  return play(run, scenarios, {
+    schedule: scheduledFaults(run.plan).filter(({ kind }) => kind !== 'upgrade' || !hasVersionPhases(run)),
+    pause,
+    loadOf: (wait) => steadyLoad(wait, (meanwhile) => readBack.readLatest(meanwhile)),
+    primitives: primitiveFaults(run, pause),
+    load,
+    ...(hasVersionPhases(run) && { earlierData: readBack }),
+    afterScenario: (context) => settle(run, load, context),
   });
-  for (const { signal } of [abort, cutoff]) signal.addEventListener('abort', () => void work.stop(), { once: true });
-  return () => isOver;
 }
 
 /** Resolves to whether the run has a violation, which more calls could only hide. */
@@ -76,7 +70,7 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
     loadOf: (wait) => measuringFailovers(load, wait),
     schedule: [],
     primitives: parts.faults,
-    caller: trialCaller(parts),
+    load: loadInRounds(parts),
     pause: (ms, isDone = () => false) => clients.until(isDone, ms).then(() => !run.abort.signal.aborted),
     async afterScenario(context) {
       if (hasStalled()) return false;
@@ -94,8 +88,8 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
 
 type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario'> &
   Pick<GroupOptions, 'pause' | 'loadOf'> & {
-    readonly primitives: TrialFaults;
-    readonly caller: Caller;
+    readonly primitives: PrimitiveFaults;
+    readonly load: ClientLoad;
     /** Present if the scenarios are played in each phase of an upgrade. */
     readonly earlierData?: ReadBack;
   };
@@ -103,18 +97,18 @@ type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario'> &
 async function play(
   run: Run,
   scenarios: ScenarioPlan,
-  { schedule, pause, primitives, caller, loadOf, earlierData, ...forDriver }: PlayOptions,
+  { schedule, pause, primitives, load, loadOf, earlierData, ...forDriver }: PlayOptions,
 ): Promise<void> {
   const { plan, underTest, cluster, time, played, supports } = run;
   const { triedSites, ending } = scenarios;
-  const nemesis = nemesisOperations(run);
+  const planned = new PlannedFaults(run);
   const isInitial = ({ kind }: ScheduledFault): boolean =>
     underTest.faults.some(({ name, isInborn }) => name === kind && isInborn === true);
   const later = schedule.filter((fault) => !isInitial(fault));
   // With a Byzantine node, one more fault may rightly stop the system. Waiting for it would use up the run.
   const mayStall = later.length < schedule.length;
   const recoveryMs = supports.observeService && !mayStall ? timeoutsOf(underTest.system).failoverMs : blindWaitMs;
-  const groups = groupsOf(run, { pause, loadOf, recoveryMs, mayStall, faults: injectorOf(run, primitives, nemesis) });
+  const groups = groupsOf(run, { pause, loadOf, recoveryMs, mayStall, faults: injectorOf(run, primitives, planned) });
   const [{ wait }] = groups;
   const catalog = new Catalog(triedSites ?? []);
   const watch = triedSites !== undefined && (cluster.native?.() ?? null) !== null ? cluster.faults.sites : undefined;
@@ -137,9 +131,9 @@ async function play(
         () => scenarios.faults === 'bundled' || isDone?.() === true || cluster.listens?.(node) !== false,
         supports.observeService ? startsWithinMs : blindWaitMs,
       ),
-    untilAllServed: () => retryUnserved(run, within(caller, wait)),
+    untilAllServed: () => retryUnserved(run, load, { isOver: () => wait.isOver() }),
     affected: new Set(),
-    disk: harmedDisk(run, primitives, nemesis),
+    disk: harmedDisk(run, primitives, planned),
     toleratesOneWayCuts: toleratesOneWayCuts(underTest.system),
     isHardest: false,
     hasOptionalSteps: false,
@@ -148,13 +142,13 @@ async function play(
   };
   const unlisten = watch?.listen({ onSite: (node, site) => catalog.add(node, site, time.nowMs()) });
   const releases: Release[] = [];
-  for (const fault of schedule.filter(isInitial)) releases.push((await nemesis.inject(fault.kind, fault.plan)).release);
+  for (const fault of schedule.filter(isInitial)) releases.push((await planned.inject(fault.kind, fault.plan)).release);
   const kinds = [...new Set(later.map(({ kind }) => kind))];
   const options: DriverOptions = {
     ...forDriver,
     plan: scenarios,
     seed: plan.seed,
-    untilMs: reactiveOf(plan)?.untilMs ?? Infinity,
+    untilMs: drawnPart(plan).reactive?.untilMs ?? Infinity,
     recoveryMs,
     missingKinds: (role) => missingKinds(run, role),
     table: faultTable(run),
@@ -164,24 +158,24 @@ async function play(
     onPossible: (names) => played.possible.push(...names),
     onPlay: (name) => played.steps.push({ name, atMs: time.nowMs() }),
     onScenario: (name) => recordScenario(run, name),
-    inject: nemesis.inject,
-    skew: nemesis.skew,
+    inject: (kind, faultPlan) => planned.inject(kind, faultPlan),
+    skew: planned.skew,
     watchAgreement: () => statusAgreement(run),
     beforeRejoin: () => haveSameMembers(run, context),
-    beforeRandom: nemesis.onComposing,
-    untried: () => (ending.triesEachKind === true ? kinds.filter((kind) => !nemesis.tested.has(kind)) : []),
+    beforeRandom: () => planned.onComposing(),
+    untried: () => (ending.triesEachKind === true ? kinds.filter((kind) => !planned.tested.has(kind)) : []),
     beforeScenario: () =>
       run.cutoff.record === null &&
       !hasGivenUp(context) &&
       (ending.limitsRestarts !== true || beginScenario(run, catalog, primitives)),
   };
   // Some faults have to meet the first requests.
-  if (options.schedule[0]?.atMs !== 0) await learnWhoServes(run, caller, options.untilMs / 4);
+  if (options.schedule[0]?.atMs !== 0) await learnWhoServes(run, load, options.untilMs / 4);
   if (earlierData === undefined) await new ScenarioDriver(context, options).run();
   else
     await playVersionPhases(context, {
       ...options,
-      ...phaseOptions(run, context, { readBack: earlierData, nemesis, caller }),
+      ...phaseOptions(run, context, { readBack: earlierData, planned, load }),
     });
   for (const release of releases) await release();
   unlisten?.();
@@ -191,7 +185,7 @@ async function play(
 function phaseOptions(
   run: Run,
   { wait, untilAllServed }: ScenarioContext,
-  { readBack, nemesis, caller }: { readBack: ReadBack; nemesis: NemesisOperations; caller: Caller },
+  { readBack, planned, load }: { readBack: ReadBack; planned: PlannedFaults; load: ClientLoad },
 ): PhaseOptions {
   const { plan, underTest, cluster } = run;
   const { versions } = cluster.faults;
@@ -206,22 +200,22 @@ function phaseOptions(
   return {
     phases: versionPhases(underTest.system, prng.shuffle(machinesOf(plan)), (nodes) => 1 + prng.int(nodes - 1)),
     hasVersion: async (node, version) => versions?.of(node) === version && (await versions.serving(node)) !== null,
-    retireKeys: readBack.retireKeys,
+    retireKeys: () => readBack.retireKeys(),
     async readEarlierData({ leavesSome }) {
       await readBack.readRetired(leavesSome, (isDone) => wait.until(isDone, Infinity));
       if (leavesSome || wait.isOver()) return;
       await checkService();
       const key = readBack.oldKey();
       const atEachNode = key === undefined ? [] : updatingNodes(run).map((node) => ({ node, key }));
-      await caller.alone(() => retryKeys(run, caller, atEachNode));
+      await run.clients.paused(() => retryKeys(run, load, atEachNode));
     },
     async checkPhase() {
       await checkService();
       if (!hasStalled()) await readBack.readAll((isDone) => wait.until(() => isDone() || hasStalled(), Infinity));
-      await caller.alone(() => retryFailedKeys(run, caller));
+      await run.clients.paused(() => retryFailedKeys(run, load));
       return !hasStalled();
     },
-    forgetTriedKinds: () => nemesis.tested.clear(),
+    forgetTriedKinds: () => planned.tested.clear(),
   };
 }
 
@@ -243,7 +237,7 @@ function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOpti
   const { groups } = run.watchers.replication;
   const { backoffMs, majority } = run.watchers.service;
   const [first, ...others] = groups;
-  const { rate = 0 } = run.plan.course.kind === 'drawn' ? run.plan.course : {};
+  const { rate = 0 } = drawnPart(run.plan);
   const groupOf = ({ name, hasClients, view }: typeof first): Group => {
     const wait = new Waits({
       ...forWaits,
@@ -278,12 +272,13 @@ const withoutMembership = (faults: Injector): Injector => ({
 function beginScenario(
   { plan, watchers, played, time, hooks }: Run,
   catalog: Catalog,
-  { restarts }: TrialFaults,
+  { restarts }: PrimitiveFaults,
 ): boolean {
   const { sitesEach, least, most } = restartBudget;
   const startsMs = played.trialStartsMs;
   thread.onProgress();
-  if (watchers.failures.crashes.length > 0 || startsMs.length >= (trialsOf(plan)?.count ?? Infinity)) return false;
+  if (watchers.failures.crashes.length > 0 || startsMs.length >= (drawnPart(plan).trials?.count ?? Infinity))
+    return false;
   if (restarts() >= Math.min(most, Math.max(least, catalog.size / sitesEach))) return false;
   startsMs.push(time.nowMs());
   hooks.onActivity?.({ text: `scenario ${startsMs.length}` });

@@ -1,65 +1,78 @@
 /** The schedule of a recorded run: the listed operations and faults, followed by time for the system to react. */
 
+import { playList } from '../../../../nemesis/listed.ts';
+import type { ListedSchedule, OperationRecord, StepsSchedule } from '../../../store/plan.ts';
 import type { Generator } from '../../../workloads/generator/generator.ts';
-import { perform } from '../../../../nemesis/target/records.ts';
-import { isSiteHold } from '../../../../nemesis/target/primitive-faults.ts';
-import type { ListedSchedule, OperationRecord } from '../../../store/plan.ts';
-import { any, clients, lift, nemesis as onNemesis, phases, sleep } from '../../../workloads/generator/index.ts';
-import { progressEndMs } from '../../watch/service/progress.ts';
 import { recoveryMs } from '../../resolve/recovery-time.ts';
-import { finalReads } from '../ending/final-phase.ts';
+import { progressEndMs } from '../../watch/service/progress.ts';
+import type { ClientLoad } from '../clients/requests.ts';
+import { wholeFinalPhase } from '../ending/final-phase.ts';
 import { stepPauseMs, replayComparison } from '../ending/final-restart.ts';
-import { faultValue, faultRecorder } from '../fault-records.ts';
 import { loadOf, callable, atTimesOf } from '../load.ts';
 import type { Run } from '../run.ts';
 import { optionsOf } from '../workload-options.ts';
-import { heal, sleepUntil, until } from './generators.ts';
+import type { Schedule } from './schedule.ts';
+import { playSteps } from './steps.ts';
 
-const healTimeoutMs = 15_000;
+const pollMs = 50;
 
-export function listedGenerator(run: Run, schedule: ListedSchedule): Generator {
-  const { plan, faults } = run;
-  const { target } = faults;
-  const { clock } = target;
-  const { fail } = run.abort;
-  const recordFault = faultRecorder(run);
-  const note: Parameters<typeof perform>[3] = ({ record, index, begins }) => {
-    // `recordHeldSites` records those when they are reached.
-    if (!isSiteHold(record))
-      recordFault(`${begins ? 'start' : 'stop'}-${record.kind}`, faultValue(run, record, index, begins));
+export function listedSchedule(run: Run, list: ListedSchedule | StepsSchedule): Schedule {
+  const { clients, timeouts } = run;
+  return {
+    load: noLoad(run),
+    async injectFaults() {
+      if (list.kind === 'listed') return replay(run, list);
+      await playSteps(run, list);
+      return false;
+    },
+    lasting: [],
+    async recover() {
+      // The recovery time of a long random run.
+      await clients.sleep(Math.max(recoveryMs(Infinity), timeouts.declaredRecoveryMs));
+      return true;
+    },
+    finalPhase: () => wholeFinalPhase(run, optionsOf(run, {})),
   };
-  perform(schedule.faults, target, clock, note, fail);
-  for (const atMs of schedule.healMs) {
-    clock.after(atMs, () => {
-      recordFault('heal', { ended: [], started: [], silent: [], errors: [] });
-      target.clear(healTimeoutMs).catch(fail);
-    });
-  }
-  const endMs = Math.max(0, plan.progress === null ? 0 : progressEndMs(plan.progress), ...schedule.healMs);
-  const records = schedule.operations.toSorted((a, b) => a.atMs - b.atMs);
+}
+
+/** A list has all its calls, so the ending can add none. */
+const noLoad = ({ clients }: Run): ClientLoad => ({
+  until: () => Promise.resolve(),
+  during: (work) => clients.unlessEnded(work()),
+  draw: () => null,
+  hasEnded: () => true,
+  update: () => undefined,
+});
+
+/** Resolves to whether the list leaves its healing and its final reads to the run. */
+async function replay(run: Run, list: ListedSchedule): Promise<boolean> {
+  const { plan, clients, faults, rules, time, abort } = run;
+  const settles = list.settles === true;
+  const endsWithRestart = !settles && rules.checks.includes('final-restart');
+  playList(faults.nemesis, faults.target, list, { nowMs: time.nowMs(), onError: abort.fail });
+  if (list.comparedAtMs !== undefined) replayComparison(run, list.comparedAtMs);
+  const records = list.operations.toSorted((a, b) => a.atMs - b.atMs);
   const operations =
-    schedule.generated === undefined
+    list.generated === undefined
       ? listedOperations(records)
-      : atTimesOf(records, callable(run, loadOf(run, optionsOf(run, schedule.generated.mix))));
-  const lastFaultMs = schedule.faults.reduce((last, { atMs, untilMs }) => Math.max(last, untilMs ?? atMs), 0);
-  if (schedule.comparedAtMs !== undefined) replayComparison(run, schedule.comparedAtMs);
-  if (schedule.settles === undefined) {
-    if (!run.rules.checks.includes('final-restart')) return clients(any(operations, until(endMs)));
-    // No call follows a final restart from which a node does not return.
-    const held = schedule.faults.flatMap((fault) => ('node' in fault && fault.untilMs === null ? fault.node : []));
-    const haveStarted = () => target.nodes.every((node) => held.includes(node) || target.state(node).status !== 'dead');
-    return phases(
-      clients(any(operations, until(Math.max(endMs, lastFaultMs + stepPauseMs)))),
-      onNemesis(sleepUntil(haveStarted)),
-    );
-  }
-  // The recovery time of a long random run.
-  const faultFreeS = Math.max(recoveryMs(Infinity), run.timeouts.declaredRecoveryMs) / 1000;
-  return phases(
-    clients(any(operations, until(Math.max(endMs, lastFaultMs)))),
-    onNemesis(phases(lift([heal]), sleep(faultFreeS))),
-    finalReads(run, optionsOf(run, {})),
+      : atTimesOf(records, callable(run, loadOf(run, optionsOf(run, list.generated.mix))));
+  const lastFaultMs = list.faults.reduce((last, { atMs, untilMs }) => Math.max(last, untilMs ?? atMs), 0);
+  const endMs = Math.max(
+    plan.progress === null ? 0 : progressEndMs(plan.progress),
+    settles ? lastFaultMs : 0,
+    endsWithRestart ? lastFaultMs + stepPauseMs : 0,
+    ...list.healMs,
   );
+  await Promise.all([clients.run(operations), clients.sleep(endMs - time.nowMs())]);
+  if (endsWithRestart) await untilRestarted(run, list);
+  return settles;
+}
+
+/** No call follows a final restart from which a node does not return, so none waits for it. */
+async function untilRestarted({ clients, faults: { target } }: Run, list: ListedSchedule): Promise<void> {
+  const held = list.faults.flatMap((fault) => ('node' in fault && fault.untilMs === null ? fault.node : []));
+  const isAwaited = (node: string): boolean => !held.includes(node) && target.state(node).status === 'dead';
+  while (target.nodes.some(isAwaited) && !clients.hasEnded()) await clients.sleep(pollMs);
 }
 
 /** Emits each operation at its time, or as soon afterwards as its thread is free. `operations` is sorted by time. */

@@ -1,102 +1,79 @@
 /** The schedule of a test, and of a campaign's run without trials: a steady load of operations, with faults beside it. */
 
-import { any, clients, lift, nemesis as onNemesis, phases, scheduled } from '../../../workloads/generator/index.ts';
-import type { Generator } from '../../../workloads/generator/generator.ts';
-import { gated } from '../../../workloads/generator/gate.ts';
+import type { Pause } from '../../../../nemesis/background.ts';
+import { isRemoval } from '../../../../nemesis/scenarios/context.ts';
+import { playSchedule } from '../../../../nemesis/timed.ts';
 import { baseName, faultStep } from '../../../history/nemesis-record.ts';
 import { plannedFaults, type DrawnSchedule } from '../../../store/plan.ts';
-import { finalReads } from '../ending/final-phase.ts';
-import { callable, loadOf } from '../load.ts';
-import type { WorkloadOptions } from '../../../workloads/workload.ts';
-import { choosesCalls } from '../ending/caller.ts';
-import { asksServers, learnWhoServes } from '../ending/first-calls.ts';
-import { SteadyCaller } from '../ending/steady-caller.ts';
-import { inBackground, steadyEnding } from '../ending/steady-ending.ts';
-import { EvidenceKeys, mayHideLoss } from '../evidence-keys.ts';
-import type { Run } from '../run.ts';
-import { playUnderSteadyLoad } from '../scenarios/play.ts';
-import { readBack, type ReadBack } from '../scenarios/read-back.ts';
 import { withConflictingUpdates } from '../../../workloads/contention.ts';
 import { withFinalConflicts } from '../../../workloads/final-conflicts.ts';
+import type { Generator } from '../../../workloads/generator/generator.ts';
+import type { WorkloadOptions } from '../../../workloads/workload.ts';
+import { choosesCalls } from '../clients/requests.ts';
+import { SteadyLoad } from '../clients/steady-load.ts';
+import { wholeFinalPhase } from '../ending/final-phase.ts';
+import { learnWhoServes } from '../ending/first-calls.ts';
+import { periodOf, recoverUnderLoad } from '../ending/steady-ending.ts';
+import { EvidenceKeys, mayHideLoss } from '../evidence-keys.ts';
+import { callable, loadOf } from '../load.ts';
+import type { Run } from '../run.ts';
+import { playUnderSteadyLoad } from '../scenarios/play.ts';
+import { ReadBack } from '../scenarios/read-back.ts';
 import { optionsOf } from '../workload-options.ts';
-import { unless, sleepUntil, heal } from './generators.ts';
+import type { Schedule } from './schedule.ts';
 
 /** The share of reads of the other clients, when some only read. */
 const readsOfWriters = 0.2;
 
-export interface SteadySchedule {
-  /** All operations and faults up to the final reads. */
-  readonly generator: Generator;
-  /** Makes the single calls that the ending chooses. */
-  readonly caller: SteadyCaller;
-}
-
-export function steadySchedule(run: Run, schedule: DrawnSchedule): SteadySchedule {
-  const options = run.scenarios === null ? optionsOf(run, schedule.mix) : withReaders(run, schedule.mix);
-  const reads = readBack(run, options);
-  const caller = callerOf(run, schedule, options, reads);
-  const { healAtMs, gate } = steadyEnding(run, schedule, caller);
-  const faults = faultsUntil(run, schedule, healAtMs, reads, caller);
-  const loadUntilRecovered = quietable(run, schedule, gated(gate, caller.generator()));
-  // One generator has all phases, since the clients go on calling from one to the next.
-  const generator = phases(
-    any(clients(loadUntilRecovered), onNemesis(phases(...faults, healing(run, healAtMs)))),
-    // In a campaign, some faults last through the recovery, so a second healing follows it.
-    ...(run.kind.name === 'campaign' ? [onNemesis(lift([heal]))] : []),
-    finalReads(run, options),
-  );
-  return { generator, caller };
+export function steadySchedule(run: Run, drawn: DrawnSchedule): Schedule {
+  const { scenarios, time } = run;
+  const options = scenarios === null ? optionsOf(run, drawn.mix) : withReaders(run, drawn.mix);
+  const load = steadyLoadOf(run, drawn, options);
+  const period = periodOf(run, drawn);
+  const pause = pauseUntilCutoff(run);
+  return {
+    load,
+    async injectFaults() {
+      if (scenarios === null) await playTimed(run, load, drawn, period.healAtMs);
+      else await playUnderSteadyLoad(run, scenarios, { load, pause, readBack: new ReadBack(run, load, options) });
+      await pause(period.healAtMs - time.nowMs());
+      return true;
+    },
+    lasting: drawn.lasting,
+    recover: () => recoverUnderLoad(run, load, period).then(() => true),
+    finalPhase: () => wholeFinalPhase(run, options),
+  };
 }
 
 /** The workload's operations, at the plan's rate. */
-function callerOf(run: Run, schedule: DrawnSchedule, options: WorkloadOptions, reads: ReadBack): SteadyCaller {
-  const load = callable(run, reads.withoutRetired(loadOf(run, options)));
-  const overlapping = schedule.hasConflictingUpdates === true ? withConflicts(run, load) : load;
+function steadyLoadOf(run: Run, drawn: DrawnSchedule, options: WorkloadOptions): SteadyLoad {
+  const calls = callable(run, loadOf(run, options));
+  const overlapping = drawn.hasConflictingUpdates === true ? withConflicts(run, calls) : calls;
   const evidence = new EvidenceKeys(run);
-  const operations = withEndingKeys(run, schedule, overlapping, evidence);
-  const caller = new SteadyCaller(run, run.scenarios === null ? operations : reads.within(operations), schedule.rate);
+  const load = new SteadyLoad(run, withEndingKeys(run, drawn, overlapping, evidence), drawn.rate);
   // A campaign makes up for its misses by the number of its faults.
   if (run.kind.name === 'test' && run.supports.runPrograms && choosesCalls(run))
-    run.faults.removals.around = (kind, begin) => evidence.writeAround(caller, kind, begin);
-  return caller;
+    run.faults.nemesis.aroundStart = (kind, start) =>
+      isRemoval(kind) ? evidence.writeAround(load, kind, start) : start();
+  return load;
 }
 
-/** What the nemesis does before the healing, one phase after the other. */
-function faultsUntil(
-  run: Run,
-  schedule: DrawnSchedule,
-  healAtMs: number,
-  reads: ReadBack,
-  caller: SteadyCaller,
-): readonly Generator[] {
-  const { plan, scenarios, cutoff, time, faults } = run;
-  if (scenarios !== null) return [sleepUntil(playUnderSteadyLoad(run, scenarios, schedule, reads, caller))];
-  // A kill that waits for a trigger delays later faults, which must not outlast the fault period.
-  const mayBeLate = (plan.simulator.process?.killWaitMs ?? 0) > 0;
-  const isOver = (): boolean => cutoff.record !== null || (mayBeLate && time.nowMs() >= healAtMs);
-  const timedFaults = unless(isOver, faults.nemesis.generator(healAtMs));
+/** The faults end when the run does, and when it is cut short. */
+function pauseUntilCutoff({ clients, cutoff }: Run): Pause {
+  const isOver = (): boolean => clients.hasEnded() || cutoff.record !== null;
+  return (ms) => clients.until(isOver, ms).then(() => !isOver());
+}
+
+async function playTimed(run: Run, load: SteadyLoad, { schedule }: DrawnSchedule, healAtMs: number): Promise<void> {
+  const { plan, kind, faults, time } = run;
+  const { nowMs } = time;
   // The timed faults of a campaign may be meant for the first election, so they don't wait.
-  if (run.kind.name !== 'test' || !asksServers(run)) return [timedFaults];
-  return [sleepUntil(inBackground(run, () => learnWhoServes(run, caller, healAtMs / 4))), timedFaults];
-}
-
-/** Lets the fault `quiet` silence the clients. */
-function quietable({ faults }: Run, { schedule }: DrawnSchedule, calls: Generator): Generator {
-  if (!schedule.some(({ kind }) => kind === 'quiet')) return calls;
-  return gated(() => (faults.clientFaults.isQuiet() ? 'shut' : 'open'), calls);
-}
-
-/** Heals at `atMs`, or as soon as the run is cut short. */
-function healing({ cutoff }: Run, atMs: number): Generator {
-  const planned = scheduled([{ atMs, template: heal }]);
-  const self: Generator = {
-    next(context) {
-      const step = (cutoff.record === null ? planned : lift([heal])).next(context);
-      return step.kind === 'pending' ? { kind: 'pending', rest: self } : step;
-    },
-    update: () => self,
-  };
-  return self;
+  if (kind.name === 'test') await learnWhoServes(run, load, healAtMs / 4);
+  // A kill that waits for a trigger delays later faults, which must not outlast the fault period.
+  const limitMs = (plan.simulator.process?.killWaitMs ?? 0) > 0 ? healAtMs : Infinity;
+  const pauseOfRun = pauseUntilCutoff(run);
+  const pause: Pause = async (ms) => (await pauseOfRun(Math.min(ms, limitMs - nowMs()))) && nowMs() < limitMs;
+  await playSchedule(faults.nemesis, schedule, { nowMs, pause, untilMs: healAtMs });
 }
 
 /**

@@ -1,22 +1,18 @@
 /** The schedule of a run of explicit steps, from `clew explore`. Each request has its own client, which sends it once to one node. */
 
-import type { Generator } from '../../../workloads/generator/generator.ts';
 import { NoAnswer } from '../../../cluster/cluster.ts';
+import { stepMs, type RequestStep } from '../../../cluster/steps.ts';
 import { RunError } from '../../../core/errors.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
 import type { StepsSchedule } from '../../../store/plan.ts';
 import { completionOf } from '../../../workloads/completion.ts';
-import { clients } from '../../../workloads/generator/index.ts';
-import { stepMs, type RequestStep } from '../../../cluster/steps.ts';
-import { unmeasured } from '../../../history/nemesis-record.ts';
-import { faultRecorder } from '../fault-records.ts';
 import type { Run } from '../run.ts';
-import { until } from './generators.ts';
 
-export function stepsGenerator(run: Run, { steps }: StepsSchedule): Generator {
-  const { cluster, plan, time, recorder } = run;
+export async function playSteps(run: Run, { steps }: StepsSchedule): Promise<void> {
+  const { cluster, plan, time, recorder, faults, clients } = run;
   const { fail } = run.abort;
-  const recordFault = faultRecorder(run);
   const endMs = (steps.length + 2) * stepMs;
+  const restarts = new Map<NodeId, () => void>();
   let requests = 0;
   const ask = async ({ node, client, request }: RequestStep): Promise<void> => {
     const { f, key, value = null } = request;
@@ -35,12 +31,12 @@ export function stepsGenerator(run: Run, { steps }: StepsSchedule): Generator {
   const played = cluster.play(steps, {
     ask: (step) => void ask(step).catch(fail),
     crash(node, begins) {
-      const what = { id: plan.nodes.indexOf(node), kind: 'kill', shape: 'step' };
-      if (begins) recordFault('start-kill', { ...what, done: { nodes: [node] } });
-      else recordFault('stop-kill', { ...what, evidence: unmeasured });
+      const id = plan.nodes.indexOf(node);
+      if (begins) restarts.set(node, faults.nemesis.report('kill', { nodes: [node] }, { id, shape: 'step' }));
+      else restarts.get(node)?.();
     },
     missed: run.say,
   });
   played.catch(fail);
-  return clients(until(endMs));
+  await clients.sleep(endMs);
 }

@@ -11,20 +11,22 @@ import type { Random } from '../../../core/random.ts';
 import { machinesOf, type Trials } from '../../../store/plan.ts';
 import { gapMs } from '../../check/races/calls.ts';
 import type { Run } from '../run.ts';
-import type { Call, TrialClients } from './clients.ts';
-import type { End, TrialFaults } from './faults.ts';
+import type { Clients } from '../clients/clients.ts';
+import type { Call } from '../clients/threads.ts';
+import type { TrialFaults } from './faults.ts';
+import type { Release } from '../../../../nemesis/fault.ts';
 
 /** A call under a hold. */
 export interface Held {
   readonly call: Call;
   /** Null if the call has ended without reaching the step, or may not be held. */
   readonly step: CallStep | null;
-  readonly release: End;
+  readonly release: Release;
 }
 
 export interface Trial {
   readonly run: Run;
-  readonly clients: TrialClients;
+  readonly clients: Clients;
   readonly faults: TrialFaults;
   readonly prng: Random;
   /** Feedback has chosen the call and its step, and will not choose them again. */
@@ -226,7 +228,7 @@ export const moves: Readonly<Record<Exclude<Trials['moves'][number], 'together' 
       const { clients, faults, prng } = trial;
       const node = prng.pick(serversFor(trial, held.step, 'connection'));
       const { faults: injected, forMs } = drawRound(prng, 'handshake');
-      const ends: End[] = [];
+      const ends: Release[] = [];
       for (const fault of injected) ends.push(await faults.inject({ kind: 'connection', node, ...fault }));
       await held.release();
       await clients.sleep(gapMs);

@@ -2,7 +2,7 @@
 
 import { isServerError } from '../../../../checkers/server-errors.ts';
 import type { What } from '../../../workloads/mix.ts';
-import type { Call } from './clients.ts';
+import type { Call } from '../clients/threads.ts';
 import { isOk } from './source.ts';
 import type { TrialParts } from './trial.ts';
 

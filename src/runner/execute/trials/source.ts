@@ -2,7 +2,7 @@
 
 import type { Operation } from '../../../history/operation.ts';
 import type { What } from '../../../workloads/mix.ts';
-import type { Call } from './clients.ts';
+import type { Call } from '../clients/threads.ts';
 import type { AnyHistory } from '../../../history/compact-history.ts';
 
 /** A call that is to be held at `step`, and overtaken. */

@@ -7,15 +7,17 @@ import type { Trials } from '../../../store/plan.ts';
 import type { What } from '../../../workloads/mix.ts';
 import { gapMs } from '../../check/races/calls.ts';
 import type { Run } from '../run.ts';
-import type { Call, TrialClients } from './clients.ts';
-import type { End, TrialFaults } from './faults.ts';
+import type { Clients } from '../clients/clients.ts';
+import type { Call } from '../clients/threads.ts';
+import type { Release } from '../../../../nemesis/fault.ts';
+import type { TrialFaults } from './faults.ts';
 import { moves, type Held, type Trial } from './moves.ts';
 import { isOk, type Aim, type CallSource } from './source.ts';
 
 export interface TrialParts {
   readonly run: Run;
   readonly trials: Trials;
-  readonly clients: TrialClients;
+  readonly clients: Clients;
   readonly faults: TrialFaults;
   readonly source: CallSource;
   readonly prng: Random;
@@ -70,7 +72,7 @@ function stepMemory({ faults, prng }: TrialParts) {
   let calls = 0;
   return {
     isStepless: (): boolean => lists.size === 0 && calls >= steplessMax,
-    add({ invocation: { f, time }, completion, steps }: Call): void {
+    add({ invocation: { f, time }, completion, steps = [] }: Call): void {
       calls++;
       if (completion?.type === 'ok') durationsMs.set(f, (completion.time - time) / 1e6);
       if (steps.some(faults.mayHold)) lists.set(f, [[...steps], ...(lists.get(f) ?? [])].slice(0, rememberedMax));
@@ -176,7 +178,7 @@ export function trialMaker(parts: TrialParts): () => Promise<readonly Call[]> {
     const what = aimed?.what ?? (await source.prepare(thread));
     if (what === null) return;
     const phase = drawPhase(prng);
-    const ends: End[] = [];
+    const ends: Release[] = [];
     for (const node of stalling) ends.push(await faults.inject({ kind: 'stall', node, ...phase }));
     const first = start(thread, what);
     if (aimed?.isRepeated === true) trial.repeat();

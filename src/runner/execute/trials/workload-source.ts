@@ -11,7 +11,8 @@ import type { What } from '../../../workloads/mix.ts';
 import type { Maintenance, WorkloadOptions } from '../../../workloads/workload.ts';
 import { callable, loadOf } from '../load.ts';
 import type { Run } from '../run.ts';
-import type { Call, TrialClients } from './clients.ts';
+import type { Clients } from '../clients/clients.ts';
+import type { Call } from '../clients/threads.ts';
 import { checkSchedule, type CallSource } from './source.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 
@@ -29,11 +30,11 @@ const probabilities = { setUp: 0.6, update: 0.6 } as const;
  * Draws calls from a generator, for a thread of the caller's choice. Trials keep their own time, so pauses are left
  * out.
  */
-function drawer({ history }: Run, clients: TrialClients, first: Generator) {
+function drawer({ history }: Run, clients: Clients, first: Generator) {
   let generator = first;
   let seen = 0;
   return (thread: number): What | null => {
-    const context = clients.contextFor(thread);
+    const context = { ...clients.context(), free: [thread] };
     for (const event of history.slice(seen)) generator = generator.update(context, event);
     seen = history.length;
     for (let pauses = 0; pauses < pausesMax; pauses++) {
@@ -50,12 +51,16 @@ function drawer({ history }: Run, clients: TrialClients, first: Generator) {
 
 /** Starts the workload's background calls as they are drawn, on clients that are to spare, and returns the next other call. */
 const startingBackground =
-  ({ plan, underTest }: Run, clients: TrialClients, prng: Random, next: ReturnType<typeof drawer>) =>
+  ({ plan, underTest }: Run, clients: Clients, prng: Random, next: ReturnType<typeof drawer>) =>
   (thread: number): What | null => {
     for (let left = backgroundMax; left > 0; left--) {
       const what = next(thread);
       if (what === null || underTest.workload.background?.includes(what.f) !== true) return what;
-      const spare = clients.spareAt(prng.int(plan.nodes.length), thread);
+      // The first is the one that a trial gets.
+      const spare = clients
+        .idleAt(prng.int(plan.nodes.length))
+        .slice(1)
+        .findLast((other) => other !== thread);
       if (spare !== undefined) clients.start(spare, what);
     }
     return null;
@@ -76,12 +81,7 @@ export interface WorkloadSource extends CallSource {
 
 export const isOfWorkload = (source: CallSource): source is WorkloadSource => 'drawChange' in source;
 
-export function workloadSource(
-  run: Run,
-  clients: TrialClients,
-  options: WorkloadOptions,
-  prng: Random,
-): WorkloadSource {
+export function workloadSource(run: Run, clients: Clients, options: WorkloadOptions, prng: Random): WorkloadSource {
   const { plan, cluster, requirements, history } = run;
   const { workload } = run.underTest;
   const next = drawer(run, clients, callable(run, loadOf(run, options)));

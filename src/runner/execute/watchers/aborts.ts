@@ -8,14 +8,15 @@ import type { Watcher } from '../../watch/watcher.ts';
 import { isClaimed } from '../../resolve/claims.ts';
 import type { Run } from '../run.ts';
 import { crashHandler } from './after-crash.ts';
+import { drawnPart } from '../../../store/plan.ts';
 
 /** A campaign's run goes on for this long, so that it has the stack trace or the crash that follows a violation. */
 const afterViolationMs = 1000;
 const neverServedMs = 45_000;
 
 /** The replay of an interrupted run ends where that run did. */
-export function lastCallWatch({ plan: { course }, cluster, abort }: Run): Watcher | null {
-  const lastCallMs = course.kind === 'drawn' ? course.lastCallMs : undefined;
+export function lastCallWatch({ plan, cluster, abort }: Run): Watcher | null {
+  const { lastCallMs } = drawnPart(plan);
   if (lastCallMs === undefined) return null;
   // Slightly later, so that operations at exactly that time are still invoked.
   return { start: () => void cluster.clock.after(lastCallMs + 0.001, abort.request) };

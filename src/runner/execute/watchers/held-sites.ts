@@ -2,29 +2,25 @@
 
 import { describeFailedCall, describeSite, type HeldSite } from '../../../cluster/sites.ts';
 import type { Watcher } from '../../watch/watcher.ts';
-import { faultRecorder } from '../fault-records.ts';
 import type { Run } from '../run.ts';
+import type { Outcome } from '../../../../nemesis/planned-fault.ts';
 
 export const heldSitesWatch = (run: Run): Watcher => ({ start: () => recordHeldSites(run) });
 
 function recordHeldSites(run: Run): void {
   const { faults, clock } = run.cluster;
   const { after, aside = after } = clock;
-  const record = faultRecorder(run);
-  const ids = new Map<HeldSite, number>();
-  const kindOf = ({ fails }: HeldSite): string => (fails === undefined ? 'hold' : 'disk');
-  const headOf = (held: HeldSite) => ({ id: ids.get(held) ?? null, kind: kindOf(held), shape: 'listed' });
+  const ends = new Map<HeldSite, (evidence: Outcome) => void>();
   // The observers of the history must not run within a turn of a program.
   faults.sites?.listen({
     onHeld(held) {
-      ids.set(held, run.faults.newId());
-      aside(0, () => record(`start-${kindOf(held)}`, { ...headOf(held), done: { nodes: [held.node], ...held } }));
+      const kind = held.fails === undefined ? 'hold' : 'disk';
+      aside(0, () => ends.set(held, run.faults.nemesis.report(kind, { nodes: [held.node], ...held })));
     },
     onReleased(held) {
       const detail =
         held.fails === undefined ? `held before ${describeSite(held)}` : describeFailedCall(held.fails, held);
-      const evidence = { effect: 'observed', detail };
-      aside(0, () => record(`stop-${kindOf(held)}`, { ...headOf(held), evidence }));
+      aside(0, () => ends.get(held)?.({ effect: 'observed', detail }));
     },
   });
 }

@@ -10,7 +10,7 @@ const highRate = 1000;
 
 /** Lets V8 optimize early, and measures how busy Clew is. */
 export function highRateWatch({ cluster, plan: { course }, history, end, time }: Run): Watcher | null {
-  if (cluster.kind === 'sim' || course.kind !== 'drawn' || course.trials !== undefined) return null;
+  if (cluster.kind === 'sim' || course.kind !== 'drawn' || course.nemesis === 'trials') return null;
   if (course.rate > 0 && course.rate < highRate) return null;
   const idleTimes = async (): Promise<HarnessLoad['idleMs']> => ({
     control: performance.eventLoopUtilization().idle,

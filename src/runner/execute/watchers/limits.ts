@@ -4,10 +4,11 @@ import { takesCompact } from '../../../../checkers/verdict.ts';
 import { describeCutoff } from '../../check/cutoff.ts';
 import type { Watcher } from '../../watch/watcher.ts';
 import type { Run } from '../run.ts';
+import { drawnPart } from '../../../store/plan.ts';
 
 export function cutoffWatch(run: Run): Watcher | null {
   const { plan, kind, underTest, cluster, hooks, cutoff, faults, history, time, emit } = run;
-  const recorded = plan.course.kind === 'drawn' ? plan.course.cutoff : undefined;
+  const recorded = drawnPart(plan).cutoff;
   // The replay of a simulated run comes as close to the limit as the run did, and must not end a moment sooner.
   const shortage = recorded !== undefined && cluster.kind === 'sim' ? undefined : hooks.shortage;
   // Other runs are short, and their liveness phase has a fixed time.
@@ -24,6 +25,7 @@ export function cutoffWatch(run: Run): Watcher | null {
       if (resource === null) return;
       const record = { atMs: nowMs, resource };
       cutoff.begin(record, calls);
+      run.clients.wake();
       emit({ kind: 'message', level: 'warning', text: describeCutoff(record) });
     },
   };

@@ -6,7 +6,7 @@ import { versionPhases } from '../../../definitions/version-phases.ts';
 import { versionProbe } from '../../../core/roles.ts';
 import { baseName, faultStep } from '../../../history/nemesis-record.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { machinesOf } from '../../../store/plan.ts';
+import { hasLastingFaults, machinesOf } from '../../../store/plan.ts';
 import { isClaimed, toleratesMinority } from '../../resolve/claims.ts';
 import type { ReplicationWatch } from '../replication/watch.ts';
 import type { RunSetup } from '../run-setup.ts';
@@ -119,8 +119,7 @@ function faultFreePeriodOf(
   const phaseMs = rules.checks.includes('majority-progress') ? 0 : (progress?.phase()?.fromMs ?? Infinity);
   const sinceMs = Math.max(timeline.faultFreeSinceMs(), phaseMs);
   const isWhole = (plan.progress?.quorum ?? plan.nodes).length === plan.nodes.length;
-  const hasLasting =
-    timeline.healings.length === 1 && (!isWhole || (plan.course.kind === 'drawn' && plan.course.lasting.length > 0));
+  const hasLasting = timeline.healings.length === 1 && (!isWhole || hasLastingFaults(plan));
   if (sinceMs === Infinity || hasLasting || availabilityOf(system, plan.settings) !== undefined) return null;
   const isDamaged =
     timeline.lastingKind() !== undefined || timeline.nodes.some((node) => timeline.isOut(node)) || hasCrashed;

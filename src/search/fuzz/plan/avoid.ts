@@ -16,11 +16,9 @@ export function avoiding(plan: RunPlan, avoid: readonly string[]): RunPlan | nul
   if (scenariosOf(plan) !== null) return hasScenario({ ...plan, avoid }, kept) ? { ...plan, avoid } : null;
   if (!avoid.every((name) => planned.includes(name))) return null;
   const schedule = course.schedule.filter(({ kind }) => isKept(kind));
-  const byMachine = Object.entries(course.trials?.faults ?? {}).map(
-    ([node, kinds]) => [node, kinds.filter(isKept)] as const,
-  );
-  const trials = course.trials && { trials: { ...course.trials, faults: Object.fromEntries(byMachine) } };
-  return { ...plan, avoid, course: { ...course, schedule, ...trials } };
+  if (course.nemesis !== 'trials') return { ...plan, avoid, course: { ...course, schedule } };
+  const byMachine = Object.entries(course.trials.faults).map(([node, kinds]) => [node, kinds.filter(isKept)] as const);
+  return { ...plan, avoid, course: { ...course, trials: { ...course.trials, faults: Object.fromEntries(byMachine) } } };
 }
 
 /** Whether some scenario can be played with these kinds. A need that only the running cluster can show counts as unmet. */

@@ -84,6 +84,7 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
     progress: quorum === null ? null : { fromMs: faultsMs, settleMs: 1000 * settlesWithinS(setup), quorum },
     course: {
       kind: 'drawn',
+      nemesis: 'timed',
       rate: takesMs > 0 ? Math.min(...rates) : (choices.rate ?? draw('rate').pick(rates)),
       mix: { ...drawMix(workload.workload, draw('mix')), ...choices.mix },
       schedule: faults,

@@ -4,7 +4,7 @@ import type { FaultKind } from '../../../../nemesis/fault.ts';
 import { isRemoval } from '../../../../nemesis/scenarios/context.ts';
 import { runsGo } from '../../../definitions/server.ts';
 import { isClaimed } from '../../../runner/resolve/claims.ts';
-import type { DrawnSchedule, RunPlan } from '../../../store/plan.ts';
+import type { RunPlan } from '../../../store/plan.ts';
 import { drawPlan, type Choices } from './draw-plan.ts';
 import { groupsOf, isEnabled, type Setup } from './draw-setup.ts';
 import { drawTests } from './draw-tests.ts';
@@ -17,6 +17,7 @@ import { resolveScenarios } from '../../../runner/plan/resolve-scenarios.ts';
 import { withClockSkew, type ScenarioMix } from '../../../../nemesis/scenarios/mixes.ts';
 import { drawKnobs } from '../../../sim/engine/draw-knobs.ts';
 import { simulatedWorld } from '../../../sim/capabilities.ts';
+import type { DrawnFields } from '../../../store/plan.ts';
 
 const { rates, lengthsMs } = swarm.scenarios;
 
@@ -46,10 +47,10 @@ const drawScenarios = (setup: Setup, mix: ScenarioMix): ScenarioPlan =>
   });
 
 const underSteadyLoad = (
-  plan: RunPlan & { readonly course: DrawnSchedule },
+  plan: Omit<RunPlan, 'course'> & { readonly course: DrawnFields },
   scenarios: ScenarioPlan,
   untilMs: number,
-): RunPlan => ({ ...plan, course: { ...plan.course, reactive: { untilMs }, scenarios } });
+): RunPlan => ({ ...plan, course: { ...plan.course, nemesis: 'scenarios', reactive: { untilMs }, scenarios } });
 
 /** Many failovers for one start of the cluster, with few operations. Each other kind of fault has this probability. */
 export function drawFailovers(setup: Setup, mix: ScenarioMix, probability: number): RunPlan {

@@ -62,6 +62,7 @@ export function drawTrials(setup: Setup, isOpening: boolean, choices: TrialChoic
     progress: progress === null ? null : { ...progress, fromMs: 0 },
     course: {
       kind: 'drawn',
+      nemesis: 'trials',
       rate: 0,
       mix: { activeKeys, operationsPerKey },
       schedule: [],

@@ -15,6 +15,7 @@ import type { SwarmOptions } from './draw-setup.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';
 import { variation } from './swarm.ts';
 import { varyPlan } from './vary-plan.ts';
+import { drawnPart } from '../../../store/plan.ts';
 
 interface Kept {
   readonly plan: RunPlan;
@@ -74,7 +75,7 @@ function kindsToAdd({ system: given, faults }: SwarmOptions, { settings, nodes, 
   const system = systemUnder(given, settings);
   const capabilities = simulatedCapabilities(system);
   // A node that has lost its state needs the others in order to recover, so none of them may stay faulty.
-  const mayKill = system.budget?.amnesia === undefined || (course.kind === 'drawn' && course.lasting.length === 0);
+  const mayKill = system.budget?.amnesia === undefined || drawnPart({ course }).lasting?.length === 0;
   return (faults?.kinds ?? survivedFaults(system))
     .filter((kind) => faults?.modules[kind.name] === undefined && kind.shapes(nodes, capabilities).length > 0)
     .map(({ name }) => name)

@@ -5,6 +5,7 @@
 
 import { checkOf } from '../../../store/failures.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';
+import { withDrawnFields } from '../../../store/plan.ts';
 
 /** A class has to be the first failure of this many runs, each of which has waited in full. */
 const confirmations = 2;
@@ -16,9 +17,7 @@ export function knownStalls(draw: Draw): LearningStrategy {
     next(seed, proposed) {
       const known = [...counts].filter(([, runs]) => runs >= confirmations).map(([failure]) => failure);
       if (known.length === 0) return null;
-      const plan = proposed ?? draw(seed);
-      if (plan.course.kind !== 'drawn') return null;
-      return { ...plan, course: { ...plan.course, knownStalls: known } };
+      return withDrawnFields(proposed ?? draw(seed), { knownStalls: known });
     },
     observe(result) {
       const failure = result.failures[0]?.failure ?? '';

@@ -76,7 +76,7 @@ function repeated({ schedule, atMs, draw }: Aim): readonly Fault[] {
 export function varyPlan(plan: RunPlan, moment: Moment, kinds: readonly string[], draw: Random): RunPlan | null {
   const { course, progress, simulator, nodes } = plan;
   // Reactive faults ignore the times of their schedule.
-  if (course.kind !== 'drawn' || course.reactive !== undefined || progress === null) return null;
+  if (course.kind !== 'drawn' || course.nemesis === 'scenarios' || progress === null) return null;
   const aim = { ...moment, nodes, schedule: course.schedule, draw };
   const ways = kinds.flatMap((kind) => aimed[kind] ?? []);
   const again = ways.length === 0 || draw.next() < variation.probabilities.repeated ? repeated(aim) : [];

@@ -61,7 +61,7 @@ it(
 it('a failed liveness phase stays a failure after a crash', async () => {
   const run = async (crashesAt: number) => {
     const { plan, underTest } = (await prepareTest({ ...options, settings: { refusesAt: 10, crashesAt } })).next(0);
-    const course = { kind: 'drawn', rate: 30, mix: {}, schedule: [], lasting: [] } as const;
+    const course = { kind: 'drawn', nemesis: 'timed', rate: 30, mix: {}, schedule: [], lasting: [] } as const;
     const drawn = { ...plan, course, progress: { fromMs: 500, settleMs: 2000, quorum: plan.nodes } };
     return simulate({ ...drawn, rules: campaignRules(drawn) }, underTest);
   };

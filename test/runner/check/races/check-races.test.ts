@@ -156,7 +156,7 @@ describe('a trial that no order explains', () => {
 
   it('ends the comparisons if the caller wants the first race, or if each trial costs a start', async () => {
     const opening = {
-      plan: { course: { ...newRun().plan.course, trials: { violations: 1, faults: {} } } },
+      plan: { course: { ...newRun().plan.course, nemesis: 'trials', trials: { violations: 1, faults: {} } } },
       hooks: { stopsAtFirstRace: 'if-costly' },
     };
     const cases = [

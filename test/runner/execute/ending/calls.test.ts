@@ -1,18 +1,17 @@
 /** The single calls that Clew makes before the faults and after them, each list in full. */
 
 import { describe, expect, it } from 'vitest';
-import type { Caller } from '../../../../src/runner/execute/ending/caller.ts';
+import { callAt, type ClientLoad } from '../../../../src/runner/execute/clients/requests.ts';
 import { learnWhoServes } from '../../../../src/runner/execute/ending/first-calls.ts';
 import { isRecoveryOver, untilDecided } from '../../../../src/runner/execute/ending/recovery.ts';
 import { failedKeys, retryKeys, retryUnserved } from '../../../../src/runner/execute/ending/retries.ts';
-import { SteadyCaller } from '../../../../src/runner/execute/ending/steady-caller.ts';
-import { faultRecorder } from '../../../../src/runner/execute/fault-records.ts';
+import { SteadyLoad } from '../../../../src/runner/execute/clients/steady-load.ts';
 import type { Run } from '../../../../src/runner/execute/run.ts';
-import { trialCaller } from '../../../../src/runner/execute/trials/caller.ts';
+import { loadInRounds } from '../../../../src/runner/execute/trials/load.ts';
 import { optionsOf } from '../../../../src/runner/execute/workload-options.ts';
 import { lift } from '../../../../src/workloads/generator/index.ts';
 import { runScript, type Script } from '../../scripted-cluster.ts';
-import { inRun, recordCall } from '../../scripts.ts';
+import { inRun, recordCall, recordFaults } from '../../scripts.ts';
 import { callsIn, inTrial } from '../scripted-trial.ts';
 
 /** Writes and reads in turn. */
@@ -23,34 +22,30 @@ const generator = () =>
  * The calls that `work` asks for: `w1` is a write at n1, and `r2!` a read that has failed at n2. The load makes no calls, and
  * shows as its length in ms.
  */
-const requestsOf = (script: Script, work: (run: Run, caller: Caller) => Promise<unknown>) =>
+const requestsOf = (script: Script, work: (run: Run, load: ClientLoad) => Promise<unknown>) =>
   inTrial({ workload: { generator }, ...script }, 0, async (parts) => {
     const { run, clients } = parts;
-    const single = trialCaller(parts);
     const journal: string[] = [];
-    const caller: Caller = {
-      ...single,
-      async call(request) {
-        const completion = await single.call(request);
-        if (completion !== null)
-          journal.push(`${completion.f[0]}${request.node[1]}${completion.type === 'ok' ? '' : '!'}`);
-        return completion;
+    const load: ClientLoad = {
+      ...loadInRounds(parts),
+      update(_, { type, f, node = '' }) {
+        if (type !== 'invoke') journal.push(`${f[0]}${node[1]}${type === 'ok' ? '' : '!'}`);
       },
-      async load(isOver) {
+      async until(isOver) {
         const fromMs = run.time.nowMs();
         while (!isOver()) await clients.sleep(50);
         if (run.time.nowMs() - fromMs > 50) journal.push(`${run.time.nowMs() - fromMs}`);
       },
     };
-    await work(run, caller);
+    await work(run, load);
     return journal.join(' ');
   });
 
 describe('before the first fault', () => {
   async function learning(serve: Script['serve'], untilMs = Infinity) {
     let roles: readonly string[] | undefined;
-    const requests = await requestsOf({ ...(serve && { serve }) }, async (run, caller) => {
-      await learnWhoServes(run, caller, untilMs);
+    const requests = await requestsOf({ ...(serve && { serve }) }, async (run, load) => {
+      await learnWhoServes(run, load, untilMs);
       roles = run.watchers.service.standbys.rolesWithoutStandbys;
     });
     return [requests, roles];
@@ -88,7 +83,7 @@ async function afterFault(run: Run): Promise<void> {
   run.watchers.service.standbys.learn(run.plan.nodes);
   serveAll();
   await run.cluster.clock.sleep(10);
-  for (const f of ['start-pause', 'stop-pause', 'heal']) faultRecorder(run)(f, { id: 0 });
+  recordFaults(run, 'start-pause', 'stop-pause', 'heal');
   await run.cluster.clock.sleep(10);
   serveAll();
 }
@@ -101,29 +96,39 @@ describe('after the faults', () => {
   const failWrite = (run: Run, key = 'k') => recordCall(run, { type: 'fail', node: 'n2', key, process: 9 });
 
   it('nothing is retried if everything was served', async () => {
-    expect(await requestsOf({}, (run, caller) => afterFault(run).then(() => retryUnserved(run, caller)))).toBe('');
+    expect(await requestsOf({}, (run, load) => afterFault(run).then(() => retryUnserved(run, load)))).toBe('');
   });
 
   it('an operation that has last failed is retried at its node, with pauses that double up to a second', async () => {
-    const requests = await requestsOf(refusingUntil(3), async (run, caller) => {
+    const requests = await requestsOf(refusingUntil(3), async (run, load) => {
       await afterFault(run);
       failWrite(run);
       recordCall(run, { process: 9 });
-      await retryUnserved(run, caller);
+      await retryUnserved(run, load);
     });
     expect(requests).toBe('w2! 100 w2! 200 w2! 400 w2! 800 w2! 1000 w2! 1000 w2');
   });
 
+  it('the retries of a scenario end at its deadline', async () => {
+    const requests = await requestsOf(refusingUntil(3), async (run, load) => {
+      await afterFault(run);
+      failWrite(run);
+      recordCall(run, { process: 9 });
+      await retryUnserved(run, load, { isOver: () => run.time.nowMs() > 300 });
+    });
+    expect(requests).toMatch(/^w2! 100 w2! \d+$/);
+  });
+
   it('a key whose last update has failed is updated again, and between scenarios read first', async () => {
     const retrying = (script: Script, isReadFirst: boolean) =>
-      requestsOf(script, async (run, caller) => {
+      requestsOf(script, async (run, load) => {
         await afterFault(run);
         for (const key of ['a', 'b']) failWrite(run, key);
         expect(failedKeys(run)).toEqual([
           { node: 'n2', key: 'a' },
           { node: 'n2', key: 'b' },
         ]);
-        await retryKeys(run, caller, failedKeys(run), isReadFirst);
+        await retryKeys(run, load, failedKeys(run), isReadFirst);
       });
     expect([await retrying({}, false), await retrying({}, true)]).toEqual(['w2 w2', 'r2 w2 r2 w2']);
     expect(await retrying({ serve: ({ f }) => (f === 'read' ? 'refuse' : undefined) }, true)).toBe('r2! r2!');
@@ -142,7 +147,7 @@ describe('after the faults', () => {
       await run.cluster.clock.sleep(10);
       await run.cluster.faults.kill('n2');
       await run.cluster.faults.start('n2');
-      for (const f of ['start-kill', 'stop-kill', 'heal']) faultRecorder(run)(f, { id: 0 });
+      recordFaults(run, 'start-kill', 'stop-kill', 'heal');
       const seen: boolean[] = [];
       for (const ms of [11_000, 2000]) {
         await run.cluster.clock.sleep(ms);
@@ -155,11 +160,12 @@ describe('after the faults', () => {
 
 it('a requested call resolves to nothing once the run is aborted', () =>
   inRun({}, async (run) => {
-    const caller = new SteadyCaller(run, generator(), 0);
-    const waiting = caller.call({ node: 'n1', call: () => true });
-    expect(caller.hasEnded()).toBe(false);
+    const load = new SteadyLoad(run, generator(), 0);
+    run.clients.hush();
+    const waiting = callAt(run, load, { node: 'n1', call: () => true });
+    expect(load.hasEnded()).toBe(false);
     run.abort.request();
-    expect([await waiting, caller.hasEnded(), callsIn(run)]).toEqual([null, true, []]);
+    expect([await waiting, load.hasEnded(), callsIn(run)]).toEqual([null, true, []]);
   }));
 
 describe('the end of a test', () => {

@@ -108,7 +108,7 @@ it.each([
   ['the fault of a scenario', undefined],
 ])('%s meets updates in flight, whose keys get no later update', async (_, faultIntervalS) => {
   const options = { faults: ['pause'], timeLimitS: 8, rate: 2, faultIntervalS };
-  const { history } = (await run(define('false'), options, {})).outcome;
+  const { history } = (await run(define('false'), options, { mix: { reads: 0 } })).outcome;
   const began = history.findIndex(({ f, type }) => f === 'start-pause' && type === 'info');
   const updates = history.filter(({ type, f }) => type === 'invoke' && f === 'write');
   const last = updates.findLast(({ index }) => index < began);

@@ -1,17 +1,16 @@
 /** Single steps of the ending, on a scripted cluster. */
 
-import { describe, expect, it } from 'vitest';
-import { choosesCalls, within, type Caller } from '../../../../src/runner/execute/ending/caller.ts';
+import { describe, expect, it, vi } from 'vitest';
+import { choosesCalls } from '../../../../src/runner/execute/clients/requests.ts';
 import { hasFailed } from '../../../../src/runner/execute/ending/final-phase.ts';
 import { asksServers } from '../../../../src/runner/execute/ending/first-calls.ts';
 import { callsAfterHealing, isRecoveryOver } from '../../../../src/runner/execute/ending/recovery.ts';
 import { replicaReads } from '../../../../src/runner/execute/ending/replica-reads.ts';
-import { faultRecorder } from '../../../../src/runner/execute/fault-records.ts';
 import type { Run } from '../../../../src/runner/execute/run.ts';
-import { trialCaller } from '../../../../src/runner/execute/trials/caller.ts';
+import { loadInRounds } from '../../../../src/runner/execute/trials/load.ts';
 import { lift } from '../../../../src/workloads/generator/index.ts';
 import { runScript, type Script } from '../../scripted-cluster.ts';
-import { inRun, newRun, recordCall, rulesOfCampaigns } from '../../scripts.ts';
+import { inRun, newRun, recordCall, rulesOfCampaigns, recordFaults } from '../../scripts.ts';
 import { callsIn, inTrial } from '../scripted-trial.ts';
 
 const kill = { kind: 'kill', nodes: ['n2'], s: 1, forS: 0.5 };
@@ -29,20 +28,8 @@ it.each<[string, Script, boolean, boolean]>([
   expect([choosesCalls(newRun(script)), asksServers(newRun(script))]).toEqual([chooses, asks]);
 });
 
-it("a scenario's deadline ends the load and the retries that it has asked for", async () => {
-  const ends: boolean[] = [];
-  const caller = { hasEnded: () => false, load: async (isOver: () => boolean) => void ends.push(isOver()) } as Caller;
-  for (const isOver of [false, true]) {
-    const limited = within(caller, { isOver: () => isOver });
-    await limited.load(() => false);
-    ends.push(limited.hasEnded());
-  }
-  expect(ends).toEqual([false, false, true, true]);
-});
-
 function healAfterFault(run: Run): void {
-  const record = faultRecorder(run);
-  for (const f of ['start-pause', 'stop-pause', 'heal']) record(f, { id: 0 });
+  recordFaults(run, 'start-pause', 'stop-pause', 'heal');
 }
 
 describe('the time to recover', () => {
@@ -103,7 +90,7 @@ it('replicas are read key by key, the latest first, and a key again only after i
     0,
     async (parts) => {
       const { run, clients } = parts;
-      const agree = replicaReads(run, trialCaller(parts));
+      const agree = replicaReads(run, loadInRounds(parts));
       const write = (key: string) => clients.call(0, { f: 'write', key, value: 1 });
       const readsOf = async () => {
         const before = callsIn(run).length;
@@ -201,15 +188,14 @@ it.each([
 
 it('replicas that have to converge are each asked for their own copy', () =>
   inTrial({ fields: { consistency: 'convergence' } }, 0, async (parts) => {
-    const asked: unknown[] = [];
-    const caller = trialCaller(parts);
-    const call: Caller['call'] = (request) => {
-      asked.push(request.call);
-      return caller.call(request);
-    };
+    const start = vi.spyOn(parts.clients, 'start');
     await parts.clients.call(0, { f: 'write', key: 'k', value: 1 });
-    expect(await replicaReads(parts.run, { ...caller, call })()).toBe(true);
-    expect(asked).toMatchObject([{ node: 'n1' }, { node: 'n2' }, { node: 'n3' }]);
+    expect(await replicaReads(parts.run, loadInRounds(parts))()).toBe(true);
+    expect(start.mock.calls.slice(1).map(([, what]) => what)).toMatchObject([
+      { node: 'n1' },
+      { node: 'n2' },
+      { node: 'n3' },
+    ]);
   }));
 
 it('a final phase that is not only reads is repeated only if its workload allows that', async () => {

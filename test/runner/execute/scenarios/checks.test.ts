@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { ScenarioContext } from '../../../../nemesis/scenarios/context.ts';
 import { haveSameMembers, inspect } from '../../../../src/runner/execute/scenarios/after-scenario.ts';
 import { directedLoad } from '../../../../src/runner/execute/scenarios/directed-load.ts';
-import { readBack, type ReadBack } from '../../../../src/runner/execute/scenarios/read-back.ts';
+import { ReadBack } from '../../../../src/runner/execute/scenarios/read-back.ts';
 import { optionsOf } from '../../../../src/runner/execute/workload-options.ts';
 import { versionProbe } from '../../../../src/core/roles.ts';
 import type { Run } from '../../../../src/runner/execute/run.ts';
@@ -12,6 +12,7 @@ import { lift } from '../../../../src/workloads/generator/index.ts';
 import type { Script } from '../../scripted-cluster.ts';
 import { inRun, recordCall, scenarioPlan, withFaultControl } from '../../scripts.ts';
 import { inTrial } from '../scripted-trial.ts';
+import { SteadyLoad } from '../../../../src/runner/execute/clients/steady-load.ts';
 
 it.each<[string, Script['status'], { isServed?: boolean; isLate?: boolean; isClaimed?: boolean }, boolean]>([
   ['agree', () => ({ members: ['n1', 'n2'] }), {}, true],
@@ -40,18 +41,24 @@ it.each<[string, Script['status'], { isServed?: boolean; isLate?: boolean; isCla
   );
 });
 
-type During = Parameters<ReadBack['run']>[0];
+type During = Parameters<ReadBack['readLatest']>[0];
 
 /** The keys that `request` reads, in a run that has written k0 to k3, retired them, and written k4 and k5. */
 const keysRead = (request: (reads: ReadBack, during: During, run: Run) => Promise<void>, script: Script = {}) =>
   inTrial({ nodes: ['n1', 'n2'], course: { scenarios: scenarioPlan([]) }, ...script }, 0, async ({ run, clients }) => {
-    const reads = readBack(run, optionsOf(run, {}));
+    const reads = new ReadBack(run, new SteadyLoad(run, lift([]), 0), optionsOf(run, {}));
     for (const key of ['k0', 'k1', 'k2', 'k3']) recordCall(run, { key, process: 9 });
     reads.retireKeys();
     for (const key of ['k4', 'k5']) recordCall(run, { key, process: 9 });
     recordCall(run, { key: 'refused', process: 9, type: 'fail' });
     const from = run.history.length;
-    await request(reads, () => clients.follow(reads.within(lift([]))), run);
+    await request(
+      reads,
+      async (areRead) => {
+        while (!areRead()) await clients.sleep(10);
+      },
+      run,
+    );
     return run.history
       .slice(from)
       .flatMap(({ type, key }) => (type === 'ok' ? key : []))
@@ -60,9 +67,9 @@ const keysRead = (request: (reads: ReadBack, during: During, run: Run) => Promis
   });
 
 it('after a crash the latest keys are read, unless their reads show all updates anyway', async () => {
-  expect(await keysRead((reads, during) => reads.run(during))).toBe('k0 k1 k2 k3 k4 k5');
+  expect(await keysRead((reads, during) => reads.readLatest(during))).toBe('k0 k1 k2 k3 k4 k5');
   const showingAll = { workload: { reads: { showsAllUpdates: true, isRead: () => false, of: () => expect.fail() } } };
-  expect(await keysRead((reads, during) => reads.run(during), showingAll)).toBe('');
+  expect(await keysRead((reads, during) => reads.readLatest(during), showingAll)).toBe('');
 });
 
 it('a phase reads the keys of earlier ones once for each node, and leaves half of them unread while versions are mixed', async () => {

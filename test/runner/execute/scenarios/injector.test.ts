@@ -5,13 +5,14 @@ import { separate } from '../../../../nemesis/topology.ts';
 import { nemesisRecord } from '../../../../src/history/nemesis-record.ts';
 import type { Run } from '../../../../src/runner/execute/run.ts';
 import { harmedDisk } from '../../../../src/runner/execute/scenarios/harmed-disk.ts';
-import { injectorOf, nemesisOperations } from '../../../../src/runner/execute/scenarios/injector.ts';
-import { trialFaults } from '../../../../src/runner/execute/trials/faults.ts';
+import { injectorOf } from '../../../../src/runner/execute/scenarios/injector.ts';
+import { PlannedFaults } from '../../../../src/runner/execute/scenarios/planned-faults.ts';
+import { primitiveFaults } from '../../../../src/runner/execute/primitive-faults.ts';
 import type { Script } from '../../scripted-cluster.ts';
 import { inRun, newRun, recordCall, scenarioPlan, withFaultControl } from '../../scripts.ts';
 
-const primitivesOf = (run: Run) => trialFaults(run, {}, (ms) => run.cluster.clock.sleep(ms));
-const injectorFor = (run: Run) => injectorOf(run, primitivesOf(run), nemesisOperations(run));
+const primitivesOf = (run: Run) => primitiveFaults(run, (ms) => run.cluster.clock.sleep(ms));
+const injectorFor = (run: Run) => injectorOf(run, primitivesOf(run), new PlannedFaults(run));
 const asking = (asked: readonly string[], changes = {}) => ({
   course: { asked, reactive: { untilMs: 6000 }, scenarios: scenarioPlan([], changes) },
 });
@@ -146,7 +147,7 @@ it.each(['kill', 'power'] as const)(
 
 it('a kind of fault counts as tested once it has had an effect, and nothing is recorded after an abort', () =>
   inRun(asking(['kill', 'pause']), async (run) => {
-    const nemesis = nemesisOperations(run);
+    const nemesis = new PlannedFaults(run);
     recordCall(run);
     const { release } = await nemesis.inject('kill', { shape: 'one', nodes: ['n1'] });
     expect([...nemesis.tested]).toEqual([]);
@@ -159,7 +160,7 @@ it('a kind of fault counts as tested once it has had an effect, and nothing is r
 
 it('a partition waits for its measurement, except in a step that must not wait or once it is known to work', () =>
   inRun(asking(['partition']), async (run) => {
-    const nemesis = nemesisOperations(run);
+    const nemesis = new PlannedFaults(run);
     const waits: boolean[] = [];
     const partition = async (): Promise<void> => {
       const fromMs = run.time.nowMs();
@@ -178,7 +179,7 @@ it('a partition waits for its measurement, except in a step that must not wait o
 it('a run with a bad disk knows which harms its cluster lacks, and only a test needs a node that writes', () => {
   const diskOf = (script: Script) => {
     const run = newRun({ plan: { badDisk: ['errors'] }, ...script });
-    const disk = harmedDisk(run, primitivesOf(run), nemesisOperations(run));
+    const disk = harmedDisk(run, primitivesOf(run), new PlannedFaults(run));
     return disk && [disk.unsupported, 'syncsOf' in disk];
   };
   expect(diskOf({ plan: {} })).toBeUndefined();

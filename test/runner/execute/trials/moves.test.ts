@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { CallStep } from '../../../../src/cluster/faults.ts';
-import type { Call } from '../../../../src/runner/execute/trials/clients.ts';
+import type { Call } from '../../../../src/runner/execute/clients/threads.ts';
 import { trialFaults } from '../../../../src/runner/execute/trials/faults.ts';
 import { moves, type Trial } from '../../../../src/runner/execute/trials/moves.ts';
 import { constantRandom, newRun } from '../../scripts.ts';
@@ -50,7 +50,7 @@ function trialIn({ step, faults = {}, chance = 0.9, nodes, isAimed = false, riva
     run,
     prng: constantRandom(chance),
     isAimed,
-    faults: { ...trialFaults(run, faults, async () => undefined), inject },
+    faults: { ...trialFaults(run, faults), inject },
     clients: {
       sleep: async (ms: number) => ms > 20 && note(`${ms} ms`),
       ended: (_calls: Call[], ms: number) => note(`wait ${ms}`),

@@ -8,7 +8,7 @@ import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts'
 import { resolveFuzz, type FuzzOptions } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../../../src/search/fuzz/execute/work.ts';
-import { trialsOf, type RunPlan, type Trials } from '../../../../src/store/plan.ts';
+import { drawnPart, type RunPlan, type Trials } from '../../../../src/store/plan.ts';
 
 const system = resolve(import.meta.dirname, 'greeter.clew.ts');
 const drawOf = async (options: Partial<FuzzOptions>) => drawFor((await resolveFuzz({ system, ...options })).requested);
@@ -25,8 +25,16 @@ async function runWith(bug: string, trials: Partial<Trials>, options: Partial<Fu
 it('the third run disturbs only the needed server of the fewest nodes, and the fourth only the nodes', async () => {
   const draw = await drawOf({});
   expect(draw(3).nodes).toEqual(['n1']);
-  expect(trialsOf(draw(3))?.moves).toEqual(['together', 'lose', 'break', 'tear', 'reconnect', 'crash-peer', 'down']);
-  expect(trialsOf(draw(4))?.moves).toEqual(['together', 'crash', 'disk']);
+  expect(drawnPart(draw(3)).trials?.moves).toEqual([
+    'together',
+    'lose',
+    'break',
+    'tear',
+    'reconnect',
+    'crash-peer',
+    'down',
+  ]);
+  expect(drawnPart(draw(4)).trials?.moves).toEqual(['together', 'crash', 'disk']);
 });
 
 it.for([

@@ -3,7 +3,8 @@
 import { passedInRun } from '../../../../checkers/checks.ts';
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/cluster/cluster.ts';
-import { trialCaller } from '../../../../src/runner/execute/trials/caller.ts';
+import { callAt } from '../../../../src/runner/execute/clients/requests.ts';
+import { loadInRounds } from '../../../../src/runner/execute/trials/load.ts';
 import { lastingError, recovers } from '../../../../src/runner/execute/trials/recovery.ts';
 import { trialMaker } from '../../../../src/runner/execute/trials/trial.ts';
 import type { Trials } from '../../../../src/store/plan.ts';
@@ -205,7 +206,7 @@ describe('after the trials', () => {
         const { run, clients } = parts;
         const failing = await lastingError(parts, [await clients.call(0, read)]);
         const before = callsIn(run).length;
-        await trialCaller(parts, failing ?? undefined).load(() => callsIn(run).at(-1) === 'write n3 ok');
+        await loadInRounds(parts, failing ?? undefined).until(() => callsIn(run).at(-1) === 'write n3 ok');
         const atFirstNode = callsIn(run)
           .slice(before)
           .filter((call) => call.includes('n1'));
@@ -215,10 +216,14 @@ describe('after the trials', () => {
 
   it('the ending can ask a node for a kind of call, in a new session', () =>
     inTrial(making('write', 'read'), 0, async (parts) => {
-      const caller = trialCaller(parts);
-      const completion = await caller.call({ node: 'n2', call: ({ f }) => f === 'read', isNewSession: true });
+      const load = loadInRounds(parts);
+      const completion = await callAt(parts.run, load, {
+        node: 'n2',
+        call: ({ f }) => f === 'read',
+        isNewSession: true,
+      });
       expect(completion).toMatchObject({ type: 'ok', f: 'read', node: 'n2', process: 4 });
-      expect(await caller.call({ node: 'n2', call: () => true })).toBeNull();
+      expect(await callAt(parts.run, load, { node: 'n2', call: () => true })).toBeNull();
     }));
 });
 

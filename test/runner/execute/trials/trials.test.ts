@@ -11,7 +11,7 @@ import { describeHolds, withNamedHolds } from '../../../../src/search/fuzz/shrin
 import type { ListedPlan } from '../../../../src/search/shrink/edits.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../../../src/search/fuzz/execute/work.ts';
-import { trialsOf, type RunPlan, type Trials } from '../../../../src/store/plan.ts';
+import { drawnPart, type RunPlan, type Trials } from '../../../../src/store/plan.ts';
 import { planFrom } from '../../../../src/store/read-plan.ts';
 import { planOfProfile } from '../../../search/fuzz/plans.ts';
 
@@ -33,7 +33,7 @@ it('a campaign on a service begins with trials, and has long runs too', async ()
   const opening = [1, 2, 3, 4];
   const withTrials = async (options: Partial<FuzzOptions>, among = seeds) => {
     const draw = await drawOf(options);
-    return among.filter((seed) => trialsOf(stored(draw(seed))) !== undefined);
+    return among.filter((seed) => drawnPart(stored(draw(seed))).trials !== undefined);
   };
   expect(await withTrials({}, opening)).toEqual([1, 2, 3]);
   expect(await withTrials({ trials: 'only' })).toEqual(seeds);

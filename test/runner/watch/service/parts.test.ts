@@ -12,10 +12,9 @@ import { phaseChecks } from '../../../../src/runner/check/version-phases.ts';
 import { Results } from '../../../../src/runner/check/results.ts';
 import type { Run } from '../../../../src/runner/execute/run.ts';
 import { versionProbe } from '../../../../src/core/roles.ts';
-import { faultRecorder } from '../../../../src/runner/execute/fault-records.ts';
 import { markAsUsers } from '../../../../src/workloads/declared.ts';
 import type { Script as ClusterScript } from '../../scripted-cluster.ts';
-import { inRun, recordCall } from '../../scripts.ts';
+import { inRun, recordCall, recordFaults } from '../../scripts.ts';
 import { nodes, scripted, type Script } from './scripted.ts';
 
 describe('a fault from 5 s to 6 s', () => {
@@ -62,7 +61,7 @@ it('a phase of an upgrade is tested once it has served, met another fault, and r
           at: run.cluster.clock.now(),
         }),
       () => recordCall(run, { key: 'new' }),
-      () => faultRecorder(run)('start-pause', { id: 0 }),
+      () => recordFaults(run, 'start-pause'),
       () => recordCall(run, { f: 'read', key: 'new' }),
       () => recordCall(run, { f: 'read', key: 'old' }),
     ];
@@ -89,11 +88,10 @@ it.each<[string, object, number]>([
   ['a pause', { kind: 'pause', node: 'n1' }, 0],
 ])('after %s of 4 s, servers get the time for which TCP may have backed off', (_, trouble, expectedMs) =>
   inRun({}, async (run) => {
-    const record = faultRecorder(run);
-    record('start-fault', { id: 0 });
+    recordFaults(run, 'start-fault');
     const release = await begin(trouble as never, run.faults.target);
     await run.cluster.clock.sleep(4000);
-    record('stop-fault', { id: 0 });
+    recordFaults(run, 'stop-fault');
     await release();
     expect(run.watchers.service.timeline.backoffMs(4000)).toBe(expectedMs);
   }),

@@ -108,5 +108,5 @@ export function scripted({ fields = {}, workload = {}, plan = {}, without = [] }
   };
 }
 
-const drawn = { kind: 'drawn', lasting: [] };
+const drawn = { kind: 'drawn', nemesis: 'timed', lasting: [] };
 export type Script = ReturnType<typeof scripted>;

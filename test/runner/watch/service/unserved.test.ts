@@ -21,7 +21,7 @@ import { txnListAppend } from '../../../../src/workloads/txn-list-append.ts';
 import type { Workload } from '../../../../src/workloads/workload.ts';
 import { runAgainst } from '../../../workloads/careless-store.ts';
 
-const course = { kind: 'drawn', rate: 60, mix: {}, schedule: [], lasting: [] } as const;
+const course = { kind: 'drawn', nemesis: 'timed', rate: 60, mix: {}, schedule: [], lasting: [] } as const;
 const plans = {
   test: { course: { ...course, timeLimitS: 2 } },
   campaign: { course, progress: { fromMs: 2000, settleMs: 2000, quorum: ['n1', 'n2', 'n3'] } },

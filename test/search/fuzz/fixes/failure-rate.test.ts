@@ -36,7 +36,7 @@ const drawn: RunPlan = {
   ...unshared,
   nodes: ['n1', 'n2', 'n3'],
   settings: { chosen: 1, drawn: 2 },
-  course: { kind: 'drawn', rate: 10, mix: {}, schedule: [], lasting: [] },
+  course: { kind: 'drawn', nemesis: 'timed', rate: 10, mix: {}, schedule: [], lasting: [] },
 };
 const reread = (plan: unknown): RunPlan => planFrom(JSON.parse(formatPlan(plan as RunPlan)), 'the plan');
 

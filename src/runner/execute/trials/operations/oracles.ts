@@ -11,7 +11,8 @@ import { dataName } from '../../../../core/data-operation.ts';
 import { responseOf, restMs } from '../../../check/races/calls.ts';
 import { hasSignedToken } from '../../../check/races/compare.ts';
 import type { Run } from '../../run.ts';
-import type { Call, TrialClients } from '../clients.ts';
+import type { Clients } from '../../clients/clients.ts';
+import type { Call } from '../../clients/threads.ts';
 import { checkSchedule, since, type CallSource } from '../source.ts';
 import type { Corpus } from './corpus.ts';
 import { trialResets } from './resets.ts';
@@ -40,7 +41,7 @@ export interface Oracle extends Pick<CallSource, 'isIsolated' | 'isViolated' | '
 export interface OracleParts {
   readonly run: Run;
   readonly promises: AnyPromises;
-  readonly clients: TrialClients;
+  readonly clients: Clients;
   readonly trial: TrialCalls;
   readonly corpus: Corpus;
   readonly finalReads: (keys: readonly string[]) => Promise<void>;

@@ -5,7 +5,7 @@
 
 import { familyOf, responseOf } from '../../../check/races/calls.ts';
 import { isExpectedRefusal, replayDifference } from '../../../check/races/evidence.ts';
-import type { Call } from '../clients.ts';
+import type { Call } from '../../clients/threads.ts';
 import type { ChooserParts } from './choose.ts';
 import type { Entry } from './corpus.ts';
 
@@ -58,7 +58,7 @@ export function recordingSetUp({ run, promises: { operations }, oracle, trial, c
           if (last !== undefined && successes > 1) corpus.aimAt(last, 0);
           return;
         }
-        last = { call: trial.parse(call), steps: call.steps, prefix, fullPrefix: prefix };
+        last = { call: trial.parse(call), steps: call.steps ?? [], prefix, fullPrefix: prefix };
       }
     },
   };

@@ -10,7 +10,8 @@ import { withReferences } from '../../../../workloads/service/references.ts';
 import { resetName } from '../../../../workloads/service/resets.ts';
 import { gapMs, responseOf, type Response } from '../../../check/races/calls.ts';
 import { authorName } from '../../../check/races/compare.ts';
-import type { Call, TrialClients } from '../clients.ts';
+import type { Clients } from '../../clients/clients.ts';
+import type { Call } from '../../clients/threads.ts';
 
 /** A run ends after this many restarts, each of which costs as much as many trials. */
 const restartsMax = 20;
@@ -28,7 +29,7 @@ const outlineOf = (response: Response): string =>
           : value,
       );
 
-export function trialResets(system: ServerSystem, clients: TrialClients) {
+export function trialResets(system: ServerSystem, clients: Clients) {
   const hasObjects = system.promises?.each !== undefined;
   const restores = canRestore(system);
   /** By the calls from the start of a trial, the outline of the last response, and whether the service had just started. */

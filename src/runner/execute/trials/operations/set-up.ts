@@ -5,13 +5,13 @@
 
 import { namedIn } from '../../../../workloads/service/random-calls.ts';
 import { withReferences } from '../../../../workloads/service/references.ts';
-import type { Call } from '../clients.ts';
+import type { Call } from '../../clients/threads.ts';
 import type { OwnCall } from './arguments.ts';
 import type { chooser, ChooserParts } from './choose.ts';
 import type { Entry } from './corpus.ts';
 import { recordingSetUp } from './recording.ts';
 import type { PastCall } from './trial-calls.ts';
-import { trialsOf } from '../../../../store/plan.ts';
+import { drawnPart } from '../../../../store/plan.ts';
 
 interface SetUpParts extends ChooserParts {
   readonly choose: ReturnType<typeof chooser>;
@@ -41,7 +41,7 @@ const rivalsMax = 2;
 
 /** Without a model a campaign has time for few trials, so chance would seldom bring the right pair to the right step. */
 function aimAtPairs({ run, oracle, corpus, choose }: SetUpParts): void {
-  if (oracle.isSpecification || trialsOf(run.plan)?.moves.includes('overtake') !== true) return;
+  if (oracle.isSpecification || drawnPart(run.plan).trials?.moves.includes('overtake') !== true) return;
   const entries = corpus.updates().flatMap((f) => corpus.entriesOf(f).slice(0, 1));
   // A large service has more aims than trials, and most races are between two calls of one operation.
   const delay = entries.length > rivalsMax + 1 ? 2 : 0;
@@ -60,7 +60,7 @@ export function setUp(parts: SetUpParts) {
     oracle.resets?.onCall(call);
     const past = trial.parse(call);
     const earlier = trial.succeeded().filter(({ n }) => n !== past.n);
-    if (past.hasResult) corpus.add(earlier, past, call.steps);
+    if (past.hasResult) corpus.add(earlier, past, call.steps ?? []);
     return past;
   };
   const attempt = async (call: OwnCall, thread: number): Promise<PastCall> => learn(await perform(call, thread));

@@ -5,7 +5,8 @@ import { omitUndefined } from '../../../../core/omit-undefined.ts';
 import type { Random } from '../../../../core/random.ts';
 import type { What } from '../../../../workloads/mix.ts';
 import type { Run } from '../../run.ts';
-import type { Call, TrialClients } from '../clients.ts';
+import type { Clients } from '../../clients/clients.ts';
+import type { Call } from '../../clients/threads.ts';
 import type { CallSource } from '../source.ts';
 import { argumentDrawer, type OwnCall } from './arguments.ts';
 import { chooser } from './choose.ts';
@@ -81,7 +82,7 @@ function closing({ run: { plan }, clients, oracle, trial, choose, prng, perform 
 export function operationsSource(
   run: Run,
   promises: AnyPromises,
-  clients: TrialClients,
+  clients: Clients,
   finalReads: OracleParts['finalReads'],
   prng: Random,
 ): CallSource {

@@ -10,7 +10,7 @@ import { namedIn } from '../../../../workloads/service/random-calls.ts';
 import { referencesOf, withReferences } from '../../../../workloads/service/references.ts';
 import { responseOf } from '../../../check/races/calls.ts';
 import type { Run } from '../../run.ts';
-import type { Call } from '../clients.ts';
+import type { Call } from '../../clients/threads.ts';
 import type { OwnCall } from './arguments.ts';
 
 export interface PastCall extends Required<OwnCall> {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Clock } from '../../../src/cluster/clock.ts';
+import type { Clock } from '../../../../src/cluster/clock.ts';
 import {
   any,
   clients,
@@ -9,23 +9,22 @@ import {
   lift,
   limit,
   mix,
-  nemesis,
   phases,
   repeat,
-  scheduled,
   sleep,
   stagger,
   untilOk,
   type GeneratorLike,
-} from '../../../src/workloads/generator/index.ts';
-import { log, onUpdate } from '../../workloads/generator/tools.ts';
-import type { Generator, Invocation } from '../../../src/workloads/generator/generator.ts';
-import { simulate } from '../../workloads/generator/simulate.ts';
-import type { Operation } from '../../../src/history/operation.ts';
-import { interpret, ClientFaults, type InterpretOptions } from '../../../src/runner/execute/interpreter.ts';
-import { recorder } from '../../../src/runner/execute/recorder.ts';
-import type { Client, Completion } from '../../../src/workloads/workload.ts';
-import { numbered, show } from '../../workloads/generator/show.ts';
+} from '../../../../src/workloads/generator/index.ts';
+import { log, onUpdate } from '../../../workloads/generator/tools.ts';
+import type { Generator, Invocation } from '../../../../src/workloads/generator/generator.ts';
+import { simulate } from '../../../workloads/generator/simulate.ts';
+import type { Operation } from '../../../../src/history/operation.ts';
+import { Clients, type ClientOptions } from '../../../../src/runner/execute/clients/clients.ts';
+import { recorder } from '../../../../src/runner/execute/recorder.ts';
+import type { Client, Completion } from '../../../../src/workloads/workload.ts';
+import { numbered, show } from '../../../workloads/generator/show.ts';
+import { GeneratorSource } from '../../../../src/runner/execute/clients/source.ts';
 
 interface FakeClock extends Clock {
   /** Makes time pass until `work` is settled; what is due at the same time happens together. */
@@ -71,7 +70,8 @@ interface Rig {
   readonly clock: FakeClock;
   /** What clients and the log were told, in order. */
   readonly events: string[];
-  readonly run: (generator: GeneratorLike, change?: Partial<InterpretOptions>) => Promise<void>;
+  readonly use: (work: (all: Clients) => Promise<void>, change?: Partial<ClientOptions>) => Promise<void>;
+  readonly run: (generator: GeneratorLike, change?: Partial<ClientOptions>) => Promise<void>;
 }
 
 /** How a client answers `operation`; by default ok after 10 ms. */
@@ -91,7 +91,9 @@ function rig(answer: Answer = ok, { concurrency = 2, clock = fakeClock() } = {})
     seed: 0,
     record,
     log: (message: string) => events.push(`log ${message}`),
-    nemesis: { invoke: (operation: Invocation) => answer(operation, clock) },
+    startMs: () => 5,
+    nodeCount: concurrency,
+    gapMs: 1,
     open(thread: number, process: number) {
       events.push(`open ${thread} ${process}`);
       const client: Client = {
@@ -101,11 +103,16 @@ function rig(answer: Answer = ok, { concurrency = 2, clock = fakeClock() } = {})
       return { client, node: `n${thread + 1}` };
     },
   };
+  const use: Rig['use'] = (work, change) => {
+    const all = new Clients({ ...options, ...change });
+    return clock.drive(all.use(() => work(all)));
+  };
   return {
     history: record.history.toArray(),
     clock,
     events,
-    run: (generator, change) => clock.drive(interpret({ ...options, generator, ...change })),
+    use,
+    run: (generator, change) => use((all) => all.run(generator), change),
   };
 }
 
@@ -185,33 +192,6 @@ describe('operations', () => {
     expect(events).toEqual(['open 0 0', 'open 0 1', 'open 0 1']);
   });
 
-  test('of the nemesis always complete as info, in the same history', async () => {
-    const { run, history } = rig(async ({ f }, clock) => {
-      await clock.sleep(2);
-      if (f === 'stop') throw new Error('no power');
-      return { type: 'ok', value: f };
-    });
-    const faults = scheduled([
-      { atMs: 3, template: { f: 'start', value: 1 } },
-      { atMs: 7, template: { f: 'stop' } },
-    ]);
-    await run(any(clients(limit(3, delay(0.004, repeat({ f: 'a' })))), nemesis(faults)));
-    expect(lines(history)).toEqual([
-      '0 0 invoke a',
-      '2 0 ok a="a"',
-      '3 n invoke start=1',
-      '4 1 invoke a',
-      '5 n info start="start"',
-      '6 1 ok a="a"',
-      '7 n invoke stop',
-      '8 0 invoke a',
-      '9 n info stop',
-      '10 0 ok a="a"',
-    ]);
-    expect(history.find(({ f, type }) => f === 'stop' && type === 'info')?.error).toBe('no power');
-    expect(history.some((operation) => operation.process === 'nemesis' && 'node' in operation)).toBe(false);
-  });
-
   test('of sleep and log do not enter the history', async () => {
     const { run, history, events } = rig();
     await run(clients([sleep(0.025), log('half way'), log({ a: 1 }), repeat(3, { f: 'a' })]));
@@ -285,7 +265,7 @@ describe('the generator', () => {
       await clock.sleep(1000);
       return { type: 'ok', value: null };
     });
-    // Both threads and the nemesis are busy for a second, twice.
+    // Both threads are busy for a second, three times.
     await slow.run(counting(lift(limit(6, numbered('a')))));
     expect(asked).toBeLessThanOrEqual(12);
   });
@@ -365,10 +345,7 @@ describe('the generator', () => {
     });
     await fc.assert(
       fc.property(trees, fc.nat(), async (generator, seed) => {
-        // Whatever the nemesis answers is recorded as info.
-        const outcome = ({ index, process }: Operation) =>
-          process === 'nemesis' ? { ...outcomeOf(index), type: 'info' as const } : outcomeOf(index);
-        const expected = simulate(generator, outcome, { seed }).history;
+        const expected = simulate(clients(generator), ({ index }) => outcomeOf(index), { seed }).history;
         const { run, history } = rig(async ({ value }, clock) => {
           const { type, latencyNs } = outcomeOf(history.length - 1);
           await clock.sleep(latencyNs / 1e6);
@@ -416,15 +393,17 @@ describe('clients', () => {
   });
 
   test('that are killed never get their response, and are replaced', async () => {
-    const { run, history, events, clock } = rig();
-    const clientFaults = new ClientFaults(2);
-    const deaths = Promise.all([
-      // In an operation, which takes 10 ms; while nothing is asked of it; and a thread that is none.
-      clock.sleep(4).then(() => clientFaults.killClient(0)),
-      clock.sleep(12).then(() => clientFaults.killClient(1)),
-      clock.sleep(12).then(() => clientFaults.killClient(7)),
-    ]);
-    await run(clients(phases(limit(2, numbered('a')), sleep(0.02), eachThread(lift([{ f: 'b' }])))), { clientFaults });
+    const { use, history, events, clock } = rig();
+    let deaths: unknown;
+    await use((all) => {
+      deaths = Promise.all([
+        // In an operation, which takes 10 ms; while nothing is asked of it; and a thread that is none.
+        clock.sleep(4).then(() => all.killClient(0)),
+        clock.sleep(12).then(() => all.killClient(1)),
+        clock.sleep(12).then(() => all.killClient(7)),
+      ]);
+      return all.run(phases(limit(2, numbered('a')), sleep(0.02), eachThread(lift([{ f: 'b' }]))));
+    });
     expect(await deaths).toEqual([
       { process: 0, successor: 2, wasBusy: true },
       { process: 1, successor: 3, wasBusy: false },
@@ -474,6 +453,72 @@ describe('clients', () => {
       'log the client of thread 0 could not tear down: gone',
       'log the client of thread 0 could not be closed: gone too',
     ]);
+  });
+});
+
+describe('a load', () => {
+  const invocations = (history: readonly Operation[]) => lines(history.filter(({ type }) => type === 'invoke'));
+  const everyTwenty = () => new GeneratorSource(delay(0.02, numbered('a')));
+
+  test('goes on beside a single call, which does not delay it', async () => {
+    const { use, history } = rig();
+    await use(async (all) => {
+      await all.during(everyTwenty(), async () => {
+        await all.sleep(15);
+        expect((await all.call(0, { f: 'b', value: 7 })).completion).toMatchObject({ type: 'ok', value: 7 });
+        await all.sleep(20);
+      });
+    });
+    expect(invocations(history)).toEqual(['0 0 a=0', '15 0 b=7', '20 1 a=1', '40 0 a=2']);
+  });
+
+  test('begins no call while it is paused, but a load that begins in the pause does', async () => {
+    const { use, history } = rig();
+    await use(async (all) => {
+      await all.during(everyTwenty(), async () => {
+        await all.sleep(5);
+        await all.paused(() => all.sleep(45).then(() => all.run({ f: 'b' })));
+        await all.sleep(5);
+      });
+    });
+    expect(invocations(history)).toEqual(['0 0 a=0', '50 1 b', '60 0 a=1']);
+  });
+
+  test('ends without waiting for its calls, and goes on from there when it is followed again', async () => {
+    const { use, history, clock } = rig();
+    const source = new GeneratorSource(numbered('a'));
+    await use(async (all) => {
+      await all.follow(source, () => history.length >= 2);
+      expect(clock.now()).toBe(5);
+      await all.idle();
+      await all.follow(source, () => history.length >= 5);
+    });
+    expect(invocations(history)).toEqual(['0 0 a=0', '0 1 a=1', '11 0 a=2']);
+  });
+
+  test('ends at its time although all threads are blocked', async () => {
+    const { use, clock } = rig((_, own) => own.sleep(60_000).then(() => ({ type: 'ok', value: null })));
+    await use(async (all) => {
+      await all.follow(new GeneratorSource(numbered('a')), () => clock.now() > 1000);
+      expect(clock.now()).toBeLessThan(1060);
+    });
+  });
+
+  test('leaves a thread that becomes idle to a call that waits for it', async () => {
+    const { use, history } = rig(ok, { concurrency: 1 });
+    await use(async (all) => {
+      await all.during(new GeneratorSource(numbered('a')), async () => {
+        await all.sleep(5);
+        await all.until(() => all.idleAt(0).length > 0 && all.start(0, { f: 'b', value: null }).completion === null);
+      });
+    });
+    expect(invocations(history)).toEqual(['0 0 a=0', '10 0 b']);
+  });
+
+  test('may be pending for long while other work goes on', async () => {
+    const { use, clock } = rig();
+    await use((all) => all.during(new GeneratorSource(never), () => clock.sleep(12_000)));
+    expect(clock.now()).toBe(12_005);
   });
 });
 

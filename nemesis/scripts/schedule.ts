@@ -1,11 +1,9 @@
-/** Turns a script into a schedule, and plays that schedule. */
+/** Turns a script into a schedule. */
 
 import { UsageError } from '../../src/core/errors.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import { random } from '../../src/core/random.ts';
 import type { Capabilities } from '../../src/cluster/faults.ts';
-import type { Generator } from '../../src/workloads/generator/generator.ts';
-import { lift, sleep, type GeneratorLike } from '../../src/workloads/generator/lift.ts';
 import type { NodeId } from '../../src/definitions/protocol.ts';
 import type { BoundScript, ScheduledFault, ScriptedFault } from '../fault.ts';
 
@@ -50,29 +48,4 @@ function planOf(fault: ScriptedFault, { seed, nodes, capabilities }: ScriptOptio
   const plan = kind.draw(prng, nodes, fault.at === undefined ? prng.pick(shapes) : 'one');
   // An action is otherwise interrupted by a fault that the script does not have.
   return 'isStruck' in plan ? { ...plan, isStruck: false } : plan;
-}
-
-/**
- * Each wait counts from the end of the step before it, since a measurement or a restart takes time. So later rounds fall
- * behind their times, and one that could not end by `untilMs` is left out.
- */
-export function playScript(schedule: readonly ScheduledFault[], untilMs: number): Generator {
-  const rounds = [...Map.groupBy(schedule, ({ step }) => step?.round).values()].map((faults) =>
-    faults
-      .flatMap(({ id, kind, atMs, forMs, step }) => [
-        { position: step?.order[0] ?? 0, atMs, template: { f: `start-${kind}`, value: { id } } },
-        { position: step?.order[1] ?? 0, atMs: atMs + forMs, template: { f: `stop-${kind}`, value: { id } } },
-      ])
-      .sort((a, b) => a.position - b.position),
-  );
-  return lift(({ time }, round) => {
-    const events = rounds[round];
-    const nowMs = time / 1e6;
-    const fromMs = rounds[round - 1]?.at(-1)?.atMs ?? nowMs;
-    if (events === undefined || (round > 0 && nowMs + (events.at(-1)?.atMs ?? 0) - fromMs > untilMs)) return null;
-    return events.flatMap(({ atMs, template }, i): GeneratorLike[] => {
-      const waitMs = atMs - (events[i - 1]?.atMs ?? fromMs);
-      return waitMs > 0 ? [sleep(waitMs / 1000), template] : [template];
-    });
-  });
 }
